@@ -9,7 +9,7 @@ import { describe, expect, test } from 'vitest'
 const inCore = 'packages/core/src/simulator'
 const inProtocol = 'packages/core/src/protocols/planted'
 
-/** A file with one planted fault: the folder it goes to, its source, and the rule that must see it. */
+/** A file with one planted violation: its folder, its source, and the rule that must detect it. */
 type Planted = { title: string; folder: string; source: string; rule: string | undefined }
 
 const planted: Planted[] = []

@@ -5,14 +5,17 @@ import { layersOf, layerViolation } from './layers.ts'
 
 const packages = join(import.meta.dirname, '../packages')
 
-test.each(readdirSync(packages))('the layers of %s name only what exists, once', (name) => {
-  const root = join(packages, name)
-  const paths = Object.entries(layersOf(root)).flatMap(([folder, layers]) =>
-    layers.flat().map((entry) => join(root, folder, entry)),
-  )
-  expect(paths.filter((path) => !existsSync(path))).toEqual([])
-  expect(new Set(paths).size).toBe(paths.length)
-})
+test.each(readdirSync(packages))(
+  'the layers of %s list only existing paths, without duplicates',
+  (name) => {
+    const root = join(packages, name)
+    const paths = Object.entries(layersOf(root)).flatMap(([folder, layers]) =>
+      layers.flat().map((entry) => join(root, folder, entry)),
+    )
+    expect(paths.filter((path) => !existsSync(path))).toEqual([])
+    expect(new Set(paths).size).toBe(paths.length)
+  },
+)
 
 const layers = {
   src: [['model', 'clock.ts'], ['checkers', 'search'], ['protocols']],

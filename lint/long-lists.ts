@@ -5,7 +5,7 @@
  */
 import type { ESTree, Plugin, Rule } from '@oxlint/plugins'
 
-/** What to write instead, for each function. */
+/** The recommended replacement for each function. */
 const instead: { readonly [callee: string]: string } = {
   'Math.max': 'use greatestOf of model/long-lists.ts',
   'Math.min': 'use leastOf of model/long-lists.ts',

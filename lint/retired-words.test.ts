@@ -21,11 +21,11 @@ test.each([
   'It is usually replaced in place, as usual, by the most recent one.',
   'const discarded = resilience.maximumFaulty(nodes)',
   '/** @deprecated Use `defaultNodes`. */\nreadonly usualNodes: number',
-])('%s has none', (text) => {
+])('%s has no retired word', (text) => {
   expect(retiredWordsIn(text)).toEqual([])
 })
 
-test('the docs have none, except where they list the old names', () => {
+test('the docs have no retired words, except in the list of old names', () => {
   const pages = globSync(['*.md', 'deploy/*.md', 'docs/**/*.md'], {
     cwd: root,
     exclude: ['CHANGELOG.md', 'docs/glossary.md', 'docs/reference/**'],

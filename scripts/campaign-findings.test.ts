@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { findingsText } from './campaign-findings.ts'
 
-test('a campaign ends with what found each planted bug, how soon, and the total', () => {
+test("a campaign's summary shows what found each planted bug, how soon, and the total", () => {
   const text = findingsText([
     { variant: 'raft+two-votes', by: 'chaos', after: 1, property: 'election safety' },
     { variant: 'raft+stale-answer', by: 'check', after: 14, property: 'assertion' },

@@ -33,7 +33,7 @@ test('the binaries of other platforms are added, with the platform that their na
   })
 })
 
-test('what the lock file has stays as it is', () => {
+test('existing lock file entries are unchanged', () => {
   const lock = lockOf({ 'tool-linux-x64-gnu': '1.2.3' })
   const before = structuredClone(lock)
   expect(completeLock(lock)).toEqual([])

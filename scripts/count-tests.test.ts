@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { closingLine } from './count-tests.ts'
 
-/** A report as Vitest writes it, of files that each have tests of these statuses. */
+/** Builds a Vitest report from the test statuses of each file. */
 const report = (success: boolean, ...files: { status: string; tests: string[] }[]): string => {
   const count = (status: string) =>
     files.flatMap(({ tests }) => tests).filter((test) => test === status).length
@@ -18,17 +18,17 @@ const report = (success: boolean, ...files: { status: string; tests: string[] }[
   })
 }
 
-test('a run without failures is sound', () => {
+test('a run without failures passes', () => {
   const text = report(true, { status: 'passed', tests: ['passed', 'passed'] })
   expect(closingLine(text)).toEqual({ line: '2 passed, 0 failed', sound: true })
 })
 
-test('skipped tests are counted, and only where there are any', () => {
+test('the count of skipped tests is shown only if it is not zero', () => {
   const text = report(true, { status: 'passed', tests: ['passed', 'pending', 'todo'] })
   expect(closingLine(text)).toEqual({ line: '1 passed, 0 failed, 2 skipped', sound: true })
 })
 
-test('a failed test makes the run unsound', () => {
+test('a failed test fails the run', () => {
   const text = report(false, { status: 'failed', tests: ['passed', 'failed'] })
   expect(closingLine(text)).toEqual({ line: '1 passed, 1 failed', sound: false })
 })
@@ -51,6 +51,6 @@ test('a run that never wrote its report counts as a failure', () => {
   expect(closingLine('')).toEqual({ line: '0 passed, 1 failed', sound: false })
 })
 
-test('a run of no tests is not sound', () => {
+test('a run without tests fails', () => {
   expect(closingLine(report(true))).toEqual({ line: '0 passed, 0 failed', sound: false })
 })

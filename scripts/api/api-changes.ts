@@ -1,6 +1,6 @@
 /**
- * How two snapshots of the API differ, in lines such as `changed  Network.isolate`. What was removed or
- * changed comes first, since it may break users. Empty if they are equal.
+ * Lists the differences between two API snapshots, in lines such as `changed  Network.isolate`. What was
+ * removed or changed comes first, since it may break users. Empty if they are equal.
  */
 export function apiChanges(before: string, after: string): string[] {
   const [old, current] = [signaturesOf(before), signaturesOf(after)]

@@ -17,7 +17,7 @@ export interface Declaration {
   readonly references: readonly Reference[]
 }
 
-/** What a `.d.ts` file declares, imports and exports. */
+/** The declarations, imports and exports of a `.d.ts` file. */
 export class DeclarationFile {
   readonly declarations: Declaration[] = []
   readonly imports = new Map<string, Reference>()

@@ -34,7 +34,7 @@ function apiOf(files: { readonly [name: string]: string }): string {
   return apiText(new Map([['library', join(folder, 'index.d.ts')]]))
 }
 
-test('the snapshot has what users can reach, sorted, and nothing private', () => {
+test('the snapshot lists the public API, sorted, and nothing private', () => {
   expect(apiOf({})).toBe(`module 'library' {
     type Report
     World

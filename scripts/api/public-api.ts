@@ -27,7 +27,7 @@ export function publicApiOf(root: string): string {
   }
 }
 
-/** What can be imported from a package: each specifier, and its declaration file in `folder`. */
+/** The entry points of a package: each specifier, and its declaration file in `folder`. */
 function entriesOf(root: string, name: string, folder: string): [string, string][] {
   const cwd = join(root, 'packages', name)
   const { exports } = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8')) as {

@@ -26,7 +26,7 @@ describe('mutants', () => {
     expect(await idsOf(text, 2)).not.toEqual(ids)
   })
 
-  test('are made in a protocol’s class and its parts, not in its checkers', () => {
+  test('are generated in a protocol’s class and its parts, not in its checkers', () => {
     const names = sourceFilesOf('Raft').map(({ path }) => path.split('/').at(-1))
     expect(names).toEqual(expect.arrayContaining(['raft.ts', 'log.ts', 'reads.ts', 'quorum.ts']))
     expect(names.join()).not.toMatch(/invariants|mutants|worlds/)

@@ -14,7 +14,7 @@ import { variantNamed } from '@quorate/core/protocols'
 export type SearchName = { readonly world: string } | { readonly seed: number }
 
 export interface SearchResult {
-  /** What went wrong; undefined if every property held, or if the world was skipped. */
+  /** A description of the failure; undefined if every property held, or if the world was skipped. */
   readonly failure: string | undefined
   /** The trace hash or the state counts: it changes if the protocol behaves differently. */
   readonly fingerprint: string

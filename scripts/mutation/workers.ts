@@ -24,7 +24,7 @@ async function resultOf<Result>(file: string, workerData: unknown): Promise<Resu
   return result
 }
 
-/** Each mutant gets a thread of its own, since a module cannot be loaded twice and a mutant may never return. */
+/** Each mutant gets a dedicated thread, since a module cannot be loaded twice and a mutant may never return. */
 export async function testMutant(workerData: MutantTask): Promise<MutantResult> {
   if (workerData.searches.length === 0) return { status: 'not reached' }
   const worker = new Worker(new URL('./mutant-worker.ts', import.meta.url), {

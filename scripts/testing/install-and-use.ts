@@ -37,14 +37,16 @@ console.log(regtest.height)
 await regtest.stop()
 `
 
-/** A folder that is gone when the test is over. */
+/** Creates a folder that is deleted after the test. */
 export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-installed-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   return folder
 }
 
-/** In an empty folder: installs this, runs the main job and a program, and checks the program's types. */
+/**
+ * Installs the package in an empty folder, runs the main command and a program, and type-checks the program.
+ */
 export async function installAndUse(wanted: string): Promise<void> {
   const project = temporaryFolder()
   const inProject = async (command: string, ...words: string[]) =>
@@ -58,7 +60,7 @@ export async function installAndUse(wanted: string): Promise<void> {
   const { traceHash } = JSON.parse((await run(process.execPath, [launcher, ...scenario])).stdout)
   const report = await inProject('npx', 'quorate', ...scenario)
   expect(JSON.parse(report)).toMatchObject({ traceHash })
-  // Its threads start too, and it knows what code it is.
+  // Its worker threads start too, and it knows its code hash.
   await inProject('npx', 'quorate', 'sweep', 'paxos', '--runs', '1', '--results', 'results')
   expect(readFileSync(join(project, 'results'), 'utf8')).toContain(sourcesHash())
   expect(await inProject(process.execPath, 'program.ts', report)).toBe(
@@ -77,7 +79,7 @@ export async function installAndUse(wanted: string): Promise<void> {
   await inProject(process.execPath, tsc, ...options, ...types, 'program.ts')
 }
 
-/** Starts the lab with a protocol of the user's own, looks at it, and ends it. */
+/** Starts the lab with a user's protocol, checks the page, and stops it. */
 async function useLab(project: string): Promise<void> {
   const command = join(project, 'node_modules/.bin/quorate')
   await run(command, ['new', 'in-the-lab'], { cwd: project })

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { Regtest } from './regtest.ts'
 import { client, missingClients } from './testing/installed-client.ts'
 
-/** As much of npm's `bitcoin-core` as this test uses. */
+/** The subset of npm's `bitcoin-core` that this test uses. */
 interface CoreClient {
   command(method: string | readonly object[], ...parameters: unknown[]): Promise<unknown>
   getNewAddress(label?: string, type?: string): Promise<string>
@@ -32,12 +32,12 @@ describe.skipIf(missing !== '')(`npm's bitcoin-core${missing}`, () => {
   })
   afterAll(async () => await regtest.stop())
 
-  test('mines, pays to every kind of address, and sees it confirmed', async () => {
+  test('mines, pays to every address type, and confirms the payments', async () => {
     const miner = await core.getNewAddress()
     await core.generateToAddress(101, miner)
     expect(await core.getBalance()).toBe(50)
     for (const type of ['legacy', 'p2sh-segwit', 'bech32', 'bech32m']) {
-      // Each payment spends what the one before has paid, so all kinds of signatures are made.
+      // Each payment spends the previous one's output, so every signature type is exercised.
       const address = await core.getNewAddress('', type)
       const payment = await core.sendToAddress(address, 45)
       expect(await core.getRawMempool()).toEqual([payment])
@@ -76,7 +76,7 @@ describe.skipIf(missing !== '')(`npm's bitcoin-core${missing}`, () => {
     )
   })
 
-  test('knows every method that `help` lists', async () => {
+  test('supports every method that `help` lists', async () => {
     const known = Object.keys(client<object>('bitcoin-core/src/methods')).map((name) =>
       name.toLowerCase(),
     )

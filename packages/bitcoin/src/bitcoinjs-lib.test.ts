@@ -38,7 +38,7 @@ describe.skipIf(missing !== '')(`bitcoinjs-lib with regtest-client${missing}`, (
     bitcoin.payments[kind]({ network: utils.network, ...options })
   const hexOf = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex')
 
-  /** The faucet pays; the transaction begins with an input that spends this coin, and pays to nobody yet. */
+  /** Gets a coin from the faucet, and starts a transaction that spends it and has no outputs yet. */
   async function spending(payment: Payment, input: object = {}): Promise<Psbt> {
     const { txId, vout } = await utils.faucetComplex(Buffer.from(payment.output), 100_000)
     const isTaproot = payment.output[0] === 0x51
@@ -56,7 +56,7 @@ describe.skipIf(missing !== '')(`bitcoinjs-lib with regtest-client${missing}`, (
     return psbt.finalizeAllInputs().extractTransaction()
   }
 
-  /** Sends the transaction, mines, and looks whether the coin arrived. */
+  /** Sends the transaction, mines a block, and checks that the coin arrived. */
   async function arrives(psbt: Psbt, signers: readonly Signer[]): Promise<void> {
     const { address } = pay('p2wpkh', { pubkey: newKey().publicKey })
     const transaction = finished(psbt, signers, address)
@@ -68,7 +68,7 @@ describe.skipIf(missing !== '')(`bitcoinjs-lib with regtest-client${missing}`, (
     expect(await utils.unspents(address)).toEqual([{ txId, vout: 0, value: 90_000, height }])
   }
 
-  /** A taproot output that one script of two can spend, and the input that says so. */
+  /** A taproot output with two scripts, and an input that spends it with one of them. */
   function lockedByScript(words: string): { readonly payment: Payment; readonly input: object } {
     const script = bitcoin.script.fromASM(words)
     const other = bitcoin.script.fromASM(`${hexOf(newKey().publicKey.subarray(1))} OP_CHECKSIG`)
@@ -81,12 +81,12 @@ describe.skipIf(missing !== '')(`bitcoinjs-lib with regtest-client${missing}`, (
     return { payment, input: { tapLeafScript: [{ leafVersion: 0xc0, script, controlBlock }] } }
   }
 
-  test.for(['p2pk', 'p2pkh', 'p2wpkh'] as const)('one key: %s', async (kind) => {
+  test.for(['p2pk', 'p2pkh', 'p2wpkh'] as const)('single key: %s', async (kind) => {
     const key = newKey()
     await arrives(await spending(pay(kind, { pubkey: key.publicKey })), [key])
   })
 
-  test('two of three keys: bare, P2SH, P2WSH, and P2WSH within P2SH', async () => {
+  test('2-of-3 multisig: bare, P2SH, P2WSH and P2SH-P2WSH', async () => {
     const owners = [newKey(), newKey(), newKey()] as const
     const redeem = pay('p2ms', { m: 2, pubkeys: owners.map(({ publicKey }) => publicKey) })
     const witness = pay('p2wsh', { redeem })
@@ -101,7 +101,7 @@ describe.skipIf(missing !== '')(`bitcoinjs-lib with regtest-client${missing}`, (
     }
   })
 
-  test('a PSBT goes to a wallet of the node and back, and both finalize it alike', async () => {
+  test('a PSBT round-trips through a node wallet, and both sides finalize it identically', async () => {
     const key = newKey()
     const address = await regtest.rpc<string>('getnewaddress')
     const { pubkey } = await regtest.rpc<Answer>('getaddressinfo', address)
@@ -117,14 +117,14 @@ describe.skipIf(missing !== '')(`bitcoinjs-lib with regtest-client${missing}`, (
     expect(await utils.broadcast(hex)).toHaveLength(64)
   })
 
-  test('the faucet says why it does not pay', async () => {
+  test('the faucet reports why it refuses to pay', async () => {
     const { output } = pay('p2wpkh', { pubkey: newKey().publicKey })
     await expect(utils.faucetComplex(Buffer.from(output), 1e15)).rejects.toThrow(
       'the faucet cannot pay',
     )
   })
 
-  test('taproot, by the key', async () => {
+  test('taproot key-path spend', async () => {
     const key = newKey()
     const internal = key.publicKey.subarray(1)
     const payment = pay('p2tr', { internalPubkey: internal })
@@ -132,7 +132,7 @@ describe.skipIf(missing !== '')(`bitcoinjs-lib with regtest-client${missing}`, (
     await arrives(await spending(payment, { tapInternalKey: internal }), [tweaked])
   })
 
-  test('taproot, by one of two scripts', async () => {
+  test('taproot script-path spend, with two scripts', async () => {
     const key = newKey()
     const { payment, input } = lockedByScript(`${hexOf(key.publicKey.subarray(1))} OP_CHECKSIG`)
     await arrives(await spending(payment, input), [key])
@@ -141,7 +141,7 @@ describe.skipIf(missing !== '')(`bitcoinjs-lib with regtest-client${missing}`, (
   test.for([
     { operation: 'OP_CHECKLOCKTIMEVERIFY', refusal: 'non-final' },
     { operation: 'OP_CHECKSEQUENCEVERIFY', refusal: 'non-BIP68-final' },
-  ])('a coin that is locked for ten blocks: $operation', async ({ operation, refusal }) => {
+  ])('a coin with a timelock of ten blocks: $operation', async ({ operation, refusal }) => {
     const key = newKey()
     const isRelative = refusal === 'non-BIP68-final'
     const lock = isRelative ? 10 : (await utils.height()) + 10

@@ -30,7 +30,7 @@ function project(): string {
 }
 
 test.skipIf(missing !== '')(
-  `the wallet's test has twenty lines, and passes as printed${missing}`,
+  `the wallet test is twenty lines long, and passes as printed${missing}`,
   async () => {
     const [, code = ''] = /^```js\n(.*?)\n```/ms.exec(guide) ?? []
     expect(code.split('\n').length).toBeLessThanOrEqual(20)
@@ -41,7 +41,7 @@ test.skipIf(missing !== '')(
   },
 )
 
-test('the guide lists exactly the methods of JSON-RPC', () => {
+test('the guide lists exactly the JSON-RPC methods', () => {
   const [table = ''] = /^\| area \| methods.*?\n\n/ms.exec(guide) ?? []
   expect(table.match(/(?<=`)\w+(?=`)/g)?.toSorted()).toEqual(Object.keys(methods).sort())
 })

@@ -1,7 +1,7 @@
 /** How the node identifies itself to peers and clients. */
 export const identity = {
   agent: '/Quorate:0.3.0/',
-  /** The version of Bitcoin Core whose answers and policy the node follows. */
+  /** The version of Bitcoin Core whose responses and policy the node follows. */
   coreVersion: 300_000,
   protocolVersion: 70_016,
   /** It serves all blocks (1), with their witnesses (8). */

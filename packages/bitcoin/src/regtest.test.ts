@@ -10,7 +10,7 @@ describe('the same seed', () => {
 })
 
 describe('the faucet', () => {
-  test('mines its first coins when it is first asked', async () => {
+  test('mines its first coins on the first request', async () => {
     const regtest = await start()
     expect(regtest.height).toBe(0)
     await regtest.faucet(someone, coin)
@@ -27,7 +27,7 @@ describe('the faucet', () => {
     },
   )
 
-  test('pays many in a row, and leaves each payee room to build on its payment', async () => {
+  test('makes many payments in a row, and leaves each payee room for descendants', async () => {
     const regtest = await start()
     for (let i = 0; i < 26; i += 1) {
       const entry = await regtest.rpc<{ ancestorcount: number }>(
@@ -55,7 +55,7 @@ describe('incidents', () => {
     expect(regtest.node.history.get(payment)?.block.height).toBe(height + 2)
   })
 
-  test.for([0, 1, 3])('a payment with %i confirmations is taken back', async (confirmations) => {
+  test.for([0, 1, 3])('a payment with %i confirmations is reversed', async (confirmations) => {
     const regtest = await start()
     const payment = await regtest.faucet(someone, coin)
     await regtest.mine(confirmations)
@@ -65,7 +65,7 @@ describe('incidents', () => {
   })
 
   test.for([0, 1])(
-    'so is one in the middle of a row of payments, with %i confirmations',
+    'a payment in the middle of a chain of payments is reversed, with %i confirmations',
     async (confirmations) => {
       const regtest = await start()
       const payments: string[] = []
@@ -85,7 +85,7 @@ describe('incidents', () => {
     expect(regtest.confirmations(txid)).toBe(1)
   })
 
-  test('full blocks leave out who pays less', async () => {
+  test('full blocks exclude the transactions with lower fee rates', async () => {
     const regtest = await start()
     await regtest.fillBlocks(1, 20)
     const payment = await regtest.faucet(someone, coin)
@@ -95,7 +95,7 @@ describe('incidents', () => {
     expect(regtest.node.history.get(payment)).toBeDefined()
   })
 
-  test('a snapshot brings everything back, as often as wanted', async () => {
+  test('a snapshot restores all state, any number of times', async () => {
     const regtest = await start()
     await regtest.faucet(someone, coin)
     const [snapshot, tip] = [regtest.snapshot(), regtest.node.tip]
@@ -112,7 +112,7 @@ describe('incidents', () => {
     }
   })
 
-  test('nodes pass on blocks although their clocks are years apart', async () => {
+  test('nodes relay blocks even if their clocks are years apart', async () => {
     const [past, middle, present] = [
       await start({ time: 1_600_000_000 }),
       await start({}),
@@ -126,7 +126,7 @@ describe('incidents', () => {
     expect(past.height).toBe(2)
   })
 
-  test('two nodes go apart when they are cut, and agree when they are connected again', async () => {
+  test('two nodes diverge when disconnected, and converge when reconnected', async () => {
     const [one, other] = [await start({ seed: 1 }), await start({ seed: 2 })]
     one.connect(other)
     await one.mine(3)

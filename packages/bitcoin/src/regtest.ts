@@ -48,7 +48,7 @@ export class Regtest {
   #electrum: ElectrumServer | undefined
   #stopped: Promise<void> | undefined
 
-  /** @throws the system's error if the port is taken */
+  /** @throws the system's error if the port is in use */
   static async start(options: RegtestOptions = {}): Promise<Regtest> {
     const regtest = new Regtest(await partsOf(options), options)
     try {
@@ -85,7 +85,7 @@ export class Regtest {
     await this.#peers.listen(peerPort)
     for (const address of connect) this.#peers.add(address)
     directory?.writeCookie(credentials.cookie)
-    // Last, so that all ports are open once JSON-RPC answers.
+    // Last, so that all ports are open once JSON-RPC responds.
     this.#http = await HttpServer.open(port, [
       ...explorerRoutes(node, this.#faucet),
       new RpcRoute(jsonRpc, credentials, (path) => this.#context(path)),

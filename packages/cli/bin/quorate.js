@@ -13,8 +13,8 @@ const OLDEST_NODE = [20, 19]
 const OLDEST_NODE_FOR_SOURCES = [22, 18]
 const SOURCES = '--conditions=quorate-source'
 
-// What Node.js makes of the modules is kept among the temporary files: a start takes half the time.
-// Other threads find the place in their environment.
+// Node.js caches the compiled modules in the temporary directory, which halves the start-up time. Other
+// threads find the cache through the environment.
 const cache = module.enableCompileCache?.().directory
 if (cache !== undefined) process.env.NODE_COMPILE_CACHE ??= cache
 
@@ -88,7 +88,7 @@ function startAgain(node, options) {
   const child = spawn(node, [...options, ...process.argv.slice(1)], {
     stdio: 'inherit',
   })
-  // A terminal sends its signals to both processes; whoever sends one otherwise means the child.
+  // A terminal signals both processes. Any other signal is meant for the child.
   const atTerminal = process.stdin.isTTY || process.stdout.isTTY || process.stderr.isTTY
   for (const signal of ['SIGINT', 'SIGHUP']) {
     process.on(signal, () => atTerminal || child.kill(signal))

@@ -19,7 +19,7 @@ function runNode(...args: string[]): Promise<Result> {
   })
 }
 
-/** Makes the launcher believe that an old Node.js runs it. */
+/** Makes the launcher detect an old Node.js version. */
 const asOldNode =
   '--import=data:text/javascript,' +
   encodeURIComponent(
@@ -33,14 +33,14 @@ describe('in a checkout', () => {
     expect(exitCode).toBe(0)
   })
 
-  test('an old Node.js hands over to the newer one of the checkout', async () => {
+  test("an old Node.js re-executes with the checkout's newer version", async () => {
     const { exitCode, stdout, stderr } = await runNode(asOldNode, launcher, '--help')
     expect(stderr).toBe('')
     expect(stdout).toContain('Usage: quorate')
     expect(exitCode).toBe(0)
   })
 
-  test('the exit code passes through the hand-over', async () => {
+  test('the exit code is preserved across the re-execution', async () => {
     const direct = await runNode(launcher, '--no-such-flag')
     expect(direct.exitCode).toBeGreaterThan(0)
     expect(await runNode(asOldNode, launcher, '--no-such-flag')).toEqual(direct)
@@ -66,7 +66,7 @@ describe('once installed', () => {
     expect(exitCode).toBe(0)
   })
 
-  test('an old Node.js is told what is needed, in one line', async () => {
+  test('an old Node.js gets a one-line error with the required version', async () => {
     const installedLauncher = join(installed, 'bin/quorate.js')
     expect(await runNode(asOldNode, installedLauncher, '--help')).toEqual({
       exitCode: 2,
@@ -75,7 +75,7 @@ describe('once installed', () => {
     })
   })
 
-  test('who has installed it without its scripts is told', async () => {
+  test('an installation without install scripts gets an explanation', async () => {
     rmSync(join(installed, 'bundle'), { recursive: true })
     expect(await runNode(join(installed, 'bin/quorate.js'), '--help')).toEqual({
       exitCode: 2,

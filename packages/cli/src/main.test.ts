@@ -7,14 +7,14 @@ import { commands } from './commands.ts'
 import { quorate, temporaryFolder } from './testing/command.ts'
 
 describe('quorate', () => {
-  test('without arguments shows what there is', async () => {
+  test('without arguments lists the commands', async () => {
     const { exitCode, stdout, stderr } = await quorate()
     expect([exitCode, stderr]).toEqual([0, ''])
     expect(stdout).toContain('Usage: quorate [options] [command]')
     expect((await quorate('--help')).stdout).toBe(stdout)
   })
 
-  test('and each of its commands has a help with examples, within 80 columns', async () => {
+  test('and each of its commands has help with examples, within 80 columns', async () => {
     for (const args of [[], ...Object.keys(commands).map((name) => [name])]) {
       const { exitCode, stdout, stderr } = await quorate(...args, '--help')
       expect([exitCode, stderr]).toEqual([0, ''])
@@ -29,7 +29,7 @@ describe('quorate', () => {
     expect(stdout).not.toContain('\nCommands:')
   })
 
-  test('loads for its help nothing of what the commands need', () => {
+  test("does not load the commands' dependencies to print help", () => {
     const launcher = fileURLToPath(new URL('../bin/quorate.js', import.meta.url))
     const hook = `import { registerHooks } from 'node:module'
       const urls = new Set()
@@ -45,14 +45,14 @@ describe('quorate', () => {
     }
   })
 
-  test('knows its version', async () => {
+  test('prints its version', async () => {
     const path = new URL('../package.json', import.meta.url)
     const { version } = JSON.parse(readFileSync(path, 'utf8')) as { version: string }
     expect(await quorate('--version')).toEqual({ exitCode: 0, stdout: `${version}\n`, stderr: '' })
   })
 
   test.skipIf(!existsSync('/dev/full'))(
-    'has another exit code if the result could not be written',
+    'uses a distinct exit code if the result could not be written',
     () => {
       const { status, stderr } = shell('quorate list > /dev/full')
       expect(status).toBe(2)
@@ -68,7 +68,7 @@ describe('quorate', () => {
   })
 })
 
-/** Runs a line of shell in which `quorate` is this command. */
+/** Runs a shell command line in which `quorate` is this command. */
 function shell(line: string) {
   const launcher = fileURLToPath(new URL('../bin/quorate.js', import.meta.url))
   const { NODE_OPTIONS: _, ...env } = process.env

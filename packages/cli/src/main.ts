@@ -37,7 +37,7 @@ program.hook('preAction', async (_program, command) => {
     './user-files/user-protocol.ts'
   )
   await loadProtocols(protocolsNamedBy(words))
-  // A protocol that uses promises or timers of its own can throw outside of any step.
+  // A protocol that uses its own promises or timers can throw outside of any step.
   if (loadedFiles().length > 0) process.on('uncaughtException', exitWith)
 })
 
@@ -51,7 +51,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
       : wrongUse(`cannot write the result: ${plainReason(error)}`),
   )
 })
-// A closed stderr only loses the progress line: the command goes on.
+// A closed stderr only loses the progress line: the command continues.
 process.stderr.on('error', () => {})
 
 /**

@@ -2,16 +2,16 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, test } from 'vitest'
-import { programName, sourcesHash } from './program.ts'
+import { buildId, sourcesHash } from './program.ts'
 import { temporaryFolder } from './testing/command.ts'
 import { version } from './version.ts'
 
-test('a program is named by its version and the code of its runs', () => {
-  expect(programName()).toBe(`${version}+${sourcesHash()}`)
+test('the build id consists of the version and a hash of the code', () => {
+  expect(buildId()).toBe(`${version}+${sourcesHash()}`)
   expect(sourcesHash()).toMatch(/^[0-9a-f]{12}$/)
 })
 
-test('the name changes with the code, and not with its tests', () => {
+test('the hash depends on the code, but not on its tests', () => {
   const core = join(temporaryFolder(), 'core')
   mkdirSync(join(core, 'src/testing'), { recursive: true })
   mkdirSync(join(core, 'data'))

@@ -9,17 +9,17 @@ import { version } from './version.ts'
 const codeHashFile = new URL('code-hash', import.meta.url)
 
 /**
- * The version and a hash of the code. Two programs with the same name give the same results for the
+ * Identifies this build by its version and a hash of the code. Builds with the same id give the same results for the
  * same runs.
  */
-export function programName(): string {
+export function buildId(): string {
   const isBundle = !import.meta.url.endsWith('.ts')
-  const own = loadedCodeHash()
-  return `${version}+${isBundle ? readFileSync(codeHashFile, 'utf8') : sourcesHash()}${own && `+${own}`}`
+  const userHash = loadedCodeHash()
+  return `${version}+${isBundle ? readFileSync(codeHashFile, 'utf8') : sourcesHash()}${userHash && `+${userHash}`}`
 }
 
 /**
- * A hash of all code that decides what a run does: the core without its tests. Some 700 files take 40
+ * Hashes the code that determines a run: the core without its tests. Hashing about 700 files takes 40
  * ms.
  */
 export function sourcesHash(core = new URL('../../core/', import.meta.url)): string {

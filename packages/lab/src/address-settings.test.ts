@@ -6,13 +6,13 @@ import { exactText } from './ui/time-text.ts'
 
 const momentAt = (text: string) => momentOf(settingsOf(`#protocol=raft&at=${text}`))
 
-test('a moment has any unit of a scenario, or is in seconds', () => {
+test('a time accepts any scenario unit, and defaults to seconds', () => {
   expect(['400ms', '0.4s', '.4', '4e-1s', '400000us'].map(momentAt)).toEqual(Array(5).fill(400_000))
   expect(momentAt('2min')).toBe(120_000_000)
   expect(momentOf(settingsOf('#protocol=raft'))).toBeUndefined()
 })
 
-test('a moment comes back as the page wrote it', () => {
+test('a time round-trips through the address', () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 10 ** 14 }), (micros) => {
       expect(momentAt(exactText(micros))).toBe(micros)
@@ -20,7 +20,7 @@ test('a moment comes back as the page wrote it', () => {
   )
 })
 
-test.each(['', 'soon', '-1s', '5 s', '1,5s'])('the moment %j is refused', (text) => {
+test.each(['', 'soon', '-1s', '5 s', '1,5s'])('the time %j is rejected', (text) => {
   expect(() => momentAt(text)).toThrow(`at: '${text}' is not a time`)
 })
 

@@ -12,7 +12,7 @@ import { Visitor } from './testing/visitor.ts'
 
 const isLong = process.env.QUORATE_LONG_TESTS !== undefined
 const phone = { viewport: { width: 360, height: 740 }, hasTouch: true }
-/** A planted bug that shows with this seed. */
+/** A planted bug that this seed triggers. */
 const broken = '#protocol=raft+vote-not-persisted&chaos&seed=2'
 
 /** The trace hash of this address in this process, as on the command line. */
@@ -143,7 +143,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         expect(await down.count()).toBe(0)
       })
 
-      test('a lesson asks, its run answers, and the checkers confirm its claim', async () => {
+      test('a lesson poses a question, its run answers it, and the checkers confirm its claim', async () => {
         const user = await open('#learn', way)
         await user.press(/Polite for ever/, 'link')
         await user.sees('0.1000')
@@ -174,7 +174,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
   )
 
   test.runIf(isLong)(
-    'the sentence changes the scenario, a drawn line partitions the network, and Back goes back',
+    'editing the sentence changes the scenario, drawing a line partitions the network, and Back works',
     async () => {
       const user = await open()
       const { page } = user
@@ -202,7 +202,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
   )
 
   test.runIf(isLong)(
-    'a long run can be seen at any moment, and plays on from window to window',
+    'a long run can be viewed at any time, and plays across window boundaries',
     async () => {
       const address = '#protocol=raft&network=wan&clients=2&for=70s&fault=crash:leader@60s&at=59s'
       const user = await open(address, 'mouse', { reducedMotion: 'no-preference' })
@@ -219,7 +219,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     },
   )
 
-  test('an address of the first version opens, and says what chaos draws now', async () => {
+  test('a version 1 address opens, and shows the settings that chaos now chooses', async () => {
     const given = { protocol: 'paxos', nodes: 5, chaos: true, seed: 7 }
     const user = await open('#protocol=paxos&nodes=5&chaos&seed=7')
     await user.sees(/Chaos drew more than faults from the seed: .*network/)
@@ -286,7 +286,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.barriers()).toEqual([])
   })
 
-  test('it loads at most 60 kB of scripts before it moves, and 200 kB with Raft and its checkers', async () => {
+  test('it loads at most 60 kB of scripts before the animation starts, and 200 kB with Raft and its checkers', async () => {
     const { firstPicture, withCheckers, files } = await downloadSizes(browser, site.url)
     expect(files.join().match(/[\w-]+\.protocol/g)).toEqual(['raft.protocol'])
     expect(firstPicture).toBeLessThanOrEqual(60_000)
@@ -306,7 +306,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.traceHash()).toBe(hashHere(address))
   })
 
-  describe.runIf(isLong)('everything', () => {
+  describe.runIf(isLong)('all scenarios', () => {
     test.for(catalogue)(
       '$name has the trace hash of Node.js, also after interventions',
       async ({ name }) => {
@@ -347,42 +347,45 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
       ['desktop', 'dark'],
       ['phone', 'light'],
       ['phone', 'dark'],
-    ] as const)('axe finds nothing on any screen: %s, %s', async ([size, colorScheme]) => {
-      const user = await open('', 'mouse', { ...(size === 'phone' && phone), colorScheme })
-      const check = async () => expect.soft(await user.barriers(), user.fragment).toEqual([])
-      const checkTabs = async (most: number) => {
-        await check()
-        for (const tab of (await user.page.getByRole('tab').allInnerTexts()).slice(1, most)) {
-          await user.press(tab, 'tab')
+    ] as const)(
+      'axe finds no accessibility violations on any screen: %s, %s',
+      async ([size, colorScheme]) => {
+        const user = await open('', 'mouse', { ...(size === 'phone' && phone), colorScheme })
+        const check = async () => expect.soft(await user.barriers(), user.fragment).toEqual([])
+        const checkTabs = async (most: number) => {
           await check()
+          for (const tab of (await user.page.getByRole('tab').allInnerTexts()).slice(1, most)) {
+            await user.press(tab, 'tab')
+            await check()
+          }
         }
-      }
-      await checkTabs(6)
-      await user.press('All settings')
-      await check()
-      await user.press('Cancel')
-      await user.press('Report')
-      await check()
-      const screens = [
-        '#compare',
-        '#learn',
-        '#learn=pbft',
-        '#learn=generals',
-        '#challenge=undecided',
-        '#challenge=double-spend',
-        '#protocol=rift',
-        broken,
-      ]
-      for (const address of screens) {
-        await go(user, address)
-        await checkTabs(2)
-      }
-      await user.press('Shrink it')
-      await check()
-      for (const file of [historyFile, counterexampleFile()]) {
-        await user.openFile('file', file)
-        await checkTabs(2)
-      }
-    })
+        await checkTabs(6)
+        await user.press('All settings')
+        await check()
+        await user.press('Cancel')
+        await user.press('Report')
+        await check()
+        const screens = [
+          '#compare',
+          '#learn',
+          '#learn=pbft',
+          '#learn=generals',
+          '#challenge=undecided',
+          '#challenge=double-spend',
+          '#protocol=rift',
+          broken,
+        ]
+        for (const address of screens) {
+          await go(user, address)
+          await checkTabs(2)
+        }
+        await user.press('Shrink it')
+        await check()
+        for (const file of [historyFile, counterexampleFile()]) {
+          await user.openFile('file', file)
+          await checkTabs(2)
+        }
+      },
+    )
   })
 })

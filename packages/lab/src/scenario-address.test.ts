@@ -39,7 +39,7 @@ describe('a scenario in an address', () => {
     expect(fragmentOf(settingsOf(fragment))).toBe(fragment.slice(1))
   })
 
-  test('survives the address, whatever its texts are', () => {
+  test('round-trips through the address, with arbitrary strings', () => {
     const letter = fc.constantFrom('a', 'B', '7', ...'=&%#+,:@|/? -', '\n', 'ß', '→', '🙂', '%20')
     const name = fc.string({ unit: letter, minLength: 1, maxLength: 9 })
     const text = fc.string({ unit: letter, maxLength: 9 })

@@ -9,7 +9,7 @@ test.for([
   { protocol: 'pbft', chaos: true, byzantine: [] },
   { protocol: 'raft', membershipChanges: false, steps: ['timeout:1:election@150ms'] },
   { protocol: 'raft', interventions: [{ event: 9, fault: 'crash:1@0s' }, 'crash:2@1s'] },
-] satisfies Scenario[])('the scenario of a file survives an address: %j', (scenario) => {
+] satisfies Scenario[])('a scenario from a file round-trips through an address: %j', (scenario) => {
   expect(scenarioOf(settingsOf(fragmentOf(exactSettings(scenario))))).toEqual(scenario)
 })
 

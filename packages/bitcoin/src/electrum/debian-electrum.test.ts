@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { Regtest } from '../regtest.ts'
 import { DebianWallet, withoutElectrum } from './testing/debian-wallet.ts'
 
-/** The wallet asks the server in its own time. */
+/** The wallet queries the server asynchronously. */
 const polling = { timeout: 30_000, interval: 100 }
 
 describe.skipIf(withoutElectrum !== '')(`Debian's Electrum${withoutElectrum}`, () => {
@@ -23,11 +23,11 @@ describe.skipIf(withoutElectrum !== '')(`Debian's Electrum${withoutElectrum}`, (
   const confirmations = async (txid: string) =>
     (await wallet.ask<{ readonly confirmations: number }>('get_tx_status', { txid })).confirmations
 
-  test('receives, sees it confirmed, pays, and follows a reorg', async () => {
+  test('receives a payment, detects its confirmation, pays, and follows a reorg', async () => {
     const address = await wallet.ask<string>('getunusedaddress', {})
     await regtest.faucet(address, 1_000_000)
     await expect.poll(balance, polling).toEqual({ confirmed: '0', unconfirmed: '0.01' })
-    // It checks the header's work and the proof that the payment is in the block.
+    // The wallet checks the header's proof of work and the payment's Merkle proof.
     await regtest.mine()
     await expect.poll(balance, polling).toEqual({ confirmed: '0.01' })
 

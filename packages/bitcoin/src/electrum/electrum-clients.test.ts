@@ -8,7 +8,7 @@ import { scriptHashOf } from '../node/script-hash.ts'
 import { Regtest } from '../regtest.ts'
 import { client, missingClients } from '../testing/installed-client.ts'
 
-/** As much of the clients as the test uses. They are descendants of one another, and agree on this. */
+/** The subset of the clients' API that the test uses. They are forks of one another, and share it. */
 interface ElectrumClient {
   readonly subscribe: NodeJS.EventEmitter
   connect(): Promise<void>
@@ -33,7 +33,7 @@ describe.each([
 ])('%s', (name) => {
   const missing = missingClients(name)
 
-  describe.skipIf(missing !== '')(`a wallet made of it${missing}`, () => {
+  describe.skipIf(missing !== '')(`a wallet built on the client${missing}`, () => {
     let regtest: Regtest
     let electrum: ElectrumClient
 
@@ -47,7 +47,7 @@ describe.each([
       await regtest.stop()
     })
 
-    test('receives, sees it confirmed, and pays', async () => {
+    test('receives a payment, detects its confirmation, and pays', async () => {
       const scriptPubKey = outputScript('bech32m', key.publicKey)
       const scriptHash = scriptHashOf(scriptPubKey)
       const news = async (method: string) =>

@@ -23,7 +23,7 @@ describe('the Electrum protocol', () => {
   })
   afterEach(() => client.close())
 
-  test('both agree on a version', async () => {
+  test('client and server negotiate a version', async () => {
     expect(await client.ask('server.version', 'a client', '1.4')).toEqual(['Quorate', '1.4'])
     expect(await client.ask('server.version', 'a client', ['1.1', '1.9'])).toEqual([
       'Quorate',
@@ -67,7 +67,7 @@ describe('the Electrum protocol', () => {
     expect(await pendingNotification()).toEqual([script, null])
   })
 
-  test('a transaction of a block is proved by its header', async () => {
+  test("a transaction's Merkle proof verifies against its block header", async () => {
     const id = await regtest.faucet(address, 50_000)
     await regtest.faucet(address, 60_000)
     await regtest.mine()
@@ -82,7 +82,7 @@ describe('the Electrum protocol', () => {
     expect(await client.ask('blockchain.transaction.id_from_pos', regtest.height, pos)).toBe(id)
   })
 
-  test('a header is proved by a checkpoint', async () => {
+  test("a header's Merkle proof verifies against a checkpoint", async () => {
     const { branch, root } = (await client.ask('blockchain.block.header', 5, 9)) as {
       readonly branch: string[]
       readonly root: string
@@ -95,7 +95,7 @@ describe('the Electrum protocol', () => {
     })
   })
 
-  test('many blocks at once are one message', async () => {
+  test('a burst of blocks produces one notification', async () => {
     expect(await client.ask('blockchain.headers.subscribe')).toMatchObject({
       height: regtest.height,
     })
@@ -119,13 +119,13 @@ describe('the Electrum protocol', () => {
     ['{"id":1,"method":"blockchain.block.header","params":[100,3]}', -8],
     ['{"id":1,"method":"blockchain.transaction.get","params":["ab"]}', -5],
     ['{"id":1,"method":"blockchain.transaction.broadcast","params":["00"]}', -22],
-  ])('%s is answered with the error %d, and the connection lives', async (line, code) => {
+  ])('%s gets error %d, and the connection stays open', async (line, code) => {
     client.write(line)
     expect((await client.next())?.error?.code).toBe(code)
     expect(await client.ask('server.ping')).toBeNull()
   })
 
-  test('a line without end costs the client its connection, and nobody else', async () => {
+  test("an unterminated line closes only that client's connection", async () => {
     const other = await LineClient.connect(regtest.electrumPort)
     client.socket.on('error', () => {})
     client.socket.write(Buffer.alloc(2_100_000, 'a'))
@@ -134,7 +134,7 @@ describe('the Electrum protocol', () => {
     other.close()
   })
 
-  test('subscriptions are counted, and can be given up', async () => {
+  test('subscriptions are counted, and can be cancelled', async () => {
     const scripts = Array.from({ length: 10_001 }, (_, i) => i.toString(16).padStart(64, '0'))
     const calls = scripts.map((each, id) => ({
       id,

@@ -69,7 +69,7 @@ export class ElectrumServer {
     await closed
   }
 
-  /** Answers a client's requests one after the other, for as long as it reads the answers. */
+  /** Serves a client's requests in order, as long as the client reads the responses. */
   async #serve(socket: Socket): Promise<void> {
     const session = new ElectrumSession(this.#node, this.#scripts, (method, parameters) =>
       send(socket, `${JSON.stringify({ jsonrpc: '2.0', method, params: parameters })}\n`),

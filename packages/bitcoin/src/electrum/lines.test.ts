@@ -17,7 +17,7 @@ async function all(lines: AsyncIterable<string>): Promise<string[]> {
   return found
 }
 
-test('lines are the same however the bytes are cut', async () => {
+test('lines do not depend on chunk boundaries', async () => {
   const line = fc.string({ unit: 'grapheme', maxLength: 20 }).filter((text) => !text.includes('\n'))
   const sizes = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 })
   await fc.assert(
@@ -28,7 +28,7 @@ test('lines are the same however the bytes are cut', async () => {
   )
 })
 
-test('a line that is too long ends it, though no end has come', async () => {
+test('an overlong line is rejected before its newline arrives', async () => {
   const endless = piecesOf(new Uint8Array(11).fill(65), [4])
   await expect(all(linesOf(endless, 10))).rejects.toThrow('a line has more than 10 bytes')
 })

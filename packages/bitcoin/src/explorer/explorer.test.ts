@@ -18,12 +18,12 @@ test.for([
   ],
   ['bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4', 404, 'main network'],
   ['<b>"', 404, '“&#60;b&#62;&#34;”'],
-] as const)('a search for %j is answered with %i', async ([name, status, text]) => {
+] as const)('a search for %j returns status %i', async ([name, status, text]) => {
   const response = await fetch(`${(await start()).url}/search?q=${encodeURIComponent(name)}`)
   expect([response.status, await response.text()]).toEqual([status, expect.stringContaining(text)])
 })
 
-test('a page from elsewhere cannot mine, and a button leads to no other site', async () => {
+test('cross-origin requests cannot mine, and buttons never redirect to another site', async () => {
   const regtest = await start()
   const press = (path: string, origin: string) =>
     fetch(regtest.url + path, {
@@ -56,7 +56,7 @@ describe.skipIf(missing !== '')(`the explorer in a browser${missing}`, () => {
   }
   const moment = (page: Page) => eventually(() => page.getByRole('status').textContent())
 
-  test('follows a payment by keyboard: from the mempool, two deep, until it is reversed', async () => {
+  test('follows a payment by keyboard: in the mempool, with two confirmations, and reversed', async () => {
     const page = await open((await start()).url)
     const press = (name: string) => page.getByRole('button', { name }).press('Enter')
     await press('Replace the last block')
@@ -79,7 +79,7 @@ describe.skipIf(missing !== '')(`the explorer in a browser${missing}`, () => {
   })
 
   test.runIf(process.env.QUORATE_LONG_TESTS)(
-    'shows a fork as it happens, keeps the focus, and says when the node is gone',
+    'shows a fork as it happens, keeps the focus, and reports when the node is down',
     async () => {
       const [one, other] = [await start({ seed: 1 }), await start({ seed: 2 })]
       await Promise.all([one.mine(2), other.mine(2)])

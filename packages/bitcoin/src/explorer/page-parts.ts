@@ -69,7 +69,7 @@ export function listing<Item>(
     </table>${items.length > rowsOfPage && pager}</section>`
 }
 
-/** How a mempool or a block lists its transactions. */
+/** The columns for listing the transactions of a mempool or a block. */
 export function transactionColumns(node: RegtestNode): Omit<Listing<Transaction>, 'title'> {
   return {
     columns: ['Transaction', 'Moves, BTC', 'Fee'],

@@ -102,7 +102,7 @@ function progressOf(
   ]
 }
 
-/** What happened to a transaction that is in neither the chain nor the mempool. */
+/** The fate of a transaction that is in neither the chain nor the mempool. */
 function outcomeOf(node: RegtestNode, transaction: Transaction): Page['headline'] {
   if (transaction === node.chain.genesis.transactions[0])
     return ['This is the reward of the genesis block.', 'The rules let nobody spend it.']

@@ -23,7 +23,7 @@ const maxOutpoints = 15
 /** The height that Bitcoin Core reports for mempool coins. */
 const mempoolHeight = 0x7fff_ffff
 
-/** Bitcoin Core's REST interface. It only reads, and asks for no password. */
+/** Bitcoin Core's REST interface. It is read-only, and requires no password. */
 export class RestRoute implements HttpRoute {
   readonly prefix = '/rest/'
   readonly #node: RegtestNode

@@ -25,7 +25,7 @@ const call = async (method: string, ...params: unknown[]) => {
 }
 
 describe('JSON-RPC 1.x', () => {
-  test('answers with result, error and id', async () => {
+  test('responds with result, error and id', async () => {
     expect(await post({ id: 'a', method: 'getblockcount' })).toEqual({
       status: 200,
       text: '{"result":0,"error":null,"id":"a"}\n',
@@ -51,7 +51,7 @@ describe('JSON-RPC 1.x', () => {
     },
   )
 
-  test('a batch has an answer for each call, in order', async () => {
+  test('a batch has one response per call, in order', async () => {
     const { status, text } = await post([
       { id: 1, method: 'getblockcount' },
       { id: 2, method: 'getnothing' },
@@ -63,7 +63,7 @@ describe('JSON-RPC 1.x', () => {
     ])
   })
 
-  test('arguments may have names', async () => {
+  test('accepts named arguments', async () => {
     const { text } = await post({ id: 1, method: 'getblockhash', params: { height: 0 } })
     expect(text).toContain('0f9188f13cb7b2c71f2a335e3a4fc328bf5beb436012afca590b1a11466e2206')
   })
@@ -80,12 +80,12 @@ describe('JSON-RPC 2.0', () => {
     })
   })
 
-  test('does not answer what has no id', async () => {
+  test('does not respond to a request without an id', async () => {
     expect(await post({ jsonrpc: '2.0', method: 'ping' })).toEqual({ status: 204, text: '' })
   })
 })
 
-test('who does not know the password gets nothing', async () => {
+test('a client without the password is rejected', async () => {
   expect(await post({ id: 1, method: 'getblockcount' }, '', 'guess')).toEqual({
     status: 401,
     text: '',
@@ -101,16 +101,16 @@ test('amounts have eight decimals, as text and as number', async () => {
     error: { code: -3, message: 'Invalid amount' },
   })
 })
-/** Of `someone`'s script. */
+/** Derived from `someone`'s script. */
 const scriptHash = '9623df75239b5daa7f5f03042d325b51498c4bb7059c7748b17049bf96f73888'
 
-test('addresses of the main network are rejected with the reason', async () => {
+test('mainnet addresses are rejected with a reason', async () => {
   const { error } = await call('faucet', 'bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4', 1)
   expect(error).toMatchObject({ code: -5, message: expect.stringContaining('main network') })
 })
 
 describe('wallets', () => {
-  test('one wallet needs no name, of several one is chosen by the path', async () => {
+  test('the path selects the wallet, and is optional if there is only one', async () => {
     expect((await call('getnewaddress')).error).toBeNull()
     await call('createwallet', 'savings')
     expect((await call('getbalance')).error).toMatchObject({ code: -19 })
@@ -121,7 +121,7 @@ describe('wallets', () => {
   })
 })
 
-test('a request without end costs its connection', async () => {
+test('an unbounded request closes its connection', async () => {
   const endless = 'x'.repeat(10_000_000)
   const outcome = await post(endless).catch(() => ({ status: 'closed' }))
   expect([413, 'closed']).toContain(outcome.status)

@@ -21,7 +21,7 @@ const anyScript = fc.oneof(
 )
 
 describe('addresses', () => {
-  test('a script has an address that leads back to it', () => {
+  test('a script round-trips through its address', () => {
     const network = fc.constantFrom('regtest' as const, 'testnet' as const, 'signet' as const)
     fc.assert(
       fc.property(anyScript, network, (script, each) => {
@@ -31,7 +31,7 @@ describe('addresses', () => {
     )
   })
 
-  test('a changed letter is found, and any text is rejected with a reason', () => {
+  test('a changed character is detected, and arbitrary text is rejected with a reason', () => {
     fc.assert(
       fc.property(anyScript, fc.nat(), fc.constantFrom(...'qpz1Ab'), (script, at, letter) => {
         const address = addressOf(script, 'regtest') ?? ''
@@ -54,7 +54,7 @@ describe('addresses', () => {
     expect(addressOf(Uint8Array.of(0, 2, 1, 1), 'regtest')).toBeUndefined()
   })
 
-  // BIP350's.
+  // Test vectors from BIP350.
   test.each([
     [
       'tb1qrp33g0q5c5txsp9arysrx4k6zdkfs4nce4xj0gdcccefvpysxf3q0sl5k7',
@@ -104,7 +104,7 @@ describe('addresses', () => {
     'bc1p0xlxvlhemja6c4dqv22uapctqupfhlxm9h8z3k2e72q4k9hcz7vqzk5jj0',
     '1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNa',
     '3P14159f73E4gFr7JterCCQh9QjiTjiZrG',
-  ])("%s is of Bitcoin's main network, and refused with the reason", (address) => {
+  ])('%s is a mainnet address, and is rejected with a reason', (address) => {
     expect(() => scriptOfAddress(address, 'regtest')).toThrow(
       "this is an address of Bitcoin's main network, where coins are worth money: only test networks are served here",
     )

@@ -43,7 +43,7 @@ test.each([
     "m/0/2147483647'/1/2147483646'/2",
     'xprvA2nrNbFZABcdryreWet9Ea4LvTJcGsqrMzxHx98MMrotbir7yrKCEXw7nadnHM8Dq38EGfSh6dqA9QWTyefMLEcBYJUuekgW4BYPJcr9E7j',
   ],
-])('from the seed %s the key at %s', (seed, path, expected) => {
+])('seed %s derives the expected key at %s', (seed, path, expected) => {
   const indexes = path
     .split('/')
     .slice(1)

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decodePrivateKey, encodePrivateKey, keyPairOf } from './private-key.ts'
 
-test('a private key is written and read again', () => {
+test('a private key round-trips through WIF', () => {
   const bytes = fc.uint8Array({ minLength: 32, maxLength: 32 }).filter(([first = 0]) => first < 255)
   fc.assert(
     fc.property(bytes, fc.boolean(), (privateKey, compressed) => {
@@ -14,7 +14,7 @@ test('a private key is written and read again', () => {
   )
 })
 
-test('the key with the number 1 has the text that others give it', () => {
+test('private key 1 has its well-known encoding', () => {
   const one = keyPairOf(Uint8Array.from({ length: 32 }, (_, i) => Number(i === 31)))
   expect(encodePrivateKey(one)).toBe('cMahea7zqjxrtgAbB7LSGbcQUr1uX1ojuat9jZodMN87JcbXMTcA')
 })

@@ -24,8 +24,8 @@ function signedBy(
   return Buffer.from(encodeTransaction(transaction)).toString('hex')
 }
 
-describe('the examples of BIP143, to the last byte', () => {
-  test('native P2WPKH, and a key that all can see', () => {
+describe('the BIP143 examples, byte for byte', () => {
+  test('native P2WPKH and P2PK', () => {
     const found = signedBy(
       '0100000002fff7f7881a8099afa6940d42d1e7f6362bec38171ea3edf433541db4e4ad969f0000000000eeffffffef51e1b804cc89d182d279655c3aa89e815b1b309fe287d9b2b55d57b90ec68a0100000000ffffffff02202cb206000000001976a9148280b37df378db99f66f85c95a783a76ac7a6d5988ac9093510d000000001976a9143bde42dbee7e4dbe6a21b2d50ce2f0167faa815988ac11000000',
       [
@@ -63,7 +63,7 @@ describe('the examples of BIP143, to the last byte', () => {
   })
 })
 
-describe('coins of every kind of address', () => {
+describe('coins of every address type', () => {
   const key = keyPairOf(bytes('11'.repeat(32)))
   const stranger = keyPairOf(bytes('22'.repeat(32)))
   const coins = addressTypes.map(
@@ -86,7 +86,7 @@ describe('coins of every kind of address', () => {
   })
   const verify = scriptVerifier(curve)
 
-  test('are spent by their key, by the strictest rules', () => {
+  test('can be spent with their key, under the strictest script flags', () => {
     expect(
       verify(
         signed(transaction, coins, () => ({ keys: [key] })),
@@ -97,7 +97,7 @@ describe('coins of every kind of address', () => {
   })
 
   test.each([...addressTypes.entries()])(
-    '%d: those of %s are not spent by another key',
+    '%d: %s coins cannot be spent with another key',
     (inputIndex) => {
       const keyOf = (script: Uint8Array) => ({
         keys: [
@@ -112,7 +112,7 @@ describe('coins of every kind of address', () => {
     },
   )
 
-  test('what no key is known for stays as it is', () => {
+  test('an input without a known key is left unchanged', () => {
     expect(signed(transaction, coins, () => undefined).id).toBe(transaction.id)
   })
 })

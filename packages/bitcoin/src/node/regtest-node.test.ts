@@ -21,7 +21,7 @@ test('the same seed gives the same blocks, another seed gives others', () => {
   expect(other.tip.id).not.toBe(one.tip.id)
 })
 
-test('a branch with more blocks takes over, and the history follows it', () => {
+test('a longer branch causes a reorg, and the history follows it', () => {
   const node = started()
   mine(node, 10)
   const lost = node.tip
@@ -42,7 +42,7 @@ test('a branch with more blocks takes over, and the history follows it', () => {
   expect(node.history.get(coinbase?.id ?? '')).toBeUndefined()
 })
 
-test('blocks are dated by the clock that was set', () => {
+test('block timestamps follow the mock time', () => {
   const node = started()
   node.clock.set(1_900_000_000)
   mine(node, 1)

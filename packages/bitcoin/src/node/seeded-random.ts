@@ -11,7 +11,7 @@ export class SeededRandom {
     this.#seed = seed
   }
 
-  /** How many numbers were drawn. Setting it back draws the same ones again. */
+  /** The count of numbers generated. Resetting it repeats the same numbers. */
   get drawn(): number {
     return this.#drawn
   }

@@ -42,11 +42,11 @@ export class Announcer {
   }
 
   /** The peer has asked for blocks or headers. */
-  noteCatchingUp(): void {
+  markCatchingUp(): void {
     this.#mayLackBlocks = true
   }
 
-  notePong(): void {
+  onPong(): void {
     clearTimeout(this.#awaitedPong)
     this.#awaitedPong = undefined
     this.#scheduleFlush()
@@ -78,7 +78,7 @@ export class Announcer {
 
   #ping(): void {
     this.#mayLackBlocks = false
-    this.#awaitedPong = setTimeout(() => this.notePong(), pongTimeoutMs)
+    this.#awaitedPong = setTimeout(() => this.onPong(), pongTimeoutMs)
     this.#send({ kind: 'ping', nonce: new Uint8Array(nonceBytes).fill(1) })
   }
 

@@ -7,7 +7,7 @@ const missing = missingClients('bcoin')
 
 describe.skipIf(missing !== '')(`bcoin${missing}`, () => {
   test.for(['bcoin', 'this node'])(
-    'blocks and payments go both ways when %s dials',
+    'blocks and payments are relayed both ways when %s dials',
     async (who) => {
       const regtest = await start({})
       const ours = await regtest.faucet(someone, coin)
@@ -38,7 +38,7 @@ describe.skipIf(missing !== '')(`bcoin${missing}`, () => {
   test.for([
     [5, 6],
     [6, 5],
-  ] as const)('%i blocks here and %i there end at the same tip', async ([here, there]) => {
+  ] as const)('chains of %i and %i blocks converge on the same tip', async ([here, there]) => {
     const [regtest, bcoin] = [await start({}), await startBcoin()]
     await regtest.mine(here)
     await bcoin.mine(there)
@@ -48,7 +48,7 @@ describe.skipIf(missing !== '')(`bcoin${missing}`, () => {
   })
 
   test.runIf(process.env.QUORATE_LONG_TESTS)(
-    'takes over 500 blocks, with witnesses before and after it has counted the votes',
+    'syncs 500 blocks, with witnesses before and after SegWit activation',
     async () => {
       const regtest = await start({})
       await regtest.mine(101, await regtest.rpc<string>('getnewaddress'))

@@ -8,7 +8,7 @@ export interface Frame {
 }
 
 const regtestMagic = 0xfabf_b5da
-/** Where the parts of a frame begin. The network's magic number comes first. */
+/** The offsets of a frame's fields. The network's magic number comes first. */
 const offset = { command: 4, length: 16, checksum: 20, payload: 24 } as const
 const maxPayloadBytes = 4_000_000
 

@@ -49,7 +49,7 @@ const request = (count: number): WireMessage => ({
 })
 
 describe('frames', () => {
-  test('are read again wherever the stream is cut', () => {
+  test('are decoded regardless of chunk boundaries', () => {
     const stream = bytesOf(samples)
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 200 }), (size) => {
@@ -64,7 +64,7 @@ describe('frames', () => {
     )
   })
 
-  test('with a changed or cut payload are decoded or rejected, and nothing else', () => {
+  test('with a corrupt or truncated payload are either decoded or rejected', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...samples),
@@ -102,7 +102,7 @@ test.for([
       ),
   ],
   ['does not read', () => greeted(Buffer.concat(Array(300).fill(bytesOf([request(1_000)]))))],
-] as const)('a peer loses its connection, and nobody else does: %s', async ([reason, bytes]) => {
+] as const)('only the offending peer is disconnected: %s', async ([reason, bytes]) => {
   const lines: string[] = []
   const regtest = await start({ seed: 1, log: (line) => lines.push(line) })
   const friend = await start({ seed: 2, connect: [regtest.peerAddress] })
@@ -116,7 +116,7 @@ test.for([
   await eventually(() => regtest.node.tip.id).toBe(block.id)
 })
 
-test('a payment crosses two connections, although its coins were mined in the same moment', async () => {
+test('a payment is relayed over two hops, even if its coins were just mined', async () => {
   const middle = await start()
   const options = { connect: [middle.peerAddress] }
   const [payer, payee] = [
@@ -128,7 +128,7 @@ test('a payment crosses two connections, although its coins were mined in the sa
   await eventually(() => payee.balance(someone)).toBe(coin)
 })
 
-test('JSON-RPC connects nodes, cuts them apart and heals them', async () => {
+test('JSON-RPC connects, disconnects and reconnects nodes', async () => {
   const [one, other] = [await start({ seed: 1 }), await start({ seed: 2 })]
   await one.rpc('addnode', other.peerAddress, 'add')
   await expect(one.rpc('addnode', other.peerAddress, 'add')).rejects.toMatchObject({ code: -23 })

@@ -124,9 +124,9 @@ export class PeerManager {
 
   /** @returns whether there was such a peer */
   disconnect(matches: (peer: Peer) => boolean): boolean {
-    const meant = [...this.#peers].filter(matches)
-    for (const { connection } of meant) connection.close('this node closed the connection')
-    return meant.length > 0
+    const matching = [...this.#peers].filter(matches)
+    for (const { connection } of matching) connection.close('this node closed the connection')
+    return matching.length > 0
   }
 
   async close(): Promise<void> {

@@ -69,7 +69,7 @@ export class WirePeer implements MessageReceiver {
         if (this.#node.machine.pool.size === 0) this.#connection.send({ kind: 'inv', items: [] })
         return this.#announcer.announceTransactions(this.#node.machine.pool.keys())
       case 'pong':
-        return this.#announcer.notePong()
+        return this.#announcer.onPong()
       case 'sendheaders':
         this.#announcer.prefersHeaders = true
         return
@@ -90,7 +90,7 @@ export class WirePeer implements MessageReceiver {
 
   #answer(answers: Iterable<WireMessage>): void {
     for (const answer of answers) {
-      if (answer.kind !== 'tx') this.#announcer.noteCatchingUp()
+      if (answer.kind !== 'tx') this.#announcer.markCatchingUp()
       this.#connection.send(answer)
     }
   }

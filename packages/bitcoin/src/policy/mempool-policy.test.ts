@@ -18,20 +18,20 @@ const scriptHash = payToWitnessProgram({ version: 0, program: new Uint8Array(32)
 const taproot = payToWitnessProgram({ version: 1, program: new Uint8Array(32) })
 const anchor = payToWitnessProgram({ version: 1, program: Uint8Array.of(0x4e, 0x73) })
 
-interface Changes {
+interface Overrides {
   readonly version?: number
   readonly input?: Partial<TransactionInput>
   readonly scripts?: readonly Uint8Array[]
   readonly value?: number
 }
 
-/** A payment that the mempool takes, but for the changes. */
+/** Builds a standard payment, with the given overrides. */
 function payment({
   version = 2,
   input,
   scripts = [keyHash],
   value = 10_000,
-}: Changes): Transaction {
+}: Overrides): Transaction {
   const standard: TransactionInput = {
     previousId: 'ab'.repeat(32),
     previousIndex: 0,
@@ -43,7 +43,7 @@ function payment({
   return new Transaction({ version, inputs: [{ ...standard, ...input }], outputs, lockTime: 0 })
 }
 
-describe('the form of a transaction', () => {
+describe('transaction standardness', () => {
   test.each([
     ['version', { version: 0 }],
     ['version', { version: 4 }],
@@ -54,29 +54,26 @@ describe('the form of a transaction', () => {
     ['scriptpubkey', { scripts: [payToWitnessProgram({ version: 0, program: hash.subarray(1) })] }],
     ['dust', { scripts: [keyHash, keyHash], value: 293 }],
     ['tx-size-small', { scripts: [Uint8Array.of(op.RETURN)] }],
-  ] satisfies [string, Changes][])('%s: %o', (reason, changes) => {
-    expect(checkStandardTransaction(payment(changes))?.core).toBe(reason)
+  ] satisfies [string, Overrides][])('%s: %o', (reason, overrides) => {
+    expect(checkStandardTransaction(payment(overrides))?.core).toBe(reason)
   })
 
   test.each([
     ['a standard payment', {}],
     ['version 3', { version: 3 }],
-    ['one output of dust', { value: 0 }],
+    ['one dust output', { value: 0 }],
     [
-      'much data',
+      'a large OP_RETURN output',
       { scripts: [Buffer.concat([Uint8Array.of(op.RETURN), pushOf(new Uint8Array(60_000))])] },
     ],
-    [
-      'a witness program of the future',
-      { scripts: [payToWitnessProgram({ version: 9, program: hash })] },
-    ],
-  ] satisfies [string, Changes][])('%s is taken', (_, changes) => {
-    expect(checkStandardTransaction(payment(changes))).toBeUndefined()
+    ['a future witness version', { scripts: [payToWitnessProgram({ version: 9, program: hash })] }],
+  ] satisfies [string, Overrides][])('%s is accepted', (_, overrides) => {
+    expect(checkStandardTransaction(payment(overrides))).toBeUndefined()
   })
 })
 
 describe('dust', () => {
-  // The limits that wallets have built in.
+  // The dust thresholds that wallets hard-code.
   test.each([
     ['P2PKH', payToPublicKeyHash(hash), 546],
     ['P2SH', payToScriptHash(hash), 540],
@@ -91,19 +88,20 @@ describe('dust', () => {
   })
 })
 
-describe('how coins are spent', () => {
-  const refuse = (scriptPubKey: Uint8Array, changes: Changes, fee = 10_000) =>
-    checkInputPolicy(payment(changes), [{ value: 20_000, lockingScript: scriptPubKey }], fee)?.core
+describe('input policy', () => {
+  const rejectReason = (scriptPubKey: Uint8Array, overrides: Overrides, fee = 10_000) =>
+    checkInputPolicy(payment(overrides), [{ value: 20_000, lockingScript: scriptPubKey }], fee)
+      ?.core
 
-  test('too low a fee, to the satoshi', () => {
+  test('enforces the minimum relay fee to the satoshi', () => {
     // 82 virtual bytes without a witness: 8.2 satoshis, rounded up.
-    expect(refuse(keyHash, {}, 8)).toBe('min relay fee not met')
-    expect(refuse(keyHash, {}, 9)).toBeUndefined()
+    expect(rejectReason(keyHash, {}, 8)).toBe('min relay fee not met')
+    expect(rejectReason(keyHash, {}, 9)).toBeUndefined()
   })
 
-  test('dust is taken only where no fee is paid, and no fee is too low a fee', () => {
-    expect(refuse(keyHash, { value: 100 })).toBe('dust')
-    expect(refuse(keyHash, { value: 100 }, 0)).toBe('min relay fee not met')
+  test('ephemeral dust requires a zero fee, which is below the minimum relay fee', () => {
+    expect(rejectReason(keyHash, { value: 100 })).toBe('dust')
+    expect(rejectReason(keyHash, { value: 100 }, 0)).toBe('min relay fee not met')
   })
 
   const manyChecks = new Uint8Array(16).fill(op.CHECKSIG)
@@ -125,7 +123,7 @@ describe('how coins are spent', () => {
       taproot,
       { input: { witness: [new Uint8Array(81), hash, new Uint8Array(33).fill(0xc0)] } },
     ],
-  ] satisfies [string, Uint8Array, Changes][])('%s: %o %o', (reason, scriptPubKey, changes) => {
-    expect(refuse(scriptPubKey, changes)).toBe(reason)
+  ] satisfies [string, Uint8Array, Overrides][])('%s: %o %o', (reason, scriptPubKey, overrides) => {
+    expect(rejectReason(scriptPubKey, overrides)).toBe(reason)
   })
 })

@@ -16,7 +16,7 @@ const key = keyPairOf(new Uint8Array(32).fill(1))
 const payTo = outputScript('bech32', key.publicKey)
 const worth = 5_000_000_000
 
-describe('a node says why it does not take a payment, as Bitcoin Core does', () => {
+describe('a node rejects a payment with the same reason as Bitcoin Core', () => {
   const node = new RegtestNode({ seed: 'reasons', time: 1_800_000_000 })
   let coin: { readonly previousId: string; readonly previousIndex: number }
 

@@ -23,7 +23,7 @@ type Identified = { readonly id: unknown; readonly isVersion2: boolean; readonly
 type Result = { readonly value: unknown } | { readonly error: RpcError }
 
 const maxCallsInBatch = 10_000
-/** A batch whose answers take more characters is cut off with an error. */
+/** A batch whose responses are longer than this is cut off with an error. */
 const maxBatchAnswer = 64_000_000
 
 /** Answers JSON-RPC as Bitcoin Core does: versions 1.x and 2.0, single calls and batches. */

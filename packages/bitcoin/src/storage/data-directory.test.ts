@@ -15,7 +15,7 @@ afterEach(() => rmSync(directory, { recursive: true }))
 
 const someone = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'
 
-test('a chain, its coins and its wallets outlive their node', async () => {
+test('the chain, coins and wallets survive a restart', async () => {
   const before = await Regtest.start({ directory, seed: 'kept' })
   await before.faucet(someone, 5_000)
   await before.mine()
@@ -38,7 +38,7 @@ test('a chain, its coins and its wallets outlive their node', async () => {
   await after.stop()
 })
 
-test('after kill -9 the chain opens, with all that was answered', async () => {
+test('after kill -9 the chain reopens with everything that was acknowledged', async () => {
   const program = fileURLToPath(new URL('testing/busy-node.ts', import.meta.url))
   const child = spawn(process.execPath, [...process.execArgv, program, directory], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -55,7 +55,7 @@ test('after kill -9 the chain opens, with all that was answered', async () => {
   await regtest.stop()
 })
 
-test('a snapshot is gone back to on disk as well', async () => {
+test('restoring a snapshot also restores the data directory', async () => {
   const before = await Regtest.start({ directory })
   await before.mine(3)
   const snapshot = before.snapshot()

@@ -6,7 +6,7 @@ import { ChainLog, type ChainLogOptions } from './chain-log.ts'
 /** Clients of Bitcoin Core look for the cookie file in a folder with the name of the chain. */
 const chainFolder = 'regtest'
 
-/** Where a node keeps its chain, its seed and its cookie. One process uses it at a time. */
+/** The directory in which a node keeps its chain, its seed and its cookie. One process uses it at a time. */
 export class DataDirectory {
   readonly path: string
   readonly #lock: DirectoryLock

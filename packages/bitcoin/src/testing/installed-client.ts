@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { createRequire, Module } from 'node:module'
 import { fileURLToPath } from 'node:url'
 
-/** The clients that tests run against the node. They are no dependencies of the project. */
+/** The clients that tests run against the node. They are not dependencies of the project. */
 const folder = fileURLToPath(new URL('../../clients/', import.meta.url))
 
 /** The suffix for a suite's name if a client that it needs is not installed; empty if all are. */
@@ -12,7 +12,7 @@ export function missingClients(...names: readonly string[]): string {
   return `, skipped without ${missing.join(' and ')}: npm ci --prefix packages/bitcoin/clients`
 }
 
-/** A client as it comes from npm, with the types that the test gives it. */
+/** Loads an npm client, with the types that the test declares for it. */
 export function client<Client>(name: string): Client {
   return createRequire(folder)(name) as Client
 }

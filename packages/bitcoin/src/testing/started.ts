@@ -1,7 +1,7 @@
 import { expect, onTestFinished } from 'vitest'
 import { Regtest, type RegtestOptions } from '../regtest.ts'
 
-/** An address that no wallet of a node has. */
+/** An address that belongs to none of the node's wallets. */
 export const someone = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'
 export const coin = 100_000_000
 
@@ -12,12 +12,12 @@ export async function start(options: RegtestOptions = { seed: 1 }): Promise<Regt
   return regtest
 }
 
-/** An expectation that may take a while to come true. */
+/** Polls an expectation until it holds. */
 export function eventually<T>(look: () => T): ReturnType<typeof expect.poll<T>> {
   return expect.poll(look, { timeout: 60_000, interval: 10 })
 }
 
-/** The keys of answers that tests hand on to the next call. */
+/** The response fields that tests pass to the next call. */
 export type Answer = {
   readonly [key in
     | 'hex'
@@ -30,7 +30,7 @@ export type Answer = {
     | 'scriptPubKey']: string
 }
 
-/** A test network whose only wallet has one coin of 50. */
+/** A test network whose only wallet has one coin of 50 BTC. */
 export async function startFunded(): Promise<Regtest> {
   const regtest = await start()
   await regtest.rpc('generate', 1)
@@ -38,7 +38,7 @@ export async function startFunded(): Promise<Regtest> {
   return regtest
 }
 
-/** Makes a wallet, and returns what calls it over HTTP. */
+/** Creates a wallet, and returns a function that calls it over HTTP. */
 export async function newWallet(regtest: Regtest, name: string, isWatchOnly = false) {
   await regtest.rpc('createwallet', name, isWatchOnly)
   const headers = { authorization: `Basic ${btoa(`${regtest.user}:${regtest.password}`)}` }

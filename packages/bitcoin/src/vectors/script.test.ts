@@ -13,7 +13,10 @@ import { scriptOf } from './testing/script-text.ts'
 
 const verify = scriptVerifier(curve)
 
-/** A public key whose private key nobody knows (BIP341): the vectors' taproot outputs are made of it. */
+/**
+ * A public key whose private key nobody knows (BIP341): the vectors' taproot outputs use it as the internal
+ * key.
+ */
 const nobody = Buffer.from(
   '50929b74c1a04954b78b4b6035e97a5e078a5a0f28ec96d547bfee9ace803ac0',
   'hex',
@@ -23,7 +26,7 @@ const nobody = Buffer.from(
 const scriptCases = cases('script_tests.json')?.filter(({ length }) => length >= 4)
 
 describe.skipIf(scriptCases === undefined)(`Bitcoin Core's script tests ${ifPresent}`, () => {
-  test('all have the result that Bitcoin Core has, and the same error', () => {
+  test("all match Bitcoin Core's result and error", () => {
     const disagreements = (scriptCases ?? []).flatMap((line) => {
       const hasWitness = Array.isArray(line[0])
       const [unlocking, locking, flags, expected] = (hasWitness ? line.slice(1) : line) as string[]
@@ -63,13 +66,15 @@ function resultOf(
   return verify(spending, funding.outputs, flagsOf(flags))?.reason ?? 'OK'
 }
 
-/** Clean stacks are only asked for where the rules for P2SH and witnesses hold. */
+/** CLEANSTACK requires the P2SH and WITNESS flags. */
 function flagsOf(text: string): ReadonlySet<ScriptFlag> {
   const flags = new Set(text.split(',') as ScriptFlag[])
   return flags.has('CLEANSTACK') ? flags.add('P2SH').add('WITNESS') : flags
 }
 
-/** `#SCRIPT#` is a tapscript in words, and `#CONTROLBLOCK#` proves that it is the only one of its output. */
+/**
+ * `#SCRIPT#` is a tapscript in text form, and `#CONTROLBLOCK#` proves that it is the only one of its output.
+ */
 function witnessOf(items: readonly string[]): { witness: Uint8Array[]; outputKey: Uint8Array } {
   const witness: Uint8Array[] = []
   let tweaked: TweakedKey | undefined

@@ -20,7 +20,7 @@ type DigestCase = readonly [string, string, number, number, string]
 const digests = cases('sighash.json') as readonly DigestCase[] | undefined
 
 describe.skipIf(digests === undefined)(`Bitcoin Core's signature digests ${ifPresent}`, () => {
-  test('those of before segregated witness are the same', () => {
+  test('pre-SegWit digests match', () => {
     for (const [transaction, script, index, type, expected] of digests ?? []) {
       const found = legacySighash(decodeTransaction(bytes(transaction)), index, bytes(script), type)
       expect(hex(found.toReversed())).toBe(expected)
@@ -55,7 +55,7 @@ interface TaprootVectors {
 const taproot = vectors<TaprootVectors>('bip341_wallet_vectors.json')
 
 describe.skipIf(taproot === undefined)(`the vectors of BIP341 ${ifPresent}`, () => {
-  test.each(taproot?.scriptPubKey ?? [])('an output from its tree of scripts', (vector) => {
+  test.each(taproot?.scriptPubKey ?? [])('derives an output from its script tree', (vector) => {
     const { internalPubkey, scriptTree } = vector.given
     const root = scriptTree === null ? undefined : rootOf(scriptTree)
     const tweak = taprootTweak(bytes(internalPubkey), root)
@@ -65,24 +65,27 @@ describe.skipIf(taproot === undefined)(`the vectors of BIP341 ${ifPresent}`, () 
     expect(`5120${hex(key)}`).toBe(vector.expected.scriptPubKey)
   })
 
-  test.each(taproot?.keyPathSpending ?? [])('the digests of key spends', ({ given, ...vector }) => {
-    const transaction = decodeTransaction(bytes(given.rawUnsignedTx))
-    const spent = given.utxosSpent.map(({ scriptPubKey, amountSats }) => ({
-      lockingScript: bytes(scriptPubKey),
-      value: amountSats,
-    }))
-    const shared = new SharedHashes(transaction, spent)
-    const byKey = { annex: undefined, leaf: undefined }
-    for (const { given, intermediary } of vector.inputSpending) {
-      const coin = spent[given.txinIndex] as (typeof spent)[number]
-      const { txinIndex, hashType } = given
-      const digest = taprootSighash(transaction, txinIndex, coin, hashType, byKey, shared)
-      expect(hex(digest)).toBe(intermediary.sigHash)
-      const root = given.merkleRoot === null ? undefined : bytes(given.merkleRoot)
-      const key = taprootPrivateKey(bytes(given.internalPrivkey), root)
-      expect(hex(key)).toBe(intermediary.tweakedPrivkey)
-    }
-  })
+  test.each(taproot?.keyPathSpending ?? [])(
+    'computes the digests of key-path spends',
+    ({ given, ...vector }) => {
+      const transaction = decodeTransaction(bytes(given.rawUnsignedTx))
+      const spent = given.utxosSpent.map(({ scriptPubKey, amountSats }) => ({
+        lockingScript: bytes(scriptPubKey),
+        value: amountSats,
+      }))
+      const shared = new SharedHashes(transaction, spent)
+      const byKey = { annex: undefined, leaf: undefined }
+      for (const { given, intermediary } of vector.inputSpending) {
+        const coin = spent[given.txinIndex] as (typeof spent)[number]
+        const { txinIndex, hashType } = given
+        const digest = taprootSighash(transaction, txinIndex, coin, hashType, byKey, shared)
+        expect(hex(digest)).toBe(intermediary.sigHash)
+        const root = given.merkleRoot === null ? undefined : bytes(given.merkleRoot)
+        const key = taprootPrivateKey(bytes(given.internalPrivkey), root)
+        expect(hex(key)).toBe(intermediary.tweakedPrivkey)
+      }
+    },
+  )
 })
 
 function rootOf(tree: Tree): Uint8Array {

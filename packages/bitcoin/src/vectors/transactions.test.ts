@@ -14,7 +14,7 @@ import { curve } from '../keys/curve.ts'
 import { cases, ifPresent } from './testing/reference-vectors.ts'
 import { scriptOf } from './testing/script-text.ts'
 
-/** Each transaction is tried under many flags, which ask for the same signatures again. */
+/** Each transaction is verified under many flag sets, which check the same signatures repeatedly. */
 const answers = new Map<string, boolean>()
 const verify = scriptVerifier({
   ...curve,
@@ -40,12 +40,12 @@ describe.skipIf(valid === undefined)(`Bitcoin Core's valid transactions ${ifPres
     const flags = new Set([...allFlags].filter((flag) => !left.has(flag)))
     expect(checkTransactionAlone(transaction)).toBeUndefined()
     expect(isAccepted(transaction, coins, withoutDependents(flags))).toBe(true)
-    // What is valid under all rules is valid under fewer.
+    // A transaction that is valid under all flags stays valid under fewer.
     for (const flag of flags) {
       const fewer = new Set([...flags].filter((each) => each !== flag))
       expect(isAccepted(transaction, coins, withoutDependents(fewer)), `without ${flag}`).toBe(true)
     }
-    // The flags that are left out are those that it breaks.
+    // The excluded flags are the ones that the transaction violates.
     for (const flag of left) {
       const more = withDependences(new Set([...flags, flag]))
       expect(isAccepted(transaction, coins, more), `with ${flag}`).toBe(false)
@@ -88,7 +88,7 @@ function flagsOf(text: string): Set<ScriptFlag> {
   return new Set(text === 'NONE' || text === '' ? [] : (text.split(',') as ScriptFlag[]))
 }
 
-/** Witnesses are only known where P2SH is, and clean stacks only asked for where witnesses are known. */
+/** WITNESS requires P2SH, and CLEANSTACK requires WITNESS. */
 function withDependences(flags: Set<ScriptFlag>): Set<ScriptFlag> {
   if (flags.has('CLEANSTACK')) flags.add('WITNESS')
   return flags.has('WITNESS') ? flags.add('P2SH') : flags

@@ -36,7 +36,7 @@ describe.skipIf(realHeaders === undefined)(`real headers ${ifPresent}`, () => {
   const headers = realHeaders ?? none
   const from = 822_528
 
-  test('obey every rule, wherever they begin', () => {
+  test('are valid from any starting height', () => {
     expect(verify(headers, { from })).toMatchObject({
       total: 4_033,
       verified: 4_033,
@@ -48,7 +48,7 @@ describe.skipIf(realHeaders === undefined)(`real headers ${ifPresent}`, () => {
   })
 
   test.for(process.env.QUORATE_LONG_TESTS ? [0, 1, 4] : [4])(
-    'break a rule at their own height, whichever bit of header %i is changed',
+    'fail at the right height if any bit of header %i is flipped',
     (index) => {
       const few = headers.subarray(0, 5 * headerBytes)
       for (let bit = 0; bit < 8 * headerBytes; bit += 1) {
@@ -59,7 +59,7 @@ describe.skipIf(realHeaders === undefined)(`real headers ${ifPresent}`, () => {
     },
   )
 
-  test('are the same as text, in one line or in many', () => {
+  test('give the same result as text, on one line or many', () => {
     const few = headers.subarray(0, 20 * headerBytes)
     const digits = toHex(few)
     const lines = digits.match(/.{160}/g)?.join('\r\n') as string
@@ -80,11 +80,11 @@ describe.skipIf(realBlock === undefined)(`a real block ${ifPresent}`, () => {
   const bytes = realBlock ?? none
   const options = { from: 830_000 }
 
-  test('obeys every rule, and states its own height', () => {
+  test('is valid, and states its height', () => {
     expect(verify(bytes)).toMatchObject({ from: 830_000, verified: 1, broken: undefined })
   })
 
-  test('breaks the right rule, whichever bit is changed', () => {
+  test('fails the expected rule if any bit is flipped', () => {
     const inHeader = ['proof-of-work', 'target-range']
     const inBody = [
       'merkle-root',
@@ -109,7 +109,7 @@ describe.skipIf(realBlock === undefined)(`a real block ${ifPresent}`, () => {
 
 describe.skipIf(firstBlocks === undefined)(`the first blocks ${ifUnpacked}`, () => {
   const bytes = firstBlocks ?? none
-  /** Where each block begins, after its magic and its size. */
+  /** The offset of each block, after its magic and its size. */
   const indexes: number[] = []
   for (let at = 0; at < bytes.length; at += 8 + Buffer.from(bytes).readUInt32LE(at + 4)) {
     indexes.push(at + 8)
@@ -128,7 +128,7 @@ describe.skipIf(firstBlocks === undefined)(`the first blocks ${ifUnpacked}`, () 
     expect(report.money?.satoshis).toBe(50e8 * indexes.length)
   })
 
-  test('break the right rule, whichever bit is changed', () => {
+  test('fail the expected rule if any bit is flipped', () => {
     fc.assert(
       fc.property(fc.integer({ min: 32, max: 8 * bytes.length - 1 }), (bit) => {
         const block = indexes.findLastIndex((at) => at - 8 <= bit >> 3)
@@ -149,7 +149,7 @@ describe.skipIf(firstBlocks === undefined)(`the first blocks ${ifUnpacked}`, () 
     )
   })
 
-  test('may come in any order, and with others beside them', () => {
+  test('may come in any order, mixed with other blocks', () => {
     const [first, second, third, other] = [1, 2, 3, 200].map(blockAt) as [
       Uint8Array,
       Uint8Array,
@@ -165,20 +165,20 @@ describe.skipIf(firstBlocks === undefined)(`the first blocks ${ifUnpacked}`, () 
     })
   })
 
-  test('are read through the mask of Bitcoin Core', () => {
+  test("are read through Bitcoin Core's XOR obfuscation", () => {
     const key = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 255)
     expect(withoutMask(withoutMask(bytes, key), key)).toEqual(bytes)
     expect(withoutMask(bytes, new Uint8Array(8))).toBe(bytes)
   })
 
-  test('belong to one network, and begin where they begin', () => {
+  test('must match the given network and starting height', () => {
     expect(() => verify(bytes, { chain: testnet3 })).toThrow('it belongs to mainnet, not testnet3')
     expect(() => verify(bytes, { from: 2 })).toThrow('it begins with block 1 of mainnet, not with')
   })
 })
 
 test.each(chains.map((chain) => [chain.name, chain] as const))(
-  '%s is known by its first block',
+  '%s is detected from its first block',
   (_, chain) => {
     const { genesis } = chain
     const report = verify(Buffer.from(toHex(encodeBlock(genesis))))
@@ -186,7 +186,7 @@ test.each(chains.map((chain) => [chain.name, chain] as const))(
   },
 )
 
-test('what is no chain is refused', () => {
+test('input that is not a chain is rejected', () => {
   for (const text of ['', 'abc', 'abcd', 'x'.repeat(800), '00'.repeat(79)]) {
     expect(() => chainDataOf(Buffer.from(text)), text).toThrow(NoChainError)
   }

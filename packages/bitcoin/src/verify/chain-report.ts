@@ -29,7 +29,7 @@ export interface BrokenRule {
   /** The height of the invalid block; undefined if it is not on the chain and does not state its height. */
   readonly height: number | undefined
   readonly rule: string
-  /** What the rule says. */
+  /** The description of the rule. */
   readonly states: string
   /** A description of the violation. */
   readonly message: string

@@ -10,7 +10,7 @@ export interface StoredBlock {
 const frameBytes = 8
 const obfuscationBytes = 8
 
-/** Where a file's framing is corrupt. */
+/** The location of corrupt framing in a file. */
 export interface BrokenFrame {
   /** How many blocks come before it. */
   readonly place: number

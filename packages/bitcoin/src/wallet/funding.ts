@@ -27,7 +27,7 @@ export interface WalletCoin extends UnspentOutput {
   readonly untrusted: boolean
 }
 
-/** What coin selection needs of a wallet. */
+/** The wallet interface that coin selection needs. */
 interface FundingSource {
   readonly node: RegtestNode
   readonly keys: WalletKeys

@@ -60,7 +60,7 @@ const accounts = {
 } as const
 const testCoins = 1
 
-/** The descriptors of one wallet, the scripts that it has taken from them, and its labels. */
+/** The descriptors of one wallet, the scripts that it has derived from them, and its labels. */
 export class WalletKeys {
   /** By their script hashes, the oldest first. */
   readonly scripts = new Map<string, OwnScript>()

@@ -26,7 +26,7 @@ async function call(url: string, user: string, method: string): Promise<unknown>
   return ((await response.json()) as { readonly result: unknown }).result
 }
 
-test('a node prints its address, answers there, and stops on request', async () => {
+test('a node prints its address, serves requests there, and stops on request', async () => {
   const { node, addresses } = await startNode('--user', 'alice', '--password', 'secret')
   const url = addresses['JSON-RPC'] as string
   expect(await call(url, 'alice:secret', 'getblockcount')).toBe(0)
@@ -47,7 +47,7 @@ test('a second node connects to the first, and prints its addresses as JSON', as
     .toBe(3)
 })
 
-test.for(['--port', '--peer-port'])('a %s that is taken is named', async (flag) => {
+test.for(['--port', '--peer-port'])('reports a %s that is already in use', async (flag) => {
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as { readonly port: number }
@@ -59,7 +59,7 @@ test.for(['--port', '--peer-port'])('a %s that is taken is named', async (flag) 
   })
 })
 
-test('what is no command is refused', async () => {
+test('an unknown command is rejected', async () => {
   const { exitCode, stderr } = await quorate('bitcoin', 'verfy', 'headers.bin')
   expect(exitCode).toBe(2)
   expect(stderr).toMatch(/^quorate: .*\n$/)

@@ -14,14 +14,14 @@ const verify = (...words: string[]) => quorate('bitcoin', 'verify', ...words)
 const hexadecimal = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex')
 
 describe('quorate bitcoin verify', () => {
-  test('says which chain it is, and that every rule holds', async () => {
+  test('identifies the chain, and reports that it is valid', async () => {
     const path = file(encodeBlock(mainnet.genesis))
     const { exitCode, stdout, stderr } = await verify(path)
     expect([exitCode, stderr]).toEqual([0, ''])
     expect(stdout).toContain(`${path}  1 block of mainnet, height 0\n✓ every rule holds\n`)
   })
 
-  test('names the first rule that is broken, and its height', async () => {
+  test('reports the first rule violation and its height', async () => {
     const header = encodeHeader(regtest.genesis.header)
     header[70] = 0
     const path = file(hexadecimal(header), 'header.txt')
@@ -31,7 +31,7 @@ describe('quorate bitcoin verify', () => {
     expect(stdout).toContain('in Core   high-hash\n')
   })
 
-  test('--json has the same for programs', async () => {
+  test('--json prints the same result as JSON', async () => {
     const path = file(`${hexadecimal(encodeBlock(regtest.genesis))}\n`)
     expect(await quorateJson('bitcoin', 'verify', path, '--scripts')).toMatchObject({
       schema: 'quorate.bitcoin-verify/1',

@@ -23,7 +23,7 @@ type InjectedFault = {
   readonly text: string
 }
 
-/** What happened in a run, apart from its history. */
+/** The outcome of a run, apart from its history. */
 export interface ChaosResult {
   readonly faults: InjectedFault[]
   /** The requests of the clients that use all nodes. */
@@ -153,7 +153,7 @@ class ChaosRun {
           text,
         }
         this.#result.faults.push(fault)
-        this.#workload.noteFault(kind, text)
+        this.#workload.recordFault(kind, text)
         this.#options.onFault(fault)
       },
       last: async () => {

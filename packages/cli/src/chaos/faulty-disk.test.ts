@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { temporaryFolder } from '../testing/command.ts'
 import { FaultyDisk } from './faulty-disk.ts'
 
-test('a write reaches its file when it is synced; not on a full disk, and only in part when torn', async () => {
+test('a write reaches its file on sync, fails on a full disk, and is partial when torn', async () => {
   const path = join(temporaryFolder(), 'log')
   const content = () => readFileSync(path, 'utf8')
   const atPowerCuts: string[] = []

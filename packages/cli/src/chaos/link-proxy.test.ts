@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { LinkProxy } from './link-proxy.ts'
 
-test('a cut link carries nothing, and a healed one carries new connections', async () => {
+test('a cut link forwards nothing, and a healed link accepts new connections', async () => {
   const echo = createServer((socket) => socket.on('error', () => {}).pipe(socket))
   await once(echo.listen(0, '127.0.0.1'), 'listening')
   const proxy = await LinkProxy.to((echo.address() as AddressInfo).port)

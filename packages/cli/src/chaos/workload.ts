@@ -3,14 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type Client, RefusedError, UnknownOutcomeError } from '@quorate/cluster'
 import type { Random } from '@quorate/core/model'
 
-/** How the requests of some clients ended. */
+/** The outcomes of the requests of a group of clients. */
 export interface RequestCounts {
   done: number
   refused: number
   unknown: number
 }
 
-/** How a client behaves. */
+/** The behaviour of a client. */
 export interface ClientProfile {
   readonly readShare: number
   readonly maxThinkMs: number
@@ -27,7 +27,7 @@ const keys = ['a', 'b', 'c']
 /** Jepsen's completion types. */
 const eventTypes = { done: 'ok', refused: 'fail', unknown: 'info' } as const
 
-/** What the clients do, written as a history that `quorate linearizable` reads. */
+/** The clients' operations, recorded as a history that `quorate linearizable` reads. */
 export class Workload {
   /** Keys that were written once and acknowledged. Each holds its own name. */
   readonly acknowledged: string[] = []
@@ -46,7 +46,7 @@ export class Workload {
     this.#isOver = true
   }
 
-  noteFault(kind: string, text: string): void {
+  recordFault(kind: string, text: string): void {
     this.#record({ process: 'nemesis', type: 'info', f: kind, value: text })
   }
 

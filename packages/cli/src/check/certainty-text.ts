@@ -1,7 +1,7 @@
 import { formatInteger, formatNumber, pluralize } from '@quorate/core/experiments'
 import type { Certainty } from '@quorate/core/model-checker'
 
-/** How certain a search is, in words; undefined if it is exact. */
+/** Describes the certainty of a search; undefined if it is exact. */
 export function certaintyText(certainty: Certainty): string | undefined {
   switch (certainty.kind) {
     case 'exact':

@@ -13,7 +13,7 @@ import type { CheckReport } from './check-report.ts'
 
 /** A violation that an exploration found: its file, and its picture. */
 export interface FoundCounterexample {
-  /** What `quorate replay` opens. */
+  /** The file content for `quorate replay`. */
   readonly text: string
   readonly diagram: MessageDiagram
 }

@@ -39,7 +39,7 @@ export interface CheckedWorldReport {
   readonly complete: boolean
   /** Set for a large world that was only sampled. Beside other worlds, only a violation in it counts. */
   readonly sampled?: true
-  /** How certain it is that no state was taken for another one. */
+  /** The confidence that no two states collided. */
   readonly certainty: Certainty
   /** The number of states that others have published for the same model. */
   readonly expectedStates?: number
@@ -75,7 +75,7 @@ interface CounterexampleReport {
   readonly cycle?: readonly Step[]
 }
 
-/** What `quorate check --json` prints: the sums over all worlds, and each of them. */
+/** The output of `quorate check --json`: totals over all worlds, and the result for each. */
 export interface CheckReport
   extends Pick<
     CheckedWorldReport,
@@ -95,7 +95,7 @@ export interface CheckReport
   readonly search: string
   readonly worlds: readonly CheckedWorldReport[]
   readonly skipped: readonly SkippedWorld[]
-  /** For the verdict `held`: what it says nothing about, in words. */
+  /** For the verdict `held`: descriptions of what it does not cover. */
   readonly leftOut?: readonly string[]
 }
 
@@ -167,7 +167,7 @@ function faultsOf(
   return []
 }
 
-/** What keeps the search from proving that the world holds. */
+/** The reasons why the search does not prove that the world holds. */
 function reservations({ result, liveness, interrupted }: Searched): Reason[] {
   const { verdict, bounds, certainty, uniqueStates, endedBy } = result
   if (interrupted) {

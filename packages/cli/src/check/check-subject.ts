@@ -27,7 +27,7 @@ export interface CheckedWorld {
    * model does not.
    */
   readonly limits?: SearchLimits
-  /** What must be reached eventually; undefined if liveness is not checked. */
+  /** The goal that must eventually be reached; undefined if liveness is not checked. */
   readonly goal?: Goal
   /** Whether the user asked for liveness, rather than the world's own declaration. */
   readonly asked?: boolean
@@ -37,7 +37,7 @@ export interface CheckedWorld {
   readonly expectedStates?: number
 }
 
-/** What is checked: a protocol, or one with a planted bug, in its small worlds. */
+/** The subject of a check: a protocol, or one with a planted bug, in its small worlds. */
 export interface CheckSubject {
   /** As it is typed. */
   readonly name: string
@@ -145,7 +145,7 @@ function worldsOf(
       `${variant.protocol.title} has no default world: describe one with flags such as --nodes 3 --timeouts 1`,
     )
   }
-  // What the flags do not say is taken from the protocol's first world, its smallest.
+  // Settings that the flags omit come from the protocol's first world, which is its smallest.
   const [smallest] = own
   const plain = { name: 'as asked', nodes: variant.protocol.defaultNodes }
   return [

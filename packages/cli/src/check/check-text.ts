@@ -116,7 +116,7 @@ function orbitsText(group: number): string {
   return `each stands for up to ${formatInteger(group)} symmetric states`
 }
 
-/** What the liveness result assumes; printed once for all worlds. */
+/** The assumptions of the liveness result; printed once for all worlds. */
 function assumptionLines({ worlds }: CheckReport, columns: number): string[] {
   const liveness = worlds.find((world) => world.liveness)?.liveness
   return liveness ? wrapped(`${liveness.property} assumes: ${liveness.assumption}`, columns) : []

@@ -7,7 +7,7 @@ import { ThreadSearch } from './thread-search.ts'
 
 await loadInheritedProtocols()
 
-/** What a thread is given when it joins a search. */
+/** The data that a thread receives when it joins a search. */
 export interface ThreadTask {
   readonly thread: number
   readonly subject: ExploredSubject

@@ -23,14 +23,19 @@ const subjects: [string, ExploredSubject][] = [
   ['a reference model, with its history', { protocol: 'paxos-register', world: { clients: 2 } }],
 ]
 
-describe('a search in threads', () => {
-  test.for(subjects)('%s: as many states as in one', async ([, subject]) => {
-    const { verdict, complete, uniqueStates, generatedStates } = explore(optionsOfSubject(subject))
-    // The table is so small that it has to grow many times.
-    const found = await exploreInThreads(subject, { threads: 2, initialSlots: 512 })
-    expect(found).toMatchObject({ verdict, complete, uniqueStates, generatedStates })
-    expect(found.certainty.kind).toBe('hashed')
-  })
+describe('a multi-threaded search', () => {
+  test.for(subjects)(
+    '%s: finds as many states as a single-threaded search',
+    async ([, subject]) => {
+      const { verdict, complete, uniqueStates, generatedStates } = explore(
+        optionsOfSubject(subject),
+      )
+      // The table is so small that it has to grow many times.
+      const found = await exploreInThreads(subject, { threads: 2, initialSlots: 512 })
+      expect(found).toMatchObject({ verdict, complete, uniqueStates, generatedStates })
+      expect(found.certainty.kind).toBe('hashed')
+    },
+  )
 
   test('also works with one thread', async () => {
     const subject = { protocol: 'raft', world: election }
@@ -40,7 +45,7 @@ describe('a search in threads', () => {
   })
 
   test.for([1_000, 100_000])(
-    'counts the same if it is alone up to %i states',
+    'finds the same count if it runs single-threaded for the first %i states',
     async (aloneStates) => {
       const subject = { protocol: 'paxos-register', world: { clients: 2 } }
       const found = await exploreInThreads(subject, { threads: 2, aloneStates, initialSlots: 512 })
@@ -59,7 +64,7 @@ describe('a search in threads', () => {
     expect(violation?.path.length).toBeGreaterThanOrEqual(10)
   })
 
-  test('ends inconclusive where the table may not grow, or the states are bounded', async () => {
+  test('is inconclusive if the table cannot grow or the state limit is reached', async () => {
     const subject = { protocol: 'raft', world: election }
     const full = await exploreInThreads(subject, {
       threads: 2,
@@ -76,7 +81,7 @@ describe('a search in threads', () => {
     expect(uniqueStates).toBeGreaterThanOrEqual(300)
   })
 
-  test('can be ended early, with what was seen so far', async () => {
+  test('can be stopped early, with partial results', async () => {
     const stop = new AbortController()
     const endless = { name: 'elections', nodes: 5, bounds: { timeouts: { election: 4 } } }
     const found = await exploreInThreads(

@@ -39,7 +39,7 @@ const defaultMaxBytes = 2 ** 32
 /** Room for two thousand million slots: more than any search here needs. */
 const maxTableBytes = 2 ** 34
 const progressMs = 200
-/** This thread attends to signals and timers after so much searching. */
+/** This thread handles signals and timers after searching for this long. */
 const sliceMs = 20
 /** The other threads are started at this share of `aloneStates`, since loading takes them a while. */
 const startShare = 0.1

@@ -97,7 +97,7 @@ function unusedCommands(protocol: Protocol, explored: readonly ExploredWorld[]):
     (kind) => !used.some((one) => kindOf(one) === kind),
   )
   if (!requests.read || shape !== 'log' || unused.includes('read')) return unused
-  // Reads and lease reads need not be kinds of their own.
+  // Reads and lease reads need not be separate kinds.
   const checked = explored.filter(({ world }) => world.options.application !== undefined)
   if (checked.length === 0) return [...unused, 'read']
   const hasClock = checked.some(({ world }) => world.options.clock === 'global')

@@ -18,7 +18,7 @@ export interface SearchFlags {
   readonly reduction?: string
 }
 
-/** How a world is searched, with defaults filled in. */
+/** The search settings for a world, with defaults filled in. */
 export interface SearchChoice {
   readonly name: SearchName
   /** For a depth-first search. */

@@ -41,7 +41,7 @@ export async function searchWorld(
 ): Promise<Searched> {
   const { options, name } = world
   if (world.sampled)
-    return plainly(
+    return plainSearch(
       asUsage(() => sampleWorld(options)),
       name,
     )
@@ -52,14 +52,14 @@ export async function searchWorld(
       return depthFirst(subject, world, choice)
     case 'bitstate': {
       const bytes = choice.memoryBytes ?? defaultBitstateBytes
-      return plainly(
+      return plainSearch(
         asUsage(() => bitstate(options, { bytes })),
         name,
       )
     }
     case 'guided': {
       const { seed, steps } = choice
-      return plainly(
+      return plainSearch(
         asUsage(() => new Guided(options, { seed, steps })),
         name,
       )
@@ -89,7 +89,7 @@ async function breadthFirst(world: CheckedWorld, choice: SearchChoice): Promise<
   }
 }
 
-async function plainly(search: Search, name: string): Promise<Searched> {
+async function plainSearch(search: Search, name: string): Promise<Searched> {
   const ended = await runSearch(search, name)
   return { ...ended, result: search.result(), liveness: undefined }
 }
@@ -107,7 +107,7 @@ async function depthFirst(
   const search = asUsage(() => new DepthFirst(world.options))
   // Only the table that threads share keeps within a limit of memory.
   const isAlone = threads === 1 && memoryBytes === undefined
-  return isAlone ? plainly(search, world.name) : inThreads(subject, world, choice)
+  return isAlone ? plainSearch(search, world.name) : inThreads(subject, world, choice)
 }
 
 async function inThreads(

@@ -1,4 +1,4 @@
-/** Offsets in the shared block `control`. Behind them, each thread has `perThread` numbers of its own. */
+/** Offsets in the shared block `control`. They are followed by `perThread` numbers for each thread. */
 const words = {
   lock: 0,
   stopped: 1,
@@ -17,7 +17,7 @@ const headWords = 16
 const perThread = 4
 /** The size of `offers`, which holds the paths to states that are handed over. */
 const offerWords = 1 << 18
-/** A waiting thread checks again after this time, even if nobody woke it. */
+/** A waiting thread checks again after this time, even if it was not woken. */
 const waitMs = 50
 
 /** Work that pauses after each wait, so that the main thread can attend to signals and errors. */

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { SharedWork } from './shared-work.ts'
 import { ThreadSearch } from './thread-search.ts'
 
-test('no state is lost where the path to it is too long to be offered', () => {
+test('no state is lost if its path is too long to share with another thread', () => {
   const memory = { ...SharedWork.create(2, 512, 4096, 2 ** 20), offers: new SharedArrayBuffer(4) }
   // A second thread that has nothing to do.
   new SharedWork(memory).join()

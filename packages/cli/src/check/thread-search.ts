@@ -23,7 +23,7 @@ export class ThreadSearch {
   readonly #search: DepthFirst<AnyNode>
   readonly #depthLimit: number
   readonly #stateLimit: number
-  /** Paths that were too long to be offered. This thread goes on from them itself. */
+  /** Paths that were too long to be offered. This thread continues from them itself. */
   readonly #kept: Int32Array[] = []
   #reported = 0
 

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
 
-test('one authority signs for the named hosts, and a set is never overwritten', async () => {
+test('one CA signs for the given hosts, and existing files are never overwritten', async () => {
   const folder = temporaryFolder()
   const { files } = await quorateJson('certificates', folder, '--host', '10.0.0.1, DB.example')
   const read = (path: string) => new X509Certificate(readFileSync(path))

@@ -5,7 +5,7 @@ const chaos = (words: string) =>
   quorateJson('chaos', ...words.split(' '), '--data', temporaryFolder())
 const long = test.runIf(process.env.QUORATE_LONG_TESTS)
 
-test('Raft keeps what it acknowledged through a torn write and the death of all nodes', async () => {
+test('Raft keeps acknowledged writes through a torn write and a crash of all nodes', async () => {
   const { verdict, faults, requests } = await chaos('--faults kill-all,torn-write --rounds 2')
   expect(verdict).toBe('held')
   expect(faults).toHaveLength(2)

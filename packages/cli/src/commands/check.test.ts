@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { quorate, quorateIn, quorateJson, start, temporaryFolder } from '../testing/command.ts'
 
 describe('quorate check', () => {
-  test('explores the worlds of a protocol, and says how much there was to see', async () => {
+  test('explores the worlds of a protocol, and reports their sizes', async () => {
     const document = await quorateJson('check', 'ben-or')
     expect(Object.keys(document)[0]).toBe('schema')
     expect(document).toMatchObject({
@@ -27,7 +27,7 @@ describe('quorate check', () => {
     }
   })
 
-  test('explores a world of one’s own, made by flags', async () => {
+  test('explores a custom world defined by flags', async () => {
     const { exitCode, stdout, stderr } = await quorate('check', 'raft', '--timeouts', 'election=1')
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' })
     expect(stdout).toContain('✓ held: every interleaving')
@@ -35,7 +35,7 @@ describe('quorate check', () => {
     expect(stdout).toContain('667 states in up to 11 events')
   })
 
-  test('says what a verdict of held leaves out', async () => {
+  test('reports what a verdict of held does not cover', async () => {
     const flags = ['check', 'raft', '--timeouts', 'election=1', '--write', 'a@0']
     const { stdout } = await quorate(...flags)
     expect(stdout).toContain(
@@ -57,7 +57,7 @@ describe('quorate check', () => {
     expect(leftOut).toContainEqual(expect.stringMatching(/^messages: .*installSnapshot/))
   })
 
-  test('explores any command of the protocol’s schema, and refuses a wrong one by its field', async () => {
+  test('accepts any command in the protocol’s schema, and names the bad field of an invalid one', async () => {
     const flags = ['check', 'raft', '--nodes', '2', '--timeouts', 'election=1', '--command']
     const { verdict, leftOut } = await quorateJson(...flags, '{kind: transfer, to: 1}@0')
     expect(verdict).toBe('held')
@@ -96,7 +96,7 @@ describe('quorate check', () => {
   test.each([
     ['skipped', 2, "{ name: 'stale', nodes: 2, opening: [{ deliver: [0, 1] }] }"],
     ['sampled', 3, "{ name: 'big', nodes: 3, commands: [{ propose: 'a' }], large: true }"],
-  ])('does not say held if every world is %s', async (_, expected, world) => {
+  ])('does not report held if every world is %s', async (_, expected, world) => {
     const folder = temporaryFolder()
     await quorateIn(folder, 'new', 'edited')
     const file = join(folder, 'edited.ts')
@@ -107,7 +107,7 @@ describe('quorate check', () => {
     expect(stdout).not.toContain('held')
   })
 
-  test('shows a shortest way to a violation, and ends with 1', async () => {
+  test('shows a shortest path to a violation, and exits with code 1', async () => {
     const bug = ['check', 'raft+two-votes-in-a-term', '--timeouts', 'election=2']
     const { exitCode, stdout } = await quorate(...bug)
     expect(exitCode).toBe(1)
@@ -124,7 +124,7 @@ describe('quorate check', () => {
     )
   })
 
-  test('is inconclusive if a bound ends the search before all was seen', async () => {
+  test('is inconclusive if a bound stops the search early', async () => {
     const cut = await quorateJson('check', 'raft', '--timeouts', 'election=1', '--depth', '5')
     expect(cut).toMatchObject({ verdict: 'inconclusive', complete: false, depth: 5 })
     expect(cut.because).toContain('(limit: 5 events in a row)')
@@ -145,7 +145,7 @@ describe('quorate check', () => {
     [['single-copy-register'], 93],
     [['two-phase-commit', '--param', 'managers=3'], 288],
     [['two-phase-commit', '--param', 'managers=5'], 8_832],
-  ] as const)('%s: as many states as others have counted', async ([model, states]) => {
+  ] as const)('%s: the state count matches the published one', async ([model, states]) => {
     const document = await quorateJson('check', '--model', ...model)
     expect(document).toMatchObject({ verdict: 'held', complete: true, uniqueStates: states })
     expect(document.worlds[0].expectedStates).toBe(states)
@@ -172,14 +172,14 @@ describe('quorate check', () => {
     expect(document.worlds[0].symmetry).toEqual({ group: 120 })
   })
 
-  test('searches depth first in threads, and sees as many states', async () => {
+  test('a multi-threaded depth-first search finds the same number of states', async () => {
     const election = ['check', 'raft', '--timeouts', 'election=1', '--search', 'depth-first']
     const document = await quorateJson(...election, '--threads', '2')
     expect(document).toMatchObject({ verdict: 'held', complete: true, uniqueStates: 667 })
     expect(document.worlds[0].certainty).toMatchObject({ kind: 'hashed', bits: 64 })
   })
 
-  test('says so if a search proves nothing', async () => {
+  test('reports when a search proves nothing', async () => {
     for (const search of ['bitstate', 'guided']) {
       const args = ['check', 'raft', '--timeouts', 'election=1', '--search', search]
       const { exitCode, stdout } = await quorate(...args)
@@ -211,7 +211,7 @@ describe('quorate check', () => {
     expect(document.properties).toContainEqual(undecided)
   })
 
-  test('shows an unreachable goal as steps to a cycle and the cycle, which quorate replay draws', async () => {
+  test('shows an unreachable goal as a path and a cycle, which quorate replay draws', async () => {
     const file = join(temporaryFolder(), 'lasso.json')
     const { exitCode, stdout } = await quorate('check', 'raft+never-steps-back', '--trace', file)
     expect(exitCode).toBe(1)
@@ -241,7 +241,7 @@ describe('quorate check', () => {
     expect(readdirSync(folder)).toEqual([])
   })
 
-  test('writes what breaks a property for quorate replay, and as pictures', async () => {
+  test('writes a counterexample for quorate replay, and as pictures', async () => {
     const folder = temporaryFolder()
     const files = ['trace.json', 'steps.svg', 'steps.html'].map((name) => join(folder, name))
     const [trace = '', svg = '', html = ''] = files
@@ -254,8 +254,8 @@ describe('quorate check', () => {
     expect(readFileSync(html, 'utf8')).toContain('how election safety breaks')
   })
 
-  test('Ctrl-C ends it with what is known so far', async () => {
-    // A world without end. Its trace file shows that the search has begun.
+  test('Ctrl-C stops it with partial results', async () => {
+    // An unbounded world. Its trace file shows that the search has begun.
     const folder = temporaryFolder()
     const watcher = watch(folder)
     const endless = ['check', 'paxos', '--world', 'two proposers', '--timeouts', 'any']

@@ -5,7 +5,7 @@ import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
 
 const small = ['--nodes', '4', '--network', 'lan', '--clients', '4,16']
 
-test('quorate compare shows one column a protocol, and writes a page that stands by itself', async () => {
+test('quorate compare shows one column per protocol, and writes a self-contained page', async () => {
   const file = join(temporaryFolder(), 'comparison.html')
   const { exitCode, stdout } = await quorate(
     'compare',
@@ -53,7 +53,7 @@ test.each([
   expect(stderr.trimEnd()).not.toContain('\n')
 })
 
-test('what is refused leaves no page behind', async () => {
+test('a rejected command writes no page', async () => {
   const file = join(temporaryFolder(), 'comparison.html')
   await quorate('compare', 'raft', 'zab', '--html', file)
   expect(existsSync(file)).toBe(false)

@@ -16,7 +16,7 @@ const has = (shell: string) => spawnSync(shell, ['--version']).status === 0
 const lines = (shell: string, program: string) =>
   spawnSync(shell, ['-c', program], { encoding: 'utf8' }).stdout.trimEnd().split('\n')
 
-describe('the Tab key', () => {
+describe('tab completion', () => {
   test.skipIf(!has('bash'))('in bash (needs bash)', async () => {
     const script = await scriptOf('bash')
     const after = (...words: string[]) =>
@@ -29,14 +29,14 @@ describe('the Tab key', () => {
     expect(after('quorate', 'run', 'paxos+lo')).toEqual(['paxos+lowest-ballot'])
   })
 
-  test.skipIf(!has('fish'))('in fish, with what each means (needs fish)', async () => {
+  test.skipIf(!has('fish'))('in fish, with descriptions (needs fish)', async () => {
     const script = await scriptOf('fish')
     const after = (text: string) => lines('fish', `source ${script}; complete -C '${text}'`)
     expect(after('quorate run raft --node')).toEqual(['--nodes\thow many nodes'])
     expect(after('quorate run paxos+lo')).toEqual(['paxos+lowest-ballot'])
   })
 
-  test.skipIf(!has('zsh'))('in zsh the script is read without complaint (needs zsh)', async () => {
+  test.skipIf(!has('zsh'))('in zsh, the script loads without errors (needs zsh)', async () => {
     const script = await scriptOf('zsh')
     const { status, stderr } = spawnSync('zsh', ['-f', '-n', script], { encoding: 'utf8' })
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' })

@@ -3,7 +3,7 @@ import { quorate, quorateJson, type Result } from '../testing/command.ts'
 
 const flp = ['run', 'flp'] as const
 
-/** Wrong use: one line on stderr, nothing on stdout, exit code 2. Returns the line. */
+/** Expects a usage error: one line on stderr, nothing on stdout, exit code 2. Returns the line. */
 function refusal({ exitCode, stdout, stderr }: Result): string {
   expect(stdout).toBe('')
   expect(stderr).toMatch(/^quorate: [^\n]+\n$/)
@@ -12,7 +12,7 @@ function refusal({ exitCode, stdout, stderr }: Result): string {
 }
 
 describe('quorate run flp', () => {
-  test('shows the beginning, the schedule, its figures and the ways around', async () => {
+  test('shows the initial configuration, the schedule, its statistics and the workarounds', async () => {
     const { exitCode, stdout, stderr } = await quorate(
       ...flp,
       '--protocol',
@@ -54,7 +54,7 @@ describe('quorate run flp', () => {
     expect(report.schedule.witnesses['1']).toContainEqual(step)
   })
 
-  test('shows how a protocol contradicts itself that needs a bound on delays', async () => {
+  test('shows disagreement in a protocol that assumes bounded delays', async () => {
     const { exitCode, stdout } = await quorate(...flp, '--protocol', 'byzantine-generals')
     expect(exitCode).toBe(1)
     expect(stdout).toContain('× violated: Byzantine Generals needs a bound on delays')
@@ -63,7 +63,7 @@ describe('quorate run flp', () => {
     )
   })
 
-  test('refuses what it cannot show, in one line', async () => {
+  test('rejects unsupported input with a one-line error', async () => {
     const refused = async (...flags: string[]) => refusal(await quorate(...flp, ...flags))
     expect(await refused('--protocol', 'ben-or')).toContain('Ben-Or is randomized')
     expect(await refused('--protocol', 'raft')).toContain(
@@ -77,6 +77,6 @@ describe('quorate run flp', () => {
   })
 })
 
-test('quorate run says that --protocol and --steps are for flp', async () => {
+test('quorate run rejects --protocol and --steps except with flp', async () => {
   expect(refusal(await quorate('run', 'raft', '--steps', '5'))).toContain('--steps goes with flp')
 })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { runInShell } from '../testing/page-shell.ts'
 
-test('keys and values stay data: bytes, control characters and the names of programs', async () => {
+test('keys and values are never interpreted: bytes, control characters and program names', async () => {
   const lines = await runInShell(String.raw`echo secret > password
 npx quorate up --nodes 1 --root-password-file password --detach >&2
 echo 'process.exit(9)' > program.js

@@ -31,7 +31,7 @@ async function ended(lab: ChildProcess): Promise<unknown[]> {
   return await once(lab, 'exit')
 }
 
-/** Starts the lab with these words, and passes its address to `look`. */
+/** Starts the lab with these arguments, and passes its address to `look`. */
 async function withLab(
   words: readonly string[],
   look: (url: URL) => Promise<void>,
@@ -47,7 +47,7 @@ async function withLab(
 
 const read = async (path: string, url: URL) => await (await fetch(new URL(path, url))).text()
 
-describe('what the lab shows is in its address', () => {
+describe("the lab's URL encodes its input", () => {
   test('a protocol with the flags of a run', async () => {
     await withLab(['raft', '--nodes', '7', '--chaos', '--seed', '4'], async ({ hash }) => {
       expect(hash).toBe('#protocol=raft&nodes=7&seed=4&chaos')
@@ -100,7 +100,7 @@ describe('what the lab shows is in its address', () => {
     )
   })
 
-  test('a recorded run, and the steps that check found, with --open too', async () => {
+  test('a recorded run or a counterexample, also with --open', async () => {
     const folder = temporaryFolder()
     const run = ['run', 'paxos', '--trace', 'paxos run.trace']
     expect((await quorateIn(folder, ...run)).stderr).toBe('See it in the lab: quorate lab paxos\n')
@@ -134,7 +134,7 @@ describe('what the lab shows is in its address', () => {
     expect(await once(opened, 'exit')).toEqual([1, null])
   })
 
-  test('a protocol of one’s own, with what it imports and no more', async () => {
+  test("a user's protocol, with only the modules that it imports", async () => {
     const folder = temporaryFolder()
     writeFileSync(
       join(folder, 'mine.ts'),
@@ -151,7 +151,7 @@ describe('what the lab shows is in its address', () => {
         expect(program).toContain("from '/own/.%2Ffew.ts'")
         expect(await read('own/.%2Ffew.ts', url)).toBe('export const few = 3')
         expect((await fetch(new URL('own/.%2Fsecret.ts', url))).status).toBe(404)
-        // A page that is loaded again has what the file says by then.
+        // Reloading the page picks up changes to the file.
         writeFileSync(join(folder, 'few.ts'), "import 'lodash'")
         expect(await read('own/.%2Ffew.ts', url)).toContain(
           './few.ts imports lodash: in the browser',
@@ -187,7 +187,7 @@ describe('quorate lab', () => {
 
   afterAll(async () => expect(await ended(lab)).toEqual([0, null]))
 
-  /** Asks for a path as it is written, which `fetch` would tidy up. */
+  /** Requests a path verbatim, which `fetch` would normalize. */
   const statusOf = (path: string, options = {}): Promise<number | undefined> =>
     new Promise((resolve, reject) => {
       const { hostname, port } = new URL(url)
@@ -199,7 +199,7 @@ describe('quorate lab', () => {
         .end()
     })
 
-  test('serves the page and its program, which may load nothing from elsewhere', async () => {
+  test('serves the page and its scripts, and forbids loading from other origins', async () => {
     expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/)
     const page = await fetch(url)
     expect(page.headers.get('content-type')).toBe('text/html; charset=utf-8')
@@ -209,7 +209,7 @@ describe('quorate lab', () => {
     expect(script.headers.get('content-type')).toBe('text/javascript; charset=utf-8')
   })
 
-  test('serves nothing else, to nobody else', async () => {
+  test('rejects other paths, hosts and methods', async () => {
     expect(await statusOf('/index.html?embed=1')).toBe(200)
     for (const path of ['/../package.json', '/..%2f..%2fpackage.json', '/%', '//etc/passwd', '/x'])
       expect(await statusOf(path)).toBe(404)
@@ -217,7 +217,7 @@ describe('quorate lab', () => {
     expect(await statusOf('/', { method: 'POST' })).toBe(405)
   })
 
-  test('a port that is taken is refused in one line', async () => {
+  test('a port in use gets a one-line error', async () => {
     const second = spawn(process.execPath, [launcher, 'lab', '--port', new URL(url).port])
     const [text] = await once(second.stderr, 'data')
     expect(String(text)).toMatch(/^quorate: port \d+ is in use: choose another, [^\n]+\n$/)

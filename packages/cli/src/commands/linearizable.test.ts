@@ -43,7 +43,7 @@ function file(content: string | Uint8Array, name = 'history'): string {
   return path
 }
 
-/** Bad input: one line on stderr, nothing on stdout, exit code 2. Returns the line. */
+/** Expects an input error: one line on stderr, nothing on stdout, exit code 2. Returns the line. */
 function refusal({ exitCode, stdout, stderr }: Result): string {
   expect(stdout).toBe('')
   expect(stderr).toMatch(/^quorate: [^\n]+\n$/)
@@ -52,7 +52,7 @@ function refusal({ exitCode, stdout, stderr }: Result): string {
 }
 
 describe('quorate linearizable', () => {
-  test('says that a history is linearizable, and which model and format it guessed', async () => {
+  test('reports a linearizable history, with the detected model and format', async () => {
     const path = file(fine)
     const { exitCode, stdout, stderr } = await quorate('linearizable', path)
     expect([exitCode, stderr]).toEqual([0, ''])
@@ -61,7 +61,7 @@ describe('quorate linearizable', () => {
     )
   })
 
-  test('says where a history stops being linearizable, and why', async () => {
+  test('reports where a history stops being linearizable, and why', async () => {
     const { exitCode, stdout } = await quorate('linearizable', file(stale), '--model', 'register')
     expect(exitCode).toBe(1)
     expect(stdout).toContain('\n× not linearizable: register, line 8, process 1: read → 1\n')
@@ -101,7 +101,7 @@ describe('quorate linearizable', () => {
     expect(linearizable.orders).toEqual([{ part: 'register', order: [1, 2] }])
   })
 
-  test('draws the neighbourhood of a violation, and the beginning of what is linearizable', async () => {
+  test('draws the operations around a violation, or the start of a linearizable history', async () => {
     const folder = temporaryFolder()
     const html = join(folder, 'picture.html')
     const violated = await quorate('linearizable', file(stale), '--html', html)
@@ -142,7 +142,7 @@ describe('quorate linearizable', () => {
     expect(await readFile(html, 'utf8')).not.toMatch(/NaN|undefined/)
   })
 
-  test('reads the standard input, and takes what it is told of', async () => {
+  test('reads standard input, and accepts explicit options', async () => {
     const run = start(['linearizable', '-', '--initial', '0', '--json'])
     run.process.stdin?.end('{"client":"a","f":"read","value":0,"call":1,"return":2}')
     const { exitCode, stdout } = await run.result
@@ -150,7 +150,7 @@ describe('quorate linearizable', () => {
     expect(JSON.parse(stdout)).toMatchObject({ file: 'standard input', initial: '0' })
   })
 
-  test('refuses a field that it does not understand, unless told to ignore it', async () => {
+  test('rejects an unknown field, unless a flag ignores it', async () => {
     const path = file('{"process":0,"f":"write","value":1,"ttl":5,"shard":2,"call":1,"return":2}')
     const refused = await quorate('linearizable', path, '--ignore-field', 'shard')
     expect(refused.exitCode).toBe(2)
@@ -171,7 +171,7 @@ describe('quorate linearizable', () => {
     expect(stdout).toContain('held "a" at version 1')
   })
 
-  test('reads what is packed, and UTF-16', async () => {
+  test('reads compressed and UTF-16 files', async () => {
     const text = '{"client":"a","f":"read","value":null,"call":1,"return":2}'
     const contents = [
       gzipSync(text),
@@ -185,7 +185,7 @@ describe('quorate linearizable', () => {
     expect(refusal(await quorate('linearizable', torn))).toContain(`cannot read '${torn}': `)
   })
 
-  test('tells texts apart in the code page of any system', async () => {
+  test('distinguishes strings in any code page', async () => {
     const written = (value: string) =>
       [
         `{"client":1,"f":"write","value":"é","call":1,"return":2}`,
@@ -197,7 +197,7 @@ describe('quorate linearizable', () => {
     expect((await quorate('linearizable', other)).exitCode).toBe(1)
   })
 
-  test('takes reads of nil as Knossos does, if told so, and says if the verdict depends on them', async () => {
+  test('optionally treats nil reads as Knossos does, and reports if the verdict depends on them', async () => {
     const history = (...reads: string[]) =>
       file(
         ['0 :invoke :write 1', '0 :ok :write 1', ...reads]
@@ -224,7 +224,7 @@ describe('quorate linearizable', () => {
     ])
   })
 
-  test('says how else the file may be meant', async () => {
+  test('suggests other interpretations of the file', async () => {
     const found = file('{"client":"a","f":"read","value":0,"call":1,"return":2}')
     const { stdout } = await quorate('linearizable', found)
     expect(stdout).toContain(
@@ -244,7 +244,7 @@ describe('quorate linearizable', () => {
     expect((await quorateJson('linearizable', file(stale))).doubts).toEqual([])
   })
 
-  test('checks several files, a line each, and exits with the worst', async () => {
+  test('checks several files, one line each, and exits with the worst result', async () => {
     const folder = temporaryFolder()
     const paths = [fine, stale, 'no history'].map((content, index) => {
       const path = join(folder, `${index}.log`)
@@ -265,7 +265,7 @@ describe('quorate linearizable', () => {
     })
   })
 
-  test('is inconclusive where a limit is reached: of states, of memory, of time', async () => {
+  test('is inconclusive if it reaches the state, memory or time limit', async () => {
     const path = file(hard)
     const limited = async (...flags: string[]) => {
       const { exitCode, stdout, stderr } = await quorate('linearizable', path, ...flags)
@@ -279,9 +279,10 @@ describe('quorate linearizable', () => {
     expect(await limited('--limit-seconds', '0.2')).toContain('the 0.2 seconds allowed ran out')
   })
 
-  test('ends at Ctrl-C with what is known', async () => {
+  test('stops on Ctrl-C with partial results', async () => {
     const run = start(['linearizable', file(hard), '--json'])
-    // It gives no sign of life to wait for; before it listens, a signal ends it without a word.
+    // There is no output to wait for, and a signal kills the command silently until its handler is
+    // installed.
     setTimeout(() => run.process.kill('SIGINT'), 3000)
     const { exitCode, stdout } = await run.result
     expect(exitCode).toBe(130)
@@ -289,7 +290,7 @@ describe('quorate linearizable', () => {
   })
 })
 
-describe('a model of one’s own', () => {
+describe('a custom model', () => {
   const lock = `export default {
     initial: { holder: null },
     step(state, { f, value }, result, impossible) {
@@ -304,7 +305,7 @@ describe('a model of one’s own', () => {
     '{"process":1,"type":"ok","f":"acquire","value":"b"}',
   ].join('\n')
 
-  test('is a module', async () => {
+  test('is loaded from a module', async () => {
     const model = file(lock, 'lock.ts')
     const { exitCode, stdout } = await quorate('linearizable', file(history), '--model', model)
     expect(exitCode).toBe(1)
@@ -312,7 +313,7 @@ describe('a model of one’s own', () => {
     expect(stdout).toContain('the state was {"holder":"a"} while it was in progress')
   })
 
-  test('is told the process, as the file names it', async () => {
+  test('receives the process name from the file', async () => {
     const owned = `export default {
       initial: { holder: null },
       step(state, { f }, result, impossible, process) {
@@ -334,7 +335,7 @@ describe('a model of one’s own', () => {
     expect(stdout).toContain('the state was {"holder":7} while it was in progress')
   })
 
-  test('that never ends is ended, by the limit of time', async () => {
+  test('that never returns is stopped by the time limit', async () => {
     const model = file('export default { initial: 0, step() { for (;;); } }', 'model.ts')
     const flags = ['--model', model, '--limit-seconds', '0.5']
     const { exitCode, stdout } = await quorate('linearizable', file(history), ...flags)
@@ -347,32 +348,38 @@ describe('a model of one’s own', () => {
   test.each([
     ['little by little', "'x'.repeat(2 ** 18)"],
     ['in large pieces', "'\u263a'.repeat(2 ** 26)"],
-  ])('that takes memory without end is ended alone, %s', async (_, piece) => {
-    const code = `export default { initial: 0, step() { const all = []; for (;;) all.push([...${piece}]) } }`
-    const flags = ['--model', file(code, 'model.ts'), '--limit-memory', '1MB']
-    const { exitCode, stdout, stderr } = await quorate('linearizable', file(history), ...flags)
-    expect([exitCode, stderr]).toEqual([3, ''])
-    expect(stdout).toMatch(/inconclusive: the model takes more than the \d+ MB of memory allowed\n/)
-  })
+  ])(
+    'that allocates without bound is stopped without crashing the command, %s',
+    async (_, piece) => {
+      const code = `export default { initial: 0, step() { const all = []; for (;;) all.push([...${piece}]) } }`
+      const flags = ['--model', file(code, 'model.ts'), '--limit-memory', '1MB']
+      const { exitCode, stdout, stderr } = await quorate('linearizable', file(history), ...flags)
+      expect([exitCode, stderr]).toEqual([3, ''])
+      expect(stdout).toMatch(
+        /inconclusive: the model takes more than the \d+ MB of memory allowed\n/,
+      )
+    },
+  )
 
-  test('that ends the process is refused', async () => {
+  test('that exits the process is rejected', async () => {
     const model = file('process.exit(0)', 'model.ts')
     expect(refusal(await quorate('linearizable', file(history), '--model', model))).toContain(
       'its code ends the process, with code 0',
     )
   })
 
-  test('that never ends is ended by Ctrl-C', async () => {
+  test('that never returns is stopped by Ctrl-C', async () => {
     const model = file('export default { initial: 0, step() { for (;;); } }', 'model.ts')
     const run = start(['linearizable', file(history), '--model', model, '--json'])
-    // It gives no sign of life to wait for; before it listens, a signal ends it without a word.
+    // There is no output to wait for, and a signal kills the command silently until its handler is
+    // installed.
     setTimeout(() => run.process.kill('SIGINT'), 3000)
     const { exitCode, stdout } = await run.result
     expect(exitCode).toBe(130)
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'inconclusive', reason: 'interrupted' })
   })
 
-  test('is refused where it is none, or not what it promises', async () => {
+  test('is rejected if it is not a model or breaks the model contract', async () => {
     const path = file(history)
     const refused = async (content: string) =>
       refusal(await quorate('linearizable', path, '--model', file(content, 'model.ts')))

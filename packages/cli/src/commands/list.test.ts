@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { quorate, quorateJson } from '../testing/command.ts'
 
 describe('quorate list', () => {
-  test('has a line for each protocol, by families in the order of the catalogue, and which networks there are', async () => {
+  test('lists the protocols by family in catalogue order, and the networks', async () => {
     const { exitCode, stdout, stderr } = await quorate('list')
     expect([exitCode, stderr]).toEqual([0, ''])
     const lines = stdout.split('\n')
@@ -32,7 +32,7 @@ describe('quorate list', () => {
     expect(stdout).not.toContain('\u00a0')
   })
 
-  test('of one protocol shows its parameters and planted bugs too', async () => {
+  test('with a protocol, also shows its parameters and planted bugs', async () => {
     const { exitCode, stdout } = await quorate('list', 'raft')
     const raft = catalogue.find(({ name }) => name === 'raft')
     const nakamoto = catalogue.find(({ name }) => name === 'nakamoto')
@@ -74,7 +74,7 @@ describe('quorate list', () => {
     expect((await quorateJson('list', 'nakamoto')).protocols).toHaveLength(1)
   })
 
-  test('of faults explains each kind, with one that can be run', async () => {
+  test('with faults, explains each kind with a runnable example', async () => {
     const [{ stdout }, document] = await Promise.all([
       quorate('list', 'faults'),
       quorateJson('list', 'faults'),
@@ -91,7 +91,7 @@ describe('quorate list', () => {
     }
   })
 
-  test('of a protocol that is none is refused in one line', async () => {
+  test('with an unknown protocol, prints a one-line error', async () => {
     expect(await quorate('list', 'moon')).toEqual({
       exitCode: 2,
       stdout: '',

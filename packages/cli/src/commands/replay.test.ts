@@ -36,7 +36,7 @@ function recorded(run: Scenario = scenario, said: Scenario = run): string {
 }
 
 describe('quorate replay', () => {
-  test('runs a recording again, to the same events and verdict', async () => {
+  test('reproduces the events and verdict of a recording', async () => {
     const path = join(temporaryFolder(), 'a.trace')
     const flags = [
       '--nodes',
@@ -101,7 +101,7 @@ describe('quorate replay', () => {
     expect(beginning.nodes).toHaveLength(3)
   })
 
-  test('lists what may have caused an event, and the messages that lie behind it', async () => {
+  test('lists the causal past of an event, and its messages', async () => {
     const path = recorded()
     const trace = decodeTraceFile(readFileSync(path))
     const reply = eventsOf(trace).find(({ kind, event }) => kind === 'reply' && event > 60)
@@ -113,7 +113,7 @@ describe('quorate replay', () => {
     expect(document.messageDelays).toBe(document.messages.length)
     expect(document.messages.at(-1).receivedIn).toBe(event)
     expect(document.past).toEqual([...document.past].sort((a, b) => a - b))
-    // The messages are steps from the past to the event, and the node that answered is in it.
+    // The messages lead from the causal past to the event, and that past includes the node that replied.
     for (const { sentIn } of document.messages) expect(document.past).toContain(sentIn)
     const { exitCode, stdout } = await quorate('replay', path, '--past', `${event}`)
     expect(exitCode).toBe(0)
@@ -137,7 +137,7 @@ describe('quorate replay', () => {
     expect(stdout.trimEnd().split('\n').at(-1)).toContain(` ${past.at(-1)}  `)
   })
 
-  test('says how two events stand to each other, and counts the pairs of a run', async () => {
+  test('reports the causal order of two events, and counts the pairs in a run', async () => {
     const path = recorded()
     const order = (events: string) => quorateJson('replay', path, '--order', events)
     // The first three events start three nodes, which know nothing of each other.
@@ -170,7 +170,7 @@ describe('quorate replay', () => {
     )
   })
 
-  test('fails if the recording is of another run, and says where it differs', async () => {
+  test('fails if the run diverges from the recording, and reports where', async () => {
     const path = recorded({ ...scenario, faults: ['crash:1@3s+200ms'] }, scenario)
     const { exitCode, stdout, stderr } = await quorate('replay', path)
     expect([exitCode, stdout]).toEqual([1, ''])
@@ -183,7 +183,7 @@ describe('quorate replay', () => {
     expect(more.stderr).toContain('(now nothing more, recorded ')
   })
 
-  test('of a recording whose protocol has changed still lists what was recorded', async () => {
+  test('still lists the recorded events if the protocol has changed', async () => {
     const path = recorded({ ...scenario, faults: ['crash:1@3s+200ms'] }, scenario)
     const { exitCode, stdout } = await quorate('replay', path, '--events', '0-99999')
     expect(exitCode).toBe(0)
@@ -193,7 +193,7 @@ describe('quorate replay', () => {
     expect([beginning.exitCode, beginning.stderr]).toEqual([0, ''])
   })
 
-  test('draws events of a violated run: its verdict is that of what is drawn', async () => {
+  test('draws events of a failing run, with the verdict for the drawn events', async () => {
     const path = join(temporaryFolder(), 'bad.trace')
     const { seed } = hunt('raft+read-without-quorum', 50).found as RunReport
     const flags = ['--chaos', '--seed', String(seed), '--no-shrink', '--trace', path]
@@ -211,7 +211,7 @@ describe('quorate replay', () => {
     expect(end.stdout).toContain('linearizability: ')
   })
 
-  test('of a file that was cut or changed is refused in one line', async () => {
+  test('rejects a truncated or corrupt file with a one-line error', async () => {
     const path = recorded()
     const file = readFileSync(path)
     const changed = Buffer.from(file)
@@ -233,7 +233,7 @@ describe('quorate replay', () => {
     }
   })
 
-  test('refuses a fault, which is causally ordered with nothing, and asks for a step instead', async () => {
+  test('rejects a fault, which has no causal order, and asks for a step instead', async () => {
     const path = recorded()
     const fault = eventsOf(decodeTraceFile(readFileSync(path))).find(({ kind }) => kind === 'fault')
     const { exitCode, stderr } = await quorate('replay', path, '--past', `${fault?.event}`)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
 
-test('quorate reproduce shows theirs beside ours, and writes a page with plots', async () => {
+test('quorate reproduce compares published and measured figures, and writes a page with plots', async () => {
   const file = join(temporaryFolder(), 'reproduction.html')
   const { exitCode, stdout } = await quorate(
     'reproduce',
@@ -15,7 +15,7 @@ test('quorate reproduce shows theirs beside ours, and writes a page with plots',
   expect(exitCode).toBe(0)
   expect(stdout).toMatch(/theirs +ours +tolerance\n/)
   expect(stdout).toMatch(/✓ 150 to 155 ms, median, ms +287 +\d/)
-  // What differs for a known reason says so, and is no failure.
+  // A known difference is explained, and is not a failure.
   expect(stdout).toMatch(/≠ 150 to 200 ms, worst, ms +513/)
   expect(stdout).toMatch(
     /\n\d+ of 2 published figures agree, 1 differs for a known reason, 0 differ; /,
@@ -38,13 +38,13 @@ test('quorate reproduce --json prints one document, the same every time', async 
   expect(again.results).toEqual(once.results)
 })
 
-test('a result that there is not is refused in one line', async () => {
+test('an unknown result gets a one-line error', async () => {
   const { exitCode, stderr } = await quorate('reproduce', 'perpetual-motion')
   expect(exitCode).toBe(2)
   expect(stderr).toMatch(/^quorate: unknown result 'perpetual-motion': the results are .*\n$/)
 })
 
-test('figures come as rows for a spreadsheet', async () => {
+test('figures can be exported as CSV', async () => {
   const { exitCode, stdout } = await quorate('reproduce', 'message-delays', '--quick', '--csv')
   expect(exitCode).toBe(0)
   const [head, ...rows] = stdout.trimEnd().split('\n')

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { quorate, quorateJson, start, temporaryFolder } from '../testing/command.ts'
 import { refusal, short } from '../testing/short-run.ts'
 
-describe('wrong use is refused in one line, with nothing on stdout', () => {
+describe('a usage error prints one line, and nothing on stdout', () => {
   test.concurrent.each<[string[], string]>([
     [['run', 'raft', '--sed', '4'], "unknown option '--sed' (Did you mean --seed?)"],
     [['run', 'raft', 'wan'], "too many arguments for 'run'"],
@@ -45,7 +45,7 @@ describe('wrong use is refused in one line, with nothing on stdout', () => {
 })
 
 describe('quorate run --trace', () => {
-  test('leaves a whole file, over an earlier one and through a link, and nothing beside it', async () => {
+  test('replaces an existing file, follows a link, and leaves no temporary file', async () => {
     const folder = temporaryFolder()
     const target = join(folder, 'a.trace')
     const link = join(folder, 'link.trace')
@@ -56,7 +56,7 @@ describe('quorate run --trace', () => {
     expect(readFileSync(target).subarray(0, 15).toString()).toBe('quorate trace 2')
   })
 
-  test('to where nothing can be written fails at once, and leaves nothing', async () => {
+  test('fails immediately on an unwritable path, and leaves no file', async () => {
     const folder = temporaryFolder()
     const missing = join(folder, 'missing', 'a.trace')
     const [noFolder, isFolder, badScenario] = await Promise.all([
@@ -72,14 +72,14 @@ describe('quorate run --trace', () => {
     expect(readdirSync(folder)).toEqual([])
   })
 
-  test('to what is no regular file writes into it, and does not replace it', async () => {
+  test('writes into a special file instead of replacing it', async () => {
     const { exitCode } = await quorate(...short, '--trace', '/dev/null')
     expect(exitCode).toBe(0)
     expect(readFileSync('/dev/null', 'utf8')).toBe('')
   })
 })
 
-test('a run that outgrows the memory ends before, with a verdict and its trace', async () => {
+test('a run stops before it runs out of memory, with a verdict and its trace', async () => {
   const trace = join(temporaryFolder(), 'a.trace')
   const { result } = start(['run', 'raft', '--for', '600s', '--trace', trace], {
     NODE_OPTIONS: '--max-old-space-size=60',
@@ -107,7 +107,7 @@ describe('an interrupted run', () => {
     return { ...(await result), trace, folder }
   }
 
-  test('prints what is known so far, keeps its trace, and says so by its exit code', async () => {
+  test('prints partial results, keeps its trace, and sets the exit code', async () => {
     const { exitCode, stdout, stderr, trace, folder } = await interrupted('SIGINT')
     expect([exitCode, stderr]).toEqual([130, ''])
     expect(stdout).toMatch(/\n… inconclusive: interrupted at [\d.]+\w+, before the run was over\n/)
@@ -118,7 +118,7 @@ describe('an interrupted run', () => {
     expect(replayed.because).toMatch(/^interrupted at/)
   })
 
-  test('prints its JSON document all the same', async () => {
+  test('still prints its JSON document', async () => {
     const { exitCode, stdout } = await interrupted('SIGTERM', '--json')
     expect(exitCode).toBe(130)
     expect(JSON.parse(stdout)).toMatchObject({ schema: 'quorate.run/1', verdict: 'inconclusive' })

@@ -23,11 +23,11 @@ describe('quorate run', () => {
     expect(stdout).toMatch(/\n {2}decisions {4}[\d,]+ in 2 s of virtual time\n/)
     expect(stdout).toMatch(/\n {2}trace hash {3}[0-9a-f]{16}\n/)
     expect(stdout).toMatch(/\n {2}again {8}quorate run raft .* --think-time 5ms\n$/)
-    // Neither colours nor broken lines where nobody looks at a terminal.
+    // No colours or line wrapping if the output is not a terminal.
     expect(stdout).not.toContain('\x1b')
   })
 
-  test('says which value was decided, by how many, and who lied', async () => {
+  test('reports the decided value, how many nodes decided it, and the Byzantine nodes', async () => {
     const { exitCode, stdout } = await quorate('run', 'paxos')
     expect(exitCode).toBe(0)
     expect(stdout).toMatch(/\n {2}decided {6}'value \d' by 5 of 5 nodes\n/)
@@ -43,7 +43,7 @@ describe('quorate run', () => {
     expect(json.decided).toEqual([{ value: expect.any(String), nodes: [0, 1, 2, 4, 5, 6] }])
   })
 
-  test('says which values were decided where agreement is broken, and gives that run again', async () => {
+  test('reports the conflicting values if agreement is violated, and reproduces the run', async () => {
     const flags = [
       '--nodes',
       '6',
@@ -61,7 +61,7 @@ describe('quorate run', () => {
     expect(JSON.parse(await shell(`${json.replay} --json || true`)).traceHash).toBe(json.traceHash)
   })
 
-  test('says how long it ran if the protocol decides nothing', async () => {
+  test('reports how long it ran if the protocol decides nothing', async () => {
     const { stdout } = await quorate('run', 'lamport-clocks', '--for', '1s', '--synchrony', 'async')
     expect(stdout).toMatch(/^lamport-clocks {2}4 nodes on lan, asynchronous, seed 1\n/)
     expect(stdout).toMatch(/\n {2}ran {10}1 s of virtual time\n/)
@@ -114,7 +114,7 @@ describe('quorate run', () => {
     expect(chain.minerShares).toHaveLength(8)
   })
 
-  test('gives the same trace hash again, another with another seed, and by the command that it prints', async () => {
+  test('the trace hash depends on the seed, and the printed command reproduces it', async () => {
     const flags = [...short, '--chaos', '--fault', 'partition:0|1,2@300ms+200ms']
     const [one, same, other] = (await Promise.all([
       quorateJson(...flags, '--seed', '7'),
@@ -127,7 +127,7 @@ describe('quorate run', () => {
     expect(JSON.parse(again).traceHash).toBe(one.traceHash)
   })
 
-  test('says by its exit code that a property is violated, and by which evidence', async () => {
+  test('reports a violation with its exit code and evidence', async () => {
     const found = hunt('raft+vote-not-persisted', 50).found as RunReport
     const path = written('planted.json', JSON.stringify(found.scenario))
     const { exitCode, stdout } = await quorate('run', path)
@@ -138,7 +138,7 @@ describe('quorate run', () => {
     expect(stdout).toContain(`trace hash   ${found.traceHash}`)
   })
 
-  test('says by its exit code that nothing can be said, and why', async () => {
+  test('reports an inconclusive run with its exit code and the reason', async () => {
     const { exitCode, stdout } = await quorate(...short, '--fault', 'crash:majority@1s')
     expect(exitCode).toBe(3)
     expect(stdout).toContain('\n… inconclusive: progress\n')
@@ -150,7 +150,7 @@ describe('quorate run', () => {
     )
   })
 
-  test('colours for a terminal that wants it, and not with NO_COLOR', async () => {
+  test('uses colour if the terminal supports it, unless NO_COLOR is set', async () => {
     const [coloured, plain] = await Promise.all([
       start(short, { FORCE_COLOR: '1' }).result,
       start(short, { NO_COLOR: '1', FORCE_COLOR: '1' }).result,
@@ -171,7 +171,7 @@ describe('a scenario file', () => {
     expect: { verdict: 'held' },
   }
 
-  test('in YAML or JSON is run, with flags on top, and gives what the flags alone give', async () => {
+  test('in YAML or JSON can be overridden by flags, and matches the equivalent flags', async () => {
     const yaml = written(
       'leader.yaml',
       '# A comment\ntitle: A leader falls\nprotocol: raft\nnodes: 3\nfor: 5s\nthinkTime: 20ms\nfaults:\n  - crash:leader@1s+200ms\n',
@@ -205,7 +205,7 @@ describe('a scenario file', () => {
     })
   })
 
-  test('may be the argument itself, as replay commands have it', async () => {
+  test('may be the positional argument, as in replay commands', async () => {
     const network = {
       regions: ['a', 'b'],
       roundTripMs: [
@@ -232,7 +232,7 @@ describe('a scenario file', () => {
     expect(byFlag.traceHash).toBe(report.traceHash)
   })
 
-  test('exits with 0 if the expected verdict comes, and fails if another one does', async () => {
+  test('exits with 0 on the expected verdict, and fails on any other', async () => {
     const violated = written(
       'v.json',
       JSON.stringify({ ...scenario, expect: { verdict: 'violated' } }),
@@ -264,7 +264,7 @@ describe('a scenario file', () => {
       /bad-fault\.yaml: fault 'crash:9@5s': there is no node 9/,
     ],
     ['bytes', '\x00\x01\x02{\x7f', /bytes\.yaml: /],
-  ])('that is %s is refused in one line that names it', async (name, content, reason) => {
+  ])('that is %s gets a one-line error with the file name', async (name, content, reason) => {
     const path = written(`${name.replace(' ', '-')}.yaml`, content)
     expect(refusal(await quorate('run', path))).toMatch(reason)
   })
@@ -277,7 +277,7 @@ test('the campaign’s scenarios are those that the command runs', async () => {
   expect(report.verdict).toBe('held')
 })
 
-/** Runs a line of shell in which `quorate` is this command; anything on stderr fails the test. */
+/** Runs a shell command line in which `quorate` is this command; anything on stderr fails the test. */
 function shell(line: string): Promise<string> {
   const launcher = join(import.meta.dirname, '../../bin/quorate.js')
   const { NODE_OPTIONS: _, ...env } = process.env
@@ -290,8 +290,8 @@ function shell(line: string): Promise<string> {
   })
 }
 
-describe('a run in chaos', () => {
-  test('draws what is not given, says what, and is given again by the command that it prints', async () => {
+describe('a chaos run', () => {
+  test('randomizes and reports the missing settings, and the printed command reproduces it', async () => {
     const words = ['run', 'paxos', '--chaos', '--seed', '3', '--clients', '2']
     const { stdout } = await quorate(...words)
     const report = await quorateJson(...words)
@@ -307,7 +307,7 @@ describe('a run in chaos', () => {
     expect(again.traceHash).toBe(report.traceHash)
   })
 
-  test('draws nothing for a scenario file', async () => {
+  test('randomizes nothing for a scenario file', async () => {
     const scenario = { protocol: 'paxos', chaos: true, seed: 3 }
     const report = await quorateJson('run', JSON.stringify(scenario))
     expect(report.scenario).toEqual(scenario)
@@ -316,29 +316,29 @@ describe('a run in chaos', () => {
   })
 })
 
-describe('a violated run', () => {
+describe('a failing run', () => {
   const violated = 'run raft+vote-not-persisted --chaos --seed 2 --for 3s'.split(' ')
 
-  test('is reduced, and the command that is printed shows the same violation', async () => {
+  test('is shrunk, and the printed command shows the same violation', async () => {
     const { exitCode, stdout } = await quorate(...violated)
     expect(exitCode).toBe(1)
     const [, how = '', because = '', command = ''] =
       /\n {2}shrunk {7}(.*)\n {15}(.*)\n {15}quorate run '(.*)'\n\n/.exec(stdout) ?? []
     expect(how).toMatch(/^5 nodes, .* events → 2 nodes, 1 fault, \d\d events$/)
     expect(because).toMatch(/^vote durability: /)
-    // And its few events are drawn.
+    // The shrunk run's events are drawn.
     const story = stdout.slice(stdout.indexOf(command) + command.length)
     expect(story).toMatch(/^'\n\n +node 0 +node 1\n/)
     expect(story).toContain('requestVote')
     expect(story).toMatch(/node \d restarts\n.*× vote durability: /)
     const again = await quorate('run', command)
     expect(again.stdout).toContain('× violated: vote durability')
-    // It is what the reduced scenario expects, and is not reduced any more.
+    // The shrunk scenario expects this verdict, so it is not shrunk again.
     expect(again.exitCode).toBe(0)
     expect(again.stdout).not.toContain('shrunk')
   })
 
-  test('is kept as a scenario file, and is part of the JSON document', async () => {
+  test('is saved as a scenario file, and included in the JSON document', async () => {
     for (const name of ['smallest.yaml', 'smallest.json']) {
       const path = join(temporaryFolder(), name)
       const report = await quorateJson(...violated, '--shrunk', path)
@@ -350,7 +350,7 @@ describe('a violated run', () => {
     }
   })
 
-  test('is left as it is where that is asked for', async () => {
+  test('is not shrunk if shrinking is disabled', async () => {
     expect((await quorate(...violated, '--no-shrink')).stdout).not.toContain('shrunk')
     expect(await quorateJson(...violated, '--no-shrink')).not.toHaveProperty('shrunk')
     const both = await quorate(...violated, '--no-shrink', '--shrunk', 'x.yaml')
@@ -358,7 +358,7 @@ describe('a violated run', () => {
   })
 })
 
-test('a reader that has seen enough ends the command quietly', async () => {
+test('exits quietly if the reader closes the pipe', async () => {
   const output = await shell('quorate list --json | head -c 10; quorate list | head -1')
   expect(output).toMatch(/^\{\n {2}"schem\d+ protocols/)
 })

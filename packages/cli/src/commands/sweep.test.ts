@@ -13,12 +13,12 @@ function reportOf({ stdout }: Result): Document {
   return JSON.parse(stdout)
 }
 
-/** How many results a file has. */
+/** Counts the results in a file. */
 function resultsIn(file: string): number {
   return existsSync(file) ? readFileSync(file, 'utf8').split('\n').length - 2 : 0
 }
 
-/** Waits for something that a running command does. */
+/** Polls until a condition on the running command holds. */
 async function until(condition: () => boolean, { process }: Running): Promise<void> {
   while (!condition()) {
     if (process.exitCode !== null) throw new Error('the command has ended')
@@ -27,7 +27,7 @@ async function until(condition: () => boolean, { process }: Running): Promise<vo
 }
 
 describe('quorate sweep', () => {
-  test('shows a line a point, with intervals, and keeps each result in a file', async () => {
+  test('shows one line per point, with intervals, and saves each result to a file', async () => {
     const file = join(temporaryFolder(), 'results.jsonl')
     const { exitCode, stdout, stderr } = await quorate(...small, '--results', file)
     expect(exitCode).toBe(0)
@@ -61,7 +61,7 @@ describe('quorate sweep', () => {
     expect(report.runsHash).toMatch(/^[0-9a-f]{16}$/)
   })
 
-  test('does the runs that quorate run does', async () => {
+  test('gives the same runs as quorate run', async () => {
     const file = join(temporaryFolder(), 'results')
     await quorate('sweep', 'raft', '--for', '3s', '--seeds', '7', '--results', file)
     const { row } = JSON.parse(readFileSync(file, 'utf8').split('\n')[1] as string)
@@ -71,7 +71,7 @@ describe('quorate sweep', () => {
     expect(row.messages).toBe(run.metrics.messages)
   })
 
-  test('reads a sweep from a file, and puts flags on top', async () => {
+  test('reads a sweep from a file, and lets flags override it', async () => {
     const folder = temporaryFolder()
     const file = join(folder, 'sweep.yaml')
     writeFileSync(
@@ -113,7 +113,7 @@ describe('quorate sweep', () => {
     for (const row of rows) expect(row.split(',')[share]).toMatch(/^0(\.\d+)?$/)
   })
 
-  test('writes a page with plots that stands by itself', async () => {
+  test('writes a self-contained page with plots', async () => {
     const folder = temporaryFolder()
     const page = join(folder, 'page.html')
     const varied = ['--vary', 'network=lan,wan', '--html', page, '--results', join(folder, 'r')]
@@ -133,7 +133,7 @@ describe('quorate sweep', () => {
 describe('failing seeds', () => {
   const failing = ['sweep', 'paxos+ballots-shared', '--chaos', '--runs', '30']
 
-  test('are made smaller, with a command that shows the same violation', async () => {
+  test('are shrunk, with a command that shows the same violation', async () => {
     const folder = temporaryFolder()
     const page = join(folder, 'page.html')
     const flags = ['--results', join(folder, 'results'), '--html', page]
@@ -145,7 +145,7 @@ describe('failing seeds', () => {
     expect(shrunk.to.events).toBeLessThan(shrunk.from.events)
     expect(readFileSync(page, 'utf8')).toContain('Shrunk from ')
     for (const command of [replay, shrunk.replay]) {
-      // As somebody pastes it into a shell.
+      // Run it as a user would, by pasting it into a shell.
       const words = spawnSync('sh', ['-c', `printf '%s\\0' ${command.slice('quorate '.length)}`])
       const again = await quorate(...words.stdout.toString().split('\0').slice(0, -1), '--json')
       const violated = reportOf(again).properties.find(({ witness }: Document) => witness)
@@ -155,7 +155,7 @@ describe('failing seeds', () => {
     expect(text.stdout).toMatch(/\n {4}shrunk +\d+ nodes, .* → \d+ nodes?, /)
   })
 
-  test('are those that a scenario does not expect', async () => {
+  test('are those with a verdict that the scenario does not expect', async () => {
     const folder = temporaryFolder()
     const file = join(folder, 'scenario.yaml')
     writeFileSync(file, 'protocol: paxos\nexpect: { verdict: violated }\n')
@@ -170,7 +170,7 @@ describe('an interrupted sweep', () => {
   const short = ['--for', '5s', '--clients', '2', '--think-time', '50ms']
   const long = ['sweep', 'raft', ...short, '--vary', 'nodes=3,5', '--runs', '60', '--json']
 
-  test('goes on after a kill -9, to the report of one that was not interrupted', async () => {
+  test('resumes after kill -9, and gives the same report as an uninterrupted sweep', async () => {
     const folder = temporaryFolder()
     const [whole, killed] = [join(folder, 'whole'), join(folder, 'killed')]
     const { stdout } = await quorate(...long, '--results', whole)
@@ -180,7 +180,7 @@ describe('an interrupted sweep', () => {
     await first.result
     const before = resultsIn(killed)
     expect(before).toBeLessThan(120)
-    // As if the machine had lost its power in the middle of a line.
+    // Simulate a power cut in the middle of a line.
     appendFileSync(killed, '{"kind":"run","row":{"run":77,"se')
     const again = await quorate(...long, '--results', killed)
     expect(again.stderr).toBe(`${killed} has ${before} of 120 runs\n`)
@@ -190,7 +190,7 @@ describe('an interrupted sweep', () => {
     expect(lines(killed).filter((line) => !torn(line))).toEqual(lines(whole))
   })
 
-  test('says what is known so far on Ctrl-C, and the same command goes on', async () => {
+  test('prints partial results on Ctrl-C, and the same command resumes it', async () => {
     const file = join(temporaryFolder(), 'results')
     const running = start([...long, '--results', file])
     await until(() => resultsIn(file) >= 3, running)
@@ -204,14 +204,14 @@ describe('an interrupted sweep', () => {
     const done = reportOf(await quorate(...long, '--results', file))
     expect(done.complete).toBe(true)
     expect(resultsIn(file)).toBe(120)
-    // A complete one is only read.
+    // A complete results file is only read.
     const text = readFileSync(file, 'utf8')
     expect(reportOf(await quorate(...long, '--results', file))).toEqual(done)
     expect(readFileSync(file, 'utf8')).toBe(text)
   })
 })
 
-describe('wrong use is said in one line', () => {
+describe('a usage error prints one line', () => {
   test.each([
     [['raft', '--vary', 'network=lan,moon'], /at network moon/],
     [['raft', '--engine', 'bullmq'], /needs --redis/],

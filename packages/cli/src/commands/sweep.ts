@@ -6,7 +6,7 @@ import { type Found, showFound } from '../lab/found.ts'
 import { csvOption } from '../output/csv.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { columnsOf } from '../output/text-layout.ts'
-import { programName } from '../program.ts'
+import { buildId } from '../program.ts'
 import { addScenarioFlags, collect, integerFlag } from '../run/run-flags.ts'
 import type { Engine } from '../sweep/engine.ts'
 import { ResultsFile } from '../sweep/results-file.ts'
@@ -99,7 +99,7 @@ async function sweep(subject: string, flags: Flags): Promise<number> {
   const path = flags.results ?? defaultPath(plan)
   const page = flags.html === undefined ? undefined : new OutputFile(flags.html)
   try {
-    const program = programName()
+    const program = buildId()
     const file = new ResultsFile(path, plan, program)
     const results = new SweepResults(plan, file)
     if (!results.complete) file.begin()

@@ -6,7 +6,7 @@ import { keyPrefix, sweepsKey } from '../sweep/bullmq/sweep-queue.ts'
 import { quorate, quorateIn, type Running, start, temporaryFolder } from '../testing/command.ts'
 import { freePort, RedisServer, redisFound, unlessRedis } from '../testing/redis-server.ts'
 
-/** Processes start and die here one after the other: on a busy machine that takes its time. */
+/** These tests start and kill processes in sequence, which is slow on a busy machine. */
 const timeoutMs = 180_000
 
 const brief = ['--for', '5s', '--clients', '2', '--think-time', '50ms']
@@ -25,12 +25,12 @@ function sweepOn(url: string, results: string, words: readonly string[] = swept)
   return start([...words, '--results', results, '--engine', 'bullmq', '--redis', url])
 }
 
-/** How many results a file has. */
+/** Counts the results in a file. */
 function resultsIn(file: string): number {
   return existsSync(file) ? readFileSync(file, 'utf8').split('\n').length - 2 : 0
 }
 
-/** Waits for something that a running command does. */
+/** Polls until a condition on the running command holds. */
 async function until(
   condition: () => boolean | Promise<boolean>,
   { process }: Running,
@@ -54,7 +54,7 @@ function clientOf({ url }: RedisServer): Redis {
 }
 
 describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: timeoutMs }, () => {
-  test('equals that of one machine, with a worker killed in the middle and another that joins late', async () => {
+  test('matches a local sweep, even if one worker is killed and another joins late', async () => {
     const server = await RedisServer.started()
     const folder = temporaryFolder()
     const [alone, shared] = [join(folder, 'alone'), join(folder, 'shared')]
@@ -68,7 +68,7 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: ti
     expect(exitCode).toBe(0)
     expect(stdout).toBe(one.stdout)
     expect(linesOf(shared)).toEqual(linesOf(alone))
-    // Nothing is left on the server, and who is told to stop does.
+    // Nothing is left on the server, and a worker stops when it is signalled.
     const client = clientOf(server)
     await until(async () => (await client.keys(`${keyPrefix}*`)).length === 0, late)
     for (const { process } of [second, late]) process.kill('SIGTERM')
@@ -79,7 +79,7 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: ti
     }
   })
 
-  test('goes on when the command that collects is killed', async () => {
+  test('resumes after the collecting command is killed', async () => {
     const server = await RedisServer.started()
     const file = join(temporaryFolder(), 'results')
     const long = [...swept, '--seeds', '1-5000'].filter((word) => !/^(--runs|60)$/.test(word))
@@ -99,7 +99,7 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: ti
     expect(await clientOf(server).hlen(sweepsKey)).toBe(0)
   })
 
-  test('does a protocol in a file, where the worker is told of it', async () => {
+  test('runs a protocol from a file that is passed to the worker', async () => {
     const server = await RedisServer.started()
     const folder = temporaryFolder()
     await quorateIn(folder, 'new', 'mine')
@@ -127,7 +127,7 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: ti
     })
   })
 
-  test('is refused in one line where nobody listens', async () => {
+  test('fails with a one-line error if no server is listening', async () => {
     const url = `redis://:secret@127.0.0.1:${await freePort()}`
     const file = join(temporaryFolder(), 'results')
     const both = await Promise.all([worker(url).result, sweepOn(url, file).result])
@@ -145,7 +145,7 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: ti
 test.each([
   [[], /--redis/],
   [['--redis', 'redis://127.0.0.1', '--sweep', 'mine'], /^quorate: --sweep is 'mine': it must be/],
-])('quorate worker %j says in one line what is wrong', async (words, message) => {
+])('quorate worker %j prints a one-line error', async (words, message) => {
   const { exitCode, stderr } = await quorate('worker', ...words)
   expect(exitCode).toBe(2)
   expect(stderr).toMatch(message)

@@ -3,7 +3,7 @@ import { formatInteger } from '@quorate/core/experiments'
 import type { Command } from 'commander'
 import { exitCodes, UsageError } from '../exit-codes.ts'
 import { ProgressLine } from '../output/progress-line.ts'
-import { programName } from '../program.ts'
+import { buildId } from '../program.ts'
 import { integerFlag } from '../run/run-flags.ts'
 
 interface WorkerFlags {
@@ -55,7 +55,7 @@ async function serve({ redis, threads = availableParallelism(), sweep }: WorkerF
     throw new UsageError(`--sweep is '${sweep}': it must be the hash that the sweep prints`)
   // Imported only here, since it takes long to load.
   const { SweepConsumer } = await import('../sweep/bullmq/sweep-consumer.ts')
-  const server = await SweepConsumer.connected(redis, programName(), threads, sweep)
+  const server = await SweepConsumer.connected(redis, buildId(), threads, sweep)
   process.stderr.write(
     `Serving ${sweep === undefined ? 'any sweep' : `sweep ${sweep}`} at ${server.hostAndPort} with ${threads} ${threads === 1 ? 'thread' : 'threads'}\n`,
   )

@@ -53,7 +53,7 @@ function tolerated({ family, tolerance }: Compared, nodes: number): string {
   }
 }
 
-/** What messages and bytes are counted for. */
+/** The unit by which message and byte counts are divided. */
 function each({ family }: Compared): string {
   return family === 'proof-of-work' ? 'per block' : 'per write'
 }

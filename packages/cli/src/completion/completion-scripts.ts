@@ -1,4 +1,4 @@
-/** What can be typed after `quorate`. */
+/** The commands and flags that can follow `quorate`. */
 export interface Completion {
   readonly commands: readonly {
     readonly name: string

@@ -5,13 +5,10 @@ import type { Counterexample, CounterexampleReplay } from '@quorate/core/model-c
 import { columnsOf, wrapped } from '../output/text-layout.ts'
 import { styledAs, verdictWords } from '../output/verdict-style.ts'
 
-/**
- * The width of a drawing that goes into a file: a file has no width of its own, and a drawing needs
- * one.
- */
+/** The width of a drawing that is written to a file, which has no terminal width. */
 const columnsOfFiles = 120
 
-/** How wide a drawing may be. */
+/** The maximum width of a drawing. */
 export function diagramColumns(stream: NodeJS.WriteStream): number {
   return stream.isTTY ? columnsOf(stream) : columnsOfFiles
 }

@@ -29,7 +29,7 @@ function written(content: string | Buffer = found, file = 'found.json'): string 
 }
 
 describe('quorate replay of a counterexample', () => {
-  test('takes its steps again, draws them, and says what is broken', async () => {
+  test('replays and draws its steps, and reports the violation', async () => {
     const { exitCode, stdout, stderr } = await quorate('replay', written())
     expect([exitCode, stderr]).toEqual([1, ''])
     const lines = stdout.split('\n')
@@ -71,7 +71,7 @@ describe('quorate replay of a counterexample', () => {
     )
   })
 
-  test('writes a picture and a page that need nothing else', async () => {
+  test('writes a self-contained picture and page', async () => {
     const folder = temporaryFolder()
     const [svg, html] = [join(folder, 'a.svg'), join(folder, 'a.html')]
     const { exitCode } = await quorate('replay', written(), '--svg', svg, '--html', html)
@@ -84,7 +84,7 @@ describe('quorate replay of a counterexample', () => {
     expect(page).not.toMatch(/<script|src=|href=/)
   })
 
-  test('draws with plain characters where that is asked for', async () => {
+  test('draws with plain characters on request', async () => {
     const { stdout } = await quorate('replay', written(), '--ascii')
     const drawing = stdout.split('\n').slice(2).join('\n')
     expect(drawing).toMatch(/^[\x20-\x7e\n]*$/)
@@ -149,7 +149,7 @@ describe('quorate replay of a counterexample', () => {
 })
 
 describe('quorate replay --diagram', () => {
-  test('draws what led to the violation of a recorded run, or a range, or a past', async () => {
+  test('draws the cause of a recorded violation, a range of events, or a causal past', async () => {
     const trace = join(temporaryFolder(), 'run.trace')
     const { seed } = hunt('raft+read-without-quorum', 50).found as RunReport
     const flags = ['--chaos', '--seed', String(seed), '--trace', trace]

@@ -28,7 +28,7 @@ export interface CounterexampleFlags {
 export function showCounterexample(path: string, text: string, flags: CounterexampleFlags): number {
   const found = within(path, () => decodeCounterexample(text))
   const to = flags.to === undefined ? undefined : stepCount(flags.to, found)
-  const replayed = within(path, () => retaken(found))
+  const replayed = within(path, () => replaySteps(found))
   if (!replayed.broken) {
     const after = pluralize(found.steps.length, 'step')
     throw new UsageError(`${path}: ${found.property} holds after its ${after}: ${otherwise(found)}`)
@@ -53,8 +53,8 @@ export function showCounterexample(path: string, text: string, flags: Counterexa
   return exitCodes.violated
 }
 
-/** If a step cannot happen, another version found the counterexample, or somebody changed the file. */
-function retaken(found: Counterexample): CounterexampleReplay {
+/** If a step cannot happen, another version found the counterexample, or the file was edited. */
+function replaySteps(found: Counterexample): CounterexampleReplay {
   try {
     return replayCounterexample(found)
   } catch (error) {
@@ -70,7 +70,7 @@ function otherwise({ quorate }: Counterexample): string {
   return `another version found it (${quorate}), or it was changed`
 }
 
-/** What `quorate replay --json` prints of a counterexample. */
+/** The output of `quorate replay --json` for a counterexample. */
 function documentOf(
   { quorate, protocol, world, property, lasso }: Counterexample,
   { steps, broken }: CounterexampleReplay,

@@ -19,7 +19,7 @@ export interface StepMoment {
   readonly of: number
   /** The step in words; empty at the start. */
   readonly what: string
-  /** What is happening, in one sentence; empty where the protocol does not say. */
+  /** A one-sentence description of the state; empty if the protocol gives none. */
   readonly now: string
   readonly nodes: readonly NodeMoment[]
 }

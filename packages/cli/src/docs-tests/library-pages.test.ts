@@ -62,7 +62,7 @@ test.each([
   ['client.mjs', 'raft', 1, ['put config/colour blue', 'put config/colour green']],
   ['signed.mjs', 'tendermint', 4, ['retreat']],
   ['signed.mjs', 'hotstuff', 4, ['retreat']],
-])('%s runs against %s, and ends', async (program, protocol, nodes, printed) => {
+])('%s runs against %s, and exits', async (program, protocol, nodes, printed) => {
   const cluster = await Supervisor.start({
     protocol,
     nodes,
@@ -75,7 +75,7 @@ test.each([
   expect(lines).toEqual(printed)
 })
 
-test('the job moves to another instance, with a higher token, when its own is killed', async () => {
+test('the job fails over with a higher token when its instance is killed', async () => {
   const { lines, start } = await threeOf('job.mjs')
   const instances = start()
   const latest = () => lines.at(-1)?.match(/\d+/g)?.map(Number) ?? []
@@ -86,7 +86,7 @@ test('the job moves to another instance, with a higher token, when its own is ki
   expect(latest()[1]).toBeGreaterThan(token)
 })
 
-test('the counter goes on after all instances are killed', async () => {
+test('the counter continues after all instances are killed', async () => {
   const { lines, start } = await threeOf('counter.mjs')
   const instances = start()
   await expect.poll(() => lines.length, timeout).toBeGreaterThan(2)

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import { brokenCommands } from '../testing/page-commands.ts'
 
-/** A hundred commands one after the other: on a busy machine that takes its time. */
+/** The test runs a hundred commands in sequence, which is slow on a busy machine. */
 const timeoutMs = 900_000
 
 test(
-  'the commands of the README and the guide end as the pages say',
+  'the commands in the README and the guide exit as documented',
   async () => {
     expect(await brokenCommands(false)).toEqual([])
   },

@@ -20,7 +20,7 @@ const lastStages = 3
 /** At most this many characters of a step are shown. */
 const maxStep = 100
 
-/** What the theorem says about one protocol, for a person to read. */
+/** Explains the theorem's result for one protocol as text. */
 export function flpText(report: FlpReport, columns = columnsOf(process.stdout)): string {
   const paragraphs = [
     heading(report, columns),

@@ -7,8 +7,8 @@ import { withoutRows, withRows } from './number-rows.ts'
 const number = fc.double({ min: -1e6, max: 1e6, noNaN: true }).map((value) => value + 0)
 const matrix = fc.array(fc.array(number, { maxLength: 5 }), { maxLength: 5 })
 
-describe('data in YAML', () => {
-  test('says the same with its rows of numbers read apart', () => {
+describe('YAML data', () => {
+  test('parses identically when rows of numbers are read separately', () => {
     const data = fc.record({
       regions: fc.array(fc.constantFrom('a', 'row 0 of numbers', '- 5', 'b: 1')),
       roundTripMs: matrix,
@@ -26,7 +26,7 @@ describe('data in YAML', () => {
     )
   })
 
-  test('that is nested without end is refused in one plain line', () => {
+  test('with unbounded nesting gets a one-line error', () => {
     for (const [open, close] of [
       ['[', ']'],
       ['{"a":', '}'],
@@ -36,13 +36,13 @@ describe('data in YAML', () => {
     }
   })
 
-  test('in several documents is refused, and says where the second begins', () => {
+  test('with several documents is rejected, with the location of the second', () => {
     expect(() => dataIn('a: 1\n---\nb: 2\n')).toThrow(
       /^it has more than one document: a second one begins at line 2, column 1$/,
     )
   })
 
-  test('is quick to read where a network is large: its numbers do not reach the YAML parser', () => {
+  test('parses quickly for a large network, because its numbers bypass the YAML parser', () => {
     const rows = Array.from({ length: 300 }, (_, i) =>
       Array.from({ length: 300 }, (_, j) => i + j / 10),
     )
@@ -57,14 +57,14 @@ describe('data in YAML', () => {
     expect(dataIn(JSON.stringify(network))).toEqual(network)
   })
 
-  test('in JSON has each key once, as in YAML', () => {
+  test('rejects duplicate keys, in JSON as in YAML', () => {
     expect(dataIn('{"a": "b\\": ", "c": {"a": 1}}')).toEqual({ a: 'b": ', c: { a: 1 } })
     expect(() => dataIn('{"a": 1, "a": 2}')).toThrow(/^Map keys must be unique/)
     expect(dataIn('// mine\n{"a": 1,}')).toEqual({ a: 1 })
   })
 })
 
-test('a message is about the line that has what it quotes, or the setting that it names', () => {
+test('an error points to the line with the quoted text or the named setting', () => {
   const text = 'protocol: rafft\nnodes: 0\nfaults:\n  - loss:5%@0s\n  - crash:9@5s\n'
   expect(lineMeant("unknown protocol 'rafft': the protocols are paxos, raft", text)).toBe(1)
   expect(lineMeant('nodes must be at least 1, not 0', text)).toBe(2)

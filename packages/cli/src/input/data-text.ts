@@ -58,7 +58,7 @@ function yamlIn(text: string): unknown {
   }
 }
 
-/** Messages of the parser that only programmers understand, and what to tell the user instead. */
+/** Parser messages that only programmers understand, and their replacements for users. */
 const plainFaults = [
   [/^Maximum call stack size exceeded/, 'it is nested too deeply'],
   [

@@ -1,5 +1,5 @@
 /**
- * A YAML text whose rows of numbers were taken out: they are most of a large file, and slow to parse as
+ * A YAML text whose rows of numbers were extracted: they are most of a large file, and slow to parse as
  * YAML.
  */
 export interface WithoutRows {
@@ -13,8 +13,8 @@ const oneNumber = /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/
 const onLines = /^( *(?:- +)+)- +([-+.\deE]+)$/
 
 /**
- * Part of every mark. A text that contains these words is left as it is, since they could be taken for
- * a mark.
+ * Part of every mark. A text that contains these words is left as it is, since they could be mistaken for a
+ * mark.
  */
 const markWords = 'of numbers'
 

@@ -65,7 +65,7 @@ function encodingOf([first, second, third, fourth]: Uint8Array): string {
   return isBig ? 'utf-16be' : 'utf-8'
 }
 
-/** Whether the path is a regular file. What came through a pipe cannot be read twice. */
+/** Whether the path is a regular file. Input from a pipe cannot be read twice. */
 export function canBeReadAgain(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false
 }

@@ -6,7 +6,7 @@ export interface ShowFlags {
   /** Default: any free port. */
   readonly port?: number
   readonly open?: boolean
-  /** Where the address is printed. */
+  /** The destination for printing the address. */
   readonly output: NodeJS.WriteStream
 }
 

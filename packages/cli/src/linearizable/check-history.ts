@@ -41,7 +41,7 @@ export interface CheckOptions {
   readonly maxSeconds: number
 }
 
-/** What is not given is guessed from the file. */
+/** Omitted settings are detected from the file. */
 export const defaultCheck: CheckOptions = {
   model: undefined,
   format: undefined,

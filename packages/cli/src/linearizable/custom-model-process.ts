@@ -38,8 +38,8 @@ export async function decidedInProcess(
   const worker = fork(fileURLToPath(file), {
     execArgv: [...threadArguments(), `--max-old-space-size=${heapMegabytes}`],
     serialization: 'advanced',
-    // What the model prints goes to stderr, since it is not part of the result. V8's own report of missing
-    // memory is dropped: `giveUp` says it in one line.
+    // The model's output goes to stderr, since it is not part of the result. V8's out-of-memory report is
+    // dropped, because `giveUp` prints a one-line version.
     stdio: ['ignore', 2, 'ignore', 'ipc'],
   })
   const { promise, resolve, reject } = deferred<Decided>()

@@ -32,7 +32,7 @@ export type CustomModelMessage =
       readonly verdict: NumberedVerdict
       readonly parts: readonly NumberedPart[]
     }
-  /** Wrong use: `what` says in one line what is wrong. */
+  /** A usage error. `what` is its one-line message. */
   | { readonly kind: 'refused'; readonly what: string }
   | { readonly kind: 'failed'; readonly what: string }
 
@@ -63,8 +63,8 @@ function processIn({ clients }: RecordedHistory, client: number): number | strin
 }
 
 /**
- * The parent normally ends this process in time. If the parent has died, the process ends itself so
- * many seconds later.
+ * The parent normally ends this process in time. If the parent has died, the process exits this many seconds
+ * later.
  */
 const graceSeconds = 10
 

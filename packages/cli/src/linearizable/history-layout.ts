@@ -44,14 +44,14 @@ export interface Drawn {
   /** The order found, which may contain only some of the operations. */
   readonly order: readonly RecordedOperation[]
   /**
-   * The operation that fits nowhere: the picture ends with its answer. Undefined: the picture shows the
-   * beginning.
+   * The operation that cannot be linearized. The picture ends with its response, or shows the beginning if
+   * this is undefined.
    */
   readonly unplaced: RecordedOperation | undefined
   readonly labelOf: (operation: RecordedOperation) => string
 }
 
-/** How many answers a picture shows, and how many open operations from before it. */
+/** How many responses a picture shows, and how many open operations from before it. */
 const maxAnswers = 40
 const maxOpenBefore = 8
 
@@ -62,7 +62,7 @@ const boldWidth = 8
 const padding = 16
 
 /**
- * Places the operations of one part, from left to right in the order of calls and answers, as far apart as
+ * Places the operations of one part, from left to right in the order of calls and responses, as far apart as
  * their labels need. The picture shows what happened just before a violation, or the beginning of the part.
  */
 export function historyLayout(drawn: Drawn): HistoryLayout {

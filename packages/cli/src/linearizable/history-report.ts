@@ -23,12 +23,12 @@ export interface HistoryReport {
   readonly format: HistoryFormat
   /** Which of these two were guessed from the file's content. */
   readonly guessed: readonly ('model' | 'format')[]
-  /** What the object held at first; undefined if a custom model says it. */
+  /** The object's initial value; undefined if a custom model defines it. */
   readonly initial: string | undefined
   readonly isInitialGuessed: boolean
   /** For a violation: the other readings under which the history would be linearizable. */
   readonly laxReadings: readonly (readonly LaxReading[])[]
-  /** For files that name functions by numbers: which function each number was taken for. */
+  /** For files that name functions by numbers: which function each number was interpreted as. */
   readonly codes: readonly string[]
   /** How many reads of nil were ignored, because the user asked for it. */
   readonly nilReadsLeftOut: number
@@ -65,7 +65,7 @@ export function recordedOf(
   return origins.get(command) as RecordedOperation
 }
 
-/** Reasons to doubt a violation: how the file may be meant instead, and the flag that says so. */
+/** Reasons to doubt a violation: other interpretations of the file, and the flag that selects each. */
 export function doubtsOf(report: HistoryReport): readonly string[] {
   const { outcome, laxReadings } = report
   if (outcome.verdict !== 'violated') return []

@@ -9,12 +9,12 @@ import {
   whyUnplaced,
 } from './history-report.ts'
 
-/** What `--json` prints for one history. */
+/** The `--json` output for one history. */
 export function linearizableDocument(report: HistoryReport) {
   return { schema: 'quorate.linearizable/1', ...contentOf(report) }
 }
 
-/** What `--json` prints for several histories: the worst verdict, and the result of each. */
+/** The `--json` output for several histories: the worst verdict, and the result of each. */
 export function linearizableDocuments(
   verdict: string,
   reports: readonly (HistoryReport | { readonly file: string; readonly error: string })[],

@@ -53,7 +53,7 @@ export function overviewLine(report: HistoryReport, width: number): string {
   return `${styled(outcome.verdict)}${padding}  ${file.padEnd(width)}  ${figures}${shortReason(report)}\n`
 }
 
-/** What the history contains, and how it was read. */
+/** Describes the history's contents, and how it was parsed. */
 export function contentText(report: HistoryReport): string {
   const { recorded, model, format, guessed, initial, parts, codes, nilReadsLeftOut } = report
   const { operations, clients, faults } = recorded

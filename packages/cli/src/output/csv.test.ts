@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { csvText } from './csv.ts'
 
-test('rows have the columns of all, and what has commas, quotes or lines is quoted', () => {
+test('rows have the union of all columns, and commas, quotes and newlines are quoted', () => {
   const rows = [
     { name: 'a, b', share: 0.5 },
     { name: 'says "c"\nd', held: true, share: null },
@@ -9,6 +9,6 @@ test('rows have the columns of all, and what has commas, quotes or lines is quot
   expect(csvText(rows)).toBe('name,share,held\n"a, b",0.5,\n"says ""c""\nd",,true\n')
 })
 
-test('a text is no formula, and a negative number is one number', () => {
+test('text cannot become a formula, and negative numbers stay numbers', () => {
   expect(csvText([{ text: '=1+1', number: -1 }])).toBe("text,number\n'=1+1,-1\n")
 })

@@ -5,7 +5,7 @@ const barWidth = 32
 /** This many empty ranges in a row, or more, are drawn as one mark. */
 const manyEmpty = 3
 
-/** How many values lie in each range, as bars. */
+/** Draws a bar for the number of values in each range. */
 export function histogramLines(ranges: readonly LatencyRange[]): string[] {
   const most = ranges.reduce((count, range) => Math.max(count, range.count), 1)
   const labels = ranges.map(
@@ -29,7 +29,7 @@ export function histogramLines(ranges: readonly LatencyRange[]): string[] {
   return lines
 }
 
-/** How many empty ranges follow each other from this one on. */
+/** Counts the consecutive empty ranges that start at this one. */
 function emptyFrom(ranges: readonly LatencyRange[], first: number): number {
   const next = ranges.findIndex(({ count }, i) => i >= first && count > 0)
   return (next === -1 ? ranges.length : next) - first

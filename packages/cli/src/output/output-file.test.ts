@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { temporaryFolder } from '../testing/command.ts'
 import { OutputFile } from './output-file.ts'
 
-test('nothing is on disk until it is written, and then only the file, with its mode', () => {
+test('creates the file only on write, with the right mode and no temporary file', () => {
   const folder = temporaryFolder()
   const file = new OutputFile(join(folder, 'result'), 0o600)
   expect(readdirSync(folder)).toEqual([])

@@ -74,7 +74,7 @@ export class OutputFile {
   }
 }
 
-/** What is at a path, after following links; undefined if nothing is there. */
+/** The status of the file at a path, after following links; undefined if nothing is there. */
 function existing(path: string): { path: string; isFile: boolean; isFolder: boolean } | undefined {
   const status = statSync(path, { throwIfNoEntry: false })
   if (status === undefined) return undefined

@@ -17,7 +17,7 @@ export class ProgressLine {
     if (now - this.#shownAt < refreshMs) return
     this.#shownAt = now
     this.#shown = true
-    // A terminal that does not know its width says 0.
+    // A terminal that does not know its width reports 0.
     const columns = process.stderr.columns || 80
     process.stderr.write(`\r\x1b[K${text().slice(0, columns - 1)}`)
   }

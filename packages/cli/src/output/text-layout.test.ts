@@ -10,8 +10,8 @@ import { describe, expect, test } from 'vitest'
 import { histogramLines } from './histogram.ts'
 import { labelled, labelledCommand, noBreakSpace, shortened, wrapped } from './text-layout.ts'
 
-describe('a text', () => {
-  test('is broken between words, where it would be too wide', () => {
+describe('text', () => {
+  test('wraps at word boundaries', () => {
     expect(wrapped('one two three four', 9)).toEqual(['one two', 'three', 'four'])
     expect(wrapped('one two', 7)).toEqual(['one two'])
     expect(wrapped('', 7)).toEqual([''])
@@ -20,7 +20,7 @@ describe('a text', () => {
     expect(wrapped(`a [10${noBreakSpace}ms] b`, 6)).toEqual(['a', '[10 ms]', 'b'])
   })
 
-  test('is shortened between words, with an ellipsis in place of the rest', () => {
+  test('is truncated at a word boundary, with an ellipsis', () => {
     expect(shortened('one two three', 13)).toBe('one two three')
     expect(shortened('one two, three', 13)).toBe('one two…')
     expect(shortened('one two three', 8)).toBe('one two…')
@@ -28,12 +28,12 @@ describe('a text', () => {
     expect(shortened('one two', Number.POSITIVE_INFINITY)).toBe('one two')
   })
 
-  test('with a label goes on in the column where it began', () => {
+  test('after a label wraps with a hanging indent', () => {
     expect(labelled('  name', 8, 'one two three', 16)).toBe('  name  one two\n        three')
   })
 })
 
-test('a command is broken between its flags, so that a shell reads the same', () => {
+test('a command wraps between flags without changing how a shell parses it', () => {
   const command = "quorate run raft --fault 'partition:0|1@1s' --chaos --for 60s"
   expect(labelledCommand('again', 6, command, 38)).toBe(
     [
@@ -76,7 +76,7 @@ test('a histogram has a bar for each range, and one mark for many empty ones', (
   expect(histogramLines([])).toEqual([])
 })
 
-test('numbers are written as people read them', () => {
+test('numbers are formatted for readability', () => {
   expect([formatInteger(1_234_567), pluralize(1, 'node'), pluralize(20, 'node')]).toEqual([
     '1,234,567',
     '1 node',

@@ -3,7 +3,7 @@ import { visibleText } from '@quorate/core/settings'
 /** Holds two words on one line. */
 export const noBreakSpace = '\u00a0'
 
-/** How wide lines may be: as wide as the terminal. In a file or a pipe, lines are not wrapped. */
+/** The maximum line width, which is the terminal's. In a file or a pipe, lines are not wrapped. */
 export function columnsOf(stream: NodeJS.WriteStream): number {
   return stream.isTTY ? Math.max(40, stream.columns) : Number.POSITIVE_INFINITY
 }

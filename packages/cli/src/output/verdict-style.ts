@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
 
-/** The verdicts in words. The mark tells them apart without colour. */
+/** The verdicts in words. The mark distinguishes them without colour. */
 export const verdictWords = {
   held: '✓ held',
   violated: '× violated',

@@ -4,7 +4,7 @@ import { positionOn, type Scale, scaleOf } from './scale.ts'
 
 export interface BarChart {
   readonly title: string
-  /** What the chart shows, in a sentence. Screen readers read it too. */
+  /** A one-sentence description of the chart. Screen readers read it too. */
   readonly caption: string
   readonly scale: Scale['kind']
   readonly bars: readonly {

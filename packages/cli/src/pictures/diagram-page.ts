@@ -8,9 +8,9 @@ const wideWidth = 1000
 /** The texts of a page with a diagram. */
 export interface DiagramPage {
   readonly title: string
-  /** What happened, in a sentence. */
+  /** A one-sentence summary. */
   readonly lead: string
-  /** What the numbers of moments count. */
+  /** The unit in which moments are numbered. */
   readonly counts: 'step' | 'event'
   readonly foot: string
 }

@@ -18,7 +18,7 @@ interface Row {
 
 export interface IntervalChart {
   readonly title: string
-  /** What the chart shows, in a sentence. Screen readers read it too. */
+  /** A one-sentence description of the chart. Screen readers read it too. */
   readonly caption: string
   readonly x: {
     readonly label: string
@@ -45,7 +45,7 @@ export function intervalChart({ title, caption, x, rows }: IntervalChart): strin
   const scale = scaleOf(x.scale, [...known, ...(x.from ?? [])])
   const across = width - margin.left - margin.right
   const at = (value: number) => margin.left + Math.max(0, positionOn(scale, value)) * across
-  // Long names have a line of their own.
+  // Long names go on a separate line.
   const longest = greatestOf(
     rows.map(({ name, text }) => name.length + text.length + 2),
     0,

@@ -23,7 +23,7 @@ interface Series {
 
 export interface LineChart {
   readonly title: string
-  /** What the chart shows, in a sentence. Screen readers read it too. */
+  /** A one-sentence description of the chart. Screen readers read it too. */
   readonly caption: string
   readonly x: {
     readonly label: string

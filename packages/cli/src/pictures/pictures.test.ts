@@ -11,7 +11,7 @@ import { positionOn, scaleOf, ticksOf } from './scale.ts'
 describe('a scale', () => {
   const values = fc.array(fc.double({ min: 1e-6, max: 1e9, noNaN: true }), { minLength: 1 })
 
-  test('takes in every value, and its ends are ticks', () => {
+  test('covers every value, and ends on ticks', () => {
     fc.assert(
       fc.property(fc.constantFrom('linear' as const, 'log' as const), values, (kind, some) => {
         const scale = scaleOf(kind, some)
@@ -35,12 +35,12 @@ describe('a scale', () => {
   })
 })
 
-test('numbers are as short as an axis needs them', () => {
+test('axis labels use no more digits than needed', () => {
   const texts = [0, 1e-5, 0.00059, 0.4, 12, 12.34, 3_400, 1_234_567, Number.NaN].map(shortNumber)
   expect(texts).toEqual(['0', '1e-5', '0.00059', '0.4', '12', '12.3', '3,400', '1.23 M', '–'])
 })
 
-test('what is quoted in a page cannot leave its place', () => {
+test('text in a page is escaped', () => {
   const hostile = `</title><script>alert("1 & 2")</script>`
   const chart = lineChart({
     title: hostile,
@@ -82,7 +82,7 @@ test('points among curves are named in a legend, and no name lies on a curve', (
   for (const [, y] of indexes) expect(Number(y)).toBeLessThan(bottom)
 })
 
-test('numbers stand to the right of their column, and words to the left', () => {
+test('numbers are right-aligned and words are left-aligned', () => {
   const markup = table(
     'figures',
     ['', 'ours', 'how'],
@@ -95,7 +95,7 @@ test('numbers stand to the right of their column, and words to the left', () => 
   expect(markup.match(/class="number"/g)).toHaveLength(3)
 })
 
-test('lines that end at the same place are named one under the other', () => {
+test('labels of lines that end at the same point are stacked', () => {
   const chart = lineChart({
     title: 'two',
     caption: 'two',
@@ -135,7 +135,7 @@ describe('intervals over one axis', () => {
     expect(positionsOf(chartOf('log', 0))?.[0]).toBe(8)
   })
 
-  test('are named on lines of their own where the names are long', () => {
+  test('put long labels on separate lines', () => {
     const row = { value: 1, text: '1 [0.5, 2]', hue: 0 }
     const heightOf = (name: string) =>
       Number(

@@ -1,6 +1,6 @@
 import { greatestOf, leastOf } from '@quorate/core/model'
 
-/** How values are placed along an axis. */
+/** A mapping from values to positions along an axis. */
 export interface Scale {
   readonly kind: 'linear' | 'log'
   readonly low: number
@@ -28,7 +28,7 @@ export function scaleOf(kind: Scale['kind'], values: readonly number[]): Scale {
   return { kind, low: Math.floor(low / step) * step, high: Math.ceil((most || 1) / step) * step }
 }
 
-/** Where a value is between the ends: from 0 to 1. */
+/** The relative position of a value, from 0 to 1. */
 export function positionOn({ kind, low, high }: Scale, value: number): number {
   return kind === 'log'
     ? Math.log(value / low) / Math.log(high / low)

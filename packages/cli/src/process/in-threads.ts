@@ -38,7 +38,7 @@ export async function inThreads<T extends Task, Result>(
       const result = await resultOf<Result>(thread, own, (how) => {
         doing.set(own, how)
         progress.show(() => {
-          const now = [...doing].map(([{ name }, far]) => `${name}: ${far}`).join(', ')
+          const now = [...doing].map(([{ name }, progress]) => `${name}: ${progress}`).join(', ')
           return `${results.size} of ${tasks.length} ${what}; ${now}`
         })
       })

@@ -13,7 +13,7 @@ export interface Ended {
   readonly interrupted: boolean
 }
 
-/** Runs `act`, which Ctrl-C asks to end early, and measures its time. */
+/** Runs `act` and measures its time. Ctrl-C asks it to stop early. */
 export async function untilInterrupted<T>(
   act: (signal: AbortSignal) => Promise<T>,
 ): Promise<Ended & { readonly result: T }> {

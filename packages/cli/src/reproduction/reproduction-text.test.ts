@@ -34,7 +34,7 @@ const rows = [
 ]
 const results = [{ reproduction, rows }]
 
-test('columns are as wide as their longest figure, and never run into each other', () => {
+test('columns fit their longest figure, and never overlap', () => {
   const lines = reproductionText(results, 1, Number.POSITIVE_INFINITY).split('\n')
   const end = (lines[2] as string).indexOf('theirs') + 'theirs'.length
   const figures = lines.filter((line) => /^ {2}[✓×≠]/.test(line))
@@ -43,14 +43,14 @@ test('columns are as wide as their longest figure, and never run into each other
   expect(lines.join('\n')).toMatch(/ 1,234,567 {2}0\.0000046312 ± 1\.2e-7 {2}3 standard/)
 })
 
-test('a terminal of eighty columns is not overrun: names go on in their column', () => {
+test('names wrap within their column on an 80-column terminal', () => {
   const lines = reproductionText(results, 1, 80).split('\n')
   for (const line of lines) expect(line.length).toBeLessThanOrEqual(80)
   const words = lines.join(' ').replaceAll(/\s+/g, ' ')
   expect(words).toContain('× differs 2 1')
 })
 
-test('what nobody has published counts as no agreement', () => {
+test('a figure without a published value does not count as agreeing', () => {
   const text = reproductionText(results, 1, 100)
   expect(text).toMatch(/\n {4}ours alone +– +1,235\.7/)
   expect(text).toMatch(/\n {2}≠ differs for a reason .*\n {6}it is known\n/)

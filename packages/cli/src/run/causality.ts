@@ -16,7 +16,7 @@ import { eventLines, eventText } from './event-text.ts'
  */
 const maxShown = 200
 
-/** What may have caused one event, as data: what `quorate replay --past --json` prints. */
+/** The causal past of one event, as printed by `quorate replay --past --json`. */
 export interface PastDocument {
   readonly schema: 'quorate.past/1'
   readonly event: TraceEvent
@@ -40,7 +40,7 @@ export interface OrderDocument {
   readonly messages: readonly SentMessage[]
 }
 
-/** How many pairs of steps are ordered: what `quorate replay --concurrency --json` prints. */
+/** The counts of causally ordered step pairs, as printed by `quorate replay --concurrency --json`. */
 export interface ConcurrencyDocument {
   readonly schema: 'quorate.concurrency/1'
   readonly nodes: number

@@ -57,7 +57,7 @@ function drawnSettings(given: Scenario, scenario: Scenario): [field: string, val
   return Object.entries(flat(scenario)).filter(([field]) => !Object.hasOwn(known, field))
 }
 
-/** A scenario with each parameter as a field of its own. */
+/** A scenario with each parameter as a separate field. */
 function flat({ parameters = {}, ...settings }: Scenario): { readonly [field: string]: unknown } {
   const named = Object.entries(parameters).map(([name, value]) => [`parameters.${name}`, value])
   return { ...settings, ...Object.fromEntries(named) }

@@ -9,7 +9,7 @@ export interface MomentDocument {
   readonly schema: 'quorate.moment/1'
   readonly event: number
   readonly virtualSeconds: number
-  /** What is happening, in one sentence; empty where the protocol does not say. */
+  /** A one-sentence description of the state; empty if the protocol gives none. */
   readonly now: string
   readonly nodes: readonly NodeMoment[]
 }

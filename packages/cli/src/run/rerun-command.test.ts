@@ -15,7 +15,7 @@ const network = {
   ],
 }
 
-/** The words that a POSIX shell makes of a command. */
+/** Splits a command into arguments with a POSIX shell. */
 function wordsOf(command: string): string[] {
   const script = `quorate() { printf '%s\\0' "$@"; }; ${command}`
   return execFileSync('sh', ['-c', script], { encoding: 'utf8' }).split('\0').slice(0, -1)
@@ -27,7 +27,7 @@ function written(name: string, content: unknown): string {
   return path
 }
 
-test('names the scenario’s file and the flags beside it, whatever they are called', () => {
+test('includes the scenario file and the extra flags, whatever their names', () => {
   const faults = Array.from({ length: 10_000 }, (_, i) => `loss:1%@${i}ms`)
   const path = written(`it's "my" $(scenario) \\ 1.json`, { protocol: 'raft', faults })
   const flags: RunFlags = { seed: 7, fault: ['crash:0,1@1s'], chaos: true, network: 'wan' }
@@ -46,7 +46,7 @@ test('names the scenario’s file and the flags beside it, whatever they are cal
   ])
 })
 
-test('names the file of a network, beside flags and beside a scenario that no flags can say', () => {
+test('includes the network file, with flags or with a scenario that flags cannot express', () => {
   const path = written('my network.json', network)
   const scenario = givenScenario('raft', { network: path, nodes: 3 })
   expect(wordsOf(rerunCommand('raft', {}, planOf(scenario).scenario))).toEqual([

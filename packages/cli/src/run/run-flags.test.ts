@@ -6,7 +6,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { addScenarioFlags, type RunFlags, scenarioOf } from './run-flags.ts'
 
-/** The scenario that `quorate run` makes from these words. */
+/** The scenario that `quorate run` builds from these arguments. */
 function scenarioBy(words: readonly string[]): Scenario {
   let scenario: Scenario | undefined
   const command = addScenarioFlags(new Command('run').argument('<subject>'))
@@ -18,7 +18,7 @@ function scenarioBy(words: readonly string[]): Scenario {
   return scenario as Scenario
 }
 
-/** The words that a shell makes of each of these command lines. */
+/** Splits each command line into arguments with a shell. */
 function shellWords(lines: readonly string[]): string[][] {
   const script = lines.map((line) => `printf '%s\\0' ${line}; printf '\\1'`).join('\n')
   const output = execFileSync('sh', ['-s'], { input: script, encoding: 'utf8' })
@@ -41,7 +41,7 @@ const fault = fc
   .tuple(faultSubject, time, fc.option(time))
   .map(([what, at, duration]) => `${what}@${at}${duration === null ? '' : `+${duration}`}`)
 
-/** Any scenario of Raft with three nodes, without settings that exclude each other. */
+/** An arbitrary three-node Raft scenario, without mutually exclusive settings. */
 const scenario: fc.Arbitrary<Scenario> = fc
   .record(
     {
@@ -86,7 +86,7 @@ const scenario: fc.Arbitrary<Scenario> = fc
     }
   })
 
-test('the command that a report prints gives the same run, whatever the scenario says', () => {
+test('the command in a report reproduces the run, for any scenario', () => {
   const scenarios = fc.sample(scenario, 300)
   const plans = scenarios.map((data) => planOf(data))
   const lines = plans.map((plan) => replayCommand(plan.scenario))
@@ -103,7 +103,7 @@ test('the command that a report prints gives the same run, whatever the scenario
   }
 })
 
-test('the command that a report prints gives the same run one step outside every protocol, too', () => {
+test("the command in a report also reproduces runs just outside each protocol's assumptions", () => {
   const plans = catalogue.flatMap(({ name, brokenAssumptions }) =>
     brokenAssumptions.map((step) => planOf({ ...step.scenario, protocol: name, seed: 3 })),
   )
@@ -117,7 +117,7 @@ test('the command that a report prints gives the same run one step outside every
   }
 })
 
-test('a name is never taken for a file, whatever lies in the folder', () => {
+test('a name is never mistaken for a file in the current folder', () => {
   expect(scenarioBy(['packages', '--network', 'docs'])).toEqual({
     protocol: 'packages',
     network: 'docs',

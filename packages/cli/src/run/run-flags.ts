@@ -78,7 +78,7 @@ export function scenarioOf(subject: string, flags: RunFlags): Scenario {
 
 /**
  * Draws the missing settings if the subject is the name of a protocol, and chaos is on. A scenario, in a
- * file or in the argument, says everything itself.
+ * file or in the argument, is already complete.
  */
 export function drawnAround(given: Scenario, subject: string): Scenario {
   return isName(subject) ? withDrawnSettings(given) : given

@@ -133,7 +133,7 @@ function figures(report: RunReport, experiment: Experiment, columns: number): st
 
 type Row = (label: string, text: string) => string
 
-/** The label of the row that says what came out, and what the messages are divided by. */
+/** The label of the outcome row, and the unit by which messages are divided. */
 function answerOf({ plan }: Experiment): { readonly label: string; readonly each: string } {
   switch (plan.protocol.shape) {
     case 'chain':
@@ -147,7 +147,7 @@ function answerOf({ plan }: Experiment): { readonly label: string; readonly each
   }
 }
 
-/** What came out of the run: how much was decided, or which value, and in what time. */
+/** The outcome of the run: how much was decided, or which value, and in what time. */
 function answerRows(report: RunReport, experiment: Experiment, row: Row): string[] {
   const { decided, metrics, virtualSeconds, byzantine } = report
   const { label } = answerOf(experiment)
@@ -175,7 +175,7 @@ function virtualTime(seconds: number): string {
   return `${timeSpan(Math.round(seconds * 1_000_000))} of virtual time`
 }
 
-/** With fewer answers than this, each bar would stand for one or two. */
+/** With fewer responses than this, each bar would stand for one or two. */
 const minForHistogram = 20
 
 function latencyLines({ metrics }: RunReport, { latency }: Experiment, row: Row): string[] {
@@ -248,7 +248,7 @@ export function asTyped(command: string): string {
 
 const maxRequestRows = 10
 
-/** What became of the scripted requests. A repeating one may have been sent hundreds of times. */
+/** The outcomes of the scripted requests. A repeating one may have been sent hundreds of times. */
 function requestLines({ requests = [] }: RunReport): string[] {
   const more = requests.length - maxRequestRows
   return [...requests.slice(0, maxRequestRows), ...(more > 0 ? [`and ${more} more`] : [])]

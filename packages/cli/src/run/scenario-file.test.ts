@@ -38,7 +38,7 @@ test.each<[string, string | Uint8Array]>([
   ['tabs', text.replace('  - ', '\t-\t')],
   ['accents of their own', text.normalize('NFD')],
   ['the fence of a page', `\`\`\`yaml\n${text}\`\`\`\n`],
-])('a scenario file in %s is read rightly', (_, content) => {
+])('a scenario file in %s is parsed correctly', (_, content) => {
   expect(readScenarioFile(written('scenario.yaml', content))).toEqual(scenario)
 })
 
@@ -61,7 +61,7 @@ test.each<[string, string | Uint8Array, RegExp]>([
   ['mine.ts', 'export class Mine {}', /mine\.ts is a program, not a scenario: /],
   ['mine.mjs', 'export class Mine {}', /mine\.mjs is a program, not a scenario: /],
   ['net.csv', ',a\na,0', /net\.csv is a table, not a scenario: .* --network /],
-])('%s is refused in one line that says where and why', (name, content, reason) => {
+])('%s gets a one-line error with the location and the reason', (name, content, reason) => {
   expect(() => readScenarioFile(written(name, content))).toThrow(reason)
 })
 
@@ -73,7 +73,7 @@ test('a file that is too large is refused before it is read', () => {
   )
 })
 
-test('a network file names its faults, and has at most 1,000 regions', () => {
+test('errors in a network file are reported, and it may have at most 1,000 regions', () => {
   const many = JSON.stringify({ regions: Array(1_001).fill('a'), roundTripMs: [] })
   expect(() => readNetworkFile(written('many.json', many))).toThrow(
     /many\.json: .* 1001 regions: at most 1000 are possible$/,
@@ -87,7 +87,7 @@ test('a network file names its faults, and has at most 1,000 regions', () => {
   )
 })
 
-test('a network is read whatever its file is called, and a scenario may name it', () => {
+test('a network file may have any name, and a scenario may refer to it', () => {
   const table = ',a,b\na,0,5\nb,5,0\n'
   const network = {
     regions: ['a', 'b'],

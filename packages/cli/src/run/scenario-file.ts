@@ -65,7 +65,7 @@ export function scenarioBytes(scenario: Scenario, path: string): Uint8Array {
 }
 
 /**
- * Reads a network from a file: YAML or JSON with `regions` and `roundTripMs`, the answer of a site that
+ * Reads a network from a file: YAML or JSON with `regions` and `roundTripMs`, the response of a site that
  * measures latencies, or a table of latencies as spreadsheets save it.
  */
 export function readNetworkFile(path: string): { readonly [key: string]: unknown } {
@@ -84,10 +84,7 @@ function networkIn(data: unknown): { readonly [key: string]: unknown } {
   return { ...(latencyPairs(data) ?? normalizeNetwork(data)) }
 }
 
-/**
- * Whether the file is a table: by its name or, if that does not tell, by its first line, which then has
- * no key.
- */
+/** Whether the file is a table, judging by its name or else by a first line without a key. */
 function isTable(path: string, text: string): boolean {
   if (/\.(csv|tsv|tab)$/i.test(path)) return true
   return (

@@ -53,13 +53,13 @@ describe.each(settingFields)('the setting %s', (field) => {
   const scenario: Scenario = { protocol: 'raft', ...examples[field] }
   const named = Object.keys(scenario).every((key) => nameOf(key as SettingField) !== undefined)
 
-  test('is the same in a file', () => {
+  test('round-trips through a file', () => {
     const path = join(temporaryFolder(), 'scenario.json')
     writeFileSync(path, JSON.stringify(scenario))
     expect(scenarioOf(path, {})).toEqual(scenario)
   })
 
-  test.runIf(named)('is the same as a flag and in an address', () => {
+  test.runIf(named)('means the same as a flag and in a URL', () => {
     const { protocol, ...others } = scenario
     const texts = Object.entries(others).flatMap(([key, value]) =>
       settingTexts(key as SettingField, value).map(
@@ -69,14 +69,14 @@ describe.each(settingFields)('the setting %s', (field) => {
     const words = texts.flatMap(([name, text]) =>
       text === '' ? [`--${name}`] : [`--${name}`, text],
     )
-    // Where only a protocol is named, chaos draws the rest: the same for both.
+    // If only a protocol is given, chaos chooses the other settings, identically in both cases.
     const whole = withDrawnSettings(scenario)
     expect(byFlags([protocol, ...words])).toEqual(whole)
     const fragment = fragmentOf([['protocol', protocol], ...texts])
     expect(scenarioAt(settingsOf(`#${fragment}`))).toEqual(whole)
   })
 
-  test('is the same in the command that gives a run again', () => {
+  test('round-trips through the rerun command', () => {
     const script = `quorate() { printf '%s\\0' "$@"; }; ${replayCommand(scenario)}`
     const output = execFileSync('sh', ['-c', script], { encoding: 'utf8' })
     const again = byFlags(output.split('\0').slice(1, -1))

@@ -30,7 +30,7 @@ export function shrunkText(
 }
 
 /**
- * The path as a shell word. It gets `./` if it has no dot or slash, since it would be taken for a
+ * The path as a shell word. It gets `./` if it has no dot or slash, since it would be mistaken for a
  * protocol.
  */
 function quotedPath(path: string): string {

@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
 import type { TraceSource } from '@quorate/core/experiments'
 
-/** Read at a time, since events are mostly asked for one after the other. */
+/** The number of bytes read at a time, since events are mostly requested in sequence. */
 const windowBytes = 1 << 20
 
 /**
@@ -12,7 +12,7 @@ class FileSource implements TraceSource {
   readonly length: number
   readonly #file: number
   readonly #window = Buffer.alloc(windowBytes)
-  /** Where in the file the window lies, and how much of it is in use. */
+  /** The window's offset in the file, and how much of it is in use. */
   #from = 0
   #used = 0
 

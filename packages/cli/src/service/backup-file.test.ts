@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { backupOf, snapshotIn } from './backup-file.ts'
 
-test('a backup gives its snapshot back, and is refused when cut short or changed anywhere', () => {
+test('a backup restores its snapshot, and is rejected if truncated or corrupt', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array()), fc.nat(), (pieces, anywhere) => {
       const backup = Buffer.concat(backupOf(pieces))

@@ -13,7 +13,7 @@ async function outputOf(script: string): Promise<string> {
 }
 
 describe.skipIf(lacksPrograms)('the pages run as printed (needs etcdctl and curl)', () => {
-  test('users and roles; without TLS, only the health is served', async () => {
+  test('users and roles; without TLS, only the health endpoint is served', async () => {
     const output = await outputOf(`${page('authentication')}
 curl -s -u root:change-me http://127.0.0.1:2379/kv/shop/open
 curl -s http://127.0.0.1:2379/health`)

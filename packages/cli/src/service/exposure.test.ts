@@ -10,7 +10,7 @@ const deployed = (name: string) =>
   readFileSync(new URL(`../../../../deploy/${name}`, import.meta.url), 'utf8')
 const checking = (flags: readonly string[]) => () => refuseExposure(parseNodeOptions(flags))
 
-test('the flags for systemd and Kubernetes are taken, but not without their authentication', async () => {
+test('the flags for systemd and Kubernetes are accepted, but only with authentication', async () => {
   const secrets = temporaryFolder()
   await quorate('certificates', secrets)
   writeFileSync(join(secrets, 'root-password'), 'secret\n')

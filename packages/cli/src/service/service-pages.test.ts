@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { runInShell, shellBlocksOf } from '../testing/page-shell.ts'
 
-test('the page on the store runs as printed: a value outlives the leader, and comes back from a backup', async () => {
+test('the page on the store runs as printed: a value survives a leader crash, and is restored from a backup', async () => {
   const lines = await runInShell(shellBlocksOf('docs/service.md').join(''))
   expect(lines.filter((line) => line === 'hello')).toHaveLength(2)
 })
@@ -11,7 +11,7 @@ test('the README prints the same first steps', () => {
   expect(shellBlocksOf('README.md')).toContain(steps.replace(/status\n$/, 'down\n'))
 })
 
-test('the page on TLS runs as printed, and the cluster still asks for certificates after a restart', async () => {
+test('the page on TLS runs as printed, and the cluster still requires certificates after a restart', async () => {
   const lines = await runInShell(`${shellBlocksOf('docs/service/tls.md').join('')}
 npx quorate up --detach
 npx quorate get greeting
@@ -20,7 +20,7 @@ npx quorate get greeting --port $QUORATE_PORT --ca tls/ca.pem --timeout 1s || ec
 })
 
 test.runIf(process.env.QUORATE_LONG_TESTS).each(['multi-paxos', 'pbft', 'tendermint', 'hotstuff'])(
-  '%s starts again from its data, and serves without one node',
+  '%s restarts from its data, and keeps serving with one node down',
   async (protocol) => {
     const lines = await runInShell(`npx quorate up ${protocol} --detach
 npx quorate put greeting hello

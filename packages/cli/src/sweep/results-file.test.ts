@@ -28,7 +28,7 @@ function left(count: number): string {
 }
 
 describe('a results file', () => {
-  test('has what was appended when it is opened again', () => {
+  test('contains the appended results when reopened', () => {
     const path = left(3)
     const again = opened(path)
     expect(again.earlier).toEqual(results.slice(0, 3))
@@ -36,14 +36,14 @@ describe('a results file', () => {
     expect(opened(path).earlier).toEqual(results.slice(0, 4))
   })
 
-  test('is durable once it says so', async () => {
+  test('is durable once it reports so', async () => {
     const file = opened(left(2))
     file.append(results.slice(2))
     await file.durable()
     expect(readFileSync(file.path, 'utf8').split('\n')).toHaveLength(1 + results.length + 1)
   })
 
-  test('goes on wherever a power cut has torn it', () => {
+  test('recovers from a torn write at any offset', () => {
     const path = left(2)
     const whole = readFileSync(path)
     for (let length = 0; length <= whole.length; length += 5) {
@@ -59,7 +59,7 @@ describe('a results file', () => {
     }
   })
 
-  test('is only read until it is begun', () => {
+  test('is not modified until writing begins', () => {
     const path = left(3)
     appendFileSync(path, '{"kind":"run","ro')
     const torn = readFileSync(path, 'utf8')
@@ -71,7 +71,7 @@ describe('a results file', () => {
     expect(readFileSync(path, 'utf8')).toBe(`${torn}\n`)
   })
 
-  test('may be begun and used by two at once: each line is whole', () => {
+  test('supports two concurrent writers without interleaving lines', () => {
     const path = join(temporaryFolder(), 'results')
     const [one, two] = [opened(path), opened(path)]
     for (const result of results) {
@@ -86,7 +86,7 @@ describe('a results file', () => {
     expect([known.done, known.complete]).toEqual([8, true])
   })
 
-  test('may have two headers, of two that began it at the same moment, but not that of another sweep', () => {
+  test('may have two headers from concurrent writers, but not the header of another sweep', () => {
     const path = left(2)
     const [header = ''] = readFileSync(path, 'utf8').split('\n')
     appendFileSync(path, `${header}\n`)
@@ -96,7 +96,7 @@ describe('a results file', () => {
     expect(() => opened(path)).toThrow('belongs to another sweep (0123456789abcdef')
   })
 
-  test('is read whole however long it is, with characters of several bytes', () => {
+  test('is read completely at any length, including multi-byte characters', () => {
     const path = left(1)
     const because = 'Ünïcødé – '.repeat(40)
     const [{ row }] = results as [(typeof results)[0]]
@@ -135,7 +135,7 @@ describe('a results file', () => {
     expect(readFileSync(path, 'utf8')).toBe(text)
   })
 
-  test('keeps the results of other programs, but does not count them', () => {
+  test('keeps the results of other builds, but does not count them', () => {
     const path = left(3)
     const other = opened(path, plan, '1.0.0+changed')
     expect([other.earlier, other.others]).toEqual([[], 3])
@@ -144,7 +144,7 @@ describe('a results file', () => {
     expect(lines).toHaveLength(1 + 3 + 4)
     expect(opened(path).earlier).toEqual(results.slice(0, 3))
     expect(opened(path, plan, '1.0.0+changed').earlier).toEqual(results.slice(0, 4))
-    // The lines of an old program may have any form.
+    // The lines of an old build may have any form.
     appendFileSync(path, '{"kind":"run","row":{"run":1},"program":"0.0.1"}\n')
     expect(opened(path).others).toBe(5)
   })
@@ -160,15 +160,15 @@ describe('a results file', () => {
   })
 })
 
-describe('what is known of a sweep', () => {
-  test('repeats one earlier run, and then does the missing ones', () => {
+describe('the progress of a sweep', () => {
+  test('repeats one earlier run, and then runs the missing ones', () => {
     const known = new SweepResults(plan, opened(left(3)))
     expect([...known.repeatedRun()].map(({ run }) => run)).toEqual([0])
     expect([...known.missingRuns()].map(({ run }) => run)).toEqual([3, 4, 5, 6, 7])
     expect([...new SweepResults(plan, opened(left(0))).repeatedRun()]).toEqual([])
   })
 
-  test('takes a result twice, but not another one for the same run', () => {
+  test('accepts a duplicate result, but not a conflicting one', () => {
     const known = new SweepResults(plan, opened(left(3)))
     known.keep(results.slice(0, 5))
     expect(known.done).toBe(5)

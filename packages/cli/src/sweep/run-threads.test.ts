@@ -15,7 +15,7 @@ function threads(count: number, file?: URL): RunThreads {
   return all
 }
 
-test('threads do tasks, each list in its order', async () => {
+test('threads run each list of tasks in order', async () => {
   const pool = threads(2)
   const lists = await Promise.all(
     [tasks(0, 1, 2), tasks(3), tasks(4, 5)].map((list) => pool.perform(list)),
@@ -26,7 +26,7 @@ test('threads do tasks, each list in its order', async () => {
   expect(runs).toEqual([[0, 1, 2], [3], [4, 5]])
 })
 
-test('a task that throws is reported as crashed, with what it threw', async () => {
+test('a task that throws is reported as crashed, with its error', async () => {
   const broken: Task = { kind: 'run', run: 7, scenario: { protocol: 'nosuch' } }
   const [first, second] = await threads(1).perform([broken, ...tasks(8)])
   expect(first).toMatchObject({ kind: 'crashed', run: 7 })
@@ -34,7 +34,7 @@ test('a task that throws is reported as crashed, with what it threw', async () =
   expect(second?.kind).toBe('run')
 })
 
-test('a task that takes its thread with it is named, and the others are done all the same', async () => {
+test('a task that kills its thread is reported, and the other tasks still run', async () => {
   const file = new URL('./testing/deadly-worker.ts', import.meta.url)
   const results = await threads(1, file).perform(tasks(0, 1, 2, 3))
   expect(results).toMatchObject([
@@ -45,7 +45,7 @@ test('a task that takes its thread with it is named, and the others are done all
   ])
 })
 
-test('a task that needs more memory than there is says so, and what helps', async () => {
+test('a task that runs out of memory is reported, with advice', async () => {
   const file = new URL('./testing/deadly-worker.ts', import.meta.url)
   const results = await threads(1, file).perform(tasks(3, 4))
   expect(results).toMatchObject([
@@ -54,7 +54,7 @@ test('a task that needs more memory than there is says so, and what helps', asyn
   ])
 })
 
-test('work that nobody wants any more ends, and makes room for other work', async () => {
+test('cancelled work stops and frees its thread', async () => {
   const endless: Task = { kind: 'run', run: 0, scenario: { protocol: 'raft', for: '3000s' } }
   const pool = threads(1)
   const abandoned = new AbortController()
@@ -66,7 +66,7 @@ test('work that nobody wants any more ends, and makes room for other work', asyn
   expect(await wanted).toMatchObject([{ kind: 'run', row: { run: 2 } }])
 })
 
-test('threads that are stopped say so of all that they have not done', async () => {
+test('stopped threads report all unfinished tasks as stopped', async () => {
   const endless: Task = { kind: 'run', run: 0, scenario: { protocol: 'raft', for: '3000s' } }
   const pool = threads(1)
   const asked = [[endless], tasks(1), tasks(2)].map((list) => pool.perform(list))

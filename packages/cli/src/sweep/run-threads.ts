@@ -105,7 +105,7 @@ export class RunThreads {
   }
 }
 
-/** If the thread ran out of memory, a message that says what helps instead of a stack trace. */
+/** If the thread ran out of memory, returns advice instead of a stack trace. */
 function plainError(error: unknown): Error {
   if (!(error instanceof Error)) return new Error(String(error))
   if ((error as NodeJS.ErrnoException).code !== 'ERR_WORKER_OUT_OF_MEMORY') return error

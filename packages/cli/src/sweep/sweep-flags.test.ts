@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { temporaryFolder } from '../testing/command.ts'
 import { type SweepFlags, sweepOf } from './sweep-flags.ts'
 
-test('what is varied is read as what the scenario has: numbers, switches, lists, texts', () => {
+test("varied values are parsed by the setting's type: numbers, booleans, lists, strings", () => {
   const vary = [
     'nodes=3,5',
     'param.heartbeatMs=20,50.5',
@@ -29,7 +29,7 @@ test('what is varied is read as what the scenario has: numbers, switches, lists,
   })
 })
 
-test('a network that is varied may be a file, and is called what it says', () => {
+test('a varied network may be a file, and is labelled with the name in that file', () => {
   const file = join(temporaryFolder(), 'mine.yaml')
   const text = 'name: mine\nunit: ms\nregions: [a]\noneWayLatencyMs: [[1]]\n'
   writeFileSync(file, text)
@@ -37,12 +37,12 @@ test('a network that is varied may be a file, and is called what it says', () =>
   expect(plan.points.map(({ label }) => label)).toEqual(['network lan', 'network mine'])
 })
 
-test('a fault that is varied comes after those that all runs have', () => {
+test('a varied fault comes after the faults common to all runs', () => {
   const flags = { fault: ['crash:0@1s'], vary: ['fault=none;crash:1@2s'] }
   expect(sweepOf('raft', flags).vary.faults).toEqual([['crash:0@1s'], ['crash:0@1s', 'crash:1@2s']])
 })
 
-test('seeds are counted from 1, unless they are named', () => {
+test('seeds start at 1 by default', () => {
   expect(sweepOf('raft', {}).seeds).toBe('1-100')
   expect(sweepOf('raft', { runs: 7 }).seeds).toBe('1-7')
   expect(sweepOf('raft', { seeds: '5-9' }).seeds).toBe('5-9')

@@ -96,7 +96,7 @@ function heading({ title, unit }: Column): string {
   return unit === '' ? title : `${title}, ${unit}`
 }
 
-/** How the runs ended, unless all held. */
+/** Summarizes the verdicts, unless all runs held. */
 function verdictSection(report: SweepReport): Section[] {
   const { verdicts, doneRuns, points } = report
   if (verdicts.held === doneRuns || points.length > maxRows) return []
@@ -243,7 +243,7 @@ function captionOf({ name, title, unit, by }: Column): { title: string; caption:
 }
 
 /**
- * How latency differs from seed to seed. A plot has a line for each value of the first varied field;
+ * Plots how latency varies from seed to seed. A plot has a line for each value of the first varied field;
  * the other fields have a plot for each combination.
  */
 function distributionSection(report: SweepReport): Section[] {

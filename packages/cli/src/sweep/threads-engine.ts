@@ -12,7 +12,7 @@ const maxInChunk = 256
 /** Runs the tasks in threads of this process, in chunks that take about as long, however short a run is. */
 export class ThreadsEngine implements Engine {
   readonly #threads: RunThreads
-  /** How long a task takes, by recent measurements. */
+  /** The estimated duration of a task, from recent measurements. */
   #taskMs = chunkMs
 
   constructor(count: number) {

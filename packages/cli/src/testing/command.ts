@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { onTestFinished } from 'vitest'
 
-/** What an installed command runs, which starts in half the time: see `vitest.bundle.ts`. */
+/** The bundled entry point, as installed. It starts twice as fast as the sources: see `vitest.bundle.ts`. */
 export const launcher = fileURLToPath(new URL('../../bundle-under-test/main.js', import.meta.url))
 
 export interface Result {
@@ -20,10 +20,7 @@ export interface Running {
   readonly result: Promise<Result>
 }
 
-/**
- * Starts the command in a process of its own, without the environment variables that the test runner
- * adds.
- */
+/** Starts the command in a child process, without the environment variables that the test runner adds. */
 export function start(
   args: readonly string[],
   environment: NodeJS.ProcessEnv = {},
@@ -32,26 +29,26 @@ export function start(
   const env = { ...process.env }
   for (const name of ['NODE_OPTIONS', 'FORCE_COLOR', 'NO_COLOR', 'npm_command']) delete env[name]
   Object.assign(env, environment)
-  let process_: ChildProcess | undefined
+  let child: ChildProcess | undefined
   const result = new Promise<Result>((resolve) => {
     const options = { env, maxBuffer: 1 << 28, cwd: folder }
-    process_ = execFile(process.execPath, [launcher, ...args], options, (_, stdout, stderr) => {
-      resolve({ exitCode: process_?.exitCode ?? null, stdout, stderr })
+    child = execFile(process.execPath, [launcher, ...args], options, (_, stdout, stderr) => {
+      resolve({ exitCode: child?.exitCode ?? null, stdout, stderr })
     })
   })
-  return { process: process_ as ChildProcess, result }
+  return { process: child as ChildProcess, result }
 }
 
 export function quorate(...args: readonly string[]): Promise<Result> {
   return start(args).result
 }
 
-/** The command, run from this folder. */
+/** Runs the command in the given folder. */
 export function quorateIn(folder: string, ...args: readonly string[]): Promise<Result> {
   return start(args, {}, folder).result
 }
 
-/** What the command printed as JSON. */
+/** Runs the command with `--json` and parses its output. */
 // biome-ignore lint/suspicious/noExplicitAny: tests look at whatever they expect to find.
 export async function quorateJson(...args: readonly string[]): Promise<any> {
   const { stdout, stderr } = await quorate(...args, '--json')

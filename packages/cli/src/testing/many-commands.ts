@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 
-/** A command of `quorate` that this process has to run in a folder. It answers with the exit code. */
+/** A `quorate` command for this process to run in a folder. The process replies with the exit code. */
 export interface Asked {
   readonly folder: string
   readonly words: readonly string[]
@@ -9,7 +9,7 @@ export interface Asked {
 const main = new URL('../main.ts', import.meta.url)
 let count = 0
 
-// The query makes `main.ts` run anew for each command; the modules that it imports are loaded only once.
+// The query makes `main.ts` run again for each command; the modules that it imports are loaded only once.
 async function run({ folder, words }: Asked): Promise<void> {
   process.chdir(folder)
   process.argv = [process.argv0, fileURLToPath(main), ...words]

@@ -27,7 +27,7 @@ export async function brokenCommands(long: boolean): Promise<string[]> {
       const ended = await exitCodeFrom(runner, { folder: own, words })
       if (ended !== exitCode)
         broken.push(`${page}: quorate ${command}: exit code ${ended}, not ${exitCode}`)
-      // Protocols in files are known to a process for good.
+      // A protocol loaded from a file stays registered until the process exits.
       if (runner.exitCode !== null || /\.ts\b/.test(command)) {
         runner.kill()
         runner = undefined

@@ -6,7 +6,7 @@ import { clientPorts } from '../service/cluster-folder.ts'
 import { isFreePort } from '../service/ports.ts'
 import { launcher, temporaryFolder } from './command.ts'
 
-/** The shell blocks of a page, from the root of the repository. */
+/** Returns the shell blocks of a page, given its path from the repository root. */
 export function shellBlocksOf(page: string): string[] {
   const text = readFileSync(new URL(`../../../../${page}`, import.meta.url), 'utf8')
   return Array.from(text.matchAll(/^```sh\n(.*?)^```$/gms), ([, code = '']) => code)

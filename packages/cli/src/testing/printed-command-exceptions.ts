@@ -1,9 +1,9 @@
-/** How a printed command ends, and where it is run. */
+/** The expected outcome of a documented command, and where it is tested. */
 interface Expected {
   readonly exitCode: number
-  /** In a campaign: it takes more than half a second of the processor. */
+  /** Run in a campaign, because it takes more than half a second of CPU time. */
   readonly isLong: boolean
-  /** Not here: it needs servers, or files that the reader has. Other tests do the same. */
+  /** Not run, because it needs servers or the reader's own files. Other tests cover it. */
   readonly isElsewhere: boolean
 }
 
@@ -33,7 +33,7 @@ const long = [
   /^run tendermint(\+valid-value| --seed 1 )/,
 ]
 
-/** By what the commands begin with. */
+/** Keyed by command prefix. */
 const violated = [
   'bitcoin verify changed.txt',
   'check ./my-protocol.ts',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { brokenCommands } from './page-commands.ts'
 
-test('the long commands of the README and the guide end as the pages say', async () => {
+test('the slow commands in the README and the guide exit as documented', async () => {
   expect(await brokenCommands(true)).toEqual([])
 })

@@ -9,13 +9,13 @@ const root = fileURLToPath(new URL('../../../../', import.meta.url))
 export interface PrintedCommand {
   /** From the root of the repository: `docs/protocols/raft.md`. */
   readonly page: string
-  /** What follows `npx quorate`. */
+  /** The arguments after `npx quorate`. */
   readonly words: readonly string[]
-  /** Where the page's reader is, with the files that the page says how to write. */
+  /** The working directory, with the files that the page tells the reader to write. */
   readonly folder: string
 }
 
-/** All that the README and the guide tell the reader to type. */
+/** Collects all the commands in the README and the guide. */
 export function printedCommands(folder: string): PrintedCommand[] {
   const guide = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
   const pages = guide.filter((path) => path.endsWith('.md')).sort()
@@ -29,18 +29,18 @@ export function printedCommands(folder: string): PrintedCommand[] {
   )
 }
 
-/** The code of a page that has such commands: whole blocks, and what stands in a sentence or a table. */
+/** Extracts the code that contains such commands: code blocks, and inline code in sentences and tables. */
 function scriptOf(text: string): string {
   const block = /^```(\w*)\n(.*?)^```$/gms
   const blocks = Array.from(text.matchAll(block), ([, language = '', code = '']) =>
     language === '' || language === 'sh' ? code : '',
   )
   const spans = Array.from(text.replaceAll(block, '').matchAll(/`([^`\n]+)`/g), ([, code = '']) =>
-    // As a table needs it.
+    // Undo the escaping that Markdown tables need.
     code.replaceAll(String.raw`\|`, '|'),
   )
   const codes = [...blocks, ...spans]
-  // Blocks that start a cluster need its answers. `page-shell.ts` runs them.
+  // Blocks that start a cluster depend on its responses. `page-shell.ts` runs them.
   return codes
     .filter((code) => /^npx quorate \w/m.test(code) && !/^npx quorate up /m.test(code))
     .join('\n')
@@ -48,8 +48,8 @@ function scriptOf(text: string): string {
 }
 
 /**
- * A shell writes the files of the page, as its reader would, and tells the words of each command instead
- * of running it. It finds no other programs.
+ * A shell writes the page's files, as a reader would, and prints the arguments of each command instead of
+ * running it. No other programs are on its path.
  */
 function wordsIn(script: string, folder: string): string[][] {
   const told = `cat() { /bin/cat "$@"; }

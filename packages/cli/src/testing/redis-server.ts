@@ -17,7 +17,7 @@ export const redisFound = (() => {
 /** Added to the name of tests that need the server. */
 export const unlessRedis = redisFound ? '' : ', unless there is no redis-server'
 
-/** A real Redis server on a free port of this machine, in a folder of its own. It ends with the test. */
+/** A real Redis server on a free local port, in a temporary folder. It stops when the test ends. */
 export class RedisServer {
   readonly url: string
   readonly #port: number
@@ -43,7 +43,7 @@ export class RedisServer {
     return server
   }
 
-  /** Starts it, empty. */
+  /** Starts the server with no data. */
   async start(): Promise<void> {
     const port = this.#port
     const settings = ['--port', String(port), '--bind', '127.0.0.1', '--save', '']

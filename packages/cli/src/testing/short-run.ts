@@ -14,7 +14,7 @@ export const short = [
   '5ms',
 ]
 
-/** Wrong use: one line on stderr, nothing on stdout, exit code 2. Returns the line. */
+/** Expects a usage error: one line on stderr, nothing on stdout, exit code 2. Returns the line. */
 export function refusal({ exitCode, stdout, stderr }: Result): string {
   expect(stdout).toBe('')
   expect(stderr).toMatch(/^quorate: [^\n]+\n$/)

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { libraryName } from './library-name.ts'
 import { withoutTypes } from './without-types.ts'
 
-// The hooks that let Node.js 20 import a user's file; they run in a thread of their own. Later versions run
+// The hooks that let Node.js 20 import a user's file; they run in a separate thread. Later versions run
 // TypeScript themselves, and have simpler hooks.
 
 export const resolve: ResolveHook = (specifier, context, next) => {

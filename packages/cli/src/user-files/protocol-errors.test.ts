@@ -25,7 +25,7 @@ function protocolWith(mistake: Edit, ...others: readonly Edit[]) {
   }
 }
 
-describe('a mistake in a step is a violation that names its cause and its line', () => {
+describe('an error in a step is reported as a violation, with its cause and line', () => {
   test.each<[string, Edit]>([
     ["Cannot read properties of undefined (reading 'x')", inReceive('this.nothing.x')],
     ['send(7, ask): there is no node 7 (the nodes are 0 to 2)', ['send(0,', 'send(7,']],
@@ -83,7 +83,7 @@ describe('shrinking', () => {
   })
 })
 
-describe('a mistake outside of a step gets one line and exit code 2', () => {
+describe('an error outside a step prints one line and exits with code 2', () => {
   const checker = declared(
     "checkers: () => [{ property: 'p', kind: 'safety', output() { null.x } }]",
   )
@@ -124,7 +124,7 @@ describe('a mistake outside of a step gets one line and exit code 2', () => {
     })
   })
 
-  test('a sweep blames the protocol, not itself', async () => {
+  test('a sweep attributes the error to the protocol', async () => {
     const { quorate, location } = protocolWith(checker)
     const { exitCode, stdout } = await quorate('sweep', '--runs', '2')
     expect(stdout).toMatch(/error in the protocol: .*checker 'p' failed/)

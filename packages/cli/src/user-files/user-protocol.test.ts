@@ -8,7 +8,7 @@ const page = readFileSync(new URL('../../../../docs/your-own-protocol.md', impor
 const [start = '', mended = ''] = [...page.matchAll(/```ts\n(.*?)```/gs)].map(([, code]) => code)
 
 describe('the tutorial for protocol authors', () => {
-  test('begins with what quorate new writes, which check breaks', async () => {
+  test('starts with the output of quorate new, in which check finds a violation', async () => {
     const folder = temporaryFolder()
     const written = await quorateIn(folder, 'new', 'first-come')
     expect(written).toMatchObject({ exitCode: 0, stderr: '' })
@@ -24,7 +24,7 @@ describe('the tutorial for protocol authors', () => {
     })
   })
 
-  test('ends with one that holds in the model checker and in chaos', async () => {
+  test('ends with a protocol that passes model checking and chaos runs', async () => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'first-come.ts'), mended)
     expect(await quorateIn(folder, 'check', './first-come.ts')).toMatchObject({ exitCode: 0 })
@@ -37,7 +37,7 @@ describe('the log protocol of the reference for authors', () => {
   const url = new URL('../../../../docs/protocol-reference.md', import.meta.url)
   const [, source = ''] = /```ts\n(.*?)```/s.exec(readFileSync(url, 'utf8')) ?? []
 
-  test('holds in the model checker and in chaos', async () => {
+  test('passes model checking and chaos runs', async () => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'log.ts'), source)
     expect(await quorateIn(folder, 'check', './log.ts')).toMatchObject({ exitCode: 0 })
@@ -45,7 +45,7 @@ describe('the log protocol of the reference for authors', () => {
     expect(sweep).toMatchObject({ exitCode: 0 })
   })
 
-  test('is told in one line if its world does not count positions', async () => {
+  test('gets a one-line error if its world does not count positions', async () => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'log.ts'), source.replace("positions: 'counted',", ''))
     const { exitCode, stderr } = await quorateIn(folder, 'check', './log.ts')
@@ -73,7 +73,7 @@ export default defineProtocol({
     return folder
   }
 
-  test('has its planted bugs, is listed, recorded and replayed, and its counterexample too', async () => {
+  test('supports planted bugs, listing, recording, and replay of traces and counterexamples', async () => {
     const folder = folderWithBug()
     const name = './c++/first-come.ts'
     const listed = await quorateIn(folder, 'list', name)
@@ -83,7 +83,7 @@ export default defineProtocol({
     const check = ['check', `${name}+chooses-again`, '--trace', 'found.json']
     const stderr = 'See it in the lab: quorate lab found.json\n'
     expect(await quorateIn(folder, ...check)).toMatchObject({ exitCode: 1, stderr })
-    // In threads of their own, too.
+    // The protocol also loads in worker threads.
     const threads = [...check.slice(0, 2), '--search', 'depth-first', '--threads', '2']
     expect(await quorateIn(folder, ...threads)).toMatchObject({ exitCode: 1 })
     expect((await quorateIn(folder, 'replay', 'found.json')).exitCode).toBe(1)
@@ -110,7 +110,7 @@ export default defineProtocol({
   })
 })
 
-test('the protocols that a command names are found in its words and in the files that it names', () => {
+test("user protocols are found in a command's arguments and in the files that they name", () => {
   const file = join(temporaryFolder(), 'scenario.yaml')
   writeFileSync(file, 'title: mine\nprotocol: ./mine.ts+bug # so\nseed: 3\n')
   expect(protocolsNamedBy(['raft', './a b.ts', file, '{"protocol":"./c.mjs","seed":1}'])).toEqual([

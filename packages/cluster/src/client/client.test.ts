@@ -19,17 +19,17 @@ async function start(parameters = {}) {
   return { node, port, client: clientOf([port]) }
 }
 
-/** `far` reaches the node through a relay. */
+/** `relayedClient` reaches the node through a relay. */
 async function startWithRelay(parameters = {}) {
   const { port, client } = await start(parameters)
   const relay = await startRelay(port)
-  const far = clientOf([relay.port])
-  await far.put('ready', '')
-  return { port, client, relay, far }
+  const relayedClient = clientOf([relay.port])
+  await relayedClient.put('ready', '')
+  return { port, client, relay, relayedClient }
 }
 
 describe('keys and values', () => {
-  test('text and bytes come back as they were put, now and at earlier revisions', async () => {
+  test('text and bytes round-trip, at the current and earlier revisions', async () => {
     const { client } = await start()
     expect(await client.put('grüße 😀', '\ufeffsüß\0')).toEqual({ revision: 2 })
     await client.put('grüße 😀', Uint8Array.of(0xff, 0))
@@ -83,7 +83,7 @@ describe('keys and values', () => {
     })
   })
 
-  test('a burst of writes takes few sessions, and each write gets its own answer', async () => {
+  test('a burst of writes uses few sessions, and each write gets its own response', async () => {
     const { client, node } = await start()
     const puts = await Promise.all(Array.from({ length: 3_000 }, (_, i) => client.put(`k${i}`, '')))
     expect(new Set(puts.map(({ revision }) => revision)).size).toBe(3_000)
@@ -91,7 +91,7 @@ describe('keys and values', () => {
     expect((Reflect.get(node.host.node, 'sessions') as Map<number, unknown>).size).toBeLessThan(520)
   })
 
-  test('wrong requests say why, and change nothing', async () => {
+  test('invalid requests fail with a reason, and change nothing', async () => {
     const { client } = await start()
     const wrong: [() => Promise<unknown>, string][] = [
       [() => client.put('', 'v'), 'key is not provided'],
@@ -118,12 +118,12 @@ describe('keys and values', () => {
 })
 
 describe('a write', () => {
-  test('that reached no node was certainly not done', async () => {
+  test('that reached no node is reported as definitely not applied', async () => {
     const client = clientOf(await freePorts(1), { timeoutMs: 100 })
     await expect(client.put('k', 'v')).rejects.toThrow(RefusedError)
   })
 
-  test('to a node without a leader is refused, while stale reads go on', async () => {
+  test('to a node without a leader is refused, while stale reads still work', async () => {
     const { port, stop } = await startService({ nodes: 2 })
     const client = clientOf([port])
     await client.put('k', 'old')
@@ -136,33 +136,33 @@ describe('a write', () => {
     expect(await client.get('k', { stale: true })).toBe('old')
   })
 
-  test('whose answer is lost is sent again, and runs once', async () => {
-    const { client, relay, far } = await startWithRelay()
+  test('whose response is lost is retried, and applied once', async () => {
+    const { client, relay, relayedClient } = await startWithRelay()
     relay.losesAnswers = true
-    const swap = far.compareAndSet('k', undefined, 'v')
+    const swap = relayedClient.compareAndSet('k', undefined, 'v')
     await expect.poll(() => client.get('k'), pollOptions).toBe('v')
     relay.reset()
     expect(await swap).toBe(true)
   })
 
-  test('without an answer may have been done, which a read never is', async () => {
-    const { client, relay, far } = await startWithRelay()
+  test('without a response has an unknown outcome, unlike a read', async () => {
+    const { client, relay, relayedClient } = await startWithRelay()
     relay.losesAnswers = true
-    const results = Promise.allSettled([far.put('k', 'v'), far.get('k')])
+    const results = Promise.allSettled([relayedClient.put('k', 'v'), relayedClient.get('k')])
     await expect.poll(() => client.get('k'), pollOptions).toBe('v')
-    await far.close()
+    await relayedClient.close()
     expect(await results).toMatchObject([
       { reason: expect.any(UnknownOutcomeError) },
       { reason: expect.any(RefusedError) },
     ])
   })
 
-  test('takes a new session if its own has expired, unless it may have run in the old one', async () => {
-    const { client, relay, far } = await startWithRelay({ maxSessions: 1 })
+  test('opens a new session after expiry, unless it may have been applied in the old one', async () => {
+    const { client, relay, relayedClient } = await startWithRelay({ maxSessions: 1 })
     await client.put('other', '')
-    expect(await far.put('k', 'first')).toEqual({ revision: 4 })
+    expect(await relayedClient.put('k', 'first')).toEqual({ revision: 4 })
     relay.losesAnswers = true
-    const put = far.put('k', 'second')
+    const put = relayedClient.put('k', 'second')
     await expect.poll(() => client.get('k'), pollOptions).toBe('second')
     await client.put('k', 'third')
     relay.reset()
@@ -172,9 +172,9 @@ describe('a write', () => {
 })
 
 describe('a watch', () => {
-  test('goes on after a lost connection, with nothing missing and nothing twice', async () => {
-    const { client, relay, far } = await startWithRelay()
-    const changes = await far.watch('a/', { prefix: true })
+  test('resumes after a lost connection, without gaps or duplicates', async () => {
+    const { client, relay, relayedClient } = await startWithRelay()
+    const changes = await relayedClient.watch('a/', { prefix: true })
     await client.put('a/1', 'one')
     expect(await take(changes, 1)).toMatchObject([{ kind: 'put', value: 'one', revision: 3 }])
     relay.losesAnswers = true
@@ -186,7 +186,7 @@ describe('a watch', () => {
       { kind: 'delete', key: 'a/1', revision: 5 },
     ])
     const end = changes.next()
-    await far.close()
+    await relayedClient.close()
     expect((await end).done).toBe(true)
   })
 
@@ -199,7 +199,7 @@ describe('a watch', () => {
     expect((await take(changes, 7)).map(({ version }) => version)).toEqual([2, 3, 4, 5, 6, 7, 8])
   })
 
-  test('says so if its revisions were compacted', async () => {
+  test('fails if its revisions were compacted', async () => {
     const { client } = await start()
     for (const value of 'abc') await client.put('k', value)
     await client.compact(4)
@@ -213,7 +213,7 @@ describe('a watch', () => {
 describe('a lock', () => {
   const long = { ttlSeconds: 300 }
 
-  test('has one holder at a time, with rising tokens', async () => {
+  test('has one holder at a time, with increasing tokens', async () => {
     const { client } = await start()
     const tokens: number[] = []
     const count = async () => {
@@ -228,9 +228,9 @@ describe('a lock', () => {
     expect(tokens).toEqual([...new Set(tokens)].sort((left, right) => left - right))
   })
 
-  test('is given up by a holder that is cut off before the next one gets it', async () => {
-    const { client, relay, far } = await startWithRelay()
-    const old = await far.elect('job', 'old', { ttlSeconds: 2 })
+  test('is given up by a partitioned holder before the next one acquires it', async () => {
+    const { client, relay, relayedClient } = await startWithRelay()
+    const old = await relayedClient.elect('job', 'old', { ttlSeconds: 2 })
     relay.losesAnswers = true
     const { token, guard } = await client.elect('job', 'new', long)
     expect(old.signal.aborted).toBe(true)
@@ -239,7 +239,7 @@ describe('a lock', () => {
     expect((await client.transaction({ when: [guard] })).succeeded).toBe(true)
   })
 
-  test('is left by a contender that cancels, lost with its key, and released by close', async () => {
+  test('can be cancelled while waiting, is lost with its key, and is released by close', async () => {
     const { client, port } = await start()
     const contenders = async () => (await client.list('l/')).count
     const held = await client.lock('l', long)

@@ -34,7 +34,7 @@ export type EndpointStatus =
 
 const nothing = new Uint8Array()
 
-/** What `connect` returns: the store, and the administration of its cluster. */
+/** The client that `connect` returns: the store, and the administration of its cluster. */
 export class Client extends Store {
   readonly #endpoints: readonly Endpoint[]
 

@@ -15,7 +15,7 @@ export interface Entry {
   readonly createRevision: number
   /** The revision of its last change. */
   readonly modRevision: number
-  /** How often it was put since it was created. */
+  /** The number of writes to the key since it was created. */
   readonly version: number
   /** The id of the lease that the key is attached to. */
   readonly lease: string | undefined

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { clientOf, pollOptions } from '../testing/library-clients.ts'
 import { quickRaft, startCluster } from '../testing/start-cluster.ts'
 
-test('writes, a watch and a lock go on when the leader is cut off, and when the next one is killed', async () => {
+test('writes, a watch and a lock survive a partition of the leader and a crash of the next one', async () => {
   const cluster = await startCluster({
     protocol: 'raft',
     nodes: 3,

@@ -3,7 +3,7 @@ import { startService } from '../etcd/testing/service-cluster.ts'
 import { clientOf, take } from '../testing/library-clients.ts'
 import { BadRequestError } from './client-errors.ts'
 
-test('a client and its watch go on when authentication is switched on, and when its token ends', async () => {
+test('a client and its watch survive enabling authentication and token expiry', async () => {
   const { port, url } = await startService()
   const administer = async (path: string, body: object) => {
     const headers = { authorization: `Basic ${btoa('root:secret')}` }

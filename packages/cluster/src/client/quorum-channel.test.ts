@@ -37,7 +37,7 @@ const attacks = protocols.flatMap((protocol) =>
 )
 
 test.each(isLong ? attacks : attacks.slice(0, 1))(
-  '%s: a node that lies to clients and %s fools nobody',
+  '%s: a node that forges replies and %s cannot deceive the client',
   async (protocol, attack) => {
     const { cluster, client, ports, keys } = await start(protocol, [0], attack)
     expect(await client.put('k', 'one')).toEqual({ revision: 2 })
@@ -56,7 +56,7 @@ test.each(isLong ? attacks : attacks.slice(0, 1))(
     await expect((await client.watch('k')).next()).rejects.toThrow('Byzantine')
     expect(await cluster.sendLine(1, 'get k')).toMatch(/^error .* Byzantine/)
     expect(() => clientOf(ports.slice(1), { keys })).toThrow('the cluster has 4 nodes')
-    // Each answer is then signed with another key than the expected one.
+    // Each reply is then signed with another key than the expected one.
     await expect(clientOf(ports.toReversed(), { keys }).delete('none')).rejects.toThrow(
       UnknownOutcomeError,
     )

@@ -6,12 +6,12 @@ import { methods } from '../wire/etcd-api.ts'
 import { CallError, codes, failures } from '../wire/method.ts'
 import {
   maxSignedBytes,
+  RequestOutcome,
   replyStatement,
   SignedCall,
   SignedReply,
   signedMethod,
   unknownClient,
-  Verdict,
 } from '../wire/signed-messages.ts'
 import type { Call, Channel } from './channel.ts'
 import { BadRequestError } from './client-errors.ts'
@@ -33,14 +33,14 @@ const retryMs = 100
 const maxUnsentBytes = 64 << 20
 
 /** The state of one request that is broadcast to all nodes. */
-interface Poll {
+interface Broadcast {
   readonly call: Uint8Array
   readonly deadlineMs: number
-  /** The verdicts so far, at most one from each node. */
-  readonly verdicts: Uint8Array[]
+  /** The outcomes so far, at most one from each node. */
+  readonly outcomes: Uint8Array[]
   readonly errors: Map<Endpoint, string>
   wasSent: boolean
-  isOver: boolean
+  isDone: boolean
 }
 
 /**
@@ -52,7 +52,7 @@ export class QuorumChannel implements Channel {
   readonly #keys: ClientKeys
   readonly #timeoutMs: number
   readonly #sessions: Sessions
-  readonly #needed: number
+  readonly #replyQuorum: number
   readonly #inFlight = new InFlightLimit(128)
   #isClosed = false
 
@@ -66,7 +66,7 @@ export class QuorumChannel implements Channel {
     this.#keys = keys
     this.#timeoutMs = timeoutMs
     this.#sessions = new Sessions(keys.newClient)
-    this.#needed = Math.floor((keys.nodes - 1) / 3) + 1
+    this.#replyQuorum = Math.floor((keys.nodes - 1) / 3) + 1
   }
 
   call(call: Call): Promise<Uint8Array> {
@@ -81,12 +81,12 @@ export class QuorumChannel implements Channel {
     const body = Buffer.concat([Uint8Array.of(command), call.request])
     if (body.length > maxSignedBytes) throw finalError(call.what, failures.tooLarge(), false)
     for (let requestId = this.#sessions.take(); ; requestId = this.#sessions.takeNew()) {
-      const verdict = await this.#poll(call, this.#signed(requestId, body), deadlineMs)
-      if (verdict.kind === 'done') {
+      const outcome = await this.#broadcast(call, this.#signed(requestId, body), deadlineMs)
+      if (outcome.kind === 'done') {
         this.#sessions.release(requestId)
-        return responseOf(call.what, verdict.result)
+        return responseOf(call.what, outcome.result)
       }
-      if (verdict.reason === unknownClient) {
+      if (outcome.reason === unknownClient) {
         throw finalError(call.what, new CallError(codes.permissionDenied, unknownClient), false)
       }
     }
@@ -109,61 +109,77 @@ export class QuorumChannel implements Channel {
     })
   }
 
-  async #poll({ what, effect }: Call, call: Uint8Array, deadlineMs: number): Promise<Verdict> {
-    const poll: Poll = {
+  async #broadcast(
+    { what, effect }: Call,
+    call: Uint8Array,
+    deadlineMs: number,
+  ): Promise<RequestOutcome> {
+    const broadcast: Broadcast = {
       call,
       deadlineMs,
-      verdicts: [],
+      outcomes: [],
       errors: new Map(),
       wasSent: false,
-      isOver: false,
+      isDone: false,
     }
     const agreed = await new Promise<Uint8Array | undefined>((resolve) => {
-      const finish = (verdict?: Uint8Array) => {
-        poll.isOver = true
+      const finish = (outcome?: Uint8Array) => {
+        broadcast.isDone = true
         clearTimeout(timer)
-        resolve(verdict)
+        resolve(outcome)
       }
       const timer = setTimeout(finish, Math.max(0, deadlineMs - performance.now()))
-      const asked = this.#endpoints.map(async (endpoint, node) => {
-        const verdict = await this.#callNode(endpoint, node, poll)
-        if (verdict === undefined) return
-        poll.verdicts.push(verdict)
-        if (poll.verdicts.filter((other) => equalBytes(other, verdict)).length >= this.#needed)
-          finish(verdict)
+      const pending = this.#endpoints.map(async (endpoint, node) => {
+        const outcome = await this.#callNode(endpoint, node, broadcast)
+        if (outcome === undefined) return
+        broadcast.outcomes.push(outcome)
+        if (
+          broadcast.outcomes.filter((other) => equalBytes(other, outcome)).length >=
+          this.#replyQuorum
+        )
+          finish(outcome)
       })
-      void Promise.all(asked).then(() => finish())
+      void Promise.all(pending).then(() => finish())
     })
-    if (agreed) return decode(Verdict, agreed)
+    if (agreed) return decode(RequestOutcome, agreed)
     const reasons = [
-      `no ${this.#needed} nodes gave the same signed answer`,
-      ...new Set(poll.errors.values()),
+      `no ${this.#replyQuorum} nodes gave the same signed answer`,
+      ...new Set(broadcast.errors.values()),
     ]
     const reason = this.#isClosed ? 'the client is closed' : reasons.join('; ')
     // Whatever a node reports, it may have forwarded the request.
     throw finalError(
       what,
       new CallError(codes.unavailable, reason),
-      poll.wasSent && effect !== 'read',
+      broadcast.wasSent && effect !== 'read',
     )
   }
 
-  /** The verdict that a node has signed; undefined if it gives none. */
-  async #callNode(endpoint: Endpoint, node: number, poll: Poll): Promise<Uint8Array | undefined> {
-    while (!poll.isOver && !this.#isClosed) {
+  /** The outcome that a node has signed; undefined if it gives none. */
+  async #callNode(
+    endpoint: Endpoint,
+    node: number,
+    broadcast: Broadcast,
+  ): Promise<Uint8Array | undefined> {
+    while (!broadcast.isDone && !this.#isClosed) {
       try {
         const link = await endpoint.link()
-        if (poll.isOver) break
+        if (broadcast.isDone) break
         if (link.unsentBytes > maxUnsentBytes) link.close('it does not read')
-        poll.wasSent = true
-        const reply = await link.call(signedMethod, poll.call, poll.deadlineMs - performance.now())
-        if (poll.isOver) break
-        const { verdict, signature } = decode(SignedReply, reply)
-        if (this.#keys.verify(node, replyStatement(poll.call, verdict), signature)) return verdict
+        broadcast.wasSent = true
+        const reply = await link.call(
+          signedMethod,
+          broadcast.call,
+          broadcast.deadlineMs - performance.now(),
+        )
+        if (broadcast.isDone) break
+        const { verdict: outcome, signature } = decode(SignedReply, reply)
+        if (this.#keys.verify(node, replyStatement(broadcast.call, outcome), signature))
+          return outcome
         throw new Error(`${endpoint.name} does not sign with the key of node ${node}`)
       } catch (error) {
         // The message may come from a Byzantine node, so truncate and sanitize it.
-        poll.errors.set(
+        broadcast.errors.set(
           endpoint,
           (error as Error).message.slice(0, 200).replaceAll(/\p{Cc}/gu, ' '),
         )

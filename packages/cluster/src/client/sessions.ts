@@ -19,7 +19,10 @@ export class Sessions {
     return { client, sequence: sequence + 1 }
   }
 
-  /** Frees the session of a request that was answered. One without an answer may still run, and keeps its session. */
+  /**
+   * Frees the session of a request that was answered. One without a response may still run, and keeps its
+   * session.
+   */
   release(requestId: RequestId): void {
     this.#idle.push(requestId)
   }

@@ -76,7 +76,7 @@ export class Store extends KeyValues {
     return first && { value: first.value, token: first.createRevision }
   }
 
-  /** Releases all locks and leases, and ends all watches. Requests that have no answer yet fail. */
+  /** Releases all locks and leases, and ends all watches. Pending requests fail. */
   async close(): Promise<void> {
     const revoked = [...this.#leases].map((lease) => lease.revoke())
     this.#closed.abort(new RefusedError('the client is closed'))

@@ -3,7 +3,7 @@ export class NodeOptionsError extends Error {
   override readonly name = 'NodeOptionsError'
 }
 
-/** What `parseArgs` gives for flags that are not repeated. */
+/** The values that `parseArgs` returns for flags that are not repeated. */
 export type GivenFlags<Flags> = {
   readonly [Name in keyof Flags]?:
     | (Flags[Name] extends { type: 'boolean' } ? boolean : string)

@@ -26,7 +26,7 @@ test('flags become options, with defaults for those that are omitted', () => {
   expect(options.parameters).toMatchObject({ heartbeatMs: 20, snapshotEntries: 10_000 })
 })
 
-test('a protocol whose blocks carry dates is told that clocks count from 1970', () => {
+test('a protocol with block timestamps is configured for Unix time', () => {
   const flags = '--protocol nakamoto --nodes a:1 --id 0 --data x'
   expect(parse(flags).parameters.clockOriginSeconds).toBe(0)
   expect(parse(`${flags} --param clockOriginSeconds=5`).parameters.clockOriginSeconds).toBe(5)

@@ -44,7 +44,7 @@ export interface NodeOptions extends ClientOptions {
   readonly clockOffsetMicros?: () => Micros
 }
 
-/** How a node with an empty directory becomes a member of a running cluster. */
+/** The options with which a node with an empty directory becomes a member of a running cluster. */
 export interface JoinOptions {
   /** Addresses of members, with their ports for peers or for clients. They are tried in turn. */
   readonly through: readonly Address[]

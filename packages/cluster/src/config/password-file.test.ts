@@ -10,7 +10,7 @@ function read(content: string | Buffer): string {
   return readPasswordFile(path, (problem) => new Error(problem))
 }
 
-test('a password is the same however its file was saved', () => {
+test("a password does not depend on the file's encoding or line endings", () => {
   const password = ' sé\u00a0“cret” '
   const marked = `\ufeff${password}\r\nmore`
   const wide = () => Buffer.from(marked, 'utf16le')

@@ -109,7 +109,7 @@ test('a user has the same permissions on every node, until they are revoked', as
   expect((await post(urlOf(2), 'kv/range', own, token)).code).toBe(16)
 })
 
-test('what was open before authentication was enabled is closed, also right after a restart', async () => {
+test('enabling authentication closes what is already open, even right after a restart', async () => {
   const { url, port, start, stop } = await startService()
   const lines = rawClient(port)
   lines.socket.write('put a b\n')

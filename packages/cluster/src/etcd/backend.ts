@@ -34,7 +34,7 @@ export interface BackendOptions {
 const keyBytes = 128
 const growingCalls: ReadonlySet<number> = new Set([calls.put, calls.transaction, calls.leaseGrant])
 
-/** What the RPC handlers share: the local store, and the read and write paths to it. */
+/** The state shared by the RPC handlers: the local store, and the read and write paths to it. */
 export class Backend {
   readonly options: BackendOptions
   readonly store: EtcdStore

@@ -81,7 +81,7 @@ describe.each(setups)('etcd3 with %j', (setup) => {
     await second.resign()
   })
 
-  test('logs in, and again when its token has ended', async () => {
+  test('logs in, and logs in again when its token expires', async () => {
     const { urlOf } = await startService(setup)
     const setter = etcd3(urlOf(0))
     await (await setter.user('root').create('secret')).addRole('root')
@@ -106,7 +106,7 @@ describe.skipIf(spawnSync('etcdctl', ['version']).error)('etcdctl (needs etcd-cl
       'Error: etcdserver: mvcc: required revision is a future revision',
     )
 
-    // The lock that the server takes for a client keeps etcdctl out.
+    // A lock acquired through the server's lock service blocks etcdctl.
     const { key } = await post(url, 'lock/lock', { name: base64('job') })
     const locking = startEtcdctl(urlOf(1), 'lock job echo inside')
     await queued(url, 'job', 2)

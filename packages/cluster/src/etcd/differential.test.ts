@@ -68,7 +68,7 @@ class Side {
   }
 }
 
-/** Leaves out what names the server or depends on the time, and sorts what etcd gives in any order. */
+/** Removes server-specific and time-dependent fields, and sorts the lists that etcd returns unordered. */
 function comparable(json: Json): Json {
   const named = ['cluster_id', 'member_id', 'raft_term']
   const copy = JSON.parse(
@@ -103,10 +103,10 @@ async function startBoth(protocol: (typeof protocols)[number], nodes: number) {
 }
 
 describe.skipIf(!installedEtcdVersion()?.startsWith('3.4.'))(
-  'beside etcd 3.4 (needs etcd-server)',
+  'compared with etcd 3.4 (needs etcd-server)',
   () => {
     test.each(isLong ? protocols : protocols.slice(0, 1))(
-      'random calls to %s get the same answers and events',
+      'random calls to %s get the same responses and events',
       async (protocol) => {
         const { etcd, ours, same, sameCall } = await startBoth(protocol, isLong ? 3 : 1)
         const draw = new RandomCalls(2 * seed + protocols.indexOf(protocol))
@@ -152,7 +152,7 @@ describe.skipIf(!installedEtcdVersion()?.startsWith('3.4.'))(
       900_000,
     )
 
-    test('random changes of users and roles allow and deny the same', async () => {
+    test('random changes to users and roles give the same permissions', async () => {
       const { etcd, ours, sameCall } = await startBoth('raft', 1)
       const draw = new RandomCalls(seed)
       const users = ['root', 'reader', 'writer']
@@ -182,7 +182,7 @@ describe.skipIf(!installedEtcdVersion()?.startsWith('3.4.'))(
       }
     })
 
-    test('locks and elections make the same keys and answers', async () => {
+    test('locks and elections produce the same keys and responses', async () => {
       const { sameCall } = await startBoth('raft', 1)
       const [name, value] = ['job', 'me'].map(base64)
       await sameCall(['lease/grant', { ID: 255, TTL: 3_600 }])

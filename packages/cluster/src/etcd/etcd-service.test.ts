@@ -12,7 +12,7 @@ describe.each(isLong ? protocols : protocols.slice(0, 1))('on %s', (protocol) =>
     const cluster = await startService({ protocol, nodes: 3 })
     let written = 0
     let isOver = false
-    // Each writer moves to the next node when it is told to, and never sends a request again.
+    // Each writer switches to the next node when it is directed to, and never retries a request.
     const write = async (first: number) => {
       for (let node = first; !isOver; node += 1) {
         const client = cluster.grpc(node)
@@ -49,7 +49,7 @@ describe.each(isLong ? protocols : protocols.slice(0, 1))('on %s', (protocol) =>
   })
 
   test.runIf(isLong)(
-    'a leader that is cut off serves only stale reads, and a lease ends under its successor',
+    'a partitioned leader serves only stale reads, and a lease expires under its successor',
     async () => {
       const { urlOf, leader, links } = await startService({ protocol, nodes: 3 })
       const old = await leader()
@@ -74,7 +74,7 @@ describe.each(isLong ? protocols : protocols.slice(0, 1))('on %s', (protocol) =>
   )
 })
 
-test('contenders lead in their order; one that gives up or loses its lease never does', async () => {
+test('candidates lead in order; one that cancels or loses its lease never leads', async () => {
   const { url, grpc, service } = await startService()
   const name = base64('chief')
   const waiting = (count: number) =>
@@ -103,7 +103,7 @@ test('contenders lead in their order; one that gives up or loses its lease never
   await eventually(() => expect(observed().match(/(?<="lease":")\d/g)).toEqual(['1', '3']))
 })
 
-test('a snapshot comes in blobs that restore the store', async () => {
+test('a snapshot is streamed in blobs that restore the store', async () => {
   const { url, grpc, service } = await startService()
   for (const key of 'abc') await http('PUT', `${url}/kv/${key}`, key.repeat(300_000))
   let blobs = ''

@@ -20,7 +20,7 @@ export interface Attempt<T> {
   done(value: T): void
   /** This attempt has certainly done nothing. */
   refused(): void
-  /** This attempt will get no answer, and may have taken effect. */
+  /** This attempt will get no response, and may have taken effect. */
   lost(): void
   failed(error: CallError): void
 }

@@ -58,7 +58,7 @@ test('a watcher that pauses gets every event later, and progress only after them
   expect(told.slice(-4, -1).map(({ fragment }) => fragment)).toEqual([true, true, false])
 })
 
-test('a connection that sends too many requests is refused or closed, and no other', async () => {
+test('only the connection that sends too many requests is refused or closed', async () => {
   const scheduler = new FairScheduler()
   const closed: number[] = []
   const [modest, greedy] = [0, 1].map((id) => ({
@@ -77,7 +77,7 @@ test('a connection that sends too many requests is refused or closed, and no oth
   expect(closed).toEqual([1])
 })
 
-test('a message that is too long, compressed or cut off ends only its own call', async () => {
+test('a message that is too long, compressed or truncated fails only its own call', async () => {
   const client = (await startService()).grpc()
   for (const [bytes, code] of [
     [[0, 255, 0, 0, 0], 8],
@@ -124,7 +124,7 @@ test('the first bytes of a connection may come one by one', async () => {
   }
 })
 
-test('any bytes and any JSON are a request or an invalid argument, for every method', async () => {
+test('every method either accepts arbitrary bytes and JSON or reports an invalid argument', async () => {
   const { service } = await startService()
   const fields = fc.array(
     fc.oneof(fc.nat(3), fc.constantFrom(8, 10, 16, 18, 26, 34, 42), fc.nat(255)),
@@ -156,7 +156,7 @@ test('any bytes and any JSON are a request or an invalid argument, for every met
 })
 
 test.runIf(isLong)(
-  'floods of large reads, writes and watches cost no leader its term',
+  'floods of large reads, writes and watches do not cause an election',
   async () => {
     // Long timeouts, for a busy machine. Without a break, these floods would take longer still.
     const cluster = await startCluster({
@@ -188,10 +188,13 @@ test.runIf(isLong)(
   },
 )
 
-test.runIf(isLong)('in a Byzantine cluster, gRPC and HTTP are closed and say why', async () => {
-  const url = `http://127.0.0.1:${(await startCluster({ protocol: 'pbft', nodes: 4 })).clientAddresses[0]?.port}`
-  expect((await http('GET', `${url}/kv/a`)).json.error).toContain('Byzantine')
-  await expect(new GrpcClient(url).call(range, rangeRequest.encode({ key: 'a' }))).rejects.toThrow(
-    'Byzantine',
-  )
-})
+test.runIf(isLong)(
+  'in a Byzantine cluster, gRPC and HTTP are disabled and report why',
+  async () => {
+    const url = `http://127.0.0.1:${(await startCluster({ protocol: 'pbft', nodes: 4 })).clientAddresses[0]?.port}`
+    expect((await http('GET', `${url}/kv/a`)).json.error).toContain('Byzantine')
+    await expect(
+      new GrpcClient(url).call(range, rangeRequest.encode({ key: 'a' })),
+    ).rejects.toThrow('Byzantine')
+  },
+)

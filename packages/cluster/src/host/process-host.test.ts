@@ -19,11 +19,11 @@ import { type Network, ProcessHost, type ProcessHostOptions } from './process-ho
 interface Running {
   readonly host: ProcessHost
   readonly node: Script
-  /** What happened, in order: syncs of the disk, messages that left, answers. */
+  /** The events in order: disk syncs, sent messages and replies. */
   readonly events: string[]
   readonly failures: Error[]
   readonly outputs: Output[]
-  /** Tells the node to do this, and returns whether it answered. */
+  /** Makes the node perform these actions, and returns whether it replied. */
   run(...actions: Action[]): { answered: boolean }
   /** Waits until everything recorded is durable. */
   settled(): Promise<void>
@@ -80,7 +80,7 @@ async function startScript(
   }
 }
 
-/** Notes each sync of the log when it is over. */
+/** Records each sync of the log when it completes. */
 class WatchedDisk extends Disk {
   readonly #events: string[]
 
@@ -112,7 +112,7 @@ const record = (value: string): Action => ({ kind: 'record', value })
 const send = (value: string): Action => ({ kind: 'send', to: 1, value })
 const sendEagerly = (value: string): Action => ({ kind: 'sendEagerly', to: 1, value })
 
-test('duty 2: nothing leaves before what was recorded ahead of it is on the disk, unless sent eagerly', async () => {
+test('duty 2: a message waits until earlier records are durable, unless it is sent eagerly', async () => {
   const { host, events, run, settled } = await startScript(temporaryDirectory())
   run(send('a'), record('x'), send('b'), sendEagerly('c'), { kind: 'reply' })
   expect(events).toEqual(['sent a to 1', 'sent c to 1'])
@@ -166,7 +166,7 @@ test('duty 2 holds in any order of actions, and messages leave in the order they
   )
 })
 
-test('duty 3: after a power cut a node has what was durable, and nothing else', async () => {
+test('duty 3: after a power cut a node recovers exactly what was durable', async () => {
   for (let cutAfter = 0; cutAfter < 12; cutAfter += 1) {
     const directory = temporaryDirectory()
     const disk = new PowerCutDisk(directory)
@@ -223,7 +223,7 @@ test('duty 3: a checkpoint covers the records that it replaced', async () => {
   await second.host.stop()
 })
 
-test('duty 5: no step begins inside another, and the clock stands still within one', async () => {
+test('duty 5: steps never nest, and the clock is constant within a step', async () => {
   const { host, node, run, settled, failures } = await startScript(temporaryDirectory())
   for (let i = 0; i < 50; i += 1) {
     run(record(`${i}`), { kind: 'setTimer', delay: i % 3 }, { kind: 'reply' }, send('x'))
@@ -242,7 +242,7 @@ test('duty 5: no step begins inside another, and the clock stands still within o
   await host.stop()
 })
 
-test('duty 5: an answer that proposes again at once is refused, and ends the node', async () => {
+test('duty 5: proposing from inside a reply callback is refused, and stops the node', async () => {
   const { host, failures } = await startScript(temporaryDirectory())
   const command = { kind: 'run', actions: [{ kind: 'replyEagerly' }] }
   host.propose(command, { client: 2, sequence: 1 }, () => {
@@ -252,7 +252,7 @@ test('duty 5: an answer that proposes again at once is refused, and ends the nod
   await host.stop()
 })
 
-test('what a protocol throws ends the node, which then neither acts nor sends', async () => {
+test('an exception from the protocol stops the node, which then neither acts nor sends', async () => {
   const { host, node, run, events, failures } = await startScript(temporaryDirectory())
   run(record('x'), send('a'), { kind: 'fail' })
   expect(failures.map(String)).toEqual(['Error: an invariant does not hold'])
@@ -263,7 +263,7 @@ test('what a protocol throws ends the node, which then neither acts nor sends', 
   expect(events).toEqual(['synced'])
 })
 
-test('a disk that fails ends the node before anything leaves that waited for it', async () => {
+test('a disk failure stops the node before it sends messages that waited for the disk', async () => {
   const directory = temporaryDirectory()
   const disk = new PowerCutDisk(directory)
   const { host, run, settled, events, failures } = await startScript(directory, { disk })
@@ -297,7 +297,7 @@ test('a host applies backpressure while too much waits for the disk, and release
   await host.stop()
 })
 
-test('a log whose records the protocol does not know is refused in one line', async () => {
+test('a log with records unknown to the protocol gets a one-line error', async () => {
   const directory = temporaryDirectory()
   const writer = await WriteAheadLog.open({
     directory,

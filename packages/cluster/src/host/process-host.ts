@@ -30,7 +30,7 @@ import { Outbox, type OutboxItem } from './outbox.ts'
 import { PendingReplies } from './pending-replies.ts'
 import { Timers } from './timers.ts'
 
-/** What a host needs from the network. In a cluster it is a `Transport`. */
+/** The network interface that a host needs. In a cluster it is a `Transport`. */
 export interface Network {
   send(to: NodeId, frame: Uint8Array): void
   /** Backpressure: stops reading input until `resume`. */

@@ -13,7 +13,7 @@ function startTimers() {
   return { timers, fired, until }
 }
 
-test('timers fire once, not before their deadlines, the earlier first', async () => {
+test('timers fire once, in deadline order, and never early', async () => {
   const { timers, fired, until } = startTimers()
   const start = monotonicMicros()
   timers.set('late', start + 60_000)
@@ -26,7 +26,7 @@ test('timers fire once, not before their deadlines, the earlier first', async ()
   expect(fired).toHaveLength(2)
 })
 
-test('a deadline moves either way, and a cancelled timer stays silent', async () => {
+test('a deadline can move earlier or later, and a cancelled timer does not fire', async () => {
   const { timers, fired, until } = startTimers()
   const start = monotonicMicros()
   timers.set('moved back', start + 1_000)
@@ -40,7 +40,7 @@ test('a deadline moves either way, and a cancelled timer stays silent', async ()
   expect((fired[1]?.at as number) - start).toBeGreaterThanOrEqual(50_000)
 })
 
-test('after a pause of the process, the other events at hand come before the timers that are due', async () => {
+test('after a process pause, pending events run before expired timers', async () => {
   const { timers, fired } = startTimers()
   timers.set('election', monotonicMicros() + 1_000)
   const heartbeat = setTimeout(() => timers.set('election', monotonicMicros() + 3_600_000_000), 2)
@@ -51,7 +51,7 @@ test('after a pause of the process, the other events at hand come before the tim
   expect(fired).toEqual([])
 })
 
-test('a timer that is set again when it fires goes on, until it is cancelled', async () => {
+test('a timer that is reset when it fires repeats until it is cancelled', async () => {
   let count = 0
   const timers: Timers = new Timers((name) => {
     count += 1

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { HeaderDecoder } from './hpack.ts'
 
-test('a repeated block follows the table as it changes', () => {
+test('a repeated header block is decoded against the current dynamic table', () => {
   const decoder = new HeaderDecoder()
   const valuesOf = (block: string) =>
     decoder

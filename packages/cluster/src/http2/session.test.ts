@@ -72,7 +72,7 @@ function frame(
   ])
 }
 
-/** `POST /` by the static table. */
+/** `POST /`, encoded with the static table. */
 const postBlock = Buffer.of(0x83, 0x86, 0x84)
 
 /** The code with which the server ends a connection that has sent these frames; undefined for none. */
@@ -91,7 +91,7 @@ describe.each([
   ['our HTTP/2', builtInSession],
   ['that of Node.js', nodeSession],
 ])('%s', (_, serve) => {
-  test('carries bodies that are larger than all windows, side by side', async () => {
+  test('transfers concurrent bodies that exceed all flow-control windows', async () => {
     const client = (await startEcho(serve)).client({
       initialWindowSize: 30_000,
       headerTableSize: 0,
@@ -117,13 +117,13 @@ describe.each([
   })
 })
 
-test('headers arrive as Node.js has compressed them, while its table fills and empties', async () => {
+test('decodes headers compressed by Node.js, as its dynamic table fills and empties', async () => {
   const { client, heard } = await startEcho()
   const session = client()
   const character = fc.integer({ min: 33, max: 255 }).map((code) => String.fromCharCode(code))
   const values = fc.sample(fc.string({ unit: character, maxLength: 20, size: 'max' }), 100)
   for (const [index, value] of values.entries()) {
-    // Common letters make it worth the client's while to use the Huffman code.
+    // Common letters make the client choose Huffman coding.
     const headers = {
       fresh: value.padEnd(index === 50 ? 30_000 : 200, 'e'),
       [`name${index % 7}`]: 'again',
@@ -133,7 +133,7 @@ test('headers arrive as Node.js has compressed them, while its table fills and e
   }
 })
 
-test('any bytes are either headers or refused', () => {
+test('arbitrary bytes either decode as headers or are rejected', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (block) => {
       try {
@@ -149,7 +149,7 @@ test('any bytes are either headers or refused', () => {
   )
 })
 
-test('random frames never cause an error of the server itself', async () => {
+test('random frames never cause an internal server error', async () => {
   const { port } = await startEcho()
   const stream = fc.constantFrom(1, 3)
   const number = fc.constantFrom(0, 1, 70_000, 2 ** 31 - 1)
@@ -175,7 +175,7 @@ test('random frames never cause an error of the server itself', async () => {
   )
 })
 
-test('headers that never end, or that unpack to a great length, cost the connection', async () => {
+test('unterminated headers, or headers that decompress too far, close the connection', async () => {
   const { port } = await startEcho()
   const endless = Array.from({ length: 100 }, (_, index) =>
     frame(index ? frameTypes.continuation : frameTypes.headers, 0, 1),
@@ -187,7 +187,7 @@ test('headers that never end, or that unpack to a great length, cost the connect
   )
 })
 
-test('a client that pings and never reads is not read either', async () => {
+test('the server stops reading from a client that pings and never reads', async () => {
   const { port, sockets, sessions } = await startEcho()
   const { socket } = rawClient(port)
   socket

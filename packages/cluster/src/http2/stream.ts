@@ -26,7 +26,7 @@ export class Sender {
     this.finished = finished
   }
 
-  /** How much the next frame of data may hold. */
+  /** The maximum size of the next DATA frame. */
   get roomBytes(): number {
     return this.output.unsentBytes < maxUnsentBytes
       ? Math.min(this.connectionWindow, maxPayloadBytes)

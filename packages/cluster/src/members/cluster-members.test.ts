@@ -4,10 +4,10 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { PeerAuthorizer } from '../network/handshake.ts'
 import { identityOf } from '../network/handshake.ts'
-import { LocalNodes, patiently } from '../testing/local-nodes.ts'
+import { LocalNodes, withRetries } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 
-/** No election comes unless a test asks for it, however slow the machine is. */
+/** No election starts unless a test triggers it, however slow the machine is. */
 const steady = '--param electionTimeoutMs=600000'
 
 async function started(initialMembers = 3): Promise<LocalNodes> {
@@ -50,7 +50,7 @@ test('a node that lost its directory is refused, and comes back as a new member 
   expect(nodes.valueAt(2, 'a0')).toBe('0')
 })
 
-test('a node that never met the lost one knows it from the others', async () => {
+test('a node that never met the lost member learns of it from the others', async () => {
   const nodes = await LocalNodes.prepare()
   await nodes.start(0)
   await nodes.start(1)
@@ -73,7 +73,7 @@ test('a learner is added, joins and is promoted; the initial member is removed w
   await nodes.start(1, joining(nodes, 0))
   await nodes.agree()
   expect(votersAt(nodes, 0)).toBe('0')
-  await patiently(
+  await withRetries(
     () => members.promote(id),
     () => votersAt(nodes, 0) === '0,1',
   )
@@ -89,7 +89,7 @@ test('a learner is added, joins and is promoted; the initial member is removed w
   expect(last.members.clusterId).toBe(members.clusterId)
 })
 
-test('a node that was away finds a member that joined meanwhile', async () => {
+test('a node that was down discovers a member that joined meanwhile', async () => {
   const nodes = await started()
   await nodes.stop(2)
   await nodes.start(3, joining(nodes, 0))
@@ -117,7 +117,7 @@ test('an initial member moves to another address, though the flags of the others
   expect(members.list()[2]?.peerUrl).toBe(`http://${nodes.address(4)}`)
 })
 
-test('changes that make no sense, or would cost the majority, are refused', async () => {
+test('invalid changes, and changes that would lose the quorum, are refused', async () => {
   const nodes = await started()
   const { members } = nodes.at(1)
   await nodes.stop(2)
@@ -138,7 +138,7 @@ test('changes that make no sense, or would cost the majority, are refused', asyn
   expect(votersAt(nodes, 0)).toBe('0,1,2')
 })
 
-test('once it has met a peer, a directory refuses flags that would make it another member', async () => {
+test('after first contact with a peer, a directory rejects flags that change its member identity', async () => {
   const nodes = await LocalNodes.prepare()
   await nodes.start(0, '--cluster mistyped')
   await nodes.stop(0)
@@ -171,7 +171,7 @@ test('Multi-Paxos does not wait for a leader whose connections have closed', asy
   })
 })
 
-test('--join takes the client port of a member too', async () => {
+test("--join also accepts a member's client port", async () => {
   const nodes = await LocalNodes.prepare('raft', 1)
   await nodes.start(0, `--client-port ${nodes.address(2).split(':')[1]}`)
   await nodes.fill('a', 1)

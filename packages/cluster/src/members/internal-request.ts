@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto'
 import type { Outcome } from '@quorate/core/model'
 import type { ProcessHost } from '../host/process-host.ts'
 
-/** Proposes a command on behalf of the node itself. Resolves to undefined if there is no answer in time. */
+/** Proposes a command on behalf of the node itself. Resolves to undefined if there is no reply in time. */
 export function internalRequest(
   host: ProcessHost,
   command: unknown,

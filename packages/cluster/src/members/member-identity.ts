@@ -28,8 +28,7 @@ export const InitialCluster = struct({
 export type InitialCluster = Infer<typeof InitialCluster>
 
 /**
- * What a node knows about itself and its cluster. It is stored in the file `member`, and exchanged in the
- * handshake.
+ * The identity of a node and its cluster. It is stored in the file `member`, and exchanged in the handshake.
  */
 export const MemberIdentity = struct({
   initialCluster: InitialCluster,

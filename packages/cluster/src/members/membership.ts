@@ -8,9 +8,9 @@ export interface Member {
   readonly id: bigint
   /** Empty for a member that was added and has not started yet. */
   readonly name: string
-  /** Where its peers reach it: `http://10.0.0.1:2380`. */
+  /** The member's peer URL: `http://10.0.0.1:2380`. */
   readonly peerUrl: string
-  /** Where its clients reach it; undefined if it serves none, or has not announced its port yet. */
+  /** The member's client address; undefined if it serves none, or has not announced its port yet. */
   readonly clientUrl: string | undefined
   /** A learner gets the log, but does not vote. */
   readonly isLearner: boolean

@@ -13,7 +13,7 @@ function idOf(header: Uint8Array): string {
   return createHash('sha256').update(once).digest().reverse().toString('hex')
 }
 
-/** A miner, and what it finishes, one promise after the other. */
+/** A miner, with a promise for each successive result. */
 function startMiner(hashesPerSecond?: number) {
   const waiting: ((header: Uint8Array | undefined) => void)[] = []
   const miner = new Miner({
@@ -26,7 +26,7 @@ function startMiner(hashesPerSecond?: number) {
   return { miner, next }
 }
 
-test('the header found differs from the template in its nonce alone, and shows the work', async () => {
+test('the mined header differs from the template only in its nonce, and meets the target', async () => {
   const { miner, next } = startMiner()
   const template = new Uint8Array(80).fill(7)
   const finished = next()

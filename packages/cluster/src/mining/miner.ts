@@ -19,7 +19,7 @@ export interface MinerOptions {
   readonly hashesPerSecond?: number
 }
 
-/** Searches for proof of work, double SHA-256 of a block header, in a thread of its own. */
+/** Searches for proof of work, double SHA-256 of a block header, in a dedicated thread. */
 export class Miner {
   readonly #options: MinerOptions
   #worker: Worker | undefined

@@ -8,7 +8,7 @@ function framed(payload: Uint8Array): Buffer {
   return Buffer.concat([length, payload])
 }
 
-test('frames come out whole, however the stream is cut', () => {
+test('frames are reassembled regardless of chunk boundaries', () => {
   const payloads = fc.array(fc.uint8Array({ minLength: 1, maxLength: 40 }), { maxLength: 20 })
   const cuts = fc.infiniteStream(fc.integer({ min: 1, max: 50 }))
   fc.assert(
@@ -41,7 +41,7 @@ test('a length of 0 or above the limit is refused before its bytes arrive', () =
   }
 })
 
-test('nothing is delivered after stop, even of the same chunk', () => {
+test('nothing is delivered after stop, even from the same chunk', () => {
   const decoder = new FrameDecoder(10)
   let count = 0
   const chunk = Buffer.concat([framed(Uint8Array.of(1)), framed(Uint8Array.of(2))])

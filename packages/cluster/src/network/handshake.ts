@@ -88,7 +88,7 @@ export interface PeerAuthorizer {
   join(request: Uint8Array): Promise<Uint8Array>
 }
 
-/** What both ends of a connection must agree on, and who this end is. */
+/** The settings that both ends of a connection must agree on, and this end's identity. */
 export interface LocalNode {
   readonly protocol: string
   /** The name of the cluster: any text. */

@@ -21,7 +21,7 @@ export const callPrefix = 0xff
 
 type Handler = (body: Uint8Array, from: NodeId) => Promise<Uint8Array> | Uint8Array
 
-/** A call to a peer got no answer. If it was sent, the peer may have acted on it. */
+/** A call to a peer got no reply. If it was sent, the peer may have acted on it. */
 export class PeerCallError extends Error {
   override readonly name = 'PeerCallError'
   readonly wasSent: boolean

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 
-/** Makes an authority. The function that it returns makes a certificate, and gives the flags for it. */
+/** Creates a CA. Returns a function that issues a certificate and returns its flags. */
 function authority(): (name: string, usage?: string, isSigned?: boolean) => string {
   const cwd = temporaryDirectory()
   const make = (name: string, more: string) => {
@@ -21,7 +21,7 @@ function authority(): (name: string, usage?: string, isSigned?: boolean) => stri
 const hasOpenSsl = /^OpenSSL [3-9]/.test(String(spawnSync('openssl', ['version']).stdout))
 
 describe.runIf(hasOpenSsl)('peers with TLS (needs OpenSSL 3)', () => {
-  test('only a certificate of the authority, made for a server, makes a member', async () => {
+  test('a peer needs a server certificate signed by the CA', async () => {
     const flagsFor = authority()
     const nodes = await LocalNodes.prepare('raft', 1)
     const { members } = await nodes.start(0, flagsFor('first'))
@@ -39,7 +39,7 @@ describe.runIf(hasOpenSsl)('peers with TLS (needs OpenSSL 3)', () => {
     expect(nodes.valueAt(1, 'a0')).toBe('0')
   })
 
-  test('files that do not fit are named', async () => {
+  test('mismatched files are reported by name', async () => {
     const flags = authority()('first')
     const nodes = await LocalNodes.prepare('raft', 1)
     const withKey = (file: string) => nodes.start(0, flags.replace('first.key', file))

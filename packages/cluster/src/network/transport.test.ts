@@ -20,7 +20,7 @@ interface End {
 
 const garbage = 'garbage'
 
-/** Two ends, neither of them started. */
+/** Two transports, neither of them started. */
 async function makeEnds(
   options: (
     node: number,
@@ -62,7 +62,7 @@ function rawPeer(port: number): RawPeer {
   return peer
 }
 
-test('messages arrive in order, short and long, also those sent before the peer was there', async () => {
+test('short and long messages arrive in order, including those sent before the peer started', async () => {
   const { ends } = await makeEnds()
   const [a, b] = ends
   const sizes = [1, 10, 20_000, 3, 5_000_000, 70_000, 1, 100]
@@ -78,7 +78,7 @@ test('messages arrive in order, short and long, also those sent before the peer 
   expect(a.transport.connected()).toEqual([1])
 })
 
-test('a peer that comes back is connected again', async () => {
+test('a restarted peer is reconnected', async () => {
   const { ends } = await makeEnds()
   const [a, b] = ends
   await a.transport.start()
@@ -92,7 +92,7 @@ test('a peer that comes back is connected again', async () => {
   }
 })
 
-test('nodes of another protocol, cluster or number are refused, and told why', async () => {
+test('nodes with the wrong protocol, cluster or id are refused with a reason', async () => {
   const { ends, ports } = await makeEnds((self) =>
     self === 0 ? {} : { party: { protocol: 'other' } },
   )
@@ -150,7 +150,7 @@ test('if nodes have keys, a peer that cannot sign is refused', async () => {
   expect(() => readNodeKeys(directories[0] as string, keyFile, 0, 3)).toThrow('has 2 lines')
 })
 
-test('random bytes end the connection they come on, and nothing else', async () => {
+test('random bytes close only their own connection', async () => {
   const { ends, ports } = await makeEnds()
   const [a, b] = ends
   await a.transport.start()
@@ -171,7 +171,7 @@ test('random bytes end the connection they come on, and nothing else', async () 
 })
 
 const attacks: [name: string, reason: string, payload: Uint8Array][] = [
-  ['what is no message', 'garbage', Buffer.from(garbage)],
+  ['an undecodable message', 'garbage', Buffer.from(garbage)],
   [
     'a frame that is too long',
     'a frame of 1001 bytes: it must have 1 to 1000',
@@ -200,7 +200,7 @@ for (const [name, reason, payload] of attacks) {
   })
 }
 
-test('a ban ends', async () => {
+test('a ban expires', async () => {
   const { ends, ports } = await makeEnds(() => ({ banMs: 20 }))
   const [a] = ends
   await a.transport.start()
@@ -231,7 +231,7 @@ test('a queue that is full drops the oldest messages', async () => {
   expect(numbers).toEqual([90, 91, 92, 93, 94, 95, 96, 97, 98, 99])
 })
 
-test('a transport that is paused reads nothing more, however much is sent, and loses nothing it has taken', async () => {
+test('a paused transport stops reading, and loses nothing that it has already read', async () => {
   const { ends } = await makeEnds(() => ({ maxQueueBytes: 4 << 20 }))
   const [a, b] = ends
   await a.transport.start()
@@ -244,7 +244,7 @@ test('a transport that is paused reads nothing more, however much is sent, and l
     a.transport.send(1, payload)
     if (i % 50 === 0) await new Promise(setImmediate)
   }
-  // What the kernel holds for the two sockets is all that leaves the sender's queue.
+  // Only as much data as the kernel's socket buffers hold leaves the sender's queue.
   expect(a.transport.dropped).toBeGreaterThan(0)
   expect(b.received.length).toBe(1)
   b.transport.resume()
@@ -253,7 +253,7 @@ test('a transport that is paused reads nothing more, however much is sent, and l
   expect(b.received.length).toBe(5_002 - a.transport.dropped)
 })
 
-test('a peer that falls silent counts as gone, but not one that only sends keep-alives', async () => {
+test('a silent peer times out, but one that sends only keep-alives does not', async () => {
   const { ends, ports } = await makeEnds(() => ({ silenceMs: 1_000 }))
   const [a] = ends
   const machine = createServer((socket) => {
@@ -309,7 +309,7 @@ test('a cut link carries nothing either way until it is healed', async () => {
   expect(b.received).toEqual([{ from: 0, text: 'hello' }])
 })
 
-test('a peer of a later version is answered in the version that both speak', async () => {
+test('a newer peer negotiates the version that both support', async () => {
   const { ends, ports } = await makeEnds()
   await ends[0].transport.start()
   const peer = rawPeer(ports[0])
@@ -317,7 +317,7 @@ test('a peer of a later version is answered in the version that both speak', asy
   expect(peer.greetings[0]).toMatchObject({ kind: 'welcome', version: 2 })
 })
 
-test('a call to a peer is answered, or says whether it was sent', async () => {
+test('a call to a peer returns a reply, or reports whether it was sent', async () => {
   const { ends } = await makeEnds()
   const [{ transport: a }, { transport: b }] = ends
   const call = (method: string) => a.calls.call(1, method, Uint8Array.of(1, 2), 600_000)

@@ -84,7 +84,7 @@ export class Transport {
     }
   }
 
-  /** Listens and dials. @throws if the address is taken */
+  /** Listens and dials. @throws if the address is in use */
   async start(): Promise<void> {
     const { party, addresses, bind, listen } = this.#options
     const { host, port } = listen ?? (addresses[party.self] as Address)

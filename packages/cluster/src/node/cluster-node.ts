@@ -49,7 +49,7 @@ export class ClusterNode {
   /**
    * Starts a node from its data directory.
    * @throws LogDamageError, DirectoryInUseError, NodeKeysError, NotAMemberError, or the system's error if an
-   * address is taken
+   * address is in use
    */
   static async start(options: NodeOptions, events: NodeEvents): Promise<ClusterNode> {
     const { directory } = options
@@ -118,7 +118,7 @@ export class ClusterNode {
   async #stopParts(): Promise<void> {
     await transferLeadership(this.host, this.transport)
     await this.#clients?.stop()
-    // The last answers to peers leave at the end of this turn.
+    // The last replies to peers leave at the end of this turn.
     await new Promise(setImmediate)
     await this.transport.stop()
     await this.host.stop()

@@ -14,7 +14,7 @@ const { protocol } = variantNamed('raft')
 const messageType = protocol.node.schema.message as Type<unknown>
 const party = { protocol: 'raft', cluster: '', nodes: 3, clientPort: 0, keys: undefined }
 
-/** A Raft node, and where it listens; of its two peers the tests play one. */
+/** A Raft node and its address. The tests act as one of its two peers. */
 async function startRaft() {
   const ports = await freePorts(3)
   const addresses = ports.map((port) => ({ host: '127.0.0.1', port }))
@@ -91,7 +91,7 @@ test('a peer that sends malformed messages is banned, and the node keeps running
   }
   expect(failures).toEqual([])
 
-  // It still takes part: it votes for a candidate, and the vote is on the disk.
+  // The node still works: it votes for a candidate, and persists the vote.
   const votes: unknown[] = []
   const candidate = new Transport({
     party: { ...party, self: 1 },

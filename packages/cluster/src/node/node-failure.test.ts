@@ -8,7 +8,7 @@ function explained(start: Promise<unknown>) {
   return start.catch((error) => explainFailure(error, { directory: 'DIR', bind: 'HOST' }))
 }
 
-test('a port in use, and a file in place of the directory, get one line each', async () => {
+test('a port in use, or a file in place of the directory, gets a one-line error', async () => {
   const nodes = await LocalNodes.prepare()
   await nodes.start(0)
   expect(await explained(nodes.start(1, `--id 0 --nodes ${nodes.address(0)}`))).toEqual({
@@ -22,7 +22,7 @@ test('a port in use, and a file in place of the directory, get one line each', a
   })
 })
 
-test('an address of another machine gets one line; an unknown error gets none', async () => {
+test('a non-local address gets a one-line error; an unknown error is not translated', async () => {
   const error = Object.assign(new Error('listen'), { code: 'EADDRNOTAVAIL', syscall: 'listen' })
   expect(await explained(Promise.reject(error))).toEqual({
     line: 'cannot listen on HOST (EADDRNOTAVAIL): give --bind an address of this machine',
@@ -31,7 +31,7 @@ test('an address of another machine gets one line; an unknown error gets none', 
   expect(await explained(Promise.reject(new TypeError('a bug')))).toBeUndefined()
 })
 
-test('a full disk gets one line, and the node starts once there is room', async () => {
+test('a full disk gets a one-line error, and the node starts once there is space', async () => {
   class FullDisk extends Disk {
     override rename(): Promise<void> {
       return Promise.reject(Object.assign(new Error('no space'), { code: 'ENOSPC' }))

@@ -13,11 +13,11 @@ import { Replica } from './replica.ts'
 
 /** The options of `createReplica`. */
 export interface ReplicaOptions<State extends object, UserCommands extends Commands<State>> {
-  /** Where the replicas listen for each other, as `HOST:PORT`. All get the same list, in the same order. */
+  /** The replicas' peer addresses, as `HOST:PORT`. All get the same list, in the same order. */
   readonly members: readonly string[]
   /** This replica: its index in `members`, from 0, or its address. */
   readonly self: number | string
-  /** Where this replica keeps its data. It is created if it is missing. */
+  /** This replica's data directory. It is created if it is missing. */
   readonly directory: string
   /**
    * With an empty directory, join the running replicas instead of bootstrapping a cluster with them. This

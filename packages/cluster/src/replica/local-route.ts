@@ -23,7 +23,7 @@ export class LocalRoute implements Route, Target {
   readonly #service: EtcdService
   readonly #host: ProcessHost
   readonly #connection: Connection = { unreadBytes: 0, close: () => {} }
-  /** How to fail each call that has no answer yet. */
+  /** A callback to fail each pending call. */
   readonly #waiting = new Set<(error: unknown) => void>()
 
   constructor({ clientSide, host }: ClusterNode) {

@@ -1,6 +1,6 @@
-/** Functions that change a state in place. What one returns goes to its caller. */
+/** Functions that mutate the state. A command's return value is sent to the caller. */
 export type Commands<State> = {
-  // biome-ignore lint/suspicious/noExplicitAny: each command has its own arguments, which `Runners` keeps.
+  // biome-ignore lint/suspicious/noExplicitAny: each command has its own arguments, which `Runners` preserves.
   readonly [name: string]: (state: State, ...operands: any[]) => unknown
 }
 
@@ -8,7 +8,7 @@ export type Commands<State> = {
  * A user-defined state machine. Every replica runs the same commands in the same order, so a command may
  * depend on nothing but its state and its arguments: no clock, no random numbers, no I/O.
  *
- * State, arguments and results are plain data: what JSON holds, and Map, Set, Date, bigint and typed
+ * State, arguments and results are plain data: JSON values, and Map, Set, Date, bigint and typed
  * arrays.
  */
 export interface Machine<State extends object, UserCommands extends Commands<State>> {
@@ -17,7 +17,7 @@ export interface Machine<State extends object, UserCommands extends Commands<Sta
   readonly commands: UserCommands & Commands<State>
 }
 
-/** The commands of a machine as its program calls them: without the state, and with a promise of the result. */
+/** The type of `replica.run`: one method per command, which omits the state argument and returns a promise. */
 export type Runners<UserCommands> = {
   readonly [Name in keyof UserCommands]: UserCommands[Name] extends (
     state: never,
@@ -27,7 +27,7 @@ export type Runners<UserCommands> = {
     : never
 }
 
-/** A command has run, and has thrown. What it changed before that stays changed, on every replica. */
+/** A command threw an error. Any changes that it made before throwing remain, on every replica. */
 export class CommandError extends Error {
   override readonly name = 'CommandError'
 }

@@ -66,7 +66,7 @@ test('commands through any replica run once, and reach a late replica and a rest
   expect(await again.read((state) => state.balances.get('ada'))).toBe(60n)
 })
 
-test('a replica that has lost its data is refused, and gets it back by joining', async () => {
+test('a replica that has lost its data is refused, and recovers it by joining', async () => {
   const index = await places(3)
   const [a, b, lost] = await Promise.all([
     startBank(index(0)),
@@ -116,7 +116,7 @@ test('a replica stops if its log has a command that its machine lacks', async ()
   await expect(failure).rejects.toThrow("the log has the command 'pay'")
 })
 
-test('wrong options are refused before anything listens', async () => {
+test('invalid options are rejected before any port is opened', async () => {
   const index = (await places(1))(0)
   const wrong: [object, string][] = [
     [{ self: 1 }, 'a number from 0 to 0'],

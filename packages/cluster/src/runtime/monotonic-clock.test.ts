@@ -26,14 +26,14 @@ function machine() {
   }
 }
 
-test('the clock begins with the machine’s time, and goes on', () => {
+test('the clock starts at the system time, and advances', () => {
   expect(Math.abs(monotonicMicros() / 1_000 - Date.now())).toBeLessThan(60_000)
   const world = machine()
   world.run(12.5)
   expect(world.passedMs()).toBe(12.5)
 })
 
-test('the clock goes on while the machine sleeps, every time, and is rather ahead than behind', () => {
+test('the clock advances during every system suspend, and errs on the side of being ahead', () => {
   const world = machine()
   let passedMs = 0
   for (const sleptMs of [3_600_000, 2_000, 60_000]) {
@@ -45,7 +45,7 @@ test('the clock goes on while the machine sleeps, every time, and is rather ahea
   }
 })
 
-test('the clock does not follow a step of the machine’s time, forward or back', () => {
+test('the clock ignores jumps of the system time in either direction', () => {
   const world = machine()
   for (const stepMs of [3_600_000, -7_200_000, 150]) {
     world.setTime(stepMs)

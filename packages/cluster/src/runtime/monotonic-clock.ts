@@ -31,7 +31,7 @@ export class MonotonicClock {
   readonly #clocks: MachineClocks
   readonly #originMs: number
   readonly #uptimeAheadMs: number
-  /** Changes when the machine has slept or its time was set. The uptime tells which of the two. */
+  /** Changes when the machine has slept or its time was set. The uptime distinguishes the two cases. */
   #wallAheadMs: number
   #sleptMs = 0
 

@@ -14,7 +14,7 @@ import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { maxLineBytes } from '../wire/legacy/line-format.ts'
 import { ClientPort } from './client-port.ts'
 
-/** Sends these lines at once, ends the sending side, and returns the lines of the answer. */
+/** Sends these lines at once, half-closes the connection, and returns the response lines. */
 async function say(port: number, lines: string): Promise<string[]> {
   const { socket, answers } = rawClient(port)
   socket.end(lines)
@@ -57,12 +57,12 @@ test('a connection keeps working after its session has expired', async () => {
   idle.socket.write('cas k 2 3\ncas k 3 4\nget k\n')
   await answered(5)
   expect(idle.answers()).toBe('ok\nok\nok swapped\nok swapped\nok 4\n')
-  // A client that numbers its own requests may be repeating one, so it is told.
+  // A client that numbers its own requests may be retrying one, so it gets the error.
   expect(await say(port, '@5:2 put k 5\n')).toEqual(['@5:2 refused session-expired node=0'])
 })
 
 test.skipIf(process.platform !== 'linux')(
-  'a client that disappears without closing is noticed within a minute (needs Linux)',
+  'a client that disappears without closing is detected within a minute (needs Linux)',
   async () => {
     const { port } = await startLeader()
     const { socket } = rawClient(port)
@@ -79,12 +79,12 @@ function keepAliveSeconds(local: number, remote: number): number | undefined {
     .split('\n')
     .map((line) => line.trim().split(/\s+/))
     .find(([, from, to]) => from?.endsWith(`:${hex(local)}`) && to?.endsWith(`:${hex(remote)}`))
-  // The sixth field is the kind of the timer, of which 2 is this one, and its hundredths of a second.
+  // The sixth field holds the timer type (2 is keep-alive) and the time left in hundredths of a second.
   const [kind, left = ''] = row?.[5]?.split(':') ?? []
   return kind === '02' ? Number.parseInt(left, 16) / 100 : undefined
 }
 
-test('a line that never ends is cut off, and random bytes harm nobody else', async () => {
+test('an unterminated line is cut off, and random bytes do not affect other clients', async () => {
   const { port, failures } = await startLeader()
   const endless = rawClient(port)
   const megabyte = Buffer.alloc(1 << 20, 'x')
@@ -101,19 +101,19 @@ test('a line that never ends is cut off, and random bytes harm nobody else', asy
   expect(failures).toEqual([])
 })
 
-test('a client that does not read its answers is not read either', async () => {
+test('the server stops reading from a client that does not read its responses', async () => {
   const { port } = await startLeader()
   await say(port, `put large ${'x'.repeat(1 << 20)}\n`)
   const { socket } = rawClient(port)
   socket.pause()
   const lines = Array.from({ length: 400 }, (_, i) => `@9:${i + 1} get large\n`).join('')
   socket.write(lines.repeat(10))
-  // The node answers the others meanwhile, and holds no gigabytes for this one.
+  // Meanwhile the node serves other clients, and does not buffer gigabytes for this one.
   for (let i = 0; i < 20; i += 1) expect(await say(port, 'get ready\n')).toEqual(['ok yes'])
   expect(process.memoryUsage().arrayBuffers).toBeLessThan(500 << 20)
 })
 
-/** A node that records what is put, and answers nothing. */
+/** A node that records writes and never replies. */
 async function startSilentNode(options: { answerTimeoutMs?: number; disk?: Disk }) {
   const [peerPort = 0, port = 0] = await freePorts(2)
   const protocol = script
@@ -161,7 +161,7 @@ async function startSilentNode(options: { answerTimeoutMs?: number; disk?: Disk 
   return { host, port }
 }
 
-test('a request that gets no answer times out as unknown', async () => {
+test('a request without a response times out with an unknown outcome', async () => {
   const { port } = await startSilentNode({ answerTimeoutMs: 50 })
   expect(await say(port, 'put k v\n@1:1 put k v\nput k v\n')).toEqual([
     'unknown no answer in time',
@@ -193,7 +193,7 @@ class StalledFile extends DiskFile {
   }
 }
 
-test('while the disk stalls clients are not read, and nothing of what they sent is lost', async () => {
+test('a stalled disk applies backpressure to clients, and no request is lost', async () => {
   const disk = new StalledDisk()
   const { host, port } = await startSilentNode({ disk })
   let goOn = () => {}
@@ -210,7 +210,7 @@ test('while the disk stalls clients are not read, and nothing of what they sent 
   await until(() => host.positions.durable === 60)
 })
 
-test('a request is done even if the client does not wait for the answer', async () => {
+test('a request is applied even if the client does not wait for the response', async () => {
   const { port } = await startLeader()
   const { socket } = rawClient(port)
   socket.write('@3:1 put left behind\n', () => socket.destroy())

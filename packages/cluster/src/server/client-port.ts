@@ -120,7 +120,7 @@ export class ClientPort {
     this.#server.maxConnections = maxConnections
   }
 
-  /** @throws if the address is taken */
+  /** @throws if the address is in use */
   async start(): Promise<void> {
     this.#server.listen({ host: this.#options.bind, port: this.#options.port })
     await once(this.#server, 'listening')

@@ -13,12 +13,12 @@ import { headerOnly, methods, statusResponse } from '../wire/etcd-api.ts'
 import { CallError, codes, failures, type Method, type Methods } from '../wire/method.ts'
 import {
   maxSignedBytes,
+  RequestOutcome,
   replyStatement,
   SignedCall,
   SignedReply,
   signedMethod,
   unknownClient,
-  Verdict,
 } from '../wire/signed-messages.ts'
 
 const answerTimeoutMs = 10_000
@@ -35,8 +35,8 @@ export function signedMethods(protocol: Protocol, host: ProcessHost, members: Me
   )
   // A Byzantine node may replay a client's request. Both share one promise, so the replay cannot steal the
   // reply.
-  const waiting = new Map<string, Promise<Verdict>>()
-  const execute = async (call: SignedCall): Promise<Verdict> => {
+  const waiting = new Map<string, Promise<RequestOutcome>>()
+  const execute = async (call: SignedCall): Promise<RequestOutcome> => {
     const { client, sequence, body, signature } = call
     if (body.length > maxSignedBytes) throw failures.tooLarge()
     if (!host.verify(clientSigner(client), signedRequest(call, body), signature)) {
@@ -50,7 +50,7 @@ export function signedMethods(protocol: Protocol, host: ProcessHost, members: Me
     return await verdict
   }
   const answer = async (call: Uint8Array) => {
-    const verdict = encode(Verdict, await execute(decode(SignedCall, call)))
+    const verdict = encode(RequestOutcome, await execute(decode(SignedCall, call)))
     return encode(SignedReply, { verdict, signature: host.sign(replyStatement(call, verdict)) })
   }
   return new Map<string, Method>(Object.values(methods).map((path) => [path, closed]))
@@ -65,7 +65,7 @@ function propose(
   protocol: Protocol,
   host: ProcessHost,
   { client, sequence, body, signature }: SignedCall,
-): Promise<Verdict> {
+): Promise<RequestOutcome> {
   const requestId = { client, sequence }
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {

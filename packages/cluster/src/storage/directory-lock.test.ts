@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { DirectoryInUseError, DirectoryLock } from './directory-lock.ts'
 
-/** The arguments of a Node.js that locks a directory, says so, and keeps it. */
+/** Arguments for a Node.js process that locks a directory, reports it, and holds the lock. */
 function holding(directory: string): string[] {
   const module = new URL('./directory-lock.ts', import.meta.url).href
   const program = `const { DirectoryLock } = await import('${module}')
@@ -16,7 +16,7 @@ function holding(directory: string): string[] {
   return ['--input-type=module', '-e', program]
 }
 
-test('a directory in use is refused, by name of the process, until it is released', () => {
+test('a directory in use is refused, naming the owning process, until it is released', () => {
   const directory = temporaryDirectory()
   const lock = DirectoryLock.acquire(directory)
   expect(() => DirectoryLock.acquire(directory)).toThrow(
@@ -47,7 +47,7 @@ test('the lock of a killed process is taken over', async () => {
 })
 
 test.skipIf(process.platform !== 'linux')(
-  'a lock that names this process by number, but an earlier one by its start, is stale',
+  "a lock with this process's pid but an earlier start time is stale",
   () => {
     const directory = temporaryDirectory()
     writeFileSync(join(directory, 'lock'), `${process.pid} an-earlier-boot:1\n`)
@@ -61,7 +61,7 @@ test('a lock file that a power cut left empty is stale', () => {
   DirectoryLock.acquire(directory).release()
 })
 
-// Only root may make a namespace of process ids, as containers have them; some containers forbid it to root too.
+// Only root may create a PID namespace, as containers use. Some containers forbid it even for root.
 const ownProcessIds = ['--pid', '--fork', '--mount-proc']
 const hasNamespaces = spawnSync('unshare', [...ownProcessIds, 'true']).status === 0
 
@@ -78,7 +78,7 @@ test.skipIf(!hasNamespaces)(
         `${directory} is in use by a process of another container`,
       )
     } finally {
-      // The first process of a namespace takes the others with it.
+      // Killing the first process of a namespace kills the others.
       spawnSync('pkill', ['-KILL', '-P', String(holder.pid)])
       await once(holder, 'exit')
     }

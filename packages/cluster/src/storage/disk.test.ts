@@ -12,14 +12,14 @@ class WatchedDisk extends Disk {
   }
 }
 
-test('a new directory is durable with all the new ones above it', async () => {
+test('a new directory is synced together with its new parents', async () => {
   const top = temporaryDirectory()
   const disk = new WatchedDisk()
   await disk.createDirectory(join(top, 'a/b/c'))
   expect(disk.synced).toEqual([top, join(top, 'a'), join(top, 'a/b')])
 })
 
-test('of a directory that is there, only its own name is made durable', async () => {
+test('for an existing directory, only its own entry is synced', async () => {
   const top = temporaryDirectory()
   const disk = new WatchedDisk()
   await disk.createDirectory(top)

@@ -33,7 +33,7 @@ export class LogFile {
   readonly #file: DiskFile
   readonly #mark: number
   #number: number
-  /** Where the zeros after the last batch end. */
+  /** The offset at which the zeros after the last batch end. */
   #preallocatedEnd = 0
   /** The length of the file, without those zeros. */
   bytes: number

@@ -27,7 +27,7 @@ export interface LogOwner {
 /** The state of a log after its contents were read. */
 export interface RecoveredLog {
   readonly mark: number
-  /** Where the batches begin: after the preface and its checkpoint. */
+  /** The offset of the first batch, after the preface and its checkpoint. */
   readonly beginning: number
   /** The number of the last intact frame, and where it starts and ends. */
   readonly number: number

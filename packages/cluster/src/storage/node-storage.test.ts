@@ -24,13 +24,13 @@ function snapshotsIn(directory: string): string[] {
 }
 
 describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
-  test('a node that is far behind is sent a snapshot, starts again from its file, and misses that file', async () => {
+  test('a lagging node receives a snapshot, restarts from its file, and detects if the file is missing', async () => {
     const nodes = await LocalNodes.prepare(name)
     await nodes.start(0)
     await nodes.start(1)
     await nodes.fill('a', 30)
     await until(() => [0, 1].every((index) => snapshotsIn(nodes.directory(index)).length === 1))
-    // What waits in the queues for node 2 is lost.
+    // The messages queued for node 2 are lost.
     await nodes.stopAll()
     await nodes.startAll()
     await nodes.agree()

@@ -51,7 +51,7 @@ test.for(files)('%s is reported as lost if it is deleted or truncated anywhere',
 })
 
 test.for([files[0], files[2]])(
-  'any changed byte of %s is noticed, even in the last batch',
+  'any changed byte of %s is detected, even in the last batch',
   async (name) => {
     const directory = await writtenLog()
     const path = join(directory, name)

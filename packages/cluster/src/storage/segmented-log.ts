@@ -10,7 +10,7 @@ import { headPath, LogHead, logFormatOf } from './log-head.ts'
 import type { LogOwner, RecoveredLog } from './log-recovery.ts'
 import { NumberedFiles } from './numbered-files.ts'
 
-/** Where a log is, and whose it is. The directory must exist, and no other process may use it. */
+/** The location and owner of a log. The directory must exist, and no other process may use it. */
 export interface LogLocation {
   readonly disk: Disk
   readonly directory: string
@@ -25,7 +25,7 @@ export interface SegmentedLogOptions extends LogLocation, CommitEvents {
   readonly checkpointBytes?: number | undefined
 }
 
-/** What a new log begins with. */
+/** The initial contents of a new log. */
 export interface LogContents {
   /** The checkpoint, and how many records it covers. */
   readonly checkpoint?: { readonly position: LogPosition; readonly bytes: Uint8Array } | undefined

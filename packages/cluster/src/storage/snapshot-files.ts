@@ -29,7 +29,7 @@ const longLogBytes = 64 << 20
 /** The time slice for loading a peer's snapshot, between which the node handles its messages. */
 const sliceMs = 4
 
-/** Keeps each snapshot in a file of its own. */
+/** Keeps each snapshot in a separate file. */
 export class SnapshotFiles implements SnapshotStore {
   readonly isInstant = false
   /** Bytes of records since the last snapshot began. The host counts them. */

@@ -23,7 +23,7 @@ async function writtenLog(directory: string): Promise<{ file: Buffer; ends: numb
   return { file: readFileSync(join(directory, 'log')), ends }
 }
 
-test('what was appended is there after the log is opened again', async () => {
+test('appended records are recovered when the log is reopened', async () => {
   const directory = temporaryDirectory()
   await writtenLog(directory)
   const again = await ListLog.open(directory)
@@ -105,7 +105,7 @@ test('a changed byte before the last batch is refused; in the last batch, that b
   }
 })
 
-test('damage before a torn write is still seen as damage', async () => {
+test('corruption before a torn write is still detected', async () => {
   const { file, ends } = await writtenLog(temporaryDirectory())
   const directory = temporaryDirectory()
   const damaged = Buffer.from(file.subarray(0, file.length - 1))
@@ -148,7 +148,7 @@ for (const operation of ['write', 'sync'] as const) {
   })
 }
 
-test('the last batch is written and synced again before anything is built on it', async () => {
+test('the last batch is rewritten and synced before anything is appended after it', async () => {
   const directory = temporaryDirectory()
   await writtenLog(directory)
   const disk = new CountingDisk()
@@ -167,7 +167,7 @@ test('a long log is replaced by a checkpoint', async () => {
   await log.settled()
   const expected = log.records.slice()
   await log.close()
-  // A frame a batch and a length a record would take more.
+  // One frame per batch and one length per record would take more space.
   expect(readFileSync(join(directory, 'log')).length).toBeLessThan(3000)
   const again = await ListLog.open(directory, { checkpointBytes: 2000 })
   expect(again.records).toEqual(expected)
@@ -175,7 +175,7 @@ test('a long log is replaced by a checkpoint', async () => {
   await again.close()
 })
 
-test('no crash at any operation loses what was confirmed, or invents anything', async () => {
+test('a crash at any operation neither loses confirmed records nor creates new ones', async () => {
   const steps = fc.array(fc.array(fc.string({ maxLength: 700 }), { minLength: 1, maxLength: 3 }), {
     maxLength: 8,
   })
@@ -237,7 +237,7 @@ async function untilStill(log: ListLog): Promise<void> {
   }
 }
 
-/** Notes writes and syncs in their order, and fails when asked to. */
+/** Records writes and syncs in order, and can inject failures. */
 class CountingDisk extends Disk {
   readonly events: string[] = []
   failing: 'write' | 'sync' | undefined

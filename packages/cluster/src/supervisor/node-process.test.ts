@@ -34,7 +34,7 @@ async function flagsFor(directory: string): Promise<string[]> {
   )
 }
 
-test('wrong flags end the process with code 2, and say what would be right', async () => {
+test('invalid flags exit with code 2 and show the correct usage', async () => {
   const { errors, ended } = startNode(['--protocol', 'rift'])
   expect(await ended).toBe(2)
   expect(await errors).toBe(
@@ -42,7 +42,7 @@ test('wrong flags end the process with code 2, and say what would be right', asy
   )
 })
 
-test('a data directory in use, or damaged, ends the process with code 2 and one line', async () => {
+test('a locked or corrupt data directory exits with code 2 and a one-line error', async () => {
   const directory = join(temporaryDirectory(), 'data')
   const first = startNode(await flagsFor(directory))
   await once(first.child.stdout, 'data')

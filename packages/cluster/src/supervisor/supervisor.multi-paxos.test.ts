@@ -7,7 +7,7 @@ test('Multi-Paxos runs as processes too, and killing all at once loses nothing a
     leaderTimeoutMs: 150,
     leaderSpreadMs: 150,
     heartbeatMs: 30,
-    // Snapshots are taken, and sent, on the way.
+    // Snapshots are taken and transferred during the test.
     snapshotSlots: 20,
     trailingSlots: 5,
   }

@@ -17,7 +17,7 @@ async function heightOf(cluster: Supervisor, node: number): Promise<number> {
   return (await askBlock(cluster, node, 'tip'))?.height ?? 0
 }
 
-/** Until these nodes have a block at this height: its id at each of them. */
+/** Waits until these nodes have a block at this height, and returns its id on each. */
 async function blocksAt(cluster: Supervisor, nodes: number[], height: number): Promise<string[]> {
   for (;;) {
     const asked = nodes.map((node) => askBlock(cluster, node, `block ${height}`))
@@ -27,14 +27,14 @@ async function blocksAt(cluster: Supervisor, nodes: number[], height: number): P
   }
 }
 
-test('three processes that mine agree again after a cut is healed, and keep their chain when killed', async () => {
+test('three mining processes converge after a partition heals, and keep their chain when killed', async () => {
   const cluster = await startCluster({
     protocol: 'nakamoto',
     nodes: 3,
-    // Two hashes a block on average, and three miners that try four times a second.
+    // Two hashes per block on average, and three miners that try four times per second.
     parameters: { chain: 1, requestTimeoutMs: 500, staleTipSpacings: 0.01 },
     hashesPerSecond: 4,
-    // So that the nodes start again from checkpoints.
+    // Makes the nodes restart from checkpoints.
     checkpointBytes: 500,
     allowFaults: true,
   })
@@ -44,7 +44,7 @@ test('three processes that mine agree again after a cut is healed, and keep thei
   await cluster.cut(0, 1)
   await cluster.cut(0, 2)
   const before = Math.max(...(await Promise.all(all.map((node) => heightOf(cluster, node)))))
-  // What is mined from now on differs, for no block passes from one side to the other.
+  // The chains diverge from here, because no block crosses the partition.
   const apart = await blocksAt(cluster, all, before + 3)
   expect(apart[0]).not.toBe(apart[1])
 
@@ -56,7 +56,7 @@ test('three processes that mine agree again after a cut is healed, and keep thei
     agreed = new Set(await blocksAt(cluster, all, before + 3))
   }
 
-  // Six blocks deep nothing changes any more, for all practical purposes: not even by a crash.
+  // A block with six confirmations is final for practical purposes, even across a crash.
   await blocksAt(cluster, all, before + 9)
   const deep = await blocksAt(cluster, all, before + 3)
   expect(new Set(deep).size).toBe(1)
@@ -67,12 +67,12 @@ test('three processes that mine agree again after a cut is healed, and keep thei
 })
 
 test.runIf(process.env.QUORATE_LONG_TESTS)(
-  'a payment is signed by one process and becomes final at another, once, however often it is asked for',
+  'a payment signed by one process becomes final at another exactly once, despite retries',
   async () => {
     const cluster = await startCluster({
       protocol: 'nakamoto',
       nodes: 2,
-      // The fast chain: 65,537 hashes a block at first, and coins that can be spent after five blocks.
+      // The fast chain: 65,537 hashes per block at first, and coins that can be spent after five blocks.
       parameters: { chain: 0, miners: 1, confirmations: 2, templateRefreshMs: 100 },
       hashesPerSecond: 200_000,
     })

@@ -17,7 +17,7 @@ function clientOf(cluster: Supervisor, timeoutMs = 30_000): ClusterClient {
   return client
 }
 
-/** The node that leads, as all that answer see it. */
+/** The leader, according to all nodes that respond. */
 async function leaderOf(cluster: Supervisor): Promise<number> {
   for (;;) {
     for (const node of cluster.nodes) {
@@ -29,7 +29,7 @@ async function leaderOf(cluster: Supervisor): Promise<number> {
   }
 }
 
-test('three processes keep keys and values for clients, whichever node they ask', async () => {
+test('three processes serve keys and values through any node', async () => {
   const cluster = await startCluster(threeNodes)
   const client = clientOf(cluster)
   await client.put('a key', 'a value with 100% of\nthe characters\u{1F642}')
@@ -56,7 +56,7 @@ test('three processes keep keys and values for clients, whichever node they ask'
   }
 })
 
-test('a line can be typed by hand, and a wrong one is told what would be right', async () => {
+test('a request can be typed by hand, and an invalid one gets the correct usage', async () => {
   const cluster = await startCluster({ ...threeNodes, parameters: steadyRaft })
   const leader = await leaderOf(cluster)
   const follower = (leader + 1) % 3
@@ -86,7 +86,7 @@ test('a line can be typed by hand, and a wrong one is told what would be right',
   )
 })
 
-test('the same request sent again is done once, even to the next leader', async () => {
+test('a retried request is applied once, even across a leader change', async () => {
   const cluster = await startCluster({ ...threeNodes, parameters: steadyRaft })
   const leader = await leaderOf(cluster)
   expect(await cluster.sendLine(leader, '@77:1 create k v')).toBe('@77:1 ok swapped')
@@ -101,7 +101,7 @@ test('the same request sent again is done once, even to the next leader', async 
   expect(answer).toBe('@77:2 ok unchanged')
 })
 
-test('a leader that is cut off acknowledges nothing, while the others go on without it', async () => {
+test('a partitioned leader acknowledges nothing, while the others continue without it', async () => {
   const cluster = await startCluster({ ...threeNodes, allowFaults: true })
   const client = clientOf(cluster)
   await client.put('k', 'before')
@@ -118,13 +118,13 @@ test('a leader that is cut off acknowledges nothing, while the others go on with
   expect(await atMinority).not.toMatch(/^ok/)
 })
 
-test('a write that could not be sent was certainly not done', async () => {
+test('a write that could not be sent is reported as definitely not applied', async () => {
   const cluster = await startCluster(threeNodes)
   for (const node of cluster.nodes) await cluster.kill(node)
   await expect(clientOf(cluster, 500).put('k', 'v')).rejects.toThrow(RefusedError)
 })
 
-test('a write that was sent and not answered has an unknown outcome, which is no refusal', async () => {
+test('a write that was sent and not answered has an unknown outcome, and is not a refusal', async () => {
   const cluster = await startCluster({ ...threeNodes, parameters: steadyRaft })
   const leader = await leaderOf(cluster)
   for (const node of cluster.nodes) if (node !== leader) await cluster.kill(node)
@@ -151,7 +151,7 @@ test('killing any node loses nothing that was acknowledged', async () => {
 })
 
 test('repeatedly killing all nodes at once loses nothing that was acknowledged', async () => {
-  // The logs are replaced by checkpoints on the way.
+  // Checkpoints replace the logs during the test.
   const cluster = await startCluster({ ...threeNodes, checkpointBytes: 20_000 })
   const writers = new Writers()
   const rounds = process.env.QUORATE_LONG_TESTS ? 20 : 5

@@ -216,7 +216,7 @@ export class Supervisor {
     await this.#sendOrThrow(b, `heal ${a}`)
   }
 
-  /** Sends one line of the legacy line protocol to a node, and returns its answer. */
+  /** Sends one line of the legacy line protocol to a node, and returns its response. */
   async sendLine(node: NodeId, line: string): Promise<string> {
     const socket = createConnection({ host: loopback, port: this.#clientPorts[node] as number })
     socket.end(`${line}\n`)

@@ -22,7 +22,7 @@ import { temporaryDirectory } from './temporary-directory.ts'
 
 const waitMicros = (micros: Micros): Promise<void> => sleep(micros / microsPerMillisecond)
 
-/** A disk whose syncs take as long as the test says, by the test's own count of time. */
+/** A disk whose sync latency the test controls, in the test's virtual time. */
 class TimedDisk extends PowerCutDisk {
   readonly #passed: (micros: Micros) => Promise<void>
   readonly #syncMicros: Micros
@@ -92,7 +92,7 @@ class ClusterUnderTest implements SystemUnderTest {
     const due = this.#waiting.filter(({ untilMicros }) => untilMicros <= this.#passedMicros)
     this.#waiting = this.#waiting.filter((waiting) => !due.includes(waiting))
     for (const { go } of due) go()
-    // Lets the event loop run what follows from this.
+    // Lets the event loop run the resulting callbacks.
     await waitMicros(0)
     if (this.#failure) throw this.#failure
   }

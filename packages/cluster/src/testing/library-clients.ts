@@ -36,7 +36,7 @@ export async function startRelay(port: number) {
   const relay = {
     port: (server.address() as AddressInfo).port,
     losesAnswers: false,
-    /** Ends all connections. New ones lose nothing. */
+    /** Closes all connections. New connections drop nothing. */
     reset() {
       for (const socket of sockets) socket.destroy()
       relay.losesAnswers = false

@@ -133,7 +133,7 @@ export class LocalNodes {
       await this.write({ kind: 'put', key: prefix + i, value: `${i}` })
   }
 
-  /** What the state machine at an index holds now. */
+  /** The current contents of the state machine of the node at this index. */
   valueAt(index: number, key: string): string | undefined {
     const result = decodeResult(
       this.at(index).host.application.query(encodeCommand({ kind: 'get', key })),
@@ -141,7 +141,7 @@ export class LocalNodes {
     return result.kind === 'get' ? result.value : undefined
   }
 
-  /** Waits until the machines of all running nodes have all that was acknowledged, and are equal to the byte. */
+  /** Waits until all running nodes have applied every acknowledged write, and their states are identical. */
   async agree(): Promise<void> {
     await this.write({ kind: 'delete', key: 'nothing' })
     const states = () =>
@@ -151,7 +151,7 @@ export class LocalNodes {
 }
 
 /** Repeats a membership change that failed only because the machine is slow. */
-export async function patiently(
+export async function withRetries(
   change: () => Promise<unknown>,
   isDone: () => boolean,
 ): Promise<void> {

@@ -10,7 +10,7 @@ class PowerCut extends Error {
 /** A disk writes sectors of this size: a power cut keeps all of a sector or nothing. */
 const sectorBytes = 512
 
-/** What is really on the disk, as opposed to what the running system shows. */
+/** The durable content, as opposed to what the page cache shows. */
 interface Platters {
   synced: Buffer
   /** Writes and truncations since the last sync, in order. */
@@ -26,12 +26,12 @@ type Change =
  * unless `syncDirectory` made them durable.
  */
 export class PowerCutDisk extends Disk {
-  /** After this many operations the power is gone, and all further ones throw. */
+  /** The power fails after this many operations, and all later ones throw. */
   cutAfter = Number.POSITIVE_INFINITY
   operations = 0
   readonly #names = new Map<string, Platters>()
   #durableNames = new Map<string, Platters>()
-  /** The names as they were after each change since the last `syncDirectory`. */
+  /** The directory entries after each change since the last `syncDirectory`. */
   #namesSince: Map<string, Platters>[] = []
   readonly #files: PowerCutFile[] = []
   readonly #directory: string

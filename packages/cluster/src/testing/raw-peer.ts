@@ -51,7 +51,7 @@ export class RawPeer {
     writeFrame(this.socket, payload)
   }
 
-  /** Gets through the handshake of nodes that have no keys. */
+  /** Completes the handshake for nodes without keys. */
   async enter(changes: Partial<Hello> = {}): Promise<void> {
     this.hello(changes)
     await until(() => this.greetings.length > 0 || this.isClosed)

@@ -14,7 +14,7 @@ import {
   union,
 } from '@quorate/core/model'
 
-/** What a node can be told to do, one host method each. */
+/** The actions that a test can request, one per host method. */
 const Action = union({
   record: { value: text },
   send: { to: nodeId, value: text },
@@ -34,7 +34,7 @@ const ScriptRecord = union({ noted: { value: text } })
 const noBytes = new Uint8Array(0)
 
 /**
- * Not a real protocol: a node that does what it is told, so that tests can call every method of a host
+ * Not a real protocol: a node that executes scripted actions, so that tests can call every method of a host
  * in any order. It throws if it is called while it is inside a step.
  */
 export class Script extends machine({

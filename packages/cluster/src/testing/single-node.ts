@@ -29,7 +29,7 @@ export async function startSingleNode(
   return { node, options, failures }
 }
 
-/** A client's connection that can send any bytes, and the answers so far. */
+/** A client's connection that can send any bytes, and the responses so far. */
 export function rawClient(port: number): { socket: Socket; answers(): string } {
   const socket = connect({ host: '127.0.0.1', port })
   const chunks: Buffer[] = []

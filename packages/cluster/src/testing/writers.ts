@@ -3,10 +3,7 @@ import { expect } from 'vitest'
 import { RefusedError, UnknownOutcomeError } from '../client/client-errors.ts'
 import type { ClusterClient } from '../client/legacy/cluster-client.ts'
 
-/**
- * Concurrent clients. Each puts keys of its own, one after the other, and notes which were
- * acknowledged.
- */
+/** Concurrent clients. Each writes its own keys in sequence, and records which were acknowledged. */
 export class Writers {
   readonly acknowledged = new Map<string, string>()
   #stopping = false

@@ -25,7 +25,7 @@ const files = { nodes: 'public-keys', clients: 'client-keys', own: 'client-key.p
  */
 const tags = 256
 
-/** What a client signs and verifies with. */
+/** The keys with which a client signs requests and verifies replies. */
 export interface ClientKeys extends NodeKeys {
   readonly nodes: number
   /** A random id for a new session of this client. */

@@ -32,7 +32,7 @@ export const ClientFrame = union({
 export type ClientFrame = Infer<typeof ClientFrame>
 
 export const NodeFrame = union({
-  /** The answer to a call, or one message of a stream. */
+  /** The response to a call, or one message of a stream. */
   message: { id: natural, body: bytes },
   /** A call has failed, or a stream is over. The code is gRPC's. */
   end: { id: natural, code: natural, reason: text },

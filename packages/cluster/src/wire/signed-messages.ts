@@ -16,8 +16,8 @@ export const SignedCall = struct({
 export type SignedCall = Infer<typeof SignedCall>
 
 /** The outcome of a request. It is identical on all honest nodes, so the client can compare the bytes. */
-export const Verdict = union({ done: { result: bytes }, refused: { reason: text } })
-export type Verdict = Infer<typeof Verdict>
+export const RequestOutcome = union({ done: { result: bytes }, refused: { reason: text } })
+export type RequestOutcome = Infer<typeof RequestOutcome>
 
 export const SignedReply = struct({ verdict: bytes, signature: bytes })
 

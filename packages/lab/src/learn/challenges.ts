@@ -8,7 +8,7 @@ export interface Challenge {
   readonly title: string
   readonly task: string
   readonly hint: string
-  /** What the reader has shown by winning. */
+  /** The conclusion that the reader has demonstrated by winning. */
   readonly moral: string
   /** As in the page's address. */
   readonly scenario: string

@@ -4,7 +4,7 @@ import { VerdictMark } from '../ui/verdict-mark.tsx'
 import type { Check } from '../worker/check-claim.ts'
 import type { Claim } from './lesson.ts'
 
-/** What a lesson claims. The reader can have the checkers confirm it, in the browser. */
+/** A lesson's claim. The reader can have the checkers confirm it, in the browser. */
 export function ClaimCheck({ claim }: { readonly claim: Claim }) {
   const [attempt, setAttempt] = useState(0)
   return (

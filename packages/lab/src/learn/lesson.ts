@@ -7,7 +7,7 @@ import type { Check } from '../worker/check-claim.ts'
 export interface Lesson {
   /** Its name in the page's address: `#learn=raft`. */
   readonly name: string
-  /** What it is about, in a word or two. */
+  /** The topic, in a word or two. */
   readonly subject: string
   readonly title: string
   /** The idea, by paragraphs. */
@@ -15,7 +15,7 @@ export interface Lesson {
   readonly scene: Scene
   readonly question: Question
   readonly claim: Claim
-  /** The page of the guide that says more. */
+  /** The guide page with more detail. */
   readonly page: string
 }
 
@@ -23,7 +23,7 @@ export interface Lesson {
 export interface Scene {
   /** As in the page's address, after `#`. */
   readonly scenario: string
-  /** The reader is asked here. */
+  /** The point at which the question is shown. */
   readonly askSeconds: number
   /** The run has answered by here. */
   readonly answerSeconds: number
@@ -40,7 +40,7 @@ export interface Question {
   readonly action: string
 }
 
-/** What is always true, and how that was checked. */
+/** The general claim, and how it was checked. */
 export interface Claim {
   readonly text: string
   readonly checks: readonly Check[]

@@ -7,7 +7,7 @@ import { notice, showError } from '../ui/notice.ts'
 import { type PageAddress, readAddress, writeAddress } from './page-address.ts'
 import { doTask } from './workers.ts'
 
-/** What the page shows: an address, or the recording of an opened file. */
+/** The page's content: an address, or the recording of an opened file. */
 export const visit = signal<
   PageAddress | { readonly name: string; readonly recording: Recording } | undefined
 >(undefined)

@@ -122,7 +122,7 @@ export class Player {
 
   /** Called when the cursor leaves the current window. */
   onOutside: () => void = () => {}
-  /** Where playback stops; undefined means the end of the run. */
+  /** The time at which playback stops; undefined means the end of the run. */
   private untilMicros: Micros | undefined
   private speedup = 1
   private frame = 0

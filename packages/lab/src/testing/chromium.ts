@@ -6,7 +6,7 @@ const path = process.env.CHROMIUM ?? '/usr/bin/chromium'
 /** Whether there is a browser to test with. `CHROMIUM` is its path, if it differs from Debian's. */
 export const chromiumFound = existsSync(path)
 
-/** For the name of a suite: why its tests are skipped, if they are. */
+/** The suffix for a suite's name if its tests are skipped. */
 export const unlessFound = chromiumFound ? '' : ` (skipped: there is no Chromium at ${path})`
 
 /** Starts a browser with a new profile, which makes no connections by itself. */

@@ -11,7 +11,7 @@ export type Check =
       readonly protocol: string
       /** One of the protocol's own worlds. */
       readonly world: string
-      /** What was tried, in a sentence. */
+      /** A one-sentence description of the check. */
       readonly text: string
     }
   /** Simulates one run, and expects this verdict. */

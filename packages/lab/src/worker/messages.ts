@@ -12,7 +12,7 @@ export interface WindowRequest {
   readonly maxBytes: number
 }
 
-/** What the worker reports to the page about a run. */
+/** A message from the worker to the page about a run. */
 export type RunUpdate =
   /** The progress of the work that the page is waiting for, from 0 to 1. */
   | { readonly kind: 'progress'; readonly share: number }

@@ -38,7 +38,7 @@ test('compression stops at the memory limit', async () => {
   expect(windows.reduce((sum, { bytes }) => sum + bytes.byteLength, 0)).toBeLessThan(200_000)
 })
 
-test('a long run has short windows, which together have every step once', async () => {
+test('a long run has short windows, which together cover every step once', async () => {
   const { windows } = await updatesOf(1e9, 12)
   const recordings = await Promise.all(windows.map(decompress))
   const events = recordings.flatMap(({ steps }) => steps.map(({ event }) => event))

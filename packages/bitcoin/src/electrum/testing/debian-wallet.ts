@@ -14,7 +14,7 @@ export const withoutElectrum = (process.env.PATH ?? '')
 
 const login = { user: 'user', password: 'password' }
 
-/** Electrum itself, as a process with a fresh wallet that knows one server alone. */
+/** Runs Electrum as a process, with a fresh wallet that connects to only one server. */
 export class DebianWallet {
   readonly #folder: string
   readonly #port: number

@@ -11,7 +11,7 @@ export interface ServerMessage {
   readonly params?: readonly unknown[]
 }
 
-/** A client that writes lines and reads them, and knows nothing else of the protocol. */
+/** A minimal client that only writes and reads lines. */
 export class LineClient {
   readonly socket: Socket
   readonly #lines: AsyncGenerator<string>
@@ -37,7 +37,7 @@ export class LineClient {
     return done === true ? undefined : JSON.parse(value)
   }
 
-  /** The answer to a request, for which nothing else may come first. */
+  /** Sends a request and returns its response, which must be the next message. */
   async ask(method: string, ...params: readonly unknown[]): Promise<unknown> {
     this.write(JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }))
     const said = await this.next()

@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest'
 import { client, leaveOut } from '../../testing/installed-client.ts'
 
-/** As much of bcoin as the tests use. */
+/** The subset of bcoin that the tests use. */
 interface Bcoin {
   readonly FullNode: new (options: object) => FullNode
   readonly Network: { get(name: string): { seeds: string[] } }
@@ -27,7 +27,7 @@ interface FullNode {
   close(): Promise<void>
 }
 
-/** A full node of bcoin in memory, with its own rules of regtest. It talks to the test's nodes alone. */
+/** An in-memory bcoin full node, with bcoin's regtest rules. It connects only to the test's nodes. */
 export async function startBcoin(dialled: readonly string[] = []) {
   // Its native code is not built.
   process.env.NODE_BACKEND = 'js'
@@ -45,7 +45,7 @@ export async function startBcoin(dialled: readonly string[] = []) {
   })
   // A free port, which its constructor does not allow.
   node.pool.options.port = 0
-  // It would ask a public server for its own address, and open a port for HTTP.
+  // Otherwise bcoin would query a public server for its external address, and open an HTTP port.
   node.pool.discoverExternal = () => {}
   node.http.open = () => {}
   node.http.close = () => {}

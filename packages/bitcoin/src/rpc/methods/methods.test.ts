@@ -5,12 +5,12 @@ import type { RpcError } from '../../rpc-error.ts'
 import { type Answer, coin, someone, start, startFunded } from '../../testing/started.ts'
 import { methods } from './index.ts'
 
-// The keys of Bitcoin Core's functional tests, so that its answers are known.
+// The keys of Bitcoin Core's functional tests, so that the expected results are known.
 const privateKey = 'cUeKHd5orzT3mz8P9pxyREHfsWtVfgsfDjiZZBcjUBAaGk1BTj7N'
 const tprv =
   'tprv8ZgxMBicQKsPd7Uf69XL1XwhmjHopUGep8GuEiJDZmbQz6o58LninorQAfcKZWARbtRtfnLcJ5MQ2AtHcQJCCRUcMRvmDUjyEmNUWwx8UbK'
 
-test('a message gets the signature that Bitcoin Core gives it', async () => {
+test("a message signature matches Bitcoin Core's", async () => {
   const regtest = await start()
   const [address, message] = ['mpLQjfK79b7CCV4VMJWEWAj5Mpx8Up5zxB', 'This is just a test message']
   const signature =
@@ -22,7 +22,7 @@ test('a message gets the signature that Bitcoin Core gives it', async () => {
 })
 
 describe('a descriptor', () => {
-  test('gives the addresses that Bitcoin Core derives, by its public key too', async () => {
+  test('derives the same addresses as Bitcoin Core, also from its public key', async () => {
     const regtest = await start()
     const address = 'bcrt1qjqmxmkpmxt80xz4y3746zgt0q3u3ferr34acd5'
     expect(await regtest.rpc('deriveaddresses', `wpkh(${tprv}/1/1/0)#t6wfjs64`)).toEqual([address])
@@ -93,7 +93,7 @@ test('a block matches its template and statistics, and proves any of its transac
   )
 })
 
-test('whatever its arguments, a method answers or says what is wrong with them', async () => {
+test('given arbitrary arguments, every method returns a result or an argument error', async () => {
   const regtest = await startFunded()
   const txid = await regtest.rpc<string>('sendtoaddress', someone, 1)
   const { psbt, hex } = await regtest.rpc<Answer>('send', { [someone]: 1 }, null, null, 1, {
@@ -116,7 +116,7 @@ test('whatever its arguments, a method answers or says what is wrong with them',
     changed,
     fc.constantFrom(null, true, '', -1, 0, 1, 0.5, 1e30, {}, { txid, vout: 0 }, { [someone]: 1 }),
   )
-  // These dial, wait, end the node, or take the wallet away from the others.
+  // These methods dial, block, stop the node, or unload the wallet that the others need.
   const names = Object.keys(methods).filter(
     (name) => !/^(addnode|stop|waitfor|fillblocks|(create|unload)wallet)/.test(name),
   )

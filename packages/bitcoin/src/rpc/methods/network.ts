@@ -102,7 +102,7 @@ export const networkMethods: Methods = {
       timemillis: Date.now(),
     }),
   },
-  // The node bans nobody, and collects no addresses.
+  // The node bans no peers, and collects no addresses.
   listbanned: { parameters: [], run: () => [] },
   getnodeaddresses: { parameters: ['count', 'network'], run: () => [] },
   estimatesmartfee: {

@@ -91,7 +91,7 @@ describe('a payment', () => {
   })
 })
 
-test('a watching wallet makes a PSBT of coins of every kind, and the wallet with the keys signs it', async () => {
+test('a watch-only wallet creates a PSBT from every coin type, and the wallet with the keys signs it', async () => {
   const regtest = await start()
   const [cold, watching] = [
     await newWallet(regtest, 'cold'),
@@ -125,7 +125,7 @@ test('a watching wallet makes a PSBT of coins of every kind, and the wallet with
 })
 
 test.for(['legacy', 'p2sh-segwit', 'bech32'])(
-  'two keys sign a %s multisig: in turn, or side by side in PSBTs',
+  'two keys sign a %s multisig, sequentially or in parallel PSBTs',
   async (type) => {
     const regtest = await start()
     const owners = await Promise.all(

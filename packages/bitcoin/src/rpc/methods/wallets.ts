@@ -88,7 +88,7 @@ export const walletsMethods: Methods = {
       }
     },
   },
-  // A wallet reads the node's index whenever it is asked, so there is nothing to scan.
+  // A wallet reads the node's index on every query, so there is nothing to scan.
   rescanblockchain: {
     parameters: ['start_height', 'stop_height'],
     run: ({ node }, args) => ({

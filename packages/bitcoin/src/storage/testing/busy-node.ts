@@ -1,5 +1,5 @@
 /**
- * A node that mines and pays without end, until it is killed. After each block it prints the height that its
+ * A node that mines and pays in a loop, until it is killed. After each block it prints the height that its
  * directory must have from then on: `node busy-node.ts DIRECTORY`.
  */
 import { Regtest } from '../../regtest.ts'

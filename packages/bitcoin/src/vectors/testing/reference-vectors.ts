@@ -10,13 +10,13 @@ const folder =
 /** The suffix for the name of a test that is skipped without the vectors. */
 export const ifPresent = '(needs the reference data: shared/data beside the repository)'
 
-/** One of the files of test vectors; undefined where it is missing. */
+/** Reads a file of test vectors. Returns undefined if it is missing. */
 export function vectors<Content>(file: string): Content | undefined {
   const path = join(folder, 'bitcoin/vectors', file)
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined
 }
 
-/** Those lines of a file that are no comments: a comment is a list of one text. */
+/** Returns the rows that are not comments. A comment is a list with a single string. */
 export function cases(file: string): readonly (readonly unknown[])[] | undefined {
   return vectors<unknown[][]>(file)?.filter(({ length }) => length > 1)
 }

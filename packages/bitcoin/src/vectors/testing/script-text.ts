@@ -1,8 +1,8 @@
 import { encodeNumber, op, pushOf } from '@quorate/core/bitcoin-rules/script'
 
 /**
- * A script as Bitcoin Core's vectors write it: names of instructions with or without OP_, numbers,
- * 'text' to push, and 0x with bytes that are taken as they are.
+ * Parses Bitcoin Core's script notation: opcode names with or without OP_, numbers, 'text' to push, and raw
+ * bytes after 0x.
  */
 export function scriptOf(text: string): Uint8Array {
   return Buffer.concat(text.split(' ').filter(Boolean).map(partOf))

@@ -3,7 +3,10 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** Where real headers and blocks lie: the folder `shared/data` beside the repository, or `QUORATE_DATA`. */
+/**
+ * The location of real headers and blocks: the folder `shared/data` beside the repository, or
+ * `QUORATE_DATA`.
+ */
 const folder = join(
   process.env.QUORATE_DATA ??
     fileURLToPath(new URL('../../../../../../shared/data', import.meta.url)),

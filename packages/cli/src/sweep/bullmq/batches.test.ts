@@ -3,7 +3,7 @@ import type { Task } from '../task.ts'
 import { Batches } from './batches.ts'
 import { maxInBatch } from './sweep-queue.ts'
 
-/** Run r is of point r mod 2, with the seeds of each from 1. */
+/** Run r belongs to point r mod 2. Each point's seeds start at 1. */
 function task(run: number): Task {
   const scenario = { protocol: 'paxos', nodes: 3 + (run % 2), seed: 1 + Math.floor(run / 2) }
   return { kind: 'run', run, scenario }
@@ -18,13 +18,13 @@ const upTo = (count: number) => Array.from({ length: count }, (_, run) => run)
 const runsOf = (all: readonly (readonly Task[])[]) =>
   all.map((tasks) => tasks.map(({ run }) => run))
 
-test('a run is a job of its own until it is known how long one takes', () => {
+test('each run is a separate job until the duration of a run is known', () => {
   const all = batches(upTo(3))
   expect(runsOf(all.take(10, 10))).toEqual([[0], [1], [2]])
   expect(all.ended).toBe(true)
 })
 
-test('short runs of one scenario, with seeds that follow each other, are one job', () => {
+test('short runs of one scenario with consecutive seeds form one job', () => {
   const all = batches(upTo(12))
   all.learn(0, 1, 50)
   all.learn(1, 1, 100)
@@ -37,7 +37,7 @@ test('short runs of one scenario, with seeds that follow each other, are one job
   ])
 })
 
-test('no job has more runs than it may, however short they are', () => {
+test('a job never exceeds the maximum number of runs', () => {
   const all = batches(upTo(4 * maxInBatch))
   all.learn(0, 1, 0)
   all.learn(1, 1, 0)
@@ -46,7 +46,7 @@ test('no job has more runs than it may, however short they are', () => {
   )
 })
 
-test('a run that was done before leaves a gap that ends a job', () => {
+test('an already completed run splits a job', () => {
   const all = batches([0, 2, 6, 8])
   all.learn(0, 1, 1)
   expect(runsOf(all.take(10, 10))).toEqual([
@@ -55,13 +55,13 @@ test('a run that was done before leaves a gap that ends a job', () => {
   ])
 })
 
-test('what is made smaller is a job of its own', () => {
+test('shrinking is a separate job', () => {
   const all = batches([0, 2], 'shrink')
   all.learn(0, 1, 1)
   expect(runsOf(all.take(10, 10))).toEqual([[0], [2]])
 })
 
-test('no more is taken than is asked for, and the rest comes the next time', () => {
+test('returns no more jobs than requested, and the rest on the next call', () => {
   const all = batches(upTo(10))
   expect(runsOf(all.take(2, 10))).toEqual([[0], [1]])
   all.learn(0, 1, 1)
@@ -75,12 +75,12 @@ test('no more is taken than is asked for, and the rest comes the next time', () 
   expect(all.ended).toBe(true)
 })
 
-test('one job that had to wait does not make the others small for long', () => {
+test('one delayed job does not reduce the batch size for long', () => {
   const all = batches([0, 2, 4, 6, 8, 10, 12, 14, 16])
   all.learn(0, 1, 400)
   all.learn(0, 1, 50)
   expect(runsOf(all.take(1, 10))).toEqual([[0, 2, 4, 6]])
   all.learn(0, 1, 150)
-  // 100 ms a run, as it seems now.
+  // The estimate is now 100 ms per run.
   expect(runsOf(all.take(1, 10))).toEqual([[8, 10]])
 })

@@ -19,7 +19,7 @@ export class Batches {
     this.#pointOf = pointOf
   }
 
-  /** Whether every task was taken. */
+  /** Whether every task has been handed out. */
   get ended(): boolean {
     return this.#ended
   }
@@ -41,8 +41,8 @@ export class Batches {
   }
 
   /**
-   * Notes how long a job took. Part of the time was waiting, which weighs most in a job with few runs. So a
-   * shorter time than expected is taken over at once, and a longer one only by half.
+   * Records how long a job took. That includes waiting time, which distorts small jobs the most. So a
+   * shorter time than expected replaces the estimate at once, and a longer one moves it only halfway.
    */
   learn(run: number, runs: number, durationMs: number): void {
     const point = this.#pointOf(run)

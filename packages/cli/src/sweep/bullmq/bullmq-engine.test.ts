@@ -111,13 +111,13 @@ async function serve({ hash }: SweepPlan, url = server.url): Promise<void> {
 
 const keysOf = ({ hash }: SweepPlan) => client.keys(`${keyPrefix}*${hash}*`)
 
-/** How many results a file has. */
+/** Counts the results in a file. */
 function resultsIn(file: string): number {
   return existsSync(file) ? readFileSync(file, 'utf8').split('\n').length - 2 : 0
 }
 
 describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 180_000 }, () => {
-  test.concurrent('gives the report of one machine, with the failures made smaller, and leaves nothing on the server', async ({
+  test.concurrent('matches the local report, shrinks failures, and leaves nothing on the server', async ({
     expect,
   }) => {
     const scenario = { protocol: 'paxos+ballots-shared', chaos: true }
@@ -130,9 +130,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     expect(await client.hexists(sweepsKey, plan.hash)).toBe(0)
   })
 
-  test.concurrent('goes on when the server is away for a while and has lost everything', async ({
-    expect,
-  }) => {
+  test.concurrent('recovers after the server restarts and loses its data', async ({ expect }) => {
     const other = await RedisServer.begun()
     stops.push(() => other.stop())
     const plan = planOf({ protocol: 'raft', for: '5s', clients: 2, thinkTime: '50ms' }, '101-180')
@@ -187,7 +185,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
       },
     )
 
-  test.concurrent('tries by itself what was at hand where workers died, and names what they die of', async ({
+  test.concurrent('retries the runs of crashed workers one by one, and reports the run that crashes them', async ({
     expect,
   }) => {
     const plan = planOf({ protocol: 'paxos' }, '11-16')
@@ -225,7 +223,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
       await other.close()
     })
 
-  test.concurrent('is of one command at a time; who interrupts it has what is known, and the next goes on', async ({
+  test.concurrent('serves one command at a time; an interrupted one has partial results, and the next resumes', async ({
     expect,
   }) => {
     const plan = planOf({ protocol: 'raft', for: '5s', clients: 2, thinkTime: '50ms' }, '201-260')
@@ -247,7 +245,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     expect(resultsIn(path)).toBe(60)
   })
 
-  test.concurrent('is left to who has taken it over', async ({ expect }) => {
+  test.concurrent('yields to a command that has taken over the sweep', async ({ expect }) => {
     const plan = planOf({ protocol: 'paxos' }, '301-310')
     const sweep = collected(plan)
     await until(async () => (await client.exists(collectorKey(plan.hash))) === 1)
@@ -256,7 +254,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     expect(await client.get(collectorKey(plan.hash))).toBe('somebody else')
   })
 
-  test.concurrent('takes its workers off the runs of a sweep that is over', async ({ expect }) => {
+  test.concurrent("cancels the workers' runs when the sweep ends", async ({ expect }) => {
     const plan = planOf({ protocol: 'raft', for: '3000s' }, '401')
     const interruption = new AbortController()
     const worker = await SweepConsumer.connected(server.url, version, 1, plan.hash)
@@ -273,7 +271,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     expect(worker.done).toBe(0)
   })
 
-  test.concurrent('is for workers of its own version', async ({ expect }) => {
+  test.concurrent('uses only workers of the same version', async ({ expect }) => {
     const hash = '0123456789abcdef'
     await client.hset(sweepsKey, hash, JSON.stringify({ version: '9.9.9' }))
     const only = await SweepConsumer.connected(server.url, version, 1, hash)
@@ -290,7 +288,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
   })
 })
 
-/** An address that first leads to one server, and later connections to another one. */
+/** A proxy that forwards to one server at first, and to another for later connections. */
 async function addressOf(
   first: RedisServer,
 ): Promise<{ readonly url: string; leadTo(other: RedisServer): void }> {
@@ -312,9 +310,8 @@ async function addressOf(
 }
 
 /**
- * Workers, one after the other, each of which takes three jobs and dies if one of them has this seed: as
- * Redis sees it, its locks run out. The others do what they have taken.
- * @returns how many have died
+ * Simulates a series of workers. Each takes three jobs, and crashes if one of them has this seed, so that
+ * its locks in Redis expire. The others complete their jobs. Returns the number of crashes.
  */
 async function dieOf(seed: number, { hash }: SweepPlan, signal: AbortSignal): Promise<number> {
   const queue = queueName(hash)

@@ -20,21 +20,21 @@ async function listening(answer: (socket: Socket) => void): Promise<string> {
   return `127.0.0.1:${port}`
 }
 
-describe('an address at which there is no Redis is refused in one line', () => {
+describe('an address without a Redis server gets a one-line error', () => {
   test.each(['http://127.0.0.1', '127.0.0.1:6379', 'redis://', ''])('%j', async (address) => {
     await expect(RedisLink.to(address)).rejects.toThrow(
       /^--redis must be an address such as redis:/,
     )
   })
 
-  test('if nothing answers there', async () => {
+  test('if nothing responds', async () => {
     const index = await listening(() => {})
     await expect(RedisLink.to(`redis://${index}`)).rejects.toThrow(
       `cannot use Redis at ${index}: it does not answer`,
     )
   })
 
-  test('if another kind of server answers', async () => {
+  test('if another kind of server responds', async () => {
     const index = await listening((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))
     await expect(RedisLink.to(`redis://${index}`)).rejects.toThrow('the server there is not Redis')
   })
@@ -48,7 +48,7 @@ describe('an address at which there is no Redis is refused in one line', () => {
 })
 
 describe.skipIf(!redisFound)(`a server with a password${unlessRedis}`, () => {
-  test('lets nobody in without it, and is named without it', async () => {
+  test('rejects clients without the password, and messages omit the password', async () => {
     const { url } = await RedisServer.started('right')
     for (const wrong of [url.replace('right', 'wrong'), url.replace(':right@', '')])
       await expect(RedisLink.to(wrong)).rejects.toThrow(
@@ -71,7 +71,7 @@ const opensslFound = (() => {
 const unlessOpenssl = opensslFound ? unlessRedis : ', unless there is no openssl'
 
 describe.skipIf(!opensslFound || !redisFound)(`a server over TLS${unlessOpenssl}`, () => {
-  test('with a self-signed certificate is used only if that is named', async () => {
+  test('with a self-signed certificate is used only if that certificate is given', async () => {
     const folder = temporaryFolder()
     const [key = '', cert = ''] = ['key.pem', 'cert.pem'].map((name) => join(folder, name))
     const subject = ['-subj', '/CN=localhost', '-addext', 'subjectAltName=DNS:localhost']

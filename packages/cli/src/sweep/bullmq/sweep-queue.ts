@@ -16,7 +16,7 @@ export const keyPrefix = '{quorate}'
 /** The Redis hash that lists the sweeps with work: a `SweepEntry` as JSON for each sweep's hash. */
 export const sweepsKey = 'quorate-sweeps'
 
-/** What a worker has to know about a sweep before it takes jobs. */
+/** The description of a sweep that a worker needs before it takes jobs. */
 export interface SweepEntry {
   readonly version: string
 }
@@ -99,7 +99,7 @@ export function batchFrom(data: unknown): Batch {
 }
 
 /**
- * How a worker locks a job. Its main thread, which never runs a simulation, renews the lock. If the worker
+ * The settings for job locks. Its main thread, which never runs a simulation, renews the lock. If the worker
  * dies, another one can take the job some seconds later; after a second death, the job is given up.
  */
 export const lockOptions = {

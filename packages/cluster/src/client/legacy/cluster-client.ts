@@ -88,7 +88,7 @@ export class ClusterClient {
     ])
   }
 
-  /** Closes the connection. Requests without an answer fail. */
+  /** Closes the connection. Requests without a response fail. */
   close(): void {
     this.#closed = true
     this.#connection?.close()
@@ -105,7 +105,7 @@ export class ClusterClient {
       session.sequence += 1
       const answer = await this.#request(nameOf(session), words)
       if (answer[0] === 'refused') continue
-      // Reached only after an answer. Otherwise the session's last request may still take effect, so the
+      // Reached only after a response. Otherwise the session's last request may still take effect, so the
       // session is not used again.
       this.#idle.push(session)
       return answer
@@ -148,7 +148,7 @@ export class ClusterClient {
     throw failure(uncertain, words, reason)
   }
 
-  /** The node's answer, or undefined if none comes in time. */
+  /** The node's response, or undefined if none comes in time. */
   async #attempt(
     connection: NodeConnection,
     requestId: string,

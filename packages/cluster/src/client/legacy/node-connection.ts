@@ -67,7 +67,7 @@ export class NodeConnection {
     for (const requestId of this.#waiting.keys()) this.#notify(requestId, undefined)
   }
 
-  /** Closes the connection once nobody waits for an answer on it. */
+  /** Closes the connection once no request on it is pending. */
   closeWhenIdle(): void {
     this.#closing = true
     if (this.#waiting.size === 0) this.close()

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { base64 } from './http-client.ts'
 
-/** At most six, since etcd's sort leaves equal items in their order only in such short lists. */
+/** At most six, because etcd's sort is stable only for lists this short. */
 const keys = ['a', 'a\0', 'ab', 'b', 'c', '\xff']
 const ends = ['\0', 'a', 'b', 'bb', 'd']
 
@@ -11,7 +11,7 @@ export type RandomCall = readonly [route: string, request: object]
 export class RandomCalls {
   readonly #seed: number
   #draws = 0
-  /** The store's latest. Revisions are drawn near it. */
+  /** The store's latest revision. Random revisions are chosen near it. */
   revision = 1
 
   constructor(seed: number) {
@@ -130,7 +130,7 @@ export class RandomCalls {
       limit,
       revision: this.#maybe(0.25, this.#revision()),
       sort_order: order,
-      // Without an order, etcd cuts the list before it sorts it.
+      // Without an order, etcd truncates the list before it sorts it.
       sort_target: limit && !order ? 'KEY' : this.one('KEY', 'VERSION', 'CREATE', 'MOD', 'VALUE'),
       serializable: this.#flag(0.3),
       keys_only: this.#flag(0.15),

@@ -66,7 +66,7 @@ export async function startService({
     return client
   }
   const service = (id = 0) => node(id).clientSide.etcd as EtcdService
-  /** Cuts a node off from the others, or heals that. */
+  /** Isolates a node from the others, or reconnects it. */
   const links = (id: number, change: 'cut' | 'heal') => {
     for (const peer of node(id).host.peers) node(id).transport[change](peer)
   }

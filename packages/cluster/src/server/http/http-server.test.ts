@@ -3,27 +3,32 @@ import { eventually } from '../../etcd/testing/eventually.ts'
 import { base64, follow, http, post } from '../../etcd/testing/http-client.ts'
 import { protocols, startService } from '../../etcd/testing/service-cluster.ts'
 
-test.each(protocols)('on %s, what is put on one node is read on every other', async (protocol) => {
-  const { urlOf } = await startService({ protocol, nodes: 3 })
-  for (const node of [0, 1, 2]) {
-    expect((await http('PUT', `${urlOf(node)}/kv/a`, `v${node}`)).json).toEqual({
-      revision: node + 2,
-    })
-    expect((await http('GET', `${urlOf(node)}/kv/a?stale`)).text).toBe(`v${node}`)
-    expect((await http('GET', `${urlOf(node + 1)}/kv/a`)).text).toBe(`v${node}`)
-  }
-  const large = { key: base64('large'), value: base64('x'.repeat(100_000)), prev_kv: true }
-  await post(urlOf(0), 'kv/put', large)
-  for (const node of [0, 1, 2])
-    expect((await post(urlOf(node), 'kv/put', large)).prev_kv.value).toBe(large.value)
-  const hashes = await Promise.all([0, 1, 2].map((node) => post(urlOf(node), 'maintenance/hashkv')))
-  expect(new Set(hashes.map(({ hash }) => hash)).size).toBe(1)
-  expect((await post(urlOf(0), 'maintenance/hashkv', { revision: 3 })).hash).not.toBe(
-    hashes[0].hash,
-  )
-})
+test.each(protocols)(
+  'on %s, a value written on one node can be read on every other',
+  async (protocol) => {
+    const { urlOf } = await startService({ protocol, nodes: 3 })
+    for (const node of [0, 1, 2]) {
+      expect((await http('PUT', `${urlOf(node)}/kv/a`, `v${node}`)).json).toEqual({
+        revision: node + 2,
+      })
+      expect((await http('GET', `${urlOf(node)}/kv/a?stale`)).text).toBe(`v${node}`)
+      expect((await http('GET', `${urlOf(node + 1)}/kv/a`)).text).toBe(`v${node}`)
+    }
+    const large = { key: base64('large'), value: base64('x'.repeat(100_000)), prev_kv: true }
+    await post(urlOf(0), 'kv/put', large)
+    for (const node of [0, 1, 2])
+      expect((await post(urlOf(node), 'kv/put', large)).prev_kv.value).toBe(large.value)
+    const hashes = await Promise.all(
+      [0, 1, 2].map((node) => post(urlOf(node), 'maintenance/hashkv')),
+    )
+    expect(new Set(hashes.map(({ hash }) => hash)).size).toBe(1)
+    expect((await post(urlOf(0), 'maintenance/hashkv', { revision: 3 })).hash).not.toBe(
+      hashes[0].hash,
+    )
+  },
+)
 
-test('keys and values come back as the bytes that they were', async () => {
+test('keys and values round-trip byte for byte', async () => {
   const { url } = await startService()
   const bytes = Buffer.from([0, 255, 10, 128])
   await http('PUT', `${url}/kv/a/../b//%C3%A9+%3F`, '<script>é</script>')
@@ -43,7 +48,7 @@ test('keys and values come back as the bytes that they were', async () => {
   expect((await http('DELETE', `${url}/kv/a?prefix`)).json).toEqual({ revision: 4, deleted: 1 })
 })
 
-test('a write with a condition happens only if the key is as expected', async () => {
+test('a conditional write is applied only if its condition holds', async () => {
   const { url } = await startService()
   const put = async (value: string, name: string, tag: string) =>
     (await http('PUT', `${url}/kv/a`, value, { [name]: tag })).status
@@ -57,7 +62,7 @@ test('a write with a condition happens only if the key is as expected', async ()
   expect((await http('GET', `${url}/kv/a?revision=2`)).text).toBe('1')
 })
 
-test('a wrong request is told what is wrong, and changes nothing', async () => {
+test('an invalid request gets an explanation, and changes nothing', async () => {
   const { url } = await startService()
   for (const [method, path, body, status, words] of [
     ['GET', '/kv/none', '', 404, 'no such key'],
@@ -91,7 +96,7 @@ test('the gateway keeps all 64 bits of a number', async () => {
   expect((await http('POST', `${url}/v3/lease/keepalive`, body)).json.result.TTL).toBe('60')
 })
 
-test('server-sent events resume after a complete revision, or say that it is compacted', async () => {
+test('server-sent events resume after a complete revision, or report that it is compacted', async () => {
   const { url } = await startService()
   const events = await follow(`${url}/kv/a?watch&prefix`)
   for (const key of ['a1', 'b', 'a2']) await http('PUT', `${url}/kv/${key}`, 'x\n\nid: 9')
@@ -108,7 +113,7 @@ test('server-sent events resume after a complete revision, or say that it is com
   await eventually(() => expect(fromCompaction()).toContain(deletions))
 })
 
-test('a full store refuses puts until room is made and the alarm is disarmed', async () => {
+test('a full store refuses puts until space is freed and the alarm is disarmed', async () => {
   const { url } = await startService({ flags: ['--quota-bytes=25000'] })
   const put = async () => (await http('PUT', `${url}/kv/a`, 'x'.repeat(10_000))).json.error
   expect([await put(), await put(), await put()]).toEqual([

@@ -12,7 +12,7 @@ import { serveRest } from './rest-api.ts'
 /** A client that sends more requests than this without reading their responses is disconnected. */
 const maxPipelined = 64
 
-/** What the client port knows about a connection. */
+/** The client port's state for one connection. */
 export interface ClientInfo {
   readonly certifiedName: string | undefined
   /** Why this client may only use the health endpoints; undefined if it may use all. */

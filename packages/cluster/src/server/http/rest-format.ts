@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { type KeyValue, prefixEnd } from '@quorate/core/machines/etcd'
 import { type HttpCall, HttpError } from './http-call.ts'
 
-// How the REST API encodes keys, options and entries.
+// The REST API's encoding of keys, options and entries.
 
 /** The key in the path; with `?prefix`, all that begin with it. */
 export function keysOf(call: HttpCall): { readonly key: string; readonly rangeEnd: string } {
@@ -57,7 +57,7 @@ export function entryOf({
   }
 }
 
-/** Bytes that are not UTF-8 get a different field name, so that nobody mistakes them for text. */
+/** Bytes that are not UTF-8 get a different field name, so that clients do not mistake them for text. */
 function textField(name: string, content: string): object {
   const bytes = Buffer.from(content, 'latin1')
   return isUtf8(bytes)

@@ -38,7 +38,7 @@ interface Pending {
 
 /** The limit on pending requests per connection. Further lines wait. */
 const maxPending = 1_024
-/** A read counts as several requests, since its answer may be megabytes long. */
+/** A read counts as several requests, since its response may be megabytes long. */
 const weights = { read: 8, write: 1 } as const
 /** No more lines are read while the client has this many unread bytes. */
 const maxUnreadBytes = 1 << 20
@@ -65,10 +65,10 @@ export class LineConnection implements LineReader {
    */
   #writer = newSession()
   #reader = newSession()
-  /** The answers that are written at the end of this turn of the event loop, and their length. */
+  /** The responses that are written at the end of this turn of the event loop, and their length. */
   #answers: string[] = []
   #answersLength = 0
-  /** Whether the client will send no more; it may still wait for answers. */
+  /** Whether the client will send no more; it may still wait for responses. */
   #ending = false
   /** Whether the client has sent bytes that cannot be split into lines; all after them is ignored. */
   #broken = false

@@ -16,7 +16,7 @@ test('large reads are evaluated only as fast as their client reads them, and non
   socket.end(Array.from({ length: 48 }, (_, i) => `@9:${i + 1} get large\n`).join(''))
   while (worked() === 0) await client.get('other')
   for (let i = 0; i < 50; i += 1) await client.get('other')
-  // The system's buffers take a few.
+  // The kernel's buffers absorb a few responses.
   expect(worked()).toBeLessThan(24)
   await new Promise((resolve) => socket.resume().on('close', resolve))
   expect(answers().match(/^@9:\d+ ok x/gm)).toHaveLength(48)

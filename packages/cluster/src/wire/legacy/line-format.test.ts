@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { escapeWord, formatLine, LineDecoder, unescapeWord } from './line-format.ts'
 
-test('any words survive the way over a line, however the bytes are cut', () => {
+test('arbitrary words round-trip through a line, regardless of chunk boundaries', () => {
   const words = fc.array(fc.string({ unit: 'grapheme' }), { minLength: 1 })
   const lines = fc.array(words, { maxLength: 5 })
   fc.assert(

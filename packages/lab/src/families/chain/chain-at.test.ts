@@ -4,7 +4,7 @@ import { chainAt } from './chain-at.ts'
 
 const minutes = 60_000_000
 
-test('a hidden branch has a row of its own, and its miners work on it', () => {
+test('a hidden branch has a separate row, and its miners work on it', () => {
   const recording = recordRun({
     protocol: 'nakamoto',
     nodes: 10,

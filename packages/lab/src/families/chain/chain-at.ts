@@ -132,7 +132,7 @@ function branchOf(blocks: readonly RecordedBlock[], tip: number): Set<number> {
 /** Assigns each side branch the first row that is free. */
 function rowsOf({ blocks }: RecordedChain, shown: readonly number[], main: ReadonlySet<number>) {
   const rows = new Map<number, number>()
-  /** By row, the heights that are taken. */
+  /** The occupied heights of each row. */
   const taken: Set<number>[] = [new Set()]
   for (const index of shown) {
     if (main.has(index)) {

@@ -6,7 +6,7 @@ import './history.css'
 /** The height of a step, in pixels. */
 const stepHeight = 26
 
-/** A history: a lane for each process, time downwards, and a bar from each call to its answer. */
+/** A history: a lane for each process, time downwards, and a bar from each call to its response. */
 export default function OperationsView({ playback }: FamilyProps) {
   const { family, endMicros } = playback.recording.value
   const { processes = [], operations = [] } = family.history ?? {}

@@ -12,7 +12,7 @@ const recording = recordRun({
 })
 const index = new VotesIndex(recording.family.votes ?? [])
 
-test('values have letters, in the order in which they come up, and keep them', () => {
+test('values get stable letters in order of first appearance', () => {
   const named = [...index.valuesOf(2).values()].filter(({ tone }) => tone !== 'none')
   expect(named).toEqual([
     { letter: 'a', tone: 't1', meaning: 'k2=2' },

@@ -9,7 +9,7 @@ const noValues = ['nil', '?']
 export interface Value {
   readonly letter: string
   readonly tone: string
-  /** What it stands for: `k2=5`. */
+  /** The value that the letter stands for: `k2=5`. */
   readonly meaning: string
 }
 

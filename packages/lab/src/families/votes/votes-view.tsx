@@ -117,7 +117,9 @@ export default function VotesView({ playback }: FamilyProps) {
         <ul class="locks">
           {shown.map(
             (votes, node) =>
-              votes?.lock && <li key={node}>{`${node} is ${meant(votes.lock, values.value)}`}</li>,
+              votes?.lock && (
+                <li key={node}>{`${node} is ${withLetters(votes.lock, values.value)}`}</li>
+              ),
           )}
         </ul>
       )}
@@ -130,7 +132,7 @@ function phaseOf(votes: VotesSummary | undefined, name: string): VotingPhase | u
 }
 
 /** Replaces a value in a text with its letter. */
-function meant(text: string, values: Values): string {
+function withLetters(text: string, values: Values): string {
   for (const { letter, meaning } of values.values()) {
     if (text.includes(` ${meaning} `)) return text.replace(meaning, letter)
   }

@@ -1,7 +1,7 @@
 import type { NodeId } from '@quorate/core/model'
 import type { FaultInterval, Recording } from '@quorate/core/recording'
 
-/** Where the lanes of the diagram are, from its left edge, in pixels. */
+/** The positions of the diagram's lanes, in pixels from its left edge. */
 export interface Lanes {
   readonly left: number
   readonly right: number

@@ -19,7 +19,7 @@ export interface DiagramLayout {
   readonly palette: Palette
   /** The steps that show a violation. */
   readonly broken: readonly RecordingStep[]
-  /** Where the labels begin. */
+  /** The x coordinate at which the labels begin. */
   readonly labelX: number
   readonly width: number
   yOf(micros: Micros): number
@@ -29,7 +29,7 @@ export interface DiagramLayout {
 }
 
 /** Shapes up to this many pixels outside a tile can extend into it. */
-const reach = 20
+const tileMargin = 20
 
 /** Paints one horizontal strip of the diagram. */
 export function paintTile(
@@ -38,13 +38,13 @@ export function paintTile(
   top: number,
   height: number,
 ): void {
-  const from = layout.microsAt(Math.max(0, top - reach))
-  const to = layout.microsAt(top + height + reach)
+  const from = layout.microsAt(Math.max(0, top - tileMargin))
+  const to = layout.microsAt(top + height + tileMargin)
   ctx.save()
   ctx.translate(0, -top)
   ctx.lineJoin = 'round'
   paintMarkLines(ctx, layout, from, to)
-  paintCuts(ctx, layout, from, to)
+  paintPartitions(ctx, layout, from, to)
   for (let node = 0; node < layout.recording.nodes; node += 1)
     paintLane(ctx, layout, node, from, to)
   paintMessages(ctx, layout, from, to)
@@ -55,30 +55,30 @@ export function paintTile(
 /** With more messages in a tile than this, only an even sample is drawn, because they would cover each other. */
 const maxMessages = 600
 
-/** Whether `paintChosen` may draw anything between two heights. */
-export function showsChosen(
+/** Whether `paintSelection` may draw anything between two heights. */
+export function showsSelection(
   { recording, broken, yOf }: DiagramLayout,
   top: number,
   bottom: number,
-  chosen: number,
+  selected: number,
 ): boolean {
-  const last = recording.steps[chosen]?.atMicros ?? 0
+  const last = recording.steps[selected]?.atMicros ?? 0
   let first = last
-  for (const index of causalPast(recording, chosen))
+  for (const index of causalPast(recording, selected))
     first = Math.min(first, (recording.messages[index] as RecordedMessage).sentMicros)
-  return broken.length > 0 || (yOf(first) < bottom + reach && yOf(last) > top - reach)
+  return broken.length > 0 || (yOf(first) < bottom + tileMargin && yOf(last) > top - tileMargin)
 }
 
-/** Highlights the chosen step, its causal past, and the steps of a violation. */
-export function paintChosen(
+/** Highlights the selected step, its causal past, and the steps of a violation. */
+export function paintSelection(
   ctx: CanvasRenderingContext2D,
   layout: DiagramLayout,
   top: number,
-  chosen: number,
+  selected: number,
 ): void {
   const { recording, lanes, palette, yOf } = layout
   ctx.translate(0, -top)
-  for (const index of causalPast(recording, chosen))
+  for (const index of causalPast(recording, selected))
     paintMessage(ctx, layout, recording.messages[index] as RecordedMessage, true, new Map())
   for (const { node, atMicros } of layout.broken) {
     if (node === undefined) continue
@@ -87,7 +87,7 @@ export function paintChosen(
     ctx.fillRect(x - 8, y - 8, 16, 16)
     paintLoss(ctx, palette.paper, x, y, new Map())
   }
-  const { node, atMicros = 0 } = recording.steps[chosen] ?? {}
+  const { node, atMicros = 0 } = recording.steps[selected] ?? {}
   if (node === undefined) return
   ctx.strokeStyle = palette.ink
   ctx.lineWidth = 1.5
@@ -120,7 +120,12 @@ function paintMarkLines(
   }
 }
 
-function paintCuts(ctx: CanvasRenderingContext2D, layout: DiagramLayout, from: Micros, to: Micros) {
+function paintPartitions(
+  ctx: CanvasRenderingContext2D,
+  layout: DiagramLayout,
+  from: Micros,
+  to: Micros,
+) {
   const { recording, lanes, palette, yOf } = layout
   ctx.strokeStyle = palette.fault
   ctx.lineWidth = 1.5
@@ -168,7 +173,7 @@ function paintLane(
   }
 }
 
-const strengths: { readonly [sense in MessageSummary['sense']]: number } = {
+const opacities: { readonly [sense in MessageSummary['sense']]: number } = {
   beat: 0.6,
   carries: 0.85,
   answers: 0.4,
@@ -182,36 +187,40 @@ function paintMessages(
   from: Micros,
   to: Micros,
 ) {
-  const seen = layout.recording.messages.filter(
+  const visible = layout.recording.messages.filter(
     ({ sentMicros, arrivesMicros }) => sentMicros <= to && arrivesMicros >= from,
   )
-  const every = Math.ceil(seen.length / maxMessages)
-  const crossed = new Map<number, number>()
-  for (let index = 0; index < seen.length; index += every)
-    paintMessage(ctx, layout, seen[index] as RecordedMessage, false, crossed)
+  const stride = Math.ceil(visible.length / maxMessages)
+  const lastCrossY = new Map<number, number>()
+  for (let index = 0; index < visible.length; index += stride)
+    paintMessage(ctx, layout, visible[index] as RecordedMessage, false, lastCrossY)
 }
 
 function paintMessage(
   ctx: CanvasRenderingContext2D,
   layout: DiagramLayout,
   message: RecordedMessage,
-  isStrong: boolean,
-  crossed: Map<number, number>,
+  isHighlighted: boolean,
+  lastCrossY: Map<number, number>,
 ) {
   const { lanes, palette, yOf, recording } = layout
   const { from, to, summary, lost } = message
   const [x0, y0] = [lanes.xOf(from), yOf(message.sentMicros)]
   const [x1, y1] = [lanes.xOf(to), yOf(message.arrivesMicros)]
   const length = Math.hypot(x1 - x0, y1 - y0) || 1
-  const wall = lost === 'cut' ? wallOf(layout, message) : undefined
+  const partitionX = lost === 'cut' ? partitionXOf(layout, message) : undefined
   const share =
-    wall !== undefined ? (wall - x0) / (x1 - x0) : lost === 'loss' ? 0.5 : 1 - 5 / length
+    partitionX !== undefined
+      ? (partitionX - x0) / (x1 - x0)
+      : lost === 'loss'
+        ? 0.5
+        : 1 - 5 / length
   const [x, y] = [x0 + (x1 - x0) * share, y0 + (y1 - y0) * share]
-  const isCrowded = recording.nodes > 20 && !isStrong
+  const isCrowded = recording.nodes > 20 && !isHighlighted
   ctx.strokeStyle = palette[toneOf(summary.period)]
   ctx.fillStyle = ctx.strokeStyle
-  ctx.globalAlpha = isStrong ? 1 : strengths[summary.sense] * (isCrowded ? 0.4 : 1)
-  ctx.lineWidth = isStrong ? 2.25 : 1.1
+  ctx.globalAlpha = isHighlighted ? 1 : opacities[summary.sense] * (isCrowded ? 0.4 : 1)
+  ctx.lineWidth = isHighlighted ? 2.25 : 1.1
   ctx.beginPath()
   ctx.moveTo(x0, y0)
   ctx.lineTo(x, y)
@@ -224,31 +233,34 @@ function paintMessage(
     ctx.translate(-x, -y)
   }
   ctx.globalAlpha = 1
-  if (lost !== undefined) paintLoss(ctx, palette.fault, x, y, crossed)
+  if (lost !== undefined) paintLoss(ctx, palette.fault, x, y, lastCrossY)
 }
 
-function wallOf({ recording, lanes }: DiagramLayout, { from, to, sentMicros }: RecordedMessage) {
+function partitionXOf(
+  { recording, lanes }: DiagramLayout,
+  { from, to, sentMicros }: RecordedMessage,
+) {
   for (const fault of recording.faults) {
     const { atMicros, endMicros = recording.toMicros, sides } = fault
     if (sides.length < 2 || sentMicros > endMicros) continue
     if (atMicros - sentMicros > 1_000_000) continue
-    const wall = lanes.cutBetween(fault, from, to)
-    if (wall !== undefined) return wall
+    const partitionX = lanes.cutBetween(fault, from, to)
+    if (partitionX !== undefined) return partitionX
   }
   return undefined
 }
 
-/** A cross where a message was lost; one for all that are lost close together. */
+/** Paints a cross where a message was lost. Nearby losses share one cross. */
 export function paintLoss(
   ctx: CanvasRenderingContext2D,
   ink: string,
   x: number,
   y: number,
-  crossed: Map<number, number>,
+  lastCrossY: Map<number, number>,
 ) {
-  const latest = crossed.get(x)
+  const latest = lastCrossY.get(x)
   if (latest !== undefined && Math.abs(latest - y) < 5) return
-  crossed.set(x, y)
+  lastCrossY.set(x, y)
   ctx.strokeStyle = ink
   ctx.lineWidth = 1.5
   ctx.beginPath()
@@ -259,7 +271,7 @@ export function paintLoss(
   ctx.stroke()
 }
 
-/** The head of a message, its tip at 0, 0. Its shape says what kind it is. */
+/** Paints an arrowhead with its tip at the origin. Its shape shows the kind of message. */
 export function paintHead(
   ctx: CanvasRenderingContext2D,
   sense: MessageSummary['sense'],

@@ -8,7 +8,7 @@ import { useSize } from '../../ui/use-size.ts'
 import { LaneHeads } from './lane-heads.tsx'
 import { lanesOf } from './lanes.ts'
 import { MarkLabels } from './mark-labels.tsx'
-import { type DiagramLayout, paintChosen, paintTile, showsChosen } from './paint-tile.ts'
+import { type DiagramLayout, paintSelection, paintTile, showsSelection } from './paint-tile.ts'
 import { scaleOf, TimeLabels } from './time-labels.tsx'
 
 /** The height in pixels of a typical message, from send to delivery. */
@@ -136,7 +136,7 @@ function Scrolled({
             key={tile % count}
             layout={layout}
             top={tile * tileHeight}
-            chosen={player.shownStep.value}
+            selected={player.shownStep.value}
           />
         ))}
         <TimeLabels layout={layout} top={first.value * tileHeight} height={count * tileHeight} />
@@ -159,27 +159,27 @@ function Scrolled({
   )
 }
 
-/** The chosen step has its own layer of tiles, so choosing another does not repaint all messages. */
+/** The selected step has its own layer of tiles, so choosing another does not repaint all messages. */
 function Tile({
   layout,
   top,
-  chosen,
+  selected,
 }: {
   readonly layout: DiagramLayout
   readonly top: number
-  readonly chosen?: number
+  readonly selected?: number
 }) {
   const canvas = useRef<HTMLCanvasElement>(null)
   const sharpness = Math.min(2, devicePixelRatio)
-  const isBlank = chosen !== undefined && !showsChosen(layout, top, top + tileHeight, chosen)
+  const isBlank = selected !== undefined && !showsSelection(layout, top, top + tileHeight, selected)
   useLayoutEffect(() => {
     const ctx = canvas.current?.getContext('2d')
     if (!ctx || isBlank) return
     ctx.reset()
     ctx.scale(sharpness, sharpness)
-    if (chosen === undefined) paintTile(ctx, layout, top, tileHeight)
-    else paintChosen(ctx, layout, top, chosen)
-  }, [layout, top, chosen, sharpness])
+    if (selected === undefined) paintTile(ctx, layout, top, tileHeight)
+    else paintSelection(ctx, layout, top, selected)
+  }, [layout, top, selected, sharpness])
   return (
     <canvas
       ref={canvas}
