@@ -174,6 +174,8 @@ async function lintPlanted(): Promise<Map<number, string[]>> {
   try {
     cpSync(join(repository, '.oxlintrc.json'), join(copy, '.oxlintrc.json'))
     cpSync(join(repository, 'lint'), join(copy, 'lint'), { recursive: true })
+    const layers = 'packages/core/layers.json'
+    cpSync(join(repository, layers), join(copy, layers))
     symlinkSync(join(repository, 'node_modules'), join(copy, 'node_modules'), 'dir')
     for (const [index, { folder, source }] of planted.entries()) {
       const file = join(copy, folder, `planted-${index}.ts`)
