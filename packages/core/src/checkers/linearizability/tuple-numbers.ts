@@ -1,7 +1,7 @@
 import { finish, mix } from './tuple-hash.ts'
 
 /**
- * Interns tuples of 32-bit words, with ids from 0. It is a open-addressing hash table in typed arrays. Tuples
+ * Interns tuples of 32-bit words, with ids from 0. It is an open-addressing hash table in typed arrays. Tuples
  * are compared word by word, so a hash collision costs time but never gives a wrong answer.
  */
 export class TupleNumbers {

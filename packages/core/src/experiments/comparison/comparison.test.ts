@@ -70,7 +70,7 @@ describe('a comparison', () => {
     expect(column.verdict).toBe('held')
     expect(column.finality.depth).toBe(6)
     expect(column.throughput.perSecond).toBeCloseTo(6.67, 2)
-    expect(column.partition.what).toContain('both sides go on')
+    expect(column.partition.what).toContain('both sides keep mining')
     // A block is one megabyte, and is sent to four other nodes.
     expect(column.alone.bytesPerDecision).toBeGreaterThan(3.9e6)
   })
@@ -78,7 +78,7 @@ describe('a comparison', () => {
   test.each([
     [{ protocols: [] }, 'nothing to compare'],
     [{ protocols: ['raft', 'raft'] }, "'raft' is named twice"],
-    [{ protocols: ['paxos'] }, 'Paxos cannot be compared: it has no log'],
+    [{ protocols: ['paxos'] }, 'Paxos cannot be compared: it does not replicate a log'],
     [{ protocols: ['raft'], nodes: 2 }, 'Raft (n > 2f) tolerates no fault among 2 nodes'],
     [{ protocols: ['zab'] }, "unknown protocol 'zab'"],
   ])('with invalid options is rejected before anything runs: %j', (changed, reason) => {
