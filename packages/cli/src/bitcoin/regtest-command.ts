@@ -60,7 +60,7 @@ async function runRegtest({ json, data, ...flags }: RegtestFlags): Promise<numbe
   const interruption = interrupted()
   const regtest = await started({ ...flags, ...(data !== undefined && { directory: data }), log })
   process.stdout.write(json ? documentOf(regtest) : addressesOf(regtest))
-  log('The test network is open. Its coins are worth nothing. Ctrl-C ends it.')
+  log('The test network is open. Its coins are worth nothing. Press Ctrl-C to stop.')
   await Promise.race([regtest.ended, interruption])
   await regtest.stop()
   return exitCodes.held

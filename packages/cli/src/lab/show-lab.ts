@@ -24,7 +24,7 @@ export async function showLab(
   const server = await serveLab(extraFiles, flags.port ?? 0)
   const url = server.url + address
   flags.output.write(`${url}\n`)
-  process.stderr.write('The lab is open at this address. Ctrl-C ends it.\n')
+  process.stderr.write('The lab is open at this address. Press Ctrl-C to stop.\n')
   if (flags.open) openInBrowser(url)
   await new Promise<void>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve())

@@ -143,7 +143,7 @@ export class QuorumChannel implements Channel {
     })
     if (agreed) return decode(RequestOutcome, agreed)
     const reasons = [
-      `no ${this.#replyQuorum} nodes gave the same signed answer`,
+      `fewer than ${this.#replyQuorum} nodes returned matching signed replies`,
       ...new Set(broadcast.errors.values()),
     ]
     const reason = this.#isClosed ? 'the client is closed' : reasons.join('; ')
@@ -165,7 +165,7 @@ export class QuorumChannel implements Channel {
       try {
         const link = await endpoint.link()
         if (broadcast.isDone) break
-        if (link.unsentBytes > maxUnsentBytes) link.close('it does not read')
+        if (link.unsentBytes > maxUnsentBytes) link.close('its send buffer is full')
         broadcast.wasSent = true
         const reply = await link.call(
           signedMethod,

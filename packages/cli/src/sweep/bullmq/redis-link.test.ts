@@ -43,7 +43,7 @@ describe('an address without a Redis server gets a one-line error', () => {
     const plain = await listening((socket) => socket.end('-ERR unknown command\r\n'))
     await expect(RedisLink.to(`rediss://${plain}`)).rejects.toThrow(/does not speak TLS/)
     const hidden = await listening((socket) => socket.resetAndDestroy())
-    await expect(RedisLink.to(`redis://${hidden}`)).rejects.toThrow(/over TLS, write rediss:/)
+    await expect(RedisLink.to(`redis://${hidden}`)).rejects.toThrow(/for TLS, write rediss:/)
   })
 })
 
@@ -82,7 +82,7 @@ describe.skipIf(!opensslFound || !redisFound)(`a server over TLS${unlessOpenssl}
     await RedisServer.started('right', [...tls, '--tls-auth-clients', 'no'].map(String))
     const url = `rediss://:wrong@localhost:${port}`
     await expect(RedisLink.to(url)).rejects.toThrow(
-      /its certificate is not trusted \(self-signed certificate\): name .* in NODE_EXTRA_CA_CERTS$/,
+      /its certificate is not trusted \(self-signed certificate\): add .* to NODE_EXTRA_CA_CERTS$/,
     )
     // With a trusted certificate, the next error is the wrong password.
     const trusting = start(['worker', '--redis', url], { NODE_EXTRA_CA_CERTS: cert })

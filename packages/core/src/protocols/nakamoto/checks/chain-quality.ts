@@ -96,10 +96,10 @@ export class ChainQuality implements Checker<Nakamoto> {
     const share = totalKept / this.miners.size
     for (const [miner, count] of found) {
       if (count.mined < minBlocks || count.kept >= count.mined * share * minRelativeShare) continue
-      const all = `${totalKept} of all ${this.miners.size}`
+      const all = `${totalKept} of ${this.miners.size}`
       this.violation ??= {
         property: this.property,
-        message: `of the ${count.mined} blocks that node ${miner} found ${count.kept} are in the best chain, and of all ${all}`,
+        message: `only ${count.kept} of node ${miner}’s ${count.mined} blocks are in the best chain, compared with ${all} overall`,
         nodes: [miner],
         events: [moment.event],
       }

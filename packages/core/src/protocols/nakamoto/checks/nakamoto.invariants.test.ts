@@ -419,7 +419,7 @@ describe('liveness', () => {
     watch.finished()
     expect(watch.broken()).toContainEqual([
       'chain quality',
-      'of the 50 blocks that node 1 found 0 are in the best chain, and of all 50 of all 100',
+      'only 0 of node 1’s 50 blocks are in the best chain, compared with 50 of 100 overall',
     ])
   })
 
