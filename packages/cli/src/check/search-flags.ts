@@ -104,16 +104,16 @@ function bytesOf(text: string): number {
 }
 
 /** The least and the most memory that may be given for each search. */
-const memoryBounds: { readonly [N in SearchName]: { least: number; most: number } } = {
-  'breadth-first': { least: 64e6, most: Number.POSITIVE_INFINITY },
-  'depth-first': { least: 16e3, most: Number.POSITIVE_INFINITY },
-  bitstate: { least: 1e3, most: 2 ** 29 },
-  guided: { least: 0, most: 0 },
+const memoryBounds: { readonly [N in SearchName]: { min: number; max: number } } = {
+  'breadth-first': { min: 64e6, max: Number.POSITIVE_INFINITY },
+  'depth-first': { min: 16e3, max: Number.POSITIVE_INFINITY },
+  bitstate: { min: 1e3, max: 2 ** 29 },
+  guided: { min: 0, max: 0 },
 }
 
 function memoryOf(text: string, search: SearchName): number {
   const bytes = bytesOf(text)
-  const { least: min, most: max } = memoryBounds[search]
+  const { min, max } = memoryBounds[search]
   if (bytes >= min && bytes <= max) return bytes
   const range = bytes < min ? `needs ${byteCount(min)}` : `can use ${byteCount(max)} at most`
   throw new UsageError(`--memory '${text}': a ${search} search ${range}`)

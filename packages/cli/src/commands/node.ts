@@ -1,7 +1,7 @@
 import { nodeUsage, parseNodeOptions } from '@quorate/cluster'
 import { runNode } from '@quorate/cluster/run-node'
 import type { Command } from 'commander'
-import { insecureFlag, refuseExposure } from '../service/exposure.ts'
+import { checkListenSecurity, insecureFlag } from '../service/exposure.ts'
 
 export function addNode(program: Command): void {
   program
@@ -26,7 +26,7 @@ Examples:
     --nodes 127.0.0.1:7100,127.0.0.1:7101,127.0.0.1:7102`,
     )
     .action(async (flags: readonly string[], { insecure }: { insecure?: boolean }) => {
-      if (!insecure) refuseExposure(parseNodeOptions(flags))
+      if (!insecure) checkListenSecurity(parseNodeOptions(flags))
       await runNode(flags)
     })
 }

@@ -82,7 +82,7 @@ describe('quorate replay', () => {
     expect(all.stdout).not.toMatch(/undefined|NaN/)
   })
 
-  test('shows every node at one moment', async () => {
+  test('shows the state of every node after a given event', async () => {
     const path = recorded()
     const { exitCode, stdout } = await quorate('replay', path, '--to', '40')
     expect(exitCode).toBe(0)
@@ -127,7 +127,7 @@ describe('quorate replay', () => {
     expect(first).toBe('event 0: 0.000000 s  node 0  start\nNothing happened before it.\n')
   })
 
-  test('shows only the end of a long past, and all of it as JSON', async () => {
+  test('truncates a long causal past in text, but not in JSON', async () => {
     const path = recorded()
     const { stdout } = await quorate('replay', path, '--past', '2000')
     const { past } = await quorateJson('replay', path, '--past', '2000')

@@ -140,10 +140,10 @@ async function replay(recorded: RecordedRun, flags: ReplayFlags): Promise<number
     throw new UsageError(`--${modes[0]} has no diagram: leave out --svg and --html`)
   if (flags.events !== undefined) return listEvents(recorded, flags.events, flags.json ?? false)
   if (modes.some((mode) => mode !== 'to')) return causality(recorded, flags)
-  return flags.to === undefined ? again(recorded, flags) : moment(recorded, flags.to, flags)
+  return flags.to === undefined ? replayAll(recorded, flags) : moment(recorded, flags.to, flags)
 }
 
-async function again(recorded: RecordedRun, flags: ReplayFlags): Promise<number> {
+async function replayAll(recorded: RecordedRun, flags: ReplayFlags): Promise<number> {
   const run = await replayed(recorded, wholeOf(recorded))
   if (typeof run === 'number') return run
   const { experiment } = run
@@ -183,14 +183,14 @@ async function listEvents(recorded: RecordedRun, range: string, asJson: boolean)
 
 /** Draws a message diagram, after replaying as much of the run as it needs. */
 async function diagram(recorded: RecordedRun, flags: ReplayFlags): Promise<number> {
-  if (flags.past !== undefined) eventNamed('--past', flags.past, recorded)
+  if (flags.past !== undefined) parseEvent('--past', flags.past, recorded)
   return showRunDiagram(recorded, shownEvents(flags, recorded), flags)
 }
 
 /** Answers --past, --order or --concurrency, after replaying as much of the run as that needs. */
 async function causality(recorded: RecordedRun, flags: ReplayFlags): Promise<number> {
-  const past = flags.past === undefined ? undefined : eventNamed('--past', flags.past, recorded)
-  const pair = flags.order === undefined ? undefined : pairNamed(flags.order, recorded)
+  const past = flags.past === undefined ? undefined : parseEvent('--past', flags.past, recorded)
+  const pair = flags.order === undefined ? undefined : parseEventPair(flags.order, recorded)
   const last = past ?? (pair ? greatestOf(pair) : recorded.events - 1)
   const run = await replayed(recorded, partUpTo(last, recorded), { recordCauses: true })
   if (typeof run === 'number') return run
@@ -210,18 +210,18 @@ async function causality(recorded: RecordedRun, flags: ReplayFlags): Promise<num
   return exitCodes.held
 }
 
-function pairNamed(text: string, recorded: RecordedRun): readonly [number, number] {
+function parseEventPair(text: string, recorded: RecordedRun): readonly [number, number] {
   const [, a, b] = /^(\d+),(\d+)$/.exec(text) ?? []
   if (a === undefined || b === undefined)
     throw new UsageError(`--order '${text}': write it like 100,140`)
-  return [eventNamed('--order', a, recorded), eventNamed('--order', b, recorded)]
+  return [parseEvent('--order', a, recorded), parseEvent('--order', b, recorded)]
 }
 
 /**
- * The number of an event. Faults are refused: they come from outside, and are causally ordered with
+ * The number of an event. Faults are rejected: they are external events, so they are causally related to
  * nothing.
  */
-function eventNamed(flag: string, text: string, recorded: RecordedRun): number {
+function parseEvent(flag: string, text: string, recorded: RecordedRun): number {
   const event = Number(text)
   if (!/^\d+$/.test(text) || event >= recorded.events)
     throw new UsageError(`${flag} '${text}': the trace has ${eventsOf(recorded)}`)

@@ -23,7 +23,7 @@ import {
 } from '../service/cluster-folder.ts'
 import { runDetached } from '../service/detached.ts'
 import { openFolder } from '../service/empty-folder.ts'
-import { insecureFlag, refuseExposure } from '../service/exposure.ts'
+import { checkListenSecurity, insecureFlag } from '../service/exposure.ts'
 import { asOwnerOf, keepRunning, restartSeconds } from '../service/local-cluster.ts'
 import { portsOf } from '../service/ports.ts'
 
@@ -97,7 +97,7 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
   const settings = settingsOf(name, flags)
   const nodeFlags = [...nodeFlagsOf(settings), '--bind', bind]
   const options = checkNodeFlags(servedProtocol(settings.protocol), settings.nodes, nodeFlags)
-  if (!flags.insecure) refuseExposure({ ...options, clientPort: settings.port })
+  if (!flags.insecure) checkListenSecurity({ ...options, clientPort: settings.port })
   if (!['127.0.0.1', '0.0.0.0', '::'].includes(bind))
     throw new UsageError(
       `--bind is '${bind}': it must be 127.0.0.1, 0.0.0.0 or ::, since the nodes meet at 127.0.0.1`,

@@ -4,11 +4,11 @@ import { parseNodeOptions } from '@quorate/cluster'
 import { expect, test } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
 import { quorate, temporaryFolder } from '../testing/command.ts'
-import { refuseExposure } from './exposure.ts'
+import { checkListenSecurity } from './exposure.ts'
 
 const deployed = (name: string) =>
   readFileSync(new URL(`../../../../deploy/${name}`, import.meta.url), 'utf8')
-const checking = (flags: readonly string[]) => () => refuseExposure(parseNodeOptions(flags))
+const checking = (flags: readonly string[]) => () => checkListenSecurity(parseNodeOptions(flags))
 
 test('the flags for systemd and Kubernetes are accepted, but only with authentication', async () => {
   const secrets = temporaryFolder()

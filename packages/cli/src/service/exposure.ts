@@ -1,14 +1,14 @@
 import { isLoopback, type NodeOptions } from '@quorate/cluster'
 import { UsageError } from '../exit-codes.ts'
 
-/** The flag that skips `refuseExposure`, for commander. */
+/** The flag that skips `checkListenSecurity`, for commander. */
 export const insecureFlag = [
   '--insecure',
   'allow remote access without TLS and authentication',
 ] as const
 
 /** @throws UsageError if other machines could use the node without TLS, or without authentication */
-export function refuseExposure({ bind, tls, clientPort, rootPassword }: NodeOptions): void {
+export function checkListenSecurity({ bind, tls, clientPort, rootPassword }: NodeOptions): void {
   if (isLoopback(bind)) return
   const reached = `other machines can reach ${bind}`
   if (tls === undefined) {

@@ -21,12 +21,12 @@ import {
   shareText,
 } from './sweep-columns.ts'
 
-/** The most lines in one plot: more cannot be told apart. */
+/** The max lines per plot; more would be hard to tell apart. */
 const maxLines = 8
 const maxPlots = 6
 const maxRows = 40
 
-/** A sweep as a page with plots, which opens from a file. */
+/** Renders a sweep as a self-contained HTML page with plots. */
 export function sweepPage(report: SweepReport): string {
   const { sweep, doneRuns, plannedRuns, complete, hash, runsHash } = report
   const points = report.points.length
@@ -107,7 +107,7 @@ function verdictSection(report: SweepReport): Section[] {
     const x = { label: '% of the runs', scale: 'linear', from: [0, 100] } as const
     const rows = points.map((point) => ({
       name: point.label || 'all runs',
-      ...(point.verdicts ? placed(point.verdicts[verdict], 100) : { value: Number.NaN }),
+      ...(point.verdicts ? toChartPoint(point.verdicts[verdict], 100) : { value: Number.NaN }),
       text: point.verdicts ? shareText(point.verdicts[verdict]) : '–',
       hue,
     }))
@@ -138,7 +138,7 @@ function propertyRows(points: readonly PointReport[]): string[][] {
   )
 }
 
-/** For each field that is varied: how the figures change with it. */
+/** One section per varied field, showing how the metrics change with it. */
 function variedSections(report: SweepReport): Section[] {
   return Object.entries(report.sweep.vary)
     .filter(([, values]) => values.length > 1)
@@ -156,14 +156,14 @@ function variedSections(report: SweepReport): Section[] {
 }
 
 function variedText(report: SweepReport, field: string): string {
-  const others = seriesBeside(report, field).size
+  const others = groupByOtherFields(report, field).size
   if (others > maxLines)
     return `Each with its 95% interval. Of ${others} combinations of the rest, the first ${maxLines} are drawn.`
   return 'Each with its 95% interval, unless that is smaller than the mark.'
 }
 
 /** Groups the points that differ only in this field. The key names the values of the other fields. */
-function seriesBeside({ points }: SweepReport, field: string): Map<string, PointReport[]> {
+function groupByOtherFields({ points }: SweepReport, field: string): Map<string, PointReport[]> {
   const series = new Map<string, PointReport[]>()
   for (const point of points) {
     const name = Object.entries(point.settings)
@@ -176,16 +176,18 @@ function seriesBeside({ points }: SweepReport, field: string): Map<string, Point
 }
 
 function curve(report: SweepReport, field: string, column: Column): string {
-  const series = [...seriesBeside(report, field)].slice(0, maxLines).map(([name, points]) => ({
-    name,
-    style: 'line' as const,
-    points: points.flatMap((point) => {
-      const estimate = point.measures[column.name]?.[column.by]
-      if (!estimate) return []
-      const { value: y, ...interval } = placed(estimate)
-      return [{ x: point.settings[field] as number, y, ...interval }]
-    }),
-  }))
+  const series = [...groupByOtherFields(report, field)]
+    .slice(0, maxLines)
+    .map(([name, points]) => ({
+      name,
+      style: 'line' as const,
+      points: points.flatMap((point) => {
+        const estimate = point.measures[column.name]?.[column.by]
+        if (!estimate) return []
+        const { value: y, ...interval } = toChartPoint(estimate)
+        return [{ x: point.settings[field] as number, y, ...interval }]
+      }),
+    }))
   const { title, caption } = captionOf(column)
   const only = report.sweep.vary[field] as number[]
   const x = { label: fieldName(field), scale: scaleOver(only), only }
@@ -195,12 +197,12 @@ function curve(report: SweepReport, field: string, column: Column): string {
 
 function intervals(report: SweepReport, field: string, column: Column): string {
   const values = report.sweep.vary[field] ?? []
-  const rows = [...seriesBeside(report, field)].slice(0, maxLines).flatMap(([name, points]) =>
+  const rows = [...groupByOtherFields(report, field)].slice(0, maxLines).flatMap(([name, points]) =>
     points.map((point) => {
       const estimate = point.measures[column.name]?.[column.by]
       return {
         name: [name, valueText(point.settings[field])].filter((part) => part !== '').join(', '),
-        ...(estimate ? placed(estimate) : { value: Number.NaN }),
+        ...(estimate ? toChartPoint(estimate) : { value: Number.NaN }),
         text: figureText(point, column),
         hue: values.indexOf(point.settings[field]),
       }
@@ -212,7 +214,7 @@ function intervals(report: SweepReport, field: string, column: Column): string {
 }
 
 /** An estimate for a chart, with its interval if it has one. */
-function placed({ value, low, high }: Estimate, times = 1) {
+function toChartPoint({ value, low, high }: Estimate, times = 1) {
   if (low === null || high === null) return { value: value * times }
   return { value: value * times, low: low * times, high: high * times }
 }
@@ -238,7 +240,7 @@ function captionOf({ name, title, unit, by }: Column): { title: string; caption:
       : name === 'latencyP99Ms'
         ? '99th percentile of latency'
         : `${title[0]?.toUpperCase()}${title.slice(1)}`
-  const of = by === 'median' ? 'half of the runs are below' : 'the mean over the runs'
+  const of = by === 'median' ? 'the median over the runs' : 'the mean over the runs'
   return { title: what, caption: unit === '' ? of : `${unit}; ${of}` }
 }
 
@@ -248,7 +250,7 @@ function captionOf({ name, title, unit, by }: Column): { title: string; caption:
  */
 function distributionSection(report: SweepReport): Section[] {
   const [field = ''] = Object.keys(report.sweep.vary)
-  const all = [...seriesBeside(report, field)].filter(([, points]) =>
+  const all = [...groupByOtherFields(report, field)].filter(([, points]) =>
     points.some(({ latencyQuantilesMs }) => latencyQuantilesMs),
   )
   if (all.length === 0) return []

@@ -49,7 +49,7 @@ function fieldsOf(data: unknown): { readonly [field: string]: unknown } {
 
 /**
  * The result of a task that threw.
- * @param details the message if the mistake is not in a user's protocol
+ * @param details the message to report if the error did not come from a user's protocol
  */
 export function crashOf({ run }: Task, error: unknown, details: string): Result {
   const message = protocolErrorText(error)

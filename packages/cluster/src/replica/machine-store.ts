@@ -8,7 +8,7 @@ import { CommandError, type Commands, type Machine } from './machine.ts'
 /** The first byte of a command for the user's state machine. The store's commands use lower values. */
 const userCall = 64
 /**
- * At these command counts the state is test-serialized, so that a mistake shows long before the first
+ * The state is serialized after these numbers of commands, to detect unserializable state long before the first
  * snapshot.
  */
 const trialCounts = new Set([1, 2, 4, 16, 64, 256])

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { AnyNode } from '../model/index.ts'
 import { type ExploreOptions, explore } from './index.ts'
 import { GossipChain } from './testing/gossip-chain.ts'
-import { type NaiveOptions, naiveExplore } from './testing/naive-model-checker.ts'
+import { type NaiveOptions, naiveModelCheck } from './testing/naive-model-checker.ts'
 import { atMostOneElected, Vote } from './testing/vote.ts'
 
 const anyTime = Number.POSITIVE_INFINITY
@@ -95,7 +95,7 @@ for (const ignored of ['kept', 'consumed'] as const) {
     `%s, ignored messages ${ignored}: the state count matches a naive search`,
     ([, world]) => {
       const counted = explore(optionsOf({ ...world, ignored }))
-      const { uniqueStates, generatedStates, depth } = naiveExplore({ ...world, ignored })
+      const { uniqueStates, generatedStates, depth } = naiveModelCheck({ ...world, ignored })
       expect(counted).toMatchObject({ verdict: 'held', uniqueStates, generatedStates, depth })
     },
   )

@@ -3,7 +3,7 @@ import type { Invariant, NodeId } from '../model/index.ts'
 import { nakamoto } from '../protocols/nakamoto/nakamoto.protocol.ts'
 import type { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'
 import { type ExploreOptions, explore, replay } from './index.ts'
-import { naiveExplore } from './testing/naive-model-checker.ts'
+import { naiveModelCheck } from './testing/naive-model-checker.ts'
 
 // The counts are exact. If you change what a node remembers or sends, they change too: update them once you
 // are sure that the change is intended.
@@ -101,7 +101,7 @@ describe('Nakamoto: two blocks, found by any miners at any moments, every order 
   })
 
   test('the state count matches a naive search whose nodes share nothing', () => {
-    const { uniqueStates, generatedStates, depth } = naiveExplore({
+    const { uniqueStates, generatedStates, depth } = naiveModelCheck({
       nodeClass: nakamoto.node,
       nodes: 2,
       commands: [],

@@ -35,7 +35,7 @@ function drawResult({ kind }: KeyValueCommand, random: Random): KeyValueResult {
  * Generates a history of three clients. `mistakes` is the probability that a response is made up, a suggested
  * point is wrong, or an operation is rejected.
  */
-function served(seed: number, mistakes: number) {
+function simulateHistory(seed: number, mistakes: number) {
   const random = new Random(seed)
   const store = new KeyValueStore()
   const history = new HistoryRecorder<KeyValueCommand, KeyValueResult>()
@@ -71,13 +71,13 @@ function served(seed: number, mistakes: number) {
   return { seed, holds: points.holds, verdict }
 }
 
-test('the history of a correct store is proved', () => {
+test('proves the history of a correct store linearizable', () => {
   for (let seed = 1; seed <= 200; seed++)
-    expect(served(seed, 0)).toEqual({ seed, holds: true, verdict: 'linearizable' })
+    expect(simulateHistory(seed, 0)).toEqual({ seed, holds: true, verdict: 'linearizable' })
 })
 
-test('never proves a history that the search refutes, whatever points are suggested', () => {
-  const runs = Array.from({ length: 3_000 }, (_, seed) => served(seed, 0.08))
+test('never accepts a history that the search rejects, whatever points are suggested', () => {
+  const runs = Array.from({ length: 3_000 }, (_, seed) => simulateHistory(seed, 0.08))
   const refuted = runs.filter(({ verdict }) => verdict === 'violated')
   expect(refuted.filter(({ holds }) => holds)).toEqual([])
   expect(refuted.length).toBeGreaterThan(500)

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { AnyNodeClass, NodeId } from '../../model/index.ts'
 import { describeStep, type ExploreOptions, explore, replay } from '../index.ts'
-import { naiveExplore } from '../testing/naive-model-checker.ts'
+import { naiveModelCheck } from '../testing/naive-model-checker.ts'
 import { AbdRegister } from './abd-register.ts'
 import { PaxosRegister } from './paxos-register.ts'
 import { referenceModels } from './reference-models.ts'
@@ -66,7 +66,7 @@ describe('the state counts match the published ones', () => {
     '%s without a history: the state count matches a naive search',
     ([name, nodeClass]) => {
       const { history: _, sometimes: __, ...options } = modelOf(name).options()
-      const naive = naiveExplore({
+      const naive = naiveModelCheck({
         nodeClass: nodeClass as AnyNodeClass,
         nodes: options.nodes,
         parameters: options.parameters ?? {},

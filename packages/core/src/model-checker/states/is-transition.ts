@@ -6,7 +6,7 @@ import type { Setting } from '../setup/setting.ts'
 
 /**
  * Whether an outcome of a step counts as a transition. If ignored messages are kept, a step that changes
- * nothing and sends nothing does not, unless the history observes its request or its result: a read that a
+ * nothing and sends nothing is not a transition, unless the history records its request or its result: a read that a
  * node serves locally changes nothing, but can still be stale.
  * @param local the node's state before the step
  */

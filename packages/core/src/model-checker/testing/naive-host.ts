@@ -3,7 +3,7 @@ import type { AnyNode, AnyNodeClass, Host, NodeId, Outcome, RequestId } from '..
 import { encode } from '../../model/index.ts'
 import { sha256 } from '../../model/sha256.ts'
 import { CommandList } from '../world/command-list.ts'
-import { type Letter, type NaiveNode, type NaiveWorld, text } from './naive-world.ts'
+import { type Envelope, type NaiveNode, type NaiveWorld, text } from './naive-world.ts'
 
 /** The exploration options that a host needs. */
 interface HostOptions {
@@ -58,11 +58,11 @@ export class NaiveHost implements Host<unknown, unknown, string> {
   }
 
   send(to: NodeId, message: unknown): void {
-    this.#leave(this.#letter(to, message))
+    this.#leave(this.#envelope(to, message))
   }
 
   sendEagerly(to: NodeId, message: unknown): void {
-    this.#world.letters.push(this.#letter(to, message))
+    this.#world.envelopes.push(this.#envelope(to, message))
   }
 
   setTimer(timer: string): void {
@@ -85,8 +85,8 @@ export class NaiveHost implements Host<unknown, unknown, string> {
     const count = all ? node.unsynced.length : 1
     node.durable.push(...node.unsynced.splice(0, count))
     for (const waiting of node.waiting) waiting.behind -= count
-    for (const { behind, letter } of node.waiting) {
-      if (behind <= 0 && typeof letter !== 'string') this.#world.letters.push(letter)
+    for (const { behind, envelope } of node.waiting) {
+      if (behind <= 0 && typeof envelope !== 'string') this.#world.envelopes.push(envelope)
     }
     node.waiting = node.waiting.filter(({ behind }) => behind > 0)
     live.durable(node.position - node.unsynced.length)
@@ -130,14 +130,14 @@ export class NaiveHost implements Host<unknown, unknown, string> {
 
   replyEagerly(): void {}
 
-  #letter(to: NodeId, message: unknown): Letter {
+  #envelope(to: NodeId, message: unknown): Envelope {
     const type = this.#options.nodeClass.schema.message
     return { from: this.self, to, message: encode(type, message as never) }
   }
 
-  #leave(letter: Letter | string): void {
+  #leave(envelope: Envelope | string): void {
     const behind = this.node.unsynced.length
-    if (behind > 0) this.node.waiting.push({ behind, letter })
-    else if (typeof letter !== 'string') this.#world.letters.push(letter)
+    if (behind > 0) this.node.waiting.push({ behind, envelope })
+    else if (typeof envelope !== 'string') this.#world.envelopes.push(envelope)
   }
 }

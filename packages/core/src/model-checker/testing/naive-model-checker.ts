@@ -11,7 +11,7 @@ import { NaiveHost } from './naive-host.ts'
 import {
   distinct,
   downNode,
-  type Letter,
+  type Envelope,
   type NaiveNode,
   type NaiveWorld,
   removeLetter,
@@ -49,7 +49,7 @@ export interface NaiveCounts {
   readonly violationDepth: number | undefined
 }
 
-export function naiveExplore(options: NaiveOptions): NaiveCounts {
+export function naiveModelCheck(options: NaiveOptions): NaiveCounts {
   const checker = new NaiveModelChecker(options)
   const first = checker.first()
   const seen = new Set([checker.key(first)])
@@ -88,7 +88,7 @@ class NaiveModelChecker {
     const { nodes } = this.#options
     let world: NaiveWorld = {
       nodes: Array.from({ length: nodes }, () => downNode()),
-      letters: [],
+      envelopes: [],
       used: { timeouts: 0, crashes: 0, losses: 0, duplications: 0, blocks: 0 },
       put: [],
     }
@@ -108,25 +108,25 @@ class NaiveModelChecker {
 
   key(world: NaiveWorld): string {
     const nodes = world.nodes.map((node) => this.#nodeText(node))
-    const letters = world.letters.map((letter) => text(letter)).sort()
+    const envelopes = world.envelopes.map((envelope) => text(envelope)).sort()
     return text({
       nodes,
-      letters,
+      envelopes,
       used: world.used,
       put: world.put.toSorted((left, right) => left - right),
     })
   }
 
   /**
-   * Two disks are the same if a new node gets the same state from them. Messages that wait for the same
-   * record leave together, in no order. Replies leave one after the other.
+   * Two disks are equal if recovery yields the same state from both. Messages that wait for the same
+   * record are sent together, in any order. Replies are sent in order.
    */
   #nodeText({ durable, timers, waiting, ...node }: NaiveNode): string {
     const fold = this.#fieldsOf(this.#replayed(durable, {} as Host<unknown, unknown, string>))
-    const isReply = ({ letter }: Waiting): boolean => typeof letter === 'string'
-    const letters = waiting.filter((one) => !isReply(one)).map((one) => text(one))
+    const isReply = ({ envelope }: Waiting): boolean => typeof envelope === 'string'
+    const envelopes = waiting.filter((one) => !isReply(one)).map((one) => text(one))
     const replies = waiting.filter(isReply)
-    return text({ ...node, letters: letters.sort(), replies, timers: timers.toSorted(), fold })
+    return text({ ...node, envelopes: envelopes.sort(), replies, timers: timers.toSorted(), fold })
   }
 
   *successors(world: NaiveWorld): Generator<NaiveWorld> {
@@ -135,28 +135,28 @@ class NaiveModelChecker {
       if (node.up) yield* this.#ownEvents(world, id, node)
       else yield* this.#step(world, id, 'start')
     }
-    for (const letter of distinct(world.letters)) {
+    for (const envelope of distinct(world.envelopes)) {
       if (this.#left(world, 'losses')) {
         const lost = this.#spend(world, 'losses')
-        removeLetter(lost, letter)
+        removeLetter(lost, envelope)
         yield lost
       }
       if (this.#left(world, 'duplications')) {
         const duplicated = this.#spend(world, 'duplications')
-        duplicated.letters.push(letter)
+        duplicated.envelopes.push(envelope)
         yield duplicated
       }
     }
   }
 
   *#deliveries(world: NaiveWorld): Generator<NaiveWorld> {
-    for (const letter of distinct(world.letters)) {
-      const up = world.nodes[letter.to]?.up
+    for (const envelope of distinct(world.envelopes)) {
+      const up = world.nodes[envelope.to]?.up
       if (!up && this.#options.ignored === 'kept') continue
       const taken = structuredClone(world)
-      removeLetter(taken, letter)
+      removeLetter(taken, envelope)
       if (!up) yield taken
-      else yield* this.#changed(world, taken, letter.to, letter)
+      else yield* this.#changed(world, taken, envelope.to, envelope)
     }
   }
 
@@ -197,7 +197,7 @@ class NaiveModelChecker {
       const idle =
         this.#nodeText(before.nodes[id] as NaiveNode) ===
           this.#nodeText(after.nodes[id] as NaiveNode) &&
-        after.letters.length === prepared.letters.length
+        after.envelopes.length === prepared.envelopes.length
       if (!idle || this.#options.ignored === 'consumed') yield after
     }
   }
@@ -283,6 +283,6 @@ type NaiveEvent =
   | 'start'
   | 'mine'
   | 'sync'
-  | Letter
+  | Envelope
   | { readonly timer: string }
   | { readonly command: unknown; readonly request: RequestId }

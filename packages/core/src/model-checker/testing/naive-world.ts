@@ -20,11 +20,11 @@ export interface NaiveNode {
 /** A message or a reply that is sent once a given number of further records are durable. */
 export interface Waiting {
   behind: number
-  letter: Letter | string
+  envelope: Envelope | string
 }
 
 /** An encoded message in flight. */
-export interface Letter {
+export interface Envelope {
   from: NodeId
   to: NodeId
   message: Uint8Array
@@ -33,7 +33,7 @@ export interface Letter {
 /** A state of the world. */
 export interface NaiveWorld {
   nodes: NaiveNode[]
-  letters: Letter[]
+  envelopes: Envelope[]
   used: { timeouts: number; crashes: number; losses: number; duplications: number; blocks: number }
   put: number[]
 }
@@ -56,14 +56,14 @@ export function text(value: unknown): string {
   return JSON.stringify(value, (_, part) => (part instanceof Uint8Array ? toHex(part) : part))
 }
 
-export function distinct(letters: readonly Letter[]): Letter[] {
-  return [...new Map(letters.map((letter) => [text(letter), letter])).values()]
+export function distinct(envelopes: readonly Envelope[]): Envelope[] {
+  return [...new Map(envelopes.map((envelope) => [text(envelope), envelope])).values()]
 }
 
-export function removeLetter(world: NaiveWorld, letter: Letter): void {
-  const wanted = text(letter)
-  world.letters.splice(
-    world.letters.findIndex((other) => text(other) === wanted),
+export function removeLetter(world: NaiveWorld, envelope: Envelope): void {
+  const wanted = text(envelope)
+  world.envelopes.splice(
+    world.envelopes.findIndex((other) => text(other) === wanted),
     1,
   )
 }

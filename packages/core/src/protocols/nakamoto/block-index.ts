@@ -33,7 +33,7 @@ export class BlockEntry implements HeaderLink {
   /** How connecting the block changes the UTXO set. */
   effects: BlockEffects | undefined
   /** A body that has passed every check that does not need the UTXO set. */
-  sound: Block | undefined
+  checkedBlock: Block | undefined
   /** The compact form of a coinbase-only block, which is the same for every node. */
   compact: Message<'compactBlock'> | undefined
   private extensionRecord: RecordOf<'block'> | undefined
@@ -52,7 +52,7 @@ export class BlockEntry implements HeaderLink {
     this.announcement = { kind: 'headers', headers: [header] }
     this.tipRecord = { kind: 'tip', block: this.id }
     this.effects = undefined
-    this.sound = undefined
+    this.checkedBlock = undefined
     this.compact = undefined
     this.extensionRecord = undefined
     this.extensionOutput = undefined
@@ -103,7 +103,7 @@ function ancestorOf(block: BlockEntry, height: number): BlockEntry {
   let at = block
   while (at.height > height) {
     const { skip, parent } = at as { skip: BlockEntry; parent: BlockEntry }
-    // The parent's skip may be the better one, if it does not reach too far.
+    // Prefer the parent's skip pointer if it jumps further without overshooting.
     const viaParent = skipHeight(at.height - 1)
     const jump =
       skip.height === height ||

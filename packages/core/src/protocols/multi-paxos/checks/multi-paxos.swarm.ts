@@ -31,7 +31,7 @@ export function multiPaxosSwarmSettings(
       snapshotPieceBytes: random.pick([64, 1_024, 65_536]),
       maxSnapshotBytesAsked: random.pick([64, 4_096, 1_048_576]),
     },
-    // A read may reach an old leader, which gets no more writes chosen.
+    // Reads test for stale results from a deposed leader, which can no longer commit writes.
     reads: random.pick([0, 0.5, 0.5, 0.9]),
   }
 }

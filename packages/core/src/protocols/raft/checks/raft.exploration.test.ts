@@ -7,7 +7,7 @@ import {
   explore,
   worldOptions,
 } from '../../../model-checker/index.ts'
-import { naiveExplore } from '../../../model-checker/testing/naive-model-checker.ts'
+import { naiveModelCheck } from '../../../model-checker/testing/naive-model-checker.ts'
 import { propertyBrokenBy, type WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
 import {
   testInsertionOrder,
@@ -156,7 +156,7 @@ describe('Raft with three servers, every interleaving', () => {
   testInsertionOrder(raft, 'an election, a write, a crash')
 
   test('the state count matches a naive search', () => {
-    const { uniqueStates, generatedStates, depth } = naiveExplore({
+    const { uniqueStates, generatedStates, depth } = naiveModelCheck({
       nodeClass: raft.node,
       nodes: 3,
       commands: [],

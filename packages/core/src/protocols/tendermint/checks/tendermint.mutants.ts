@@ -119,7 +119,7 @@ const disagreement = [
  * second, in which there are many rounds. Now and then one is cut off, and another that may be locked
  * crashes.
  */
-const lonelyDecisions = {
+const onlyOneDecides = {
   parameters: {
     timeoutProposeMs: 20,
     timeoutPrevoteMs: 10,
@@ -167,7 +167,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     bug: 'a locked validator prevotes a different proposal (line 23)',
     breaks: disagreement,
     node: IgnoresLock,
-    ...lonelyDecisions,
+    ...onlyOneDecides,
     world: rounds(3, 2),
   },
   {
@@ -175,7 +175,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     bug: 'a proposal that claims a polka in an earlier round is accepted without its prevotes (line 28)',
     breaks: disagreement,
     node: TakesPolkaOnTrust,
-    ...lonelyDecisions,
+    ...onlyOneDecides,
   },
   {
     name: 'quorum-of-2f',
@@ -190,7 +190,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     bug: 'a validator locks and precommits on only f+1 prevotes (line 36)',
     breaks: ['certificates have a quorum'],
     node: PrecommitsWithoutPolka,
-    ...lonelyDecisions,
+    ...onlyOneDecides,
     world: rounds(3, 1),
   },
   {
@@ -224,7 +224,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     bug: 'a validator forgets its lock in a crash',
     breaks: disagreement,
     node: LocksInMemory,
-    ...lonelyDecisions,
+    ...onlyOneDecides,
     world: lockedBefore,
   },
   {

@@ -10,7 +10,7 @@ const nil = 'nil'
 /** The current round, and the height that was decided last. */
 export function tendermintVotes(node: Tendermint): VotesSummary[] {
   const decided = node.height > node.discarded ? [decidedHeight(node, node.height - 1)] : []
-  return node.step === 'newHeight' ? decided : [...decided, presentRound(node)]
+  return node.step === 'newHeight' ? decided : [...decided, currentRound(node)]
 }
 
 /** The voters, each repeated once per unit of voting power. */
@@ -18,7 +18,7 @@ export function voters(node: Tendermint): NodeId[] {
   return node.host.nodes.flatMap((id) => new Array<NodeId>(node.powerOf(id)).fill(id))
 }
 
-function presentRound(node: Tendermint): VotesSummary {
+function currentRound(node: Tendermint): VotesSummary {
   const { height, lockedRound, lockedValue, round } = node
   const held = node.rounds.get(round) ?? Round.initial()
   const [first] = held.proposals

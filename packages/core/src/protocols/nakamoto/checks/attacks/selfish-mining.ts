@@ -5,7 +5,7 @@ import { type BranchLengths, SecretBranch } from './secret-branch.ts'
 
 /**
  * Whether it is possible to tie (Sapirshtein, Sompolinsky and Zohar 2016, section 3): `relevant`: the
- * last block was another's, and has not reached everybody yet; `irrelevant`: it was the attacker's
+ * last block was an honest miner's, and is still propagating; `irrelevant`: it was the attacker's
  * own; `active`: the attacker has tied, and others work on two branches of equal length.
  */
 export const races = ['irrelevant', 'relevant', 'active'] as const
@@ -62,7 +62,7 @@ export class SelfishMining extends withFields(SecretBranch, { race: oneOf(...rac
     if (others > own) return 'adopt'
     // Nobody else has found anything: the lead grows in secret.
     if (others === 0) return 'wait'
-    // A lead of two has shrunk to one; or a tie was won by a block on top of it.
+    // The lead has shrunk from two to one, or the attacker has broken a tie with a new block.
     if (own === others + 1) return 'override'
     return race === 'relevant' ? 'match' : 'wait'
   }
