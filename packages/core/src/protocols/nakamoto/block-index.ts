@@ -33,7 +33,7 @@ export class BlockEntry implements HeaderLink {
   /** How connecting the block changes the UTXO set. */
   effects: BlockEffects | undefined
   /** A body that has passed every check that does not need the UTXO set. */
-  checkedBlock: Block | undefined
+  sound: Block | undefined
   /** The compact form of a coinbase-only block, which is the same for every node. */
   compact: Message<'compactBlock'> | undefined
   private extensionRecord: RecordOf<'block'> | undefined
@@ -52,7 +52,7 @@ export class BlockEntry implements HeaderLink {
     this.announcement = { kind: 'headers', headers: [header] }
     this.tipRecord = { kind: 'tip', block: this.id }
     this.effects = undefined
-    this.checkedBlock = undefined
+    this.sound = undefined
     this.compact = undefined
     this.extensionRecord = undefined
     this.extensionOutput = undefined
