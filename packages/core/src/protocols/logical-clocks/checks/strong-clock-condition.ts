@@ -38,7 +38,7 @@ export class StrongClockCondition<Stamp> implements Checker {
     const [first, second] = [a, b].sort((left, right) => left.runEvent - right.runEvent)
     this.violation = {
       property: this.property,
-      message: `event ${a.number} of node ${a.node} did not happen before event ${b.number} of node ${b.node}, and its stamp ${stampText(a.stamp)} is less than ${stampText(b.stamp)}`,
+      message: `event ${a.number} of node ${a.node} did not happen before event ${b.number} of node ${b.node}, and its timestamp ${stampText(a.stamp)} is less than ${stampText(b.stamp)}`,
       nodes: [a.node, b.node],
       events: [(first as typeof a).runEvent, (second as typeof b).runEvent],
     }

@@ -119,6 +119,30 @@ const committedCertificatesAgree = forEveryPair(
   'they have committed different batches for sequence number',
 )
 
+/**
+ * A replica counts no more votes for its pre-prepare than it holds. An overcount forms a certificate without a
+ * quorum only if just enough other votes are missing, which few small worlds arrange.
+ */
+const votesAreCounted: Invariant<Pbft> = {
+  property: 'counted votes exist',
+  broken(replicas) {
+    for (const [id, { ballots, log }] of replicas) {
+      for (const [sequence, { prepares, commits, matchingPrepares, matchingCommits }] of ballots) {
+        const accepted = log.get(sequence)?.prePrepare
+        if (accepted === undefined) continue
+        const held = (votes: typeof prepares) =>
+          votes.filter(
+            (vote) => vote?.view === accepted.view && equalBytes(vote.digest, accepted.digest),
+          ).length
+        if (matchingPrepares <= held(prepares) && matchingCommits <= held(commits)) continue
+        const message = `node ${id} counts more votes for sequence number ${sequence} than it holds`
+        return { nodes: [id], message }
+      }
+    }
+    return undefined
+  },
+}
+
 /** The safety properties as predicates over one state, for the model checker. */
 export const pbftInvariants: readonly Invariant<Pbft>[] = [
   certificatesHaveQuorum,
@@ -135,6 +159,7 @@ export const pbftInvariants: readonly Invariant<Pbft>[] = [
   ),
   newViewsValid,
   phasesInOrder,
+  votesAreCounted,
 ]
 
 /** Every correct replica executes a request. */
