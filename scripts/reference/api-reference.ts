@@ -6,6 +6,7 @@ import {
   Converter,
   type DeclarationReflection,
   type ProjectReflection,
+  TSConfigReader,
   type TypeDocOptions,
 } from 'typedoc'
 import type { PluginOptions } from 'typedoc-plugin-markdown'
@@ -63,7 +64,9 @@ const options: TypeDocOptions & PluginOptions = {
 export async function apiPages(): Promise<Map<string, string>> {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-reference-'))
   try {
-    const app = await Application.bootstrapWithPlugins({ ...options, out: folder }, [])
+    const app = await Application.bootstrapWithPlugins({ ...options, out: folder }, [
+      new TSConfigReader(),
+    ])
     app.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
       const { project } = context
       for (const module of project.children ?? []) {
