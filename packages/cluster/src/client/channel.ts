@@ -16,7 +16,7 @@ export interface Call {
   readonly effect: Effect
   /** Whether a node can answer it without a leader. */
   readonly isLocal?: boolean
-  /** For error messages: `put greeting`. */
+  /** For error messages: `put handshake`. */
   readonly what: string
 }
 

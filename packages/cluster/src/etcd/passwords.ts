@@ -21,7 +21,7 @@ export class Passwords {
   readonly #callers: object[] = []
   #last: Promise<unknown> = Promise.resolve()
 
-  /** @param caller the caller; each may queue only a few hashes */
+  /** @param caller each caller may queue only a few hashes */
   async hash(password: string, caller: object): Promise<string> {
     const salt = randomBytes(16).toString('base64')
     return [scheme, salt, (await this.#derive(password, salt, caller)).toString('base64')].join('$')

@@ -38,7 +38,7 @@ export const headBytes = 9
 /** The frame size limit in both directions. Every peer must accept it, and we never raise it. */
 export const maxPayloadBytes = 16_384
 /** The maximum of a flow-control window, and of a stream id. */
-export const maxNumber = 2 ** 31 - 1
+export const maxInt31 = 2 ** 31 - 1
 export const firstWindowBytes = 65_535
 
 export interface Frame {
@@ -76,7 +76,7 @@ export function frameAt(bytes: Buffer, start: number): Frame | undefined {
   }
   const end = start + headBytes + length
   if (bytes.length < end) return undefined
-  const stream = bytes.readInt32BE(start + 5) & maxNumber
+  const stream = bytes.readInt32BE(start + 5) & maxInt31
   const isConnectionLevel =
     type === frameTypes.settings || type === frameTypes.ping || type === frameTypes.goAway
   const mayBeEither = type === frameTypes.windowUpdate || type > frameTypes.continuation
@@ -105,12 +105,12 @@ export function contentOf(frame: Frame): Buffer {
 
 /** Priorities are otherwise ignored, as RFC 9113 allows. */
 export function checkPriority({ payload, stream }: Frame, start: number): void {
-  if ((payload.readInt32BE(start) & maxNumber) === stream)
+  if ((payload.readInt32BE(start) & maxInt31) === stream)
     throw new ConnectionError('protocol', 'a stream depends on itself')
 }
 
 /** Encodes 32-bit big-endian integers. */
-export function words(...values: number[]): Buffer {
+export function uint32s(...values: number[]): Buffer {
   const bytes = Buffer.alloc(4 * values.length)
   for (const [index, value] of values.entries()) bytes.writeUInt32BE(value, 4 * index)
   return bytes

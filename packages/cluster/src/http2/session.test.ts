@@ -17,17 +17,17 @@ import {
   frameTypes,
   headBytes,
   preface,
-  words,
+  uint32s,
 } from './frames.ts'
 import { HeaderDecoder } from './hpack.ts'
 import { nodeSession } from './node-session.ts'
 import { builtInSession } from './session.ts'
 
-/** A server that answers each request with its body, after a greeting. */
+/** A server that answers each request with its body, after a handshake. */
 async function startEcho(serve = builtInSession) {
   const sessions: Http2Session[] = []
   const sockets: Socket[] = []
-  const heard: Fields[] = []
+  const received: Fields[] = []
   const echo: AcceptExchange = (exchange) => {
     const pieces: Buffer[] = [Buffer.from('hello ')]
     const answer = () => {
@@ -35,7 +35,7 @@ async function startEcho(serve = builtInSession) {
       exchange.send(Buffer.concat(pieces))
       exchange.finish(new Map([['long', 'x'.repeat(300)]]))
     }
-    heard.push(exchange.headers)
+    received.push(exchange.headers)
     return {
       data: (chunk) => pieces.push(chunk),
       halfClosed: () => setImmediate(answer),
@@ -55,7 +55,7 @@ async function startEcho(serve = builtInSession) {
   const { port } = server.address() as AddressInfo
   const client = (settings = {}) =>
     connect(`http://127.0.0.1:${port}`, { settings, maxSessionMemory: 100 }).on('error', () => {})
-  return { port, sessions, sockets, heard, client }
+  return { port, sessions, sockets, received, client }
 }
 
 function frame(
@@ -65,9 +65,9 @@ function frame(
   payload: Uint8Array = new Uint8Array(),
 ): Buffer {
   return Buffer.concat([
-    words((payload.length << 8) | type),
+    uint32s((payload.length << 8) | type),
     Buffer.of(frameFlags),
-    words(stream),
+    uint32s(stream),
     payload,
   ])
 }
@@ -106,10 +106,10 @@ describe.each([
   })
 
   test('finishes its open streams after GOAWAY, and then closes', async () => {
-    const { client, sessions, heard } = await startEcho(serve)
+    const { client, sessions, received } = await startEcho(serve)
     const session = client()
     const stream = session.request({ ':method': 'POST' })
-    await eventually(() => expect(heard).toHaveLength(1))
+    await eventually(() => expect(received).toHaveLength(1))
     sessions[0]?.goAway()
     await once(session, 'goaway')
     const [echoed] = await Promise.all([buffer(stream.end('again')), once(session, 'close')])
@@ -118,7 +118,7 @@ describe.each([
 })
 
 test('decodes headers compressed by Node.js, as its dynamic table fills and empties', async () => {
-  const { client, heard } = await startEcho()
+  const { client, received } = await startEcho()
   const session = client()
   const character = fc.integer({ min: 33, max: 255 }).map((code) => String.fromCharCode(code))
   const values = fc.sample(fc.string({ unit: character, maxLength: 20, size: 'max' }), 100)
@@ -129,7 +129,7 @@ test('decodes headers compressed by Node.js, as its dynamic table fills and empt
       [`name${index % 7}`]: 'again',
     }
     await buffer(session.request(headers))
-    expect(Object.fromEntries(heard[index] as Fields)).toMatchObject(headers)
+    expect(Object.fromEntries(received[index] as Fields)).toMatchObject(headers)
   }
 })
 
@@ -162,8 +162,8 @@ test('random frames never cause an internal server error', async () => {
       .map(([type, bits, id]) => frame(type, bits, id, postBlock)),
     fc
       .tuple(fc.constantFrom(3, 8), stream, number)
-      .map(([type, id, value]) => frame(type, 0, id, words(value))),
-    number.map((value) => frame(frameTypes.settings, 0, 0, words(4, value).subarray(2))),
+      .map(([type, id, value]) => frame(type, 0, id, uint32s(value))),
+    number.map((value) => frame(frameTypes.settings, 0, 0, uint32s(4, value).subarray(2))),
   )
   const opening = [1, 3].map((id) => frame(frameTypes.headers, flags.endHeaders, id, postBlock))
   await fc.assert(
@@ -195,7 +195,7 @@ test('the server stops reading from a client that pings and never reads', async 
     .write(
       Buffer.concat([
         preface,
-        Buffer.alloc(17 * 2_000_000, frame(frameTypes.ping, 0, 0, words(1, 2))),
+        Buffer.alloc(17 * 2_000_000, frame(frameTypes.ping, 0, 0, uint32s(1, 2))),
       ]),
     )
   await eventually(() => expect(sockets[0]?.listenerCount('drain')).toBe(1))

@@ -12,9 +12,9 @@ import {
   frameAt,
   frameTypes,
   headBytes,
-  maxNumber,
+  maxInt31,
   preface,
-  words,
+  uint32s,
 } from './frames.ts'
 import { HeaderDecoder, maxHeaderBytes } from './hpack.ts'
 import { isOrdinary, requestFields } from './request-fields.ts'
@@ -76,7 +76,7 @@ class Session implements Http2Session {
       else this.#reset(stream.id, errorCodes.none)
     })
     this.#output.add(frameTypes.settings, 0, 0, serverSettings)
-    this.#output.add(frameTypes.windowUpdate, 0, 0, words(receiveWindowBytes - firstWindowBytes))
+    this.#output.add(frameTypes.windowUpdate, 0, 0, uint32s(receiveWindowBytes - firstWindowBytes))
     socket.on('data', (chunk: Buffer) => {
       if (this.#state === 'ended') return
       this.#input = this.#input.length === 0 ? chunk : Buffer.concat([this.#input, chunk])
@@ -94,7 +94,7 @@ class Session implements Http2Session {
   goAway(): void {
     if (this.#state !== 'open') return
     this.#state = 'warned'
-    this.#output.add(frameTypes.goAway, 0, 0, words(maxNumber, errorCodes.none))
+    this.#output.add(frameTypes.goAway, 0, 0, uint32s(maxInt31, errorCodes.none))
     this.#output.add(frameTypes.ping, 0, 0, lastPing)
   }
 
@@ -108,7 +108,12 @@ class Session implements Http2Session {
     } catch (error) {
       const code = error instanceof ConnectionError ? error.code : errorCodes.internal
       const why = Buffer.from((error as Error).message.slice(0, 200))
-      this.#output.add(frameTypes.goAway, 0, 0, Buffer.concat([words(this.#lastStream, code), why]))
+      this.#output.add(
+        frameTypes.goAway,
+        0,
+        0,
+        Buffer.concat([uint32s(this.#lastStream, code), why]),
+      )
       this.#end()
     }
   }
@@ -241,7 +246,7 @@ class Session implements Http2Session {
    */
   #reopen(id: number, owedBytes: number): number {
     if (owedBytes < receiveWindowBytes / 2) return owedBytes
-    this.#output.add(frameTypes.windowUpdate, 0, id, words(owedBytes))
+    this.#output.add(frameTypes.windowUpdate, 0, id, uint32s(owedBytes))
     return 0
   }
 
@@ -254,17 +259,17 @@ class Session implements Http2Session {
   }
 
   #takeWindowUpdate(frame: Frame): void {
-    const bytes = frame.payload.readInt32BE(0) & maxNumber
+    const bytes = frame.payload.readInt32BE(0) & maxInt31
     if (bytes === 0) throw new ConnectionError('protocol', 'a window increment is 0')
     if (frame.stream === 0) {
       this.#sender.connectionWindow += bytes
-      if (this.#sender.connectionWindow > maxNumber)
+      if (this.#sender.connectionWindow > maxInt31)
         throw new ConnectionError('flowControl', 'the window is too large')
       return
     }
     const stream = this.#streamOf(frame)
     stream?.growWindow(bytes)
-    if (stream && stream.window > maxNumber) this.#reset(stream.id, errorCodes.flowControl)
+    if (stream && stream.window > maxInt31) this.#reset(stream.id, errorCodes.flowControl)
   }
 
   #takePing(frame: Frame): void {
@@ -272,7 +277,7 @@ class Session implements Http2Session {
       return this.#output.add(frameTypes.ping, flags.acknowledge, 0, frame.payload)
     if (this.#state !== 'warned' || !frame.payload.equals(lastPing)) return
     this.#state = 'draining'
-    this.#output.add(frameTypes.goAway, 0, 0, words(this.#lastStream, errorCodes.none))
+    this.#output.add(frameTypes.goAway, 0, 0, uint32s(this.#lastStream, errorCodes.none))
     if (this.#streams.size === 0) this.#end()
   }
 
@@ -297,7 +302,7 @@ class Session implements Http2Session {
     if (this.#resets.has(id)) return
     if (this.#resets.size === maxResets) this.#resets.clear()
     this.#resets.add(id)
-    this.#output.add(frameTypes.reset, 0, id, words(code))
+    this.#output.add(frameTypes.reset, 0, id, uint32s(code))
     this.#remove(this.#streams.get(id))
   }
 

@@ -1,5 +1,5 @@
 import { maxStreams } from './exchange.ts'
-import { ConnectionError, maxNumber, maxPayloadBytes, words } from './frames.ts'
+import { ConnectionError, maxInt31, maxPayloadBytes, uint32s } from './frames.ts'
 import { maxHeaderBytes } from './hpack.ts'
 
 const ids = { push: 2, streams: 3, window: 4, frameSize: 5, headerSize: 6 } as const
@@ -11,7 +11,7 @@ const settingBytes = 6
  */
 export const receiveWindowBytes = 4 << 20
 
-const setting = (id: number, value: number) => words(id, value).subarray(2)
+const setting = (id: number, value: number) => uint32s(id, value).subarray(2)
 
 export const serverSettings = Buffer.concat([
   setting(ids.streams, maxStreams),
@@ -35,7 +35,7 @@ export function windowOfSettings(payload: Buffer): number | undefined {
     if (isWrongSize || (id === ids.push && value > 1))
       throw new ConnectionError('protocol', `setting ${id} cannot be ${value}`)
     if (id !== ids.window) continue
-    if (value > maxNumber) throw new ConnectionError('flowControl', 'the window is too large')
+    if (value > maxInt31) throw new ConnectionError('flowControl', 'the window is too large')
     window = value
   }
   return window

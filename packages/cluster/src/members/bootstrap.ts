@@ -26,7 +26,7 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   if (saved !== undefined) {
     if (!hasLog) throw lostData(`${headPath(directory)} is missing`)
     const identity =
-      isUncommitted(saved) && join === undefined
+      hasNeverConnected(saved) && join === undefined
         ? { ...saved, initialCluster: initialClusterOf(options) }
         : saved
     checkFlags(identity, options)
@@ -52,7 +52,7 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
  * An initial member that needs peers and has reached none has committed nothing, so its flags may still be
  * corrected.
  */
-function isUncommitted({ initialCluster, directories, table }: MemberIdentity): boolean {
+function hasNeverConnected({ initialCluster, directories, table }: MemberIdentity): boolean {
   return (
     initialCluster.voters > 1 &&
     initialCluster.backup === '' &&

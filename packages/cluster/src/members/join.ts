@@ -32,13 +32,13 @@ export async function requestJoin(
   const { protocol, cluster, addresses, self, tls } = options
   const address = addressText(addresses[self] as Address)
   const request = encode(Change, { kind: 'join', address, replaces })
-  const greeting = { kind: 'join', protocol: protocol.name, cluster, request } as const
+  const handshake = { kind: 'join', protocol: protocol.name, cluster, request } as const
   const deadlineMs = performance.now() + retryWindowMs
   for (;;) {
     const failures: string[] = []
     let wasRefused = false
     for (const member of through) {
-      const answer = await exchange(await peerAddressOf(member, tls), tls, greeting)
+      const answer = await exchange(await peerAddressOf(member, tls), tls, handshake)
       if (answer.kind === 'joined') return decode(MemberIdentity, answer.identity)
       wasRefused ||= answer.kind === 'refused'
       failures.push(`${addressText(member)}: ${answer.reason.replaceAll(/\p{Cc}+/gu, ' ')}`)
@@ -57,12 +57,12 @@ type Answer =
 function exchange(
   member: Address,
   tls: NodeTls | undefined,
-  greeting: HandshakeMessage,
+  handshake: HandshakeMessage,
 ): Promise<Answer> {
   return new Promise((resolve) => {
     let reason =
       'no member answers there; check the address, and that both nodes use TLS with the same authority, or neither'
-    const socket = dialPeer(member, tls, () => writeFrame(socket, encodeHandshake(greeting)))
+    const socket = dialPeer(member, tls, () => writeFrame(socket, encodeHandshake(handshake)))
     const deadline = setTimeout(() => socket.destroy(), joinTimeoutMs)
     const decoder = new FrameDecoder(maxHandshakeBytes)
     socket.on('data', (chunk) => {

@@ -54,8 +54,8 @@ export class KnownMembers {
       return `node ${disputed[0]} has lost its data directory, or is of another cluster`
     }
     const newest = theirs.table.version > table.version ? theirs.table : table
-    const isStranger = !isListed(table, peer) && shared.length === 0
-    if (isStranger || !isListed(newest, peer)) return `node ${peer} is not a member`
+    const isUnknown = !isListed(table, peer) && shared.length === 0
+    if (isUnknown || !isListed(newest, peer)) return `node ${peer} is not a member`
     this.#learn(newest, theirs.directories)
     return isListed(newest, self) ? undefined : `node ${self} is not a member`
   }

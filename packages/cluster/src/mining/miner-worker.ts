@@ -29,12 +29,12 @@ const maxHashesAtOnce = 2_000
 
 if (parentPort === null) throw new Error('this module is the worker thread of miner.ts')
 const port = parentPort
-let order: MinerCommand = { kind: 'rest' }
+let command: MinerCommand = { kind: 'rest' }
 /** When the next hashes are due at the given rate, by the clock of `performance.now`. */
 let dueMs = 0
 
 port.on('message', (next: MinerCommand) => {
-  order = next
+  command = next
   if (next.kind === 'work') hashWhenDue(next, 0)
 })
 
@@ -46,7 +46,7 @@ function hashWhenDue(work: Work, nonce: number): void {
 
 /** Hashes from this nonce on, a few at a time, until the work is done or a new command arrives. */
 function hashOn(work: Work, nonce: number): void {
-  if (order !== work) return
+  if (command !== work) return
   const count = Math.ceil(Math.min(maxHashesAtOnce, Math.max(1, work.hashesPerSecond / 20)))
   dueMs = performance.now() + (count / work.hashesPerSecond) * 1_000
   const end = Math.min(nonce + count, nonces)

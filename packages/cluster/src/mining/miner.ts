@@ -38,7 +38,7 @@ export class Miner {
     if (current && equalBytes(current.header, header) && equalBytes(current.target, target)) return
     this.#current = { header, target }
     this.#job += 1
-    this.#order({
+    this.#send({
       kind: 'work',
       job: this.#job,
       header,
@@ -50,7 +50,7 @@ export class Miner {
   rest(): void {
     this.#current = undefined
     this.#job += 1
-    if (this.#worker !== undefined) this.#order({ kind: 'rest' })
+    if (this.#worker !== undefined) this.#send({ kind: 'rest' })
   }
 
   async close(): Promise<void> {
@@ -60,9 +60,9 @@ export class Miner {
     await worker?.terminate()
   }
 
-  #order(order: MinerCommand): void {
+  #send(command: MinerCommand): void {
     this.#worker ??= this.#start()
-    this.#worker.postMessage(order)
+    this.#worker.postMessage(command)
   }
 
   #start(): Worker {

@@ -179,8 +179,8 @@ export function isProven(
   return keys ? keys.verify(node, transcript(purpose, hello, answer), proof) : proof.length === 0
 }
 
-export function encodeHandshake(greeting: HandshakeMessage): Uint8Array {
-  return encode(HandshakeMessage, greeting)
+export function encodeHandshake(handshake: HandshakeMessage): Uint8Array {
+  return encode(HandshakeMessage, handshake)
 }
 
 /** @throws DecodeError */

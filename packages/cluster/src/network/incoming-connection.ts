@@ -124,22 +124,22 @@ export class IncomingConnection {
    */
   #onHandshake(frame: Uint8Array): void {
     const { party, gate } = this.#options
-    const greeting = decodeHandshake(frame)
+    const handshake = decodeHandshake(frame)
     if (this.#hello === undefined) {
-      if (greeting.kind === 'join') return void this.#join(greeting)
-      if (greeting.kind !== 'hello') throw new Error(`'${greeting.kind}' before 'hello'`)
+      if (handshake.kind === 'join') return void this.#join(handshake)
+      if (handshake.kind !== 'hello') throw new Error(`'${handshake.kind}' before 'hello'`)
       const reason =
-        refusalOf(greeting, party, gate !== undefined) ?? this.#options.refuses(greeting.from)
+        refusalOf(handshake, party, gate !== undefined) ?? this.#options.refuses(handshake.from)
       if (reason !== undefined) return this.#refuse(reason)
-      this.#hello = greeting
-      const proof = prove(party.keys, 'welcome', greeting, this.#challenge)
+      this.#hello = handshake
+      const proof = prove(party.keys, 'welcome', handshake, this.#challenge)
       const { clientPort } = party
       const challenge = this.#challenge
       writeFrame(
         this.#socket,
         encodeHandshake({
           kind: 'welcome',
-          version: Math.min(greeting.version, version),
+          version: Math.min(handshake.version, version),
           clientPort,
           challenge,
           proof,
@@ -149,11 +149,11 @@ export class IncomingConnection {
       return
     }
     const hello = this.#hello
-    if (greeting.kind !== 'proof') throw new Error(`'${greeting.kind}' instead of 'proof'`)
-    if (!isProven(party.keys, hello.from, 'proof', hello, this.#challenge, greeting.proof)) {
+    if (handshake.kind !== 'proof') throw new Error(`'${handshake.kind}' instead of 'proof'`)
+    if (!isProven(party.keys, hello.from, 'proof', hello, this.#challenge, handshake.proof)) {
       return this.#refuse(`you cannot prove that you are node ${hello.from}`)
     }
-    const reason = gate?.refusalOf(hello.from, greeting.identity, false)
+    const reason = gate?.refusalOf(hello.from, handshake.identity, false)
     if (reason !== undefined) return this.#refuse(reason)
     this.#isOpen = true
     this.#decoder.maxBytes = this.#options.maxFrameBytes
@@ -163,9 +163,9 @@ export class IncomingConnection {
     this.#options.opened(this, hello)
   }
 
-  async #join(greeting: HandshakeMessage & { kind: 'join' }): Promise<void> {
+  async #join(handshake: HandshakeMessage & { kind: 'join' }): Promise<void> {
     const { party, gate } = this.#options
-    const reason = clusterRefusal(greeting, party)
+    const reason = clusterRefusal(handshake, party)
     if (reason !== undefined || gate === undefined)
       return this.#refuse(reason ?? 'the members of this cluster are fixed')
     this.#decoder.stop()
@@ -174,7 +174,7 @@ export class IncomingConnection {
     try {
       writeFrame(
         this.#socket,
-        encodeHandshake({ kind: 'joined', identity: await gate.join(greeting.request) }),
+        encodeHandshake({ kind: 'joined', identity: await gate.join(handshake.request) }),
       )
       this.#socket.end()
     } catch (error) {

@@ -59,7 +59,7 @@ const lastRetryMs = 1_000
 export class OutgoingLink {
   readonly #options: OutgoingLinkOptions
   #socket: Socket | undefined
-  #state: 'idle' | 'waiting' | 'greeting' | 'open' | 'stopped' = 'idle'
+  #state: 'idle' | 'waiting' | 'handshake' | 'open' | 'stopped' = 'idle'
   #retry: NodeJS.Timeout | undefined
   #retryMs = firstRetryMs
   /** Frames from `#head` on are waiting; those before it were sent or dropped. */
@@ -170,7 +170,7 @@ export class OutgoingLink {
 
   #dial(): void {
     const { party, peer, address, tls, silenceMs } = this.#options
-    this.#state = 'greeting'
+    this.#state = 'handshake'
     const socket = dialPeer(address, tls, () => writeFrame(socket, encodeHandshake(hello)))
     this.#socket = socket
     const hello: Hello = {
@@ -222,19 +222,19 @@ export class OutgoingLink {
    */
   #onHandshake(socket: Socket, hello: Hello, frame: Uint8Array): void {
     const { party, peer } = this.#options
-    const greeting = decodeHandshake(frame)
-    if (this.#state === 'open' && greeting.kind === 'alive') return
-    if (greeting.kind === 'refused') throw new Error(`the peer refused: ${greeting.reason}`)
-    if (this.#state !== 'greeting' || greeting.kind !== 'welcome') {
-      throw new Error(`the peer sent an unexpected '${greeting.kind}'`)
+    const handshake = decodeHandshake(frame)
+    if (this.#state === 'open' && handshake.kind === 'alive') return
+    if (handshake.kind === 'refused') throw new Error(`the peer refused: ${handshake.reason}`)
+    if (this.#state !== 'handshake' || handshake.kind !== 'welcome') {
+      throw new Error(`the peer sent an unexpected '${handshake.kind}'`)
     }
-    const { challenge, proof, clientPort } = greeting
+    const { challenge, proof, clientPort } = handshake
     if (!isProven(party.keys, peer, 'welcome', hello, challenge, proof)) {
       throw new Error(`the peer cannot prove that it is node ${peer}`)
     }
     const gate = this.#options.gate()
     const reason =
-      versionRefusal(greeting.version) ?? gate?.refusalOf(peer, greeting.identity, true)
+      versionRefusal(handshake.version) ?? gate?.refusalOf(peer, handshake.identity, true)
     if (reason !== undefined) throw new Error(reason)
     // The peer's identity may have changed its address, which closes this link.
     if (this.#socket !== socket) return

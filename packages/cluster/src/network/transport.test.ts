@@ -118,7 +118,7 @@ test('nodes with the wrong protocol, cluster or id are refused with a reason', a
     const peer = rawPeer(ports[0])
     peer.hello(changes)
     await until(() => peer.isClosed)
-    expect(peer.greetings).toEqual([{ kind: 'refused', reason }])
+    expect(peer.handshakes).toEqual([{ kind: 'refused', reason }])
   }
 })
 
@@ -136,7 +136,7 @@ test('if nodes have keys, a peer that cannot sign is refused', async () => {
   const impostor = rawPeer(ports[0])
   await impostor.enter()
   await until(() => impostor.isClosed)
-  expect(impostor.greetings.at(-1)).toEqual({
+  expect(impostor.handshakes.at(-1)).toEqual({
     kind: 'refused',
     reason: 'you cannot prove that you are node 1',
   })
@@ -192,7 +192,7 @@ for (const [name, reason, payload] of attacks) {
     const again = rawPeer(ports[0])
     again.hello({})
     await until(() => again.isClosed)
-    expect(again.greetings).toEqual([{ kind: 'refused', reason: 'you sent garbage' }])
+    expect(again.handshakes).toEqual([{ kind: 'refused', reason: 'you sent garbage' }])
     expect(a.received.map(({ text }) => text)).toEqual(['fine'])
     expect(a.events.filter(({ kind }) => kind === 'misbehaved')).toEqual([
       { kind: 'misbehaved', peer: 1, reason },
@@ -314,7 +314,7 @@ test('a newer peer negotiates the version that both support', async () => {
   await ends[0].transport.start()
   const peer = rawPeer(ports[0])
   await peer.enter({ version: 3 })
-  expect(peer.greetings[0]).toMatchObject({ kind: 'welcome', version: 2 })
+  expect(peer.handshakes[0]).toMatchObject({ kind: 'welcome', version: 2 })
 })
 
 test('a call to a peer returns a reply, or reports whether it was sent', async () => {

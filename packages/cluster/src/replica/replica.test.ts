@@ -6,7 +6,7 @@ import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { createReplica, type ReplicaOptions } from './create-replica.ts'
 import { CommandError } from './machine.ts'
 
-async function places(count: number) {
+async function prepareReplicas(count: number) {
   const members = (await freePorts(count)).map((port) => `127.0.0.1:${port}`)
   const folder = temporaryDirectory()
   const parameters = { ...quickRaft, snapshotEntries: 20, trailingEntries: 0 }
@@ -19,9 +19,9 @@ async function places(count: number) {
   })
 }
 
-async function startBank(index: Omit<ReplicaOptions<object, never>, 'machine'>) {
+async function startBank(options: Omit<ReplicaOptions<object, never>, 'machine'>) {
   const replica = await createReplica({
-    ...index,
+    ...options,
     machine: {
       state: { balances: new Map<string, bigint>() },
       commands: {
@@ -39,11 +39,11 @@ async function startBank(index: Omit<ReplicaOptions<object, never>, 'machine'>) 
 }
 
 test('commands through any replica run once, and reach a late replica and a restarted one by snapshots', async () => {
-  const index = await places(3)
+  const optionsOf = await prepareReplicas(3)
   const [a, b, c] = await Promise.all([
-    startBank(index(0)),
-    startBank(index(1)),
-    startBank(index(2)),
+    startBank(optionsOf(0)),
+    startBank(optionsOf(1)),
+    startBank(optionsOf(2)),
   ])
   await c.ready()
   await c.close()
@@ -56,32 +56,34 @@ test('commands through any replica run once, and reach a late replica and a rest
   )
   expect(new Set(balances).size).toBe(60)
   const lock = await a.lock('job', { ttlSeconds: 30 })
-  const late = await startBank(index(2))
+  const late = await startBank(optionsOf(2))
   expect(await late.read((state) => state)).toEqual({ balances: new Map([['ada', 60n]]) })
   expect(await late.get('note')).toBe('kept')
   const next = late.lock('job')
   await a.close()
   expect((await next).token).toBeGreaterThan(lock.token)
-  const again = await startBank(index(0))
+  const again = await startBank(optionsOf(0))
   expect(await again.read((state) => state.balances.get('ada'))).toBe(60n)
 })
 
 test('a replica that has lost its data is refused, and recovers it by joining', async () => {
-  const index = await places(3)
+  const optionsOf = await prepareReplicas(3)
   const [a, b, lost] = await Promise.all([
-    startBank(index(0)),
-    startBank(index(1)),
-    startBank(index(2)),
+    startBank(optionsOf(0)),
+    startBank(optionsOf(1)),
+    startBank(optionsOf(2)),
   ])
   await lost.run.pay('ada', 7n)
   await lost.close()
   const failure = new Promise(
     (_, onFailure) =>
-      void startBank({ ...index(2), directory: temporaryDirectory(), onFailure }).catch(onFailure),
+      void startBank({ ...optionsOf(2), directory: temporaryDirectory(), onFailure }).catch(
+        onFailure,
+      ),
   )
   await expect(failure).rejects.toThrow("'join: true'")
   await Promise.all([a.ready(), b.ready()])
-  const anew = { ...index(2), directory: temporaryDirectory() }
+  const anew = { ...optionsOf(2), directory: temporaryDirectory() }
   const joined = await startBank({ ...anew, join: true })
   expect(await joined.run.pay('ada', 1n)).toBe(8n)
   await joined.close()
@@ -89,7 +91,7 @@ test('a replica that has lost its data is refused, and recovers it by joining', 
 })
 
 test('errors of commands reach their caller, reads are copies, and observers see changes', async () => {
-  const bank = await startBank((await places(1))(0))
+  const bank = await startBank((await prepareReplicas(1))(0))
   const seen = bank.observe(({ balances }) => balances.get('ada'))
   const both = take(seen, 2)
   await expect(bank.run.pay('ada', -1n)).rejects.toEqual(new CommandError('not enough money'))
@@ -106,18 +108,18 @@ test('errors of commands reach their caller, reads are copies, and observers see
 })
 
 test('a replica stops if its log has a command that its machine lacks', async () => {
-  const index = (await places(1))(0)
-  const bank = await startBank(index)
+  const own = (await prepareReplicas(1))(0)
+  const bank = await startBank(own)
   await bank.run.pay('ada', 1n)
   await bank.close()
   const failure = new Promise(
-    (_, onFailure) => void createReplica({ ...index, onFailure }).catch(onFailure),
+    (_, onFailure) => void createReplica({ ...own, onFailure }).catch(onFailure),
   )
   await expect(failure).rejects.toThrow("the log has the command 'pay'")
 })
 
 test('invalid options are rejected before any port is opened', async () => {
-  const index = (await places(1))(0)
+  const own = (await prepareReplicas(1))(0)
   const wrong: [object, string][] = [
     [{ self: 1 }, 'a number from 0 to 0'],
     [{ directory: undefined }, 'directory is missing'],
@@ -133,5 +135,5 @@ test('invalid options are rejected before any port is opened', async () => {
     [{ machine: { state: {}, commands: { later: async () => {} } } }, 'not async'],
   ]
   for (const [options, reason] of wrong)
-    await expect(createReplica({ ...index, ...options })).rejects.toThrow(reason)
+    await expect(createReplica({ ...own, ...options })).rejects.toThrow(reason)
 })

@@ -56,9 +56,9 @@ test.for([files[0], files[2]])(
     const directory = await writtenLog()
     const path = join(directory, name)
     const whole = new Uint8Array(readFileSync(path))
-    for (const [location, byte] of whole.entries()) {
-      writeFileSync(path, whole.with(location, byte ^ 1))
-      await expect(ListLog.open(directory, options), `byte ${location}`).rejects.toThrow(
+    for (const [offset, byte] of whole.entries()) {
+      writeFileSync(path, whole.with(offset, byte ^ 1))
+      await expect(ListLog.open(directory, options), `byte ${offset}`).rejects.toThrow(
         LogDamageError,
       )
     }

@@ -52,7 +52,7 @@ export class LocalNodes {
   at(index: number): ClusterNode {
     const node = this.running.get(index)
     if (node === undefined)
-      throw new Error(`nothing runs at place ${index}: ${this.failures.get(index)}`)
+      throw new Error(`no node runs at index ${index}: ${this.failures.get(index)}`)
     return node
   }
 

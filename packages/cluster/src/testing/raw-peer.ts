@@ -13,14 +13,14 @@ import {
 /** A peer that a test controls by hand, so that it can send any bytes. */
 export class RawPeer {
   readonly socket: Socket
-  readonly greetings: HandshakeMessage[] = []
+  readonly handshakes: HandshakeMessage[] = []
   isClosed = false
   private readonly decoder = new FrameDecoder(1 << 20)
 
   constructor(port: number) {
     this.socket = connect({ host: '127.0.0.1', port })
     this.socket.on('data', (chunk) => {
-      this.decoder.feed(chunk as Buffer, (frame) => this.greetings.push(decodeHandshake(frame)))
+      this.decoder.feed(chunk as Buffer, (frame) => this.handshakes.push(decodeHandshake(frame)))
     })
     this.socket.on('error', () => {})
     this.socket.on('close', () => {
@@ -43,8 +43,8 @@ export class RawPeer {
     })
   }
 
-  say(greeting: HandshakeMessage): void {
-    writeFrame(this.socket, encodeHandshake(greeting))
+  say(handshake: HandshakeMessage): void {
+    writeFrame(this.socket, encodeHandshake(handshake))
   }
 
   frame(payload: Uint8Array): void {
@@ -54,9 +54,9 @@ export class RawPeer {
   /** Completes the handshake for nodes without keys. */
   async enter(changes: Partial<Hello> = {}): Promise<void> {
     this.hello(changes)
-    await until(() => this.greetings.length > 0 || this.isClosed)
+    await until(() => this.handshakes.length > 0 || this.isClosed)
     // Echo the node's own identity, which it always accepts.
-    const [welcome] = this.greetings
+    const [welcome] = this.handshakes
     const identity = welcome?.kind === 'welcome' ? welcome.identity : new Uint8Array(0)
     this.say({ kind: 'proof', proof: new Uint8Array(0), identity })
   }

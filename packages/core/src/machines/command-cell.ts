@@ -1,7 +1,7 @@
 import { decodeCommand } from './key-value-command.ts'
 
 /** The number of characters that fit in a cell of a log diagram. */
-const maxCell = 8
+const maxCellLength = 8
 
 /**
  * Formats a key-value command for a cell of a log diagram: `k2=5`. Other commands are shown by their size.
@@ -9,7 +9,7 @@ const maxCell = 8
  */
 export function commandCell(body: Uint8Array): string {
   const text = cellText(body)
-  return text.length <= maxCell ? text : `${text.slice(0, maxCell - 1)}…`
+  return text.length <= maxCellLength ? text : `${text.slice(0, maxCellLength - 1)}…`
 }
 
 function cellText(body: Uint8Array): string {
@@ -39,5 +39,5 @@ export function batchCell(requests: readonly { readonly body: Uint8Array }[]): s
   const [first, second] = requests
   if (first === undefined) return 'nothing'
   const text = commandCell(first.body)
-  return second === undefined ? text : `${text.slice(0, maxCell - 1)}…`
+  return second === undefined ? text : `${text.slice(0, maxCellLength - 1)}…`
 }

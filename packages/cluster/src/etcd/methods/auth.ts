@@ -44,7 +44,7 @@ const status = message({ header, enabled: flag(2), authRevision: int64(3) })
 type Change = Partial<AccountChange>
 
 export function authHandlers(backend: Backend, authenticator: Authenticator): Handlers {
-  const handlers = { ...changes(backend, authenticator), ...questions(backend, authenticator) }
+  const handlers = { ...changes(backend, authenticator), ...queries(backend, authenticator) }
   return Object.fromEntries(
     Object.entries(handlers).map(([name, handler]) => [`/etcdserverpb.Auth/${name}`, handler]),
   )
@@ -100,7 +100,7 @@ function changes(backend: Backend, { passwords, isMandatory }: Authenticator): H
   }
 }
 
-function questions(backend: Backend, authenticator: Authenticator): Handlers {
+function queries(backend: Backend, authenticator: Authenticator): Handlers {
   const { store } = backend
   const reply = <T>(content: T) => ({ ...content, header: backend.header() })
   return {

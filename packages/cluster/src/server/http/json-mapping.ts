@@ -8,7 +8,7 @@ import { CallError, codes } from '../../wire/method.ts'
 const camelNames =
   /[A-Z]{2}|^(isLearner|dbSize|dbSizeInUse|raftIndex|raftAppliedIndex|permType|authRevision)$/
 const maxDepth = 64
-const maxList = 4_096
+const maxListLength = 4_096
 
 type Content = Record<string, unknown>
 
@@ -99,8 +99,8 @@ function contentOf(message: Message<unknown>, json: unknown, what: string, depth
         ? contentOf(type.message(), item, jsonName, depth + 1)
         : scalarOf(type, item, jsonName)
     if (!isRepeated) content[name] = read(value)
-    else if (Array.isArray(value) && value.length <= maxList) content[name] = value.map(read)
-    else throw wrong(jsonName, `a list of at most ${maxList} items`)
+    else if (Array.isArray(value) && value.length <= maxListLength) content[name] = value.map(read)
+    else throw wrong(jsonName, `a list of at most ${maxListLength} items`)
   }
   return content
 }

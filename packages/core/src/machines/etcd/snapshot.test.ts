@@ -20,20 +20,20 @@ test('chunks capture the store at one moment, and restore it however they are sp
     fc.property(commands, commands, fc.integer({ min: 1, max: 30 }), (before, meanwhile, size) => {
       const store = new EtcdStore()
       for (const command of before) store.apply(command)
-      const int64 = store.snapshot()
+      const full = store.snapshot()
       const pieces = store.pieces()
       for (const command of meanwhile) {
         store.history.compact(store.revision)
         store.apply(command)
       }
-      expect(joinPieces([...pieces])).toEqual(int64)
+      expect(joinPieces([...pieces])).toEqual(full)
       const later = store.snapshot()
-      const cut = Array.from(int64, (_, index) => int64.subarray(index * size, (index + 1) * size))
+      const cut = Array.from(full, (_, index) => full.subarray(index * size, (index + 1) * size))
       const install = withoutPauses(store.restoring(cut))
       expect(store.snapshot()).toEqual(later)
       install()
-      expect(store.snapshot()).toEqual(int64)
-      expect(() => store.restore(int64.subarray(0, -size))).toThrow('too early')
+      expect(store.snapshot()).toEqual(full)
+      expect(() => store.restore(full.subarray(0, -size))).toThrow('too early')
     }),
   )
 })

@@ -210,10 +210,10 @@ test('reads match the history, and a store restored from a snapshot is identical
       const store = new EtcdStore()
       const past = new Map([[1, new Map<string, string>()]])
       let compacted = 0
-      let taken: { readonly int64: Uint8Array; readonly pieces: Iterable<Uint8Array> } | undefined
+      let taken: { readonly full: Uint8Array; readonly pieces: Iterable<Uint8Array> } | undefined
       for (const [index, { kind, ...rest }] of steps.entries()) {
         // Chunks that are read later still hold the state from the time of the snapshot.
-        if (index === early) taken = { int64: store.snapshot(), pieces: store.pieces() }
+        if (index === early) taken = { full: store.snapshot(), pieces: store.pieces() }
         const content = new Map(past.get(store.revision))
         if (kind === 'compact') {
           const revision = Math.max(1, store.revision - (rest as { back: number }).back)
@@ -240,7 +240,7 @@ test('reads match the history, and a store restored from a snapshot is identical
       }
       if (taken)
         expect(Uint8Array.from([...taken.pieces].flatMap((piece) => [...piece]))).toEqual(
-          taken.int64,
+          taken.full,
         )
     }),
   )
