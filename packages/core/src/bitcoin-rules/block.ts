@@ -3,7 +3,7 @@ import { type Identifier, nullIdentifier } from './identifier.ts'
 import { ImmutableValue } from './immutable-value.ts'
 import { type MerkleRoot, merkleRoot } from './merkle.ts'
 import {
-  minTransaction,
+  minTransactionBytes,
   readTransaction,
   strippedSize,
   type Transaction,
@@ -114,7 +114,7 @@ export function decodeBlock(bytes: Uint8Array): Block {
 
 function readBlock(reader: WireReader): Block {
   const header = readHeader(reader)
-  const count = reader.count(minTransaction)
+  const count = reader.count(minTransactionBytes)
   const transactions: Transaction[] = []
   for (let i = 0; i < count; i += 1) transactions.push(readTransaction(reader))
   return new Block(header, transactions)

@@ -273,7 +273,7 @@ describe('valid edge cases', () => {
     [363_725, 3],
     [388_380, 3],
     [388_381, 4],
-  ])('from height %d, a mainnet block needs version %d', (height, min) => {
+  ])('from height %d, a mainnet block needs version %d', (height, minVersion) => {
     const check = (version: number): Broken =>
       checkHeaderInContext(
         { version, time: median, bits: 0x1d00ffff },
@@ -282,9 +282,9 @@ describe('valid edge cases', () => {
         { ...mainnet, retargetInterval: 1_000_000 },
         1e12,
       )
-    expect(check(min)).toBeUndefined()
-    if (min > 1) expect(check(min - 1)?.rule).toBe('header-version')
-    if (min > 1) expect(check(-1)?.rule).toBe('header-version')
+    expect(check(minVersion)).toBeUndefined()
+    if (minVersion > 1) expect(check(minVersion - 1)?.rule).toBe('header-version')
+    if (minVersion > 1) expect(check(-1)?.rule).toBe('header-version')
   })
 
   test('a block with the maximum sigop count, and one with the maximum amount', () => {

@@ -7,7 +7,7 @@
  *   (CVE-2012-2459). Drop the body, and remember nothing.
  * - `until later`: the block is only too far ahead of the local clock. Try again.
  */
-export interface ConsensusRules {
+export interface ConsensusRule {
   readonly states: string
   readonly source: string
   readonly core: string
@@ -276,7 +276,7 @@ export type RuleName =
   | keyof typeof ledgerRules
 
 /** Every consensus rule, by name. */
-export const consensusRules: { readonly [name in RuleName]: ConsensusRules } = {
+export const consensusRules: { readonly [name in RuleName]: ConsensusRule } = {
   ...headerRules,
   ...blockRules,
   ...transactionRules,

@@ -109,10 +109,10 @@ export function checkVersion(
   parameters: ChainParameters,
 ): RuleViolation | undefined {
   const { bip34, bip66, bip65 } = parameters.activation
-  const min = height >= bip65 ? 4 : height >= bip66 ? 3 : height >= bip34 ? 2 : undefined
-  if (min === undefined || version >= min) return undefined
+  const minVersion = height >= bip65 ? 4 : height >= bip66 ? 3 : height >= bip34 ? 2 : undefined
+  if (minVersion === undefined || version >= minVersion) return undefined
   return violation(
     'header-version',
-    `block ${height} has version ${version}, but must have ${min} or more`,
+    `block ${height} has version ${version}, but must have ${minVersion} or more`,
   )
 }

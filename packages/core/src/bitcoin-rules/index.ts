@@ -22,7 +22,7 @@ export {
   type Reconstruction,
   reconstruct,
 } from './compact-block.ts'
-export { type ConsensusRules, consensusRules, type RuleName } from './consensus-rules.ts'
+export { type ConsensusRule, consensusRules, type RuleName } from './consensus-rules.ts'
 export {
   checkTargetRange,
   decodeCompact,

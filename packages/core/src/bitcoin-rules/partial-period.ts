@@ -1,7 +1,7 @@
 import type { ChainParameters } from './chain-parameters.ts'
 import { decodeCompact, encodeCompact, showBits } from './difficulty.ts'
 import type { HeaderHistory } from './header-history.ts'
-import { checkDifficulty, maxStep, regularBits, requiredBits } from './retarget.ts'
+import { checkDifficulty, maxAdjustmentFactor, regularBits, requiredBits } from './retarget.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 
 /**
@@ -47,7 +47,7 @@ function checkStep(
   height: number,
   { limit }: ChainParameters,
 ): RuleViolation | undefined {
-  const factor = BigInt(maxStep)
+  const factor = BigInt(maxAdjustmentFactor)
   const { value } = decodeCompact(before)
   const easiest = value * factor > limit ? limit : value * factor
   const lowest = encodeCompact(value / factor)

@@ -85,17 +85,17 @@ describe('the test networks', () => {
   })
 
   const real = 0x1b0404cb
-  const min = 0x1d00ffff
+  const minDifficultyBits = 0x1d00ffff
   const afterGaps = history({
-    4032: { time: 10_000, bits: min },
+    4032: { time: 10_000, bits: minDifficultyBits },
     4033: { time: 11_000, bits: real },
-    4034: { time: 13_000, bits: min },
-    4035: { time: 15_000, bits: min },
+    4034: { time: 13_000, bits: minDifficultyBits },
+    4035: { time: 15_000, bits: minDifficultyBits },
   })
 
   test('a testnet3 block more than twenty minutes after its parent may have the minimum difficulty', () => {
     expect(requiredBits(afterGaps, 4_036, 16_200, testnet3)).toBe(real)
-    expect(requiredBits(afterGaps, 4_036, 16_201, testnet3)).toBe(min)
+    expect(requiredBits(afterGaps, 4_036, 16_201, testnet3)).toBe(minDifficultyBits)
   })
 
   test('the next block returns to the difficulty of the last regular block', () => {
@@ -106,24 +106,24 @@ describe('the test networks', () => {
   test('the search for that block stops at the beginning of the period', () => {
     const blocks = history({
       4031: { time: 9_000, bits: real },
-      4032: { time: 10_000, bits: min },
-      4033: { time: 12_000, bits: min },
+      4032: { time: 10_000, bits: minDifficultyBits },
+      4033: { time: 12_000, bits: minDifficultyBits },
     })
-    expect(requiredBits(blocks, 4_034, 12_001, testnet3)).toBe(min)
+    expect(requiredBits(blocks, 4_034, 12_001, testnet3)).toBe(minDifficultyBits)
   })
 
   test('testnet3 retargets from the last block, even if that has the minimum difficulty', () => {
     const blocks = history({
       2016: { time: 0, bits: real },
-      4031: { time: 1_209_600, bits: min },
+      4031: { time: 1_209_600, bits: minDifficultyBits },
     })
-    expect(requiredBits(blocks, 4_032, 1_209_601, testnet3)).toBe(min)
+    expect(requiredBits(blocks, 4_032, 1_209_601, testnet3)).toBe(minDifficultyBits)
   })
 
   test('testnet4 adjusts from the first block of the period', () => {
     const blocks = history({
       2016: { time: 0, bits: real },
-      4031: { time: 1_209_600, bits: min },
+      4031: { time: 1_209_600, bits: minDifficultyBits },
     })
     expect(requiredBits(blocks, 4_032, 1_209_601, testnet4)).toBe(real)
   })

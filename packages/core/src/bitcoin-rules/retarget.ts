@@ -9,7 +9,7 @@ import { type RuleViolation, violation } from './rule-violation.ts'
  */
 
 /** The largest factor by which one adjustment changes the difficulty, in either direction. */
-export const maxStep = 4
+export const maxAdjustmentFactor = 4
 
 /**
  * The `nBits` of the block at `height`, whose parent is the last of `history`.
@@ -66,8 +66,8 @@ export function retarget(
   parameters: ChainParameters,
 ): number {
   const expected = parameters.retargetInterval * parameters.targetSpacingSeconds
-  const min = Math.floor(expected / maxStep)
-  const span = Math.min(Math.max(lastTime - firstTime, min), expected * maxStep)
+  const min = Math.floor(expected / maxAdjustmentFactor)
+  const span = Math.min(Math.max(lastTime - firstTime, min), expected * maxAdjustmentFactor)
   const target = (decodeCompact(bits).value * BigInt(span)) / BigInt(expected)
   return encodeCompact(target > parameters.limit ? parameters.limit : target)
 }

@@ -3,8 +3,8 @@ import { isNullInput, maxMoney, strippedSize, type Transaction } from './transac
 
 /** A quarter of what a block may weigh, since bytes that are no witness weigh four. */
 const maxStrippedSize = 1_000_000
-const minCoinbaseScript = 2
-const maxCoinbaseScript = 100
+const minCoinbaseScriptBytes = 2
+const maxCoinbaseScriptBytes = 100
 
 /** The context-free transaction rules (CheckTransaction in Bitcoin Core, in the same order). */
 export function checkTransactionAlone(transaction: Transaction): RuleViolation | undefined {
@@ -56,10 +56,10 @@ function checkInputsDiffer(transaction: Transaction): RuleViolation | undefined 
 
 function checkCoinbaseScript(transaction: Transaction): RuleViolation | undefined {
   const length = transaction.inputs[0]?.unlockingScript.length ?? 0
-  if (length >= minCoinbaseScript && length <= maxCoinbaseScript) return undefined
+  if (length >= minCoinbaseScriptBytes && length <= maxCoinbaseScriptBytes) return undefined
   return violation(
     'coinbase-script',
-    `the coinbase's script takes ${length} bytes, not ${minCoinbaseScript} to ${maxCoinbaseScript}`,
+    `the coinbase's script takes ${length} bytes, not ${minCoinbaseScriptBytes} to ${maxCoinbaseScriptBytes}`,
   )
 }
 

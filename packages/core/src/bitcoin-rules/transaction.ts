@@ -227,9 +227,9 @@ export function decodeUnsignedTransaction(bytes: Uint8Array): Transaction {
 }
 
 /** No transaction takes fewer bytes: what bounds the number of transactions in a block. */
-export const minTransaction = 10
-const minInput = 41
-const minOutput = 9
+export const minTransactionBytes = 10
+const minInputBytes = 41
+const minOutputBytes = 9
 
 const noWitness: readonly Uint8Array[] = []
 
@@ -250,7 +250,7 @@ export function readTransaction(reader: WireReader): Transaction {
 }
 
 function readInputs(reader: WireReader): TransactionInput[] {
-  const count = reader.count(minInput)
+  const count = reader.count(minInputBytes)
   const inputs: TransactionInput[] = []
   for (let i = 0; i < count; i += 1) {
     inputs.push({
@@ -265,7 +265,7 @@ function readInputs(reader: WireReader): TransactionInput[] {
 }
 
 function readOutputs(reader: WireReader): TransactionOutput[] {
-  const count = reader.count(minOutput)
+  const count = reader.count(minOutputBytes)
   const outputs: TransactionOutput[] = []
   for (let i = 0; i < count; i += 1) {
     outputs.push({ value: reader.int64(), lockingScript: reader.counted() })

@@ -5,8 +5,8 @@ export {
   maxBlockWeight as maximumBlockWeight,
 } from '../bitcoin-rules/block.ts'
 export type {
-  /** @deprecated Use `ConsensusRules`. */
-  ConsensusRules as Law,
+  /** @deprecated Use `ConsensusRule`. */
+  ConsensusRule as Law,
 } from '../bitcoin-rules/consensus-rules.ts'
 export {
   /** @deprecated Use `consensusRules`. */

@@ -51,13 +51,13 @@ export function diagramOfPath(path: DrawnPath): MessageDiagram {
   builder.begin(0)
   for (const lane of lanes.keys()) builder.mark(lane, 'start', '')
   builder.note('narration', openingText(path.opening))
-  let said = ''
+  let lastNarration = ''
   for (const [i, replayed] of path.steps.entries()) {
     builder.begin(i + 1)
     addStep(builder, replayed)
     const now = path.narrate?.(replayed.nodes) ?? ''
-    if (now !== '' && now !== said) builder.note('narration', now)
-    said = now
+    if (now !== '' && now !== lastNarration) builder.note('narration', now)
+    lastNarration = now
     if (i === path.lasso) builder.note('violation', 'the steps from here on repeat for ever')
   }
   if (path.violation) {

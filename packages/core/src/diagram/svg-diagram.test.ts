@@ -74,8 +74,8 @@ describe.each(samples)('the layout of %s', (_, diagram) => {
     const { moments } = layoutDiagram(diagram, 880)
     for (const [index, { marks }] of diagram.moments.entries()) {
       const { markYs = [], row } = moments[index] ?? {}
-      const indexes = marks.map(({ lane }, i) => `${lane} ${markYs[i]}`)
-      expect(new Set(indexes).size).toBe(indexes.length)
+      const positions = marks.map(({ lane }, i) => `${lane} ${markYs[i]}`)
+      expect(new Set(positions).size).toBe(positions.length)
       for (const y of markYs) {
         expect(y).toBeGreaterThan(row?.y ?? 0)
         expect(y).toBeLessThan((row?.y ?? 0) + (row?.height ?? 0) - 8)

@@ -61,7 +61,7 @@ const labelLetterWidth = 6.3
 const labelHeight = 14
 const lineHeight = 17
 const headHeight = 52
-const minRow = 36
+const minRowHeight = 36
 /** From the top of a row to its marks. */
 const markAt = 20
 const omissionHeight = 30
@@ -126,11 +126,11 @@ function layoutMoments(diagram: MessageDiagram, left: number, right: number): Pl
     })
     const markYs = moment.marks.map(({ kind }, mark) => {
       // The words for a violation may be in a note, at the end.
-      const said = kind === 'violation' ? 'violation' : undefined
-      const line = all.findIndex((one) => one.mark === mark || one.kind === said)
+      const noteKind = kind === 'violation' ? 'violation' : undefined
+      const line = all.findIndex((one) => one.mark === mark || one.kind === noteKind)
       return y + lineHeight * wrapped.slice(0, Math.max(0, line)).flat().length
     })
-    const height = Math.max(minRow, markAt + (lines.length - 0.5) * lineHeight + 8)
+    const height = Math.max(minRowHeight, markAt + (lines.length - 0.5) * lineHeight + 8)
     const row = { x: 0, y: top, width: right, height }
     top += height
     return { y, row, lines, markYs }

@@ -86,10 +86,10 @@ Still on the way:
     })
 
     test(`of ${name} loses no word, however narrow`, () => {
-      const said = diagram.moments.flatMap((_, index) => momentWords(diagram, index))
+      const descriptions = diagram.moments.flatMap((_, index) => momentWords(diagram, index))
       for (const columns of widths) {
         const text = lettersIn(textDiagram(diagram, { columns }).join(''))
-        for (const words of said) {
+        for (const words of descriptions) {
           // Event numbers may appear between the words of a line beside the lanes, and are ignored.
           for (const word of words.split(/[ \u00a0]/)) expect(text).toContain(lettersIn(word))
         }

@@ -67,7 +67,7 @@ export function drawMarks(
     const taken = row[at] !== glyphs.lane && row[at] !== glyphs.downLane
     if (!taken) row[at] = glyphs.marks[kind]
     else {
-      const free = [at + 1, at - 1, at + 2, at - 2].find((index) => row[index] === ' ')
+      const free = [at + 1, at - 1, at + 2, at - 2].find((column) => row[column] === ' ')
       row[free ?? at] = glyphs.marks[kind]
     }
   }

@@ -240,8 +240,8 @@ export class FlpDemonstration {
     return { [zero]: of(0), [one]: of(1) }
   }
 
-  #valuesAt(ids: readonly number[]): string[] {
-    return ids.map((index) => this.settings.values[index] as string)
+  #valuesAt(indexes: readonly number[]): string[] {
+    return indexes.map((index) => this.settings.values[index] as string)
   }
 
   #viewAll(schedule: Schedule): Step[] {

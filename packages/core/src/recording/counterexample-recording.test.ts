@@ -15,9 +15,9 @@ test.for(catalogue.filter(({ worlds }) => worlds?.length))(
     const world = protocol.worlds?.[0] as CheckWorld
     const broken = { nodes: [], message: 'far enough' }
     // An invariant that fails after some states gives a path in any world.
-    let presentation = 0
+    let checks = 0
     const invariants = [
-      { property: 'short', broken: () => (++presentation > 3 ? broken : undefined) },
+      { property: 'short', broken: () => (++checks > 3 ? broken : undefined) },
     ]
     const steps = explore({ ...worldOptions(protocol, world), invariants }).violation?.path ?? []
     const found = {

@@ -41,8 +41,8 @@ export class MessageRecorder {
    * Records a message that the network has accepted.
    * @returns its index, or undefined if a node sent it to itself
    */
-  take(taken: SentMessage): number | undefined {
-    const { from, to, message, lostBecause } = taken
+  take(sent: SentMessage): number | undefined {
+    const { from, to, message, lostBecause } = sent
     if (from === to) return undefined
     const kind = this.#type.kinds[this.#type.kindOf(message as never)] as string
     const recorded: RecordedMessage = {
@@ -50,10 +50,10 @@ export class MessageRecorder {
       to,
       kind,
       summary: this.#summaryOf(message),
-      sentMicros: taken.leavesMicros,
-      arrivesMicros: taken.arrivesMicros,
+      sentMicros: sent.leavesMicros,
+      arrivesMicros: sent.arrivesMicros,
       lost: lostBecause === 'not lost' ? undefined : lostBecause,
-      name: formatMessageName(taken.name),
+      name: formatMessageName(sent.name),
     }
     const index = this.recorded.push(recorded) - 1
     if (recorded.lost === undefined) {

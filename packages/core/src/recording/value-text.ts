@@ -7,7 +7,7 @@ import type { Type } from '../model/schema/type.ts'
 const maxElements = 12
 /** A larger value is shown by its size alone. */
 const maxBytes = 1_000
-const maxText = 60
+const maxTextLength = 60
 
 /** The value of a node's field as short text: `3`, `none`, `2 3 4`, `5 entries`. */
 export function valueText(type: Type<unknown>, value: unknown): string {
@@ -59,5 +59,5 @@ function shortened(whole: string): string {
     /[0-9a-f]{64,}/g,
     (hash) => `${(hash.replace(/^0+/, '') || hash).slice(0, 8)}…`,
   )
-  return text.length <= maxText ? text : `${text.slice(0, maxText - 1)}…`
+  return text.length <= maxTextLength ? text : `${text.slice(0, maxTextLength - 1)}…`
 }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { Conditions } from './execution.ts'
 
 test('the condition stack behaves like a list of booleans', () => {
-  const step = fc.constantFrom('enter taken', 'enter skipped', 'turn', 'leave')
+  const step = fc.constantFrom('enter taken', 'enter skipped', 'toggle', 'leave')
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const conditions = new Conditions()
@@ -14,8 +14,8 @@ test('the condition stack behaves like a list of booleans', () => {
           list.push(each === 'enter taken')
         } else if (list.length > 0) {
           const last = list.pop()
-          if (each === 'turn') list.push(!last)
-          if (each === 'turn') conditions.turn()
+          if (each === 'toggle') list.push(!last)
+          if (each === 'toggle') conditions.toggle()
           else conditions.leave()
         }
         expect(conditions.allTaken).toBe(list.every(Boolean))

@@ -144,7 +144,7 @@ export class Conditions {
   }
 
   /** OP_ELSE: the other branch of the innermost. */
-  turn(): void {
+  toggle(): void {
     if (this.allTaken) this.#firstSkipped = this.depth
     else if (this.#firstSkipped === this.depth) this.#firstSkipped = undefined
   }

@@ -10,12 +10,12 @@ import { stackOperations } from './operations/stack-operations.ts'
 import { isShortestPush } from './pushes.ts'
 import { fail } from './script-errors.ts'
 import { isTrue } from './script-number.ts'
-import { maxScript } from './script-pubkey.ts'
+import { maxScriptBytes } from './script-pubkey.ts'
 
 /** The maximum size of a stack item. */
-export const maxItem = 520
+export const maxItemBytes = 520
 /** The maximum number of items on both stacks together. */
-export const maxStack = 1_000
+export const maxStackItems = 1_000
 
 const operations: Operations = {
   [op.VERIFY]: ({ stack }) => {
@@ -40,12 +40,12 @@ const operations: Operations = {
 /** Runs a script to its end (EvalScript in Bitcoin Core). Throws a `ScriptFault` if it fails. */
 export function run(execution: Execution): void {
   const { script, stack, alternativeStack, conditions, version } = execution
-  if (version !== 'tapscript' && script.length > maxScript) fail('SCRIPT_SIZE')
+  if (version !== 'tapscript' && script.length > maxScriptBytes) fail('SCRIPT_SIZE')
   let offset = 0
   for (let index = 0; offset < script.length; index += 1) {
     const instruction = instructionAt(script, offset) ?? fail('BAD_OPCODE')
     step(execution, instruction, index)
-    if (stack.size + alternativeStack.length > maxStack) fail('STACK_SIZE')
+    if (stack.size + alternativeStack.length > maxStackItems) fail('STACK_SIZE')
     offset = instruction.end
   }
   if (conditions.depth > 0) fail('UNBALANCED_CONDITIONAL')
@@ -55,7 +55,7 @@ export function run(execution: Execution): void {
 function step(execution: Execution, { opcode, data, end }: Instruction, index: number): void {
   const { script, stack, conditions, version, flags } = execution
   // These hold for instructions that are skipped too.
-  if (end - data > maxItem) fail('PUSH_SIZE')
+  if (end - data > maxItemBytes) fail('PUSH_SIZE')
   if (opcode > op[16]) execution.countOperations(1)
   if (isDisabled(opcode)) fail('DISABLED_OPCODE')
   if (opcode === op.CODESEPARATOR && version === 'legacy' && flags.has('CONST_SCRIPTCODE')) {
@@ -90,7 +90,7 @@ function branch(execution: Execution, opcode: number): void {
   }
   if (opcode !== op.ELSE && opcode !== op.ENDIF) fail('BAD_OPCODE')
   if (conditions.depth === 0) fail('UNBALANCED_CONDITIONAL')
-  if (opcode === op.ELSE) conditions.turn()
+  if (opcode === op.ELSE) conditions.toggle()
   else conditions.leave()
 }
 
@@ -107,7 +107,7 @@ function takeCondition({ stack, version, flags }: Execution): boolean {
 /** Runs a witness script, which must leave exactly one true item on the stack. */
 export function runInWitness(execution: Execution): void {
   const { stack } = execution
-  if (stack.items.some((item) => item.length > maxItem)) fail('PUSH_SIZE')
+  if (stack.items.some((item) => item.length > maxItemBytes)) fail('PUSH_SIZE')
   run(execution)
   if (stack.size !== 1) fail('CLEANSTACK')
   if (!isTrue(stack.top)) fail('EVAL_FALSE')

@@ -1,13 +1,13 @@
 import { op } from './opcodes.ts'
 import { encodeNumber } from './script-number.ts'
 
-const maxPush = 0xffff
+const maxPushBytes = 0xffff
 
 /** The script that pushes these bytes, with the shortest encoding except for single small numbers. */
 export function pushOf(bytes: Uint8Array): Uint8Array {
   const { length } = bytes
-  if (length > maxPush) {
-    throw new RangeError(`a push of ${length} bytes: at most ${maxPush} fit`)
+  if (length > maxPushBytes) {
+    throw new RangeError(`a push of ${length} bytes: at most ${maxPushBytes} fit`)
   }
   const prefix =
     length < op.PUSHDATA1

@@ -7,7 +7,7 @@ import { fail } from './script-errors.ts'
 
 const signBit = 0x80
 /** The size limit of arithmetic operands. Lock times may have five bytes, so that they work after 2038. */
-const defaultBytes = 4
+const maxOperandBytes = 4
 
 /** Encodes a number as a stack item. */
 export function encodeNumber(value: number): Uint8Array {
@@ -23,7 +23,7 @@ export function encodeNumber(value: number): Uint8Array {
  * Decodes a number, or fails the script.
  * @param minimal whether to require the shortest encoding
  */
-export function decodeNumber(bytes: Uint8Array, minimal: boolean, maxBytes = defaultBytes): number {
+export function decodeNumber(bytes: Uint8Array, minimal: boolean, maxBytes = maxOperandBytes): number {
   if (bytes.length > maxBytes) fail('UNKNOWN_ERROR')
   if (minimal && !isShortest(bytes)) fail('UNKNOWN_ERROR')
   let value = 0

@@ -6,12 +6,12 @@ import { joined } from './serialization.ts'
 /** The scriptPubKey forms that the consensus rules recognise. */
 
 /** A script longer than this fails whenever it is run. */
-export const maxScript = 10_000
+export const maxScriptBytes = 10_000
 const hashBytes = 20
 
 /** Whether an output is provably unspendable, and so is kept out of the UTXO set. */
 export function isUnspendable(scriptPubKey: Uint8Array): boolean {
-  return scriptPubKey[0] === op.RETURN || scriptPubKey.length > maxScript
+  return scriptPubKey[0] === op.RETURN || scriptPubKey.length > maxScriptBytes
 }
 
 /** P2PK: <key> CHECKSIG. The earliest blocks use this form. */

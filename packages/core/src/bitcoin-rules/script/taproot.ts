@@ -3,7 +3,7 @@ import { countedSize, countSize } from '../wire-writer.ts'
 import { Execution, ScriptStack, type SpendingInput } from './execution.ts'
 import { taggedHash } from './hashes.ts'
 import { instructionAt } from './instructions.ts'
-import { maxStack, runInWitness } from './interpreter.ts'
+import { maxStackItems, runInWitness } from './interpreter.ts'
 import { isSuccess } from './opcodes.ts'
 import { fail } from './script-errors.ts'
 import { counted } from './serialization.ts'
@@ -62,7 +62,7 @@ function runTapscript(
     if (input.flags.has('DISCOURAGE_OP_SUCCESS')) fail('DISCOURAGE_OP_SUCCESS')
     return
   }
-  if (items.length > maxStack) fail('STACK_SIZE')
+  if (items.length > maxStackItems) fail('STACK_SIZE')
   runInWitness(new Execution(input, 'tapscript', script, new ScriptStack(items), tapscript))
 }
 

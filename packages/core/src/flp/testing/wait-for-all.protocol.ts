@@ -39,9 +39,9 @@ class WaitForAll extends machine({
     const { nodes } = this.host
     if (this.proposals.size < nodes.length) return
     const first = this.proposals.get(0) as Uint8Array
-    const alike = [...this.proposals.values()].filter((other) => equalBytes(first, other)).length
+    const matching = [...this.proposals.values()].filter((other) => equalBytes(first, other)).length
     const other = [...this.proposals.values()].find((one) => !equalBytes(first, one)) ?? first
-    this.host.output({ kind: 'decided', value: 2 * alike > nodes.length ? first : other })
+    this.host.output({ kind: 'decided', value: 2 * matching > nodes.length ? first : other })
   }
 }
 

@@ -251,9 +251,9 @@ export class OralGenerals extends Generals {
 
   /** Step (3): what this lieutenant takes the last general of the path to have said. */
   obtained(path: RelayPath): Order {
-    const said = this.heardAlong(path)
-    if (path.length === this.lastRound) return said
-    const values = [said]
+    const direct = this.heardAlong(path)
+    if (path.length === this.lastRound) return direct
+    const values = [direct]
     for (const other of nextRelays(path, this.host.self, this.host.nodes.length)) {
       values.push(this.obtained([...path, other]))
     }

@@ -105,9 +105,9 @@ describe('a lieutenant', () => {
       message.kind === 'oral' && from === 3
         ? { ...message, path: [0, 1], order: 'retreat' }
         : message
-    const told = new Lockstep(OralGenerals, { nodes: 4, m: 1, traitors: [3], lie }).run('attack')
-    expect(told.generals[2]?.heardAlong([0, 1])).toBe('attack')
-    expect(told.obeyed).toEqual(['attack', 'attack'])
+    const run = new Lockstep(OralGenerals, { nodes: 4, m: 1, traitors: [3], lie }).run('attack')
+    expect(run.generals[2]?.heardAlong([0, 1])).toBe('attack')
+    expect(run.obeyed).toEqual(['attack', 'attack'])
   })
 
   test('treats a late message as not sent', () => {

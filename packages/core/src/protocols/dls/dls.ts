@@ -310,9 +310,9 @@ export class Dls extends machine({
   }
 
   signedList(values: readonly Value[], everything: boolean): AcceptableList {
-    const said = { phase: this.phase, values, everything }
-    const signature = this.host.sign(listText(said))
-    return AcceptableList({ node: this.host.self, ...said, signature })
+    const content = { phase: this.phase, values, everything }
+    const signature = this.host.sign(listText(content))
+    return AcceptableList({ node: this.host.self, ...content, signature })
   }
 
   /** A value is acceptable to a processor that has no lock on any value except possibly that one. */
@@ -547,10 +547,10 @@ export class Dls extends machine({
 
   private recordAnnouncement(announcement: Announcement): void {
     this.announcements.set(announcement.node, announcement)
-    const alike = [...this.announcements.values()]
+    const matching = [...this.announcements.values()]
       .filter(({ value }) => equalBytes(value, announcement.value))
       .sort((left, right) => left.node - right.node)
-    if (this.isProof(alike)) this.halt(alike)
+    if (this.isProof(matching)) this.halt(matching)
   }
 
   /** t + 1 matching announcements, of which at least one is from a correct processor. */

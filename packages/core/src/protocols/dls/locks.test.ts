@@ -4,7 +4,7 @@ import { coordinatorOf } from './phase.ts'
 import { ScriptedRounds, textOf, valueNamed } from './testing/scripted-rounds.ts'
 
 interface Forged {
-  readonly sayers?: readonly number[]
+  readonly supporters?: readonly number[]
   readonly signer?: number
   readonly listed?: string
   readonly listedPhase?: number
@@ -14,14 +14,14 @@ interface Forged {
 /** Builds a lock as the coordinator of the phase would, except for the test's overrides. */
 function lockOn(rounds: ScriptedRounds, text: string, phase: number, forged: Forged = {}): Lock {
   const value = valueNamed(text)
-  const proof = (forged.sayers ?? [0, 1, 2]).map((node) => {
-    const said = {
+  const proof = (forged.supporters ?? [0, 1, 2]).map((node) => {
+    const content = {
       phase: forged.listedPhase ?? phase,
       values: [valueNamed(forged.listed ?? text)],
       everything: false,
     }
-    const signature = rounds.processor(forged.listSigner ?? node).host.sign(listText(said))
-    return AcceptableList({ node, ...said, signature })
+    const signature = rounds.processor(forged.listSigner ?? node).host.sign(listText(content))
+    return AcceptableList({ node, ...content, signature })
   })
   const signer = rounds.processor(forged.signer ?? coordinatorOf(phase, 4))
   return Lock({ value, phase, proof, signature: signer.host.sign(lockText({ value, phase })) })
@@ -44,8 +44,8 @@ describe('a lock', () => {
   })
 
   test.each<[string, Forged]>([
-    ['fewer had it', { sayers: [0, 1] }],
-    ['one of them is counted twice', { sayers: [0, 1, 1] }],
+    ['fewer had it', { supporters: [0, 1] }],
+    ['one of them is counted twice', { supporters: [0, 1, 1] }],
     ['they listed another value', { listed: 'b' }],
     ['they listed it in another phase', { listedPhase: 1 }],
     ['they did not sign their lists', { listSigner: 3 }],
@@ -89,7 +89,7 @@ describe('a lock', () => {
   test('is not released by a lock on the same value, or by an invalid lock', () => {
     const rounds = holding(['a', 2])
     rounds.processor(3).releaseFor(lockOn(rounds, 'a', 3))
-    rounds.processor(3).releaseFor(lockOn(rounds, 'b', 3, { sayers: [0, 1] }))
+    rounds.processor(3).releaseFor(lockOn(rounds, 'b', 3, { supporters: [0, 1] }))
     expect(heldBy(rounds)).toEqual([['a', 2]])
   })
 })

@@ -53,7 +53,7 @@ describe('after a power cut', () => {
     const random = new Random(1)
     let lines = 0
     for (let steps = 0; steps < 240; steps += 1) {
-      for (let rng = 0; rng < 4; rng += 1) {
+      for (let trial = 0; trial < 4; trial += 1) {
         const { before, after } = cutAfter(steps, random)
         const [journal = ''] = after
         expect(after).toEqual(Array(4).fill(journal))

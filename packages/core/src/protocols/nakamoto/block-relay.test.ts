@@ -61,8 +61,8 @@ describe('announcements', () => {
     }
     seen.length = 0
     network.deliverAll()
-    const told = seen.find(({ to, message }) => to === 2 && message.kind === 'headers')
-    expect(told?.message.kind === 'headers' && told.message.headers).toEqual(
+    const announcement = seen.find(({ to, message }) => to === 2 && message.kind === 'headers')
+    expect(announcement?.message.kind === 'headers' && announcement.message.headers).toEqual(
       branch.map(({ header }) => header),
     )
     expect(network.node(2).tip.id).toBe(branch[1]?.id)

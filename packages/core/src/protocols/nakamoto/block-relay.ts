@@ -58,7 +58,7 @@ export const maxTipAgeSpacings = 144
  * the header's timestamp. Knowing a better header would prove nothing, because its miner may never send
  * the block.
  */
-export function isStale(node: Nakamoto, { header }: BlockEntry): boolean {
+export function isTooOldToAnnounce(node: Nakamoto, { header }: BlockEntry): boolean {
   const age = node.nowSeconds() - header.time
   return age > maxTipAgeSpacings * node.chain.targetSpacingSeconds
 }
@@ -297,14 +297,14 @@ export function setPush(node: Nakamoto, to: NodeId, push: boolean): void {
  * such peers, the one that was first least recently is asked to stop.
  */
 function preferPeer(node: Nakamoto, from: NodeId): void {
-  const max = node.parameters.pushingPeers
+  const maxPushing = node.parameters.pushingPeers
   const { pushing } = node
   if (pushing.length > 0 && pushing[pushing.length - 1] === from) return
   const index = pushing.indexOf(from)
   if (index >= 0) pushing.splice(index, 1)
-  else if (max > 0) node.host.sendEagerly(from, { kind: 'sendCompact', push: true })
-  if (max > 0) pushing.push(from)
-  if (pushing.length > max) {
+  else if (maxPushing > 0) node.host.sendEagerly(from, { kind: 'sendCompact', push: true })
+  if (maxPushing > 0) pushing.push(from)
+  if (pushing.length > maxPushing) {
     const dismissed = pushing.shift() as NodeId
     node.host.sendEagerly(dismissed, { kind: 'sendCompact', push: false })
   }

@@ -69,12 +69,12 @@ export function evict(node: Nakamoto, id: Identifier): void {
 
 /** The transaction that a miner would take last. */
 function lowestFeeRateEntry(node: Nakamoto): Identifier {
-  let min: MempoolEntry | undefined
+  let lowest: MempoolEntry | undefined
   for (const pooled of node.pool.values()) {
-    if (min === undefined || hasHigherFeeRate(min, pooled)) min = pooled
+    if (lowest === undefined || hasHigherFeeRate(lowest, pooled)) lowest = pooled
   }
-  if (min === undefined) throw new Error('the mempool is empty')
-  return min.transaction.id
+  if (lowest === undefined) throw new Error('the mempool is empty')
+  return lowest.transaction.id
 }
 
 /** The coin at this outpoint, in the UTXO set or the mempool. */

@@ -20,7 +20,7 @@ import {
   announcementOf,
   compactMessage,
   isOwnBlock,
-  isStale,
+  isTooOldToAnnounce,
   receiveBlock,
   receiveBlockTransactions,
   receiveCompactBlock,
@@ -402,7 +402,7 @@ export class Nakamoto extends BlockStore {
    * wallet that the block contains.
    */
   announce(tip: BlockEntry, fork: BlockEntry): void {
-    if (isStale(this, tip)) return
+    if (isTooOldToAnnounce(this, tip)) return
     const { host, peerBest } = this
     // Only then can a peer have the block and more on top of it.
     const behind = this.bestHeader !== tip.id

@@ -510,7 +510,7 @@ export class Pbft extends PbftLog {
     const { logWindow, checkpointInterval } = this.parameters
     const votes = this.checkpointVotes.filter((vote) => vote.replica === replica)
     if (votes.length <= logWindow / checkpointInterval) return
-    const lowest = votes.reduce((least, vote) => (vote.sequence < least.sequence ? vote : least))
+    const lowest = votes.reduce((min, vote) => (vote.sequence < min.sequence ? vote : min))
     this.checkpointVotes.splice(this.checkpointVotes.indexOf(lowest), 1)
   }
 

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import type { Message } from './raft.messages.ts'
 import { among, type InFlight, ScriptedCluster } from './testing/scripted-cluster.ts'
 
-const isPiece = ({ message }: InFlight): boolean => message.kind === 'installSnapshot'
-const pieceOf = ({ message }: InFlight) => message as Message<'installSnapshot'>
+const isChunk = ({ message }: InFlight): boolean => message.kind === 'installSnapshot'
+const chunkOf = ({ message }: InFlight) => message as Message<'installSnapshot'>
 
 /** Server 2 is partitioned while the others write so much that they compact the entries it lacks. */
 function leftBehind(parameters: { readonly [name: string]: number } = {}): ScriptedCluster {
@@ -54,11 +54,11 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
   test('a follower that needs compacted entries gets a snapshot in chunks, and then the log', () => {
     const cluster = leftBehind()
     cluster.timeout(0, 'heartbeat')
-    let pieces = 0
+    let chunks = 0
     for (let sent = cluster.deliver(); sent !== undefined; sent = cluster.deliver()) {
-      if (isPiece(sent)) pieces += 1
+      if (isChunk(sent)) chunks += 1
     }
-    expect(pieces).toBeGreaterThan(3)
+    expect(chunks).toBeGreaterThan(3)
     expect(cluster.node(2).snapshotIndex).toBe(20)
     cluster.heartbeat(0)
     expect(cluster.journal(2)).toBe(journal)
@@ -76,8 +76,8 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
         turn += 1
         const index = (turn * 7) % cluster.inFlight.length
         const sent = cluster.inFlight[index] as InFlight
-        if (isPiece(sent) && turn % 3 === 0) cluster.hand(sent)
-        if (isPiece(sent) && turn % 4 === 0) cluster.inFlight.splice(index, 1)
+        if (isChunk(sent) && turn % 3 === 0) cluster.hand(sent)
+        if (isChunk(sent) && turn % 4 === 0) cluster.inFlight.splice(index, 1)
         else cluster.deliverAt(index)
       }
     }
@@ -89,7 +89,7 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
     cluster.timeout(0, 'heartbeat')
     cluster.deliver(({ to }) => to === 2)
     cluster.deliver(({ from }) => from === 2)
-    expect(cluster.inFlight.filter(isPiece).map((sent) => pieceOf(sent).offset)).toEqual([
+    expect(cluster.inFlight.filter(isChunk).map((sent) => chunkOf(sent).offset)).toEqual([
       0, 16, 32,
     ])
   })
@@ -98,16 +98,16 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
     const cluster = leftBehind({ maxBytesInFlight: 64 })
     cluster.timeout(0, 'heartbeat')
     const late: InFlight[] = []
-    let pieces = 0
+    let chunks = 0
     for (let sent = cluster.deliver(); sent !== undefined; sent = cluster.deliver()) {
-      if (isPiece(sent)) pieces += 1
+      if (isChunk(sent)) chunks += 1
       if (sent.message.kind !== 'installSnapshotReply') continue
       late.push(sent)
       for (const answer of late) cluster.hand(answer)
     }
     expect(cluster.node(2).snapshotIndex).toBe(20)
     const { length } = cluster.node(2).snapshot?.content ?? []
-    expect(pieces).toBe(Math.ceil((length as number) / 16))
+    expect(chunks).toBe(Math.ceil((length as number) / 16))
   })
 
   test('a follower that restarts during the transfer receives the whole snapshot again', () => {
@@ -162,14 +162,14 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
   test('a snapshot of entries that a follower has already committed changes nothing', () => {
     const cluster = leftBehind()
     cluster.timeout(0, 'heartbeat')
-    cluster.deliverUntil(() => cluster.inFlight.some(isPiece))
-    const pieces = cluster.inFlight.filter(isPiece)
+    cluster.deliverUntil(() => cluster.inFlight.some(isChunk))
+    const chunks = cluster.inFlight.filter(isChunk)
     cluster.deliverAll()
     cluster.write(0, 'more', 1, 21)
     cluster.deliverAll()
     cluster.heartbeat(0)
     const before = cluster.host(2).records.length
-    for (const piece of pieces) cluster.hand(piece)
+    for (const chunk of chunks) cluster.hand(chunk)
     cluster.deliverAll()
     expect(cluster.host(2).records.length).toBe(before)
     expect(cluster.journal(2)).toBe(`${journal} more`)

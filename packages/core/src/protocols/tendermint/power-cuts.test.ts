@@ -121,9 +121,9 @@ class RandomlyScheduledValidators {
 
 const steps = fc.array(step, { minLength: 200, maxLength: 600, size: 'max' })
 
-function faultsAfter(story: readonly Step[], protocol: typeof Tendermint): string[] {
+function faultsAfter(schedule: readonly Step[], protocol: typeof Tendermint): string[] {
   const scheduled = new RandomlyScheduledValidators(protocol)
-  for (const taken of story) scheduled.take(taken)
+  for (const taken of schedule) scheduled.take(taken)
   scheduled.take(['write', 0])
   scheduled.heal()
   return scheduled.faults()
@@ -132,8 +132,8 @@ function faultsAfter(story: readonly Step[], protocol: typeof Tendermint): strin
 /** The first failure in 150 random schedules, if any. */
 function found(protocol: typeof Tendermint): string[] {
   let faults: string[] = []
-  const holds = fc.property(steps, (story) => {
-    faults = faultsAfter(story, protocol)
+  const holds = fc.property(steps, (schedule) => {
+    faults = faultsAfter(schedule, protocol)
     return faults.length === 0
   })
   fc.check(holds, { numRuns: 150, seed: 1, endOnFailure: true })

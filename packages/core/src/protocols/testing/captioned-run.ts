@@ -37,9 +37,9 @@ export class CaptionedRun {
   }
 
   /** Runs until the given time, or to the end of the run. */
-  until(durationMs = Number.POSITIVE_INFINITY): this {
+  until(untilMs = Number.POSITIVE_INFINITY): this {
     const { experiment } = this
-    while (!experiment.isOver && experiment.world.nowMicros < durationMs * 1000) {
+    while (!experiment.isOver && experiment.world.nowMicros < untilMs * 1000) {
       experiment.advance(1)
       this.listen()
     }

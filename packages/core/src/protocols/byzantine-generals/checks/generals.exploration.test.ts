@@ -44,9 +44,9 @@ describe('oral messages, for every traitor behaviour and interleaving', () => {
   testWorlds(byzantineGenerals, oralCounts)
 
   test('three generals cannot tolerate one traitor', () => {
-    const [, , byzantineNode] = oralWorlds
-    if (!byzantineNode) throw new Error('no such world')
-    const three = { ...byzantineNode, nodes: 3, attackers: [{ node: 2, attack: 'says-anything' }] }
+    const [, , world] = oralWorlds
+    if (!world) throw new Error('no such world')
+    const three = { ...world, nodes: 3, attackers: [{ node: 2, attack: 'says-anything' }] }
     const { violation } = explore(worldOptions(byzantineGenerals, three))
     expect(violation).toMatchObject({
       property: 'IC2',

@@ -51,13 +51,13 @@ function message(given: unknown): MessageSummary {
   const content = given as GeneralsMessage
   const path = content.kind === 'oral' ? content.path : signers(content.chain)
   // The last general in the path is the sender.
-  const [teller, ...before] = path.slice(0, -1).reverse()
+  const [source, ...before] = path.slice(0, -1).reverse()
   const { order } = content
-  if (teller === undefined) return { sense: 'carries', period: 0, text: `orders it to ${order}` }
+  if (source === undefined) return { sense: 'carries', period: 0, text: `orders it to ${order}` }
   const others = before.map((general) => `, who had it from ${general}`).join('')
   const text =
     content.kind === 'oral'
-      ? `reports that ${teller} ordered it to ${order}${others}`
+      ? `reports that ${source} ordered it to ${order}${others}`
       : `shows the order to ${order}, signed by ${path.join(', ')}`
   return { sense: 'gives', period: path.length - 1, text }
 }

@@ -38,9 +38,9 @@ export class LocksAreProven implements Checker<Dls> {
 
   recorded(node: NodeId, record: unknown, { event }: Moment): void {
     const { kind, lock } = record as Extract<DlsRecord, { kind: 'lock' }>
-    const lack = kind === 'lock' ? defectIn(lock, this.processors) : undefined
-    if (lack === undefined) return
-    this.violation ??= { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
+    const defect = kind === 'lock' ? defectIn(lock, this.processors) : undefined
+    if (defect === undefined) return
+    this.violation ??= { property, message: `node ${node} ${defect}`, nodes: [node], events: [event] }
   }
 }
 
@@ -50,8 +50,8 @@ export const locksAreProven: Invariant<Dls> = {
   broken(nodes) {
     for (const [id, { locks, host }] of nodes) {
       for (const lock of locks) {
-        const lack = defectIn(lock, host.nodes.length)
-        if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
+        const defect = defectIn(lock, host.nodes.length)
+        if (defect !== undefined) return { nodes: [id], message: `node ${id} ${defect}` }
       }
     }
     return undefined

@@ -54,9 +54,9 @@ export class CertificatesHaveQuorum implements Checker<HotStuff> {
 
   recorded(node: NodeId, record: unknown, { event }: Moment): void {
     if (this.violation !== undefined) return
-    const lack = defectInRecord(record as HotStuffRecord, this.nodes)
-    if (lack === undefined) return
-    this.violation = { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
+    const defect = defectInRecord(record as HotStuffRecord, this.nodes)
+    if (defect === undefined) return
+    this.violation = { property, message: `node ${node} ${defect}`, nodes: [node], events: [event] }
   }
 }
 
@@ -66,13 +66,13 @@ export const certificatesHaveQuorum: Invariant<HotStuff> = {
   broken(nodes) {
     for (const [id, { genericQC, lockedQC, timeoutCertificate, checkpoint, host }] of nodes) {
       const { length } = host.nodes
-      const lack =
+      const defect =
         defectIn(genericQC.view, genericQC.votes, length) ??
         defectIn(lockedQC.view, lockedQC.votes, length) ??
         defectIn(checkpoint.view, checkpoint.votes, length) ??
         (timeoutCertificate &&
           defectIn(timeoutCertificate.view, timeoutCertificate.signatures, length))
-      if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
+      if (defect !== undefined) return { nodes: [id], message: `node ${id} ${defect}` }
     }
     return undefined
   },

@@ -33,12 +33,12 @@ export function hotStuffCaption(nodes: ReadonlyMap<NodeId, HotStuff>, faults: Fa
     }
   }
   const view = greatestOf(withQuorum.map(([, node]) => node.curView))
-  const isGivenUp = withQuorum.some(([, node]) => node.curView === view && node.interrupted)
-  if (isGivenUp) return givenUp(view, withQuorum, enough, faults)
+  const hasTimedOut = withQuorum.some(([, node]) => node.curView === view && node.interrupted)
+  if (hasTimedOut) return timeoutCaption(view, withQuorum, enough, faults)
   return twoBlocks(view, withQuorum, byzantine) ?? steady(withQuorum[0] as Replica, faults)
 }
 
-function givenUp(
+function timeoutCaption(
   view: number,
   withQuorum: readonly Replica[],
   enough: string,

@@ -24,8 +24,8 @@ class IgnoresWhatWasAccepted extends MultiPaxos {
 }
 
 class TakesTheLowestBallot extends MultiPaxos {
-  override isBetter(replyTo: PValue, known: PValue | undefined): boolean {
-    return known === undefined || replyTo.ballot < known.ballot
+  override isBetter(reported: PValue, known: PValue | undefined): boolean {
+    return known === undefined || reported.ballot < known.ballot
   }
 }
 

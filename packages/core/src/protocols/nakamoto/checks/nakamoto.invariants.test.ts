@@ -20,8 +20,8 @@ function watching(network: ScriptedNetwork, attackers: readonly NodeId[] = []) {
     event += 1
     return { event, timeMicros: event * 10_000_000 }
   }
-  const each = (tell: (checker: Checker<Nakamoto>) => void) => {
-    for (const checker of checkers) tell(checker)
+  const each = (call: (checker: Checker<Nakamoto>) => void) => {
+    for (const checker of checkers) call(checker)
   }
   return {
     recorded: (node: NodeId, record: unknown) => {
@@ -120,10 +120,10 @@ describe('validity', () => {
     const { network, watch } = withChain(2, 8)
     replayToCheckers(network, watch)
     watch.recorded(1, { kind: 'block', block: make(network, network.node(0).tip), active: true })
-    const [[property, said] = []] = watch.broken()
+    const [[property, violation] = []] = watch.broken()
     expect(property).toBe('validity')
-    expect(said).toMatch(/^node 1 adopted block …[0-9a-f]{8} of height 9: /)
-    expect(said).toMatch(message)
+    expect(violation).toMatch(/^node 1 adopted block …[0-9a-f]{8} of height 9: /)
+    expect(violation).toMatch(message)
   })
 
   test('descendants of an invalid block are invalid too', () => {
@@ -342,35 +342,35 @@ describe('final payments', () => {
       (transaction) => forgeBranch(network, parent, [{ transactions: [transaction] }])[0] as Block,
     )
     for (const block of blocks) watch.recorded(0, { kind: 'block', block, active: false })
-    const said = () =>
+    const violation = () =>
       watch.broken().find(([property]) => property === 'no double spend among final payments')?.[1]
-    return { network, watch, said, first, second, blocks: blocks as [Block, Block] }
+    return { network, watch, violation, first, second, blocks: blocks as [Block, Block] }
   }
 
   test('two payments that spend the same coin are reported', () => {
-    const { watch, said, first, second, blocks } = paid()
+    const { watch, violation, first, second, blocks } = paid()
     watch.recorded(0, { kind: 'payment', request: '0/1', transaction: first })
     watch.recorded(1, { kind: 'payment', request: '0/2', transaction: second })
     watch.replied(0, 1, { block: blocks[0].id, height: 9 })
-    expect(said()).toBeUndefined()
+    expect(violation()).toBeUndefined()
     watch.replied(1, 2, { block: blocks[1].id, height: 9 })
-    expect(said()).toMatch(/both spend [0-9a-f]{64}:0$/)
+    expect(violation()).toMatch(/both spend [0-9a-f]{64}:0$/)
   })
 
   test('a payment that is not in the block named in its reply is reported', () => {
-    const { watch, said, first, blocks } = paid()
+    const { watch, violation, first, blocks } = paid()
     watch.recorded(0, { kind: 'payment', request: '0/1', transaction: first })
     watch.replied(0, 1, { block: blocks[1].id, height: 9 })
-    expect(said()).toMatch(/which does not contain it$/)
+    expect(violation()).toMatch(/which does not contain it$/)
   })
 
   test('a payment whose block ends up in no chain is reported', () => {
-    const { network, watch, said, first, blocks } = paid()
+    const { network, watch, violation, first, blocks } = paid()
     watch.recorded(0, { kind: 'payment', request: '0/1', transaction: first })
     watch.replied(0, 1, { block: blocks[0].id, height: 9 })
     network.mineChain(1, 6)
     watch.finished()
-    expect(said()).toMatch(/ of height 9, but node 0 has …[0-9a-f]{8} there$/)
+    expect(violation()).toMatch(/ of height 9, but node 0 has …[0-9a-f]{8} there$/)
   })
 })
 
@@ -434,8 +434,8 @@ describe('liveness', () => {
     const watch = watching(network, [1])
     for (const record of network.host(0).records) watch.recorded(0, record)
     watch.finished()
-    const [, said] = watch.broken().find(([property]) => property === 'chain quality') ?? []
-    expect(said).toBe(
+    const [, violation] = watch.broken().find(([property]) => property === 'chain quality') ?? []
+    expect(violation).toBe(
       isBroken ? `of the 100 blocks of the best chain ${own} are the attackers'` : undefined,
     )
   })

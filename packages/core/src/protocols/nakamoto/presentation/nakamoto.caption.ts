@@ -77,13 +77,13 @@ const reorgCaptionBlocks = 6
 
 /** The depth of the node's deepest recent reorganisation. */
 function undoneBlocks(node: Nakamoto, best: BlockEntry): number {
-  let most = 0
+  let maxDepth = 0
   for (const id of node.sideBlocks.keys()) {
     const stale = node.entry(id)
     if (best.height - stale.height >= reorgCaptionBlocks) continue
-    most = Math.max(most, stale.height - forkPoint(best, stale).height)
+    maxDepth = Math.max(maxDepth, stale.height - forkPoint(best, stale).height)
   }
-  return most
+  return maxDepth
 }
 
 /** Describes an attacker's private chain, if there is one. */

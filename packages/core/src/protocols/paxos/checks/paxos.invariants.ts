@@ -147,12 +147,12 @@ const promisesKept: Invariant<Paxos> = {
   broken(nodes) {
     for (const [proposer, { phase, ballot, promises }] of nodes) {
       if (phase !== 'prepare') continue
-      for (const [acceptor, told] of promises) {
+      for (const [acceptor, reported] of promises) {
         const node = nodes.get(acceptor)
         if (node === undefined) continue
         const now = node.accepted?.ballot ?? 0
         const forgot = node.promised < ballot
-        if (!forgot && (now >= ballot || now === (told?.ballot ?? 0))) continue
+        if (!forgot && (now >= ballot || now === (reported?.ballot ?? 0))) continue
         const what = forgot ? 'has forgotten it' : `accepted ballot ${now} after it`
         const message = `node ${acceptor} promised ballot ${ballot} to node ${proposer}, and ${what}`
         return { nodes: [acceptor, proposer], message }

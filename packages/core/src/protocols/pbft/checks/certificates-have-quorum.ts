@@ -40,10 +40,10 @@ class Signers {
   /** Checks the certificates in a replica's current state. */
   defectAt({ log, stable, newView }: Pbft): string | undefined {
     for (const { prepared, committed } of log.values()) {
-      const lack =
+      const defect =
         (prepared && this.ofPrepared(prepared)) ??
         (committed && this.of(committed.commits, 'a committed batch'))
-      if (lack !== undefined) return lack
+      if (defect !== undefined) return defect
     }
     return (stable && this.ofStable(stable)) ?? (newView && this.ofNewView(newView))
   }
@@ -63,9 +63,9 @@ class Signers {
     for (const { view: entered, replica, stable, prepared } of viewChanges) {
       if (entered === view && replica > last) leavers += 1
       last = replica
-      let lack = stable && this.ofStable(stable)
-      for (const certificate of prepared) lack ??= this.ofPrepared(certificate)
-      if (lack !== undefined) return lack
+      let defect = stable && this.ofStable(stable)
+      for (const certificate of prepared) defect ??= this.ofPrepared(certificate)
+      if (defect !== undefined) return defect
     }
     return this.enough(leavers, 'a change to this view')
   }
@@ -107,9 +107,9 @@ export class CertificatesHaveQuorum implements Checker<Pbft> {
 
   recorded(node: NodeId, record: unknown, { event }: Moment): void {
     if (this.violation !== undefined) return
-    const lack = this.signers.defectIn(record as PbftRecord)
-    if (lack === undefined) return
-    this.violation = { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
+    const defect = this.signers.defectIn(record as PbftRecord)
+    if (defect === undefined) return
+    this.violation = { property, message: `node ${node} ${defect}`, nodes: [node], events: [event] }
   }
 }
 
@@ -118,8 +118,8 @@ export const certificatesHaveQuorum: Invariant<Pbft> = {
   property,
   broken(replicas) {
     for (const [id, replica] of replicas) {
-      const lack = new Signers(replica.host.nodes.length).defectAt(replica)
-      if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
+      const defect = new Signers(replica.host.nodes.length).defectAt(replica)
+      if (defect !== undefined) return { nodes: [id], message: `node ${id} ${defect}` }
     }
     return undefined
   },

@@ -147,9 +147,9 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
 
   /** Fires the status timer of `id` until it sends its status. */
   fireStatus(id: NodeId): void {
-    const said = () =>
+    const hasSentStatus = () =>
       this.inFlight.some(({ from, message }) => from === id && message.kind === 'status')
-    while (!said()) this.timeout(id, 'status')
+    while (!hasSentStatus()) this.timeout(id, 'status')
   }
 
   /** Returns each replica's reply to a client: the text of the result, or the reason for a rejection. */

@@ -79,13 +79,13 @@ test('the captions report a paused leader, a Byzantine server and a cluster that
     for: '5s',
     faults: ['pause:leader@2s+1s', 'crash:all@4s'],
   })
-  const byzantineNode =
+  const warning =
     ' Server 3 does not follow the protocol, and Raft has no defence against that.'
   expect(run.until(2_100).now).toBe(
-    `The leader is paused. Server 0 still leads term 1, as far as it knows. The others will soon time out and elect a new leader.${byzantineNode}`,
+    `The leader is paused. Server 0 still leads term 1, as far as it knows. The others will soon time out and elect a new leader.${warning}`,
   )
   expect(run.until().now).toBe(
-    `Every server is down. What was committed is safe on their disks.${byzantineNode}`,
+    `Every server is down. What was committed is safe on their disks.${warning}`,
   )
 })
 

@@ -54,9 +54,9 @@ export class CertificatesHaveQuorum implements Checker<Tendermint> {
 
   recorded(node: NodeId, record: unknown, { event }: Moment): void {
     const certificate = this.violation ? undefined : certificateIn(record as TendermintRecord)
-    const lack = certificate && defectIn(certificate, this.validators, this.heaviestWeight)
-    if (lack === undefined) return
-    this.violation = { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
+    const defect = certificate && defectIn(certificate, this.validators, this.heaviestWeight)
+    if (defect === undefined) return
+    this.violation = { property, message: `node ${node} ${defect}`, nodes: [node], events: [event] }
   }
 }
 
@@ -66,11 +66,11 @@ export const certificatesHaveQuorum: Invariant<Tendermint> = {
   broken(nodes) {
     for (const [id, { validPolka, commits, host, parameters }] of nodes) {
       const { heaviestWeight } = parameters
-      let lack = validPolka && defectIn(validPolka, host.nodes.length, heaviestWeight)
+      let defect = validPolka && defectIn(validPolka, host.nodes.length, heaviestWeight)
       for (const { certificate } of commits) {
-        lack ??= defectIn(certificate, host.nodes.length, heaviestWeight)
+        defect ??= defectIn(certificate, host.nodes.length, heaviestWeight)
       }
-      if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
+      if (defect !== undefined) return { nodes: [id], message: `node ${id} ${defect}` }
     }
     return undefined
   },

@@ -27,7 +27,7 @@ export class Validity implements Checker<Tendermint> {
   readonly kind = 'safety'
   violation: Violation | undefined
   /** By request id: the content first submitted or committed. */
-  private readonly said = new Map<number, Map<number, FirstSeen>>()
+  private readonly firstSeen = new Map<number, Map<number, FirstSeen>>()
 
   proposed(node: NodeId, command: unknown, request: RequestId, moment: Moment): void {
     this.compare(request, (command as TendermintCommand).body, node, moment)
@@ -40,10 +40,10 @@ export class Validity implements Checker<Tendermint> {
 
   private compare(request: RequestId, body: Uint8Array, node: NodeId, moment: Moment): void {
     const { client, sequence } = request
-    let requests = this.said.get(client)
+    let requests = this.firstSeen.get(client)
     if (requests === undefined) {
       requests = new Map()
-      this.said.set(client, requests)
+      this.firstSeen.set(client, requests)
     }
     const first = requests.get(sequence)
     if (first === undefined) {

@@ -106,9 +106,9 @@ export class ScriptedValidators extends ScriptedNodes<
       .filter((vote) => vote.type === type)
       .map((vote) => {
         const block = known.find((some) => vote.id && String(some.id) === String(vote.id))
-        const said =
+        const label =
           block === undefined ? (vote.id && 'unknown') || 'nil' : linesOf(block.proposal.value)
-        return `${vote.round} ${said}`
+        return `${vote.round} ${label}`
       })
   }
 

@@ -85,8 +85,8 @@ function faultOfTransaction(transaction: Transaction, height: number, time: numb
   const { inputs, outputs, lockTime } = transaction
   if (inputs.length === 0) return 'has no inputs'
   if (outputs.length === 0) return 'has no outputs'
-  const indexes = inputs.map(({ previousId, previousIndex }) => `${previousId}:${previousIndex}`)
-  if (new Set(indexes).size < indexes.length) return 'spends a coin twice'
+  const outpoints = inputs.map(({ previousId, previousIndex }) => `${previousId}:${previousIndex}`)
+  if (new Set(outpoints).size < outpoints.length) return 'spends a coin twice'
   if (!createsMoney(transaction)) {
     if (inputs.some(({ previousId }) => previousId === nullIdentifier)) return 'spends nothing'
     if (inputs.some(({ witness }) => witness.length > 0)) return 'has a witness'

@@ -57,9 +57,9 @@ export function medianTimeOf(last: LinkedHeader): number {
   return times[Math.floor(times.length / 2)] as number
 }
 
-export function ancestorOf<Placed extends LinkedHeader>(block: Placed, height: number): Placed {
+export function ancestorOf<Header extends LinkedHeader>(block: Header, height: number): Header {
   let at = block
-  while (at.height > height) at = at.parent as Placed
+  while (at.height > height) at = at.parent as Header
   return at
 }
 
