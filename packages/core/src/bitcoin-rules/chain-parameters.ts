@@ -26,9 +26,9 @@ export interface ChainParameters {
   /** The number of blocks between difficulty adjustments. */
   readonly retargetInterval: number
   readonly targetSpacingSeconds: number
-  /** Whether it is adjusted at all. */
+  /** Whether the difficulty is adjusted at all. */
   readonly retargets: boolean
-  /** BIP94: a retarget starts from the period's first block, which did not profit from a long gap. */
+  /** BIP94: a retarget starts from the period's first block, which is never a minimum-difficulty block. */
   readonly retargetsFromFirst: boolean
   /** After a gap longer than this the easiest target is allowed (test networks). */
   readonly minimumDifficultyGapSeconds: number | undefined
@@ -47,7 +47,7 @@ export interface ChainParameters {
   /** How many blocks after its creation a coinbase can be spent. */
   readonly coinbaseMaturity: number
   readonly activation: ActivationHeights
-  /** The blocks that broke BIP30 before it was a rule. */
+  /** The blocks that violated BIP30 before it was a rule. */
   readonly overwriteExceptions: readonly Identifier[]
   /**
    * The script verifier. On a chain without one, coins belong to nodes, as in the simulator

@@ -8,7 +8,9 @@
  * - `until later`: the block is only too far ahead of the local clock. Try again.
  */
 export interface ConsensusRule {
+  /** The rule in one sentence. */
   readonly states: string
+  /** Where the rule is specified. */
   readonly source: string
   readonly core: string
   readonly remembered: 'for ever' | 'never' | 'until later'

@@ -29,7 +29,7 @@ export function decodeCompact(bits: number): CompactNumber {
   const value = exponent <= 3 ? BigInt(mantissa) : BigInt(mantissa) << BigInt(8 * (exponent - 3))
   return {
     value: BigInt.asUintN(256, value),
-    // The sign counts only if there is something to be negative.
+    // The sign bit counts only if the mantissa is not zero.
     negative: mantissa !== 0 && (bits & signBit) !== 0,
     overflow:
       mantissa !== 0 &&
@@ -44,7 +44,7 @@ export function encodeCompact(value: bigint): number {
   let mantissa = Number(
     exponent <= 3 ? value << BigInt(8 * (3 - exponent)) : value >> BigInt(8 * (exponent - 3)),
   )
-  // A mantissa that reaches the sign's bit moves a byte lower.
+  // A mantissa that would set the sign bit is shifted down by one byte.
   if ((mantissa & signBit) !== 0) {
     mantissa >>>= 8
     exponent += 1

@@ -207,7 +207,7 @@ describe('a chain of headers', () => {
 
   test('must consist of whole headers', () => {
     expect(() => verify(bytes.subarray(1))).toThrow(
-      '2479 bytes are no whole number of headers of 80',
+      '2479 bytes are not a whole number of headers of 80',
     )
   })
 })

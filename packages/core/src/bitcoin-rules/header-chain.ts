@@ -42,7 +42,7 @@ export interface HeaderChainVerdict {
  * Verifies consecutive headers, 80 bytes each without anything between: their links, work, difficulty
  * and times.
  * @param nowSeconds the observer's clock; infinity to accept any future
- * @throws RangeError if the bytes are no whole number of headers
+ * @throws RangeError if the bytes are not a whole number of headers
  */
 export function verifyHeaderChain(
   headers: Uint8Array,
@@ -83,7 +83,7 @@ export class HeaderChainCheck {
   ) {
     if (headers.length % headerBytes !== 0) {
       throw new RangeError(
-        `${headers.length} bytes are no whole number of headers of ${headerBytes}`,
+        `${headers.length} bytes are not a whole number of headers of ${headerBytes}`,
       )
     }
     this.count = headers.length / headerBytes

@@ -13,7 +13,7 @@ export interface HeaderHistory {
   bitsAt(height: number): number
   /**
    * On a test network: the target of the latest header up to this height that is not a
-   * minimum-difficulty block. If a history omits this method, it is searched.
+   * minimum-difficulty block. Without this method, the caller searches the history.
    */
   regularBitsAt?(height: number): number
 }

@@ -74,7 +74,7 @@ export interface AcceptedTransaction {
   readonly weight: number
 }
 
-/** The undo of a block that spends nothing: most blocks of a simulation share it. */
+/** The undo data of a block that spends nothing, which most blocks of a simulation share. */
 const nothingSpent: BlockUndo = { spent: [], overwritten: [] }
 
 /** The partial result while a block is being connected. */
@@ -150,7 +150,7 @@ export function checkTransaction(
 
 /**
  * Applies a transaction without a block, where something other than blocks puts transactions in
- * order. If a rule is broken, the coins are as they were.
+ * order. If it violates a rule, the UTXO set is unchanged.
  */
 export function applyTransaction(
   coins: Coins,

@@ -12,7 +12,7 @@ export interface MerkleRoot {
   readonly mutated: boolean
 }
 
-/** The root over these leaves, in order. No leaves have the null root. */
+/** The root over these leaves, in order. An empty list has the null root. */
 export function merkleRoot(leaves: readonly Identifier[]): MerkleRoot {
   if (leaves.length === 0) return { root: nullIdentifier, mutated: false }
   if (leaves.length === 1) return { root: leaves[0] as Identifier, mutated: false }
@@ -25,7 +25,7 @@ export function merkleRoot(leaves: readonly Identifier[]): MerkleRoot {
   return { root: identifierAt(level, 0), mutated }
 }
 
-/** The siblings on the way from the leaf at `index` up to the root, lowest first: a proof of membership. */
+/** The merkle proof of the leaf at `index`: the siblings on its path to the root, lowest first. */
 export function merkleBranch(leaves: readonly Identifier[], index: number): readonly Identifier[] {
   if (!Number.isInteger(index) || index < 0 || index >= leaves.length) {
     throw new RangeError(`no leaf ${index} among ${leaves.length}`)

@@ -64,11 +64,11 @@ describe('a signature', () => {
   })
 
   test.each([
-    ['there is none', new Uint8Array(0)],
-    ['more follows it', Uint8Array.of(...good, 0)],
-    ['it is pushed in a longer way', Uint8Array.of(0x4c, ...good)],
-    ['it is cut off', good.subarray(0, good.length - 1)],
-    ['it is another', good.with(5, (good[5] as number) ^ 1)],
+    ['the scriptSig is empty', new Uint8Array(0)],
+    ['the signature is followed by more bytes', Uint8Array.of(...good, 0)],
+    ['the push is not minimal', Uint8Array.of(0x4c, ...good)],
+    ['the signature is truncated', good.subarray(0, good.length - 1)],
+    ['the signature is wrong', good.with(5, (good[5] as number) ^ 1)],
   ])('does not unlock a coin if %s', (_, script) => {
     expect(isSignedByOwner(transaction(script), 0, payTo(1, 5), verify)).toBe(false)
   })

@@ -33,7 +33,7 @@ export function lockTo(owner: Uint8Array): Uint8Array {
   return Uint8Array.of(...pushOf(owner), op.CHECKSIG)
 }
 
-/** The owner that a script locks to; `undefined` if it is not of that form, and so no one's here. */
+/** The owner that a script locks to; `undefined` if the script has another form. */
 export function ownerOf(scriptPubKey: Uint8Array): Uint8Array | undefined {
   const last = scriptPubKey.length - 1
   if (last < 1 || scriptPubKey[last] !== op.CHECKSIG) return undefined

@@ -5,7 +5,7 @@ import { type RuleViolation, violation } from './rule-violation.ts'
 
 /**
  * The difficulty that a block must have: exactly what the times of the blocks before it require
- * (Bitcoin, section 4; GetNextWorkRequired of Bitcoin Core; BIP94 for testnet4).
+ * (Bitcoin, section 4; GetNextWorkRequired in Bitcoin Core; BIP94 for testnet4).
  */
 
 /** The largest factor by which one adjustment changes the difficulty, in either direction. */
@@ -72,7 +72,7 @@ export function retarget(
   return encodeCompact(target > parameters.limit ? parameters.limit : target)
 }
 
-/** The difficulty of the latest block of the period that did not make use of the exception for a long gap. */
+/** The difficulty of the period's latest block that is not a minimum-difficulty block. */
 export function regularBits(
   history: HeaderHistory,
   height: number,

@@ -10,7 +10,7 @@ export interface RuleViolation {
   readonly core: string
   /** Nothing that happens later can make this block valid: its id may be remembered as invalid. */
   readonly permanent: boolean
-  /** The body does not belong to the header: the same id may yet come with a good body. */
+  /** The body does not match the header, so the same hash may still arrive with a valid body. */
   readonly mutated: boolean
 }
 

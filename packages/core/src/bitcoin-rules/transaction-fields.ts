@@ -26,7 +26,7 @@ export interface TransactionFields {
   readonly version: number
   readonly inputs: readonly TransactionInput[]
   readonly outputs: readonly TransactionOutput[]
-  /** The first height, or from 500,000,000 the first second, at which the transaction may be in a block. */
+  /** The transaction may be in a block only after this height or, from 500,000,000 on, this Unix time. */
   readonly lockTime: number
 }
 

@@ -1,7 +1,7 @@
 import { type RuleViolation, violation } from './rule-violation.ts'
 import { isNullInput, maxMoney, strippedSize, type Transaction } from './transaction.ts'
 
-/** A quarter of what a block may weigh, since bytes that are no witness weigh four. */
+/** A quarter of the block weight limit, because each non-witness byte weighs four units. */
 const maxStrippedSize = 1_000_000
 const minCoinbaseScriptBytes = 2
 const maxCoinbaseScriptBytes = 100

@@ -99,7 +99,7 @@ describe('the codec', () => {
     ['01000000' + '00' + '02', 'a transaction with the unknown flag 2'],
     [
       '01000000' + '00' + '01' + '00' + '00' + '00000000',
-      'a transaction with the flag of witnesses and none',
+      'a transaction with the witness flag but no witnesses',
     ],
     ['01000000' + 'fd0100', 'a count of 1 with padding'],
     ['01000000' + 'fe00000100', 'a count of 65536 in the 0 bytes that are left'],

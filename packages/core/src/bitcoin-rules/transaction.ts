@@ -14,7 +14,7 @@ import type {
 import { WireReader } from './wire-reader.ts'
 import { countedSize, countSize, WireWriter } from './wire-writer.ts'
 
-/** Amounts of money are whole satoshis; all that will ever exist fit well in a safe integer. */
+/** Amounts are whole satoshis. The total supply fits in a safe integer. */
 export const satoshisPerCoin = 100_000_000
 /** The largest valid amount, in satoshis. */
 export const maxMoney = 21_000_000 * satoshisPerCoin
@@ -226,7 +226,7 @@ export function decodeUnsignedTransaction(bytes: Uint8Array): Transaction {
   return transaction
 }
 
-/** No transaction takes fewer bytes: what bounds the number of transactions in a block. */
+/** No transaction is smaller, which bounds the number of transactions in a block. */
 export const minTransactionBytes = 10
 const minInputBytes = 41
 const minOutputBytes = 9
@@ -282,7 +282,7 @@ function readWitnesses(reader: WireReader, inputs: TransactionInput[]): Transact
     for (let i = 0; i < count; i += 1) witness.push(reader.counted())
     return { ...input, witness }
   })
-  if (items === 0) throw new DecodeError('a transaction with the flag of witnesses and none')
+  if (items === 0) throw new DecodeError('a transaction with the witness flag but no witnesses')
   return witnessed
 }
 

@@ -16,7 +16,7 @@ import { blockType, transactionType } from './wire-types.ts'
 export const LedgerCommand = union({
   /** One payment, outside any block. Its fee is burnt. */
   transaction: { transaction: transactionType },
-  /** A whole block, whose coinbase creates new money and takes the fees. */
+  /** A whole block, whose coinbase claims the subsidy and the fees. */
   block: { block: blockType },
 })
 export type LedgerCommand = Infer<typeof LedgerCommand>

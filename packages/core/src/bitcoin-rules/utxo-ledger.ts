@@ -125,7 +125,7 @@ export class UtxoLedger implements StateMachine {
   }
 
   private execute(command: LedgerCommand | Malformed): LedgerResult {
-    // Each call of `undo` takes back one command. So every command leaves an entry, even if it changed nothing.
+    // Each call of `undo` reverts one command. So every command leaves an entry, even if it changed nothing.
     this.undoable.push({ kind: 'nothing' })
     switch (command.kind) {
       case 'transaction':

@@ -2,7 +2,7 @@ import { DecodeError } from '../model/schema/decode-error.ts'
 import { digestBytes } from '../model/sha256.ts'
 import { type Identifier, identifierAt } from './identifier.ts'
 
-/** No length or count on the P2P protocol may be larger (MAX_SIZE in Bitcoin Core). */
+/** No length or count in the P2P protocol may be larger (MAX_SIZE in Bitcoin Core). */
 const maxCount = 0x0200_0000
 
 /**

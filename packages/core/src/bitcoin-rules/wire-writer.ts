@@ -35,7 +35,7 @@ export class WireWriter {
   }
 
   int64(value: number): void {
-    if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is no safe integer`)
+    if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is not a safe integer`)
     this.int32((value % 0x1_0000_0000) | 0)
     this.int32(Math.floor(value / 0x1_0000_0000))
   }

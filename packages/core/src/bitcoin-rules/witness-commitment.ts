@@ -50,7 +50,7 @@ export function commitmentScript(commitment: Uint8Array): Uint8Array {
   return Uint8Array.of(...mark, ...commitment)
 }
 
-/** The script of the coinbase's last output that commits. */
+/** The scriptPubKey of the coinbase's last output with a witness commitment. */
 function commitmentOf(block: Block): Uint8Array | undefined {
   const outputs = block.transactions[0]?.outputs ?? []
   return outputs.findLast(({ lockingScript }) => isCommitment(lockingScript))?.lockingScript

@@ -66,7 +66,7 @@ export interface Note {
 /** The outcome of a message within the diagram. */
 export type Fate = 'delivered' | 'lost' | 'in flight'
 
-/** A message, from lane to lane. */
+/** A message between two lanes. */
 export interface Arrow {
   /** The kind of message. */
   readonly label: string
@@ -88,7 +88,7 @@ export interface Arrow {
 /** One line of the text that describes a moment. */
 export interface MomentLine {
   readonly kind: MarkKind | Note['kind'] | 'receipt' | 'loss' | 'sending'
-  /** The name of the lane that did it; empty if none did. */
+  /** The name of the lane that acted, or empty. */
   readonly who: string
   readonly what: string
   /** More about it, such as the fields of a message. */

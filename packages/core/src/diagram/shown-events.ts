@@ -8,7 +8,7 @@ export type ShownEvents =
   /** These events and their causal past. */
   | { readonly kind: 'past'; readonly of: readonly number[] }
 
-/** The events that are drawn, in ascending order, and a sentence on those that are left out. */
+/** The events that are drawn, in ascending order, and a sentence about those that are omitted. */
 export interface Selection {
   readonly events: readonly number[]
   readonly omitted: string | undefined

@@ -7,7 +7,7 @@ import type { Output } from '../model/output.ts'
  */
 export class WatchedRun {
   readonly experiment: Experiment
-  /** By event: a message, a command, a reply, or a fault in words. */
+  /** By event: a message, a command, a reply, or the description of a fault. */
   readonly contents: ReadonlyMap<number, unknown>
   readonly outputs: ReadonlyMap<number, readonly Output[]>
 

@@ -40,7 +40,7 @@ export class Adversary {
   witnesses: Witnesses
   stages = 0
   received = 0
-  /** The longest that any message had waited when it was received, and any timer when it fired. */
+  /** The longest wait of any message before its delivery, and of any timer before it fired. */
   longestWaitSteps = 0
   longestTimerSteps = 0
   /** The schedule so far. */

@@ -175,7 +175,7 @@ export class LookAhead {
     return oldest
   }
 
-  /** Any message or timer, messages more often. */
+  /** Picks a random message or timer, with a bias towards messages. */
   #anyNext(ahead: Configuration): ScheduleEvent | undefined {
     const { messages } = ahead
     if (messages.length > 0 && this.#random.bernoulli(0.9)) {

@@ -9,7 +9,7 @@ import type { Step } from '../model-checker/world/step.ts'
 export type Valency = 'bivalent' | 'univalent' | 'unknown'
 
 /**
- * For each value, after how many steps some process can have decided it; null if no way was found.
+ * For each value, after how many steps some process can have decided it; null if no schedule was found.
  */
 export type StepsToDecide = { readonly [value: string]: number | null }
 

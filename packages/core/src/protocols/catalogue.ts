@@ -9,8 +9,7 @@ export const catalogue: readonly DefinedProtocol[] = everyProtocol
 
 /**
  * Finds a built-in protocol, or one that this program has defined, by name.
- * @throws RangeError if the name is
- * unknown, or if both have it
+ * @throws RangeError if both a built-in and a user protocol have this name
  */
 export function protocolNamed(name: string): DefinedProtocol | undefined {
   const own = userProtocolNamed(name)
@@ -30,8 +29,7 @@ export interface Variant {
 
 /**
  * Resolves a name such as `raft` or `raft+vote-not-persisted`.
- * @throws RangeError for an unknown name, with a
- * message that lists the known ones
+ * @throws RangeError for an unknown name, with a message that lists the known ones
  */
 export function variantNamed(name: string): Variant {
   const { protocolName, mutantName } = partsOf(name)

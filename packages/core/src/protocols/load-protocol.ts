@@ -46,10 +46,8 @@ export const protocolNames: readonly string[] = Object.keys(loaders)
 
 /**
  * Loads one protocol without the others, so that a web page need not download them all.
- * @param name `raft`,
- * or with a planted bug, `raft+vote-not-persisted`
- * @throws RangeError for an unknown name, with a message
- * that lists the known ones
+ * @param name `raft`, or with a planted bug, `raft+vote-not-persisted`
+ * @throws RangeError for an unknown name, with a message that lists the known ones
  */
 export function loadProtocol(name: string): Promise<DefinedProtocol> {
   const { protocolName } = partsOf(name)

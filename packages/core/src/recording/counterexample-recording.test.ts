@@ -16,9 +16,7 @@ test.for(catalogue.filter(({ worlds }) => worlds?.length))(
     const broken = { nodes: [], message: 'far enough' }
     // An invariant that fails after some states gives a path in any world.
     let checks = 0
-    const invariants = [
-      { property: 'short', broken: () => (++checks > 3 ? broken : undefined) },
-    ]
+    const invariants = [{ property: 'short', broken: () => (++checks > 3 ? broken : undefined) }]
     const steps = explore({ ...worldOptions(protocol, world), invariants }).violation?.path ?? []
     const found = {
       protocol: protocol.name,

@@ -1,8 +1,7 @@
-import type { AnyNode, Micros, NodeId, Presentation } from '../model/index.ts'
+import type { AnyNode, Micros, NodeId, Presentation, RelayedOrderSummary } from '../model/index.ts'
 import { BallotRecorder } from './ballot-recorder.ts'
 import { ChainRecorder, type Miners } from './chain-recorder.ts'
-import type { FamilyRecording } from './family-recording.ts'
-import { RelayedOrderRecorder } from './relayed-order-recorder.ts'
+import type { FamilyRecording, RecordedOrder } from './family-recording.ts'
 import { VoteRecorder } from './vote-recorder.ts'
 
 /** Records the optional parts of a presentation: votes, ballots, relayed orders and the tree of blocks. */
@@ -45,6 +44,28 @@ export class FamilyRecorder {
       relayedOrders: this.#relayedOrders?.map(({ recorded }) => recorded),
       ballots: this.#ballots?.recorded,
       chain: this.#chain?.recorded,
+    }
+  }
+}
+
+/** Records the relayed orders that one node receives. */
+class RelayedOrderRecorder {
+  recorded: RecordedOrder[] = []
+  readonly #known = new Map<string, RelayedOrderSummary>()
+
+  /** Starts a new window with all the orders received so far. */
+  begin(atMicros: Micros): void {
+    this.recorded = [...this.#known.values()].map((summary) => ({ atMicros, ...summary }))
+  }
+
+  observe(summaries: readonly RelayedOrderSummary[], atMicros: Micros): void {
+    for (const summary of summaries) {
+      // With signed messages, different orders can arrive along the same path.
+      const key = `${summary.path.join()} ${summary.path.length === 1 ? summary.said : ''}`
+      const known = this.#known.get(key)
+      if (known?.said === summary.said && known?.taken === summary.taken) continue
+      this.#known.set(key, summary)
+      this.recorded.push({ atMicros, ...summary })
     }
   }
 }

@@ -3,8 +3,7 @@ import type { World } from '../simulator/world.ts'
 
 /**
  * The faults that are currently in effect in a simulated world.
- * @param isCut pass false if no link is cut, because finding the partitions is slow when there are many
- * nodes
+ * @param isCut pass false if no link is cut, because finding the partitions is slow with many nodes
  */
 export function faultStateOf(world: World, isCut = true): FaultState {
   const { hosts, options, nowMicros } = world

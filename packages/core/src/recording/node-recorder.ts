@@ -35,7 +35,7 @@ export class NodeRecorder {
     return this.nodeStates.at(-1)?.summary
   }
 
-  /** The position of its disk, including writes in progress. */
+  /** Its WAL position, including writes in progress. */
   get written(): number {
     return this.#host.disk.position
   }

@@ -57,7 +57,7 @@ function answer({ outcome }: Reply, client: string): string {
   try {
     return `replies to ${client}: ${answerText(decodeResult(outcome.result))}`
   } catch {
-    return `answers ${client}`
+    return `replies to ${client}`
   }
 }
 

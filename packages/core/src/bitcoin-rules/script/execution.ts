@@ -120,7 +120,7 @@ export class ScriptStack {
     return this.items.pop() ?? fail('INVALID_STACK_OPERATION')
   }
 
-  /** The item on top, which stays. */
+  /** The top item, without popping it. */
   get top(): Uint8Array {
     return this.items.at(-1) ?? fail('INVALID_STACK_OPERATION')
   }
@@ -143,7 +143,7 @@ export class Conditions {
     if (!taken && this.allTaken) this.#firstSkipped = this.depth
   }
 
-  /** OP_ELSE: the other branch of the innermost. */
+  /** OP_ELSE: switches to the other branch of the innermost OP_IF. */
   toggle(): void {
     if (this.allTaken) this.#firstSkipped = this.depth
     else if (this.#firstSkipped === this.depth) this.#firstSkipped = undefined

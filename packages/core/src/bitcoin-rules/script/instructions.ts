@@ -8,7 +8,7 @@ export interface Instruction {
   readonly end: number
 }
 
-/** The instruction at `offset`; `undefined` if the script is cut off within it. */
+/** The instruction at `offset`; `undefined` if it is truncated. */
 export function instructionAt(script: Uint8Array, offset: number): Instruction | undefined {
   const opcode = script[offset] as number
   const widthOfLength =
@@ -21,7 +21,7 @@ export function instructionAt(script: Uint8Array, offset: number): Instruction |
   return end > script.length ? undefined : { opcode, data, end }
 }
 
-/** The instructions of a script from the first on, up to one that is cut off. */
+/** The instructions of a script from the first on, up to a truncated one. */
 export function* instructionsOf(script: Uint8Array): Generator<Instruction> {
   for (let offset = 0; offset < script.length; ) {
     const instruction = instructionAt(script, offset)
@@ -42,7 +42,7 @@ export function isPushOnly(script: Uint8Array): boolean {
 }
 
 /**
- * The script without these bytes, wherever an instruction begins with them (FindAndDelete of Bitcoin
+ * The script without these bytes, wherever an instruction begins with them (FindAndDelete in Bitcoin
  * Core); the same object if it has none.
  */
 export function withoutInstruction(script: Uint8Array, removed: Uint8Array): Uint8Array {

@@ -54,7 +54,7 @@ export function run(execution: Execution): void {
 /** @param index how many instructions come before this one */
 function step(execution: Execution, { opcode, data, end }: Instruction, index: number): void {
   const { script, stack, conditions, version, flags } = execution
-  // These hold for instructions that are skipped too.
+  // These limits also apply to skipped instructions.
   if (end - data > maxItemBytes) fail('PUSH_SIZE')
   if (opcode > op[16]) execution.countOperations(1)
   if (isDisabled(opcode)) fail('DISABLED_OPCODE')
@@ -79,7 +79,7 @@ function step(execution: Execution, { opcode, data, end }: Instruction, index: n
   }
 }
 
-/** OP_IF, OP_NOTIF, OP_ELSE, OP_ENDIF: they are followed in skipped branches too, or none would end. */
+/** OP_IF, OP_NOTIF, OP_ELSE, OP_ENDIF: they also run in skipped branches, or those would never end. */
 function branch(execution: Execution, opcode: number): void {
   const { conditions } = execution
   if (opcode === op.IF || opcode === op.NOTIF) {

@@ -21,7 +21,7 @@ export function pushOf(bytes: Uint8Array): Uint8Array {
   return script
 }
 
-/** The script that pushes a natural number, as the coinbase must begin with its height (BIP34). */
+/** The script that pushes a natural number, such as the height at the start of a coinbase (BIP34). */
 export function pushOfHeight(height: number): Uint8Array {
   if (height === 0) return Uint8Array.of(op[0])
   if (height <= 16) return Uint8Array.of(op[1] + height - 1)

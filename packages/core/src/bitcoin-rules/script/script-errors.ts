@@ -1,4 +1,4 @@
-/** Why a script fails: Bitcoin Core's names for it, with its texts. */
+/** Script errors, with Bitcoin Core's names and messages. */
 export const scriptErrors = {
   UNKNOWN_ERROR: 'unknown error',
   EVAL_FALSE: 'Script evaluated without error but finished with a false/empty top stack element',

@@ -2,7 +2,7 @@ import type { Identifier } from '../identifier.ts'
 
 /**
  * Script's rules have grown by soft forks, so each is switched on by a flag. The names are Bitcoin
- * Core's. This file says which of them hold where; nothing else does.
+ * Core's. Only this file decides which flags apply where.
  */
 export type ScriptFlag = (typeof consensusFlags)[number] | (typeof policyFlags)[number]
 
@@ -64,8 +64,8 @@ const withoutExceptions: readonly ScriptFlag[] = ['P2SH', 'WITNESS', 'TAPROOT']
 
 /**
  * The rules for the scripts of the block at this height (GetBlockScriptFlags in Bitcoin Core). P2SH,
- * witnesses and taproot hold from the first block on, since all of history but three blocks keeps them.
- * @param blockId of the block; left out where it has none yet
+ * witnesses and taproot apply from the first block on, since only three historical blocks violate them.
+ * @param blockId the block's hash, if it has one yet
  */
 export function blockScriptFlags(
   { activation }: { readonly activation: ActivationHeights },
@@ -86,7 +86,7 @@ export function blockScriptFlags(
 export interface ActivationHeights {
   /** BIP34: the coinbase begins with the height. */
   readonly bip34: number
-  /** BIP65 and BIP66: strict DER and CHECKLOCKTIMEVERIFY, and the minimum block versions. */
+  /** BIP65 and BIP66: CHECKLOCKTIMEVERIFY and strict DER, and the minimum block versions. */
   readonly bip65: number
   readonly bip66: number
   /** BIP68, BIP112 and BIP113: relative lock times, and lock times by the median time. */

@@ -23,7 +23,11 @@ export function encodeNumber(value: number): Uint8Array {
  * Decodes a number, or fails the script.
  * @param minimal whether to require the shortest encoding
  */
-export function decodeNumber(bytes: Uint8Array, minimal: boolean, maxBytes = maxOperandBytes): number {
+export function decodeNumber(
+  bytes: Uint8Array,
+  minimal: boolean,
+  maxBytes = maxOperandBytes,
+): number {
   if (bytes.length > maxBytes) fail('UNKNOWN_ERROR')
   if (minimal && !isShortest(bytes)) fail('UNKNOWN_ERROR')
   let value = 0

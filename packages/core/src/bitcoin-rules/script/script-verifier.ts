@@ -41,7 +41,7 @@ function scriptErrorOf(input: SpendingInput): ScriptError | undefined {
   }
 }
 
-/** VerifyScript of Bitcoin Core. Throws a `ScriptFault` if the input may not spend its coin. */
+/** VerifyScript in Bitcoin Core. Throws a `ScriptFault` if the input may not spend its coin. */
 function verify(input: SpendingInput): void {
   const { transaction, index, spentOutput, flags } = input
   const { unlockingScript = new Uint8Array(0), witness = [] } = transaction.inputs[index] ?? {}

@@ -14,7 +14,7 @@ export function int64(value: number): Uint8Array {
   return writer.finish()
 }
 
-/** Reads length-prefixed bytes. */
+/** Prefixes bytes with their length. */
 export function counted(bytes: Uint8Array): Uint8Array {
   const writer = new WireWriter(countedSize(bytes))
   writer.counted(bytes)

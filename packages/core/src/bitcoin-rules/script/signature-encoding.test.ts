@@ -26,12 +26,12 @@ describe('signatures', () => {
   })
 
   test.each([
-    ['a wrong length of the whole', '3000020101020102'],
-    ['a long form of the whole length', '308106020101020102'],
-    ['zeros before a number', '30080203000001020102'],
-    ['a long form of a length', '300702810101020102'],
-    ['zeros before a length', '300902840000000101020102'],
-    ['bytes that follow', '3006020101020102ffff'],
+    ['a wrong sequence length', '3000020101020102'],
+    ['a long-form sequence length', '308106020101020102'],
+    ['an integer with leading zeros', '30080203000001020102'],
+    ['a long-form integer length', '300702810101020102'],
+    ['a length with leading zeros', '300902840000000101020102'],
+    ['trailing bytes', '3006020101020102ffff'],
   ])('%s is parsed, as in old blocks, but is not strict DER', (_, der) => {
     expect(toHex(readSignature(fromHex(der)) ?? new Uint8Array(0))).toBe(`${one}01${one}02`)
     expect(() => checkSignatureEncoding(fromHex(`${der}01`), strict)).toThrow('SIG_DER')

@@ -11,16 +11,16 @@ import { hashType } from './sighash.ts'
 
 const sequenceTag = 0x30
 const integerTag = 0x02
-/** r and s take as many bytes each. */
+/** The size of r and of s. */
 const scalarBytes = 32
 
 const order = fromHex('fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141')
-/** Of s and its negative, which is as valid, one is at most half of the order. */
+/** Both s and its negation are valid. LOW_S requires the one that is at most half of the curve's order. */
 const halfOrder = fromHex('7fffffffffffffffffffffffffffffff5d576e7357a4501ddfe92f46681b20a0')
 
 /**
- * Fails the script if the flags forbid the form of this signature, its sighash type included. No bytes at
- * all are a signature that is always wrong, and always allowed.
+ * Fails the script if the flags forbid the form of this signature, its sighash type included. An empty
+ * signature is always allowed, and never valid.
  */
 export function checkSignatureEncoding(signature: Uint8Array, flags: ScriptFlags): void {
   if (signature.length === 0) return
@@ -62,7 +62,7 @@ export function readPublicKey(key: Uint8Array): Uint8Array | undefined {
 export function readSignature(der: Uint8Array): Uint8Array | undefined {
   const lengthByte = der[1]
   if (der[0] !== sequenceTag || lengthByte === undefined) return undefined
-  // Whatever length the sequence says it has: it is passed over.
+  // The declared length of the sequence is ignored.
   const r = integerAt(der, 2 + (lengthByte >= 0x80 ? lengthByte - 0x80 : 0))
   const s = r === undefined ? undefined : integerAt(der, r.end)
   if (r === undefined || s === undefined) return undefined
@@ -100,7 +100,7 @@ function integerAt(
 }
 
 /**
- * Is it 30 LENGTH 02 LENGTH r 02 LENGTH s and a sighash type, each number as short as it can be (BIP66)?
+ * Strict DER (BIP66): 30 LENGTH 02 LENGTH r 02 LENGTH s and a sighash type, with minimal integers.
  */
 function isStrictDer(signature: Uint8Array): boolean {
   const { length } = signature
@@ -112,7 +112,7 @@ function isStrictDer(signature: Uint8Array): boolean {
   return isShortInteger(signature, 2) && isShortInteger(signature, 4 + lengthOfR)
 }
 
-/** Is there a positive integer at `offset`, with no zero ahead but to keep it positive? */
+/** Whether there is a positive integer at `offset`, without an unnecessary leading zero. */
 function isShortInteger(signature: Uint8Array, offset: number): boolean {
   const [tag, length = 0, first = 0, second = 0] = signature.subarray(offset, offset + 4)
   if (tag !== integerTag || length === 0 || first >= 0x80) return false

@@ -66,7 +66,7 @@ function runTapscript(
   runInWitness(new Execution(input, 'tapscript', script, new ScriptStack(items), tapscript))
 }
 
-/** Is there an OP_SUCCESSx before the script is cut off, if it is? */
+/** Whether the script has an OP_SUCCESSx before any truncated instruction. */
 function hasSuccess(script: Uint8Array): boolean {
   for (let offset = 0; offset < script.length; ) {
     const instruction = instructionAt(script, offset) ?? fail('BAD_OPCODE')

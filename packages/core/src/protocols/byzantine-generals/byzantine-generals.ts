@@ -236,7 +236,7 @@ export class OralGenerals extends Generals {
     if (!this.heard.has(number)) this.heard.set(number, order)
   }
 
-  /** A2: the receiver of a message knows who sent it, so nobody can speak for another. */
+  /** A2: the receiver of a message knows who sent it, so no general can impersonate another. */
   isSaidBy(from: NodeId, path: RelayPath): boolean {
     return path.at(-1) === from
   }
@@ -249,7 +249,7 @@ export class OralGenerals extends Generals {
     return this.obtained([commander])
   }
 
-  /** Step (3): what this lieutenant takes the last general of the path to have said. */
+  /** Step (3): the order that this lieutenant concludes the last general of the path sent. */
   obtained(path: RelayPath): Order {
     const direct = this.heardAlong(path)
     if (path.length === this.lastRound) return direct
@@ -282,7 +282,7 @@ export function pathsTo(self: NodeId, nodes: number, hands: number): RelayPath[]
   return paths
 }
 
-/** The generals that may extend `path` in flight to `self`. */
+/** The generals that may relay to `self` an order that came along `path`. */
 export function nextRelays(path: RelayPath, self: NodeId, nodes: number): NodeId[] {
   const next: NodeId[] = []
   for (let general = 0; general < nodes; general += 1) {

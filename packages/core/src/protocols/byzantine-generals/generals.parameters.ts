@@ -9,8 +9,7 @@ const handlingMicros: Micros = 10_000
 /**
  * The shortest round in which every message arrives: Δ, the time to handle the messages, and the maximum
  * clock skew at the end of the last round.
- * @param messages how many messages reach a general in its busiest
- * round
+ * @param messages how many messages reach a general in its busiest round
  * @param perMessageMicros the time to handle one of them
  */
 export function roundFor(

@@ -26,7 +26,7 @@ describe('relay paths', () => {
   test.each([
     ['it is empty', []],
     ['it does not begin with the commander', [1, 2]],
-    ['a general comes twice', [0, 2, 2]],
+    ['a general appears twice', [0, 2, 2]],
     ['there is no such general', [0, 4]],
     ['it has passed through the receiver', [0, 3]],
   ])('none leads to general 3 of 4 if %s', (_, path) => {

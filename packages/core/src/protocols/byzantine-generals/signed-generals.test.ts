@@ -98,16 +98,16 @@ describe('a lieutenant accepts', () => {
     ['somebody has signed twice', signed(lockstep, 'attack', [0, 2, 2]), 2],
     ['the lieutenant has signed itself', signed(lockstep, 'attack', [0, 1, 2]), 2],
     [
-      'the commander signed another',
+      'the commander signed a different order',
       { ...genuine, chain: signed(lockstep, 'retreat', [0, 2]).chain },
       2,
     ],
     [
-      'a name is under no signature',
+      'a signer has no valid signature',
       { ...genuine, chain: [{ ...commander, signer: 0, signature: second.signature }, second] },
       2,
     ],
-    ['names have changed places', { ...genuine, chain: [second, commander] }, 0],
+    ['the signatures are swapped', { ...genuine, chain: [second, commander] }, 0],
   ])('no order if %s', (_, message, from) => {
     expect(shown(message, from)).toBe(false)
   })

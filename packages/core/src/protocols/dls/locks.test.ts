@@ -44,12 +44,12 @@ describe('a lock', () => {
   })
 
   test.each<[string, Forged]>([
-    ['fewer had it', { supporters: [0, 1] }],
+    ['too few processors listed the value', { supporters: [0, 1] }],
     ['one of them is counted twice', { supporters: [0, 1, 1] }],
     ['they listed another value', { listed: 'b' }],
     ['they listed it in another phase', { listedPhase: 1 }],
     ['they did not sign their lists', { listSigner: 3 }],
-    ['another than the coordinator signed it', { signer: 0 }],
+    ['its signer is not the coordinator', { signer: 0 }],
   ])('is invalid if %s', (_, forged) => {
     const rounds = holding()
     expect(rounds.processor(3).isValidLock(lockOn(rounds, 'a', 2, forged))).toBe(false)

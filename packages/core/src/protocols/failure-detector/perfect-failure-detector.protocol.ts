@@ -19,7 +19,7 @@ export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
   summary: 'On a synchronous network a silent process has crashed, so every suspicion is correct.',
   family: 'model',
   shape: 'none',
-  faults: 'processes crash for good',
+  faults: 'processes crash permanently',
   synchrony: 'synchronous',
   channels: 'reliable',
   crashes: 'stop',
@@ -81,7 +81,7 @@ export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
       scenario: {
         synchrony: 'async',
         network: 'wan',
-        // A second, and what Δ would be if this network were synchronous.
+        // One second plus what Δ would be if this network were synchronous.
         parameters: { heartbeatTicks: 50, timeoutTicks: 85 },
         expect: { verdict: 'violated', property: 'strong accuracy' },
       },

@@ -9,7 +9,7 @@
  *   that did not.
  *   Strong accuracy: nobody is suspected before it crashes.
  *
- * One message later than Δ is enough to make a suspicion wrong, and it is never taken back.
+ * One message later than Δ is enough to cause a false suspicion, which is never revoked.
  */
 
 import type { NodeId } from '../../model/index.ts'
@@ -17,7 +17,7 @@ import { FailureDetector } from './failure-detector.ts'
 
 /** Tasks 1 and 2 of ◊P, with a timeout that is never too short. */
 export class PerfectFailureDetector extends FailureDetector {
-  /** Task 3 does nothing: no suspicion is a mistake. */
+  /** Task 3 does nothing, because every suspicion is correct. */
   override onSuspectAlive(_q: NodeId): void {}
 }
 

@@ -3,7 +3,7 @@ import { type Block, Checkpoint, CheckpointContent, type Message } from './hotst
 import type { HotStuff } from './hotstuff.ts'
 
 // Checkpoints, which the paper leaves to implementations: at certain heights every node signs the
-// digest of its state. Once n − f have, at least f + 1 correct nodes can hand that state to whoever
+// digest of its state. Once n − f have, at least f + 1 correct nodes can send that state to any node that
 // lacks it, and nobody needs the blocks before. One node collects the signatures, another one each
 // time, so that the number of messages stays linear.
 

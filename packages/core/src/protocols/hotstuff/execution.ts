@@ -7,8 +7,7 @@ import { hasRun, refuse } from './requests.ts'
 
 /**
  * Executes the requests of a committed block, skipping duplicates, and replies to their clients.
- * @param live
- * false during crash recovery, when no client is waiting for a reply
+ * @param live false during crash recovery, when no client is waiting for a reply
  */
 export function execute(node: HotStuff, block: Block, live: boolean): void {
   const { host, pending, parameters } = node

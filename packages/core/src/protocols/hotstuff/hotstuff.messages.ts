@@ -53,7 +53,7 @@ export const BlockContent = struct({
 
 /**
  * A node of the paper's tree. It extends the block that `justify` certifies; the views between the
- * two are the paper's dummy nodes (section 5): it is a direct child only if its view is the next one.
+ * two are the paper's dummy nodes (section 5): it is a direct child if and only if its view is the next one.
  */
 export const Block = shared('Block', {
   /** The hash of the other fields, which the receiver recomputes. */
@@ -97,7 +97,7 @@ export const HotStuffMessage = union({
     requests: list(Request),
     signature: bytes,
   },
-  /** Tells a node that is behind the sender's highest certificates. */
+  /** The sender's highest certificates, for a node that is behind. */
   sync: { justify: Certificate, timeout: option(TimeoutCertificate) },
   /** Asks for a block, and for its ancestors down to the height after `above`. */
   fetch: { view: natural, block: bytes, above: natural },

@@ -55,7 +55,7 @@ export const hotStuffState = {
   curView: natural,
   /**
    * The paper's genericQC (and qc_high): the highest certificate known, of those whose block is in
-   * the tree. The blocks in the tree bring it back after a crash.
+   * the tree. After a crash it is recovered from the blocks in the tree.
    */
   genericQC: certificate,
   /** This node has timed out in the current view, and no longer votes in it. */
@@ -79,7 +79,7 @@ export const hotStuffState = {
   /** Pending requests: the latest of each client, in order of arrival. */
   pending: map(natural, struct({ request: Request, arrival: natural })),
   arrivals: natural,
-  /** Requests were committed by a certificate that no block has shown to the others yet. */
+  /** Requests were committed by a certificate that no block has carried to the other nodes yet. */
   unannounced: bool,
 
   // Blocks that this node lacks.

@@ -16,7 +16,7 @@
  * timestamps do not show whether their events are ordered or concurrent. Vector clocks do.
  *
  * The paper has no crashes. Here an event has happened once it is on disk, with its timestamp, and no
- * message leaves before. So a crash undoes only what nobody has heard of, and a clock never goes back
+ * message is sent before that. So a crash undoes only what nobody has heard of, and a clock never goes back
  * behind a timestamp that anybody has seen.
  */
 

@@ -16,7 +16,7 @@
  * for each process in every message, and it cannot be less (Charron-Bost 1991).
  *
  * The papers have no crashes. Here an event has happened once it is on disk, with its timestamp, and no
- * message leaves before. So a crash undoes only what nobody has counted.
+ * message is sent before that. So a crash undoes only what nobody has counted.
  */
 
 import {

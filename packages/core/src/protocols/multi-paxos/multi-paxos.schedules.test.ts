@@ -30,17 +30,17 @@ class Schedule {
 
   constructor(seed: number, node: AnyNodeClass<MultiPaxos> = multiPaxos.node) {
     this.random = new Random(seed)
-    const random = (bound: number) => 1 + this.random.below(bound)
+    const upTo = (bound: number) => 1 + this.random.below(bound)
     this.world = new MultiPaxosScript({
       node,
       parameters: {
-        snapshotSlots: random(20),
+        snapshotSlots: upTo(20),
         trailingSlots: this.random.below(5),
-        maxSlotsPerAccept: random(3),
-        maxAcceptsInFlight: random(3),
-        maxSlotsAsked: random(4),
-        snapshotPieceBytes: 8 + random(64),
-        maxSnapshotBytesAsked: 8 + random(200),
+        maxSlotsPerAccept: upTo(3),
+        maxAcceptsInFlight: upTo(3),
+        maxSlotsAsked: upTo(4),
+        snapshotPieceBytes: 8 + upTo(64),
+        maxSnapshotBytesAsked: 8 + upTo(200),
       },
     })
     this.weights = (Object.entries(actions) as [Action, number][]).map(([action, weight]) => [
@@ -94,8 +94,8 @@ class Schedule {
   /** Sends a client's next write, or retries the current one until it gets a reply. */
   private write(node: number): void {
     const client = this.random.below(this.sequences.length)
-    const replyTo = this.world.replyTo(client, this.sequences[client] ?? 0)
-    if (this.sequences[client] === 0 || /^\d+$/.test(replyTo ?? '')) {
+    const reply = this.world.replyTo(client, this.sequences[client] ?? 0)
+    if (this.sequences[client] === 0 || /^\d+$/.test(reply ?? '')) {
       this.sequences[client] = (this.sequences[client] as number) + 1
     }
     const sequence = this.sequences[client] as number

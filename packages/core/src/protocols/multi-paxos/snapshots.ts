@@ -63,7 +63,7 @@ export function restoreSnapshot(node: MultiPaxos, { slot, content }: Snapshot): 
 }
 
 /**
- * The snapshot that is being sent stays the same until nobody asks for it any more. There is one
+ * The snapshot that is being sent stays the same until no replica requests it. There is one
  * exception: if this node had to install another, the log that follows the old one is gone.
  */
 export function offerSnapshot(node: MultiPaxos, to: NodeId): void {

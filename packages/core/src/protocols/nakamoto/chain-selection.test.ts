@@ -208,7 +208,7 @@ describe('invalid blocks', () => {
 
   test.for([
     ['a coin that does not exist', 'coin-exists', 0],
-    ['more money than the subsidy and the fees', 'coinbase-value', 1],
+    ['a coinbase above the subsidy and the fees', 'coinbase-value', 1],
   ] as const)('a block with %s is never adopted', ([, , extra]) => {
     const { network, node, give, parent } = withMoney()
     const nothing = { id: '00'.repeat(32), index: 3 }

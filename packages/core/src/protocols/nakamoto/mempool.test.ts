@@ -58,9 +58,9 @@ describe('admission', () => {
   })
 
   test.for<[string, string, (made: ReturnType<typeof fundedNetwork>) => Transaction]>([
-    ['no coin', 'coin-exists', ({ pay, follow }) => follow(pay(1), 1)],
-    ['a coinbase that is too young', 'coinbase-maturity', ({ pay }) => pay(8)],
-    ['more than there is', 'value-conserved', ({ pay }) => pay(1, -1)],
+    ['a nonexistent coin', 'coin-exists', ({ pay, follow }) => follow(pay(1), 1)],
+    ['an immature coinbase', 'coinbase-maturity', ({ pay }) => pay(8)],
+    ['more than its inputs', 'value-conserved', ({ pay }) => pay(1, -1)],
     [
       "another's coin",
       'signature',

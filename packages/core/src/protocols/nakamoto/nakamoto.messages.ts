@@ -70,15 +70,15 @@ export type RecordOf<K extends NakamotoRecord['kind']> = Extract<NakamotoRecord,
 
 /** The commands that a client can send. Amounts are in satoshis. */
 export const NakamotoCommand = union({
-  /** Pay from the asked node's wallet. Done once the payment is final: see `Receipt`. */
+  /** Pay from the receiving node's wallet. Done once the payment is final: see `Receipt`. */
   pay: { to: nodeId, amount: natural, fee: natural },
   /** Relay a signed transaction. Done once it is final: see `Receipt`. */
   submit: { transaction: bytes },
-  /** How much the coins of a node are worth, by the asked node's chain: see `Balance`. */
+  /** The balance of a node, according to the receiving node's chain: see `Balance`. */
   balance: { owner: nodeId },
-  /** The asked node's tip: see `Receipt`. */
+  /** The receiving node's tip: see `Receipt`. */
   tip: {},
-  /** Treat a block, and all that is built on it, as invalid. */
+  /** Treat a block and its descendants as invalid. */
   invalidate: { block: text },
   /** Clear the invalid mark of a block, its ancestors and its descendants. */
   reconsider: { block: text },

@@ -45,7 +45,7 @@ const attackParameters = {
     maximum: 100,
   },
   attackGiveUp: {
-    what: 'a double spend is given up when its branch is this many blocks behind',
+    what: 'a double spend is abandoned when its branch is this many blocks behind',
     unit: 'blocks',
     initial: 20,
     minimum: 1,

@@ -65,7 +65,7 @@ export const nakamotoState = {
   blocks: durable(list(blockType)),
   /** The hash of the tip; null until there is a block after the genesis block. */
   activeTip: durable(identifier),
-  /** The blocks held to be invalid, and those built on them. */
+  /** The blocks that are marked invalid, and their descendants. */
   marks: durable(map(identifier, oneOf('invalid', 'invalid by order', 'on an invalid block'))),
   /** The transactions made or relayed for clients, by request. */
   payments: durable(map(text, transactionType)),
@@ -85,7 +85,7 @@ export const nakamotoState = {
   activeChain: list(identifier),
   /** All unspent outputs. */
   coins: coinSetType,
-  /** Which of them are the node's own. */
+  /** The coins that this node owns. */
   ownCoins: map(text, coinType),
 
   // The mempool.

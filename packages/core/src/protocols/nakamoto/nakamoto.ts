@@ -265,7 +265,7 @@ export class Nakamoto extends BlockStore {
       return {
         kind: 'policy',
         core: 'too-long-mempool-chain',
-        message: `transaction ${transaction.id} builds on too many that wait themselves`,
+        message: `transaction ${transaction.id} has too many unconfirmed ancestors`,
       }
     }
     const pooled = { transaction, fee: accepted.fee, weight: accepted.weight }
@@ -277,7 +277,7 @@ export class Nakamoto extends BlockStore {
     return {
       kind: 'policy',
       core: 'mempool full',
-      message: `the fee of transaction ${transaction.id} is too low for a full pool`,
+      message: `the fee of transaction ${transaction.id} is too low for a full mempool`,
     }
   }
 

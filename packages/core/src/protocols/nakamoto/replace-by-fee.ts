@@ -93,10 +93,10 @@ export function checkReplacement(
       `it adds an unconfirmed input from ${added.previousId}`,
     )
   }
-  let min = Math.ceil((incrementalFee * Math.ceil(weight / 4)) / 1_000)
-  for (const pooled of replaced) min += pooled.fee
-  if (fee >= min) return undefined
-  return refuse('insufficient fee', `it pays ${fee} satoshis, but must pay ${min} at least`)
+  let minFee = Math.ceil((incrementalFee * Math.ceil(weight / 4)) / 1_000)
+  for (const pooled of replaced) minFee += pooled.fee
+  if (fee >= minFee) return undefined
+  return refuse('insufficient fee', `it pays ${fee} satoshis, but must pay at least ${minFee}`)
 }
 
 /** These transactions and their descendants, each once. */

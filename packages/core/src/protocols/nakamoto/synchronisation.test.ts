@@ -110,8 +110,8 @@ describe('catching up', () => {
   })
 
   test.for([
-    ['the one that knows less', 1],
-    ['the one that knows more', 0],
+    ['the node that is behind', 1],
+    ['the node that is ahead', 0],
   ] as const)('either side may start the handshake: only %s sends hello', ([, greeter]) => {
     const network = new ScriptedNetwork({ nodes: 2 })
     split(network, [0], [1])
@@ -284,7 +284,7 @@ describe('peers that misbehave', () => {
   }
 
   test.for<[string, (network: ScriptedNetwork, header: BlockHeader) => BlockHeader]>([
-    ['no work done for it', (_, header) => new BlockHeader({ ...fields(header), nonce: 77 })],
+    ['no proof of work', (_, header) => new BlockHeader({ ...fields(header), nonce: 77 })],
     [
       'another difficulty',
       (network, header) => network.work(altered(header, { bits: 0x1f00fffe })),

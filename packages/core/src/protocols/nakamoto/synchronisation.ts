@@ -127,7 +127,7 @@ function requestMoreHeaders(node: Nakamoto, from: NodeId, last: BlockEntry | und
   else node.moreHeadersAt = from
 }
 
-/** Asks for the headers that were put off, once enough blocks have come. */
+/** Sends the postponed headers request, once enough blocks have arrived. */
 export function resumeHeaders(node: Nakamoto): void {
   const peer = node.moreHeadersAt
   if (peer === undefined || node.headers.size > node.parameters.headersAhead / 2) return
@@ -212,7 +212,7 @@ function hasBetterSource(node: Nakamoto, { unanswered }: Peer, end: BlockEntry):
   )
 }
 
-/** Asks all peers for missing blocks, those first that left the fewest requests unanswered. */
+/** Requests missing blocks from all peers, starting with those that have the fewest unanswered requests. */
 export function fetchFromAll(node: Nakamoto): void {
   if (node.headers.size === 0) return
   const peers = node.host.peers.filter((id) => !node.isIgnored(id))

@@ -15,7 +15,7 @@ import { armRequestTimer, deadlineOf, peerOf } from './peer-state.ts'
 
 /** The most txids in one message. */
 const maxInventory = 50_000
-/** The most transactions that are on their way at once. */
+/** The maximum number of transactions in flight. */
 const maxWanted = 5_000
 
 /**

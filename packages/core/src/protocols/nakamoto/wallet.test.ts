@@ -65,9 +65,9 @@ describe('a payment', () => {
   })
 
   test.for([
-    ['to nobody', { ...pay, to: 7 }],
-    ['of nothing', { ...pay, amount: 0 }],
-    ['of more than there is', { ...pay, amount: 9 * subsidy }],
+    ['to an unknown node', { ...pay, to: 7 }],
+    ['of zero', { ...pay, amount: 0 }],
+    ['of more than the balance', { ...pay, amount: 9 * subsidy }],
   ] as const)('%s is rejected', ([, command]) => {
     const network = fundedNetwork()
     expect(network.ask(0, command)?.kind).toBe('refused')
@@ -191,7 +191,7 @@ describe('a submitted transaction', () => {
   })
 
   test.for([
-    ['bytes that are none', () => Uint8Array.of(1, 2, 3), /^not a transaction: /],
+    ['malformed bytes', () => Uint8Array.of(1, 2, 3), /^not a transaction: /],
     [
       'one that pays out too much',
       (network: ScriptedNetwork) => encodeTransaction(signed(network, subsidy + 1)),

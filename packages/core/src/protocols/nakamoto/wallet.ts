@@ -63,7 +63,7 @@ export function submit(
   relayFor(node, key, request, transaction)
 }
 
-/** Binds a transaction to a request, and sends it on its way. */
+/** Binds a transaction to a request, and relays it. */
 function relayFor(node: Nakamoto, key: string, request: RequestId, transaction: Transaction): void {
   const refused =
     node.confirmedHeight(transaction) > 0

@@ -368,7 +368,7 @@ export class Pbft extends PbftLog {
   // ── Votes (§4.2): which prepares and commits count. ──
 
   /**
-   * Keeps a prepare or a commit that may be of use, now or in a view that this replica will soon enter.
+   * Keeps a prepare or a commit that may be useful, now or in a view that this replica will soon enter.
    * @returns whether it was kept
    */
   private receiveVote(from: NodeId, vote: Message<'prepare' | 'commit'>): boolean {
@@ -650,7 +650,7 @@ export class Pbft extends PbftLog {
     this.considerViewChanges()
   }
 
-  /** Is it a view that this replica has yet to enter? */
+  /** Whether this replica has yet to enter the view. */
   private isAhead(view: number): boolean {
     return view > this.view || (view === this.view && this.changing)
   }

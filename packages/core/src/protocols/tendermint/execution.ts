@@ -7,8 +7,7 @@ import type { Tendermint } from './tendermint.ts'
 
 /**
  * Executes the decided blocks that have not been executed yet.
- * @param answering whether to reply to clients;
- * false during crash recovery
+ * @param answering whether to reply to clients; false during crash recovery
  */
 export function runDecided(validator: Tendermint, answering: boolean): void {
   while (validator.executed < validator.height) {

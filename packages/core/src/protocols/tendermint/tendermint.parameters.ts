@@ -107,9 +107,8 @@ const handlingPerNodeMicros: Micros = 250
 /**
  * Timeouts for a network with delay bound Δ, so that a silent proposer costs little on a fast network. In
  * round 0 they are below the 2Δ that always suffices, because most messages take much less than Δ. Later
- * rounds have much longer, which also covers disks that are slower than expected.
- * @param given the user's
- * values: an idle validator must not send its status more often than a stalled one
+ * rounds have much longer timeouts, which also cover disks that are slower than expected.
+ * @param given the user's values: an idle validator must not send its status more often than a stalled one
  */
 export function defaultTendermintParameters(
   nodes: number,

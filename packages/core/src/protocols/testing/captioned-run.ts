@@ -22,7 +22,8 @@ export class CaptionedRun {
   constructor(scenario: Scenario) {
     const plan = planOf(scenario)
     const { presentation, node } = plan.protocol
-    if (presentation === undefined) throw new RangeError(`${plan.protocol.name} has no looks`)
+    if (presentation === undefined)
+      throw new RangeError(`${plan.protocol.name} has no presentation`)
     this.presentation = presentation
     const kinds = node.schema.message.kinds
     this.experiment = new Experiment(plan, {

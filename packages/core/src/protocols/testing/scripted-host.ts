@@ -136,8 +136,7 @@ export class ScriptedHost<Node, Message, Record, Timer extends string>
 
   /**
    * Crashes the node, which loses everything but its disk.
-   * @param surviving the number of records on disk:
-   * the durable ones, and perhaps some that were being written
+   * @param surviving the number of records on disk: the durable ones, and perhaps some being written
    */
   crash(surviving: LogPosition = this.durable): void {
     this.node = undefined

@@ -54,7 +54,7 @@ function upgradableNop({ flags }: Execution): void {
   if (flags.has('DISCOURAGE_UPGRADABLE_NOPS')) fail('DISCOURAGE_UPGRADABLE_NOPS')
 }
 
-/** The instructions that do nothing, and the two of them that soft forks gave a meaning. */
+/** The NOP opcodes, including the two that soft forks have redefined. */
 export const lockTimeOperations: Operations = {
   [op.NOP]: nop,
   [op.CHECKLOCKTIMEVERIFY]: (execution) => {

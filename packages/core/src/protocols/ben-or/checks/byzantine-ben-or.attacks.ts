@@ -46,7 +46,7 @@ export const byzantineBenOrAttacks: readonly Attack<ByzantineBenOr>[] = [
   },
   {
     name: 'claims-a-majority',
-    what: 'proposes in every round the value that it did not report, as if most had reported it',
+    what: 'proposes in every round the value that it did not report, as if a majority had reported it',
     node: ClaimsAMajority,
     inChaos: true,
   },

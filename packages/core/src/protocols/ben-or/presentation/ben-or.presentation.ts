@@ -37,7 +37,7 @@ function message(message: unknown): MessageSummary {
   const { kind, round, value } = message as BenOrMessage
   if (kind === 'report')
     return { sense: 'asks', period: round, text: `holds ${value} in round ${round}` }
-  const text = value === undefined ? 'saw no majority' : `has seen a majority for ${value}`
+  const text = value === undefined ? 'saw no majority' : `saw a majority for ${value}`
   return { sense: 'gives', period: round, text: `${text} in round ${round}` }
 }
 

@@ -1,7 +1,7 @@
 import type { Invariant, NodeId } from '../../../model/index.ts'
 import { commander, type Generals } from '../byzantine-generals.ts'
 
-/** The interactive consistency conditions (§1)as invariants over the loyal generals. */
+/** The interactive consistency conditions (§1), as invariants over the loyal generals. */
 export const generalsInvariants: readonly Invariant<Generals>[] = [
   {
     property: 'IC1',

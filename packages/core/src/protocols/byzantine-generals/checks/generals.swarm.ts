@@ -24,6 +24,6 @@ function near(
   settled?: SettledSettings,
 ): { readonly network: string; readonly for: string } {
   const { network } = { network: random.pick(['lan', 'zones', 'wan']), ...settled }
-  // Faults strike in the first part of a run, which is to be about as long as all rounds together.
+  // Faults are injected in the first part of a run, which should be about as long as all rounds together.
   return { network, for: network === 'wan' ? '10s' : '200ms' }
 }

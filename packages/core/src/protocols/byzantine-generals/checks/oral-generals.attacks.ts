@@ -70,7 +70,7 @@ class SaysAnything extends OralGenerals {
 export const oralAttacks: readonly Attack<OralGenerals>[] = [
   {
     name: 'two-orders',
-    what: 'tells the first half of the generals the order, and the others the opposite (figure 2)',
+    what: 'sends the order to the first half of the generals, and the opposite to the others (figure 2)',
     node: TellsTwoOrders,
     inChaos: true,
   },

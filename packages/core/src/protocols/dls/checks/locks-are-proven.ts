@@ -40,7 +40,12 @@ export class LocksAreProven implements Checker<Dls> {
     const { kind, lock } = record as Extract<DlsRecord, { kind: 'lock' }>
     const defect = kind === 'lock' ? defectIn(lock, this.processors) : undefined
     if (defect === undefined) return
-    this.violation ??= { property, message: `node ${node} ${defect}`, nodes: [node], events: [event] }
+    this.violation ??= {
+      property,
+      message: `node ${node} ${defect}`,
+      nodes: [node],
+      events: [event],
+    }
   }
 }
 

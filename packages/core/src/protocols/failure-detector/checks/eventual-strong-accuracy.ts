@@ -36,7 +36,7 @@ export class EventualStrongAccuracy extends SuspicionWatcher {
       return
     }
     const last = opinion.begun.at(-1) as Moment
-    const how = neverTrusted ? 'for good' : `${late} times in the end, lastly`
+    const how = neverTrusted ? 'permanently' : `${late} times after the deadline, most recently`
     this.violation ??= {
       property: this.property,
       message: `node ${p} suspects node ${q}, which has not crashed, ${how} since ${secondsText(last.timeMicros)}`,

@@ -13,7 +13,7 @@ export function suspectedSince({ suspected, begun }: Opinion): Micros | undefine
   return suspected ? begun.at(-1)?.timeMicros : undefined
 }
 
-/** How many suspicions were taken back. */
+/** The number of suspicions that were revoked. */
 export function mistakesOf({ suspected, begun }: Opinion): number {
   return begun.length - (suspected ? 1 : 0)
 }

@@ -206,7 +206,7 @@ class InventsParents extends HotStuff {
 
 /**
  * Certifies a block that nobody saw: it lists its own vote as often as a quorum needs. The block is of the
- * view before, so that by the liveness rule it would open every lock.
+ * view before, so that by the liveness rule it would override every lock.
  */
 class PadsCertificates extends HotStuff {
   override proposeBlock(): void {

@@ -53,7 +53,7 @@ export const forgedRequests: CheckWorld = {
   ...started,
 }
 
-/** Everybody waits for the same request. */
+/** Every node has the same pending request. */
 const allAsked = {
   nodes: 4,
   commands: [0, 1, 2, 3].map((node) => ({ write: 'a', node, client: 0 })),

@@ -6,7 +6,7 @@ import type { HotStuff } from '../hotstuff.ts'
 interface Promised {
   /** The latest view in which it voted for a block that was certified. */
   votedView: number
-  /** The view of the lock that this block asked for. */
+  /** The view of the lock that this block required. */
   lockedView: number
   /** When this was counted. */
   event: number

@@ -26,7 +26,7 @@ export class CausalRelation implements Checker<VectorClocks> {
     if (record.sending === truth) return
     this.violation = {
       property: this.property,
-      message: `node ${id} takes event ${sending.number} of node ${sending.node} for ${record.sending} to its own event ${last.number}, and it is ${truth}`,
+      message: `node ${id} classifies event ${sending.number} of node ${sending.node} as ${record.sending} relative to its own event ${last.number}, but it is ${truth}`,
       nodes: [id, sending.node],
       events: [sending.runEvent, last.runEvent].sort((a, b) => a - b),
     }

@@ -2,8 +2,8 @@ import type { AnyNode, Checker, Moment, NodeId, Violation } from '../../../model
 import type { EventRecord, ObservedHistory } from './observed-history.ts'
 
 /**
- * Event durability: no crash undoes an event that another process has heard of. The clocks rest on it:
- * a process that forgets events gives their numbers to new ones.
+ * Event durability: no crash undoes an event that another process has heard of. The clocks depend on this,
+ * because a process that forgets events reuses their numbers.
  *
  * It keeps the history that the other checkers read, so it comes before them.
  */

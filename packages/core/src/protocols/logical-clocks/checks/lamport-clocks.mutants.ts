@@ -47,13 +47,13 @@ class TiesUnbroken extends LamportClocks {
 export const lamportMutants: readonly Mutant<LamportClocks>[] = [
   {
     name: 'no-maximum-on-receipt',
-    bug: "a receipt ticks the receiver's clock and does not look at the stamp of the message (IR2(b))",
+    bug: "a receipt increments the receiver's clock and ignores the message's timestamp (IR2(b))",
     breaks: ['clock condition'],
     node: IgnoresSendersClock,
   },
   {
     name: 'copied-on-receipt',
-    bug: "a receipt sets the clock by the message's stamp alone, also where that sets it back (IR2(b))",
+    bug: "a receipt sets the clock from the message's timestamp alone, even if that moves it back (IR2(b))",
     breaks: ['clock condition'],
     node: CopiesSendersClock,
   },

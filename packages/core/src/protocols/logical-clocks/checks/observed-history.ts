@@ -58,8 +58,7 @@ export class ObservedHistory<Stamp> {
 
   /**
    * A process has restarted with this many events.
-   * @returns its last forgotten event that another process
-   * knows of, if any
+   * @returns its last forgotten event that another process knows of, if any
    */
   returned(node: NodeId, known: number): ObservedEvent<Stamp> | undefined {
     const own = this.of(node)

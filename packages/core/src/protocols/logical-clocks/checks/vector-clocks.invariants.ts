@@ -40,7 +40,7 @@ export const vectorInvariants: readonly Invariant<VectorClocks>[] = [
         const received = node.receivedBefore + node.receivedAfter + node.receivedConcurrent
         const counted = node.now.some((count, process) => process !== id && count > 0)
         if (received === 0 || counted) continue
-        const message = `node ${id} has received ${received}, and counts no event of anybody else`
+        const message = `node ${id} has received ${received}, but counts no event of another process`
         return { nodes: [id], message }
       }
       return undefined

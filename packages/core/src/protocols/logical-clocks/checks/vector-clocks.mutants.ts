@@ -71,7 +71,7 @@ export const vectorMutants: readonly Mutant<VectorClocks>[] = [
   },
   {
     name: 'copied-on-receipt',
-    bug: "a receipt takes the sender's entries as they are, also where the receiver knows of later events",
+    bug: "a receipt copies the sender's entries, even if the receiver knows of later events",
     breaks: ['clock condition'],
     node: TakesSendersClock,
   },
@@ -83,7 +83,7 @@ export const vectorMutants: readonly Mutant<VectorClocks>[] = [
   },
   {
     name: 'ticks-for-sender',
-    bug: "a receipt ticks the sender's entry too, as if the sender had had one event more",
+    bug: "a receipt also increments the sender's entry, as if the sender had had one more event",
     breaks: ['clock condition', 'strong clock condition'],
     node: TicksSendersEntry,
   },

@@ -205,7 +205,7 @@ function hasAccepted(acceptor: MultiPaxos, slot: number, leader: MultiPaxos): bo
   return its !== undefined && Value.equal(theirs.value, its.value)
 }
 
-/** Every acceptance that a leader counts in its ballot really happened. Its own count once they are on disk. */
+/** Every acceptance that a leader counts in its ballot really happened, and its own are on disk. */
 const countedIsWritten: Invariant<MultiPaxos> = {
   property: 'what is counted is written',
   broken(nodes) {

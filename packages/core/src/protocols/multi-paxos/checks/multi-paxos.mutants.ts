@@ -266,7 +266,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   },
   {
     name: 'unwritten-slots-counted',
-    bug: 'a leader counts itself for slots that its disk does not hold yet (Lamport 2001, §2.5)',
+    bug: 'a leader counts its own acceptance of slots that are not on its disk yet (Lamport 2001, §2.5)',
     breaks: [
       'quorum on disk',
       'state-machine safety',

@@ -75,7 +75,7 @@ export class BlockValidity implements Checker<Nakamoto> {
     }
   }
 
-  /** A node records a good block in the very step in which it finds it. */
+  /** A node records a valid block in the step in which it mines it. */
   private compareOwn(node: NodeId, moment: Moment): void {
     if (this.found.get(node)?.recorded === false) this.refusedOwn(node, moment)
   }

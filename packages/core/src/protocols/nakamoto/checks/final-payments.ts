@@ -25,7 +25,7 @@ interface FinalPayment {
 
 /**
  * No double spend among final payments: if a client was told that its payment is final, it can rely
- * on that. The payment is in the block that the client was told. No two such payments spend the
+ * on that. The payment is in the block that the reply named. No two such payments spend the
  * same coin. At the end each is still in every chain that is long enough.
  */
 export class FinalPayments implements Checker<Nakamoto> {

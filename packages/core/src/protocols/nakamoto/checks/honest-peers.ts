@@ -21,7 +21,7 @@ export class HonestPeers implements Checker<Nakamoto> {
       if (shunned === undefined) continue
       this.violation ??= {
         property: this.property,
-        message: `node ${id} does not listen to node ${shunned} any more, which is correct`,
+        message: `node ${id} ignores node ${shunned}, which is a correct node`,
         nodes: [id, shunned],
         events: [moment.event],
       }

@@ -95,10 +95,14 @@ describe('validity', () => {
       /nBits/,
       (network, parent) => forge(network, parent, { bits: 0x1f00fffe }),
     ],
-    ['a time that is past', /median/, (network, parent) => forge(network, parent, { time: 1 })],
-    ['too much money', /pays out/, (network, parent) => forge(network, parent, { extra: 1 })],
     [
-      'a coin from nowhere',
+      'a timestamp that is too early',
+      /median/,
+      (network, parent) => forge(network, parent, { time: 1 }),
+    ],
+    ['an excessive reward', /pays out/, (network, parent) => forge(network, parent, { extra: 1 })],
+    [
+      'a nonexistent coin',
       /no coin/,
       (network, parent) => {
         const nowhere = { id: 'cd'.repeat(32), index: 0 }
@@ -188,7 +192,7 @@ test('ignoring a correct peer is reported, and ignoring an attacker is not', () 
   network.node(0).shun(2)
   watch.finished()
   expect(watch.broken()).toEqual([
-    ['honest peers are heard', 'node 0 does not listen to node 2 any more, which is correct'],
+    ['honest peers are heard', 'node 0 ignores node 2, which is a correct node'],
   ])
 })
 

@@ -136,7 +136,7 @@ export const nakamotoMutants: readonly Mutant<Nakamoto>[] = [
   },
   {
     name: 'median-time-ignored',
-    bug: 'a block may be earlier than the median of the eleven before it: one clock turned back turns back time',
+    bug: 'a block may be earlier than the median of the eleven before it: one clock that is set back moves the chain’s time backwards',
     breaks: ['validity'],
     node: IgnoresMedianTime,
     parameters: { targetSpacingSeconds: 10 },
@@ -144,11 +144,11 @@ export const nakamotoMutants: readonly Mutant<Nakamoto>[] = [
   },
   {
     name: 'longest-instead-of-most-work',
-    bug: 'the chain with the most blocks is chosen, as the paper has it, not the one with the most work, as its program has it',
+    bug: 'the chain with the most blocks is chosen, as in the paper, instead of the one with the most work, as in Bitcoin Core',
     breaks: ['most work'],
     node: PrefersLength,
     // Both sides of a long partition adjust their difficulty, the weak side to an easier one. No
-    // payment is final meanwhile, so that nothing else is found broken first.
+    // payment is final meanwhile, so that no other property is violated first.
     parameters: { targetSpacingSeconds: 1, confirmations: 10_000 },
     scenario: {
       nodes: 6,
@@ -162,7 +162,7 @@ export const nakamotoMutants: readonly Mutant<Nakamoto>[] = [
   },
   {
     name: 'mutated-merkle-cached-as-invalid',
-    bug: 'a block is held invalid for ever for a bad copy of its body under the same merkle root (CVE-2012-2459); node 0 sends such copies',
+    bug: 'a block is permanently marked invalid because of a mutated copy with the same merkle root (CVE-2012-2459); node 0 sends such copies',
     breaks: ['validity'],
     node: RemembersMutatedBlocks,
     parameters: manyForks.parameters,
@@ -170,7 +170,7 @@ export const nakamotoMutants: readonly Mutant<Nakamoto>[] = [
   },
   {
     name: 'undo-forgets-an-output',
-    bug: 'a block that is disconnected does not give back the first coin that it spent',
+    bug: 'disconnecting a block does not restore the first coin that it spent',
     breaks: ['conservation of money', 'validity', 'assertion'],
     node: ForgetsAnOutput,
     ...manyForks,
@@ -184,13 +184,13 @@ export const nakamotoMutants: readonly Mutant<Nakamoto>[] = [
   },
   {
     name: 'coinbase-matures-too-early',
-    bug: 'new money may be spent one block before it is mature',
+    bug: 'a coinbase may be spent one block before it is mature',
     breaks: ['validity'],
     node: SpendsYoungCoins,
   },
   {
     name: 'subsidy-halved-too-late',
-    bug: 'the first block of a new era still creates as much money as those of the last',
+    bug: 'the first block after a halving still gets the old subsidy',
     breaks: ['validity'],
     node: HalvesTooLate,
   },
@@ -204,7 +204,7 @@ export const nakamotoMutants: readonly Mutant<Nakamoto>[] = [
   },
   {
     name: 'repeated-transactions-taken',
-    bug: 'a copy of a block that repeats its last transactions passes for the block (CVE-2012-2459)',
+    bug: 'a copy of a block that repeats its last transactions is accepted as that block (CVE-2012-2459)',
     breaks: ['validity', 'honest peers are heard'],
     node: TakesRepeatedTransactions,
   },

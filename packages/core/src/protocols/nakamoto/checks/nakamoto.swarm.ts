@@ -14,10 +14,10 @@ const attacks = [
 ] as const
 
 /**
- * The settings of one chaos run: few nodes and quick blocks for many forks, with payments, on links
- * that are slow or fast against the time between blocks. Payments are final after 20 confirmations, so
+ * Swarm settings for one chaos run: few nodes and quick blocks for many forks, with payments, on links
+ * that are slow or fast relative to the block interval. Payments are final after 20 confirmations, so
  * that outages may last for some intervals. One run in four is long, on the rules of regtest, where
- * new money matures late and halves early. In some runs the last node attacks, with a tenth of the hash
+ * coinbases mature late and the subsidy halves early. In some runs the last node attacks, with a tenth of the hash
  * power.
  */
 export function nakamotoSwarmSettings(
@@ -42,7 +42,7 @@ export function nakamotoSwarmSettings(
       timewarpGraceSeconds: random.pick([-1, 0]),
     },
   }
-  // An attacker needs a majority against it.
+  // The honest nodes must keep a majority.
   if (nodes < 3 || !random.bernoulli(0.5)) return settings
   const honest = Array.from({ length: nodes - 1 }, () => 9)
   return {

@@ -1,6 +1,6 @@
 import type { CheckWorld } from '../../../model/index.ts'
 
-/** Blocks found by any miners at any moments, and every order of their announcement. */
+/** Worlds for the model checker: any miner finds a block at any time, and announcements arrive in any order. */
 export const nakamotoWorlds: readonly CheckWorld[] = [
   { name: 'two nodes, two blocks', nodes: 2, bounds: { blocks: 2 }, opening: 'settled' },
   {

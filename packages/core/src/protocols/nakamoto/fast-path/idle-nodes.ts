@@ -35,7 +35,7 @@ export class IdleNodes {
   /** Their fields are out of date until `writeBack`. */
   readonly nodes: (Nakamoto | undefined)[]
   readonly tips: (BlockEntry | undefined)[]
-  /** The block after the tip, while it is on its way. */
+  /** The block after the tip, while it is in flight. */
   readonly next: (RoutineBlock | undefined)[]
   /** The peers that have left a request unanswered; undefined if none has. */
   readonly late: (readonly NodeId[] | undefined)[]

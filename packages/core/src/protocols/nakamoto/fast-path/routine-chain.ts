@@ -30,7 +30,7 @@ export class RoutineChain {
     return records
   }
 
-  /** Makes the lists those of a chain that holds `tip`. */
+  /** Switches the arrays to a chain that contains `tip`. */
   private follow(tip: BlockEntry, noCoins: CoinSet): void {
     const { ids, blocks, coins } = this
     const missing: BlockEntry[] = []

@@ -1,6 +1,6 @@
+import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
 import type { MessageSummary } from '../../../model/index.ts'
 import type { NakamotoMessage } from '../nakamoto.messages.ts'
-import { blockName } from './block-name.ts'
 
 /** Summarises a message between miners. */
 export function nakamotoMessageSummary(given: unknown): MessageSummary {
@@ -45,4 +45,9 @@ export function nakamotoMessageSummary(given: unknown): MessageSummary {
 
 function transactions(count: number): string {
   return count === 1 ? 'a transaction' : `${count} transactions`
+}
+
+/** A short name for a block: the first digits of its hash after the leading zeros, such as `4e77`. */
+export function blockName(id: Identifier): string {
+  return id.replace(/^0+/, '').slice(0, 4)
 }

@@ -1,9 +1,8 @@
 import type { ChainSummary, NodeSummary, Presentation } from '../../../model/index.ts'
 import { SecretBranch } from '../checks/attacks/secret-branch.ts'
 import type { Nakamoto } from '../nakamoto.ts'
-import { blockName } from './block-name.ts'
 import { nakamotoCaption } from './nakamoto.caption.ts'
-import { nakamotoMessageSummary } from './nakamoto.message-summary.ts'
+import { blockName, nakamotoMessageSummary } from './nakamoto.message-summary.ts'
 
 export const nakamotoPresentation: Presentation<Nakamoto> = {
   summary,

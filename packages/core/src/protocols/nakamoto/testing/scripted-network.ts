@@ -141,7 +141,7 @@ export class ScriptedNetwork {
   /** Delivers messages in order until none is left; time stands still. */
   deliverAll(limit = 1_000_000): void {
     for (let left = limit; this.inFlight.length > 0; left -= 1) {
-      if (left === 0) throw new Error(`after ${limit} messages more are on their way`)
+      if (left === 0) throw new Error(`after ${limit} messages, more are still in flight`)
       const passed = this.pass(this.inFlight.shift() as Envelope)
       if (passed !== undefined) this.receive(passed)
     }

@@ -2,7 +2,7 @@ import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
 /**
- * Swarm settings for one chaos run. A decision takes only a few round trips, so faults must strike early:
+ * Swarm settings for one chaos run. A decision takes only a few round trips, so faults must come early:
  * messages are slow or lost from the start, ballot timeouts are short, and proposers compete.
  */
 export function paxosSwarmSettings(

@@ -38,7 +38,7 @@ export class ForgesCheckpoints extends withFields(Pbft, { forged: option(Forged)
     this.host.send(from, { kind: 'stable', certificate: this.forgedCertificate() })
   }
 
-  /** Signed by nobody else. */
+  /** No other replica has signed it. */
   forgedCertificate(): StableCertificate {
     const { sequence, content } = this.forge()
     const digest = digestOfParts(this, partDigests(this, content))

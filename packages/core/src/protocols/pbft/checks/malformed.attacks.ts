@@ -43,7 +43,7 @@ export class SendsMalformedProofs extends ForgesCheckpoints {
     if (genuine === undefined) return messages
     return [
       ...messages,
-      // A valid certificate, with the wrong batch beside it or after it.
+      // A valid certificate, sent with the wrong batch, or followed by it.
       { kind, certificate: genuine, batch: nullBatch, more: false },
       { kind, certificate: genuine, batch: undefined, more: false },
       { kind: 'batch', sequence, batch: nullBatch },

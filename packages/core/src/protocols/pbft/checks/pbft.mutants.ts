@@ -322,7 +322,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'prepared-not-persisted',
-    bug: 'a replica commits without writing to its disk that it has prepared',
+    bug: 'a replica commits without writing its prepared certificate to disk',
     breaks: [
       'committed certificates agree',
       'state-machine safety',

@@ -103,7 +103,7 @@ function threeOfFour(node: NodeId, attack: string, world: Partial<CheckWorld>): 
 
 export const forgedRequests = threeOfFour(0, 'forges-requests', {})
 
-/** One batch is being ordered, and two requests gather into the next one. */
+/** One batch is being ordered, and two requests are waiting for the next one. */
 export const swappedBatches = threeOfFour(0, 'swaps-batches', {
   parameters: { maxInFlight: 1 },
   commands: [

@@ -78,8 +78,8 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
   }
 
   /** Byzantine nodes are not shown to checkers. */
-  private notify(node: NodeId, notify: (checker: Checker<Pbft>) => void): void {
-    if (!this.accomplices.includes(node)) this.options.checkers?.forEach(notify)
+  private notify(node: NodeId, call: (checker: Checker<Pbft>) => void): void {
+    if (!this.accomplices.includes(node)) this.options.checkers?.forEach(call)
   }
 
   private get moment(): { event: number; timeMicros: Micros } {

@@ -188,7 +188,7 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'unwritten-entries-counted',
-    bug: 'a leader counts itself for entries that its disk does not hold yet (§10.2.1)',
+    bug: 'a leader counts its own copy of entries that are not on its disk yet (§10.2.1)',
     breaks: [
       'what is counted is written',
       'quorum on disk',

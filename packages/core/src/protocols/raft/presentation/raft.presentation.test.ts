@@ -79,8 +79,7 @@ test('the captions report a paused leader, a Byzantine server and a cluster that
     for: '5s',
     faults: ['pause:leader@2s+1s', 'crash:all@4s'],
   })
-  const warning =
-    ' Server 3 does not follow the protocol, and Raft has no defence against that.'
+  const warning = ' Server 3 does not follow the protocol, and Raft has no defence against that.'
   expect(run.until(2_100).now).toBe(
     `The leader is paused. Server 0 still leads term 1, as far as it knows. The others will soon time out and elect a new leader.${warning}`,
   )

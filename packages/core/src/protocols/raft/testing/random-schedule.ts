@@ -26,7 +26,7 @@ export interface ScheduleOptions {
   readonly node?: typeof Raft
   readonly membership?: boolean
   readonly parameters?: { readonly [name: string]: number }
-  /** Sessions expire while their first requests are still under way, and so may run again. */
+  /** Sessions expire while their first requests are still in flight, and so may run again. */
   readonly fewSessions?: boolean
   /** Weights for some actions, which override those drawn from the seed. */
   readonly weights?: { readonly [A in Action]?: number }

@@ -26,7 +26,7 @@ describe('no committed entry is lost', () => {
   const parameters = { ...timeouts, timeoutDeltaMs: 10, statusMs: 30, snapshotBlocks: 20 }
 
   test.each([
-    ['all at once, in the middle of whatever they do', []],
+    ['all at once, at an arbitrary moment', []],
     ['all at once, while one of them is Byzantine', ['3=leaves-one-decided']],
     ['all at once, while one of them equivocates', ['0=equivocates']],
   ])('when validators crash and restart 150 times, %s', (_, byzantine) => {

@@ -5,7 +5,7 @@ const commands = [
   { write: 'b', node: 1 },
 ] as const
 
-/** One height, whose proposals, prevotes and precommits may all be timed out twice, up to this round. */
+/** One height, whose proposals, prevotes and precommits may all time out twice, up to this round. */
 export function rounds(nodes: number, last: number): CheckWorld {
   return {
     name: `${nodes} validators, two requests, one height in rounds 0 to ${last}`,
@@ -37,7 +37,7 @@ export const forgedDecisions: CheckWorld = {
   atMost: { height: 1 },
 }
 
-/** Validators 0 and 2 are locked, and 2 has lost power since. */
+/** Validators 0 and 2 are locked, and 2 has since had a power cut. */
 export const lockedBefore: CheckWorld = {
   name: 'three validators, of which a locked one has crashed and is back, and a precommit timeout',
   nodes: 3,

@@ -20,7 +20,7 @@ const offences = [
 type Offence = (typeof offences)[number]
 
 /**
- * How many satoshis the coinbase claims beyond the allowed reward. A node without coins for its
+ * The coinbase's claim minus the allowed reward, in satoshis. A node without coins for its
  * violation claims too large a reward instead.
  */
 function excessOf(offence: Offence, hasPayments: boolean): number {
@@ -28,7 +28,7 @@ function excessOf(offence: Offence, hasPayments: boolean): number {
     case 'a satoshi too much':
       return 1
     case 'a satoshi more paid than spent':
-      // The payment takes it from the reward, so that the block as a whole creates no more than it may.
+      // The coinbase claims one satoshi less, so that only the payment is invalid, and not the block's total.
       return hasPayments ? -1 : 1
     case 'a coin spent too early':
     case 'a coin spent twice':

@@ -129,7 +129,7 @@ export class SecretBranch extends NakamotoWithSecrets {
     this.mineOn(this.tip)
   }
 
-  /** Blocks of the secret branch that are in the public chain by now are no secret any more. */
+  /** Blocks of the secret branch that are in the public chain by now are no longer secret. */
   dropAccepted(): void {
     if (this.secret.length === 0) return
     const accepted = forkPoint(this.tip, this.secretTip)

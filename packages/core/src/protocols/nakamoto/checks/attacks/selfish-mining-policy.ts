@@ -25,7 +25,7 @@ const override = selfishActions.indexOf('override')
 const match = selfishActions.indexOf('match')
 const wait = selfishActions.indexOf('wait')
 
-/** The search for ρ ends when it is known this closely. */
+/** The search for ρ ends when it is known to this precision. */
 const revenuePrecision = 1e-6
 /** Value iteration stops when the average reward is known to this precision. */
 const gainPrecision = 1e-8
@@ -73,7 +73,7 @@ export function optimalSelfishMining(model: SelfishMiningModel): SelfishMiningPo
     if (solver.isPositive(rho)) low = rho
     else high = rho
   }
-  // At the best revenue the best average is zero: what is best there is the policy.
+  // At the optimal revenue the best average reward is zero, and the best actions there form the policy.
   solver.isPositive(low)
   return new SelfishMiningPolicy(low, model.truncation, solver.policy(low))
 }
@@ -106,9 +106,9 @@ class AverageReward {
   isPositive(rho: number): boolean {
     this.rho = rho
     for (let sweep = 0; sweep < maxSweeps; sweep += 1) {
-      const { least, most } = this.sweep()
-      if (least > 0) return true
-      if (most <= 0 || most - least < gainPrecision) return false
+      const { min, max } = this.sweep()
+      if (min > 0) return true
+      if (max <= 0 || max - min < gainPrecision) return false
     }
     throw new Error(`no average after ${maxSweeps} sweeps: T = ${this.model.truncation}`)
   }
@@ -131,7 +131,7 @@ class AverageReward {
     return actions
   }
 
-  private sweep(): { least: number; most: number } {
+  private sweep(): { min: number; max: number } {
     const { values, next, width } = this
     let min = Number.POSITIVE_INFINITY
     let max = Number.NEGATIVE_INFINITY
@@ -159,7 +159,7 @@ class AverageReward {
     for (let i = 0; i < next.length; i += 1) next[i] = (next[i] as number) - origin
     this.values = next
     this.next = values
-    return { least: min, most: max }
+    return { min, max }
   }
 
   private actionValue(action: number, race: number): number {

@@ -2,7 +2,7 @@ import type { BlockEntry } from '../../block-index.ts'
 import { Nakamoto } from '../../nakamoto.ts'
 
 /**
- * Each node judges by its own clock how far ahead a block may be. With this margin all of them
+ * Each node decides by its own clock how far ahead a block may be. With this margin all of them
  * accept it.
  */
 const marginSeconds = 2

@@ -29,7 +29,7 @@ export function bitsOf(target: bigint): number {
   return bytes * 2 ** 24 + Number(mantissa)
 }
 
-/** How many hashes there are for each that meets the target. */
+/** The expected number of hashes needed to meet the target. */
 export function workOf(bits: number): bigint {
   return (1n << 256n) / (targetOf(bits) + 1n)
 }

@@ -55,7 +55,7 @@ export function moneyAfter(
       const coin = own ?? (spent.has(name) ? undefined : coins.get(name))
       if (coin === undefined) return `transaction ${id} spends ${name}, no coin`
       if (coin.coinbase && height < coin.height + chain.coinbaseMaturity) {
-        return `transaction ${id} spends new money of block ${coin.height} at height ${height}`
+        return `transaction ${id} spends the immature coinbase of block ${coin.height} at height ${height}`
       }
       if (
         version >= 2 &&
@@ -100,13 +100,13 @@ function isTooYoung(
   return medianTimeAt(height - 1) < medianTimeAt(coin.height - 1) + 512 * age
 }
 
-/** Brings the coins from before a block to after it. */
+/** Applies a block's change to the UTXO set. */
 export function addChange(coins: AuditedCoins, { spent, created }: MoneyChange): void {
   for (const name of spent.keys()) coins.delete(name)
   for (const [name, coin] of created) coins.set(name, coin)
 }
 
-/** Brings the coins from after a block to before it. */
+/** Undoes a block's change to the UTXO set. */
 export function takeBackChange(coins: AuditedCoins, { spent, created }: MoneyChange): void {
   for (const name of created.keys()) coins.delete(name)
   for (const [name, coin] of spent) coins.set(name, coin)

@@ -232,7 +232,7 @@ describe('money', () => {
     )
     expect(moneyAfter(coins, blockOf([first, child, parent]), 10, () => 0, fast)).toMatch(/no coin/)
     expect(moneyAfter(coins, blockOf([first, parent, child]), 5, () => 0, fast)).toMatch(
-      /new money/,
+      /immature coinbase/,
     )
   })
 })
