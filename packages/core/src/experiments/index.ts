@@ -16,6 +16,7 @@ export {
 } from './comparison/comparison.ts'
 export * from './deprecated.ts'
 export { Experiment, type ExperimentOptions } from './experiment.ts'
+export { loadOptionalParts } from './optional/load-optional-parts.ts'
 export type { Plan } from './plan/plan.ts'
 export { planOf } from './plan/plan-of.ts'
 export { triggersOf } from './plan/run-triggers.ts'

@@ -3,14 +3,6 @@ import { defineProtocol, type ProtocolDeclaration } from './define-protocol.ts'
 import { registerProtocol } from './registry.ts'
 
 /**
- * The file that a protocol name refers to, without a planted bug: `./first-come.ts` for
- * `./first-come.ts+forgets`. Undefined for a built-in protocol.
- */
-export function protocolFile(name: string): string | undefined {
-  return /^([^{\n]*\.[cm]?[jt]s)(?:\+[\w-]*)?$/i.exec(name)?.[1]
-}
-
-/**
  * Registers the protocol that a file exports under the file's name.
  * @throws RangeError that names the file, if it exports no protocol or an incomplete one
  */

@@ -14,3 +14,11 @@ export function registerProtocol<N extends AnyNode>(
 export function userProtocolNamed(name: string): DefinedProtocol | undefined {
   return known.get(name)
 }
+
+/**
+ * The file that a protocol name refers to, without a planted bug: `./first-come.ts` for
+ * `./first-come.ts+forgets`. Undefined for a built-in protocol.
+ */
+export function protocolFile(name: string): string | undefined {
+  return /^([^{\n]*\.[cm]?[jt]s)(?:\+[\w-]*)?$/i.exec(name)?.[1]
+}

@@ -1,4 +1,4 @@
-import { planOf } from '@quorate/core/experiments'
+import { loadOptionalParts, planOf } from '@quorate/core/experiments'
 import { errorText } from '../error-text.ts'
 import { scenarioOf } from '../scenario-address.ts'
 import { textOf } from '../setting-texts.ts'
@@ -13,6 +13,8 @@ import { RecordingJob } from './recording-job.ts'
 export class RecordingService {
   /** Only the latest request matters. */
   private request: WindowRequest | undefined
+  /** The request that the job is working on. */
+  private current: WindowRequest | undefined
   private run = 0
   private job: RecordingJob | undefined
   private isWorking = false
@@ -23,8 +25,7 @@ export class RecordingService {
     this.isWorking = true
     while (this.request || this.job?.hasWork) {
       try {
-        if (this.request) await this.switchTo(this.request)
-        await this.job?.slice()
+        await this.slice()
       } catch (error) {
         this.job = undefined
         this.send({ kind: 'refused', message: errorText(error) })
@@ -34,7 +35,22 @@ export class RecordingService {
     this.isWorking = false
   }
 
-  private async switchTo({ run, settings, atMicros, maxBytes }: WindowRequest): Promise<void> {
+  private async slice(): Promise<void> {
+    try {
+      if (this.request) await this.switchTo(this.request)
+      await this.job?.slice()
+    } catch (error) {
+      if (!(error instanceof Error && error.name === 'PartsNotLoadedError')) throw error
+      // Only the end of a run shows whether it needs the search for a linearization, so start it again.
+      await loadOptionalParts()
+      this.job = undefined
+      this.request ??= this.current
+    }
+  }
+
+  private async switchTo(request: WindowRequest): Promise<void> {
+    const { run, settings, atMicros, maxBytes } = request
+    this.current = request
     this.request = undefined
     if (run !== this.run || !this.job) {
       this.run = run

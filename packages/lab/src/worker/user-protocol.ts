@@ -3,9 +3,9 @@ import * as checkers from '@quorate/core/checkers'
 import { ScenarioError } from '@quorate/core/experiments'
 import * as machines from '@quorate/core/machines'
 import * as model from '@quorate/core/model'
-import * as protocols from '@quorate/core/protocols'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
 import { type LibraryPart, userProtocolPath } from '../served-files.ts'
+import * as protocols from './protocols-entry.ts'
 
 /**
  * The entry points that a user's protocol can import. It must share this worker's copy of the library, so

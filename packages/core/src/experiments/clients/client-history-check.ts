@@ -1,10 +1,7 @@
+import { optionalParts } from '#optional-parts'
 import type { ExactlyOnce } from '../../checkers/exactly-once.ts'
 import type { PropertyReport } from '../report.ts'
-import {
-  type ClientObservations,
-  type SearchLimits,
-  searchHistory,
-} from './client-history-search.ts'
+import type { ClientObservations, SearchLimits } from './client-history-search.ts'
 import { linearizability, undecided } from './linearizability-report.ts'
 
 /** About half a minute of work, and half a gigabyte. */
@@ -57,5 +54,5 @@ function* decide(
   limits: SearchLimits,
 ): Generator<string, PropertyReport, void> {
   if (clients.points?.holds) return { ...linearizability, held: true }
-  return yield* searchHistory(clients, log, limits)
+  return yield* optionalParts().searchHistory(clients, log, limits)
 }

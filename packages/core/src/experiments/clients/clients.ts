@@ -1,3 +1,4 @@
+import { optionalParts } from '#optional-parts'
 import type { Micros, RequestForms } from '../../model/index.ts'
 import { Administrator } from '../../simulator/workload/administrator.ts'
 import { ClientGroups } from '../../simulator/workload/client-groups.ts'
@@ -13,7 +14,7 @@ import type { Workload, World } from '../../simulator/world.ts'
 import { clientTimeoutOf, faultyShare } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 import { usesKeys } from '../scenario/request-spec.ts'
-import { StoreWorkload } from '../store/simulated-store.ts'
+import type { StoreWorkload } from '../store/store-workload.ts'
 import { ListedClients } from './listed-clients.ts'
 
 /** Proposals are made within this time from the start, unless nodes begin in lockstep. */
@@ -121,7 +122,8 @@ export class Clients {
         pay,
       )
     }
-    if (plan.workload === 'store') this.store = new StoreWorkload(plan, maxOperations)
+    if (plan.workload === 'store')
+      this.store = new (optionalParts().StoreWorkload)(plan, maxOperations)
     const ofWorkload = this.served ?? this.proposals ?? this.payments
     if (ofWorkload) ofWorkload.onLatency = onLatency
     this.measured = ofWorkload

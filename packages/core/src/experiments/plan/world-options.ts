@@ -1,3 +1,4 @@
+import { optionalParts } from '#optional-parts'
 import { KeyValueStore } from '../../machines/key-value-store.ts'
 import { SharedCommands } from '../../machines/shared-commands.ts'
 import type { Checker } from '../../model/index.ts'
@@ -6,7 +7,6 @@ import { Schedule } from '../../simulator/steps/schedule.ts'
 import type { WorldOptions } from '../../simulator/world.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { clientsOf } from '../clients/clients.ts'
-import { storeServerOf } from '../store/simulated-store.ts'
 import {
   clockDriftPpmOf,
   hasFault,
@@ -51,7 +51,8 @@ export function worldOptionsOf(
   options: ExperimentOptions,
 ): WorldOptions {
   const commands = new SharedCommands()
-  const Store = plan.workload === 'store' ? storeServerOf(plan.scenario).Store : undefined
+  const Store =
+    plan.workload === 'store' ? optionalParts().storeServerOf(plan.scenario).Store : undefined
   return {
     protocol: plan.protocol,
     node: plan.node,

@@ -1,16 +1,17 @@
+import { optionalParts } from '#optional-parts'
 import { Agreement } from '../../checkers/agreement.ts'
 import { BatchedStateMachineSafety } from '../../checkers/batched-state-machine-safety.ts'
 import { ExactlyOnce } from '../../checkers/exactly-once.ts'
 import { Integrity } from '../../checkers/integrity.ts'
 import { PrefixOrder } from '../../checkers/prefix-order.ts'
 import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
+import type { StoreCheckers } from '../../checkers/store/store-checkers.ts'
 import type { Checker, Protocol } from '../../model/index.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import { hostProperties } from '../../simulator/observers.ts'
 import { lateProperty } from '../late-property.ts'
 import { faultsEndOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
-import { StoreCheckers } from '../store/simulated-store.ts'
 
 const withSettledMicros = lateProperty('settledMicros')
 
@@ -22,7 +23,9 @@ const withSettledMicros = lateProperty('settledMicros')
 export function propertiesOf(
   plan: Plan,
   settled = () => faultsEndOf(plan),
-  store = plan.workload === 'store' ? new StoreCheckers(plan.variedRequests) : undefined,
+  store: StoreCheckers | undefined = plan.workload === 'store'
+    ? new (optionalParts().StoreCheckers)(plan.variedRequests)
+    : undefined,
 ): Checker[] {
   const nodes = Array.from({ length: plan.nodes }, (_, node) => node)
   const context = {
