@@ -19,6 +19,7 @@ import {
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { thirdPartyNotices } from './third-party-notices.js'
+import { entryPointsOf } from './entry-points.js'
 
 const root = realpathSync(dirname(dirname(fileURLToPath(import.meta.url))))
 const core = join(root, 'packages/core')
@@ -86,14 +87,11 @@ function commandModules() {
 
 /** `quorate` and its parts, such as `quorate/model-checker`. */
 function libraryModules() {
-  const { exports } = JSON.parse(readFileSync(join(core, 'package.json'), 'utf8'))
   return Object.fromEntries(
-    Object.entries(exports)
-      .filter(([path]) => !path.endsWith('/testing'))
-      .map(([path, { 'quorate-source': source }]) => [
-        path === '.' ? 'index' : path.slice('./'.length),
-        join(core, source),
-      ]),
+    entryPointsOf(core).map(({ path, source }) => [
+      path === '.' ? 'index' : path.slice('./'.length),
+      join(core, source),
+    ]),
   )
 }
 

@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { installAndUse, root, run, temporaryFolder } from './testing/install-and-use.ts'
+import { entryPointsOf } from './entry-points.js'
 
 test('a packed package installs, runs and is a library with types', async () => {
   const folder = temporaryFolder()
@@ -11,8 +11,6 @@ test('a packed package installs, runs and is a library with types', async () => 
 })
 
 test('the package exports every entry point of the core', () => {
-  const pathsOf = (manifest: string) =>
-    Object.keys(JSON.parse(readFileSync(join(root, manifest), 'utf8')).exports)
-  const ofCore = pathsOf('packages/core/package.json').filter((path) => !path.endsWith('/testing'))
-  expect(pathsOf('package.json').sort()).toEqual([...ofCore, './bitcoin', './cluster'].sort())
+  const pathsOf = (folder: string) => entryPointsOf(join(root, folder)).map(({ path }) => path)
+  expect(pathsOf('.').sort()).toEqual([...pathsOf('packages/core'), './bitcoin', './cluster'].sort())
 })

@@ -7,8 +7,7 @@ import { spawnSync } from 'node:child_process'
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
-
-type Manifest = { name: string; exports?: Record<string, unknown>; bin?: Record<string, string> }
+import { entryPointsOf } from './entry-points.js'
 
 const packages = ['core', 'cluster', 'lab'].map((folder) => resolve('packages', folder))
 const bin = resolve('node_modules/.bin')
@@ -27,12 +26,8 @@ function run(command: string, args: string[], cwd: string): string {
 
 /** Every path that can be imported from a package. */
 function importPaths(folder: string): string[] {
-  const { name, exports = {} } = JSON.parse(
-    readFileSync(join(folder, 'package.json'), 'utf8'),
-  ) as Manifest
-  return Object.keys(exports)
-    .filter((key) => !key.endsWith('/testing'))
-    .map((key) => join(name, key))
+  const { name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+  return entryPointsOf(folder).map(({ path }) => join(name, path))
 }
 
 const project = mkdtempSync(join(tmpdir(), 'quorate-installed-'))

@@ -8,6 +8,7 @@ import {
   DeclarationFile,
   type Reference,
 } from './declaration-file.ts'
+import { entryPointsOf } from '../entry-points.js'
 
 /** The packages of which the installed library is made. */
 const packages = ['core', 'cluster', 'bitcoin']
@@ -29,16 +30,10 @@ export function publicApiOf(root: string): string {
 
 /** The entry points of a package: each specifier, and its declaration file in `folder`. */
 function entriesOf(root: string, name: string, folder: string): [string, string][] {
-  const cwd = join(root, 'packages', name)
-  const { exports } = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8')) as {
-    readonly exports: { readonly [path: string]: { readonly 'quorate-source': string } }
-  }
-  return Object.entries(exports)
-    .filter(([path]) => !path.endsWith('/testing'))
-    .map(([path, { 'quorate-source': source }]) => [
-      `@quorate/${name}${path.slice(1)}`,
-      declarationPath(join(folder, name, source)),
-    ])
+  return entryPointsOf(join(root, 'packages', name)).map(({ path, source }) => [
+    `@quorate/${name}${path.slice(1)}`,
+    declarationPath(join(folder, name, source)),
+  ])
 }
 
 function declarationPath(source: string): string {

@@ -1,11 +1,10 @@
 import { type Effort, type Reproduction, reproductions } from '@quorate/core/experiments'
 import type { Command } from 'commander'
 import { exitCodes, UsageError } from '../exit-codes.ts'
-import { csvOption } from '../output/csv.ts'
+import { csvOption, csvText } from '../output/csv.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { columnsOf } from '../output/text-layout.ts'
 import { reproduceAll } from '../reproduction/reproduce-all.ts'
-import { reproductionCsv } from '../reproduction/reproduction-csv.ts'
 import { reproductionPage } from '../reproduction/reproduction-page.ts'
 import { type Reproduced, reproductionText } from '../reproduction/reproduction-text.ts'
 
@@ -87,4 +86,23 @@ function documentOf(results: readonly Reproduced[], effort: Effort, wallSeconds:
     })),
     wallSeconds,
   }
+}
+
+/** A row for each figure; `theirs` is empty if nothing was published. */
+function reproductionCsv(results: readonly Reproduced[]): string {
+  return csvText(
+    results.flatMap(({ reproduction, rows }) =>
+      rows.map((row) => ({
+        result: reproduction.name,
+        figure: row.name,
+        theirs: Number.isFinite(row.theirs) ? row.theirs : undefined,
+        ours: row.ours,
+        standardError: row.standardError,
+        runs: row.runs,
+        tolerance: row.tolerance,
+        agrees: row.agrees,
+        finding: row.finding,
+      })),
+    ),
+  )
 }

@@ -1,6 +1,6 @@
 import { appFiles } from './app-files.ts'
-import { openInBrowser } from './browser.ts'
 import { type ServedFiles, serveLab } from './lab-server.ts'
+import { spawn } from 'node:child_process'
 
 export interface ShowFlags {
   /** Default: any free port. */
@@ -30,4 +30,22 @@ export async function showLab(
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve())
   })
   await server.close()
+}
+
+/** Opens a URL in the user's browser. Does nothing on a machine without a display. */
+function openInBrowser(url: string): void {
+  const [program, ...words] = opener()
+  if (program === undefined) return
+  const child = spawn(program, [...words, url], { stdio: 'ignore', detached: true })
+  // The URL is printed anyway.
+  child.on('error', () => {})
+  child.unref()
+}
+
+function opener(): string[] {
+  const { platform, env } = process
+  if (platform === 'darwin') return ['open']
+  // Unlike `start`, this accepts a URL that contains &.
+  if (platform === 'win32') return ['rundll32', 'url.dll,FileProtocolHandler']
+  return env.DISPLAY || env.WAYLAND_DISPLAY ? ['xdg-open'] : []
 }

@@ -2,6 +2,7 @@ import { batch, computed, type Signal, signal } from '@preact/signals'
 import { greatestOf, type Micros, type NodeId } from '@quorate/core/model'
 import {
   emptyRecording,
+  type FaultInterval,
   type Outcome,
   type Outline,
   outlineOf,
@@ -10,7 +11,6 @@ import {
   type Recording,
 } from '@quorate/core/recording'
 import { cutAt, hasMoment, indexAt, inFlightAt } from '../ui/recording-at.ts'
-import { nodeOrder } from './node-order.ts'
 import { timeScaleOf } from './time-scale.ts'
 
 /** The selection: a node, or the index of a message. */
@@ -280,4 +280,17 @@ export class Player {
 
 function wantsNoMotion(): boolean {
   return matchMedia('(prefers-reduced-motion: reduce)').matches
+}
+
+/**
+ * The order of the nodes in the ring and in the lanes. Nodes on the same side of a partition are adjacent,
+ * so that one line can separate the sides.
+ */
+function nodeOrder(nodes: number, cut: FaultInterval | undefined): readonly NodeId[] {
+  const all = Array.from({ length: nodes }, (_, node) => node)
+  const sides = cut?.sides ?? []
+  const sideOf = (node: NodeId) => sides.findIndex((side) => side.includes(node))
+  const borders = all.filter((node) => sideOf(node) !== sideOf((node + 1) % nodes))
+  // Keep the natural order if the sides are already arcs of the ring.
+  return borders.length <= sides.length ? all : [...new Set([...sides.flat(), ...all])]
 }
