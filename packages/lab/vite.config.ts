@@ -40,7 +40,7 @@ export default defineConfig({
   plugins: [pageData],
   // Paths relative to the page, so that it can be served from any folder.
   base: './',
-  // `quorate-lab` selects the browser's variants of two modules: see `imports` in the core's package.json.
+  // `quorate-lab` selects the browser's variants of some modules: see `imports` in the core's package.json.
   resolve: { conditions: ['quorate-lab', sources, ...defaultClientConditions] },
   worker: { format: 'es', rolldownOptions },
   build: {

@@ -286,11 +286,11 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.barriers()).toEqual([])
   })
 
-  test('it loads at most 60 kB of scripts before the animation starts, and 200 kB with Raft and its checkers', async () => {
+  test('it loads at most 60 kB of scripts before the animation starts, and 150 kB with Raft and its checkers', async () => {
     const { firstPicture, withCheckers, files } = await downloadSizes(browser, site.url)
     expect(files.join().match(/[\w-]+\.protocol/g)).toEqual(['raft.protocol'])
     expect(firstPicture).toBeLessThanOrEqual(60_000)
-    expect(withCheckers).toBeLessThanOrEqual(200_000)
+    expect(withCheckers).toBeLessThanOrEqual(150_000)
   })
 
   test.for([
@@ -300,10 +300,18 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     'byzantine=1=silent',
     'network={"regions":["here"],"roundTripMs":[[10]]}',
     'chaos',
+    'workload=store',
   ])('a run with %s has the trace hash of Node.js', async (setting) => {
     const address = `#protocol=raft&for=2s&${setting}`
     const user = await open(address)
     expect(await user.traceHash()).toBe(hashHere(address))
+  })
+
+  test('a history that needs the search for a linearization gets its verdict', async () => {
+    const address = '#protocol=raft%2Bread-without-quorum&chaos&seed=7'
+    const user = await open(address)
+    expect(await user.traceHash()).toBe(hashHere(address))
+    expect(await user.read('.verdicts')).toMatch(/violated/i)
   })
 
   describe.runIf(isLong)('all scenarios', () => {
@@ -324,7 +332,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
 
     test.for([
       broken,
-      '#protocol=raft+read-without-quorum&chaos&seed=3&exact',
+      '#protocol=raft+read-without-quorum&chaos&seed=7&exact',
       '#protocol=raft&workload=store&network=wan&for=3s&membership-changes',
     ])('%s has the trace hash of Node.js', async (address) => {
       expect(await (await open(address)).traceHash()).toBe(hashHere(address))
