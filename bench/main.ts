@@ -1,5 +1,5 @@
 /**
- * Runs the benchmarks, `bench/*.bench.ts`, each in a process of its own, so that the code that the compiler
+ * Runs the benchmarks, `bench/*.bench.ts`, each in its own process, so that the code that the compiler
  * optimized for one does not affect the next. `npm run bench -- NAME ...` runs those whose file name
  * contains one of the names. Flags after the names are passed on to them.
  */

@@ -100,7 +100,7 @@ function measure(world: World): void {
   const wallRate = whole(uniqueStates / wall).padStart(9)
   const size = uniqueStates < manyStates ? '' : `, ${whole(bytes / uniqueStates)} bytes each`
   process.stdout.write(
-    `${world.name.padEnd(28)} ${whole(uniqueStates).padStart(9)} states: ${rate} a processor second, ${wallRate} a second${size}; ${whole(generatedStates)} generated, ${whole(runs)} steps really taken\n`,
+    `${world.name.padEnd(28)} ${whole(uniqueStates).padStart(9)} states: ${rate} per CPU second, ${wallRate} per second${size}; ${whole(generatedStates)} generated, ${whole(runs)} steps really taken\n`,
   )
 }
 

@@ -64,6 +64,6 @@ export function show(what: string, result: Run): void {
   const processor = million(result.events / result.processorSeconds)
   const wall = million(result.events / result.wallSeconds)
   process.stdout.write(
-    `${what.padEnd(34)} ${processor} events a processor second, ${wall} a second; ${formatInteger(result.events)} events, hash ${result.traceHash}\n`,
+    `${what.padEnd(34)} ${processor} events per CPU second, ${wall} per second; ${formatInteger(result.events)} events, hash ${result.traceHash}\n`,
   )
 }

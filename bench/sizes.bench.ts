@@ -60,7 +60,7 @@ function faults(count: number): string[] {
   )
 }
 
-/** A network whose table of latencies has about so many entries, one for each pair of regions. */
+/** A network whose table of latencies has about this many entries, one for each pair of regions. */
 function network(pairs: number): { readonly [key: string]: unknown } {
   const regions = Math.round(Math.sqrt(pairs))
   const names = Array.from({ length: regions }, (_, region) => `region ${region}`)
@@ -86,7 +86,7 @@ function history(operations: number): string {
   return lines.join('\n')
 }
 
-/** A recorded run of about so many events. */
+/** A recorded run of about this many events. */
 function trace(events: number): Uint8Array {
   const scenario: Scenario = { protocol: 'raft', network: 'lan', clients: 3, for: '600s' }
   const experiment = new Experiment(planOf(scenario), { recordTrace: true })

@@ -75,7 +75,7 @@ async function compare(words: readonly string[], url: string): Promise<void> {
   if (many.printed !== one.printed) throw new Error('the reports differ')
   if (linesOf(shared) !== linesOf(alone)) throw new Error('the results differ')
   const rate = (seconds: number) =>
-    `${formatNumber(seconds)} s, ${formatInteger(Math.round(runs / seconds))} runs a second`
+    `${formatNumber(seconds)} s, ${formatInteger(Math.round(runs / seconds))} runs per second`
   process.stdout.write(
     `${words.join(' ')}: ${formatInteger(runs)} runs, the same report and the same results
   two threads of one process   ${rate(one.seconds)}

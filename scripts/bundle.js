@@ -18,8 +18,8 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { thirdPartyNotices } from './third-party-notices.js'
 import { entryPointsOf } from './entry-points.js'
+import { thirdPartyNotices } from './third-party-notices.js'
 
 const root = realpathSync(dirname(dirname(fileURLToPath(import.meta.url))))
 const core = join(root, 'packages/core')

@@ -24,7 +24,7 @@ import type { Failure, Task, TaskResult } from './campaign-worker.ts'
 
 const runsPerTask = 100
 /** A longer command is not shown: the command above it shrinks the run again. */
-const maxCommand = 1_500
+const maxCommandLength = 1_500
 
 const { values } = parseArgs({
   options: {
@@ -159,7 +159,7 @@ function noteHunt({ variant, runs: tried, found }: Extract<TaskResult, { kind: '
 function waysBack({ replay, shrunk }: Failure): string {
   const lines = [replay]
   if (shrunk) lines.push(`shrunk: ${shrunk.how}`)
-  if (shrunk && shrunk.replay.length <= maxCommand) lines.push(shrunk.replay)
+  if (shrunk && shrunk.replay.length <= maxCommandLength) lines.push(shrunk.replay)
   return lines.map((line) => `    ${line}\n`).join('')
 }
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { installAndUse, root, run, temporaryFolder } from './testing/install-and-use.ts'
 import { entryPointsOf } from './entry-points.js'
+import { installAndUse, root, run, temporaryFolder } from './testing/install-and-use.ts'
 
 test('a packed package installs, runs and is a library with types', async () => {
   const folder = temporaryFolder()
@@ -12,5 +12,7 @@ test('a packed package installs, runs and is a library with types', async () => 
 
 test('the package exports every entry point of the core', () => {
   const pathsOf = (folder: string) => entryPointsOf(join(root, folder)).map(({ path }) => path)
-  expect(pathsOf('.').sort()).toEqual([...pathsOf('packages/core'), './bitcoin', './cluster'].sort())
+  expect(pathsOf('.').sort()).toEqual(
+    [...pathsOf('packages/core'), './bitcoin', './cluster'].sort(),
+  )
 })

@@ -2,13 +2,13 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { entryPointsOf } from '../entry-points.js'
 import {
   byCodeUnits,
   type Declaration,
   DeclarationFile,
   type Reference,
 } from './declaration-file.ts'
-import { entryPointsOf } from '../entry-points.js'
 
 /** The packages of which the installed library is made. */
 const packages = ['core', 'cluster', 'bitcoin']

@@ -155,7 +155,8 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     description: 'print a tab completion script for bash, zsh or fish',
     load: async () => {
       const { addCompletion } = await import('./commands/completion.ts')
-      return (program) => addCompletion(program, (other) => addCommands(other, () => true))
+      return (program) =>
+        addCompletion(program, (fullProgram) => addCommands(fullProgram, () => true))
     },
   },
 }

@@ -37,15 +37,15 @@ const allowed: { readonly [context in Context]: readonly string[] } = {
 }
 const maxKeys = { top: 3, sh: 15, wsh: 16 } as const
 const maxRedeemScriptBytes = 520
-const maxText = 30_000
+const maxTextLength = 30_000
 
 /**
  * Parses a descriptor, and verifies its checksum if it has one.
  * @throws DescriptorError, AddressError, PrivateKeyError
  */
 export function descriptorOf(text: string): Descriptor {
-  if (text.length > maxText)
-    throw new DescriptorError(`a descriptor has at most ${maxText} characters`)
+  if (text.length > maxTextLength)
+    throw new DescriptorError(`a descriptor has at most ${maxTextLength} characters`)
   const [body = '', checksum] = text.split('#')
   const descriptor = parse(body, 'top')
   const checked = withChecksum(body)

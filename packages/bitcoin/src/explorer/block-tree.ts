@@ -49,13 +49,13 @@ export function blockTree(node: RegtestNode, chosen?: BlockEntry, withDepths = f
   const shown = [...lanes]
     .filter(([, lane]) => lane < maxLanes)
     .sort(([one], [other]) => one.height - other.height)
-  const index = (height: number) => `--step:${height - first};--age:${last - height}`
+  const positionStyle = (height: number) => `--step:${height - first};--age:${last - height}`
   const blocks = shown.map(([entry, lane]) => {
     const state = blockStateOf(node, entry, branches)
     const turn = lane - ((entry.parent && lanes.get(entry.parent)) ?? lane)
     const depth = withDepths && chosen && state === 'active' ? entry.height - chosen.height + 1 : 0
     return html`<li class="${state}${turn > 0 && ' turn'}${entry.height === first && ' first'}"
-      style="${index(entry.height)};--lane:${lane};--turn:${turn}">
+      style="${positionStyle(entry.height)};--lane:${lane};--turn:${turn}">
       <a href="/block/${entry.id}" aria-current="${String(entry === chosen)}">
         <span class="unseen">Block ${entry.height}, </span><span class="mono">${entry.id.slice(0, 6)}</span>
         <small>${depth > 0 ? `depth ${depth}` : noteOf(node, entry, state)}</small>
@@ -64,7 +64,7 @@ export function blockTree(node: RegtestNode, chosen?: BlockEntry, withDepths = f
   const heights = Array.from(
     { length: last - first + 1 },
     (_, i) =>
-      html`<li class="height" aria-hidden="true" style="${index(first + i)}">${first + i}</li>`,
+      html`<li class="height" aria-hidden="true" style="${positionStyle(first + i)}">${first + i}</li>`,
   )
   const hidden = lanes.size - shown.length
   return html`<h2>Block tree</h2><ol class="tree" style="--steps:${shownHeights}">${heights}${blocks}</ol>

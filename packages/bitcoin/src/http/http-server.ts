@@ -97,7 +97,7 @@ export function sendText(response: ServerResponse, status: number, text: string)
 }
 
 /** A block of 4,000,000 bytes in hex digits, and room around it. */
-const maxBody = 9_000_000
+const maxBodyBytes = 9_000_000
 
 /** @throws HttpError if the body is longer than any valid request */
 export async function readBody(request: IncomingMessage): Promise<string> {
@@ -105,7 +105,8 @@ export async function readBody(request: IncomingMessage): Promise<string> {
   let length = 0
   for await (const part of request) {
     length += (part as Buffer).length
-    if (length > maxBody) throw new HttpError(413, `a request has at most ${maxBody} bytes`)
+    if (length > maxBodyBytes)
+      throw new HttpError(413, `a request has at most ${maxBodyBytes} bytes`)
     parts.push(part as Buffer)
   }
   return Buffer.concat(parts).toString('utf8')

@@ -14,7 +14,7 @@ export class PrivateKeyError extends Error {
   override readonly name = 'PrivateKeyError'
 }
 
-/** @throws PrivateKeyError if these bytes are no private key */
+/** @throws PrivateKeyError if these bytes are not a private key */
 export function keyPairOf(privateKey: Uint8Array, compressed = true): KeyPair {
   if (!secp256k1.utils.isValidSecretKey(privateKey)) {
     throw new PrivateKeyError('this number is not a private key: it is zero or too large')

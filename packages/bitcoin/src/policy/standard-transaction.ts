@@ -15,11 +15,11 @@ const maxWeight = 400_000
 const minSize = 65
 const maxScriptSigBytes = 1_650
 /** The limit on the total size of OP_RETURN outputs. */
-const maxData = maxWeight / 4
+const maxDataBytes = maxWeight / 4
 /** The most keys in a bare multisig. */
 const maxKeys = 3
 /** One ephemeral dust output is allowed: see `mempool-policy.ts`. */
-const maxDust = 1
+const maxDustOutputs = 1
 
 /**
  * Transaction standardness (IsStandardTx in Bitcoin Core 30). Blocks may contain non-standard
@@ -45,7 +45,7 @@ export function checkStandardTransaction(transaction: Transaction): PolicyReject
   }
   const nonstandard = checkStandardOutputs(transaction)
   if (nonstandard !== undefined) return nonstandard
-  if (outputs.filter(isDust).length > maxDust) {
+  if (outputs.filter(isDust).length > maxDustOutputs) {
     return rejection('dust', 'more than one output is worth less than it costs to spend it')
   }
   const size = strippedSize(transaction)
@@ -61,8 +61,8 @@ function checkStandardOutputs({ outputs }: Transaction): PolicyRejection | undef
       return rejection('scriptpubkey', `the scriptPubKey of output ${i} is non-standard`)
     }
     if (kind === 'nulldata') data += lockingScript.length
-    if (data > maxData)
-      return rejection('datacarrier', `the outputs have more than ${maxData} bytes of data`)
+    if (data > maxDataBytes)
+      return rejection('datacarrier', `the outputs have more than ${maxDataBytes} bytes of data`)
   }
   return undefined
 }

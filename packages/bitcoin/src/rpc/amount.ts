@@ -34,12 +34,13 @@ export function satoshisOf(coins: unknown): number {
   const parts = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d{1,2}))?$/i.exec(String(coins))
   if (parts === null) throw new RpcError('typeError', 'Invalid amount')
   const [, sign, whole = '', fraction = '', exponent = '0'] = parts
-  const indexes = fraction.length - Number(exponent)
+  const fractionDigits = fraction.length - Number(exponent)
   const digits = `${whole}${fraction}`
-  const kept = indexes <= decimals ? digits.padEnd(digits.length + decimals - indexes, '0') : ''
-  const tooFine = indexes > decimals && !/^0*$/.test(digits.slice(decimals - indexes))
+  const kept =
+    fractionDigits <= decimals ? digits.padEnd(digits.length + decimals - fractionDigits, '0') : ''
+  const tooFine = fractionDigits > decimals && !/^0*$/.test(digits.slice(decimals - fractionDigits))
   if (tooFine || kept.length > 40) throw new RpcError('typeError', 'Invalid amount')
-  const satoshis = Number(kept || digits.slice(0, decimals - indexes) || '0')
+  const satoshis = Number(kept || digits.slice(0, decimals - fractionDigits) || '0')
   if (sign === '-' || satoshis > maxMoney) throw new RpcError('typeError', 'Amount out of range')
   return satoshis
 }

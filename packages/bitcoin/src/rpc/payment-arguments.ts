@@ -28,7 +28,7 @@ export function draftFrom(args: RpcArguments): Transaction {
 
 export function inputsFrom(args: RpcArguments): TransactionInput[] {
   const fixed = args.integer('locktime', 0) > 0 ? sequences.lockable : finalSequence
-  const standard = args.flag('replaceable', true) ? sequences.replaceable : fixed
+  const defaultSequence = args.flag('replaceable', true) ? sequences.replaceable : fixed
   return args
     .list('inputs', [])
     .map(RpcArguments.of)
@@ -36,7 +36,7 @@ export function inputsFrom(args: RpcArguments): TransactionInput[] {
       inputOf(
         identifier(input, 'txid'),
         uint32(input, 'vout'),
-        uint32(input, 'sequence', standard),
+        uint32(input, 'sequence', defaultSequence),
       ),
     )
 }

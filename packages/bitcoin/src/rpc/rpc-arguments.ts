@@ -115,9 +115,9 @@ export class RpcArguments {
         'typeError',
         `JSON value of type ${actual} for field ${name} is not of expected type ${expected}`,
       )
-    const index = `Position ${this.#names.indexOf(name) + 1} (${name})`
+    const position = `Position ${this.#names.indexOf(name) + 1} (${name})`
     const complaint = `JSON value of type ${actual} is not of expected type ${expected}`
-    throw new RpcError('typeError', `Wrong type passed:\n{\n    "${index}": "${complaint}"\n}`)
+    throw new RpcError('typeError', `Wrong type passed:\n{\n    "${position}": "${complaint}"\n}`)
   }
 
   #usage(): RpcError {

@@ -1,5 +1,5 @@
 /**
- * The subset of the types of bitcoinjs-lib, ecpair and regtest-client as the tests use: the packages are not
+ * The subset of the types of bitcoinjs-lib, ecpair and regtest-client that the tests use: the packages are not
  * installed in every checkout.
  */
 

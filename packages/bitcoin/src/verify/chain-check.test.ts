@@ -110,29 +110,29 @@ describe.skipIf(realBlock === undefined)(`a real block ${ifPresent}`, () => {
 describe.skipIf(firstBlocks === undefined)(`the first blocks ${ifUnpacked}`, () => {
   const bytes = firstBlocks ?? none
   /** The offset of each block, after its magic and its size. */
-  const indexes: number[] = []
+  const offsets: number[] = []
   for (let at = 0; at < bytes.length; at += 8 + Buffer.from(bytes).readUInt32LE(at + 4)) {
-    indexes.push(at + 8)
+    offsets.push(at + 8)
   }
   const blockAt = (height: number) =>
-    bytes.subarray((indexes[height - 1] as number) - 8, (indexes[height] ?? bytes.length + 8) - 8)
+    bytes.subarray((offsets[height - 1] as number) - 8, (offsets[height] ?? bytes.length + 8) - 8)
 
   test('obey every rule, including the UTXO rules and scripts', () => {
     const report = verify(bytes, { verifyScripts })
     expect(report).toMatchObject({
       from: 1,
-      verified: indexes.length,
+      verified: offsets.length,
       scriptsRun: true,
       broken: undefined,
     })
-    expect(report.money?.satoshis).toBe(50e8 * indexes.length)
+    expect(report.money?.satoshis).toBe(50e8 * offsets.length)
   })
 
   test('fail the expected rule if any bit is flipped', () => {
     fc.assert(
       fc.property(fc.integer({ min: 32, max: 8 * bytes.length - 1 }), (bit) => {
-        const block = indexes.findLastIndex((at) => at - 8 <= bit >> 3)
-        const offset = (bit >> 3) - (indexes[block] as number)
+        const block = offsets.findLastIndex((at) => at - 8 <= bit >> 3)
+        const offset = (bit >> 3) - (offsets[block] as number)
         const { broken } = verify(flipped(bytes, bit))
         const rules =
           offset < 0

@@ -84,7 +84,7 @@ export class ChainCheck {
     if (broken !== undefined) this.#broken = brokenRule(broken, this.#start.height + verified)
     else if (this.#othersDone < this.#others.length) return this.#checkOther()
     else if (this.#frame !== undefined) {
-      const { message, place: index } = this.#frame
+      const { message, index } = this.#frame
       this.#broken = brokenEncoding(message, this.#start.height + index)
     }
     return false

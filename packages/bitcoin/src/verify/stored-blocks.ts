@@ -13,7 +13,7 @@ const obfuscationBytes = 8
 /** The location of corrupt framing in a file. */
 export interface BrokenFrame {
   /** How many blocks come before it. */
-  readonly place: number
+  readonly index: number
   readonly message: string
 }
 
@@ -36,7 +36,7 @@ export function framedBlocks(bytes: Uint8Array): FramedBlocks | undefined {
   const end = (message?: string) => ({
     magic,
     blocks,
-    broken: message === undefined ? undefined : { place: blocks.length, message },
+    broken: message === undefined ? undefined : { index: blocks.length, message },
   })
   for (let at = 0; at < bytes.length; ) {
     if (at + frameBytes > bytes.length) return end(`${bytes.length - at} bytes are left over`)

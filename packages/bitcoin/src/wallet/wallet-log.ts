@@ -28,10 +28,10 @@ export class WalletLog {
   }
 }
 
-function parsed(line: string, index: string): Line {
+function parsed(line: string, location: string): Line {
   try {
     return JSON.parse(line) as Line
   } catch {
-    throw new RangeError(`${index} is damaged`)
+    throw new RangeError(`${location} is damaged`)
   }
 }

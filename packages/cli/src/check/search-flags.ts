@@ -98,7 +98,7 @@ function bytesOf(text: string): number {
   const [, number, unit = ''] = /^(\d+(?:\.\d+)?)\s*([kMG]i?B)$/.exec(text) ?? []
   const scale = units[unit]
   if (number === undefined || scale === undefined) {
-    throw new UsageError(`--memory '${text}': write it like 512MB, in kB, MB or GB`)
+    throw new UsageError(`--memory '${text}': expected a value like 512MB, in kB, MB or GB`)
   }
   return Math.floor(Number(number) * scale)
 }

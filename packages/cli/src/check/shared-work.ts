@@ -175,7 +175,7 @@ export class SharedWork {
   }
 
   /**
-   * Waits for a state to go on from.
+   * Waits for a state to expand.
    * @param working whether the thread had something to do until now
    * @returns the path to it; undefined once no thread has any states left, or the search was stopped
    */
@@ -210,7 +210,7 @@ export class SharedWork {
   *standStill(): InSlices<void> {
     let parked = false
     for (;;) {
-      // Under the lock, so that no thread goes on while the table is being moved.
+      // Under the lock, so that no thread continues while the table is being moved.
       this.#lock()
       const moves = Atomics.load(this.#control, words.moves)
       if (!this.moving || this.stopped) {

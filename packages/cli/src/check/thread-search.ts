@@ -11,7 +11,7 @@ import { type InSlices, type SharedMemory, SharedWork } from './shared-work.ts'
  * A thread expands at most this many states before it looks at the others again; fewer while the table is
  * small.
  */
-const maxPerLook = 256
+const maxStatesPerSlice = 256
 const slotsPerExpanded = 2_048
 
 /** One thread's part of a search. */
@@ -74,7 +74,7 @@ export class ThreadSearch {
 
   /** Few enough that the new states fit into the quarter of the table that is free. */
   #statesPerLook(): number {
-    return Math.max(1, Math.min(maxPerLook, this.#table.slots / slotsPerExpanded))
+    return Math.max(1, Math.min(maxStatesPerSlice, this.#table.slots / slotsPerExpanded))
   }
 
   *#look(): InSlices<void> {

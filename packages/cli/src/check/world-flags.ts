@@ -162,7 +162,7 @@ function timeoutsOf(text: string): NonNullable<CheckWorld['bounds']>['timeouts']
   for (const pair of text.split(',')) {
     const [timer = '', max = '', ...more] = pair.split('=')
     if (timer === '' || more.length > 0) {
-      throw new UsageError(`--timeouts '${text}': write it like election=2,heartbeat=1`)
+      throw new UsageError(`--timeouts '${text}': expected a value like election=2,heartbeat=1`)
     }
     if (bounds.has(timer)) {
       throw new UsageError(`--timeouts '${text}': the ${timer} timer is named twice`)
@@ -195,7 +195,7 @@ function commandOf(text: string): WorldCommand {
   const end = text.lastIndexOf('}') + 1
   const wrong = (why: string) => new UsageError(`--command '${text}': ${why}`)
   if (end === 0 || !/^(@[^@]*)?$/.test(text.slice(end)))
-    throw wrong("write it like '{kind: transfer, to: 1}@0'")
+    throw wrong("expected a value like '{kind: transfer, to: 1}@0'")
   const node = nodeOf(text.slice(end))
   try {
     return { command: dataIn(text.slice(0, end)) as NonNullable<WorldCommand['command']>, ...node }
@@ -223,7 +223,7 @@ export function numbersOf(flag: string, pairs: readonly string[]): { [name: stri
     pairs.map((pair) => {
       const [name = '', value = '', ...more] = pair.split('=')
       if (name === '' || value === '' || more.length > 0) {
-        throw new UsageError(`--${flag} '${pair}': write it like name=2`)
+        throw new UsageError(`--${flag} '${pair}': expected a value like name=2`)
       }
       return [name, numberOf(flag, value)]
     }),

@@ -9,8 +9,8 @@ export function worldText(world: CheckWorld): string {
     ...twinWords(world),
     ...attackerWords(world),
   ]
-  const max = boundWords(world)
-  if (max.length > 0) parts.push(`up to ${max.join(', ')}`)
+  const limits = boundWords(world)
+  if (limits.length > 0) parts.push(`up to ${limits.join(', ')}`)
   for (const [field, value] of Object.entries(world.atMost ?? {}))
     parts.push(`${field} up to ${value}`)
   for (const { field, is, nodes } of world.only ?? []) {
@@ -58,20 +58,24 @@ function attackerWords({ attackers = [] }: CheckWorld): string[] {
 
 function boundWords({ bounds = {} }: CheckWorld): string[] {
   const { timeouts = 0, crashes, losses, duplications, blocks, depth, states } = bounds
-  const max = (bound: number | 'any' | undefined, one: string, many = `${one}s`): string[] => {
+  const boundText = (
+    bound: number | 'any' | undefined,
+    one: string,
+    many = `${one}s`,
+  ): string[] => {
     if (bound === undefined || bound === 0) return []
     if (bound === 'any') return [`any number of ${many}`]
     return [`${formatInteger(bound)} ${bound === 1 ? one : many}`]
   }
   const perTimer = typeof timeouts === 'object' ? Object.entries(timeouts) : []
   return [
-    ...(typeof timeouts === 'object' ? [] : max(timeouts, 'timeout')),
-    ...perTimer.flatMap(([timer, bound]) => max(bound, `${timer} timeout`)),
-    ...max(crashes, 'crash', 'crashes'),
-    ...max(losses, 'loss', 'losses'),
-    ...max(duplications, 'duplication'),
-    ...max(blocks, 'block'),
-    ...max(depth, 'event'),
-    ...max(states, 'state'),
+    ...(typeof timeouts === 'object' ? [] : boundText(timeouts, 'timeout')),
+    ...perTimer.flatMap(([timer, bound]) => boundText(bound, `${timer} timeout`)),
+    ...boundText(crashes, 'crash', 'crashes'),
+    ...boundText(losses, 'loss', 'losses'),
+    ...boundText(duplications, 'duplication'),
+    ...boundText(blocks, 'block'),
+    ...boundText(depth, 'event'),
+    ...boundText(states, 'state'),
   ]
 }

@@ -16,7 +16,7 @@ describe('quorate list', () => {
           line.endsWith(`  ${summary}`),
       ),
     )
-    expect(indexes.every((place) => place > 0)).toBe(true)
+    expect(indexes.every((index) => index > 0)).toBe(true)
     expect(indexes).toEqual(indexes.toSorted((left, right) => left - right))
     const headings = lines.filter((line) => /^[a-zB][a-zA-Z -]+: /.test(line))
     expect(headings.map((heading) => heading.split(':')[0])).toEqual([

@@ -115,7 +115,7 @@ function counterexample(path: string, text: string, flags: ReplayFlags): number 
   }
   if (typeof flags.diagram === 'string')
     throw new UsageError(
-      `--diagram '${flags.diagram}': a counterexample is drawn whole, or --to a step`,
+      `--diagram '${flags.diagram}': a counterexample has no range of events: use --to STEP to stop early`,
     )
   return showCounterexample(path, text, flags)
 }
@@ -133,7 +133,9 @@ async function replay(recorded: RecordedRun, flags: ReplayFlags): Promise<number
     (mode) => flags[mode] !== undefined,
   )
   if (modes.length > 1)
-    throw new UsageError(`${modes.map((mode) => `--${mode}`).join(' and ')}: give one of them`)
+    throw new UsageError(
+      `${modes.map((mode) => `--${mode}`).join(' and ')} cannot be used together`,
+    )
   if (wantsDiagram(flags) && modes.every((mode) => mode === 'past' || mode === 'diagram'))
     return diagram(recorded, flags)
   if (flags.svg !== undefined || flags.html !== undefined)
@@ -174,7 +176,7 @@ async function listEvents(recorded: RecordedRun, range: string, asJson: boolean)
   const first = Number(match?.[1])
   const last = Math.min(Number(match?.[2]), recorded.events - 1)
   if (!match || first > Number(match[2]))
-    throw new UsageError(`--events '${range}': write it like 100-140`)
+    throw new UsageError(`--events '${range}': expected a value like 100-140`)
   if (first >= recorded.events)
     throw new UsageError(`--events '${range}': the trace has ${eventsOf(recorded)}`)
   await (asJson ? writeEventsAsJson(recorded, first, last) : writeEvents(recorded, first, last))
@@ -213,7 +215,7 @@ async function causality(recorded: RecordedRun, flags: ReplayFlags): Promise<num
 function parseEventPair(text: string, recorded: RecordedRun): readonly [number, number] {
   const [, a, b] = /^(\d+),(\d+)$/.exec(text) ?? []
   if (a === undefined || b === undefined)
-    throw new UsageError(`--order '${text}': write it like 100,140`)
+    throw new UsageError(`--order '${text}': expected a value like 100,140`)
   return [parseEvent('--order', a, recorded), parseEvent('--order', b, recorded)]
 }
 

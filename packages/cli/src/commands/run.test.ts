@@ -354,7 +354,7 @@ describe('a failing run', () => {
     expect((await quorate(...violated, '--no-shrink')).stdout).not.toContain('shrunk')
     expect(await quorateJson(...violated, '--no-shrink')).not.toHaveProperty('shrunk')
     const both = await quorate(...violated, '--no-shrink', '--shrunk', 'x.yaml')
-    expect(refusal(both)).toContain('--shrunk and --no-shrink: give one of them')
+    expect(refusal(both)).toContain('--shrunk and --no-shrink cannot be used together')
   })
 })
 

@@ -86,7 +86,7 @@ async function run(
   subject: string,
 ): Promise<number> {
   if (flags.shrunk !== undefined && !flags.shrink)
-    throw new UsageError('--shrunk and --no-shrink: give one of them')
+    throw new UsageError('--shrunk and --no-shrink cannot be used together')
   const experiment = new Experiment(planOf(scenario), { recordTrace: flags.trace !== undefined })
   const file = flags.trace === undefined ? undefined : new OutputFile(flags.trace)
   const shrunkFile = flags.shrunk === undefined ? undefined : new OutputFile(flags.shrunk)

@@ -197,7 +197,7 @@ describe('an interrupted sweep', () => {
     running.process.kill('SIGINT')
     const interrupted = await running.result
     expect(interrupted.exitCode).toBe(130)
-    expect(interrupted.stderr).toContain('the same command goes on where this one ended\n')
+    expect(interrupted.stderr).toContain('run the same command to resume\n')
     const { complete, doneRuns } = reportOf(interrupted)
     expect(complete).toBe(false)
     expect(doneRuns).toBe(resultsIn(file))

@@ -116,7 +116,7 @@ async function sweep(subject: string, flags: Flags): Promise<number> {
     process.stdout.write(resultOf(report, flags))
     page?.write(Buffer.from(sweepPage(report)))
     if (page) inform(`The page is in ${flags.html}`)
-    if (interrupted) inform('Interrupted: the same command goes on where this one ended')
+    if (interrupted) inform('Interrupted: run the same command to resume')
     else await showFound(firstFailure(plan, report), flags)
     return interrupted ? exitCodes.interrupted : exitCodeOf(report)
   } finally {

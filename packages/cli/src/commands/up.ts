@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { resolve } from 'node:path'
 import { Supervisor } from '@quorate/cluster'
 import { shellWord } from '@quorate/core/experiments'
@@ -25,9 +27,6 @@ import { openFolder } from '../service/empty-folder.ts'
 import { checkListenSecurity, insecureFlag } from '../service/exposure.ts'
 import { asOwnerOf, keepRunning, restartSeconds } from '../service/local-cluster.ts'
 import { portsOf } from '../service/ports.ts'
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { exitCodes } from '../exit-codes.ts'
 
 interface UpFlags {
   readonly nodes?: number

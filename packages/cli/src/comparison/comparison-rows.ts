@@ -89,15 +89,15 @@ export function conclusions(comparison: Comparison): string[] {
   const byzantine = protocols.filter(({ family }) => family === 'byzantine')
   const chain = protocols.find(({ family }) => family === 'proof-of-work')
   const sentences: string[] = []
-  for (const byzantineNode of byzantine) {
+  for (const bft of byzantine) {
     if (!crash) break
-    const messages = byzantineNode.alone.messagesPerDecision / crash.alone.messagesPerDecision
-    const latency = byzantineNode.latencyMs.p50 / crash.latencyMs.p50
-    const lying = byzantineNode.tolerance.maximumFaulty
+    const messages = bft.alone.messagesPerDecision / crash.alone.messagesPerDecision
+    const latency = bft.latencyMs.p50 / crash.latencyMs.p50
+    const faulty = bft.tolerance.maximumFaulty
     const crashed = crash.tolerance.maximumFaulty
-    const survived = `${lying} of ${nodes}${lying === crashed ? ' as well' : ` instead of ${crashed}`}`
+    const survived = `${faulty} of ${nodes}${faulty === crashed ? ' as well' : ` instead of ${crashed}`}`
     sentences.push(
-      `Against Byzantine faults rather than crashes: ${byzantineNode.title} tolerates ${survived}, at ${times(messages)} the messages of ${crash.title} and ${times(latency)} its latency.`,
+      `Against Byzantine faults rather than crashes: ${bft.title} tolerates ${survived}, at ${times(messages)} the messages of ${crash.title} and ${times(latency)} its latency.`,
     )
   }
   const closed = crash ?? byzantine[0]

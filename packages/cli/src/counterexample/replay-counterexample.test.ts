@@ -138,7 +138,10 @@ describe('quorate replay of a counterexample', () => {
     for (const [flags, reason] of [
       [['--events', '1-2'], '--events: a counterexample has steps, and no events'],
       [['--past', '3'], '--past: a counterexample has steps, and no events'],
-      [['--diagram', '1-2'], "--diagram '1-2': a counterexample is drawn whole, or --to a step"],
+      [
+        ['--diagram', '1-2'],
+        "--diagram '1-2': a counterexample has no range of events: use --to STEP to stop early",
+      ],
       [['--to', '11'], "--to '11': the counterexample has the steps 1 to 10, and 0 is the start"],
     ] as const) {
       const { exitCode, stdout, stderr } = await quorate('replay', path, ...flags)
@@ -167,9 +170,9 @@ describe('quorate replay --diagram', () => {
     const { diagram } = await quorateJson('replay', trace, '--diagram', '20-60')
     expect(diagram.moments.at(-1).number).toBe(60)
     for (const [args, reason] of [
-      [['--diagram', '9-4'], "--diagram '9-4': write it like 100-140"],
+      [['--diagram', '9-4'], "--diagram '9-4': expected a value like 100-140"],
       [['--diagram', '9999999-10000000'], 'the trace ends with event'],
-      [['--diagram', '1-2', '--to', '3'], '--to and --diagram: give one of them'],
+      [['--diagram', '1-2', '--to', '3'], '--to and --diagram cannot be used together'],
       [['--order', '1,2', '--svg', html], '--order has no diagram: leave out --svg and --html'],
     ] as const) {
       const { exitCode, stderr } = await quorate('replay', trace, ...args)

@@ -43,7 +43,7 @@ export function shownEvents(
   const from = Number(match?.[1])
   const to = Math.min(Number(match?.[2]), recorded.events - 1)
   if (!match || from > Number(match[2]))
-    throw new UsageError(`--diagram '${diagram}': write it like 100-140`)
+    throw new UsageError(`--diagram '${diagram}': expected a value like 100-140`)
   if (from > to)
     throw new UsageError(`--diagram '${diagram}': the trace ends with event ${recorded.events - 1}`)
   return { kind: 'range', from, to }

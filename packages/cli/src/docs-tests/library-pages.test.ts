@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 
 const root = new URL('../../../../', import.meta.url)
 const project = mkdtempSync(join(tmpdir(), 'quorate-pages-'))
-const timeout = { timeout: 120_000 }
+const pollOptions = { timeout: 120_000 }
 const programs = ['client', 'replicas', 'byzantine'].flatMap((page) => {
   const text = readFileSync(new URL(`docs/service/${page}.md`, root), 'utf8')
   return Array.from(
@@ -79,21 +79,21 @@ test('the job fails over with a higher token when its instance is killed', async
   const { lines, start } = await threeOf('job.mjs')
   const instances = start()
   const latest = () => lines.at(-1)?.match(/\d+/g)?.map(Number) ?? []
-  await expect.poll(latest, timeout).toHaveLength(2)
+  await expect.poll(latest, pollOptions).toHaveLength(2)
   const [worker = 0, token = 0] = latest()
   await instances[worker]?.kill()
-  await expect.poll(() => latest()[0], timeout).not.toBe(worker)
+  await expect.poll(() => latest()[0], pollOptions).not.toBe(worker)
   expect(latest()[1]).toBeGreaterThan(token)
 })
 
 test('the counter continues after all instances are killed', async () => {
   const { lines, start } = await threeOf('counter.mjs')
   const instances = start()
-  await expect.poll(() => lines.length, timeout).toBeGreaterThan(2)
+  await expect.poll(() => lines.length, pollOptions).toBeGreaterThan(2)
   await Promise.all(instances.map(({ kill }) => kill()))
   const before = lines.splice(0).map(Number)
   start()
-  await expect.poll(() => lines.length, timeout).toBeGreaterThan(0)
+  await expect.poll(() => lines.length, pollOptions).toBeGreaterThan(0)
   expect(new Set(before).size).toBe(before.length)
   expect(Number(lines[0])).toBeGreaterThan(Math.max(...before))
 })

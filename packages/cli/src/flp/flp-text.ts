@@ -18,7 +18,7 @@ const labelWidth = 15
 const firstStages = 9
 const lastStages = 3
 /** At most this many characters of a step are shown. */
-const maxStep = 100
+const maxStepLength = 100
 
 /** Explains the theorem's result for one protocol as text. */
 export function flpText(report: FlpReport, columns = columnsOf(process.stdout)): string {
@@ -126,7 +126,7 @@ function numbered(index: number): string {
 /** A step in one line; certificates and the like are cut short. */
 function stepText(step: Step): string {
   const text = describeStep(step)
-  return text.length > maxStep ? `${text.slice(0, maxStep)}…` : text
+  return text.length > maxStepLength ? `${text.slice(0, maxStepLength)}…` : text
 }
 
 function scheduleLines(report: FlpReport, schedule: ScheduleReport, columns: number): string[] {

@@ -6,7 +6,7 @@ import { firstLine } from './text-file.ts'
 /** A text of this length takes the YAML parser noticeably long. */
 const longText = 100_000
 /** A text of this length takes the YAML parser seconds; a longer one may take minutes. */
-const maxYaml = 5_000_000
+const maxYamlLength = 5_000_000
 
 /**
  * Parses a text in YAML, which includes JSON.
@@ -19,8 +19,8 @@ export function dataIn(typed: string): unknown {
   if (json) return json.data
   if (text.length < longText) return yamlIn(text)
   const taken = withoutRows(text)
-  if (taken.text.length > maxYaml)
-    throw new UsageError(`it has more than ${maxYaml / 1e6} MB of YAML: write it as JSON`)
+  if (taken.text.length > maxYamlLength)
+    throw new UsageError(`it has more than ${maxYamlLength / 1e6} MB of YAML: write it as JSON`)
   return (taken.rows.size > 0 && withRows(quietly(taken.text), taken)) || yamlIn(text)
 }
 

@@ -6,7 +6,7 @@ const maxFileBytes = 32_000_000
 
 /**
  * The text of a file that a person has typed or saved: in UTF-8, or in UTF-16 as Windows saves it.
- * @throws UsageError that names the file, for what cannot be read, is too large or is no text
+ * @throws UsageError that names the file, if it is unreadable, too large or not text
  */
 export function readText(path: string): string {
   const bytes = readBytes(path)
@@ -32,7 +32,7 @@ function readBytes(path: string): Uint8Array {
 
 /**
  * @returns the text, without its byte-order mark
- * @throws RangeError that names the line, for bytes that are no text
+ * @throws RangeError that names the line, if the bytes are not valid text
  */
 function textOf(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes)

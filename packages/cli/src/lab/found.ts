@@ -1,5 +1,5 @@
 import { asTyped } from '../run/run-text.ts'
-import { maxCommand } from '../run/shrunk-text.ts'
+import { maxCommandLength } from '../run/shrunk-text.ts'
 import type { ServedFiles } from './lab-server.ts'
 
 /** A command's result that the lab can show. */
@@ -31,7 +31,9 @@ export async function showFound(found: Found | undefined, flags: FoundFlags): Pr
   }
   if (found === undefined || flags.json || flags.csv) return
   const command =
-    found.command.length > maxCommand ? 'the same command, with --open' : asTyped(found.command)
+    found.command.length > maxCommandLength
+      ? 'the same command, with --open'
+      : asTyped(found.command)
   process.stderr.write(`See it in the lab: ${command}\n`)
 }
 

@@ -1,6 +1,6 @@
+import { spawn } from 'node:child_process'
 import { appFiles } from './app-files.ts'
 import { type ServedFiles, serveLab } from './lab-server.ts'
-import { spawn } from 'node:child_process'
 
 export interface ShowFlags {
   /** Default: any free port. */

@@ -69,25 +69,25 @@ export function historyLayout(drawn: Drawn): HistoryLayout {
   const { from, until } = windowOf(drawn)
   const { shown, leftOut } = chosen(drawn, from, until)
   const points = pointsOf(drawn.order)
-  const faults = drawn.history.faults.filter(({ place: index }) => index > from && index <= until)
+  const faults = drawn.history.faults.filter((fault) => fault.place > from && fault.place <= until)
   const columns = new Columns()
   for (const { call, return: end } of shown) {
     columns.add(call)
     if (end !== undefined) columns.add(end)
   }
-  for (const { place: index } of faults) columns.add(index)
-  const indexes = columns.laidOut(
+  for (const fault of faults) columns.add(fault.place)
+  const xs = columns.laidOut(
     from,
     shown.map((operation) => ({
       from: Math.max(operation.call, from),
       to: operation.return,
       width: labelWidth(drawn, operation),
     })),
-    faults.map(({ place: index, f }) => ({
-      place: index,
-      width: f.length * characterWidth + padding,
+    faults.map((fault) => ({
+      position: fault.place,
+      width: fault.f.length * characterWidth + padding,
     })),
-    shown.flatMap((operation) => points.get(operation)?.place ?? []),
+    shown.flatMap((operation) => points.get(operation)?.position ?? []),
   )
   const { lanes, laneOf, laneCount } = lanesOf(drawn, shown)
   const offsets = pointOffsets(shown, points)
@@ -96,27 +96,30 @@ export function historyLayout(drawn: Drawn): HistoryLayout {
     const offset = offsets.get(operation)
     // An operation that was called within the picture may take effect after its end.
     const isInside =
-      point !== undefined && offset !== undefined && point.place > from && point.place <= until
+      point !== undefined &&
+      offset !== undefined &&
+      point.position > from &&
+      point.position <= until
     return {
       operation,
       label: drawn.labelOf(operation),
       lane: laneOf.get(operation) as number,
-      left: operation.call > from ? indexes.at(operation.call) : 0,
+      left: operation.call > from ? xs.at(operation.call) : 0,
       beginsBefore: operation.call <= from,
-      right: operation.return === undefined ? indexes.width : indexes.at(operation.return),
+      right: operation.return === undefined ? xs.width : xs.at(operation.return),
       point: point && {
         number: point.number,
-        x: isInside ? indexes.at(point.place) + offset * pointGap : undefined,
+        x: isInside ? xs.at(point.position) + offset * pointGap : undefined,
       },
       isUnplaced: operation === drawn.unplaced,
     }
   })
   return {
-    width: indexes.width,
+    width: xs.width,
     lanes,
     laneCount,
     bars,
-    faults: faults.map((fault) => ({ fault, label: fault.f, x: indexes.at(fault.place) })),
+    faults: faults.map((fault) => ({ fault, label: fault.f, x: xs.at(fault.place) })),
     leftOut,
   }
 }
@@ -177,7 +180,7 @@ interface Point {
   /** Counted from 1. */
   readonly number: number
   /** The call after which it took effect: the earliest possible one. */
-  readonly place: number
+  readonly position: number
 }
 
 /** When each operation takes effect, if it does so as early as the order allows. */
@@ -186,7 +189,7 @@ function pointsOf(order: readonly RecordedOperation[]): ReadonlyMap<RecordedOper
   return new Map(
     order.map((operation, index) => {
       position = Math.max(position, operation.call)
-      return [operation, { number: index + 1, place: position }]
+      return [operation, { number: index + 1, position }]
     }),
   )
 }
@@ -204,9 +207,9 @@ function pointOffsets(
     .sort((a, b) => a.point.number - b.point.number)
   const counts = new Map<number, number>()
   return new Map(
-    inOrder.map(({ operation, point: { place: index } }) => {
-      const count = (counts.get(index) ?? 0) + 1
-      counts.set(index, count)
+    inOrder.map(({ operation, point: { position } }) => {
+      const count = (counts.get(position) ?? 0) + 1
+      counts.set(position, count)
       return [operation, count]
     }),
   )
@@ -221,23 +224,23 @@ interface Span {
 
 /** The positions of events, from left to right. */
 class Columns {
-  private readonly places = new Set<number>()
+  private readonly positions = new Set<number>()
 
-  add(index: number): void {
-    this.places.add(index)
+  add(position: number): void {
+    this.positions.add(position)
   }
 
   /** Sets the positions as far apart as the labels and marks between them need. */
   laidOut(
     from: number,
     bars: readonly Span[],
-    labels: readonly { readonly place: number; readonly width: number }[],
+    labels: readonly { readonly position: number; readonly width: number }[],
     points: readonly number[],
-  ): { readonly width: number; at(index: number): number } {
+  ): { readonly width: number; at(position: number): number } {
     const pointCounts = new Map<number, number>()
-    for (const index of points) pointCounts.set(index, (pointCounts.get(index) ?? 0) + 1)
+    for (const position of points) pointCounts.set(position, (pointCounts.get(position) ?? 0) + 1)
     const ending = new Map<number | undefined, Span[]>()
-    const widthOf = new Map(labels.map(({ place: index, width }) => [index, width]))
+    const widthOf = new Map(labels.map(({ position, width }) => [position, width]))
     for (const bar of bars) ending.set(bar.to, [...(ending.get(bar.to) ?? []), bar])
     const xs = new Map<number, number>([[from, 0]])
     let x = 0
@@ -248,15 +251,17 @@ class Columns {
         (spans ?? []).map((span) => (xs.get(span.from) as number) + span.width),
         0,
       )
-    for (const index of [...this.places].filter((known) => known > from).sort((a, b) => a - b)) {
-      const label = widthOf.get(index)
-      x = Math.max(x + needed, reached(ending.get(index)), label === undefined ? 0 : labelEnd)
-      xs.set(index, x)
+    for (const position of [...this.positions]
+      .filter((known) => known > from)
+      .sort((a, b) => a - b)) {
+      const label = widthOf.get(position)
+      x = Math.max(x + needed, reached(ending.get(position)), label === undefined ? 0 : labelEnd)
+      xs.set(position, x)
       if (label !== undefined) labelEnd = x + label
-      needed = gap + pointGap * (pointCounts.get(index) ?? 0)
+      needed = gap + pointGap * (pointCounts.get(position) ?? 0)
     }
     const width = Math.max(x + needed + gap, reached(ending.get(undefined)) + gap, labelEnd)
-    return { width, at: (index) => xs.get(index) as number }
+    return { width, at: (position) => xs.get(position) as number }
   }
 }
 

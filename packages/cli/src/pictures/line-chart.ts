@@ -217,11 +217,11 @@ function legend(series: readonly Series[]): string[] {
   return series.map(({ name, style, hue }, i) => {
     const y = height + 12 + i * legendLine
     const points = [frame.left, frame.left + 15, frame.left + 30].map((x) => ({ x, y }))
-    const indexes: Axes = { plotWidth: 0, x: (x) => x, y: (value) => value }
+    const identityAxes: Axes = { plotWidth: 0, x: (x) => x, y: (value) => value }
     const shown = style === 'points' ? points.slice(1, 2) : points
     const text = { x: frame.left + 40, y: y + 4, class: 'label' }
     return (
-      drawn({ name, style, points: shown }, hue ?? i, indexes, false) +
+      drawn({ name, style, points: shown }, hue ?? i, identityAxes, false) +
       element('text', text, escaped(name))
     )
   })

@@ -16,9 +16,9 @@ describe('a scale', () => {
       fc.property(fc.constantFrom('linear' as const, 'log' as const), values, (kind, some) => {
         const scale = scaleOf(kind, some)
         for (const value of some) {
-          const index = positionOn(scale, value)
-          expect(index).toBeGreaterThan(-1e-6)
-          expect(index).toBeLessThan(1 + 1e-6)
+          const position = positionOn(scale, value)
+          expect(position).toBeGreaterThan(-1e-6)
+          expect(position).toBeLessThan(1 + 1e-6)
         }
         const ticks = ticksOf(scale)
         expect(ticks.length).toBeGreaterThan(1)
@@ -77,9 +77,9 @@ test('points among curves are named in a legend, and no name lies on a curve', (
   // One mark is measured, the other is that of the legend.
   expect(chart.match(/<rect /g)).toHaveLength(2)
   const bottom = Number(/viewBox="0 0 \d+ (\d+)"/.exec(chart)?.[1])
-  const indexes = [...chart.matchAll(/y="([\d.]+)"[^>]*>(?:formula|measured)<\/text>/g)]
-  expect(indexes).toHaveLength(2)
-  for (const [, y] of indexes) expect(Number(y)).toBeLessThan(bottom)
+  const labels = [...chart.matchAll(/y="([\d.]+)"[^>]*>(?:formula|measured)<\/text>/g)]
+  expect(labels).toHaveLength(2)
+  for (const [, y] of labels) expect(Number(y)).toBeLessThan(bottom)
 })
 
 test('numbers are right-aligned and words are left-aligned', () => {
@@ -103,9 +103,9 @@ test('labels of lines that end at the same point are stacked', () => {
     y: { label: 'y', scale: 'linear' },
     series: ['one', 'other'].map((name) => ({ name, style: 'line', points: [{ x: 1, y: 1 }] })),
   })
-  const indexes = [...chart.matchAll(/y="([\d.]+)" class="name/g)].map(([, y]) => Number(y))
-  expect(indexes).toHaveLength(2)
-  expect(Math.abs((indexes[0] as number) - (indexes[1] as number))).toBeGreaterThanOrEqual(14)
+  const labels = [...chart.matchAll(/y="([\d.]+)" class="name/g)].map(([, y]) => Number(y))
+  expect(labels).toHaveLength(2)
+  expect(Math.abs((labels[0] as number) - (labels[1] as number))).toBeGreaterThanOrEqual(14)
 })
 
 describe('intervals over one axis', () => {

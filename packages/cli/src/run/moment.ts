@@ -40,7 +40,7 @@ export function momentOf({ world, plan }: Experiment): MomentDocument {
 }
 
 /** At most this many characters of a value are shown, however wide the output is. */
-const maxValue = 90
+const maxValueLength = 90
 
 export function momentText(moment: MomentDocument, columns: number): string {
   const { event, virtualSeconds, now, nodes } = moment
@@ -59,7 +59,7 @@ export function nodeLines(nodes: readonly NodeMoment[], columns: number): string
     )
     for (const [name, value] of Object.entries(state))
       lines.push(
-        `    ${name.padEnd(width)}  ${shortly(value, Math.min(maxValue, columns - width - 6))}`,
+        `    ${name.padEnd(width)}  ${shortly(value, Math.min(maxValueLength, columns - width - 6))}`,
       )
   }
   return lines

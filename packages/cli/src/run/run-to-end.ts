@@ -6,7 +6,7 @@ import { type Ended, inSlices } from '../process/until-interrupted.ts'
 const eventsPerSlice = 20_000
 
 /** How long an interrupted run may take to decide its properties. */
-const lastWordMs = 1_000
+const verdictTimeoutMs = 1_000
 
 /**
  * Runs an experiment to its end, or until `untilEvent` events have happened, with a progress line on stderr.
@@ -43,7 +43,7 @@ export async function runToVerdict(experiment: Experiment): Promise<Ended> {
 /** Decides the properties of a finished run, within a second if it was interrupted. */
 export async function toVerdict(experiment: Experiment, run: Ended): Promise<Ended> {
   if (run.interrupted) {
-    const until = performance.now() + lastWordMs
+    const until = performance.now() + verdictTimeoutMs
     while (performance.now() < until && !experiment.decide());
     experiment.leaveUndecided()
     return run

@@ -4,7 +4,7 @@ import { asTyped } from './run-text.ts'
 
 const labelWidth = 15
 /** A longer command is not shown: the text then advises to keep the scenario in a file. */
-export const maxCommand = 480
+export const maxCommandLength = 480
 
 /**
  * How far a failing run was shrunk, and the command that runs the shrunk scenario.
@@ -22,7 +22,7 @@ export function shrunkText(
     row('shrunk', `${sizeText(from)} → ${sizeText(to)}`),
     row('', because),
     ...(complete ? [] : [row('', `not yet minimal: ${formatInteger(tests)} runs were tried`)]),
-    command.length <= maxCommand
+    command.length <= maxCommandLength
       ? labelledCommand('', labelWidth, asTyped(command), columns)
       : row('', 'its scenario is long: save it to a file with --shrunk smallest.yaml'),
   ]

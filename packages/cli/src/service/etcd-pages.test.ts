@@ -8,8 +8,8 @@ const page = (name: string) => shellBlocksOf(`docs/service/${name}.md`).join('')
 
 /** Runs it on a free port, with long timeouts. */
 async function outputOf(script: string): Promise<string> {
-  const pollOptions = 'export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s\n'
-  return (await runInShell(pollOptions + script.replaceAll(':2379', ':$QUORATE_PORT'))).join('\n')
+  const longTimeouts = 'export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s\n'
+  return (await runInShell(longTimeouts + script.replaceAll(':2379', ':$QUORATE_PORT'))).join('\n')
 }
 
 describe.skipIf(lacksPrograms)('the pages run as printed (needs etcdctl and curl)', () => {

@@ -6,7 +6,7 @@ import type { SweepResults } from './sweep-results.ts'
 const refreshMs = 250
 
 /**
- * Does what is left of a sweep, with a progress line on stderr. First the missing runs; then it is known which
+ * Runs the rest of a sweep, with a progress line on stderr. First the missing runs; then it is known which
  * failures are to be listed, and those are shrunk.
  */
 export async function runSweep(
@@ -23,7 +23,7 @@ export async function runSweep(
     progress.show(() => {
       const seconds = (performance.now() - started) / 1000
       return shrinking > 0
-        ? `${formatInteger(plan.runs)} runs; making ${pluralize(shrinking, 'failure')} smaller, ${engine.workers}`
+        ? `${formatInteger(plan.runs)} runs; shrinking ${pluralize(shrinking, 'failure')}, ${engine.workers}`
         : liveLine(plan, results, engine, (results.done - before) / seconds)
     })
   }, refreshMs)

@@ -55,7 +55,9 @@ function baseOf(subject: string): Sweep | undefined {
 function variationOf(text: string, scenario: Scenario): [string, unknown[]] {
   const [, name = '', values = ''] = /^([^=]+)=(.+)$/s.exec(text) ?? []
   if (name === '')
-    throw new UsageError(`--vary '${text}': write it like nodes=3,5,7 or param.heartbeatMs=20,50`)
+    throw new UsageError(
+      `--vary '${text}': expected a value like nodes=3,5,7 or param.heartbeatMs=20,50`,
+    )
   const field = (fieldNamed(name) ?? name).replace(/^param\./, 'parameters.')
   // Faults and shares contain commas, so their values are separated by semicolons.
   const parts = values.split(values.includes(';') || field === 'hashPower' ? ';' : ',')

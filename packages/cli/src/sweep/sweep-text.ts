@@ -14,7 +14,7 @@ import { labelled, labelledCommand, wrapped } from '../output/text-layout.ts'
 import { styledAs, verdictWords } from '../output/verdict-style.ts'
 import { drawnRanges } from '../run/drawn-text.ts'
 import { asTyped } from '../run/run-text.ts'
-import { maxCommand } from '../run/shrunk-text.ts'
+import { maxCommandLength } from '../run/shrunk-text.ts'
 import { columnsOfSweep, figureText, intervalsText, shareText } from './sweep-columns.ts'
 import { outOfMemory } from './task.ts'
 
@@ -119,7 +119,7 @@ function failureLines({ points }: SweepReport, failure: FailureReport, width: nu
       `${sizeText(shrunk.from)} → ${sizeText(shrunk.to)}${how}`,
       width,
     ),
-    shrunk.replay.length <= maxCommand
+    shrunk.replay.length <= maxCommandLength
       ? labelledCommand('    run', labelWidth + 4, asTyped(shrunk.replay), width)
       : labelled(
           '',

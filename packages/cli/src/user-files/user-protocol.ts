@@ -83,10 +83,10 @@ async function exportsOf(file: string): Promise<{ readonly [name: string]: unkno
 function loadErrorText(error: unknown): string {
   if (!(error instanceof Error)) return thrownText(error)
   // A file with a syntax error never runs, so Node.js names the location ahead of the stack.
-  const [, index] = /^(\S+:\d+)\n/.exec(error.stack ?? '') ?? []
-  if (!(error instanceof SyntaxError) || index === undefined)
+  const [, location] = /^(\S+:\d+)\n/.exec(error.stack ?? '') ?? []
+  if (!(error instanceof SyntaxError) || location === undefined)
     return `${error.name}: ${thrownText(error)}`
-  return `${error.name}: ${error.message}, at ${basename(index)}`
+  return `${error.name}: ${error.message}, at ${basename(location)}`
 }
 
 /**

@@ -8,7 +8,7 @@ export * from '../user-protocols/index.ts'
 export {
   /** @deprecated Use `registerProtocolFile`. */
   registerProtocolFile as makeFileKnown,
-} from '../user-protocols/index.ts'
+} from '../user-protocols/protocol-file.ts'
 
 /** @deprecated Use `defineProtocol`. */
 export function makeKnown<N extends AnyNode>(protocol: Protocol<N>): Protocol<N> {

@@ -3,7 +3,7 @@ import { challenges } from './challenges.ts'
 import './learn.css'
 import { lessons } from './lessons.ts'
 
-/** @param missing a name in the address that is no lesson and no challenge */
+/** @param missing a name in the address that is neither a lesson nor a challenge */
 export function Contents({ missing }: { readonly missing: string | undefined }) {
   return (
     <>

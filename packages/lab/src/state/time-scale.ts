@@ -21,11 +21,11 @@ const stepsPerFlight = 1.5
 
 /** @param keptMicros the previous window's unit. It is kept if it is close, so that scale and speed do not jitter. */
 export function timeScaleOf(recording: Recording, keptMicros = 0): TimeScale {
-  const defaultMicros = recording.scenario
+  const typicalMicros = recording.scenario
     ? typicalFlight(recording.messages)
     : stepsPerFlight * 1e6
   const flightMicros =
-    Math.abs(defaultMicros - keptMicros) < keptMicros / 4 ? keptMicros : defaultMicros
+    Math.abs(typicalMicros - keptMicros) < keptMicros / 4 ? keptMicros : typicalMicros
   const maxMicros = flightMicros * maxSilence
   /** The end of each idle period, and the total time skipped up to there. */
   const ends: Micros[] = [recording.fromMicros]

@@ -5,23 +5,27 @@ import type { RunUpdate } from './messages.ts'
 import { RecordingJob } from './recording-job.ts'
 
 async function updatesOf(maxBytes: number, clients = 2) {
-  const update: RunUpdate[] = []
+  const updates: RunUpdate[] = []
   const plan = planOf({ protocol: 'raft', network: 'wan', clients, for: '30s' })
-  const job = new RecordingJob(plan, maxBytes, (one) => one.kind !== 'progress' && update.push(one))
+  const job = new RecordingJob(
+    plan,
+    maxBytes,
+    (one) => one.kind !== 'progress' && updates.push(one),
+  )
   job.wantedMicros = 0
   while (job.hasWork) await job.slice()
-  const batches = update.filter((one) => one.kind === 'compressed')
+  const batches = updates.filter((one) => one.kind === 'compressed')
   return {
-    update,
+    updates,
     outline: batches.at(-1)?.outline,
     windows: batches.flatMap((one) => one.windows),
   }
 }
 
 test('the window comes first, then the verdict, then all windows without a gap', async () => {
-  const { update, windows, outline } = await updatesOf(1e9)
-  expect(update.map(({ kind }) => kind)).toEqual(['window', 'outcome', 'compressed'])
-  expect(update[0]).toEqual({
+  const { updates, windows, outline } = await updatesOf(1e9)
+  expect(updates.map(({ kind }) => kind)).toEqual(['window', 'outcome', 'compressed'])
+  expect(updates[0]).toEqual({
     kind: 'window',
     recording: await decompress(windows[0] as CompressedWindow),
   })

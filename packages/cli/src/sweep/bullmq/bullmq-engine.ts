@@ -179,9 +179,9 @@ export class BullmqEngine implements Engine {
    */
   async #becomeCollector(): Promise<void> {
     const key = collectorKey(this.#plan.hash)
-    const timeout = performance.now() + collectorMs + heartbeatMs
+    const deadline = performance.now() + collectorMs + heartbeatMs
     while ((await this.#redis.set(key, this.#self, 'PX', collectorMs, 'NX')) === null) {
-      if (performance.now() > timeout)
+      if (performance.now() > deadline)
         throw new UsageError(
           `another quorate sweep is already running this sweep at ${this.#link.hostAndPort}: wait for it, or stop it`,
         )

@@ -28,15 +28,17 @@ describe('an address without a Redis server gets a one-line error', () => {
   })
 
   test('if nothing responds', async () => {
-    const index = await listening(() => {})
-    await expect(RedisLink.to(`redis://${index}`)).rejects.toThrow(
-      `cannot use Redis at ${index}: it does not answer`,
+    const hostAndPort = await listening(() => {})
+    await expect(RedisLink.to(`redis://${hostAndPort}`)).rejects.toThrow(
+      `cannot use Redis at ${hostAndPort}: it does not answer`,
     )
   })
 
   test('if another kind of server responds', async () => {
-    const index = await listening((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))
-    await expect(RedisLink.to(`redis://${index}`)).rejects.toThrow('the server there is not Redis')
+    const hostAndPort = await listening((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))
+    await expect(RedisLink.to(`redis://${hostAndPort}`)).rejects.toThrow(
+      'the server there is not Redis',
+    )
   })
 
   test('if TLS is needed but not used, or used but not supported', async () => {

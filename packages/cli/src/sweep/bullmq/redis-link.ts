@@ -23,10 +23,10 @@ export class RedisLink {
   #lost = false
   #closed = false
 
-  private constructor(url: string, index: string, isCluster: boolean) {
+  private constructor(url: string, hostAndPort: string, isCluster: boolean) {
     this.#url = url
     this.#isCluster = isCluster
-    this.hostAndPort = index
+    this.hostAndPort = hostAndPort
     this.scheme = new URL(url).protocol.replace(':', '')
   }
 
@@ -35,7 +35,7 @@ export class RedisLink {
    * replica
    */
   static async to(address: string): Promise<RedisLink> {
-    const { url, hostAndPort: index } = addressOf(address)
+    const { url, hostAndPort } = addressOf(address)
     const first = new Redis(url, {
       lazyConnect: true,
       connectTimeout: connectMs,
@@ -56,15 +56,15 @@ export class RedisLink {
         }),
       ])
     } catch (error) {
-      throw new UsageError(`cannot use Redis at ${index}: ${reasonOf(failure ?? error)}`)
+      throw new UsageError(`cannot use Redis at ${hostAndPort}: ${reasonOf(failure ?? error)}`)
     } finally {
       timeout.abort()
       first.disconnect()
     }
     const isCluster = /^cluster_enabled:1/m.test(info)
     if (!isCluster && /^role:slave/m.test(info))
-      throw new UsageError(`cannot use Redis at ${index}: it is a replica: name its primary`)
-    return new RedisLink(url, index, isCluster)
+      throw new UsageError(`cannot use Redis at ${hostAndPort}: it is a replica: name its primary`)
+    return new RedisLink(url, hostAndPort, isCluster)
   }
 
   /** Opens a connection. Requests wait while the server is away. */

@@ -17,7 +17,7 @@ import {
   tasksOf,
 } from './sweep-queue.ts'
 
-const lookMs = 500
+const pollMs = 500
 
 /** A sweep that this process works for. */
 interface Served {
@@ -81,7 +81,7 @@ export class SweepConsumer {
     try {
       while (!signal.aborted) {
         await Promise.race([this.#link.allowed(() => this.#look()), stopped])
-        await Promise.race([new Promise((next) => setTimeout(next, lookMs)), stopped])
+        await Promise.race([new Promise((next) => setTimeout(next, pollMs)), stopped])
       }
     } finally {
       // If the server is away, its jobs become free when their locks expire.

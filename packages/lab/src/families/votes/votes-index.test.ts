@@ -22,7 +22,7 @@ test('values get stable letters in order of first appearance', () => {
 
 test('the current subject is the one that most nodes are voting on', () => {
   expect(index.subjectAt(0)).toBeUndefined()
-  expect([100, 180, 399].map((durationMs) => index.subjectAt(durationMs * 1000))).toEqual([1, 2, 4])
+  expect([100, 180, 399].map((timeMs) => index.subjectAt(timeMs * 1000))).toEqual([1, 2, 4])
 })
 
 test('the votes of a Byzantine node are known from their receivers', () => {

@@ -1,7 +1,7 @@
 import { clockText, roundStep } from '../../ui/time-text.ts'
 import type { DiagramLayout } from './paint-tile.ts'
 
-const maxApart = 44
+const labelSpacing = 44
 
 /** The time axis: round times, spaced so that their labels do not overlap. */
 export function TimeLabels({
@@ -29,7 +29,7 @@ export function scaleOf(layout: DiagramLayout): {
   readonly stepMicros: number
   readonly digits: number
 } {
-  const stepMicros = layout.recording.scenario ? roundStep(layout.microsIn(maxApart)) : 1e6
+  const stepMicros = layout.recording.scenario ? roundStep(layout.microsIn(labelSpacing)) : 1e6
   const digits = Math.max(0, 6 - Math.floor(Math.log10(stepMicros)))
   return { stepMicros, digits }
 }
@@ -41,12 +41,12 @@ function timesIn(
 ): { micros: number; text: string }[] {
   const { stepMicros, digits } = scaleOf(layout)
   const times: { micros: number; text: string }[] = []
-  let y = top - maxApart
+  let y = top - labelSpacing
   while (y < top + height) {
     // The next round time that is far enough from the one before.
     const micros =
-      Math.ceil(layout.microsAt(Math.max(0, y + maxApart * 0.75)) / stepMicros) * stepMicros
-    const next = Math.max(layout.yOf(micros), y + maxApart * 0.75)
+      Math.ceil(layout.microsAt(Math.max(0, y + labelSpacing * 0.75)) / stepMicros) * stepMicros
+    const next = Math.max(layout.yOf(micros), y + labelSpacing * 0.75)
     if (micros > layout.recording.toMicros) break
     const text = clockText(micros, digits)
     if (micros >= layout.recording.fromMicros && text !== times.at(-1)?.text)
