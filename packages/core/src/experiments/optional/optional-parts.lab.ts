@@ -2,7 +2,6 @@
 
 type Parts = typeof import('./parts.ts')
 
-// oxlint-disable-next-line quorate/plain-state -- loaded code, not the state of a node
 let parts: Parts | undefined
 
 class PartsNotLoadedError extends Error {
