@@ -4,7 +4,7 @@
  * seek in a long run. Thread time is the processor time of the page's thread, so other load on the machine
  * hardly affects it. `LAB_EVENTS` sets the length of the long run.
  */
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import type { Page } from 'playwright-core'
 import { buildAndServe } from '../packages/lab/src/testing/built-page.ts'
 import { chromiumFound, launchChromium, unlessFound } from '../packages/lab/src/testing/chromium.ts'
@@ -136,8 +136,8 @@ async function measureLongRun(events: number): Promise<void> {
     medianOf(timesMs.filter((_, turn) => turn % targets.length === moment)),
   )
   print('a jump to any moment, median by the clock', medianOf(timesMs), 'ms', 50)
-  print(`the slowest of 41 moments, median of ${visits} visits`, greatestOf(ofMoments), 'ms', 50)
-  print(`the slowest of all ${timesMs.length} jumps`, greatestOf(timesMs), 'ms')
+  print(`the slowest of 41 moments, median of ${visits} visits`, maxOf(ofMoments), 'ms', 50)
+  print(`the slowest of all ${timesMs.length} jumps`, maxOf(timesMs), 'ms')
   print('jumps over 50 ms', (100 * timesMs.filter((ms) => ms > 50).length) / timesMs.length, '%')
   await tools.send('HeapProfiler.collectGarbage')
   const { usedSize, backingStorageSize } = await tools.send('Runtime.getHeapUsage')

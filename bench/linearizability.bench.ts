@@ -19,7 +19,7 @@ import {
   readHistory,
 } from '@quorate/core/checkers'
 import { formatInteger } from '@quorate/core/experiments'
-import { leastOf } from '@quorate/core/model'
+import { minOf } from '@quorate/core/model'
 import { Random } from '../packages/core/src/model/random.ts'
 
 const counted = 5
@@ -42,7 +42,7 @@ function measure(what: string, check: () => Checked): void {
   }
   const [first = 0, ...more] = seconds
   process.stdout.write(
-    `${what.padEnd(44)} ${first.toFixed(3)} s at first, ${leastOf(more).toFixed(3)} s warm; ${formatInteger(last.operations)} operations, ${formatInteger(last.states)} states\n`,
+    `${what.padEnd(44)} ${first.toFixed(3)} s at first, ${minOf(more).toFixed(3)} s warm; ${formatInteger(last.operations)} operations, ${formatInteger(last.states)} states\n`,
   )
 }
 

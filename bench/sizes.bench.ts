@@ -24,7 +24,7 @@ import {
   sweepReport,
   sweepRun,
 } from '@quorate/core/experiments'
-import { greatestOf, leastOf } from '@quorate/core/model'
+import { maxOf, minOf } from '@quorate/core/model'
 import { Exploration, referenceModels } from '@quorate/core/model-checker'
 import { Random } from '../packages/core/src/model/random.ts'
 
@@ -201,8 +201,8 @@ function measure(job: Job): void {
     costOf(job, size * timesLarger),
   ])
   const [small, large] = [0, 1].map((which) => ({
-    seconds: leastOf(goes.map((go) => (go[which] as Cost).seconds)),
-    bytes: greatestOf(goes.map((go) => (go[which] as Cost).bytes)),
+    seconds: minOf(goes.map((go) => (go[which] as Cost).seconds)),
+    bytes: maxOf(goes.map((go) => (go[which] as Cost).bytes)),
   })) as [Cost, Cost]
   const times = (factor: number) => `×${factor.toFixed(1)}`.padStart(6)
   const time = times(large.seconds / small.seconds)

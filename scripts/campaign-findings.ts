@@ -1,5 +1,5 @@
 import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 
 /** The outcome of the search for one planted bug. */
 export interface Finding {
@@ -20,7 +20,7 @@ export function findingsText(findings: readonly Finding[]): string {
   const tables = [...protocols].map((protocol) => {
     const own = findings.filter((finding) => protocolOf(finding) === protocol)
     const rows = own.map((finding) => [bugOf(finding), howSoon(finding), finding.property ?? ''])
-    const widths = [0, 1].map((column) => greatestOf(rows.map((row) => row[column]?.length ?? 0)))
+    const widths = [0, 1].map((column) => maxOf(rows.map((row) => row[column]?.length ?? 0)))
     const lines = rows.map((row) =>
       `  ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('   ')}`.trimEnd(),
     )

@@ -1,5 +1,5 @@
 import { pluralize } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import type {
   Certainty,
   ExplorationResult,
@@ -252,7 +252,7 @@ export function checkReport(
     ...(because === undefined ? {} : { because: `${decisive?.name}: ${because}` }),
     uniqueStates,
     generatedStates: sum((world) => world.generatedStates),
-    depth: greatestOf(
+    depth: maxOf(
       worlds.map((world) => world.depth),
       0,
     ),

@@ -6,7 +6,7 @@ import {
   oneDatum,
 } from '@quorate/core/checkers'
 import { shellWord } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import type { Command } from 'commander'
 import { exitCodes, oneLine, UsageError } from '../exit-codes.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
@@ -199,7 +199,7 @@ async function several(
   options: CheckOptions,
   { json }: LinearizableFlags,
 ): Promise<number> {
-  const width = greatestOf(files.map((file) => file.length))
+  const width = maxOf(files.map((file) => file.length))
   const results: (HistoryReport | { file: string; error: string })[] = []
   const codes: number[] = []
   for (const file of files) {

@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
 import { formatInteger, replayCommand, shellWord, triggersOf } from '@quorate/core/experiments'
-import { type DefinedProtocol, greatestOf } from '@quorate/core/model'
+import { type DefinedProtocol, maxOf } from '@quorate/core/model'
 import { catalogue, protocolNamed as knownProtocol } from '@quorate/core/protocols'
 import { didYouMean, plainName } from '@quorate/core/settings'
 import { faultKinds, networkProfiles } from '@quorate/core/simulator'
@@ -250,5 +250,5 @@ function networks(columns: number): string[] {
 }
 
 function widest(names: readonly string[]): number {
-  return greatestOf(names.map((name) => name.length))
+  return maxOf(names.map((name) => name.length))
 }

@@ -5,7 +5,7 @@ import {
   readTraceFile,
   type TraceSource,
 } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import { looksLikeCounterexample } from '@quorate/core/model-checker'
 import type { Command } from 'commander'
 import { showCounterexample } from '../counterexample/replay-counterexample.ts'
@@ -193,7 +193,7 @@ async function diagram(recorded: RecordedRun, flags: ReplayFlags): Promise<numbe
 async function causality(recorded: RecordedRun, flags: ReplayFlags): Promise<number> {
   const past = flags.past === undefined ? undefined : parseEvent('--past', flags.past, recorded)
   const pair = flags.order === undefined ? undefined : parseEventPair(flags.order, recorded)
-  const last = past ?? (pair ? greatestOf(pair) : recorded.events - 1)
+  const last = past ?? (pair ? maxOf(pair) : recorded.events - 1)
   const run = await replayed(recorded, partUpTo(last, recorded), { recordCauses: true })
   if (typeof run === 'number') return run
   if (run.interrupted) return exitCodes.interrupted

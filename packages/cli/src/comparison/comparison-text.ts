@@ -1,7 +1,7 @@
 import { styleText } from 'node:util'
 import type { Comparison } from '@quorate/core/experiments'
 import { wallTime } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import { wrapped } from '../output/text-layout.ts'
 import { comparisonRows, conclusions, type Row } from './comparison-rows.ts'
 
@@ -44,7 +44,7 @@ export function comparisonText(comparison: Comparison, columns: number): string 
 
 function rowLines({ name, cells }: Row, first: number, count: number, width: number): string[] {
   const shown = cells.slice(first, first + count).map((cell) => wrapped(cell, width - 2))
-  const height = greatestOf(shown.map((lines) => lines.length))
+  const height = maxOf(shown.map((lines) => lines.length))
   return Array.from({ length: height }, (_, line) => {
     const label = (line === 0 ? name : '').padEnd(nameWidth)
     return (label + shown.map((lines) => (lines[line] ?? '').padEnd(width)).join('')).trimEnd()

@@ -8,7 +8,7 @@ import type {
   StageReport,
   StepsToDecide,
 } from '@quorate/core/flp'
-import { addAll, greatestOf } from '@quorate/core/model'
+import { addAll, maxOf } from '@quorate/core/model'
 import { describeStep, type Step } from '@quorate/core/model-checker'
 import { columnsOf, labelled, labelledCommand, wrapped } from '../output/text-layout.ts'
 import { styledAs, verdictWords } from '../output/verdict-style.ts'
@@ -61,7 +61,7 @@ function violationLines({ violation }: FlpReport, columns: number): string[] {
 
 function initialLines({ initial, start }: FlpReport): string[] {
   if (initial.length === 0) return []
-  const width = greatestOf(initial.map(({ proposals }) => proposals.join(' ').length))
+  const width = maxOf(initial.map(({ proposals }) => proposals.join(' ').length))
   return [
     title('Initial configurations (lemma 2): what is proposed, and what can be decided'),
     ...initial.map((one, index) => {

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import { appFolder } from '@quorate/lab'
 import { UsageError } from '../exit-codes.ts'
 import type { ServedFiles } from './lab-server.ts'
@@ -30,7 +30,7 @@ export function appFiles(): ServedFiles {
 function buildIfOld(folder: string): void {
   const root = fileURLToPath(new URL('../../../../', import.meta.url))
   const page = statSync(join(folder, 'index.html'), { throwIfNoEntry: false })
-  if (page && page.mtimeMs >= greatestOf(sourceTimes(root))) return
+  if (page && page.mtimeMs >= maxOf(sourceTimes(root))) return
   process.stderr.write(
     `The lab is ${page ? 'older than its sources' : 'not built yet'}: building it takes a few seconds.\n`,
   )

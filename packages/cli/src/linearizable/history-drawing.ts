@@ -1,5 +1,5 @@
 import { datumText, operationText } from '@quorate/core/checkers'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import { shortened } from '../output/text-layout.ts'
 import { element, escaped } from '../pictures/markup.ts'
 import type { Bar, FaultMark, HistoryLayout } from './history-layout.ts'
@@ -75,7 +75,7 @@ function names({ lanes, faults }: HistoryLayout, height: number): string {
       escaped(short(name, 12)),
     ),
   )
-  const longest = greatestOf(
+  const longest = maxOf(
     lanes.map(({ name }) => Math.min(12, name.length)),
     7,
   )

@@ -1,5 +1,5 @@
 import type { RecordedFault, RecordedHistory, RecordedOperation } from '@quorate/core/checkers'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 
 /** An operation in the picture. */
 export interface Bar {
@@ -247,7 +247,7 @@ class Columns {
     let needed = gap
     let labelEnd = 0
     const reached = (spans: readonly Span[] | undefined) =>
-      greatestOf(
+      maxOf(
         (spans ?? []).map((span) => (xs.get(span.from) as number) + span.width),
         0,
       )

@@ -1,4 +1,4 @@
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import { element, escaped } from './markup.ts'
 import { positionOn, type Scale, scaleOf } from './scale.ts'
 
@@ -27,8 +27,7 @@ export function barChart({ title, caption, scale: kind, bars }: BarChart): strin
     kind,
     bars.map(({ value }) => value),
   )
-  const widest = (texts: readonly string[]) =>
-    greatestOf(texts.map((text) => text.length)) * letterWidth
+  const widest = (texts: readonly string[]) => maxOf(texts.map((text) => text.length)) * letterWidth
   const nameWidth = 8 + widest(bars.map(({ name }) => name))
   const textWidth = 8 + widest(bars.map(({ text }) => text))
   const longest = width - nameWidth - textWidth

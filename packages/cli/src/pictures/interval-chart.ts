@@ -1,4 +1,4 @@
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import { element, escaped } from './markup.ts'
 import { shortNumber } from './number-text.ts'
 import { positionOn, type Scale, scaleOf, ticksOf } from './scale.ts'
@@ -46,7 +46,7 @@ export function intervalChart({ title, caption, x, rows }: IntervalChart): strin
   const across = width - margin.left - margin.right
   const at = (value: number) => margin.left + Math.max(0, positionOn(scale, value)) * across
   // Long names go on a separate line.
-  const longest = greatestOf(
+  const longest = maxOf(
     rows.map(({ name, text }) => name.length + text.length + 2),
     0,
   )

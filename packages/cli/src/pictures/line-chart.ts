@@ -1,4 +1,4 @@
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import { element, escaped } from './markup.ts'
 import { shortNumber } from './number-text.ts'
 import { positionOn, type Scale, scaleAround, scaleOf, ticksOf } from './scale.ts'
@@ -63,7 +63,7 @@ function hasLegend({ series, namesBelow = false }: LineChart): boolean {
 /** The width of the plot itself. The names at the ends of the lines stand to its right. */
 function plotWidthOf(chart: LineChart): number {
   const names = hasLegend(chart) ? [] : chart.series.map(({ name }) => name)
-  const longest = greatestOf(
+  const longest = maxOf(
     names.map((name) => name.length),
     0,
   )

@@ -1,4 +1,4 @@
-import { greatestOf, leastOf } from '@quorate/core/model'
+import { maxOf, minOf } from '@quorate/core/model'
 
 /** A mapping from values to positions along an axis. */
 export interface Scale {
@@ -12,8 +12,8 @@ export function scaleOf(kind: Scale['kind'], values: readonly number[]): Scale {
   const known = values.filter((value) => Number.isFinite(value) && (kind === 'linear' || value > 0))
   if (known.length === 0)
     return { kind, low: kind === 'log' ? 1 : 0, high: kind === 'log' ? 10 : 1 }
-  const least = leastOf(known)
-  const most = greatestOf(known)
+  const least = minOf(known)
+  const most = maxOf(known)
   if (kind === 'log') {
     const low = 10 ** Math.floor(Math.log10(least) + 1e-9)
     const high = Math.max(low * 10, 10 ** Math.ceil(Math.log10(most) - 1e-9))
@@ -37,8 +37,8 @@ export function positionOn({ kind, low, high }: Scale, value: number): number {
 
 /** A scale from the least of some values to the greatest, with a little room on both sides. */
 export function scaleAround(kind: Scale['kind'], values: readonly number[]): Scale {
-  const least = leastOf(values)
-  const most = greatestOf(values)
+  const least = minOf(values)
+  const most = maxOf(values)
   if (kind === 'log') {
     const room = (most > least ? most / least : 10) ** (1 / 20)
     return { kind, low: least / room, high: most * room }

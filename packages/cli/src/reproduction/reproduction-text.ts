@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
 import { formatInteger, type Reproduction, type Row, wallTime } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import { labelled, wrapped } from '../output/text-layout.ts'
 import { shortNumber } from '../pictures/number-text.ts'
 
@@ -36,7 +36,7 @@ const narrowestTolerance = 18
  */
 function tableLines(rows: readonly Row[], columns: number): string[] {
   const cells = [['', 'theirs', 'ours', '', 'tolerance'], ...rows.map(cellsOf)]
-  const widthOf = (column: number) => greatestOf(cells.map((line) => line[column]?.length ?? 0))
+  const widthOf = (column: number) => maxOf(cells.map((line) => line[column]?.length ?? 0))
   const [theirs, ours, error] = [widthOf(1), widthOf(2), widthOf(3)]
   const between = 6 + theirs + 2 + ours + (error === 0 ? 0 : error + 1) + 2
   const room = columns - between - narrowestTolerance

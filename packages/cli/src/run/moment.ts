@@ -1,6 +1,6 @@
 import type { Experiment } from '@quorate/core/experiments'
 import { formatInteger } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import { faultStateOf } from '@quorate/core/recording'
 import { wrapped } from '../output/text-layout.ts'
 
@@ -53,7 +53,7 @@ export function nodeLines(nodes: readonly NodeMoment[], columns: number): string
   const lines: string[] = []
   for (const { node, role, state = {} } of nodes) {
     lines.push(`  node ${node}, ${role}`)
-    const width = greatestOf(
+    const width = maxOf(
       Object.keys(state).map((name) => name.length),
       0,
     )

@@ -9,7 +9,7 @@ import {
   sizeText,
   valueText,
 } from '@quorate/core/experiments'
-import { greatestOf, leastOf } from '@quorate/core/model'
+import { maxOf, minOf } from '@quorate/core/model'
 import { intervalChart } from '../pictures/interval-chart.ts'
 import { lineChart } from '../pictures/line-chart.ts'
 import { figure, figures, items, page, type Section, table } from '../pictures/page.ts'
@@ -229,8 +229,8 @@ function scaleFor({ points }: SweepReport, { name, by }: Column): 'linear' | 'lo
 }
 
 function scaleOver(values: readonly number[]): 'linear' | 'log' {
-  const least = leastOf(values)
-  return least > 0 && greatestOf(values) > 20 * least ? 'log' : 'linear'
+  const least = minOf(values)
+  return least > 0 && maxOf(values) > 20 * least ? 'log' : 'linear'
 }
 
 function captionOf({ name, title, unit, by }: Column): { title: string; caption: string } {

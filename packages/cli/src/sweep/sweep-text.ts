@@ -9,7 +9,7 @@ import {
   seedsText,
   sizeText,
 } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import { labelled, labelledCommand, wrapped } from '../output/text-layout.ts'
 import { styledAs, verdictWords } from '../output/verdict-style.ts'
 import { drawnRanges } from '../run/drawn-text.ts'
@@ -72,7 +72,7 @@ function pointLines(report: SweepReport, width: number): string[] {
     ...columns.map((column) => figureText(point, column)),
   ])
   const widths = heads.map((name, i) =>
-    greatestOf(
+    maxOf(
       rows.map((row) => row[i]?.length ?? 0),
       name.length,
     ),
@@ -81,7 +81,7 @@ function pointLines(report: SweepReport, width: number): string[] {
     `  ${cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join('   ')}`.trimEnd()
   const total = widths.reduce((sum, each) => sum + each + 3, 0)
   if (total <= width) return [styleText('bold', line(heads)), ...rows.map(line)]
-  const nameWidth = greatestOf(heads.map((name) => name.length)) + 4
+  const nameWidth = maxOf(heads.map((name) => name.length)) + 4
   return rows.flatMap(([label = '', ...cells]) => [
     `  ${styleText('bold', label)}`,
     ...cells.map((cell, i) => `    ${(heads[i + 1] ?? '').padEnd(nameWidth)}${cell}`),

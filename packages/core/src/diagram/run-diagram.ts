@@ -4,7 +4,7 @@ import { mainViolation } from '../experiments/verdict/verdict.ts'
 import { outputText } from '../experiments/words/output-words.ts'
 import { answerWords, faultWords } from '../experiments/words/run-words.ts'
 import { type ViewWords, wordsOf } from '../experiments/words/view-words.ts'
-import { greatestOf } from '../model/index.ts'
+import { maxOf } from '../model/index.ts'
 import type { Reply } from '../model/output.ts'
 import type { Type, View } from '../model/schema/type.ts'
 import { noEvent } from '../simulator/causes.ts'
@@ -94,7 +94,7 @@ function defaultEvents(
   maxEvents: number,
 ): ShownEvents {
   const { events = [] } = broken?.witness ?? {}
-  const last = events.length === 0 ? length - 1 : greatestOf(events)
+  const last = events.length === 0 ? length - 1 : maxOf(events)
   if (last < maxEvents || events.length === 0)
     return { kind: 'range', from: Math.max(0, last - maxEvents + 1), to: last }
   return { kind: 'past', of: events }
@@ -113,7 +113,7 @@ function drawn(
   for (const event of traced) drawing.add(event)
   const { witness, name } = broken ?? {}
   const last = events.at(-1) ?? 0
-  if (witness && (witness.events.length === 0 || greatestOf(witness.events) <= last)) {
+  if (witness && (witness.events.length === 0 || maxOf(witness.events) <= last)) {
     drawing.violated(witness.nodes, `${name}: ${witness.message}`)
   }
   const title = `${plan.scenario.protocol}, ${plan.nodes} nodes, seed ${plan.seed}`

@@ -1,5 +1,5 @@
 import { causalOrderOf } from '../causality/index.ts'
-import { greatestOf } from '../model/index.ts'
+import { maxOf } from '../model/index.ts'
 import type { World } from '../simulator/world.ts'
 
 /** Selects the events of a run to draw. */
@@ -84,7 +84,7 @@ function pastOf(world: World, ends: readonly number[]): number[] {
   for (const end of ends) {
     for (const event of order.past(end).events) past.add(event)
   }
-  for (const event of faultsAndLossesOf(world, past, greatestOf(ends))) past.add(event)
+  for (const event of faultsAndLossesOf(world, past, maxOf(ends))) past.add(event)
   return [...past].sort((left, right) => left - right)
 }
 

@@ -1,4 +1,4 @@
-import { greatestOf } from '../model/index.ts'
+import { maxOf } from '../model/index.ts'
 import { type Arrow, linesOf, type MessageDiagram, type MomentLine } from './message-diagram.ts'
 
 export interface Point {
@@ -85,7 +85,7 @@ export function layoutDiagram(diagram: MessageDiagram, width: number): DiagramLa
   const numbers = 8 * String(moments.at(-1)?.number ?? 0).length + 14 + (timed ? 66 : 0)
   const gaps = Math.max(1, lanes.length - 1)
   const maxLabelWidth =
-    greatestOf(
+    maxOf(
       arrows.map(({ label }) => label.length),
       0,
     ) * labelLetterWidth

@@ -1,4 +1,4 @@
-import { addAll, greatestOf } from '../model/index.ts'
+import { addAll, maxOf } from '../model/index.ts'
 import { inFlightLines, type MessageDiagram, momentWords, outagesOf } from './message-diagram.ts'
 import { asciiGlyphs, boxGlyphs, type Glyphs } from './text-glyphs.ts'
 import { drawArrow, drawMarks, laneRow } from './text-row.ts'
@@ -105,12 +105,10 @@ function layoutOf(diagram: MessageDiagram, { columns, ascii }: TextDiagramOption
   const { lanes, moments, arrows } = diagram
   const numberWidth = String(moments.at(-1)?.number ?? 0).length
   const timed = moments.some(({ timeMicros }) => timeMicros !== undefined)
-  const timeWidth = timed
-    ? greatestOf(moments.map(({ timeMicros }) => timeText(timeMicros).length))
-    : 0
+  const timeWidth = timed ? maxOf(moments.map(({ timeMicros }) => timeText(timeMicros).length)) : 0
   const glyphs = ascii ? asciiGlyphs : boxGlyphs
   const left = numberWidth + gap + (timed ? timeWidth + gap : 0)
-  const maxLabelLength = greatestOf(
+  const maxLabelLength = maxOf(
     arrows.map(({ label }) => label.length),
     0,
   )

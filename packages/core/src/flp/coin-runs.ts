@@ -1,4 +1,4 @@
-import { greatestOf } from '../model/index.ts'
+import { maxOf } from '../model/index.ts'
 import { Random } from '../model/random.ts'
 import { benOr } from '../protocols/ben-or/ben-or.protocol.ts'
 import type { BenOr } from '../protocols/ben-or/ben-or.ts'
@@ -63,7 +63,7 @@ export class CoinRuns {
       decided: !present.decisions.includes(undefined),
       steps: present.steps,
       openSteps,
-      rounds: greatestOf(processes.map(({ decidedRound }) => decidedRound)),
+      rounds: maxOf(processes.map(({ decidedRound }) => decidedRound)),
     })
   }
 
@@ -83,5 +83,5 @@ export class CoinRuns {
 
 function summary(numbers: readonly number[]): { readonly mean: number; readonly most: number } {
   const sum = numbers.reduce((total, number) => total + number, 0)
-  return { mean: sum / numbers.length, most: greatestOf(numbers) }
+  return { mean: sum / numbers.length, most: maxOf(numbers) }
 }

@@ -2,7 +2,7 @@ import { Experiment } from '../experiments/experiment.ts'
 import { planOf } from '../experiments/plan/plan-of.ts'
 import type { Verdict } from '../experiments/report.ts'
 import { ScenarioError } from '../experiments/scenario/scenario.ts'
-import { greatestOf, leastOf } from '../model/index.ts'
+import { maxOf, minOf } from '../model/index.ts'
 import { Random } from '../model/random.ts'
 import type { Step } from '../model-checker/world/step.ts'
 import { Adversary, type Stage } from './adversary.ts'
@@ -212,7 +212,7 @@ export class FlpDemonstration {
     const { configuration, history, received, witnesses } = adversary
     const { steps, sentAt } = configuration
     const armed = configuration.armedAt.flat().filter((at) => at !== unarmed)
-    const oldestPendingSteps = sentAt.length > 0 ? steps - leastOf(sentAt) : 0
+    const oldestPendingSteps = sentAt.length > 0 ? steps - minOf(sentAt) : 0
     return {
       steps,
       received,
@@ -221,7 +221,7 @@ export class FlpDemonstration {
         (process) => history.filter(({ node }) => node === process).length,
       ),
       longestWaitSteps: Math.max(adversary.longestWaitSteps, oldestPendingSteps),
-      longestTimerSteps: greatestOf(
+      longestTimerSteps: maxOf(
         armed.map((at) => steps - at),
         adversary.longestTimerSteps,
       ),

@@ -7,6 +7,12 @@ export type {
   /** @deprecated Use `FastPathHost`. */
   FastPathHost as StandInHost,
 } from './fast-path.ts'
+export {
+  /** @deprecated Use `maxOf`. */
+  maxOf as greatestOf,
+  /** @deprecated Use `minOf`. */
+  minOf as leastOf,
+} from './long-lists.ts'
 export type {
   /** @deprecated Use `BallotSummary`. */
   BallotSummary as BallotGlance,

@@ -22,7 +22,7 @@ export {
   type NodeId,
   type RequestId,
 } from './identity.ts'
-export { addAll, greatestOf, leastOf } from './long-lists.ts'
+export { addAll, maxOf, minOf } from './long-lists.ts'
 export {
   type AnyNode,
   type AnyNodeClass,

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest'
-import { addAll, greatestOf, leastOf } from './long-lists.ts'
+import { addAll, maxOf, minOf } from './long-lists.ts'
 
 describe('lists that are too long to spread as arguments', () => {
   const length = 500_000
   const numbers = Array.from({ length }, (_, i) => (i * 7_919) % length)
 
   test('have a maximum and a minimum', () => {
-    expect([leastOf(numbers), greatestOf(numbers)]).toEqual([0, length - 1])
-    expect(greatestOf(numbers, length)).toBe(length)
+    expect([minOf(numbers), maxOf(numbers)]).toEqual([0, length - 1])
+    expect(maxOf(numbers, length)).toBe(length)
   })
 
   test('can be appended to other lists', () => {
@@ -19,5 +19,5 @@ describe('lists that are too long to spread as arguments', () => {
 })
 
 test('an empty list has no maximum or minimum', () => {
-  expect([greatestOf([]), greatestOf([], 3), leastOf([])]).toEqual([-Infinity, 3, Infinity])
+  expect([maxOf([]), maxOf([], 3), minOf([])]).toEqual([-Infinity, 3, Infinity])
 })

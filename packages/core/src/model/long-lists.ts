@@ -4,17 +4,17 @@
  */
 
 /** The maximum of some numbers, but at least `atLeast`. */
-export function greatestOf(numbers: Iterable<number>, atLeast = Number.NEGATIVE_INFINITY): number {
-  let greatest = atLeast
-  for (const number of numbers) greatest = Math.max(greatest, number)
-  return greatest
+export function maxOf(numbers: Iterable<number>, atLeast = Number.NEGATIVE_INFINITY): number {
+  let max = atLeast
+  for (const number of numbers) max = Math.max(max, number)
+  return max
 }
 
 /** The minimum of some numbers; Infinity if there are none. */
-export function leastOf(numbers: Iterable<number>): number {
-  let least = Number.POSITIVE_INFINITY
-  for (const number of numbers) least = Math.min(least, number)
-  return least
+export function minOf(numbers: Iterable<number>): number {
+  let min = Number.POSITIVE_INFINITY
+  for (const number of numbers) min = Math.min(min, number)
+  return min
 }
 
 /** Appends elements to a list. */

@@ -1,6 +1,6 @@
 import type { Experiment, PropertyReport } from '../experiments/index.ts'
 import { propertiesOf } from '../experiments/verdict/properties.ts'
-import { greatestOf } from '../model/index.ts'
+import { maxOf } from '../model/index.ts'
 import type { RecordedVerdict } from './recording.ts'
 
 /** The verdicts while a run is in progress. Properties that are slow to check are checked only at the end. */
@@ -34,7 +34,7 @@ export function verdictsAtEnd(experiment: Experiment): RecordedVerdict[] {
     const { name: property, kind } = report
     const { status, detail, events } = outcomeOf(report)
     const moments = events.map(momentOf)
-    const at = moments.length > 0 ? greatestOf(moments) : nowMicros
+    const at = moments.length > 0 ? maxOf(moments) : nowMicros
     const before = { property, atMicros: 0, events: [], moments: [] }
     const end = { property, atMicros: at, status, detail, events, moments }
     // A safety property that holds at the end held throughout.

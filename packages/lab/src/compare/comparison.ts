@@ -1,5 +1,5 @@
 import { batch, effect, signal, untracked } from '@preact/signals'
-import { greatestOf, leastOf } from '@quorate/core/model'
+import { maxOf, minOf } from '@quorate/core/model'
 import { emptyRecording, type Recording } from '@quorate/core/recording'
 import type { Setting } from '../setting-texts.ts'
 import { listedProtocol } from '../state/catalogue.ts'
@@ -81,9 +81,9 @@ function merged(players: readonly Player[]): Recording {
   const recordings = players.map(({ recording }) => recording.value)
   const open = recordings.filter(({ isOver }) => !isOver)
   const longest = recordings.reduce((one, other) => (other.endMicros > one.endMicros ? other : one))
-  const endMicros = greatestOf(players.map((player) => player.endMicros.value))
-  const fromMicros = greatestOf(recordings.map((recording) => recording.fromMicros))
-  const toMicros = leastOf([endMicros, ...open.map((recording) => recording.toMicros)])
+  const endMicros = maxOf(players.map((player) => player.endMicros.value))
+  const fromMicros = maxOf(recordings.map((recording) => recording.fromMicros))
+  const toMicros = minOf([endMicros, ...open.map((recording) => recording.toMicros)])
   const steps = recordings
     .flatMap((recording) => recording.steps)
     .filter(({ atMicros }) => fromMicros <= atMicros && atMicros <= toMicros)

@@ -1,5 +1,5 @@
 import { useComputed } from '@preact/signals'
-import { greatestOf, type LogCell, type NodeId } from '@quorate/core/model'
+import { type LogCell, maxOf, type NodeId } from '@quorate/core/model'
 import type { Player } from '../state/player.ts'
 import { toneOf } from '../ui/period-tone.ts'
 import { indexAt, type LogAt, logAt } from '../ui/recording-at.ts'
@@ -18,7 +18,7 @@ export function Logs({ player, columns }: { readonly player: Player; readonly co
   const logs = player.recording.value.logs
     .slice(0, maxRows)
     .map((log, node) => logAt(log, Number(at[node])))
-  const last = greatestOf([columns, ...logs.map((log) => log?.lastIndex ?? 0)])
+  const last = maxOf([columns, ...logs.map((log) => log?.lastIndex ?? 0)])
   const indexes = Array.from({ length: columns }, (_, index) => last - columns + 1 + index)
   return (
     <section class="logs" aria-labelledby="logs-title">

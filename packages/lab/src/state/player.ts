@@ -1,5 +1,5 @@
 import { batch, computed, type Signal, signal } from '@preact/signals'
-import { greatestOf, type Micros, type NodeId } from '@quorate/core/model'
+import { type Micros, maxOf, type NodeId } from '@quorate/core/model'
 import {
   emptyRecording,
   type FaultInterval,
@@ -97,7 +97,7 @@ export class Player {
     const { faults, fromMicros } = this.recording.value
     const now = this.shownMicros.value
     const edges = faults.flatMap(({ atMicros, endMicros = atMicros }) => [atMicros, endMicros])
-    return greatestOf([
+    return maxOf([
       this.latestMark.value?.atMicros ?? fromMicros,
       ...edges.filter((micros) => micros <= now),
     ])
@@ -169,7 +169,7 @@ export class Player {
   }
 
   goToViolation({ atMicros, events }: RecordedVerdict): void {
-    this.goTo(atMicros, greatestOf(events, -1))
+    this.goTo(atMicros, maxOf(events, -1))
   }
 
   /** Moves to the step with this index, and keeps it chosen. */

@@ -1,4 +1,4 @@
-import { equalBytes, leastOf, type NodeId } from '../../model/index.ts'
+import { equalBytes, minOf, type NodeId } from '../../model/index.ts'
 import { restore } from './execution.ts'
 import type { Block, Certificate, Message } from './hotstuff.messages.ts'
 import { micros } from './hotstuff.parameters.ts'
@@ -128,7 +128,7 @@ function endFetch(node: HotStuff): void {
 /** Keeps a valid proposal until its parent is here. */
 export function keepWaiting({ waiting }: HotStuff, block: Block): void {
   waiting.set(block.view, block)
-  if (waiting.size > maxWaiting) waiting.delete(leastOf(waiting.keys()))
+  if (waiting.size > maxWaiting) waiting.delete(minOf(waiting.keys()))
 }
 
 function releaseWaiting(node: HotStuff): void {

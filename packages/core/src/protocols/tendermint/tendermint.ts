@@ -1,9 +1,9 @@
 import { isSignedByClient, Request } from '../../machines/signed-request.ts'
 import {
   equalBytes,
-  greatestOf,
   type LogPosition,
   type Micros,
+  maxOf,
   type NodeId,
   type RequestId,
 } from '../../model/index.ts'
@@ -578,7 +578,7 @@ export class Tendermint extends TendermintLedger {
       this.beginHeight()
       return
     }
-    this.round = greatestOf(signed)
+    this.round = maxOf(signed)
     for (const proposal of ownProposals) {
       const id = this.idOf(proposal.value)
       this.roundAt(proposal.round).proposals.push({ proposal, id, valid: true })

@@ -1,4 +1,4 @@
-import { greatestOf, leastOf, type NodeId } from '@quorate/core/model'
+import { maxOf, minOf, type NodeId } from '@quorate/core/model'
 
 export interface Point {
   readonly x: number
@@ -58,9 +58,9 @@ function lineBeside(side: readonly Point[], all: readonly Point[], radius: numbe
   const length = Math.hypot(sum.x, sum.y) || 1
   const out = { x: sum.x / length, y: sum.y / length }
   const depth = ({ x, y }: Point) => x * out.x + y * out.y
-  const nearest = leastOf(side.map(depth))
+  const nearest = minOf(side.map(depth))
   const others = all.filter((point) => !side.includes(point)).map(depth)
-  const middle = (nearest + greatestOf(others)) / 2
+  const middle = (nearest + maxOf(others)) / 2
   const half = Math.sqrt(Math.max(0, (radius * 1.28) ** 2 - middle ** 2))
   const at = (along: number) => ({
     x: out.x * middle - out.y * along,

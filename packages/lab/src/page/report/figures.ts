@@ -7,7 +7,7 @@ import {
   type RunReport,
   timeSpan,
 } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 
 export interface Figure {
   readonly value: string
@@ -74,7 +74,7 @@ export function figuresOf(report: RunReport): readonly Figure[] {
 
 function chainFigures(chain: ChainReport): readonly Figure[] {
   const { p50, p90, p100 } = chain.propagationSeconds
-  const largest = greatestOf(chain.minerShares, 0)
+  const largest = maxOf(chain.minerShares, 0)
   return [
     {
       value: `${formatNumber(chain.staleRate * 100)}%`,

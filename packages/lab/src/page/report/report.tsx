@@ -5,7 +5,7 @@ import {
   type RunReport,
   timeSpan,
 } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import type { LatencyRange } from '@quorate/core/simulator'
 import { listedProtocol } from '../../state/catalogue.ts'
 import type { Run } from '../../state/run.ts'
@@ -74,7 +74,7 @@ function Figures({ report }: { readonly report: RunReport }) {
 
 /** A histogram of client latency. */
 function Latency({ ranges }: { readonly ranges: readonly LatencyRange[] }) {
-  const maxCount = greatestOf(ranges.map(({ count }) => count))
+  const maxCount = maxOf(ranges.map(({ count }) => count))
   return (
     <section aria-labelledby="latency-title">
       <h2 id="latency-title">Client latency</h2>

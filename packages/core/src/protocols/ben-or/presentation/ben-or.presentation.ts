@@ -2,8 +2,8 @@ import { numberInWords } from '../../../model/caption-text.ts'
 import {
   type Caption,
   type FaultState,
-  greatestOf,
   type MessageSummary,
+  maxOf,
   type NodeId,
   type NodeSummary,
   type Presentation,
@@ -116,7 +116,7 @@ function caption(nodes: ReadonlyMap<NodeId, BenOr>, { byzantine }: FaultState): 
       reason: `Each waits for ${numberInWords(needed)} of ${numberInWords(members)} in every step, and crashed nodes do not recover.`,
     }
   }
-  const round = greatestOf(honest.map((node) => node.round))
+  const round = maxOf(honest.map((node) => node.round))
   const present = honest.filter((node) => node.round === round)
   const proposed = present.find((node) => node.proposed !== undefined)?.proposed
   if (proposed !== undefined) {

@@ -1,6 +1,6 @@
 import { plainValueText } from '../../../checkers/value-text.ts'
 import { numberInWords, reachableFrom } from '../../../model/caption-text.ts'
-import { type Caption, type FaultState, greatestOf, type NodeId } from '../../../model/index.ts'
+import { type Caption, type FaultState, maxOf, type NodeId } from '../../../model/index.ts'
 import type { Dls } from '../dls.ts'
 import { coordinatorOf, phaseOf, stepOf } from '../phase.ts'
 
@@ -30,7 +30,7 @@ export function dlsCaption(nodes: ReadonlyMap<NodeId, Dls>, faults: FaultState):
       reason: `A value must be acceptable to ${enough}, so the decision is delayed, but it cannot be wrong.`,
     }
   }
-  const round = greatestOf(honest.map(([, node]) => node.round))
+  const round = maxOf(honest.map(([, node]) => node.round))
   if (round === 0) {
     return { title: 'Nobody has a value yet.', reason: 'The processors wait for their clients.' }
   }

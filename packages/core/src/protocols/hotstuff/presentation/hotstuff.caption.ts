@@ -5,7 +5,7 @@ import {
   numberInWords,
   reachableFrom,
 } from '../../../model/caption-text.ts'
-import { type Caption, type FaultState, greatestOf, type NodeId } from '../../../model/index.ts'
+import { type Caption, type FaultState, maxOf, type NodeId } from '../../../model/index.ts'
 import type { HotStuff } from '../hotstuff.ts'
 
 type Replica = readonly [id: NodeId, node: HotStuff]
@@ -32,7 +32,7 @@ export function hotStuffCaption(nodes: ReadonlyMap<NodeId, HotStuff>, faults: Fa
       reason: `A block needs the votes of ${enough} nodes, and no node can reach that many.`,
     }
   }
-  const view = greatestOf(withQuorum.map(([, node]) => node.curView))
+  const view = maxOf(withQuorum.map(([, node]) => node.curView))
   const hasTimedOut = withQuorum.some(([, node]) => node.curView === view && node.interrupted)
   if (hasTimedOut) return timeoutCaption(view, withQuorum, enough, faults)
   return twoBlocks(view, withQuorum, byzantine) ?? steady(withQuorum[0] as Replica, faults)

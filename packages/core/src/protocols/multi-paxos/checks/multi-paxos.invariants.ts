@@ -5,8 +5,8 @@ import {
   type Checker,
   type CheckerContext,
   type Goal,
-  greatestOf,
   type Invariant,
+  maxOf,
   type NodeId,
   type ParameterValues,
 } from '../../../model/index.ts'
@@ -114,7 +114,7 @@ function chosenAt(nodes: ReadonlyMap<NodeId, MultiPaxos>, slot: number): PValue 
 const chosenStays: Invariant<MultiPaxos> = {
   property: 'chosen values stay',
   broken(nodes) {
-    const last = greatestOf(
+    const last = maxOf(
       [...nodes.values()].map(({ lastSlot }) => lastSlot),
       0,
     )

@@ -6,7 +6,7 @@ import {
   reachableFrom,
 } from '../../../model/caption-text.ts'
 import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
-import { greatestOf } from '../../../model/index.ts'
+import { maxOf } from '../../../model/index.ts'
 import type { Pbft } from '../pbft.ts'
 
 type Replica = readonly [id: NodeId, node: Pbft]
@@ -33,7 +33,7 @@ export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, faults: FaultState
     }
   }
   const settled = withQuorum.filter(([, node]) => !node.changing)
-  const view = greatestOf(
+  const view = maxOf(
     settled.map(([, node]) => node.view),
     -1,
   )
@@ -52,7 +52,7 @@ function viewChange(
   enough: string,
   { byzantine, down }: FaultState,
 ): Caption {
-  const view = greatestOf(leaving.map(([, node]) => node.view))
+  const view = maxOf(leaving.map(([, node]) => node.view))
   const asking = leaving.filter(([, node]) => node.view === view)
   const [, first] = asking[0] as Replica
   const primary = first.primaryOf(view)
@@ -77,7 +77,7 @@ function viewChange(
 function twoProposals(members: readonly Replica[], { byzantine }: FaultState): Caption | undefined {
   const [, any] = members[0] as Replica
   if (!byzantine.includes(any.primaryOf(any.view))) return undefined
-  const first = greatestOf(members.map(([, node]) => node.lowWatermark)) + 1
+  const first = maxOf(members.map(([, node]) => node.lowWatermark)) + 1
   for (let sequence = any.highest; sequence >= first; sequence -= 1) {
     const [one, other] = sidesOf(members, sequence)
     if (one === undefined || other === undefined) continue

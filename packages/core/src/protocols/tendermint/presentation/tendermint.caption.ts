@@ -5,7 +5,7 @@ import {
   numberInWords,
   reachableFrom,
 } from '../../../model/caption-text.ts'
-import { type Caption, type FaultState, greatestOf, type NodeId } from '../../../model/index.ts'
+import { type Caption, type FaultState, maxOf, type NodeId } from '../../../model/index.ts'
 import type { Tendermint } from '../tendermint.ts'
 
 type Validator = readonly [id: NodeId, node: Tendermint]
@@ -37,11 +37,11 @@ export function tendermintCaption(
       reason: `A block needs the votes of ${enough}, and no node can reach that many. The validators wait, so no wrong block is decided.`,
     }
   }
-  const height = greatestOf(withQuorum.map(([, node]) => node.height))
+  const height = maxOf(withQuorum.map(([, node]) => node.height))
   const atHeight = withQuorum.filter(
     ([, node]) => node.height === height && node.step !== 'newHeight',
   )
-  const round = greatestOf(
+  const round = maxOf(
     atHeight.map(([, node]) => node.round),
     -1,
   )
