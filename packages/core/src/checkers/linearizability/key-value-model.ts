@@ -1,21 +1,14 @@
-import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
 import { type History, HistoryError, type Operation } from '../history.ts'
 import { Cell, type ValueText } from './cell.ts'
-import { type KeyOperations, ManyKeys } from './many-keys.ts'
+import {
+  type KeyOperations,
+  type KeyValueAction,
+  type KeyValueOutcome,
+  ManyKeys,
+} from './many-keys.ts'
 import type { HistoryPart, SequentialModel, Specification } from './model.ts'
 
-/** A command of the key-value store, or an append, which recorded histories of other stores have. */
-export type KeyValueAction =
-  | KeyValueCommand
-  /** Appends `value` to the current one. An absent value counts as the empty string. */
-  | { readonly kind: 'append'; readonly key: string; readonly value: string }
-
-/** The result of a `KeyValueAction`. */
-export type KeyValueOutcome =
-  | KeyValueResult
-  | { readonly kind: 'append' }
-  /** A delete in a store that does not report whether the key existed. */
-  | { readonly kind: 'delete'; readonly existed: undefined }
+export type { KeyValueAction, KeyValueOutcome }
 
 export type KeyValueModel = SequentialModel<KeyValueAction, KeyValueOutcome>
 
@@ -40,11 +33,8 @@ export function keyValueModelFrom(
   }
 }
 
-function specify(
-  operations: History<KeyValueAction, KeyValueOutcome>,
-  cellOf: (count: number) => Cell,
-): Specification {
-  if (isOfOneKey(operations)) {
+function specify(operations: KeyValueHistory, cellOf: (count: number) => Cell): Specification {
+  if (hasSingleKey(operations)) {
     // The state is then the key's value.
     const cell = cellOf(operations.length)
     operations.forEach((operation, number) => {
@@ -70,7 +60,7 @@ function specify(
   return new ManyKeys(operations, perKey)
 }
 
-function isOfOneKey(operations: History<KeyValueAction, KeyValueOutcome>): boolean {
+function hasSingleKey(operations: KeyValueHistory): boolean {
   const first = operations[0]?.command
   if (first === undefined || first.kind === 'range') return false
   return operations.every(({ command }) => command.kind !== 'range' && command.key === first.key)
@@ -89,7 +79,7 @@ function indexesOf(indexes: Map<string, number[]>, key: string): number[] {
 function keyOperations(
   key: string,
   indexes: readonly number[],
-  operations: History<KeyValueAction, KeyValueOutcome>,
+  operations: KeyValueHistory,
   cellOf: (count: number) => Cell,
 ): KeyOperations {
   const cell = cellOf(indexes.length)

@@ -1,10 +1,23 @@
+import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
 import { maxRangeBytes } from '../../machines/key-value-encoding.ts'
 import { utf8Length } from '../../model/utf8.ts'
 import type { History, Operation } from '../history.ts'
 import { absent, type Cell } from './cell.ts'
-import type { KeyValueAction, KeyValueOutcome } from './key-value-model.ts'
 import { type Contradiction, impossible, type Specification } from './model.ts'
 import { TupleNumbers } from './tuple-numbers.ts'
+
+/** A command of the key-value store, or an append, which recorded histories of other stores have. */
+export type KeyValueAction =
+  | KeyValueCommand
+  /** Appends `value` to the current one. An absent value counts as the empty string. */
+  | { readonly kind: 'append'; readonly key: string; readonly value: string }
+
+/** The result of a `KeyValueAction`. */
+export type KeyValueOutcome =
+  | KeyValueResult
+  | { readonly kind: 'append' }
+  /** A delete in a store that does not report whether the key existed. */
+  | { readonly kind: 'delete'; readonly existed: undefined }
 
 type RangeCommand = Extract<KeyValueAction, { kind: 'range' }>
 type RangeResult = Extract<KeyValueOutcome, { kind: 'range' }>

@@ -1,9 +1,14 @@
 import type { AnyNode, FastPath, NodeId } from '../../model/index.ts'
 import { noLink } from '../network/connections.ts'
 import type { Packet } from '../network/packets.ts'
-import type { World } from '../world.ts'
-import { FastPathQueue } from './fast-path-queue.ts'
+import type { SimulatedNode } from '../node/simulated-node.ts'
+import { FastPathQueue, type QueueWorld } from './fast-path-queue.ts'
 import { type HostParts, HostRows } from './host-rows.ts'
+
+/** The part of a `World` that the driver uses. */
+interface DriverWorld extends QueueWorld {
+  hostAt(hostIndex: number): SimulatedNode
+}
 
 /**
  * Runs a protocol's fast path in one world. It writes a node's state back before any other code can see it,
@@ -12,14 +17,19 @@ import { type HostParts, HostRows } from './host-rows.ts'
 export class FastPathDriver {
   readonly fastPath: FastPath<AnyNode>
   readonly queue: FastPathQueue
-  readonly #world: World
+  readonly #world: DriverWorld
   readonly #rows: HostRows
   /** By host index, the parts of each host that the fast path currently handles. */
   readonly #taken: (HostParts | undefined)[]
   /** The nodes that other code has read, and may still hold a reference to. */
   readonly #observed = new Set<NodeId>()
 
-  constructor(world: World, fastPath: FastPath<AnyNode>, queue: FastPathQueue, rows: HostRows) {
+  constructor(
+    world: DriverWorld,
+    fastPath: FastPath<AnyNode>,
+    queue: FastPathQueue,
+    rows: HostRows,
+  ) {
     this.fastPath = fastPath
     this.queue = queue
     this.#world = world
@@ -124,7 +134,7 @@ export class FastPathDriver {
  * Undefined if the protocol's class must handle every message: if a checker observes every step, steps are
  * listed, messages are copied or frozen, or messages may have to wait for a busy node.
  */
-export function fastPathDriverOf(world: World): FastPathDriver | undefined {
+export function fastPathDriverOf(world: DriverWorld): FastPathDriver | undefined {
   const { options } = world
   const { protocol, checkers, costs } = options
   // `standIn` is @deprecated, but still accepted.

@@ -1,14 +1,29 @@
-import type { Micros, NodeId } from '../../model/index.ts'
+import type { AnyNode, FastPath, Micros, NodeId } from '../../model/index.ts'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import { ScheduledEvent } from '../event-queue/scheduled-event.ts'
 import type { PlanOnLinks } from '../network/calm-links.ts'
 import { meanLatency } from '../network/latency.ts'
 import type { Network } from '../network/network.ts'
 import type { Packet } from '../network/packets.ts'
+import type { NodeWorld } from '../node/node-world.ts'
 import { eventCode } from '../trace.ts'
-import type { World } from '../world.ts'
-import type { FastPathDriver } from './fast-path-driver.ts'
 import { noRow, RowQueue } from './row-queue.ts'
+
+/** The part of a `World` that the queue uses. The queue advances the time while it runs its own events. */
+export interface QueueWorld extends NodeWorld {
+  nowMicros: Micros
+  readonly stopped: boolean
+  endEvent(): void
+}
+
+/** The part of a `FastPathDriver` that handles the queue's events. */
+interface EventHandler {
+  readonly fastPath: FastPath<AnyNode>
+  handles(hostIndex: number): boolean
+  deliver(hostIndex: number, from: NodeId, packet: Packet): void
+  receive(to: NodeId, from: NodeId, link: number, message: unknown): void
+  synced(hostIndex: number, life: number): void
+}
 
 // The cells of a row. `a` is as in a `ScheduledEvent`, and `b` is the link back to the sender.
 const sequenceAt = 2
@@ -33,7 +48,7 @@ const maxPackets = 64
  * Each field is then written once, and V8 compiles it as a constant.
  */
 export class FastPathQueue {
-  declare private readonly world: World
+  declare private readonly world: QueueWorld
   declare private readonly rows: RowQueue
   declare private readonly plan: PlanOnLinks
   declare private readonly connections: Network['connections']
@@ -42,7 +57,7 @@ export class FastPathQueue {
   /** The times in rows are relative to this, so that they fit into 32 bits. */
   #originMicros: Micros = Number.NaN
 
-  constructor(world: World) {
+  constructor(world: QueueWorld) {
     this.world = world
     this.rows = queueFor(world.network)
     this.plan = world.network.planOnCalmLinks(world)
@@ -80,21 +95,21 @@ export class FastPathQueue {
   }
 
   /** Schedules the completion of a node's fsync after this delay. */
-  addSync(takesMicros: Micros, index: number, life: number): void {
+  addSync(takesMicros: Micros, hostIndex: number, life: number): void {
     const { wheel, nowMicros } = this.world
     const rows = this.rows
     if (rows.size === 0) this.#begin()
     const time = nowMicros + takesMicros - this.#originMicros
     const row = time < rows.horizon ? rows.add(time | 0) : noRow
-    if (row !== noRow) this.#fill(row, index, life, 0, noPacket)
-    else wheel.schedule(nowMicros + takesMicros, queuedKind.sync, index, life, 0, undefined)
+    if (row !== noRow) this.#fill(row, hostIndex, life, 0, noPacket)
+    else wheel.schedule(nowMicros + takesMicros, queuedKind.sync, hostIndex, life, 0, undefined)
   }
 
   /** Runs events until the wheel has an earlier one, the world stops, or a limit is reached. */
-  readonly run = (fastPathDriver: FastPathDriver, limitMicros: Micros, lastEvent: number): void => {
+  readonly run = (driver: EventHandler, limitMicros: Micros, lastEvent: number): void => {
     const world = this.world
     const { wheel, trace } = world
-    const { fastPath } = fastPathDriver
+    const { fastPath } = driver
     const rows = this.rows
     if (rows.size > 0) wheel.lookAhead()
     while (rows.size > 0 && trace.length < lastEvent && !world.stopped) {
@@ -114,8 +129,8 @@ export class FastPathQueue {
       const b = cells[row + bAt] as number
       const number = cells[row + packetAt] as number
       const packet = number === noPacket ? undefined : this.#packets[number]
-      if (packet === undefined) fastPathDriver.synced(node, a)
-      else if (!fastPathDriver.handles(node)) fastPathDriver.deliver(node, a, packet)
+      if (packet === undefined) driver.synced(node, a)
+      else if (!driver.handles(node)) driver.deliver(node, a, packet)
       else {
         const { kind, hash, message } = packet
         trace.addInHalves(
@@ -127,7 +142,7 @@ export class FastPathQueue {
           kind,
           hash,
         )
-        if (!fastPath.takesAsOldNews(node, b, message)) fastPathDriver.receive(node, a, b, message)
+        if (!fastPath.takesAsOldNews(node, b, message)) driver.receive(node, a, b, message)
       }
       world.endEvent()
     }

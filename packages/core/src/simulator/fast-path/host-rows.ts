@@ -4,8 +4,8 @@ import type { Timer } from '../event-queue/timing-wheel.ts'
 import type { Clock } from '../node/clock.ts'
 import { type Disk, syncMicrosOf } from '../node/disk.ts'
 import { deadlineAfter } from '../node/node-services.ts'
+import type { NodeWorld } from '../node/node-world.ts'
 import { eventCode } from '../trace.ts'
-import type { World } from '../world.ts'
 import type { FastPathQueue } from './fast-path-queue.ts'
 
 /** The objects that a row replaces. */
@@ -37,7 +37,7 @@ const syncing = 2
  */
 export class HostRows implements FastPathHost {
   readonly connections: FastPathHost['connections']
-  readonly #world: World
+  readonly #world: NodeWorld
   readonly #queue: FastPathQueue
   readonly #cells: Int32Array
   readonly #clockOffsetsMicros: Float64Array
@@ -45,7 +45,7 @@ export class HostRows implements FastPathHost {
   #record: unknown = undefined
   #recordBytes = 0
 
-  constructor(world: World, queue: FastPathQueue) {
+  constructor(world: NodeWorld, queue: FastPathQueue) {
     this.connections = world.network.connections
     this.#world = world
     this.#queue = queue

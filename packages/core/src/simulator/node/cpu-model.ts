@@ -2,8 +2,8 @@ import type { Micros, NodeId } from '../../model/index.ts'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { Packet } from '../network/packets.ts'
 import type { Request } from '../network/transmission.ts'
-import type { World } from '../world.ts'
 import { Fifo } from './fifo.ts'
+import type { NodeWorld } from './node-world.ts'
 
 /** A message or request that has reached a node. It waits while the node is busy or paused. */
 export type Arrival =
@@ -22,7 +22,7 @@ export class CpuModel {
   slowness = 1
   /** The time at which the current step's messages leave the node. */
   departureMicros: Micros = 0
-  readonly #world: World
+  readonly #world: NodeWorld
   readonly #hostIndex: number
   /** The node is busy until this time. */
   #busyUntilMicros: Micros = 0
@@ -31,7 +31,7 @@ export class CpuModel {
   /** Whether an event to handle the head of the inbox is scheduled. */
   #turnIsSet = false
 
-  constructor(world: World, hostIndex: number) {
+  constructor(world: NodeWorld, hostIndex: number) {
     this.#world = world
     this.#hostIndex = hostIndex
   }

@@ -2,10 +2,10 @@ import type { NodeId } from '../../model/index.ts'
 import { type Adversary, classOf } from '../adversary.ts'
 import type { Observers } from '../observers.ts'
 import type { Streams } from '../streams.ts'
-import type { World } from '../world.ts'
 import { CheckedNode } from './checked-node.ts'
 import { Clock } from './clock.ts'
 import { Disk } from './disk.ts'
+import type { NodeWorld } from './node-world.ts'
 import { SimulatedNode } from './simulated-node.ts'
 
 /**
@@ -13,7 +13,7 @@ import { SimulatedNode } from './simulated-node.ts'
  * @param unobserved the observers for Byzantine nodes
  */
 export function hostsOf(
-  world: World,
+  world: NodeWorld,
   random: Streams,
   adversary: Adversary | undefined,
   unobserved: Observers,

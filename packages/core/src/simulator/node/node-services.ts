@@ -4,11 +4,11 @@ import type { Random } from '../../model/random.ts'
 import { sha256 } from '../../model/sha256.ts'
 import type { Packet } from '../network/packets.ts'
 import type { Observers } from '../observers.ts'
-import type { World } from '../world.ts'
 import type { Clock } from './clock.ts'
 import { CpuModel } from './cpu-model.ts'
 import type { Disk } from './disk.ts'
 import { NodeTimers } from './node-timers.ts'
+import type { NodeWorld } from './node-world.ts'
 
 /** The constructor arguments of a simulated node. */
 export interface SimulatedNodeParts {
@@ -53,12 +53,12 @@ export abstract class NodeServices {
   readonly cpu: CpuModel
   protected readonly stream: Random
   readonly timers: NodeTimers
-  protected readonly world: World
+  protected readonly world: NodeWorld
 
   /** Computed lazily, because most nodes of a large mesh never need the full list. */
   #peers: readonly NodeId[] | undefined = undefined
 
-  constructor(world: World, self: NodeId, parts: SimulatedNodeParts) {
+  constructor(world: NodeWorld, self: NodeId, parts: SimulatedNodeParts) {
     this.world = world
     this.self = self
     this.hostIndex = parts.place

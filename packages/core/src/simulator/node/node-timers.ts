@@ -1,7 +1,7 @@
 import type { Micros, NodeId } from '../../model/index.ts'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { Timer, TimingWheel } from '../event-queue/timing-wheel.ts'
-import type { World } from '../world.ts'
+import type { NodeWorld } from './node-world.ts'
 
 /** Maps the timers that a node's protocol declares to timers in the world's timing wheel. */
 export class NodeTimers {
@@ -16,7 +16,7 @@ export class NodeTimers {
 
   /** @param hostIndex the host to which the timeouts are delivered */
   constructor(
-    { wheel, options }: Pick<World, 'wheel' | 'options'>,
+    { wheel, options }: Pick<NodeWorld, 'wheel' | 'options'>,
     node: NodeId,
     hostIndex: number,
     names: readonly string[],
@@ -38,9 +38,9 @@ export class NodeTimers {
   }
 
   #setListed(slot: Timer, times: readonly Micros[], deadlineMicros: Micros): void {
-    const goesOff = times.find((micros) => micros >= deadlineMicros)
-    if (goesOff === undefined) this.#wheel.cancelTimer(slot)
-    else this.#wheel.setTimer(slot, goesOff)
+    const firesAt = times.find((micros) => micros >= deadlineMicros)
+    if (firesAt === undefined) this.#wheel.cancelTimer(slot)
+    else this.#wheel.setTimer(slot, firesAt)
   }
 
   /** A timer's deadline; undefined if it is not set. */

@@ -20,11 +20,11 @@ import type { Packet } from '../network/packets.ts'
 import { handOver, type Request } from '../network/transmission.ts'
 import type { Observers } from '../observers.ts'
 import { eventCode } from '../trace.ts'
-import type { World } from '../world.ts'
 import type { Arrival } from './cpu-model.ts'
 import type { Disk } from './disk.ts'
 import type { SimulatedNodeParts } from './node-services.ts'
 import { NodeServices } from './node-services.ts'
+import type { NodeWorld } from './node-world.ts'
 import { Outbox } from './outbox.ts'
 import { RecordFolding } from './record-folding.ts'
 
@@ -48,7 +48,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   readonly #outbox = new Outbox()
   #folding: RecordFolding
 
-  constructor(world: World, self: NodeId, parts: SimulatedNodeParts) {
+  constructor(world: NodeWorld, self: NodeId, parts: SimulatedNodeParts) {
     super(world, self, parts)
     this.#class = parts.nodeClass
     this.#observers = parts.observers

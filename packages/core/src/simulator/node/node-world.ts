@@ -1,0 +1,37 @@
+import type { Micros, NodeId, Output } from '../../model/index.ts'
+import type { Causes } from '../causes.ts'
+import type { TimingWheel } from '../event-queue/timing-wheel.ts'
+import type { Mining } from '../mining/mining.ts'
+import type { Network } from '../network/network.ts'
+import type { Packet } from '../network/packets.ts'
+import type { Transmission } from '../network/transmission.ts'
+import type { Observers } from '../observers.ts'
+import type { IdealSignatures } from '../signatures.ts'
+import type { Journal } from '../steps/journal.ts'
+import type { Trace } from '../trace.ts'
+import type { WorldOptions } from '../world-options.ts'
+
+/** The part of a `World` that its nodes use. `World` documents the members. */
+export interface NodeWorld {
+  readonly options: WorldOptions
+  readonly nowMicros: Micros
+  readonly wheel: TimingWheel
+  readonly network: Network
+  readonly transmission: Transmission
+  readonly mining: Mining
+  readonly signatures: IdealSignatures
+  readonly observers: Observers
+  readonly trace: Trace
+  readonly causes: Causes | undefined
+  readonly journal: Journal | undefined
+  readonly fastPathDriver: FastPathControl | undefined
+  readonly onOutput: ((node: NodeId, output: Output) => void) | undefined
+  noteDelivery(to: NodeId, from: NodeId, packet: Packet): void
+}
+
+/** The part of a `FastPathDriver` that a node uses. */
+interface FastPathControl {
+  observe(id: NodeId): void
+  handBack(hostIndex: number): void
+  timeout(hostIndex: number, timer: number): boolean
+}
