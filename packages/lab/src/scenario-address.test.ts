@@ -59,7 +59,10 @@ describe('a scenario in an address', () => {
       ['#protocol=raft&nodes=0', /^nodes is '0': it must be a whole number from 1 to 10000$/],
       ['#protocol=raft&seed=1&seed=2', /^seed is given twice: give it once$/],
       ['#protocol=raft&chaos=yes', /^chaos is 'yes': write chaos alone, or =true or =false$/],
-      ['#protocol=raft&param=heartbeatMs', /^param 'heartbeatMs': write it like heartbeatMs=50$/],
+      [
+        '#protocol=raft&param=heartbeatMs',
+        /^param 'heartbeatMs': expected a value like heartbeatMs=50$/,
+      ],
       [
         '#protocol=raft&hash-power=3,,1',
         /^hash-power '3,,1': write one number for each node, such as 3,1,1$/,

@@ -32,7 +32,7 @@ describe('a usage error prints one line, and nothing on stdout', () => {
     [['run', 'raft', '--network', 'nowhere.json'], "cannot read 'nowhere.json'"],
     [
       ['run', 'raft', '--param', 'heartbeatMs'],
-      "--param 'heartbeatMs': write it like heartbeatMs=50",
+      "--param 'heartbeatMs': expected a value like heartbeatMs=50",
     ],
     [['run', 'raft', '--param', '__proto__=5'], "unknown parameter '__proto__'"],
     [

@@ -56,7 +56,7 @@ test.each<[string, string | Uint8Array, RegExp]>([
   [
     'key.yaml',
     text.replace('nodes', 'nods'),
-    /key\.yaml: the scenario has 'nods'.* \(Did you mean nodes\?\) \(line 3\)$/,
+    /key\.yaml: the scenario has the unknown field 'nods'.* \(Did you mean nodes\?\) \(line 3\)$/,
   ],
   ['mine.ts', 'export class Mine {}', /mine\.ts is a program, not a scenario: /],
   ['mine.mjs', 'export class Mine {}', /mine\.mjs is a program, not a scenario: /],

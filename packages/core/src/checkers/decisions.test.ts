@@ -16,8 +16,8 @@ type CheckerInput = readonly [
   value?: string,
 ]
 
-function told<C extends Checker>(checker: C, ...happenings: CheckerInput[]): C {
-  for (const [i, [what, node, value = '']] of happenings.entries()) {
+function after<C extends Checker>(checker: C, ...inputs: CheckerInput[]): C {
+  for (const [i, [what, node, value = '']] of inputs.entries()) {
     const moment = { event: (i + 1) * 10, timeMicros: i }
     if (what === 'crashed') checker.crashed?.(node, moment)
     else if (what === 'decided')
@@ -30,12 +30,12 @@ function told<C extends Checker>(checker: C, ...happenings: CheckerInput[]): C {
 
 describe('agreement', () => {
   test('holds while all nodes decide the same value', () => {
-    const { violation } = told(new Agreement(), ['decided', 0, 'a'], ['decided', 1, 'a'])
+    const { violation } = after(new Agreement(), ['decided', 0, 'a'], ['decided', 1, 'a'])
     expect(violation).toBeUndefined()
   })
 
   test('is broken by two nodes that decide different values, even if one has crashed since', () => {
-    const checker = told(new Agreement(), ['decided', 2, 'a'], ['crashed', 2], ['decided', 1, 'b'])
+    const checker = after(new Agreement(), ['decided', 2, 'a'], ['crashed', 2], ['decided', 1, 'b'])
     expect(checker.violation).toEqual({
       property: 'agreement',
       message: "node 2 decided 'a' and node 1 decided 'b'",
@@ -47,14 +47,14 @@ describe('agreement', () => {
 
 describe('integrity', () => {
   test('lets a node repeat its decision after a crash', () => {
-    const checker = told(new Integrity(), ['decided', 0, 'a'], ['crashed', 0], ['decided', 0, 'a'])
+    const checker = after(new Integrity(), ['decided', 0, 'a'], ['crashed', 0], ['decided', 0, 'a'])
     expect(checker.violation).toBeUndefined()
   })
 
   test('is violated by a second decision without a restart, and by a different one at any time', () => {
-    const twice = told(new Integrity(), ['decided', 0, 'a'], ['decided', 0, 'a'])
+    const twice = after(new Integrity(), ['decided', 0, 'a'], ['decided', 0, 'a'])
     expect(twice.violation?.message).toBe("node 0 decided 'a' twice")
-    const other = told(new Integrity(), ['decided', 0, 'a'], ['crashed', 0], ['decided', 0, 'b'])
+    const other = after(new Integrity(), ['decided', 0, 'a'], ['crashed', 0], ['decided', 0, 'b'])
     expect(other.violation?.message).toBe("node 0 decided 'a', and then 'b'")
     expect(other.violation?.events).toEqual([10, 30])
   })
@@ -62,9 +62,9 @@ describe('integrity', () => {
 
 describe('validity', () => {
   test('under crash faults, a decided value was proposed', () => {
-    const held = told(new ProposedValue(proposalOf), ['proposed', 0, 'a'], ['decided', 1, 'a'])
+    const held = after(new ProposedValue(proposalOf), ['proposed', 0, 'a'], ['decided', 1, 'a'])
     expect(held.violation).toBeUndefined()
-    const broken = told(new ProposedValue(proposalOf), ['proposed', 0, 'a'], ['decided', 1, 'b'])
+    const broken = after(new ProposedValue(proposalOf), ['proposed', 0, 'a'], ['decided', 1, 'b'])
     expect(broken.violation?.message).toBe("node 1 decided 'b', which nobody proposed")
   })
 
@@ -73,11 +73,11 @@ describe('validity', () => {
       ['proposed', 0, 'a'],
       ['proposed', 1, 'a'],
     ]
-    expect(told(new Unanimity(proposalOf), ...same, ['decided', 1, 'a']).violation).toBeUndefined()
-    expect(told(new Unanimity(proposalOf), ...same, ['decided', 1, 'b']).violation?.message).toBe(
+    expect(after(new Unanimity(proposalOf), ...same, ['decided', 1, 'a']).violation).toBeUndefined()
+    expect(after(new Unanimity(proposalOf), ...same, ['decided', 1, 'b']).violation?.message).toBe(
       "all correct nodes proposed 'a', and node 1 decided 'b'",
     )
-    const divided = told(
+    const divided = after(
       new Unanimity(proposalOf),
       ...same,
       ['decided', 1, 'b'],

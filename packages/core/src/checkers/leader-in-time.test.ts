@@ -42,9 +42,9 @@ test('holds if a leader that steps down is replaced in time', () => {
 })
 
 test('elections that never succeed are a violation, unless the network is too slow for them', () => {
-  const inVain = [[1, 0, 'stands']] as const
-  expect(verdict(inVain)).toContain('nobody led for 100.0 s')
-  expect(verdict(inVain, { boundMicros: 2_000_000 })).toBeUndefined()
+  const failedElection = [[1, 0, 'stands']] as const
+  expect(verdict(failedElection)).toContain('nobody led for 100.0 s')
+  expect(verdict(failedElection, { boundMicros: 2_000_000 })).toBeUndefined()
 })
 
 test('nothing is required before the faults are over', () => {

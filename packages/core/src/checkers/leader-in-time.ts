@@ -58,8 +58,8 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
   private readonly roleOf: (node: N) => Role
   private readonly roles: (Role | undefined)[] = []
   private readonly maxWaitMicros: Micros
-  private readonly standing: Absence
-  private readonly leading: Absence
+  private readonly candidate: Absence
+  private readonly leader: Absence
 
   /**
    * @param timeoutMs how long a leader may be silent
@@ -77,8 +77,8 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
     // If messages are slow compared with the timeout, elections may fail forever.
     const isTimely = (context.boundMicros ?? 0) <= 2 * timeoutMs * microsPerMillisecond
     const waits = isTimely ? timeoutsUntilLeader : Number.POSITIVE_INFINITY
-    this.standing = new Absence('started an election', timeoutsUntilCandidate * this.maxWaitMicros)
-    this.leading = new Absence('led', waits * this.maxWaitMicros)
+    this.candidate = new Absence('started an election', timeoutsUntilCandidate * this.maxWaitMicros)
+    this.leader = new Absence('led', waits * this.maxWaitMicros)
   }
 
   stepped(id: NodeId, node: N, moment: Moment): void {
@@ -95,12 +95,12 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
 
   private look(moment: Moment): void {
     const { roles } = this
-    this.leading.note(!roles.includes('leads'), moment)
-    this.standing.note(!roles.includes('leads') && !roles.includes('stands'), moment)
+    this.leader.note(!roles.includes('leads'), moment)
+    this.candidate.note(!roles.includes('leads') && !roles.includes('stands'), moment)
   }
 
   finished(_nodes: ReadonlyMap<NodeId, N>, moment: Moment): void {
-    for (const absence of [this.standing, this.leading]) {
+    for (const absence of [this.candidate, this.leader]) {
       absence.note(false, moment)
       this.check(absence)
     }

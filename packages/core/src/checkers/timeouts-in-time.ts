@@ -18,7 +18,7 @@ const allowance = 3
 const allowanceMicros = 250_000
 
 /** A wait for which a node has set a timer. */
-export interface Wait<N extends AnyNode> {
+interface Wait<N extends AnyNode> {
   /** An object that is different for each wait; undefined while no timer is running. */
   waitingFor(node: N): unknown
   /** The timeout that the parameters give this wait. It is read once, when the wait begins. */

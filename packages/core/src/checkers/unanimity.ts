@@ -2,7 +2,7 @@ import type { Checker, Moment, NodeId, Output, RequestId, Violation } from '../m
 import { equalBytes } from '../model/index.ts'
 import { valueText } from './value-text.ts'
 
-interface Noted {
+interface RecordedValue {
   readonly node: NodeId
   readonly value: Uint8Array
   readonly event: number
@@ -18,10 +18,10 @@ export class Unanimity implements Checker {
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly proposalOf: (command: unknown) => Uint8Array | undefined
-  private proposal: Noted | undefined
+  private proposal: RecordedValue | undefined
   /** True once correct nodes have proposed different values: then any decision is valid. */
   private divided = false
-  private readonly decisions: Noted[] = []
+  private readonly decisions: RecordedValue[] = []
 
   constructor(proposalOf: (command: unknown) => Uint8Array | undefined) {
     this.proposalOf = proposalOf

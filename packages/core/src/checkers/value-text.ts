@@ -4,7 +4,7 @@ import { isUtf8, readUtf8 } from '../model/utf8.ts'
 import { commandText } from './operation-text.ts'
 
 /** Longer strings and hexadecimal numbers are truncated. */
-const maxText = 20
+const maxTextLength = 20
 
 /** A value or a command in the message of a violation, as diagrams print it. */
 export function valueText(value: Uint8Array): string {
@@ -30,8 +30,8 @@ export function commandWords(hex: string): string {
 export function hexText(hex: string): string {
   const text = readableText(hex)
   if (text !== undefined)
-    return text.length <= maxText ? `'${text}'` : `'${text.slice(0, maxText)}…'`
-  return hex.length <= maxText ? hex : `${hex.slice(0, 8)}…`
+    return text.length <= maxTextLength ? `'${text}'` : `'${text.slice(0, maxTextLength)}…'`
+  return hex.length <= maxTextLength ? hex : `${hex.slice(0, 8)}…`
 }
 
 /** Decodes hexadecimal digits as ASCII text, if they are text. */
@@ -39,7 +39,7 @@ function readableText(hex: string): string | undefined {
   if (!/^(?:[2-6][0-9a-f]|7[0-9a-e])+$/.test(hex)) return undefined
   const codes = hex.match(/../g) ?? []
   return codes
-    .slice(0, maxText + 1)
+    .slice(0, maxTextLength + 1)
     .map((code) => String.fromCharCode(Number.parseInt(code, 16)))
     .join('')
 }

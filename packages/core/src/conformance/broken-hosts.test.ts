@@ -15,17 +15,17 @@ async function failuresOf(host: (typeof breakages)[number]['host']): Promise<str
 }
 
 describe('the conformance suite detects a host that', () => {
-  for (const { name, seenBy, host } of breakages) {
+  for (const { name, detectedBy, host } of breakages) {
     it(name, async () => {
       const failed = await failuresOf(host)
-      expect(failed).toEqual(expect.arrayContaining([...seenBy]))
+      expect(failed).toEqual(expect.arrayContaining([...detectedBy]))
     })
   }
 })
 
 describe('every test of the conformance suite', () => {
   it('detects at least one broken host', () => {
-    const seen = new Set(breakages.flatMap(({ seenBy }) => seenBy))
+    const seen = new Set(breakages.flatMap(({ detectedBy }) => detectedBy))
     expect(dutyTests.map(({ name }) => name).filter((name) => !seen.has(name))).toEqual([])
   })
 })

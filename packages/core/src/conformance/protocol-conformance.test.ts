@@ -45,7 +45,7 @@ function failuresOf(
 }
 
 const sameRuns =
-  'keeps its durable fields the fold of its records, and runs alike by reference, frozen and encoded'
+  'derives its durable fields from its records, and runs the same by reference, frozen and encoded'
 const decodes = 'decodes hostile bytes to a DecodeError or to what encodes to the same bytes'
 
 describe('the suite detects a protocol that', () => {
@@ -114,7 +114,7 @@ describe('the suite detects a protocol that', () => {
       }
     }
     const failures = failuresOf(censusUnderTest({ roleOf: () => 'idle' }, Rounded))
-    expect(failures[sameRuns]).toMatch(/the schema forgets message.counted/)
+    expect(failures[sameRuns]).toMatch(/the schema does not declare message.counted/)
   })
 
   it('decodes bytes that are not the encoding of any message', () => {
@@ -175,9 +175,7 @@ describe('the suite detects a protocol that', () => {
       }
     }
     expect(
-      failuresOf(censusUnderTest({}, Gambler))[
-        'gives the same run for a seed, and another for another'
-      ],
+      failuresOf(censusUnderTest({}, Gambler))['is deterministic, and differs between seeds'],
     ).toMatch(/the traces of the same seeds/)
   })
 
@@ -191,7 +189,7 @@ describe('the suite detects a protocol that', () => {
     }
     const failures = failuresOf(censusUnderTest({}, Hider))
     expect(
-      failures['has a state of plain data, which can be copied, written, hashed and shown'],
+      failures['has a state of plain data, which can be copied, encoded, hashed and displayed'],
     ).toMatch(/cannot encode -1/)
   })
 
@@ -212,15 +210,17 @@ describe('the suite detects a protocol that', () => {
       }
     }
     expect(
-      failuresOf(censusUnderTest({}, Careless))['records, crashes and comes back in these runs'],
+      failuresOf(censusUnderTest({}, Careless))[
+        'writes records, crashes and restarts in these runs'
+      ],
     ).toBe('nothing was recorded')
   })
 
   it('has an undeclared role, or a caption that is not exactly one sentence', () => {
-    const telling = 'has a role and one sentence for every moment'
+    const captionTest = 'has a role and a one-sentence caption in every state'
     const failure = (changes: Parameters<typeof censusUnderTest>[0]): string | undefined =>
-      failuresOf(censusUnderTest(changes))[telling]
-    expect(failure({ roleOf: () => 'king' })).toMatch(/is a 'king', which is no role/)
+      failuresOf(censusUnderTest(changes))[captionTest]
+    expect(failure({ roleOf: () => 'king' })).toMatch(/is a 'king', which is not a declared role/)
     for (const told of ['', 'no capital.', 'No end', 'Two. Sentences.', 'A\nline.']) {
       expect(failure({ narrate: () => told })).toMatch(/not one sentence/)
     }
@@ -230,30 +230,32 @@ describe('the suite detects a protocol that', () => {
       for (const node of nodes.values()) (node as Census).heard.set(9, looks)
       return 'All is well.'
     }
-    expect(failure({ narrate: meddling })).toMatch(/states after a look at them/)
+    expect(failure({ narrate: meddling })).toMatch(/states after they were inspected/)
   })
 
   it('has an invalid declaration', () => {
     const twice = [census.mutants[0], census.mutants[0]] as never
     const wrong: { readonly [test: string]: Parameters<typeof censusUnderTest>[0][] } = {
       'describes itself': [{ name: 'The Census' }, { summary: 'No sentence' }, { faults: '' }],
-      'says how many faults it tolerates': [
+      'declares how many faults it tolerates': [
         { resilience: { bound: 'n > f', maximumFaulty: (nodes) => nodes + 1 } },
         { resilience: { bound: 'n > f', maximumFaulty: (nodes) => 5 - nodes } },
         { resilience: { bound: 'n > f', maximumFaulty: () => 0 } },
         { defaultNodes: 0 },
       ],
-      'names its roles, the leader among them': [
+      'declares its roles, including the leader': [
         { leader: 'king' },
         { roles: [] },
         { roles: ['idle', 'idle', 'counting'] },
       ],
-      'declares parameters that are in range at first': [
+      'declares parameters whose defaults are in range': [
         { node: classWith({ periodMs: { ...censusParameters.periodMs, initial: 0 } }) },
         { node: classWith({ periodMs: { ...censusParameters.periodMs, what: '' } }) },
       ],
-      'forms requests that its codec knows': [{ requests: { write: () => ({ kind: 'write' }) } }],
-      'has properties of different names, checked afresh in every run': [
+      'builds requests that its codec can encode': [
+        { requests: { write: () => ({ kind: 'write' }) } },
+      ],
+      'has uniquely named properties, with new checkers for every run': [
         { checkers: () => [oneChecker] },
         { checkers: () => [{ ...oneChecker }, { ...oneChecker }] },
         { narrate: () => '' },

@@ -305,7 +305,7 @@ export class Experiment {
   report(wallSeconds: number): RunReport {
     const { plan, world, clients } = this
     const { latency, stillWaiting } = withWaiting(this.waited, clients.waits(world))
-    const outageMicros = this.outages.maxMicros(world.nowMicros)
+    const outageMicros = this.outages.longestOutageMicros(world.nowMicros)
     const properties = this.properties()
     const outside = this.outside()
     const missed = missedFaults(plan, this.faults)

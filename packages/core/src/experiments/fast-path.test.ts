@@ -62,13 +62,13 @@ function compare(scenario: Scenario): void {
 }
 
 const settings: { readonly [name: string]: Partial<Scenario> } = {
-  'nothing but blocks': {},
+  'blocks without transactions': {},
   'many forks and a change of difficulty': {
     for: '100s',
     nodes: 8,
     parameters: { targetSpacingSeconds: 1, confirmations: 50 },
   },
-  'a mesh in which few mine': { network: 'wan', nodes: 6, parameters: { miners: 2 } },
+  'a mesh with few miners': { network: 'wan', nodes: 6, parameters: { miners: 2 } },
   'many events at the same time': {
     network: { name: 'even', regions: ['here'], oneWayLatencyMs: [[1]], jitter: 0 },
     disk: 'none',
@@ -85,7 +85,7 @@ const settings: { readonly [name: string]: Partial<Scenario> } = {
     disk: '500ms',
     faults: ['crash:1@30s+9s', 'pause:2,3,4@50s+25s', 'disk-loss:5@90s+1s'],
   },
-  'one fault of the network after another': {
+  'consecutive network faults': {
     faults: [
       'loss:20%@10s+30s',
       'duplicate:30%@45s+30s',
@@ -94,7 +94,7 @@ const settings: { readonly [name: string]: Partial<Scenario> } = {
       'isolate:3@150s+30s',
     ],
   },
-  'clocks that are far off': {
+  'large clock offsets': {
     parameters: { miners: 4 },
     faults: ['clock:8:-3h@30s', 'clock:9:3h@30s', 'drift:10:900ppm@5s'],
   },

@@ -49,12 +49,12 @@ describe('a triggered fault', () => {
 
   test('can wait for the same node again', () => {
     const crashes = ['crash:1@100ms+1ms', 'crash:2@200ms+1ms', 'crash:1@300ms+1ms']
-    const struck = (chain: string) =>
+    const injectedAt = (chain: string) =>
       run({ ...raft, faults: [...crashes, `pause:it@${chain}+1ms`] }).faults.injected.find(
         ({ action }) => action.kind === 'pause',
       )
-    expect(struck('restarted,crashed')).toMatchObject({ atMicros: 200_001, nodes: [2] })
-    expect(struck('restarted,it:crashed')).toMatchObject({ atMicros: 300_001, nodes: [1] })
+    expect(injectedAt('restarted,crashed')).toMatchObject({ atMicros: 200_001, nodes: [2] })
+    expect(injectedAt('restarted,it:crashed')).toMatchObject({ atMicros: 300_001, nodes: [1] })
   })
 
   test('repeats once in each period', () => {
@@ -93,7 +93,7 @@ describe('a triggered fault', () => {
     expect(() => planOf({ ...raft, faults: [fault] })).toThrow(message)
   })
 
-  test('cannot be aimed at the voters of a protocol with fixed members', () => {
+  test('cannot target the voters of a protocol with fixed members', () => {
     expect(() => planOf({ protocol: 'pbft', faults: ['crash:old-voters@1s'] })).toThrow(
       'not a target',
     )

@@ -64,7 +64,7 @@ const worlds: [string, Omit<NaiveOptions, 'ignored'>][] = [
   ['any number of timeouts', { ...voting, nodes: 3, timeouts: anyTime }],
   ['a crash', { ...voting, nodes: 3, timeouts: 2, crashes: 1 }],
   [
-    'a crash before the disk',
+    'a crash before an fsync',
     { ...voting, nodes: 2, timeouts: 2, crashes: 2, disk: 'asynchronous' },
   ],
   ['a loss and a duplicate', { ...voting, nodes: 3, timeouts: 1, losses: 1, duplications: 1 }],
@@ -75,7 +75,7 @@ const worlds: [string, Omit<NaiveOptions, 'ignored'>][] = [
   ['a fork', { ...chaining, nodes: 2, blocks: 3 }],
   ['a fork and a crash', { ...chaining, nodes: 2, blocks: 2, crashes: 1 }],
   [
-    'a fork and a crash before the disk',
+    'a fork, and a crash before an fsync',
     { ...chaining, nodes: 2, blocks: 2, crashes: 1, disk: 'asynchronous' },
   ],
   [

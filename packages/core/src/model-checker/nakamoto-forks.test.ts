@@ -52,7 +52,7 @@ describe('Nakamoto: two blocks, found by any miners at any moments, every order 
       { uniqueStates: 113, generatedStates: 169, depth: 8 },
     ],
     [
-      'two nodes that do not know each other yet',
+      'two nodes before their handshake',
       { nodes: 2, bounds: { blocks: 2 }, opening: 'started' },
       { uniqueStates: 4_536, generatedStates: 9_205, depth: 14 },
     ],

@@ -109,7 +109,7 @@ export interface CheckWorld {
   /** `asynchronous`: a crash may happen between a write and its fsync. */
   readonly disk?: 'instant' | 'asynchronous'
   /**
-   * `renewed` (the default): log positions restart at 0 once everything is durable, which merges equal
+   * `renewed` (the default): records are numbered from 1 again once all are durable, which merges equal
    * states. A protocol that keeps positions of durable records in its state needs `counted`.
    */
   readonly positions?: 'renewed' | 'counted'

@@ -16,7 +16,7 @@ export interface FastPath<N> {
    */
   takeOver(node: N, message: unknown): boolean
   /**
-   * Handles a message to a node that it has taken over, if that needs no call to the host.
+   * Handles a redundant message to a node that it has taken over: one that needs no call to the host.
    * @param link from the receiver to the sender
    * @returns false if it did nothing
    */
@@ -34,7 +34,7 @@ export type Handling = 'done' | 'recorded' | 'not routine'
 
 /** The calls of `Host`, for any node on the fast path. A timer is given by its index in the schema. */
 export interface FastPathHost {
-  /** The links from nodes to their peers. They have numbers, so that facts about them fit in a column. */
+  /** The links from nodes to their peers. They are numbered, so that per-link data fits in an array. */
   readonly connections: {
     readonly nodes: number
     /** The numbers of all links are below this. */

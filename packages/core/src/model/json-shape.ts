@@ -64,7 +64,7 @@ function checkObject(value: object, schema: JsonShape, path: string, root: strin
     } else if (schema.additionalProperties === false) {
       const known = Object.keys(properties)
       throw new RangeError(
-        `${path} has '${name}', which is not known: it may have ${known.join(', ')}${didYouMean(name, known)}`,
+        `${path} has the unknown field '${name}': its fields are ${known.join(', ')}${didYouMean(name, known)}`,
       )
     }
   }

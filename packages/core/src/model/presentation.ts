@@ -160,7 +160,7 @@ export interface BallotSummary {
 export interface RelayedOrderSummary {
   /** Starts with the original sender: [0, 3] is the order that 3 claims to have received from 0. */
   readonly path: readonly NodeId[]
-  /** Undefined if nothing has arrived. */
+  /** The order that arrived along this path; undefined if none has. */
   readonly said: string | undefined
   /** The order that the node concludes the last node of the path sent. Undefined until it decides. */
   readonly taken: string | undefined

@@ -20,7 +20,7 @@ describe('twins', () => {
   test('are two copies under one identity, each of which sees part of the network', () => {
     const nodes = 40
     const world = new ScriptWorld({ nodes, ...byzantine([0, twins]) })
-    for (let node = 1; node < nodes; node++) world.tell(node, 5_000, send(0, `from ${node}`))
+    for (let node = 1; node < nodes; node++) world.perform(node, 5_000, send(0, `from ${node}`))
     world.until(8_000)
     const heard = copies(world, 0).map(
       ({ log }) =>
@@ -38,7 +38,7 @@ describe('twins', () => {
     const nodes = 40
     const world = new ScriptWorld({ nodes, ...byzantine([0, twins]) })
     const actions = Array.from({ length: nodes - 1 }, (_, i) => send(i + 1, 'hello'))
-    world.tell(0, 5_000, ...actions).until(8_000)
+    world.perform(0, 5_000, ...actions).until(8_000)
     const got = Array.from({ length: nodes - 1 }, (_, i) => world.log(i + 1).length)
     expect(got.every((count) => count === 1 || count === 2)).toBe(true)
     expect(got.filter((count) => count === 2).length).toBeLessThan(12)
@@ -49,7 +49,7 @@ describe('twins', () => {
     const world = new ScriptWorld({ nodes, ...byzantine([0, twins]) })
     const sees = (atMicros: number): string => {
       const before = copies(world, 0)[0]?.log.length ?? 0
-      for (let node = 1; node < nodes; node++) world.tell(node, atMicros, send(0, 'x'))
+      for (let node = 1; node < nodes; node++) world.perform(node, atMicros, send(0, 'x'))
       world.until(atMicros + 3_000)
       const log = copies(world, 0)[0]?.log.slice(before) ?? []
       return log.map((line) => line.split(' ').at(-1)).join(' ')
@@ -60,7 +60,7 @@ describe('twins', () => {
 
   test('of one side see each other, and crash and restart together', () => {
     const world = new ScriptWorld({ nodes: 4, ...byzantine([0, twins], [1, twins]) })
-    world.tell(0, 5_000, send(1, 'psst')).until(8_000)
+    world.perform(0, 5_000, send(1, 'psst')).until(8_000)
     expect(
       copies(world, 1).map(({ log }) => log.filter((line) => line.includes('psst')).length),
     ).toEqual([1, 1])
@@ -75,7 +75,7 @@ describe('a node that corrupts messages', () => {
   const world = (probability: number) => {
     const strategy = { kind: 'corrupting', probability } as const
     const all = new ScriptWorld(byzantine([0, strategy]))
-    for (let i = 0; i < 200; i++) all.tell(0, 5_000 + i * 10, send(1, 'honest words'))
+    for (let i = 0; i < 200; i++) all.perform(0, 5_000 + i * 10, send(1, 'honest words'))
     return all.until(50_000)
   }
   const words = (log: readonly string[]) =>
@@ -113,7 +113,7 @@ describe('an attack', () => {
       protocol: { ...script, attacks },
       ...byzantine([1, strategy], [2, { kind: 'silent' }]),
     })
-    world.tell(0, 5_000, send(1, 'a'), send(1, 'b')).until(20_000)
+    world.perform(0, 5_000, send(1, 'a'), send(1, 'b')).until(20_000)
     expect(world.log(2).map((line) => line.replace(/^\d+ /, ''))).toEqual([
       '1 of 1+2 from 1',
       '2 of 1+2 from 1',
@@ -136,7 +136,7 @@ test('checkers do not see a Byzantine node, and its failures are not violations'
   }
   const world = new ScriptWorld(byzantine([0, { kind: 'delayed', delayMicros: 5 }]), [checker])
   const all: Action[] = [{ kind: 'record', value: 'r' }, { kind: 'reply' }, { kind: 'fail' }]
-  world.tell(0, 5_000, ...all).until(20_000)
+  world.perform(0, 5_000, ...all).until(20_000)
   world.world.hostOf(0).crash()
   world.world.finish()
   expect(seen.some((what) => what.endsWith(' 0'))).toBe(false)
@@ -144,7 +144,7 @@ test('checkers do not see a Byzantine node, and its failures are not violations'
   expect(world.world.violation).toBeUndefined()
   expect(world.answers.got.length).toBeLessThanOrEqual(1)
   const honest = new ScriptWorld({}, [checker])
-  honest.tell(0, 5_000, ...all).until(20_000)
+  honest.perform(0, 5_000, ...all).until(20_000)
   expect(seen).toContain('proposed 0')
   expect(honest.world.violation?.property).toBe('assertion')
 })

@@ -24,7 +24,8 @@ type ByzantineBehaviour =
   | { readonly kind: 'delayed'; readonly delayMicros: Micros }
   /**
    * Two honest copies under one identity, each seen by part of the network: equivocation without a
-   * line of attack code (Bano et al., "Twins: BFT Systems Made Robust", 2020). The nodes that see each copy are redrawn every period.
+   * line of attack code (Bano et al., "Twins: BFT Systems Made Robust", 2022). The nodes
+   * that see each copy are redrawn every period.
    */
   | { readonly kind: 'twins'; readonly periodMicros: Micros }
   /** Runs the protocol, but flips some bits in this share of its messages. */

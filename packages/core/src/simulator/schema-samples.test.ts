@@ -21,19 +21,29 @@ class KeepsMore extends Script {
 
 describe('a run of a class with data that its schema omits', () => {
   test('fails if a message has an undeclared field', () => {
-    const world = new ScriptWorld({ node: SendsUndeclaredField }).tell(0, 1_000, send(1, 'hello'))
+    const world = new ScriptWorld({ node: SendsUndeclaredField }).perform(
+      0,
+      1_000,
+      send(1, 'hello'),
+    )
     expect(() => world.until(5_000)).toThrow(ForgottenPart)
-    const again = new ScriptWorld({ node: SendsUndeclaredField }).tell(0, 1_000, send(1, 'hello'))
-    expect(() => again.until(5_000)).toThrow('the schema forgets message.aside')
+    const again = new ScriptWorld({ node: SendsUndeclaredField }).perform(
+      0,
+      1_000,
+      send(1, 'hello'),
+    )
+    expect(() => again.until(5_000)).toThrow('the schema does not declare message.aside')
   })
 
   test('fails at the end if a state has an undeclared field', () => {
-    const { world } = new ScriptWorld({ node: KeepsMore }).tell(0, 1_000, send(1, 'x')).until(5_000)
-    expect(() => world.finish()).toThrow('the schema forgets state.notes[kept]')
+    const { world } = new ScriptWorld({ node: KeepsMore })
+      .perform(0, 1_000, send(1, 'x'))
+      .until(5_000)
+    expect(() => world.finish()).toThrow('the schema does not declare state.notes[kept]')
   })
 
   test('runs normally if the schema is complete', () => {
-    const { world } = new ScriptWorld().tell(0, 1_000, send(1, 'hello')).until(5_000)
+    const { world } = new ScriptWorld().perform(0, 1_000, send(1, 'hello')).until(5_000)
     world.finish()
     expect(world.violation).toBe(undefined)
   })

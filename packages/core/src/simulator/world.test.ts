@@ -27,7 +27,7 @@ function busyWorld(options: Partial<WorldOptions> = {}): ScriptWorld {
   for (let i = 0; i < 200; i++) {
     const node = (i * 7) % 5
     const others = [(node + 1) % 5, (node + 2) % 5].map((to) => send(to, `m${i}`))
-    world.tell(
+    world.perform(
       node,
       i * 777,
       record(`r${i}`),
@@ -113,10 +113,10 @@ describe('a world', () => {
 })
 
 describe('a message', () => {
-  test('that is mutated after sending is detected in freeze mode, and unaffected in encode mode', () => {
+  test('that is mutated after sending is detected if messages are frozen, and is unaffected if they are encoded', () => {
     const heard = (passing: WorldOptions['passing']) => {
       const world = new ScriptWorld({ passing })
-      world.tell(0, 5_000, { kind: 'order', to: 1, value: 'a' }).until(50_000)
+      world.perform(0, 5_000, { kind: 'order', to: 1, value: 'a' }).until(50_000)
       return { heard: world.log(1), violation: world.world.violation?.message }
     }
     expect(heard('reference').heard).toEqual(['6000 a+changed from 0'])
@@ -128,7 +128,7 @@ describe('a message', () => {
     const world = new ScriptWorld()
     world.world.network.isolate([2])
     const before = world.world.transmission.messages
-    world.tell(0, 5_000, send(1, 'abc'), send(2, 'abc')).until(50_000)
+    world.perform(0, 5_000, send(1, 'abc'), send(2, 'abc')).until(50_000)
     expect(world.world.transmission.messages - before).toBe(2)
     // The kind, the length of the text, and the text.
     expect(world.world.transmission.bytes).toBe(2 * 5)
@@ -144,8 +144,8 @@ describe('a message', () => {
 describe('a Byzantine node', () => {
   test('that is silent still runs, but sends nothing, not even to clients', () => {
     const world = new ScriptWorld({ byzantine: new Map([[0, { kind: 'silent' }]]) })
-    world.tell(0, 5_000, send(1, 'a'), record('r'), send(1, 'b'), { kind: 'reply' })
-    world.tell(1, 5_000, send(0, 'c')).until(50_000)
+    world.perform(0, 5_000, send(1, 'a'), record('r'), send(1, 'b'), { kind: 'reply' })
+    world.perform(1, 5_000, send(0, 'c')).until(50_000)
     expect(world.log(0)).toEqual(['5200 durable 1', '6000 c from 1'])
     expect(world.log(1)).toEqual([])
     expect(world.answers.got).toEqual([])
@@ -154,8 +154,8 @@ describe('a Byzantine node', () => {
   test('that delays sends every message later by the given delay', () => {
     const strategy = { kind: 'delayed', delayMicros: 3_000 } as const
     const world = new ScriptWorld({ byzantine: new Map([[0, strategy]]) })
-    world.tell(0, 5_000, send(1, 'a'), { kind: 'reply' })
-    world.tell(1, 5_000, send(2, 'b')).until(50_000)
+    world.perform(0, 5_000, send(1, 'a'), { kind: 'reply' })
+    world.perform(1, 5_000, send(2, 'b')).until(50_000)
     expect(world.log(1)).toEqual(['9000 a from 0'])
     expect(world.log(2)).toEqual(['6000 b from 1'])
     expect(world.answers.got).toEqual(['9000 1 done by 0'])
@@ -166,14 +166,14 @@ describe('a client', () => {
   test('gets exactly one reply over the network, despite duplication', () => {
     const world = new ScriptWorld()
     world.world.network.setDuplication(1)
-    world.tell(0, 5_000, { kind: 'reply' }, send(1, 'twice')).until(50_000)
+    world.perform(0, 5_000, { kind: 'reply' }, send(1, 'twice')).until(50_000)
     expect(world.answers.got).toEqual([`${5_000 + latencyMicros} 1 done by 0`])
     expect(world.log(1)).toHaveLength(2)
   })
 
   test('gets replies whose content is part of the trace hash', () => {
     const hash = (kind: 'reply' | 'refuse' | 'stopMining') =>
-      new ScriptWorld().tell(0, 5_000, { kind }).until(50_000).world.trace.hash
+      new ScriptWorld().perform(0, 5_000, { kind }).until(50_000).world.trace.hash
     expect(new Set([hash('reply'), hash('refuse'), hash('stopMining')]).size).toBe(3)
   })
 })
@@ -192,7 +192,7 @@ describe('checkers', () => {
       finished: (nodes) => told.push(`finished with ${nodes.size}`),
     }
     const { world } = new ScriptWorld({}, [watcher])
-      .tell(0, 5_000, record('a'), { kind: 'reply' })
+      .perform(0, 5_000, record('a'), { kind: 'reply' })
       .until(10_000)
     world.hostOf(2).crash()
     world.hostOf(2).restart()
@@ -223,7 +223,7 @@ describe('checkers', () => {
       },
     }
     const world = new ScriptWorld({}, [objector])
-    for (let i = 0; i < 1_000; i++) world.tell(0, 5_000 + i * 1_000, record('r'))
+    for (let i = 0; i < 1_000; i++) world.perform(0, 5_000 + i * 1_000, record('r'))
     expect(world.world.advance(10_000_000)).toBe('stopped')
     expect(world.world.violation?.events).toEqual([3])
     expect(world.world.trace.length).toBeLessThan(200)
@@ -235,7 +235,7 @@ describe('mining', () => {
 
   test('finds blocks only for nodes that are mining', () => {
     const world = new ScriptWorld({ nodes: 3, hashesPerSecond: [100, 100, 100] })
-    for (const node of [0, 1]) world.tell(node, 5_000, { kind: 'mine', nBits })
+    for (const node of [0, 1]) world.perform(node, 5_000, { kind: 'mine', nBits })
     world.until(1_000_000_000)
     const [first, second, third] = [0, 1, 2].map((id) => world.log(id).length) as [
       number,
@@ -246,14 +246,14 @@ describe('mining', () => {
     expect(Math.abs(first - 100)).toBeLessThan(40)
     expect(Math.abs(second - 100)).toBeLessThan(40)
     expect(third).toBe(0)
-    world.tell(0, 1_000_001_000, { kind: 'stopMining' }).until(2_000_000_000)
+    world.perform(0, 1_000_001_000, { kind: 'stopMining' }).until(2_000_000_000)
     expect(world.log(0).length).toBe(first)
     expect(Math.abs(world.log(1).length - second - 100)).toBeLessThan(40)
   })
 
   test('ends for a node that is stopped between two events', () => {
     const world = new ScriptWorld({ nodes: 1, hashesPerSecond: [1e9] })
-    world.tell(0, 5_000, { kind: 'mine', nBits }).until(10_000)
+    world.perform(0, 5_000, { kind: 'mine', nBits }).until(10_000)
     const blocks = world.log(0).length
     expect(blocks).toBeGreaterThan(100)
     world.world.hostOf(0).crash()
@@ -263,13 +263,13 @@ describe('mining', () => {
 
   test('never finds a block if the expected time exceeds the range of the clock', () => {
     const world = new ScriptWorld({ nodes: 1, hashesPerSecond: [1e-12] })
-    world.tell(0, 5_000, { kind: 'mine', nBits }).until(1e12)
+    world.perform(0, 5_000, { kind: 'mine', nBits }).until(1e12)
     expect(world.log(0)).toEqual([])
   })
 
   test('ends with a crash, and is lost while a node is paused', () => {
     const world = new ScriptWorld({ nodes: 2, hashesPerSecond: [100, 100] })
-    for (const node of [0, 1]) world.tell(node, 5_000, { kind: 'mine', nBits })
+    for (const node of [0, 1]) world.perform(node, 5_000, { kind: 'mine', nBits })
     world.until(10_000)
     world.world.hostOf(0).crash()
     world.world.hostOf(0).restart()

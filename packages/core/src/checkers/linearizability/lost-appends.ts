@@ -9,7 +9,7 @@ export interface TextUses extends ValueUses {
 }
 
 /** To keep the work linear, a read is compared with at most this many operations and base lengths. */
-const looksPerRead = 16
+const maxComparisonsPerRead = 16
 
 /**
  * Detects a stale read or a lost append without a search. A result of undefined proves nothing. `operations`
@@ -33,7 +33,7 @@ export function lostAppend(
     const text = textOf(uses, found)
     const basedBy = bases.latestReturnFor(text)
     if (basedBy === undefined) return { contradictedBy: returned }
-    for (let other = read - 1; other >= Math.max(0, read - looksPerRead); other--) {
+    for (let other = read - 1; other >= Math.max(0, read - maxComparisonsPerRead); other--) {
       const earlier = operations[other] as Operation<unknown, unknown>
       if (earlier.call <= basedBy) break
       const isBetween = earlier.return !== undefined && earlier.return < call
@@ -73,7 +73,7 @@ class Bases {
 
   /** The latest return of a write that `text` may have grown from. Undefined if there is none. */
   latestReturnFor(text: string): number | undefined {
-    if (this.lengths.size > looksPerRead) return Number.POSITIVE_INFINITY
+    if (this.lengths.size > maxComparisonsPerRead) return Number.POSITIVE_INFINITY
     let latest: number | undefined
     for (const length of this.lengths) {
       const returned = this.latestReturns.get(text.slice(0, length))

@@ -18,7 +18,7 @@ export interface Timeline {
   /** The position of each operation's return, or `never` if it is pending. Also has an extra last entry. */
   readonly returnAt: Int32Array
   /**
-   * The lowest number that no concurrent operation has. It is reused once the operation returns. Open
+   * The lowest number that no concurrent operation has. It is reused once the operation returns. Pending
    * operations keep theirs.
    */
   readonly lane: Int32Array

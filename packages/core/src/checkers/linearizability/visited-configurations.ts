@@ -40,7 +40,7 @@ class ExactConfigurations extends TupleNumbers implements VisitedConfigurations 
   }
 }
 
-/** A open-addressing table of hashes, two words each. Both are 0 in an empty slot. */
+/** An open-addressing table of hashes, two words each. Both are 0 in an empty slot. */
 class HashedConfigurations implements VisitedConfigurations {
   readonly next: Int32Array
   size = 0

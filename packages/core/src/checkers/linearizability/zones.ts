@@ -3,7 +3,7 @@ import type { Contradiction } from './model.ts'
 import { CertainWrites, noValue, type ValueUses } from './value-uses.ts'
 
 /** Stands for the write of the initial value. */
-const atFirst = -1
+const initialWrite = -1
 /** Instead of a write: there is none, or there are several. */
 const none = -2
 const several = -3
@@ -65,12 +65,12 @@ export function orderByZones(
  * The lists are stored in typed arrays, because a long history has as many blocks as writes.
  */
 class Blocks {
-  /** The writes that start blocks; `atFirst` for the initial value. */
-  readonly heads: number[] = [atFirst]
+  /** The writes that start blocks; `initialWrite` for the initial value. */
+  readonly heads: number[] = [initialWrite]
   areComplete = true
   /** The number of operations: the completed ones, and pending ones whose values were read. */
   size = 0
-  /** By write, with `atFirst` at 0: its first and last reader, and the CAS that replaced it. */
+  /** By write, with `initialWrite` at 0: its first and last reader, and the CAS that replaced it. */
   private readonly firstReader: Int32Array
   private readonly lastReader: Int32Array
   private readonly swap: Int32Array
@@ -102,7 +102,7 @@ class Blocks {
   /** The operations of a block, in their order. */
   forEachOf(head: number, visit: (operation: number) => void): void {
     for (let writer = head; writer !== none; writer = this.swap[writer + 1] as number) {
-      if (writer !== atFirst) visit(writer)
+      if (writer !== initialWrite) visit(writer)
       let reader = this.firstReader[writer + 1] as number
       for (; reader !== none; reader = this.nextReader[reader] as number) visit(reader)
     }
@@ -133,7 +133,7 @@ function blocksOf(uses: ValueUses, operations: History<unknown, unknown>): Block
       if (isWrite) blocks.heads.push(number)
       continue
     }
-    if (writer !== atFirst && !isIncluded[writer]) {
+    if (writer !== initialWrite && !isIncluded[writer]) {
       isIncluded[writer] = true
       included.push(writer)
     }
@@ -156,7 +156,7 @@ function returnOf(operations: History<unknown, unknown>, number: number): number
 }
 
 /** The average number of writes examined per operation before giving up. */
-const looksPerOperation = 64
+const examinedPerOperation = 64
 
 /** Finds the writes that an operation can have read from. */
 class Writers {
@@ -164,7 +164,7 @@ class Writers {
   private readonly operations: History<unknown, unknown>
   private readonly horizons: readonly number[]
   private readonly initialHorizon: number
-  private looksLeft: number
+  private examinationsLeft: number
   /**
    * The writes, by value and then by call: those of `value` are from `first[value]` up to
    * `first[value + 1]`.
@@ -177,7 +177,7 @@ class Writers {
   constructor(uses: ValueUses, operations: History<unknown, unknown>) {
     this.uses = uses
     this.operations = operations
-    this.looksLeft = looksPerOperation * operations.length
+    this.examinationsLeft = examinedPerOperation * operations.length
     const certain = new CertainWrites(uses, operations)
     this.initialHorizon = certain.firstReturnAfter(Number.NEGATIVE_INFINITY)
     this.horizons = operations.map(({ return: returned }) =>
@@ -204,10 +204,10 @@ class Writers {
     }
   }
 
-  /** The write of `value` that `operation` read from; or `atFirst`, `none`, `several`. */
+  /** The write of `value` that `operation` read from; or `initialWrite`, `none`, `several`. */
   foundBy(operation: number, value: number): number {
     const { call, return: returned = Number.POSITIVE_INFINITY } = this.at(operation)
-    let found = value === this.uses.initial && call <= this.initialHorizon ? atFirst : none
+    let found = value === this.uses.initial && call <= this.initialHorizon ? initialWrite : none
     const { first, writers, latest } = this
     // Undefined if nothing writes it.
     const from = first[value] ?? 0
@@ -220,7 +220,7 @@ class Writers {
       else high = middle
     }
     for (let index = low - 1; index >= from && (latest[index] as number) >= call; index--) {
-      if (this.looksLeft-- === 0) return several
+      if (this.examinationsLeft-- === 0) return several
       const writer = writers[index] as number
       if (writer === operation || (this.horizons[writer] as number) < call) continue
       if (found !== none) return several
@@ -258,7 +258,7 @@ function zoneOf(
 ): Zone | Contradiction {
   let size = 0
   let contradictedBy: number | undefined
-  let from = head === atFirst ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY
+  let from = head === initialWrite ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY
   let to = Number.NEGATIVE_INFINITY
   let lastReturn = Number.NEGATIVE_INFINITY
   blocks.forEachOf(head, (number) => {

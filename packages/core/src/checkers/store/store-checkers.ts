@@ -6,13 +6,12 @@ import {
   rangeResponse,
 } from '../../machines/etcd/messages.ts'
 import type { WatchCursor } from '../../machines/etcd/watch.ts'
-import type { Checker, Micros, Moment, NodeId, Output } from '../../model/index.ts'
+import type { Checker, Micros, Moment, NodeId, Output, RequestId } from '../../model/index.ts'
 import { LeasesLast } from './leases-last.ts'
 import { ReplicasMatchLog } from './replicas-match-log.ts'
 import { type Hearing, StoreChecker } from './store-checker.ts'
 import { changeOf, type KeyChange, type PairChange, StoreModel } from './store-model.ts'
-import { pairText, rangeText, refusedText } from './store-text.ts'
-import { WritesMatchLog } from './writes-match-log.ts'
+import { pairText, rangeText, refusedText, writeAnswerText } from './store-text.ts'
 
 /** The guarantees of the MVCC store. Its clients report every response to these checkers. */
 export class StoreCheckers {
@@ -96,7 +95,7 @@ class ReadsMatchLog extends StoreChecker {
   ): void {
     if (got === wanted) return
     this.fail(
-      `client ${hearing.client} read ${keys} at revision ${revision} and was told ${got}, but the log has ${wanted}`,
+      `client ${hearing.client} read ${keys} at revision ${revision} and got ${got}, but the log has ${wanted}`,
       [hearing],
     )
   }
@@ -245,5 +244,24 @@ class OneLockHolder extends StoreChecker {
 
   released(client: number): void {
     if (this.last?.client === client) this.last.untilMicros = 0
+  }
+}
+
+/** The response to a write matches the model's at the write's index in the committed log. */
+class WritesMatchLog extends StoreChecker {
+  readonly property = 'writes match the log'
+  /** By session: its latest write. A session has one write outstanding at a time. */
+  private readonly due = new Map<number, { readonly sequence: number; readonly text: string }>()
+
+  committed({ client, sequence }: RequestId, answer: string, revision: number): void {
+    this.due.set(client, { sequence, text: `${answer} at revision ${revision}` })
+  }
+
+  answered(hearing: Hearing, request: RequestId, call: number, answer: Answer): void {
+    const due = this.due.get(request.client)
+    if (due?.sequence !== request.sequence) return
+    const text = `${writeAnswerText(call, answer)} at revision ${answer.revision}`
+    if (text !== due.text)
+      this.fail(`client ${hearing.client} got '${text}', but the log has '${due.text}'`, [hearing])
   }
 }

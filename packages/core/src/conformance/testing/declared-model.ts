@@ -59,14 +59,17 @@ function holdsAtItsBound(
 
 function breaksBeyond(protocol: DefinedProtocol, beyond: BrokenAssumption): void {
   const settings = beyond.scenario as Partial<Scenario>
-  mustHold(settings.expect !== undefined, 'it does not say what is to be seen')
+  mustHold(settings.expect !== undefined, 'its scenario has no expected verdict')
   const seen = new Set<string>()
   for (let seed = 1; seed <= beyond.seeds; seed++) {
     const report = runOf({ ...settings, protocol: protocol.name, seed })
     if (report.asExpected) return
     seen.add(`${report.verdict}${report.because === undefined ? '' : `: ${report.because}`}`)
   }
-  mustHold(false, `${beyond.seeds} seeds show no such thing, but ${[...seen].join('; ')}`)
+  mustHold(
+    false,
+    `${beyond.seeds} seeds do not give the expected verdict, but ${[...seen].join('; ')}`,
+  )
 }
 
 function runOf(scenario: Scenario): RunReport {

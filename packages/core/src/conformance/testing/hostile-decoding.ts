@@ -15,7 +15,7 @@ const interestingBytes = [0x00, 0x01, 0x02, 0x03, 0x7e, 0x7f, 0x80, 0x81, 0xfd, 
  * encodings.
  */
 const maxKeptPerKind = 100
-const maxKept = 1_000
+const maxKeptBytes = 1_000
 
 /** Encodings that begin with the same byte, and so are of the same kind. */
 interface Group {
@@ -46,7 +46,7 @@ export class HostileBytes {
   /** Adds accepted bytes to the corpus, for further mutation. */
   keep(bytes: Uint8Array): void {
     const group = this.#groups.get(bytes[0])
-    if (!group || bytes.length > maxKept) return
+    if (!group || bytes.length > maxKeptBytes) return
     const { encodings, real } = group
     if (encodings.length < real + maxKeptPerKind) encodings.push(bytes)
     else encodings[real + this.#random.below(maxKeptPerKind)] = bytes

@@ -152,9 +152,9 @@ class Execution implements SystemUnderTest {
 export const modelCheckerHost: HostUnderTest = {
   name: 'the model checker',
   cannot: {
-    clock: 'time is abstract, and a timer may go off at any moment',
+    clock: 'time is abstract, and a timer may fire at any moment',
     chance: 'it tries every number of a list',
-    seed: 'it tries every order of events',
+    seed: 'it explores every interleaving',
     passing: 'its messages are always frozen',
     pause: 'a paused node is one that takes no step for a while',
   },

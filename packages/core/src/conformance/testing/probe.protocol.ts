@@ -129,7 +129,7 @@ const Observation = union({
    * valid; and whether a header without work passes too.
    */
   mined: { sameHeader: bool, valid: bool, invalid: bool },
-  templateUnasked: {},
+  unexpectedTemplate: {},
   reentered: {},
 })
 export type Observation = Infer<typeof Observation>
@@ -166,7 +166,7 @@ export class Probe extends machine({
     const memory = this.steps + this.kept.length + this.cancelling.length + (this.inside ? 1 : 0)
     this.enter()
     const application = this.host.application.snapshot()
-    this.tell({ kind: 'started', notes: [...this.notes], memory, application })
+    this.report({ kind: 'started', notes: [...this.notes], memory, application })
     this.leave()
   }
 
@@ -178,7 +178,7 @@ export class Probe extends machine({
 
   timeout(timer: ProbeTimer): void {
     this.enter()
-    this.tell({ kind: 'fired', timer })
+    this.report({ kind: 'fired', timer })
     if (this.cancelling.includes(timer)) {
       this.host.cancelTimer(timer === 'first' ? 'second' : 'first')
     }
@@ -187,14 +187,14 @@ export class Probe extends machine({
 
   propose(command: Infer<typeof ProbeCommand>, request: RequestId): void {
     this.enter()
-    this.tell({ kind: 'asked' })
+    this.report({ kind: 'asked' })
     for (const action of command.actions) this.perform(action, request)
     this.leave()
   }
 
   override durable(position: number): void {
     this.enter()
-    this.tell({ kind: 'durable', position })
+    this.report({ kind: 'durable', position })
     this.leave()
   }
 
@@ -205,7 +205,7 @@ export class Probe extends machine({
 
   override template(): Uint8Array {
     this.enter()
-    if (this.mining === undefined) this.tell({ kind: 'templateUnasked' })
+    if (this.mining === undefined) this.report({ kind: 'unexpectedTemplate' })
     const header = new Uint8Array(headerBytes)
     header[0] = this.host.self
     header[1] = this.steps
@@ -222,13 +222,13 @@ export class Probe extends machine({
     const bits = this.mining ?? 0
     const valid = this.host.verifyWork(blockId(header), bits)
     const invalid = this.host.verifyWork('f'.repeat(64), bits)
-    this.tell({ kind: 'mined', sameHeader, valid, invalid })
+    this.report({ kind: 'mined', sameHeader, valid, invalid })
     this.leave()
   }
 
   /** Every step begins here. A probe reports it if a step is re-entered. */
   enter(): void {
-    if (this.inside) this.tell({ kind: 'reentered' })
+    if (this.inside) this.report({ kind: 'reentered' })
     this.inside = true
     this.steps += 1
   }
@@ -237,7 +237,7 @@ export class Probe extends machine({
     this.inside = false
   }
 
-  tell(seen: Observation): void {
+  report(seen: Observation): void {
     const report = encode(Report, { step: this.steps, now: this.host.now(), seen })
     this.host.output({ kind: 'decided', value: report })
   }
@@ -245,23 +245,23 @@ export class Probe extends machine({
   take(from: number, message: ProbeMessage): void {
     switch (message.kind) {
       case 'note':
-        this.tell({ kind: 'received', from, note: message.note })
+        this.report({ kind: 'received', from, note: message.note })
         break
       case 'everything':
-        this.tell({ kind: 'received', from, note: JSON.stringify(ProbeMessage.view(message)) })
+        this.report({ kind: 'received', from, note: JSON.stringify(ProbeMessage.view(message)) })
         break
       case 'bytes':
         this.kept.push(message.content)
-        this.tell({ kind: 'received', from, note: toHex(message.content) })
+        this.report({ kind: 'received', from, note: toHex(message.content) })
         break
       case 'list':
-        this.tell({ kind: 'received', from, note: message.notes.join(' ') })
+        this.report({ kind: 'received', from, note: message.notes.join(' ') })
         this.tryTo('change a received message', () => {
           ;(message.notes as string[]).push('changed')
         })
         break
       case 'rally':
-        this.tell({ kind: 'received', from, note: `rally ${message.times}` })
+        this.report({ kind: 'received', from, note: `rally ${message.times}` })
         if (message.times > 0) {
           this.host.sendEagerly(from, { kind: 'rally', times: message.times - 1 })
         }
@@ -270,7 +270,7 @@ export class Probe extends machine({
         const { content, signature } = message
         const holds = (signer: number) => this.host.verify(signer, content, signature)
         const forged = this.host.verify(from, Uint8Array.of(...content, 0), signature)
-        this.tell({ kind: 'verified', by: this.host.nodes.filter(holds), forged })
+        this.report({ kind: 'verified', by: this.host.nodes.filter(holds), forged })
         break
       }
     }
@@ -281,7 +281,7 @@ export class Probe extends machine({
     switch (action.kind) {
       case 'record': {
         const position = this.record({ kind: 'note', note: action.note })
-        this.tell({ kind: 'recorded', note: action.note, position })
+        this.report({ kind: 'recorded', note: action.note, position })
         break
       }
       case 'recordList': {
@@ -331,10 +331,10 @@ export class Probe extends machine({
         this.look()
         break
       case 'apply':
-        this.tell({ kind: 'applied', result: host.application.apply(action.command) })
+        this.report({ kind: 'applied', result: host.application.apply(action.command) })
         break
       case 'hash':
-        this.tell({ kind: 'hashed', digest: host.hash(action.content) })
+        this.report({ kind: 'hashed', digest: host.hash(action.content) })
         break
       case 'sign': {
         const { content } = action
@@ -360,7 +360,7 @@ export class Probe extends machine({
       host.hash(new Uint8Array(1_000))
       drawn.push(Math.floor(host.random() * 2 ** 32))
     }
-    this.tell({
+    this.report({
       kind: 'looked',
       self: host.self,
       nodes: host.nodes,
@@ -376,10 +376,10 @@ export class Probe extends machine({
     try {
       act()
     } catch {
-      this.tell({ kind: 'prevented', what })
+      this.report({ kind: 'prevented', what })
       return
     }
-    this.tell({ kind: 'allowed', what })
+    this.report({ kind: 'allowed', what })
   }
 }
 

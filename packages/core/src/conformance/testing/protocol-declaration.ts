@@ -12,11 +12,14 @@ function mustBeLine(what: string, text: string): void {
 }
 
 function mustBeDistinct(what: string, names: readonly string[]): void {
-  mustEqual(`${what}, each once`, [...new Set(names)], names)
+  mustEqual(`${what} without duplicates`, [...new Set(names)], names)
 }
 
 function describesItself({ protocol }: ProtocolUnderTest): void {
-  mustHold(commandName.test(protocol.name), `the name '${protocol.name}' cannot be typed`)
+  mustHold(
+    commandName.test(protocol.name),
+    `the name '${protocol.name}' must be lower-case words joined by hyphens`,
+  )
   for (const [what, text] of Object.entries({
     title: protocol.title,
     summary: protocol.summary,
@@ -27,21 +30,36 @@ function describesItself({ protocol }: ProtocolUnderTest): void {
   })) {
     mustBeLine(what, text)
   }
-  mustHold(protocol.summary.endsWith('.'), `the summary is no sentence: ${protocol.summary}`)
+  mustHold(
+    protocol.summary.endsWith('.'),
+    `the summary must end with a full stop: ${protocol.summary}`,
+  )
   const { year } = protocol.paper
-  mustHold(Number.isInteger(year) && year > 1970 && year < 2100, `the paper is of ${year}`)
+  mustHold(
+    Number.isInteger(year) && year > 1970 && year < 2100,
+    `the paper's year is implausible: ${year}`,
+  )
   const { largestJumpMicros, largestDriftPpm } = protocol.clocks
-  mustHold(largestJumpMicros >= 0 && largestDriftPpm >= 0, 'clocks: errors are not negative')
+  mustHold(
+    largestJumpMicros >= 0 && largestDriftPpm >= 0,
+    'clocks: the tolerated jump and drift must not be negative',
+  )
 }
 
-function saysWhatItTolerates({ protocol }: ProtocolUnderTest): void {
+function declaresResilience({ protocol }: ProtocolUnderTest): void {
   const { resilience, defaultNodes } = protocol
-  mustHold(Number.isInteger(defaultNodes) && defaultNodes > 0, `usually ${defaultNodes} nodes`)
+  mustHold(
+    Number.isInteger(defaultNodes) && defaultNodes > 0,
+    `defaultNodes must be a positive integer, not ${defaultNodes}`,
+  )
   let last = 0
   for (let nodes = 1; nodes <= 50; nodes += 1) {
     const faulty = resilience.maximumFaulty(nodes)
     const possible = Number.isInteger(faulty) && faulty >= last && faulty <= nodes
-    mustHold(possible, `of ${nodes} nodes, ${faulty} may be faulty, of ${nodes - 1} it was ${last}`)
+    mustHold(
+      possible,
+      `maximumFaulty(${nodes}) must be an integer from ${last} to ${nodes}, not ${faulty}`,
+    )
     last = faulty
   }
   const tolerated = resilience.maximumFaulty(defaultNodes)
@@ -50,19 +68,29 @@ function saysWhatItTolerates({ protocol }: ProtocolUnderTest): void {
 
 function namesRoles({ protocol }: ProtocolUnderTest): void {
   const { roles, leader } = protocol
-  mustHold(roles.length > 0, 'there is no role')
+  mustHold(roles.length > 0, 'it declares no role')
   mustBeDistinct('roles', roles)
-  for (const role of roles) mustHold(commandName.test(role), `the role '${role}' cannot be typed`)
-  mustHold(leader === undefined || roles.includes(leader), `'${leader}' leads, and is no role`)
+  for (const role of roles)
+    mustHold(
+      commandName.test(role),
+      `the role '${role}' must be lower-case words joined by hyphens`,
+    )
+  mustHold(
+    leader === undefined || roles.includes(leader),
+    `the leader '${leader}' is not a declared role`,
+  )
 }
 
 function declaresParameters({ protocol }: ProtocolUnderTest): void {
   const { parameters } = protocol.node.schema
   for (const [name, { what, unit, initial, minimum, maximum }] of Object.entries(parameters)) {
-    mustBeLine(`what ${name} is`, what)
+    mustBeLine(`the description of ${name}`, what)
     mustBeLine(`the unit of ${name}`, unit)
     const inOrder = minimum <= initial && initial <= maximum
-    mustHold(inOrder, `${name} is ${initial} at first, and must be ${minimum} to ${maximum}`)
+    mustHold(
+      inOrder,
+      `the default of ${name} must be from ${minimum} to ${maximum}, not ${initial}`,
+    )
   }
   mustEqual('the initial values', parameterValues(parameters), initialOf(parameters))
 }
@@ -82,7 +110,7 @@ function declaresSchema({ protocol }: ProtocolUnderTest): void {
   // The base class checks the rest when the class is created.
   const isDurable = node.state.durable.names.length > 0
   const records = node.schema.record.kinds.length > 0
-  mustHold(isDurable === records, 'durable fields and records come together')
+  mustHold(isDurable === records, 'it must have both durable fields and records, or neither')
 }
 
 function formsRequests({ protocol }: ProtocolUnderTest): void {
@@ -101,7 +129,10 @@ function formsRequests({ protocol }: ProtocolUnderTest): void {
   const type = node.schema.command as Type<unknown>
   for (const command of commands) {
     const back = decode(type, encode(type, command))
-    mustHold(type.equal(back, command), `a request changes on its way: ${JSON.stringify(command)}`)
+    mustHold(
+      type.equal(back, command),
+      `a request does not survive a codec round trip: ${JSON.stringify(command)}`,
+    )
   }
 }
 
@@ -124,9 +155,9 @@ function checksFreshly(under: ProtocolUnderTest): void {
     protocol.invariants.map(({ property }) => property),
   )
   for (const { property, broken } of protocol.invariants) {
-    mustHold(broken(new Map()) === undefined, `${property} is broken where no node is alive`)
+    mustHold(broken(new Map()) === undefined, `${property} is violated when no node is up`)
   }
-  mustBeLine('what is told of no node', protocol.narrate(new Map()))
+  mustBeLine('the narration when no node is up', protocol.narrate(new Map()))
 }
 
 function plantsBugs(under: ProtocolUnderTest): void {
@@ -140,14 +171,14 @@ function plantsBugs(under: ProtocolUnderTest): void {
     protocol.mutants.map(({ name }) => name),
   )
   for (const { name, bug, breaks, node, parameters } of protocol.mutants) {
-    mustHold(commandName.test(name), `the bug '${name}' cannot be typed`)
-    mustBeLine(`what is wrong in ${name}`, bug)
-    mustHold(breaks.length > 0, `${name} breaks nothing`)
+    mustHold(commandName.test(name), `the bug '${name}' must be lower-case words joined by hyphens`)
+    mustBeLine(`the description of ${name}`, bug)
+    mustHold(breaks.length > 0, `${name} names no property that it breaks`)
     for (const property of breaks) {
-      mustHold(known.has(property), `${name} breaks ${property}, which is no property`)
+      mustHold(known.has(property), `${name} breaks ${property}, which is not a checked property`)
     }
     mustHold(node !== protocol.node, `${name} is the honest class`)
-    mustHold(node.schema === protocol.node.schema, `${name} has a schema of its own`)
+    mustHold(node.schema === protocol.node.schema, `${name} does not use the protocol's schema`)
     parameterValues(node.schema.parameters, parameters)
   }
 }
@@ -159,26 +190,29 @@ function namesAttacks({ protocol }: ProtocolUnderTest): void {
     attacks.map(({ name }) => name),
   )
   for (const { name, what, node: attacker } of attacks) {
-    mustHold(commandName.test(name), `the attack '${name}' cannot be typed`)
-    mustBeLine(`what ${name} does`, what)
+    mustHold(
+      commandName.test(name),
+      `the attack '${name}' must be lower-case words joined by hyphens`,
+    )
+    mustBeLine(`the description of ${name}`, what)
     mustHold(attacker !== node, `${name} is the honest class`)
     const same = attacker.schema.message === node.schema.message
-    mustHold(same, `${name} has messages of its own, which nobody would decode`)
+    mustHold(same, `${name} has a different message type, which the other nodes cannot decode`)
   }
 }
 
 function declaresBrokenAssumptions({ protocol }: ProtocolUnderTest): void {
   const { brokenAssumptions } = protocol
   mustBeDistinct(
-    'steps beyond',
+    'broken assumptions',
     brokenAssumptions.map(({ name }) => name),
   )
   for (const { name, what, scenario, seeds } of brokenAssumptions) {
-    mustBeLine('a step beyond', name)
-    mustBeLine(`what is lost: ${name}`, what)
-    mustHold(seeds > 0, `${name}: no seed shows it`)
+    mustBeLine('the name of a broken assumption', name)
+    mustBeLine(`the description of ${name}`, what)
+    mustHold(seeds > 0, `${name}: seeds must be at least 1`)
     const { scenario: planned } = planOf({ ...scenario, protocol: protocol.name })
-    mustHold(planned.expect !== undefined, `${name}: it does not say what is expected`)
+    mustHold(planned.expect !== undefined, `${name}: its scenario has no expected verdict`)
   }
 }
 
@@ -186,20 +220,20 @@ function declaresBrokenAssumptions({ protocol }: ProtocolUnderTest): void {
 export function declarationTests(under: ProtocolUnderTest): ProtocolTest[] {
   return [
     { name: 'describes itself', run: () => describesItself(under) },
-    { name: 'says how many faults it tolerates', run: () => saysWhatItTolerates(under) },
-    { name: 'names its roles, the leader among them', run: () => namesRoles(under) },
+    { name: 'declares how many faults it tolerates', run: () => declaresResilience(under) },
+    { name: 'declares its roles, including the leader', run: () => namesRoles(under) },
     {
-      name: 'declares parameters that are in range at first',
+      name: 'declares parameters whose defaults are in range',
       run: () => declaresParameters(under),
     },
     { name: 'declares its messages, records and timers', run: () => declaresSchema(under) },
-    { name: 'forms requests that its codec knows', run: () => formsRequests(under) },
+    { name: 'builds requests that its codec can encode', run: () => formsRequests(under) },
     {
-      name: 'has properties of different names, checked afresh in every run',
+      name: 'has uniquely named properties, with new checkers for every run',
       run: () => checksFreshly(under),
     },
     {
-      name: 'names its attacks, made of its own messages',
+      name: 'declares attacks that use its own message type',
       run: () => namesAttacks(under),
     },
     {

@@ -77,7 +77,7 @@ function recordsAndCrashes(under: ProtocolUnderTest, { seeds }: Effort): void {
   }
   mustHold(protocol.node.schema.record.kinds.length === 0 || recorded > 0, 'nothing was recorded')
   if (protocol.crashes === 'recover') {
-    mustHold(restarted > 0, 'no node ever crashed and came back')
+    mustHold(restarted > 0, 'no node ever crashed and restarted')
   } else if (protocol.family !== 'byzantine') {
     // In a BFT protocol, a few runs may have Byzantine nodes and no crashes.
     mustHold(crashed > 0, 'no node ever crashed')
@@ -107,7 +107,10 @@ function hasCaptions(under: ProtocolUnderTest, { seeds, watchedEvents }: Effort)
       const before = looks % 20 === 1 ? hashes() : undefined
       for (const [id, node] of nodes) {
         const role = protocol.roleOf(node)
-        mustHold(protocol.roles.includes(role), `node ${id} is a '${role}', which is no role`)
+        mustHold(
+          protocol.roles.includes(role),
+          `node ${id} is a '${role}', which is not a declared role`,
+        )
         protocol.chainOf?.(node)
       }
       const told = protocol.narrate(nodes)
@@ -118,7 +121,7 @@ function hasCaptions(under: ProtocolUnderTest, { seeds, watchedEvents }: Effort)
       for (const { property, broken } of protocol.invariants) {
         mustHold(broken(correct) === undefined, `event ${event}: ${property} is broken`)
       }
-      if (before) mustEqual(`event ${event}: states after a look at them`, hashes(), before)
+      if (before) mustEqual(`event ${event}: states after they were inspected`, hashes(), before)
     })
   }
 }
@@ -140,7 +143,7 @@ function hasPlainState(under: ProtocolUnderTest, { seeds, watchedEvents }: Effor
         const members = ['host', 'parameters', ...state.names].sort()
         const fields = node as unknown as FieldObject
         const where = `event ${event}: node ${id}`
-        mustEqual(`${where}: what it is made of`, Object.keys(node).sort(), members)
+        mustEqual(`${where}: its fields`, Object.keys(node).sort(), members)
         const copy = fresh()
         state.copyInto(fields, copy)
         const written = fresh()
@@ -149,7 +152,7 @@ function hasPlainState(under: ProtocolUnderTest, { seeds, watchedEvents }: Effor
         state.readInto(new Reader(writer.finish()), written)
         for (const [what, other] of Object.entries({ copy, written })) {
           const different = state.differing(fields, other).join(', ')
-          mustEqual(`${where}: fields that a ${what} has otherwise`, different, '')
+          mustEqual(`${where}: fields that differ in a ${what}`, different, '')
           mustEqual(`${where}: the hash of a ${what}`, state.hash(0, other), state.hash(0, fields))
         }
         const view = state.view(fields)
@@ -161,7 +164,7 @@ function hasPlainState(under: ProtocolUnderTest, { seeds, watchedEvents }: Effor
 
 function sendsToOthers(under: ProtocolUnderTest, { seeds }: Effort): void {
   for (const seed of seeds) {
-    mustEqual('messages to the sender or to nobody', trafficOf(under, seed).misdirected, 0)
+    mustEqual('messages to the sender or to an unknown node', trafficOf(under, seed).misdirected, 0)
   }
 }
 
@@ -179,10 +182,10 @@ function corporaOf(
   const { message, record, command } = under.protocol.node.schema
   const corpora = new Map([message, record, command].map((type) => [type, [] as Uint8Array[]]))
   const unseen = (type: UnionType<Kinds>, corpus: readonly Uint8Array[]): number[] =>
-    [...type.kinds.keys()].filter((path) => !corpus.some((bytes) => bytes[0] === path))
+    [...type.kinds.keys()].filter((kindIndex) => !corpus.some((bytes) => bytes[0] === kindIndex))
   const add = (type: UnionType<Kinds>, corpus: Uint8Array[]): void => {
-    for (const path of unseen(type, corpus)) {
-      const simplest = simplestOf(type as Type<unknown>, path)
+    for (const kindIndex of unseen(type, corpus)) {
+      const simplest = simplestOf(type as Type<unknown>, kindIndex)
       if (simplest) corpus.push(simplest)
     }
   }
@@ -215,7 +218,7 @@ function survivesHostileBytes(under: ProtocolUnderTest, effort: Effort): void {
       hostile.keep(bytes)
       accepted.add(bytes[0] as number)
     }
-    const missed = union.kinds.filter((_, path) => !accepted.has(path))
+    const missed = union.kinds.filter((_, kindIndex) => !accepted.has(kindIndex))
     mustEqual('kinds of which no hostile input was accepted', missed, [])
   }
 }
@@ -228,14 +231,14 @@ export function runTests(under: ProtocolUnderTest, effort: Effort): ProtocolTest
   ): ProtocolTest => ({ name, run: () => run(under, effort) })
   return [
     test(
-      'keeps its durable fields the fold of its records, and runs alike by reference, frozen and encoded',
+      'derives its durable fields from its records, and runs the same by reference, frozen and encoded',
       sameInEveryPassing,
     ),
-    test('records, crashes and comes back in these runs', recordsAndCrashes),
-    test('gives the same run for a seed, and another for another', repeatsBySeed),
-    test('has a role and one sentence for every moment', hasCaptions),
+    test('writes records, crashes and restarts in these runs', recordsAndCrashes),
+    test('is deterministic, and differs between seeds', repeatsBySeed),
+    test('has a role and a one-sentence caption in every state', hasCaptions),
     test(
-      'has a state of plain data, which can be copied, written, hashed and shown',
+      'has a state of plain data, which can be copied, encoded, hashed and displayed',
       hasPlainState,
     ),
     test('sends only to others', sendsToOthers),

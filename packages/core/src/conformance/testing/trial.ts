@@ -102,7 +102,7 @@ export class Trial {
   }
 
   /** Makes a node perform these actions in one step. */
-  async tell(node: NodeId, ...actions: ProbeAction[]): Promise<RequestId> {
+  async perform(node: NodeId, ...actions: ProbeAction[]): Promise<RequestId> {
     this.#sequence += 1
     const request = { client: 0, sequence: this.#sequence }
     await this.#system.propose(node, { kind: 'run', actions }, request)
@@ -153,7 +153,7 @@ export class Trial {
   }
 
   /** Returns a node's reports of one kind. */
-  sightings<K extends Observation['kind']>(
+  observations<K extends Observation['kind']>(
     node: NodeId,
     kind: K,
   ): (Report & { readonly seen: ObservationOf<K> })[] {
@@ -164,7 +164,7 @@ export class Trial {
 
   /** The notes that a node has received, oldest first. */
   received(node: NodeId): string[] {
-    return this.sightings(node, 'received').map(({ seen }) => seen.note)
+    return this.observations(node, 'received').map(({ seen }) => seen.note)
   }
 
   /** Returns the replies to a request. */
@@ -178,12 +178,12 @@ export class Trial {
 
   /** The notes that a node has recorded, oldest first. */
   recorded(node: NodeId): string[] {
-    return this.sightings(node, 'recorded').map(({ seen }) => seen.note)
+    return this.observations(node, 'recorded').map(({ seen }) => seen.note)
   }
 
   /** Returns the notes that a node recovered from its disk at its latest start. */
   recovered(node: NodeId): readonly string[] {
-    const started = this.sightings(node, 'started').at(-1)
+    const started = this.observations(node, 'started').at(-1)
     mustHold(started !== undefined, `node ${node} never started`)
     return started.seen.notes
   }

@@ -35,7 +35,7 @@ interface Operation {
 
 /**
  * Clients that send exactly the requests that a run's steps list, at the listed times, whatever the replies
- * are. An operation whose outcome they never learn stays open in the history.
+ * are. An operation whose outcome they never learn stays pending in the history.
  *
  * A client's writes form sessions. Their sequence numbers are consecutive, whichever writes are listed.
  */

@@ -144,7 +144,10 @@ test('a listed timer fires only if it is due', () => {
 })
 
 test.each([
-  [{ chaos: true }, 'steps: listed steps cannot be combined with chaos: give one of the two'],
+  [
+    { chaos: true },
+    'steps: listed steps cannot be combined with chaos: remove one of the two settings',
+  ],
   [{ protocol: 'nakamoto' }, 'steps: Nakamoto consensus needs every message to arrive in time'],
   [{ steps: ['timeout:9:election@1s'] }, "step 'timeout:9:election@1s': there is no node 9"],
   [{ steps: ['ask:0.1>0:jump@1s'] }, "step 'ask:0.1>0:jump@1s': 'jump' is not a request"],

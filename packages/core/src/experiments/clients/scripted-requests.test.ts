@@ -99,7 +99,7 @@ test('requests are rejected if nothing would check or send them', () => {
     'needs the workload key-value',
   )
   expect(() => planOf({ ...raft, steps: [], requests: ['get k@1s'] })).toThrow(
-    'give one of the two',
+    'remove one of the two settings',
   )
   expect(() => planOf({ protocol: 'pbft', requests: ['get k at 1@1s'] })).toThrow('asks every node')
 })

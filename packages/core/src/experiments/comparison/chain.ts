@@ -11,8 +11,8 @@ const paymentBytes = 250
 const spacingSeconds = 600
 const blocks = 120
 /**
- * The fault starts after `faultStartBlocks` block intervals, and lasts for `faultDurationBlocks`, as many as a chain
- * tolerates.
+ * The fault starts after `faultStartBlocks` block intervals, and lasts for `faultDurationBlocks`, which
+ * a chain tolerates.
  */
 const faultStartBlocks = 40
 const faultDurationBlocks = 2

@@ -63,7 +63,7 @@ export function leaderCrashOutage(protocol: string, deployment: Deployment): Out
   )
 }
 
-/** Partitions the leader, and as many other nodes as may be faulty, from the rest for a few seconds. */
+/** Partitions off as many nodes as may be faulty, including the leader, for a few seconds. */
 export function partitionOutage(
   protocol: string,
   declared: Protocol,

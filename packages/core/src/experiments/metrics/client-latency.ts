@@ -15,8 +15,8 @@ export function withWaiting(
 ): { readonly latency: LatencyHistogram; readonly stillWaiting: number } {
   const latency = new LatencyHistogram()
   latency.add(ended)
-  const defaultMicros = ended.percentile(99)
-  for (const micros of waits) if (micros > defaultMicros) latency.record(micros)
+  const p99Micros = ended.percentile(99)
+  for (const micros of waits) if (micros > p99Micros) latency.record(micros)
   return { latency, stillWaiting: latency.count - ended.count }
 }
 

@@ -25,7 +25,7 @@ export class Outages {
   }
 
   /** The longest outage, including one that still lasts. */
-  maxMicros(nowMicros: Micros): Micros {
+  longestOutageMicros(nowMicros: Micros): Micros {
     return this.gap.until(nowMicros)
   }
 

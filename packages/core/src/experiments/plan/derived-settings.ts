@@ -1,5 +1,5 @@
 import type { Micros } from '../../model/index.ts'
-import { greatestOf } from '../../model/index.ts'
+import { maxOf } from '../../model/index.ts'
 import { drawChaos } from '../../simulator/faults/chaos.ts'
 import type { Fault, FaultAction } from '../../simulator/faults/fault.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
@@ -14,7 +14,7 @@ export const faultyShare = 0.6
 /** The time at which a run's faults are over, and progress is required. */
 export function faultsEndOf(plan: Plan): Micros {
   const turns = [...plan.byzantine.values()].map(({ sinceMicros = 0 }) => sinceMicros)
-  return greatestOf([healingMicrosOf(plan), ...turns])
+  return maxOf([healingMicrosOf(plan), ...turns])
 }
 
 /**
@@ -27,7 +27,7 @@ export function healingMicrosOf(plan: Plan): Micros {
   const ends = timed.map((fault) => fault.atMicros + (fault.forMicros ?? 0))
   const gst = plan.synchrony.kind === 'partial' ? plan.synchrony.gstMicros : 0
   const chaos = plan.chaos ? Math.round(plan.endMicros * faultyShare) : 0
-  return greatestOf([0, gst, chaos, ...ends])
+  return maxOf([0, gst, chaos, ...ends])
 }
 
 /** The time after `faultsEndOf` within which every client must get a reply. */

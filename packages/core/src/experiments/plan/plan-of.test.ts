@@ -40,10 +40,13 @@ describe('data that is not a scenario gets a one-line error', () => {
     [{ protocol: 5 }, 'protocol must be a string, not 5'],
     [
       raft({ seeds: 1 }),
-      "the scenario has 'seeds', which is not known: it may have protocol, title",
+      "the scenario has the unknown field 'seeds': its fields are protocol, title",
     ],
-    [JSON.parse('{"protocol":"raft","__proto__":1}'), "the scenario has '__proto__'"],
-    [raft({ constructor: 1 }), "the scenario has 'constructor'"],
+    [
+      JSON.parse('{"protocol":"raft","__proto__":1}'),
+      "the scenario has the unknown field '__proto__'",
+    ],
+    [raft({ constructor: 1 }), "the scenario has the unknown field 'constructor'"],
     [raft({ nodes: 0 }), 'nodes must be at least 1, not 0'],
     [raft({ nodes: -3 }), 'nodes must be at least 1, not -3'],
     [raft({ nodes: 20_000 }), 'nodes must be at most 10000, not 20000'],
@@ -80,7 +83,10 @@ describe('data that is not a scenario gets a one-line error', () => {
       raft({ interventions: [{ event: -1, fault: 'heal@0s' }] }),
       'interventions[0].event must be at least 0',
     ],
-    [raft({ interventions: [{ event: 1, fault: 'heal@0s', x: 1 }] }), "interventions[0] has 'x'"],
+    [
+      raft({ interventions: [{ event: 1, fault: 'heal@0s', x: 1 }] }),
+      "interventions[0] has the unknown field 'x'",
+    ],
     [raft({ expect: {} }), "expect has no 'verdict', which is required"],
     [
       raft({ expect: { verdict: 'broken' } }),
@@ -141,7 +147,7 @@ describe('an invalid scenario gets a one-line error', () => {
       raft({ byzantine: ['1=loud'] }),
       "byzantine '1=loud': Raft does not know 'loud': it knows silent, delayed:500ms, twins:500ms, corrupting:10%",
     ],
-    [raft({ byzantine: ['loud'] }), "byzantine 'loud': write it like 3=silent"],
+    [raft({ byzantine: ['loud'] }), "byzantine 'loud': expected a value like 3=silent"],
     [raft({ byzantine: ['1=corrupting:7'] }), "byzantine '1=corrupting:7': '7' is not a share"],
     [raft({ byzantine: ['1=twins:1s:2s'] }), "Raft does not know 'twins:1s:2s'"],
     [raft({ byzantine: ['1=delayed:soon'] }), "byzantine '1=delayed:soon': 'soon' is not a time"],
@@ -205,7 +211,7 @@ describe('an invalid scenario gets a one-line error', () => {
           { event: 1, fault: 'crash' },
         ],
       }),
-      "interventions[1]: fault 'crash': write it like",
+      "interventions[1]: fault 'crash': expected a value like",
     ],
     [
       raft({ expect: { verdict: 'violated', property: 'linearisability' } }),

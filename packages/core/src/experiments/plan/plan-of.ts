@@ -9,7 +9,7 @@ import {
 import { didYouMean } from '../../model/nearest-name.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import type { ByzantineStrategy } from '../../simulator/adversary.ts'
-import { maxMicros, parseDuration } from '../../simulator/faults/units.ts'
+import { maxDurationMicros, parseDuration } from '../../simulator/faults/units.ts'
 import {
   type NetworkProfile,
   parseNetwork,
@@ -117,10 +117,12 @@ function networkOf({ network }: Scenario, { shape }: Protocol): NetworkProfile {
 function planWithSteps(plan: Plan, specs: readonly string[]): Plan {
   if (plan.chaos)
     throw new ScenarioError(
-      'steps: listed steps cannot be combined with chaos: give one of the two',
+      'steps: listed steps cannot be combined with chaos: remove one of the two settings',
     )
   if (plan.requests)
-    throw new ScenarioError('requests: steps list every request of a run: give one of the two')
+    throw new ScenarioError(
+      'requests: steps already list every request of a run: remove one of the two settings',
+    )
   const why = whyNotToWithhold(plan)
   if (why !== undefined) throw new ScenarioError(`steps: ${why}: leave them out`)
   const { schema } = plan.node
@@ -252,7 +254,7 @@ function endOf(scenario: Scenario, protocol: Protocol, parameters: ParameterValu
   if (protocol.shape === 'chain' && spacing !== undefined) {
     // With `until` the run ends by itself. This limit leaves time for a slow start and an unlucky seed.
     const blocks = scenario.until === undefined ? 100 : scenario.until * 5 + 50
-    return Math.min(maxMicros, Math.round(blocks * spacing * microsPerSecond))
+    return Math.min(maxDurationMicros, Math.round(blocks * spacing * microsPerSecond))
   }
   return (scenario.until === undefined ? 20 : 3600) * microsPerSecond
 }
@@ -279,7 +281,7 @@ function rateOf({ rate, thinkTime }: Scenario, workload: WorkloadName): number |
   if (rate === undefined) return undefined
   if (workload !== 'key-value') throw new RangeError(`'${workload}' has no rate: leave it out`)
   if (thinkTime !== undefined)
-    throw new RangeError('an open-loop rate has no thinkTime: give one of the two')
+    throw new RangeError('an open-loop rate has no thinkTime: remove one of the two settings')
   return rate
 }
 

@@ -63,7 +63,7 @@ export interface Reproduction {
 }
 
 /** The maximum difference between a measured and a published value, in standard errors. */
-const maxErrors = 3
+const maxStandardErrors = 3
 
 /** A row for a measured value. It agrees if it is within three standard errors. */
 export function measuredRow(row: {
@@ -74,8 +74,8 @@ export function measuredRow(row: {
   readonly runs: number
   readonly how: string
 }): Row {
-  const agrees = Math.abs(row.ours - row.theirs) <= maxErrors * row.standardError
-  return { ...row, tolerance: `${maxErrors} standard errors`, agrees }
+  const agrees = Math.abs(row.ours - row.theirs) <= maxStandardErrors * row.standardError
+  return { ...row, tolerance: `${maxStandardErrors} standard errors`, agrees }
 }
 
 /** A row for a computed value. It agrees if it matches the published one to this many decimal places. */

@@ -32,7 +32,7 @@ export function parseByzantine(
     const [, name, text, since] = /^(\d+)=([^@]+)(?:@(.+))?$/.exec(spec) ?? []
     if (name === undefined || text === undefined)
       throw new RangeError(
-        `byzantine '${spec}': write it like 3=silent, 2=delayed:500ms or 0=twins@5s`,
+        `byzantine '${spec}': expected a value like 3=silent, 2=delayed:500ms or 0=twins@5s`,
       )
     const node = Number(name)
     if (node >= nodes) {

@@ -33,7 +33,7 @@ export function parseScriptedRequest(spec: string, names: RequestNames): Scripte
   try {
     const [, what, when] = /^(.+)@([^@]+)$/.exec(spec) ?? []
     if (what === undefined || when === undefined)
-      throw new RangeError(`the time is missing: write it like 'put k1 v1@3s'`)
+      throw new RangeError(`the time is missing: expected a value like 'put k1 v1@3s'`)
     const timing = parseTiming(when.replace(/\s/g, ''), names.triggers)
     const words = what.trim().split(/\s+/)
     const asked = words.length > 2 && words.at(-2) === 'at' && !hasAtAsArgument(words)

@@ -60,7 +60,7 @@ test('a command that was not parsed from a request has no text', () => {
 test.each(['put k1', 'get', 'jump', 'put k1 v1 v2', 'get k1 by chance', 'configure a,b', ''])(
   "'%s' is not a request",
   (text) => {
-    expect(() => parseRequest(text)).toThrow('is not a request: write it like put k1 v1')
+    expect(() => parseRequest(text)).toThrow('is not a request: expected a value like put k1 v1')
   },
 )
 

@@ -93,7 +93,7 @@ function keyValueText(command: KeyValueCommand): string {
  */
 export function parseRequest(text: string): ParsedRequest {
   const asked = requestIn(text)
-  if (!asked) throw new RangeError(`'${text}' is not a request: write it like ${forms}`)
+  if (!asked) throw new RangeError(`'${text}' is not a request: expected a value like ${forms}`)
   return asked
 }
 

@@ -130,10 +130,10 @@ class Rules {
       const when = `@every:${period}${',elected'.repeat(index)}`
       const leader = index === 0 ? this.#leader : 'it'
       // The first leader must be alone, or the others may be too few to elect the second.
-      const company = random.pick(
+      const sameSide = random.pick(
         index === 0 ? ['', '', '', ',some'] : [',random', ',random', ',some'],
       )
-      this.faults.push(`partition:${leader}${company}|rest${when}+${this.#time([2, 3, 4])}`)
+      this.faults.push(`partition:${leader}${sameSide}|rest${when}+${this.#time([2, 3, 4])}`)
       this.faults.push(`reset:${leader}${when}`)
       if (this.#changesMembers) this.requests.push(`${randomChange} at ${leader}${when}`)
     }

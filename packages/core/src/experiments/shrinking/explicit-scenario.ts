@@ -87,21 +87,21 @@ function decidedParameters(plan: Plan): { [name: string]: number } {
  * no node is dropped.
  */
 function explicitFaults(injection: InjectedFault, plan: Plan): Fault[] {
-  const action = aimed(injection)
+  const action = resolvedAction(injection)
   if (!action) return []
   const { atMicros } = injection
   if (isMomentary(action)) return [{ action, atMicros, forMicros: undefined }]
   const healedMicros = plan.chaos ? faultsEndOf(plan) : Number.POSITIVE_INFINITY
   const leftMicros = Math.max(0, healedMicros - atMicros)
-  const isForGood = plan.protocol.crashes === 'stop' && action.kind === 'crash'
-  const outlivesHealing = isForGood || 'message' in action
+  const isPermanent = plan.protocol.crashes === 'stop' && action.kind === 'crash'
+  const outlivesHealing = isPermanent || 'message' in action
   const maxMicros = outlivesHealing ? Number.POSITIVE_INFINITY : leftMicros
   const forMicros = Math.min(injection.forMicros ?? Number.POSITIVE_INFINITY, maxMicros)
   return [{ action, atMicros, forMicros: Number.isFinite(forMicros) ? forMicros : undefined }]
 }
 
 /** The action with its target as node ids; undefined if it hit no node and no message, or separated no nodes. */
-function aimed({ action, nodes, arrivesMicros }: InjectedFault): FaultAction | undefined {
+function resolvedAction({ action, nodes, arrivesMicros }: InjectedFault): FaultAction | undefined {
   if ('message' in action) return arrivesMicros === undefined ? undefined : action
   if (action.kind === 'cut' && (action.from.length === 0 || action.to.length === 0))
     return undefined

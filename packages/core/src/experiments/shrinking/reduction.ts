@@ -1,4 +1,4 @@
-import { greatestOf } from '../../model/index.ts'
+import { maxOf } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { Experiment } from '../experiment.ts'
@@ -59,7 +59,7 @@ export function* untilViolation(search: Search): Reductions {
     property.kind === 'liveness'
       ? faultsEndOf(plan) + progressBoundOf(plan)
       : sawAll
-        ? greatestOf(
+        ? maxOf(
             events.map((event) => trace.at(event).timeMicros),
             1,
           )

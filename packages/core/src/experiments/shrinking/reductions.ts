@@ -2,10 +2,12 @@ import { microsPerSecond } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
+import type { Step } from '../../simulator/steps/step.ts'
+import { formatStep } from '../../simulator/steps/step-spec.ts'
+import type { Plan } from '../plan/plan.ts'
 import { whyNotToWithhold } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { byzantineSpecs, explicitScenario } from './explicit-scenario.ts'
-import { withoutIdleClients } from './fewer-clients.ts'
 import { leastNamed, withoutNodes } from './fewer-nodes.ts'
 import { FewerSteps } from './fewer-steps.ts'
 import type { FailingRun } from './reduction.ts'
@@ -344,7 +346,7 @@ function* shorterFaults(search: Search): Reductions {
 /** Spaces all events a millisecond apart, except for waits that matter, such as those for a timer. */
 function* shorterWaits(search: Search): Reductions {
   const { plan } = search.best()
-  if (!plan.steps || plan.steps.length > maxTimed) return
+  if (!plan.steps || plan.steps.length > maxStepsToRetime) return
   const table = new TimeTable(plan)
   if (yield { scenario: table.with([]) }) return
   yield { scenario: table.withTimeoutsInTheirTime() }
@@ -357,7 +359,7 @@ function* shorterWaits(search: Search): Reductions {
 }
 
 /** Tidying the times of a longer list would not make it readable. */
-const maxTimed = 300
+const maxStepsToRetime = 300
 
 function* fewerTargets(search: Search): Reductions {
   for (const [i, fault] of search.best().plan.faults.entries()) {
@@ -377,4 +379,24 @@ function* fewerTargets(search: Search): Reductions {
 function withFault(search: Search, index: number, fault: Fault): Candidate {
   const faults = search.best().plan.faults.with(index, fault).map(formatFault)
   return edited(search.best(), { faults })
+}
+
+/**
+ * The scenario of a plan with listed steps, without the clients that no step names. The others are
+ * renumbered.
+ */
+function withoutIdleClients({ scenario, clients, steps = [] }: Plan): Scenario {
+  const named = new Set(steps.flatMap((step) => ('client' in step ? [step.client] : [])))
+  const left = Array.from({ length: clients }, (_, client) => client).filter((client) =>
+    named.has(client),
+  )
+  // The administrator, if there is one, comes after all clients.
+  const numbers = new Map([...left, clients].map((client, number) => [client, number]))
+  const renumbered = (step: Step): Step =>
+    'client' in step ? { ...step, client: numbers.get(step.client) as number } : step
+  return {
+    ...scenario,
+    clients: left.length,
+    steps: steps.map((step) => formatStep(renumbered(step))),
+  }
 }

@@ -1,5 +1,5 @@
 import type { Micros } from '../../model/index.ts'
-import { leastOf } from '../../model/index.ts'
+import { minOf } from '../../model/index.ts'
 import { Random } from '../../model/random.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
@@ -7,7 +7,7 @@ import type { Plan } from '../plan/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { Candidate, FailingRun } from './reduction.ts'
 
-/** The event limit of a trial is at least this. */
+/** The smallest event limit of a trial. */
 const minTrialEvents = 100
 /**
  * The event limit of a trial is one of these shares of the best run, and at most `maxTrialEvents`. A shorter run
@@ -75,7 +75,7 @@ function shorter(micros: Micros, share: number): string {
 function earlierFaults({ faults }: Plan, random: Random): Partial<Scenario> {
   const share = random.pick([0, 0, 0.5, 0.9])
   if (share === 0 || faults.length === 0) return {}
-  const byMicros = Math.round(leastOf(faults.map(({ atMicros }) => atMicros)) * share)
+  const byMicros = Math.round(minOf(faults.map(({ atMicros }) => atMicros)) * share)
   const moved = faults.map((fault) => ({ ...fault, atMicros: fault.atMicros - byMicros }))
   return { faults: moved.map(formatFault) }
 }

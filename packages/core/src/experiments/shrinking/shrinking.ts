@@ -1,3 +1,4 @@
+import type { NodeId } from '../../model/index.ts'
 import { ProtocolError, protocolErrorText } from '../../model/protocol-error.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { Experiment } from '../experiment.ts'
@@ -5,6 +6,7 @@ import type { Plan } from '../plan/plan.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { PropertyReport } from '../report.ts'
 import { type Scenario, ScenarioError, scenarioSchema } from '../scenario/scenario.ts'
+import { mainViolation } from '../verdict/verdict.ts'
 import {
   type Candidate,
   type FailingRun,
@@ -14,9 +16,7 @@ import {
 } from './reduction.ts'
 import { reductions } from './reductions.ts'
 import { type RunSize, sizeOf } from './run-size.ts'
-import { violatedIn } from './same-violation.ts'
 import { TriedScenarios } from './tried-scenarios.ts'
-import { isWithinModel } from './within-model.ts'
 
 /**
  * The budget of all tests together: `budgetFactor` times the events of the run, within these two
@@ -192,14 +192,14 @@ export class Shrinking {
     this.running = trialOf({ ...plan, node: plan.protocol.node, mutant: undefined })
   }
 
-  private judgeWithoutBug(unconfirmed: FailingRun, isShownWithout: boolean): void {
+  private judgeWithoutBug(unconfirmed: FailingRun, failsWithoutBug: boolean): void {
     this.unconfirmed = undefined
     const isGiven = !this.best
-    if (isGiven) this.needsBug = !isShownWithout
+    if (isGiven) this.needsBug = !failsWithoutBug
     // The violation does not need the planted bug here, so the scenario is not tried again for more
     // events either.
-    if (isShownWithout && !isGiven) this.eventLimit = Number.POSITIVE_INFINITY
-    this.tried(isShownWithout && !isGiven ? undefined : unconfirmed, unconfirmed.plan.scenario)
+    if (failsWithoutBug && !isGiven) this.eventLimit = Number.POSITIVE_INFINITY
+    this.tried(failsWithoutBug && !isGiven ? undefined : unconfirmed, unconfirmed.plan.scenario)
   }
 
   private verified(experiment: Experiment, property: PropertyReport | undefined): void {
@@ -351,4 +351,41 @@ function inReadingOrder(scenario: Scenario): Scenario {
   const names = Object.keys(scenarioSchema.properties) as (keyof Scenario)[]
   const said = names.filter((name) => scenario[name] !== undefined)
   return Object.fromEntries(said.map((name) => [name, scenario[name]])) as unknown as Scenario
+}
+
+/**
+ * The violation in a run that counts as the same as `original`; without an original, the one that the
+ * verdict names. All exceptions violate the same property, so they must also come from the same line.
+ * Otherwise shrinking could replace one bug of a user's protocol by another.
+ */
+function violatedIn(
+  experiment: Experiment,
+  original: PropertyReport | undefined,
+): PropertyReport | undefined {
+  if (!original) return mainViolation(experiment.properties())
+  const isSame = (property: PropertyReport) =>
+    property.name === original.name && locationOf(property) === locationOf(original)
+  return mainViolation(experiment.properties(original.name === 'linearizability').filter(isSame))
+}
+
+/** The file and line with which `thrownText` ends the message of an exception. */
+function locationOf({ name, witness }: PropertyReport): string | undefined {
+  return name === 'assertion' ? /, at [^,]+:\d+$/.exec(witness?.message ?? '')?.[0] : undefined
+}
+
+/**
+ * Whether the scenario has no more faulty nodes than the protocol tolerates. Byzantine nodes are faulty, and
+ * so are crashed nodes if the protocol assumes crash-stop. A run that breaks a protocol within its model must
+ * not be shrunk to one that would break any protocol.
+ */
+function isWithinModel({ byzantine, faults, nodes, protocol }: Plan): boolean {
+  const faulty = new Set<NodeId>(byzantine.keys())
+  if (protocol.crashes === 'stop') {
+    for (const { action } of faults) {
+      if (action.kind !== 'crash') continue
+      if (action.target.kind !== 'nodes') return false
+      for (const node of action.target.nodes) faulty.add(node)
+    }
+  }
+  return faulty.size === 0 || faulty.size <= protocol.resilience.maximumFaulty(nodes)
 }

@@ -56,11 +56,11 @@ function removableParts({ scenario, property }: Shrunk): string[] {
       withoutNodes(plan, new Set([node])),
     ]),
   ]
-  return without.flatMap(([what, smaller]) => (isShown(smaller, property) ? [what] : []))
+  return without.flatMap(([what, smaller]) => (isViolatedIn(smaller, property) ? [what] : []))
 }
 
 /** Some protocols do not run with so few nodes. */
-function isShown(scenario: Scenario, property: string): boolean {
+function isViolatedIn(scenario: Scenario, property: string): boolean {
   try {
     return shows(scenario, property)
   } catch (error) {

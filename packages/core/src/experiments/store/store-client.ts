@@ -50,7 +50,7 @@ export class StoreClient {
   private readonly client: number
   private readonly parts: StoreClientParts
   private readonly random: Random
-  private readonly asker: ScriptClient
+  private readonly requester: ScriptClient
   private watch: { node: NodeId; cursor: WatchCursor } | undefined
   /** The revision of the latest response. */
   private revision = 1
@@ -67,7 +67,7 @@ export class StoreClient {
     this.client = client
     this.parts = parts
     this.random = parts.world.workloadRandom
-    this.asker = new ScriptClient(parts.world, client, parts.timeoutMicros)
+    this.requester = new ScriptClient(parts.world, client, parts.timeoutMicros)
     this.drawn = new DrawnCalls(this.random, {
       keys,
       revision: () => this.recentRevision(),
@@ -84,7 +84,7 @@ export class StoreClient {
     const { random, parts } = this
     yield { micros: 1 + Math.round(random.exponential(parts.thinkMicros)) }
     if (random.bernoulli(0.5)) this.followWatch()
-    if (random.bernoulli(0.1)) this.asker.node = random.below(parts.servers.length)
+    if (random.bernoulli(0.1)) this.requester.node = random.below(parts.servers.length)
     if (parts.isVaried && random.bernoulli(0.7)) return yield* this.variedWork()
     const key = random.pick(keys)
     if (random.bernoulli(parts.readShare))
@@ -105,7 +105,7 @@ export class StoreClient {
       this.lapsing.shift()
       yield* this.renewAtLeader(lapsed.lease)
     } else if (random.bernoulli(parts.readShare)) {
-      this.asker.node = random.below(parts.servers.length)
+      this.requester.node = random.below(parts.servers.length)
       yield* this.read({ ...drawn.range(), revision: random.pick([0, revision]) })
     } else if (random.bernoulli(0.35)) yield* this.write(calls.put, putRequest.encode(drawn.put()))
     else if (random.bernoulli(0.5))
@@ -143,7 +143,7 @@ export class StoreClient {
 
   private *renewAtLeader(lease: bigint): Script {
     const askedMicros = this.parts.world.nowMicros
-    this.asker.node = this.leader
+    this.requester.node = this.leader
     if (yield* this.read({ key: this.random.pick(keys) })) this.renew(lease, askedMicros)
   }
 
@@ -153,21 +153,21 @@ export class StoreClient {
     const request = leaseGrantRequest.encode({ ID: lease, TTL: seconds })
     if ((yield* this.write(calls.leaseGrant, request))?.code !== 0) return
     checkers.leases?.promised(this.hearing(), lease, untilMicros)
-    fire('lease-granted', this.asker.node)
+    fire('lease-granted', this.requester.node)
   }
 
   /** @param askedMicros when it sent the read that its node has just answered */
   private renew(lease: bigint, askedMicros: Micros): boolean {
-    const seconds = this.server(this.asker.node).renew(lease)
+    const seconds = this.server(this.requester.node).renew(lease)
     if (!seconds) return false
     this.parts.checkers.leases?.promised(this.hearing(), lease, askedMicros + seconds * 1_000_000)
-    this.parts.fire('lease-renewed', this.asker.node)
+    this.parts.fire('lease-renewed', this.requester.node)
     return true
   }
 
   private *compact(revision: number): Script {
     const answer = yield* this.write(calls.compact, compactionRequest.encode({ revision }))
-    if (answer?.code === 0) this.parts.fire('compacted', this.asker.node)
+    if (answer?.code === 0) this.parts.fire('compacted', this.requester.node)
   }
 
   private *get(key: string, revision: number): Script<KeyValue | undefined> {
@@ -211,8 +211,8 @@ export class StoreClient {
     const range = { start: prefix, end: `${prefix}~` }
     const cursor = { range, next: this.recentRevision(), ...options }
     parts.checkers.watches.created(this.client, cursor)
-    parts.fire('watch-created', this.asker.node)
-    return { node: this.asker.node, cursor }
+    parts.fire('watch-created', this.requester.node)
+    return { node: this.requester.node, cursor }
   }
 
   /**
@@ -239,7 +239,7 @@ export class StoreClient {
       if (line.every(({ createRevision }) => createRevision >= own.createRevision)) {
         const { holders } = checkers.lock
         checkers.lock.holds(this.hearing(), own.createRevision, untilMicros)
-        if (checkers.lock.holders > holders) fire('lock-taken', this.asker.node)
+        if (checkers.lock.holders > holders) fire('lock-taken', this.requester.node)
         turns -= 1
       }
       yield* this.work()
@@ -254,18 +254,19 @@ export class StoreClient {
   private *read(range: Partial<RangeRequest>, isChecked = true): Script<Answer | undefined> {
     const request = rangeRequest.encode(range)
     const question = encodeCall({ call: calls.range, request })
-    const server = this.server(this.asker.node)
-    const answer = yield* this.observed(server.read(this.asker, question, attempts))
+    const server = this.server(this.requester.node)
+    const answer = yield* this.observed(server.read(this.requester, question, attempts))
     if (answer && isChecked)
       this.parts.checkers.reads.readRange(this.hearing(), rangeRequest.decode(request), answer)
     return answer
   }
 
   private *write(call: number, request: Uint8Array): Script<Answer | undefined> {
-    const { asker } = this
-    const answer = yield* this.observed(asker.write(encodeCall({ call, request }), attempts))
-    if (answer) this.leader = asker.node
-    if (answer) this.parts.checkers.writes?.answered(this.hearing(), asker.lastWrite, call, answer)
+    const { requester } = this
+    const answer = yield* this.observed(requester.write(encodeCall({ call, request }), attempts))
+    if (answer) this.leader = requester.node
+    if (answer)
+      this.parts.checkers.writes?.answered(this.hearing(), requester.lastWrite, call, answer)
     return answer
   }
 
@@ -296,7 +297,7 @@ export class StoreClient {
     return this.parts.servers[node] as StoreServer
   }
 
-  private hearing(node = this.asker.node): Hearing {
+  private hearing(node = this.requester.node): Hearing {
     return { ...this.parts.world.moment(), client: this.client, node }
   }
 }

@@ -43,12 +43,12 @@ const mutants: { readonly [name in StoreBug]: typeof StoreServer } = {
   /** A node serves reads from its local store, however stale it is. */
   'read-without-quorum': class extends StoreServer {
     override *read(
-      asker: ScriptClient,
+      requester: ScriptClient,
       question: Uint8Array,
       attempts: number,
     ): Script<Answer | undefined> {
       const { store } = this
-      return store ? decodeAnswer(store.query(question)) : yield* asker.read(question, attempts)
+      return store ? decodeAnswer(store.query(question)) : yield* requester.read(question, attempts)
     }
   },
 

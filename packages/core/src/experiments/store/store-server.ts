@@ -41,8 +41,12 @@ export class StoreServer {
     return this.world.nowMicros / 1_000
   }
 
-  *read(asker: ScriptClient, question: Uint8Array, attempts: number): Script<Answer | undefined> {
-    return yield* asker.read(question, attempts)
+  *read(
+    requester: ScriptClient,
+    question: Uint8Array,
+    attempts: number,
+  ): Script<Answer | undefined> {
+    return yield* requester.read(question, attempts)
   }
 
   /** Takes over a watch that another node has served until now. */
@@ -68,16 +72,16 @@ export class StoreServer {
    * only for that clock.
    * @param expiryAttempts with more than one, such a command may reach a later leader
    */
-  *keepLeases(asker: ScriptClient, expiryAttempts: number): Script {
+  *keepLeases(requester: ScriptClient, expiryAttempts: number): Script {
     for (;;) {
       yield { micros: pollMicros }
       const { store, clock } = this
       if (store === undefined || !this.leads) continue
-      asker.node = this.node
+      requester.node = this.node
       if (clock === undefined) {
         const id = BigInt(this.world.nowMicros * this.world.options.nodes + this.node)
         const request = leaseExpiry.encode({ clock: id })
-        const answer = yield* asker.write(encodeCall({ call: calls.leaseClock, request }), 1)
+        const answer = yield* requester.write(encodeCall({ call: calls.leaseClock, request }), 1)
         if (answer) this.kept = { id, store, clock: this.newClock() }
         continue
       }
@@ -85,7 +89,7 @@ export class StoreServer {
       if (leases.length === 0) continue
       this.fire('lease-expired', this.node)
       const request = leaseExpiry.encode({ clock: store.leaseClock, leases })
-      yield* asker.write(encodeCall({ call: calls.leaseExpiry, request }), expiryAttempts)
+      yield* requester.write(encodeCall({ call: calls.leaseExpiry, request }), expiryAttempts)
     }
   }
 

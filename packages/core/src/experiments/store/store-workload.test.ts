@@ -80,6 +80,6 @@ test('a program can query the model and feed the checkers with plain changes', (
   reads.read(hearing, put.key, put.revision, undefined)
   watches.began(99, 'k', 2)
   watches.told(hearing, changes.slice(1), end)
-  expect(reads.violation?.message).toContain('was told nothing')
+  expect(reads.violation?.message).toContain('got nothing')
   expect(watches.violation?.message).toContain('was due')
 })

@@ -59,7 +59,7 @@ describe('a row', () => {
     [{ verdict: 'fine' }, 'verdict must be one of'],
     [{ events: '7' }, 'events must be an integer'],
     [{ latencyMs: { p50: 1 } }, "latencyMs has no 'p99'"],
-    [{ more: 1 }, "has 'more', which is not known"],
+    [{ more: 1 }, "has the unknown field 'more'"],
     [{ violated: [7] }, 'violated[0] must be a string'],
   ])('from an external source is validated: %j', (change, message) => {
     expect(() => rowFrom({ ...rows[0], ...change })).toThrow(message)

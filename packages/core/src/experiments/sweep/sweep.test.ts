@@ -107,7 +107,9 @@ describe('an invalid sweep gets a one-line error with the location', () => {
   test('data of the wrong shape', () => {
     expect(() => sweepFrom([])).toThrow('the sweep must be an object')
     expect(() => sweepFrom({})).toThrow("the sweep has no 'scenario'")
-    expect(() => sweepFrom({ scenario: { protocol: 'raft' }, seed: 1 })).toThrow("has 'seed'")
+    expect(() => sweepFrom({ scenario: { protocol: 'raft' }, seed: 1 })).toThrow(
+      "unknown field 'seed'",
+    )
     expect(() => sweepFrom({ scenario: { protocol: 7 } })).toThrow('protocol must be a string')
     expect(() => sweepFrom({ scenario: { protocol: 'raft' }, vary: { nodes: 3 } })).toThrow(
       'vary.nodes must be an array',

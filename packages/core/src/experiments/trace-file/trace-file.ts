@@ -14,7 +14,7 @@ import { Fields, sourceOf, type TraceSource, TruncatedError } from './trace-sour
 const magic = 'quorate trace '
 const latestVersion = 2
 /** The maximum length of the version, including the newline. */
-const maxVersion = 8
+const maxVersionBytes = 8
 const checksumBytes = 4
 /** The size of the trace hash: its length, and its digits. */
 const hashBytes = 17
@@ -101,7 +101,7 @@ const damaged = `the trace is damaged, its checksum is wrong: ${recordAgain}`
 
 function versionOf(source: TraceSource): number {
   if (source.length === 0) throw new ScenarioError('the file is empty: give a trace')
-  const bytes = source.read(0, Math.min(source.length, magic.length + maxVersion))
+  const bytes = source.read(0, Math.min(source.length, magic.length + maxVersionBytes))
   const start = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')
   const [, digits] = /^quorate trace (\d+)\n/.exec(start) ?? []
   if (digits === undefined) {

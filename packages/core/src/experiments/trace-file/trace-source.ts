@@ -18,7 +18,7 @@ export class TruncatedError extends Error {
   override readonly name = 'CutOff'
 }
 
-const maxNatural = 8
+const maxNaturalBytes = 8
 
 /** Reads fields one after the other. */
 export class Fields {
@@ -43,10 +43,10 @@ export class Fields {
     const left = this.#source.length - this.at
     // A complete file never ends with a number: the last one is followed by more bytes than a number can
     // have.
-    if (left < maxNatural) throw new TruncatedError('it ends too early')
-    const reader = new Reader(this.#source.read(this.at, maxNatural))
+    if (left < maxNaturalBytes) throw new TruncatedError('it ends too early')
+    const reader = new Reader(this.#source.read(this.at, maxNaturalBytes))
     const value = reader.natural()
-    this.at += maxNatural - reader.left
+    this.at += maxNaturalBytes - reader.left
     return value
   }
 

@@ -6,7 +6,7 @@ const maxElements = 4
 /** Fields that are nested deeper are not shown. */
 const maxDepth = 3
 /** Longer descriptions are truncated. */
-const maxDetail = 200
+const maxDetailLength = 200
 
 /** Formats a string of a view. Most are bytes in hexadecimal. */
 export type ReadBytes = (text: string) => string
@@ -71,7 +71,7 @@ function listText(values: readonly View[], depth: number, read: ReadBytes): stri
 }
 
 function shortened(text: string): string {
-  if (text.length <= maxDetail) return text
-  const cut = text.lastIndexOf(', ', maxDetail)
-  return `${text.slice(0, cut > 0 ? cut : maxDetail)}, …`
+  if (text.length <= maxDetailLength) return text
+  const cut = text.lastIndexOf(', ', maxDetailLength)
+  return `${text.slice(0, cut > 0 ? cut : maxDetailLength)}, …`
 }

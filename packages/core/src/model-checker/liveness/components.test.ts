@@ -11,7 +11,7 @@ interface Graph {
 function explored({ successors, goals }: Graph): Components {
   const components = new Components(
     successors.length,
-    (state, tell) => successors[state]?.forEach(tell),
+    (state, visit) => successors[state]?.forEach(visit),
     (state) => goals.has(state),
   )
   while (components.advance(3));

@@ -139,7 +139,7 @@ describe('a goal that is not reached is found', () => {
   })
 
   test('if Raft servers never start a second election', () => {
-    class StandsOnce extends Raft {
+    class CampaignsOnce extends Raft {
       override timeout(timer: Parameters<Raft['timeout']>[0]): void {
         if (timer !== 'election' || this.currentTerm === 0) super.timeout(timer)
       }
@@ -149,7 +149,7 @@ describe('a goal that is not reached is found', () => {
       nodes: 3,
       bounds: { timeouts: { election: 1 }, crashes: 1 },
     }
-    const { verdict, violation } = check(worldOptions(raft, world, StandsOnce), raftProgress)
+    const { verdict, violation } = check(worldOptions(raft, world, CampaignsOnce), raftProgress)
     expect(verdict).toBe('violated')
     expect(violation?.path.some(({ kind }) => kind === 'crash')).toBe(true)
     expect(check(worldOptions(raft, world), raftProgress).verdict).toBe('held')

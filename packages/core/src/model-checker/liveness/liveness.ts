@@ -107,9 +107,9 @@ export class LivenessCheck<N extends AnyNode> {
     }
     const isGoal = (state: number) =>
       this.#isGoal((slot) => this.#node(slot).fieldsOf(space.local(state, slot)))
-    const successors = (state: number, tell: (next: number) => void): void => {
+    const successors = (state: number, visit: (next: number) => void): void => {
       if (!this.#graph.isExplored(state)) return
-      space.expand(state, { reached: tell, threw: () => {} })
+      space.expand(state, { reached: visit, threw: () => {} })
     }
     this.#components = exploration.result().complete
       ? new Components(space.states.count, successors, isGoal)

@@ -227,7 +227,7 @@ export class ExploredNode<N extends AnyNode> {
     const drawn = this.#draws.drawn()
     const mayKeepPositions = thrown === undefined && persisted > 0
     if (mayKeepPositions && this.#world.positions === 'renewed') {
-      this.#checkForgetsPositions(before, event, after)
+      this.#checkIgnoresPositions(before, event, after)
     }
     const next = this.#states.intern(after)
     return { next, sent: this.#departed(), outputs, replies, drawn, thrown }
@@ -269,7 +269,7 @@ export class ExploredNode<N extends AnyNode> {
    * Repeats the step with shifted record positions. A state whose records are all durable must not depend on
    * them.
    */
-  #checkForgetsPositions(before: LocalState, event: LocalEvent, after: LocalState): void {
+  #checkIgnoresPositions(before: LocalState, event: LocalEvent, after: LocalState): void {
     if (before.unsynced.length > 0 || after.unsynced.length > 0) return
     this.#draws.rewind()
     if (localIdentity.equal(this.#run(before, event, 1), after)) return

@@ -79,10 +79,14 @@ const world = { nodes: 3, invariants: [], bounds: { timeouts: 3 } }
 
 describe('a schema that omits part of the state of a protocol', () => {
   test.for([
-    ['in its state', KeepsMore, 'the schema forgets state.heard[0].second'],
-    ['in a state that compares as equal', ChangesLater, 'the schema forgets state.heard[0].again'],
-    ['in a message', SendsMore, 'the schema forgets message.wave.rings'],
-    ['in a record', WritesMore, 'the schema forgets record.wave.rings'],
+    ['in its state', KeepsMore, 'the schema does not declare state.heard[0].second'],
+    [
+      'in a state that compares as equal',
+      ChangesLater,
+      'the schema does not declare state.heard[0].again',
+    ],
+    ['in a message', SendsMore, 'the schema does not declare message.wave.rings'],
+    ['in a record', WritesMore, 'the schema does not declare record.wave.rings'],
   ] as const)('%s is rejected instead of being checked unsoundly', ([, nodeClass, message]) => {
     const exploration = () => explore({ ...world, nodeClass })
     expect(exploration).toThrow(ForgottenPart)

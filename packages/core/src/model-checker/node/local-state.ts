@@ -6,7 +6,7 @@ import type { Identity } from './value-table.ts'
 /** A message or a reply that waits for the disk. */
 export interface Departure {
   readonly kind: 'message' | 'reply'
-  /** The id of the envelope or reply, which is its place in the interning table. */
+  /** The id of the interned envelope or reply. */
   readonly place: number
   /** The number of unsynced records that it waits for. */
   readonly behind: number

@@ -1,3 +1,4 @@
+import { toHex } from '../../model/hex.ts'
 import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { AnyNodeClass } from '../../model/machine.ts'
 import type { Reply } from '../../model/output.ts'
@@ -12,12 +13,12 @@ import {
 } from '../../model/schema/index.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
 import type { Type } from '../../model/schema/type.ts'
+import { doubleSha256 } from '../../model/sha256.ts'
 import { IdealSignatures } from '../../simulator/signatures.ts'
 import { contentHash } from './content-hash.ts'
 import { Envelopes } from './envelopes.ts'
 import type { Departure } from './local-state.ts'
 import { type Identity, ValueTable } from './value-table.ts'
-import { WorkOracle } from './work-oracle.ts'
 
 /**
  * What a timer does to the clocks when it fires. `still`: nothing. `deadlines`: its node's clock is set to
@@ -200,5 +201,25 @@ export class SharedWorld {
   /** @deprecated Use `timerIndex`. */
   timerPlace(timer: string): number {
     return this.timerIndex(timer)
+  }
+}
+
+/**
+ * An ideal proof of work. A header is valid if the model checker let a miner find it, so no node can forge a
+ * block. A header that was found in one interleaving is valid in all of them. This is sound because its id
+ * covers all of its inputs: another interleaving has that header only if it was found there too.
+ */
+class WorkOracle {
+  readonly #difficulties = new Map<string, number>()
+
+  /** Marks the header as found. Its nonce stays as in the template. */
+  mint(template: Uint8Array, nBits: number): Uint8Array {
+    const header = template.slice()
+    this.#difficulties.set(toHex(doubleSha256(header).reverse()), nBits)
+    return header
+  }
+
+  verify(id: string, nBits: number): boolean {
+    return this.#difficulties.get(id) === nBits
   }
 }

@@ -63,7 +63,7 @@ class RemembersWhoWasGreeted extends Greeter {
   }
 }
 
-class LooksIntoAnother extends Greeter {
+class ReadsAnotherNode extends Greeter {
   override start(): void {
     super.start()
     started.set(this.host.self, this)
@@ -89,7 +89,7 @@ class UsesOwnRandomness extends Greeter {
   }
 }
 
-class SaysSomethingElse extends Greeter {
+class OutputsDifferently extends Greeter {
   override receive(from: NodeId, message: Hello): void {
     super.receive(from, message)
     deliveries += 1
@@ -147,7 +147,7 @@ const world = () => ({
   commands: [{ command: { kind: 'greet', payload: Uint8Array.of(1) } }],
 })
 
-const unsteady = 'is not deterministic when a message arrives'
+const nondeterministic = 'is not deterministic when a message arrives'
 
 /**
  * Returns the error that the exploration throws. It runs only once, because some of these classes keep state
@@ -164,12 +164,12 @@ function errorOf(exploration: () => void): unknown {
 
 describe('a protocol that is not a pure function of its state and the event is rejected', () => {
   test.for([
-    ['counts in a module variable', CountsInTheModule, unsteady],
-    ['remembers in the module who was greeted', RemembersWhoWasGreeted, unsteady],
-    ['looks into another node', LooksIntoAnother, unsteady],
-    ['shares a counter through the arena', SharesThroughTheArena, unsteady],
-    ['uses its own randomness', UsesOwnRandomness, unsteady],
-    ['says something else each time', SaysSomethingElse, unsteady],
+    ['counts in a module variable', CountsInTheModule, nondeterministic],
+    ['remembers in the module who was greeted', RemembersWhoWasGreeted, nondeterministic],
+    ['reads the state of another node', ReadsAnotherNode, nondeterministic],
+    ['shares a counter through the arena', SharesThroughTheArena, nondeterministic],
+    ['uses its own randomness', UsesOwnRandomness, nondeterministic],
+    ['has a different output each time', OutputsDifferently, nondeterministic],
     ['changes bytes of a message', ChangesWhatItWasSent, 'mutates its input when a message'],
     ['changes bytes of a command', ChangesWhatItWasAsked, 'mutates its input when a client'],
     [

@@ -62,12 +62,12 @@ export class FutureInterference<N extends AnyNode> {
   readonly #locals: number[][]
   readonly #events: LocalEvent[][]
   /** By slot and local state: the last query that reached the state. */
-  readonly #metLocals: number[][]
+  readonly #visitedLocals: number[][]
   /** By slot: how many of the states and events have been combined. */
   readonly #localsDone: number[]
   readonly #eventsDone: number[]
   /** By envelope: the last query that reached it. */
-  readonly #metEnvelopes: number[] = []
+  readonly #visitedEnvelopes: number[] = []
   #demands: Demands = noDemands()
   #left = absent
   #sendNewMessage = false
@@ -80,13 +80,13 @@ export class FutureInterference<N extends AnyNode> {
     this.#recipients = new Recipients(setting)
     this.#locals = setting.nodes.map(() => [])
     this.#events = setting.nodes.map(() => [])
-    this.#metLocals = setting.nodes.map(() => [])
+    this.#visitedLocals = setting.nodes.map(() => [])
     this.#localsDone = setting.nodes.map(() => 0)
     this.#eventsDone = setting.nodes.map(() => 0)
   }
 
   /** Selects the state whose vector is in `words`. */
-  lookAt(words: Int32Array, start: number, stop: number): void {
+  selectState(words: Int32Array, start: number, stop: number): void {
     this.#words = words
     this.#start = start
     this.#stop = stop
@@ -131,10 +131,10 @@ export class FutureInterference<N extends AnyNode> {
       for (let command = 0; command < commands.length; command += 1) {
         if (this.#isOpen(command, other)) events.push(localEvent(propose, command))
       }
-      this.#meetLocal(other, this.#localOf(other))
+      this.#visitLocal(other, this.#localOf(other))
     }
     this.#eachInFlight((envelope, recipient) => {
-      if (recipient !== slot) this.#meetEnvelope(envelope, recipient)
+      if (recipient !== slot) this.#visitEnvelope(envelope, recipient)
     })
     this.#combineAll()
     return { demands: this.#demands, sendNewMessage: this.#sendNewMessage }
@@ -193,26 +193,26 @@ export class FutureInterference<N extends AnyNode> {
       if (!this.#matters(slot, local, event, outcome)) continue
       this.#recordDemands(slot, event, outcome, this.#demands)
       if (outcome.thrown !== undefined) continue
-      this.#meetLocal(slot, outcome.next)
+      this.#visitLocal(slot, outcome.next)
       for (let k = 0; k < outcome.sent.length; k += 1) {
         const envelope = outcome.sent[k] as number
         const recipient = this.#recipients.of(envelope)
-        if (recipient !== this.#left) this.#meetEnvelope(envelope, recipient)
+        if (recipient !== this.#left) this.#visitEnvelope(envelope, recipient)
         else if (this.#isNewMessage(envelope)) this.#sendNewMessage = true
       }
     }
   }
 
-  #meetLocal(slot: number, local: number): void {
-    const met = this.#metLocals[slot] as number[]
+  #visitLocal(slot: number, local: number): void {
+    const met = this.#visitedLocals[slot] as number[]
     if (met[local] === this.#question) return
     met[local] = this.#question
     ;(this.#locals[slot] as number[]).push(local)
   }
 
-  #meetEnvelope(envelope: number, recipient: number): void {
-    if (this.#metEnvelopes[envelope] === this.#question) return
-    this.#metEnvelopes[envelope] = this.#question
+  #visitEnvelope(envelope: number, recipient: number): void {
+    if (this.#visitedEnvelopes[envelope] === this.#question) return
+    this.#visitedEnvelopes[envelope] = this.#question
     ;(this.#events[recipient] as LocalEvent[]).push(localEvent(deliver, envelope))
     this.#recordDisturbances(this.#demands)
   }

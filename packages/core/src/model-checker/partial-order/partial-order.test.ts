@@ -5,8 +5,8 @@ import { paxos } from '../../protocols/paxos/paxos.protocol.ts'
 import { type ExploreOptions, explore, replay } from '../index.ts'
 import { checkLiveness } from '../liveness/liveness.ts'
 import { Exploration } from '../search/exploration.ts'
+import { allOutputs } from '../testing/all-outputs.ts'
 import { type EndsAndHistories, endsAndHistories } from '../testing/ends-and-histories.ts'
-import { everythingSaid } from '../testing/everything-said.ts'
 import {
   asked,
   bits,
@@ -52,7 +52,7 @@ describe('the reduction preserves terminal states, histories and the steps of no
       () => vi.spyOn(PartialOrder.prototype, 'isPersistent').mockReturnValue(true),
     ],
     [
-      'a reduction that does not ask for news',
+      'a reduction that ignores new messages',
       () => {
         const { others } = FutureInterference.prototype
         vi.spyOn(FutureInterference.prototype, 'others').mockImplementation(function (
@@ -117,7 +117,7 @@ describe('a cycle', () => {
       invariants: [],
       nodes: 3,
       commands: asked(2),
-      history: everythingSaid,
+      history: allOutputs,
     })
     const { states: _, ...full } = see(options)
     const { states: __, ...reduced } = see({ ...options, reduction: 'partial-order' })

@@ -1,4 +1,4 @@
-import { greatestOf, leastOf } from '../../model/index.ts'
+import { maxOf, minOf } from '../../model/index.ts'
 import type { AnyNode } from '../../model/machine.ts'
 import type { Certainty } from '../fingerprints/certainty.ts'
 import type { ExploreOptions } from '../setup/options.ts'
@@ -35,7 +35,7 @@ export function tallied<N extends AnyNode>(
   certainty: Certainty,
 ): ExplorationResult {
   const sum = (of: (tally: Tally) => number) => tallies.reduce((all, one) => all + of(one), 0)
-  const most = (of: (tally: Tally) => number) => greatestOf(tallies.map(of))
+  const most = (of: (tally: Tally) => number) => maxOf(tallies.map(of))
   const violation = shortest(tallies)
   const exhausted = tallies.every((tally) => tally.exhausted) && sum((one) => one.atLimit) === 0
   const complete = !violation && exhausted && certainty.kind === 'hashed'
@@ -65,5 +65,5 @@ function shortest(tallies: readonly Tally[]): ExploredViolation | undefined {
 
 function leastKnown(numbers: readonly (number | undefined)[]): number | undefined {
   const known = numbers.filter((number) => number !== undefined)
-  return known.length === 0 ? undefined : leastOf(known)
+  return known.length === 0 ? undefined : minOf(known)
 }

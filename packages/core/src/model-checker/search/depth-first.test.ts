@@ -40,7 +40,7 @@ const worlds: [string, ExploreOptions][] = [
   ['any number of timeouts', { ...voting, bounds: { timeouts: anyTime } }],
   ['a crash', { ...voting, bounds: { timeouts: 2, crashes: 1 } }],
   [
-    'a crash before the disk',
+    'a crash before an fsync',
     { ...voting, bounds: { timeouts: 2, crashes: 2 }, disk: 'asynchronous' },
   ],
   ['a loss and a duplicate', { ...voting, bounds: { timeouts: 1, losses: 1, duplications: 1 } }],

@@ -145,7 +145,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     const { statuses, depths } = this.#stack
     const depth = depths[next] as number
     if (depth > this.#depth) this.#depth = depth
-    if (!this.#checker.checker(next) || depth >= this.#depthLimit) statuses[next] = left
+    if (!this.#checker.check(next) || depth >= this.#depthLimit) statuses[next] = left
     if (next < this.#noneWaitingBelow) this.#noneWaitingBelow = next
   }
 
@@ -192,7 +192,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
    */
   #beginWithNothing(): void {
     this.#admission = 'first'
-    this.#space.begin(readOnly)
+    this.#space.begin(noOpVisitor)
     this.#admission = 'unclaimed'
     this.#stack.statuses[0] = left
   }
@@ -254,7 +254,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     this.#admission = 'wanted'
     this.#wantedLow = low
     this.#wantedHigh = high
-    this.#space.expand(from, readOnly)
+    this.#space.expand(from, noOpVisitor)
     this.#admission = 'unclaimed'
     return this.#stack.count > count
   }
@@ -273,4 +273,4 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   }
 }
 
-const readOnly: Visitor = { reached: () => {}, threw: () => {} }
+const noOpVisitor: Visitor = { reached: () => {}, threw: () => {} }

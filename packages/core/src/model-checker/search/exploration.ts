@@ -220,7 +220,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
     this.#generated += 1
     if (!added) return
     this.#parents.push(this.#expanding)
-    if (!this.#checker.checker(next)) this.#outside.add(next)
+    if (!this.#checker.check(next)) this.#outside.add(next)
   }
 
   /** @internal */

@@ -68,11 +68,11 @@ describe('random walks', () => {
   })
 
   test('do not expand states outside the constraint', () => {
-    const nobodyStands = (nodes: ReadonlyMap<number, Vote>) =>
+    const noCandidates = (nodes: ReadonlyMap<number, Vote>) =>
       [...nodes.values()].every(({ role }) => role !== 'candidate')
     // Each of the three may become a candidate, and the constraint stops there.
     const found = walked(
-      { ...voting, constraint: nobodyStands },
+      { ...voting, constraint: noCandidates },
       {
         seed: 1,
         steps: 100,

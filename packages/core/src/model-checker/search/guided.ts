@@ -145,7 +145,7 @@ export class Guided<N extends AnyNode> implements Visitor {
     const depth = depths[next] as number
     if (depth > this.#depth) this.#depth = depth
     this.#seen.claim(lows[next] as number, highs[next] as number)
-    if (!this.#checker.checker(next)) statuses[next] = left
+    if (!this.#checker.check(next)) statuses[next] = left
   }
 
   threw(message: string, node: NodeId): void {

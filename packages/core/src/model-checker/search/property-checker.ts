@@ -42,7 +42,7 @@ export class PropertyChecker<N extends AnyNode> {
   readonly #depthOf: (state: number) => number
   readonly #layout: StateLayout
   /** Whether any property looks at the nodes in every state. */
-  readonly #looksAtNodes: boolean
+  readonly #hasNodeProperties: boolean
   /** Invariants see only the fields of the live nodes, so each distinct combination is checked once. */
   readonly #projections = new VectorTable()
   readonly #projectionsOutside = new BitSet()
@@ -56,17 +56,17 @@ export class PropertyChecker<N extends AnyNode> {
     this.#depthOf = depthOf
     this.#layout = layoutOf(setting)
     this.exampleDepths = setting.sometimes.map(() => undefined)
-    this.#looksAtNodes = setting.invariants.length > 0 || setting.constraint !== undefined
+    this.#hasNodeProperties = setting.invariants.length > 0 || setting.constraint !== undefined
   }
 
   /**
    * Checks a new state. Skips the invariants if a state with the same live nodes was already checked.
    * @returns whether the state satisfies the state constraint
    */
-  checker(state: number): boolean {
-    const within = !this.#looksAtNodes || this.#checkLiveNodes(state)
+  check(state: number): boolean {
+    const within = !this.#hasNodeProperties || this.#checkLiveNodes(state)
     this.#checkHistories(state)
-    this.#lookForExamples(state)
+    this.#findExamples(state)
     return within
   }
 
@@ -152,7 +152,7 @@ export class PropertyChecker<N extends AnyNode> {
     return found === -1 ? undefined : found
   }
 
-  #lookForExamples(state: number): void {
+  #findExamples(state: number): void {
     const { sometimes } = this.#setting
     for (let i = 0; i < sometimes.length; i += 1) {
       if (this.exampleDepths[i] !== undefined) continue

@@ -197,11 +197,11 @@ test('a state outside the constraint is checked but not expanded', () => {
     complete: true,
     uniqueStates: 4,
   })
-  const nobodyStands: Invariant<Vote> = {
+  const noCandidates: Invariant<Vote> = {
     property: 'nobody stands',
     broken: (nodes) => (constraint(nodes) ? undefined : { nodes: [], message: 'somebody does' }),
   }
-  expect(explore({ ...election, constraint, invariants: [nobodyStands] }).verdict).toBe('violated')
+  expect(explore({ ...election, constraint, invariants: [noCandidates] }).verdict).toBe('violated')
 })
 
 test('settled invariants are checked only in quiescent states', () => {

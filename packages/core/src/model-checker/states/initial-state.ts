@@ -12,7 +12,7 @@ import { checkPossible, ImpossibleOpening, type OwnOpeningEvent, resolveEvent } 
 /** No envelope. */
 const absent = -1
 /** Nodes that still send messages after this many deliveries are assumed never to stop. */
-const maxSettling = 100_000
+const maxSettlingDeliveries = 100_000
 
 /** The initial state. Its parts are ids of interned values. */
 export interface InitialState {
@@ -134,10 +134,10 @@ class Beginning<N extends AnyNode> {
   #settle(among: readonly NodeId[], others: number[] = []): Thrown | undefined {
     const { envelopes } = this.#setting.world
     for (let delivered = 0; this.#inFlight.length > 0; delivered += 1) {
-      if (delivered === maxSettling) {
+      if (delivered === maxSettlingDeliveries) {
         throw new ImpossibleOpening(
           { settle: among },
-          `the nodes have not settled after ${maxSettling} messages`,
+          `the nodes have not settled after ${maxSettlingDeliveries} messages`,
         )
       }
       const envelope = this.#inFlight.shift() as number

@@ -22,7 +22,7 @@ export class Lockstep<N extends AnyNode> {
   }
 
   /** @param words holds the state's vector, from `start` to `stop` */
-  lookAt(words: ArrayLike<number>, start: number, stop: number): void {
+  selectState(words: ArrayLike<number>, start: number, stop: number): void {
     let now = 0
     let earliest = Number.POSITIVE_INFINITY
     for (const [slot, node] of this.#nodes.entries()) {

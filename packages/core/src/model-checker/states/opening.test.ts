@@ -72,7 +72,7 @@ describe('a world may begin after an opening', () => {
     [[{ deliver: [0] }], /opening\[0\] must be such as/],
     [[{ timeout: 'election' }], /opening\[0\] must be such as/],
     ['begun', /opening must be started, settled or a list, not 'begun'/],
-    [[{ wait: 1 }], /opening\[0\] has 'wait', which is not known/],
+    [[{ wait: 1 }], /opening\[0\] has the unknown field 'wait'/],
   ])('and not with a malformed event: %j', ([opening, message]) => {
     expect(() => worldFrom({ ...three, opening })).toThrow(message as RegExp)
   })

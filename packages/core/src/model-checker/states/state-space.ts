@@ -145,7 +145,7 @@ export class StateSpace<N extends AnyNode> {
     this.#visitor = visitor
     this.#moved = false
     if (this.#setting.byzantine.anyHearsAtOnce && this.#deliverToByzantine()) return true
-    this.#lockstep?.lookAt(this.#words, this.#start, this.#stop)
+    this.#lockstep?.selectState(this.#words, this.#start, this.#stop)
     this.#deliverAll()
     for (let slot = 0; slot < this.#setting.nodes.length && this.#ownEvents.exist; slot += 1) {
       if (!this.#isLeftOut(slot)) this.#happenAt(slot)

@@ -36,7 +36,7 @@ describe('the state count equals the number of orbits', () => {
     ['three candidates', { ...vote, nodes: 3, bounds: { timeouts: 3 } }, [0, 1, 2]],
     ['a crash', { ...vote, nodes: 3, bounds: { timeouts: 2, crashes: 1 } }, [0, 1, 2]],
     [
-      'disks that take their time',
+      'slow disks',
       { ...vote, nodes: 3, bounds: { timeouts: 2, crashes: 1 }, disk: 'asynchronous' },
       [0, 1, 2],
     ],
@@ -56,7 +56,7 @@ describe('the state count equals the number of orbits', () => {
       [0, 1, 2],
     ],
     [
-      'messages that stay',
+      'messages that can be redelivered',
       { ...vote, nodes: 3, bounds: { timeouts: 2 }, network: 'set' },
       [0, 1, 2],
     ],
@@ -141,7 +141,7 @@ describe('nodes that are not interchangeable are rejected, with the step that sh
     }
   }
   /** Computes the recipient's id by arithmetic. */
-  class AsksTheNext extends Vote {
+  class SendsToNextId extends Vote {
     override broadcast(message: { readonly kind: 'ask' | 'grant' }): void {
       this.host.send((this.host.self + 1) % this.host.nodes.length, message)
     }
@@ -182,7 +182,7 @@ describe('nodes that are not interchangeable are rejected, with the step that sh
     ],
     [
       'an address',
-      { ...vote, nodeClass: AsksTheNext, nodes: 3, bounds: { timeouts: 1 } },
+      { ...vote, nodeClass: SendsToNextId, nodes: 3, bounds: { timeouts: 1 } },
       /"node 0's stand timer fires" and .* differ in what is sent$/,
     ],
     [

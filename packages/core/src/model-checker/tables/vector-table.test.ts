@@ -61,10 +61,10 @@ test('reports its size, and predicts it before growing', () => {
   const table = new VectorTable()
   let worst = 0
   for (let i = 0; i < 300_000; i += 50_000) {
-    const foretold = table.bytesSoon
+    const predicted = table.bytesSoon
     for (let j = i; j < i + 50_000; j += 1) {
       enter(table, [j, j])
-      worst = Math.max(worst, table.bytes / foretold)
+      worst = Math.max(worst, table.bytes / predicted)
     }
   }
   expect(worst).toBeLessThanOrEqual(1)

@@ -14,7 +14,7 @@ import {
   type Envelope,
   type NaiveNode,
   type NaiveWorld,
-  removeLetter,
+  removeEnvelope,
   text,
   type Waiting,
 } from './naive-world.ts'
@@ -138,7 +138,7 @@ class NaiveModelChecker {
     for (const envelope of distinct(world.envelopes)) {
       if (this.#left(world, 'losses')) {
         const lost = this.#spend(world, 'losses')
-        removeLetter(lost, envelope)
+        removeEnvelope(lost, envelope)
         yield lost
       }
       if (this.#left(world, 'duplications')) {
@@ -154,7 +154,7 @@ class NaiveModelChecker {
       const up = world.nodes[envelope.to]?.up
       if (!up && this.#options.ignored === 'kept') continue
       const taken = structuredClone(world)
-      removeLetter(taken, envelope)
+      removeEnvelope(taken, envelope)
       if (!up) yield taken
       else yield* this.#changed(world, taken, envelope.to, envelope)
     }

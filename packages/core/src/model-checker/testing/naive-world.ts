@@ -60,7 +60,7 @@ export function distinct(envelopes: readonly Envelope[]): Envelope[] {
   return [...new Map(envelopes.map((envelope) => [text(envelope), envelope])).values()]
 }
 
-export function removeLetter(world: NaiveWorld, envelope: Envelope): void {
+export function removeEnvelope(world: NaiveWorld, envelope: Envelope): void {
   const wanted = text(envelope)
   world.envelopes.splice(
     world.envelopes.findIndex((other) => text(other) === wanted),

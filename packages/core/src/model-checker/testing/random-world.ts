@@ -1,7 +1,7 @@
 import type { AnyNode, NodeId } from '../../model/index.ts'
 import { Random } from '../../model/random.ts'
 import type { ExploreOptions } from '../index.ts'
-import { everythingSaid } from './everything-said.ts'
+import { allOutputs } from './all-outputs.ts'
 import { randomProtocol } from './random-protocol.ts'
 
 const timeouts = [0, 1, 2, { early: 1, late: 1 }, { early: 1 }, { late: 2 }]
@@ -39,7 +39,7 @@ export function randomWorld(seed: number, traits: { readonly symmetric?: boolean
     disk: oneIn(3) && !isCyclic ? 'asynchronous' : 'instant',
     ignored: oneIn(3) ? 'consumed' : 'kept',
     network,
-    ...(oneIn(2) && !isCyclic ? { history: everythingSaid } : {}),
+    ...(oneIn(2) && !isCyclic ? { history: allOutputs } : {}),
     ...(oneIn(8) && !traits.symmetric ? { twins: [{ node: 0, second: [1] }] } : {}),
   } satisfies Omit<ExploreOptions, 'history'>
   return world as ExploreOptions

@@ -4,7 +4,7 @@ import { raft } from '../../protocols/raft/raft.protocol.ts'
 import type { ExploreOptions, HistoryVariable } from '../index.ts'
 import { referenceModels } from '../models/reference-models.ts'
 import { finalOutputsHistory } from '../world/final-outputs.ts'
-import { everythingSaid } from './everything-said.ts'
+import { allOutputs } from './all-outputs.ts'
 import { GossipChain } from './gossip-chain.ts'
 import { Vote } from './vote.ts'
 
@@ -36,20 +36,26 @@ export const reducibleWorlds: readonly [string, ExploreOptions][] = [
   ['three candidates', world({ ...vote, nodes: 3, bounds: { timeouts: 3 } })],
   ['timeouts at any time', world({ ...vote, nodes: 3, bounds: { timeouts: anyTime } })],
   ['timeouts of each timer', world({ ...vote, nodes: 3, bounds: { timeouts: { stand: 2 } } })],
-  ['one of five is asked', world({ ...vote, nodes: 5, commands: asked(0) })],
-  ['two of four are asked', world({ ...vote, nodes: 4, commands: asked(0, 1) })],
-  ['anybody is asked', world({ ...vote, nodes: 3, commands: [{ command: { kind: 'stand' } }] })],
+  ['a request to one of five nodes', world({ ...vote, nodes: 5, commands: asked(0) })],
+  ['requests to two of four nodes', world({ ...vote, nodes: 4, commands: asked(0, 1) })],
+  [
+    'a request to any node',
+    world({ ...vote, nodes: 3, commands: [{ command: { kind: 'stand' } }] }),
+  ],
   ['a crash', world({ ...vote, nodes: 3, bounds: { timeouts: 2, crashes: 1 } })],
   ['a loss', world({ ...vote, nodes: 3, commands: asked(0), bounds: { losses: 1 } })],
   [
-    'losses without bound',
+    'any number of losses',
     world({ ...vote, nodes: 3, commands: asked(0, 1), bounds: { losses: anyTime } }),
   ],
   ['a duplicate', world({ ...vote, nodes: 3, commands: asked(0, 1), bounds: { duplications: 1 } })],
   ['messages consumed', world({ ...vote, nodes: 3, commands: asked(0, 1), ignored: 'consumed' })],
-  ['messages that stay', world({ ...vote, nodes: 3, commands: asked(0, 1), network: 'set' })],
   [
-    'disks that take their time',
+    'messages that can be redelivered',
+    world({ ...vote, nodes: 3, commands: asked(0, 1), network: 'set' }),
+  ],
+  [
+    'slow disks',
     world({
       ...vote,
       nodes: 3,
@@ -60,7 +66,7 @@ export const reducibleWorlds: readonly [string, ExploreOptions][] = [
   ],
   [
     'who was elected, in order',
-    world({ ...vote, nodes: 3, commands: asked(0, 1), history: everythingSaid }),
+    world({ ...vote, nodes: 3, commands: asked(0, 1), history: allOutputs }),
   ],
   [
     'a chain with a fork',
@@ -101,7 +107,7 @@ export const reducibleWorlds: readonly [string, ExploreOptions][] = [
       invariants: [],
       nodes: 3,
       commands: [proposes(0)],
-      history: everythingSaid,
+      history: allOutputs,
     }),
   ],
   [

@@ -35,7 +35,7 @@ export function exploreWorld<N extends AnyNode>(protocol: Protocol<N>, name: str
  * The result for a planted bug in the first world that exposes it: the bug's own world, or one of the
  * protocol's.
  */
-export interface ShownBug {
+export interface ExposedBug {
   readonly property: string
   readonly steps: number
 }
@@ -47,7 +47,7 @@ export interface ShownBug {
 export function shortestCounterexample<N extends AnyNode>(
   protocol: Protocol<N>,
   name: string,
-): ShownBug {
+): ExposedBug {
   const mutant = protocol.mutants.find((known) => known.name === name)
   if (mutant === undefined) throw new Error(`${protocol.title} has no planted bug '${name}'`)
   for (const world of worldsOf(protocol, mutant)) {

@@ -21,7 +21,7 @@ describe('a part that the schema does not declare', () => {
   test('is named by its path, deep inside a state', () => {
     checkNoFieldForgotten(fields, state({ value: 1 }))
     expect(() => checkNoFieldForgotten(fields, state({ value: 1, leader: 0 }))).toThrow(
-      'the schema forgets state.slots[7].leader: declare it there, or do not keep it',
+      'the schema does not declare state.slots[7].leader: add it to the schema, or remove it',
     )
   })
 
@@ -32,10 +32,10 @@ describe('a part that the schema does not declare', () => {
     const marked = Object.assign(new Set([1]), { first: 1 })
     const of = (more: object) => ({ ...state({ value: 1 }), ...more })
     expect(() => checkNoFieldForgotten(fields, of({ votes: marked }))).toThrow(
-      'forgets state.votes.first',
+      'does not declare state.votes.first',
     )
     expect(() => checkNoFieldForgotten(fields, of({ slots: new Counted() }))).toThrow(
-      'forgets state.slots.reads',
+      'does not declare state.slots.reads',
     )
   })
 
@@ -43,10 +43,12 @@ describe('a part that the schema does not declare', () => {
     const append = { kind: 'append', entries: [], from: undefined } as const
     checkNothingForgotten(Message, append, 'message')
     const more = { ...append, hint: 3 }
-    expect(() => checkNothingForgotten(Message, more, 'message')).toThrow('forgets message.hint')
+    expect(() => checkNothingForgotten(Message, more, 'message')).toThrow(
+      'does not declare message.hint',
+    )
     const closure = { kind: 'ping', later: () => {} } as const
     expect(() => checkNothingForgotten(Message, closure, 'message')).toThrow(
-      'forgets message.later',
+      'does not declare message.later',
     )
   })
 })

@@ -14,7 +14,7 @@ export class ForgottenPart extends RangeError {
 
   /** @param path where the part is: `state.log[2].leader` */
   constructor(path: string) {
-    super(`the schema forgets ${path}: declare it there, or do not keep it`)
+    super(`the schema does not declare ${path}: add it to the schema, or remove it`)
   }
 }
 

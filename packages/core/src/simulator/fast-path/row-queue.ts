@@ -6,7 +6,7 @@ const rowLength = 8
 const timeAt = 0
 const nextAt = 1
 /** An insertion skips at most this many rows of its slot. */
-const maxPassed = 16
+const maxSkippedRows = 16
 const latestTime = 2 ** 30
 
 /**
@@ -59,7 +59,7 @@ export class RowQueue {
     let before = noRow
     let after = this.firstRows[slot] as number
     for (let passed = 0; after !== noRow && (cells[after + timeAt] as number) <= time; passed++) {
-      if (passed === maxPassed) return noRow
+      if (passed === maxSkippedRows) return noRow
       before = after
       after = cells[after + nextAt] as number
     }

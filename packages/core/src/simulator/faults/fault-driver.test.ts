@@ -24,7 +24,7 @@ function receipts(
 ): { one: string[]; two: string[] } {
   const { world } = underFaults(specs, options)
   for (let at = 10; at < endMs; at += 10) {
-    world.tell(0, at * 1_000, send(1, `${at}`), send(2, `${at}`))
+    world.perform(0, at * 1_000, send(1, `${at}`), send(2, `${at}`))
   }
   world.until(10_000_000)
   const names = (node: number) => world.log(node).map((line) => line.split(' ')[1] as string)
@@ -91,7 +91,7 @@ describe('a network fault', () => {
   test('reorder: some messages overtake others', () => {
     const { world } = underFaults(['reorder:50%@0s'])
     const names = Array.from({ length: 100 }, (_, i) => `${i}`)
-    world.tell(0, 5_000, ...names.map((name) => send(1, name))).until(1_000_000)
+    world.perform(0, 5_000, ...names.map((name) => send(1, name))).until(1_000_000)
     const order = world.log(1).map((line) => line.split(' ')[1])
     expect(order).not.toEqual(names)
     expect(order.sort((one, other) => Number(one) - Number(other))).toEqual(names)
@@ -99,8 +99,8 @@ describe('a network fault', () => {
 
   test('delay: adds the given delay to every message', () => {
     const { world } = underFaults(['delay:7ms@0s+50ms'])
-    world.tell(0, 20_000, send(1, 'a'))
-    world.tell(0, 70_000, send(1, 'b')).until(1_000_000)
+    world.perform(0, 20_000, send(1, 'a'))
+    world.perform(0, 70_000, send(1, 'b')).until(1_000_000)
     // The request took 7 ms longer too.
     expect(world.log(1)).toEqual(['35000 a from 0', '71000 b from 0'])
   })
@@ -121,8 +121,8 @@ describe('a network fault', () => {
     const worse = receipts(['loss:100%@15ms+50ms', 'loss:0%@25ms+10ms', 'loss:0%@55ms'])
     expect(worse.one).toEqual(['10', '70', '80', '90'])
     const { world } = underFaults(['delay:7ms@0s+50ms', 'delay:1ms@0s'])
-    world.tell(0, 20_000, send(1, 'a'))
-    world.tell(0, 70_000, send(1, 'b')).until(1_000_000)
+    world.perform(0, 20_000, send(1, 'a'))
+    world.perform(0, 70_000, send(1, 'b')).until(1_000_000)
     expect(world.log(1)).toEqual(['35000 a from 0', '73000 b from 0'])
   })
 
@@ -171,7 +171,7 @@ describe('a node fault', () => {
   test('slow: the node is slowed by the larger of two factors', () => {
     const costs = { ...noCosts, messageMicros: 100 }
     const { world } = underFaults(['slow:0:3x@0s+50ms', 'slow:0:20x@30ms+10ms'], { costs })
-    for (const at of [20_000, 35_000, 45_000, 60_000]) world.tell(0, at, send(1, 'm'))
+    for (const at of [20_000, 35_000, 45_000, 60_000]) world.perform(0, at, send(1, 'm'))
     world.until(100_000)
     const arrivals = world.log(1).map((line) => Number(line.split(' ')[0]))
     expect(arrivals).toEqual([21_300, 38_000, 46_300, 61_100])
@@ -202,7 +202,7 @@ describe('a node fault', () => {
 
   test('disk-slow and disk-lies: syncs are slower or ineffective until the fault ends', () => {
     const { world } = underFaults(['disk-slow:0:10x@10ms+20ms', 'disk-slow:0:2x@10ms+40ms'])
-    for (const at of [20_000, 40_000, 60_000]) world.tell(0, at, record('r'))
+    for (const at of [20_000, 40_000, 60_000]) world.perform(0, at, record('r'))
     world.until(100_000)
     expect(world.log(0)).toEqual(['22000 durable 1', '40400 durable 2', '60200 durable 3'])
     const lying = ({ world }: ScriptWorld) => world.hostOf(1).disk.lying
@@ -213,14 +213,14 @@ describe('a node fault', () => {
 
   test('disk-loss: the node restarts with an empty disk', () => {
     const { world } = underFaults(['disk-loss:0@30ms+10ms'])
-    world.tell(0, 10_000, record('gone'), setTimer('alarm', 25_000)).until(100_000)
+    world.perform(0, 10_000, record('gone'), setTimer('alarm', 25_000)).until(100_000)
     expect(world.node(0).notes).toEqual([])
     expect(world.node(0).log).toEqual(['40000 start'])
   })
 
   test('disk-corrupt: the node stays down, even when other faults end', () => {
     const { world, driver } = underFaults(['disk-corrupt:0@30ms+10ms', 'restart:0@50ms'])
-    world.tell(0, 10_000, record('rotten')).until(60_000)
+    world.perform(0, 10_000, record('rotten')).until(60_000)
     driver.healForGood()
     expect(world.until(100_000).world.hostOf(0).node).toBeUndefined()
   })
@@ -230,9 +230,9 @@ describe('a target', () => {
   test('given as a role is the node that has that role when the fault is injected', () => {
     const { world } = underFaults(['crash:king@20ms', 'crash:king@40ms'])
     const crown: Action = record('crown')
-    world.tell(2, 10_000, crown)
-    world.tell(4, 30_000, crown)
-    world.tell(3, 50_000, crown).until(100_000)
+    world.perform(2, 10_000, crown)
+    world.perform(4, 30_000, crown)
+    world.perform(3, 50_000, crown).until(100_000)
     expect([...world.world.alive().keys()]).toEqual([0, 1, 3])
   })
 

@@ -1,10 +1,12 @@
 import type { Micros, NodeId } from '../../model/index.ts'
+import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { CutId } from '../network/link.ts'
+import type { Packet } from '../network/packets.ts'
+import { eventCode } from '../trace.ts'
 import type { TriggerChain } from '../triggers/chain-spec.ts'
 import type { TriggerWatcher } from '../triggers/trigger-watcher.ts'
 import type { World } from '../world.ts'
-import { resetConnections } from './connection-reset.ts'
 import type { Fault, FaultAction, MessageAction } from './fault.ts'
 import { formatFault } from './fault-spec.ts'
 import { OldMessages } from './old-messages.ts'
@@ -31,7 +33,7 @@ export interface FaultDriverOptions {
 }
 
 /** The number that fits on one line. */
-const maxOthers = 3
+const maxSimilarMessages = 3
 
 /** A fault that has been injected and has not ended. */
 interface ActiveFault {
@@ -146,11 +148,11 @@ export class FaultDriver {
     const { nowMicros } = world
     world.noteFault(formatFault(fault))
     const arrivesMicros = this.changed(action, fault.forMicros ?? 0)
-    const strike = { ...fault, atMicros: nowMicros, nodes: [], arrivesMicros }
-    if (arrivesMicros !== undefined) this.injected.push(strike)
+    const injection = { ...fault, atMicros: nowMicros, nodes: [], arrivesMicros }
+    if (arrivesMicros !== undefined) this.injected.push(injection)
     else {
-      const otherMessages = world.flights.similarTo(action.message).slice(0, maxOthers)
-      this.injected.push({ ...strike, otherMessages })
+      const otherMessages = world.flights.similarTo(action.message).slice(0, maxSimilarMessages)
+      this.injected.push({ ...injection, otherMessages })
     }
   }
 
@@ -340,4 +342,21 @@ function isNetworkFault({ kind }: FaultAction): boolean {
 
 function keepsDown({ kind }: FaultAction): boolean {
   return kind === 'crash' || kind === 'disk-loss' || kind === 'disk-corrupt'
+}
+
+/** Drops every message in flight between one of these nodes and another node. */
+function resetConnections(world: World, nodes: readonly NodeId[]): void {
+  const { wheel, trace } = world
+  const inFlight = wheel
+    .scheduledOf(queuedKind.deliver)
+    .sort((left, right) => left.timeMicros - right.timeMicros || left.sequence - right.sequence)
+  for (const event of inFlight) {
+    const from = event.a
+    const to = world.hostAt(event.node).self
+    if (from === to || !(nodes.includes(from) || nodes.includes(to))) continue
+    const { message, kind, hash, sentIn } = event.payload as Packet
+    wheel.cancel(event)
+    trace.add(eventCode.lost, world.nowMicros, to, from, kind, hash)
+    world.causes?.note(trace.length - 1, sentIn, message)
+  }
 }

@@ -55,8 +55,8 @@ export function parseFault(
     if (!match) {
       throw new RangeError(
         form
-          ? `write it like ${form}`
-          : `write it like ${faultForms.crash} or ${faultForms.partition}`,
+          ? `expected a value like ${form}`
+          : `expected a value like ${faultForms.crash} or ${faultForms.partition}`,
       )
     }
     const [, , what, at, duration] = match
@@ -77,9 +77,9 @@ export function parseFault(
       ? { kind: named, message: parseMessage(what ?? '', nodes, messages, form) }
       : parseAction(named, what ?? '', names, form)
     if (duration !== undefined && isMomentary(action))
-      throw new RangeError(`a ${action.kind} has no duration: write it like ${form}`)
+      throw new RangeError(`a ${action.kind} has no duration: expected a value like ${form}`)
     if (duration === undefined && action.kind === 'hold')
-      throw new RangeError(`the duration is missing: write it like ${form}`)
+      throw new RangeError(`the duration is missing: expected a value like ${form}`)
     return {
       action,
       ...timing,
@@ -107,7 +107,7 @@ function parseMessage(
   const name = parseMessageName(text)
   if (!name) {
     const like = '1>0:requestVote@152ms: the sender, the receiver, the kind, and when it was sent'
-    throw new RangeError(`write it like ${form}, with a MESSAGE like ${like}`)
+    throw new RangeError(`expected a value like ${form}, with a MESSAGE like ${like}`)
   }
   for (const node of [name.from, name.to]) parseNodes(String(node), nodes)
   if (!known) return name
@@ -126,10 +126,10 @@ function parseMessage(
 function parseAction(kind: string, what: string, names: TargetNames, form: string): FaultAction {
   const { nodes } = names
   const target = (text: string): Target => parseTarget(text, names)
-  if (what.includes('@')) throw new RangeError(`write it like ${form}`)
+  if (what.includes('@')) throw new RangeError(`expected a value like ${form}`)
   const [first = '', second = '', ...more] = what.split(':')
   if (more.length > 0 || (kind === 'heal' && what !== ''))
-    throw new RangeError(`write it like ${form}`)
+    throw new RangeError(`expected a value like ${form}`)
   switch (kind) {
     case 'crash':
     case 'restart':
@@ -146,7 +146,7 @@ function parseAction(kind: string, what: string, names: TargetNames, form: strin
       return { kind, groups: parseGroups(what, nodes) }
     case 'cut': {
       const [from, to, extra] = what.split('>')
-      if (!from || !to || extra !== undefined) throw new RangeError(`write it like ${form}`)
+      if (!from || !to || extra !== undefined) throw new RangeError(`expected a value like ${form}`)
       if (hasNames(what)) return { kind, from: [], to: [], sides: parseSides([from, to], names) }
       return { kind, from: parseNodes(from, nodes), to: parseNodes(to, nodes) }
     }
@@ -163,7 +163,7 @@ function parseAction(kind: string, what: string, names: TargetNames, form: strin
       return { kind, target: target(first), jumpMicros: parseSignedDuration(second) }
     case 'drift': {
       const ppm = /^([+-]?\d+)ppm$/.exec(second)
-      if (!ppm) throw new RangeError(`'${second}' is not a drift: write it like 200ppm`)
+      if (!ppm) throw new RangeError(`'${second}' is not a drift: expected a value like 200ppm`)
       if (Math.abs(Number(ppm[1])) > largestDriftPpm)
         throw new RangeError(
           `'${second}' is too large: a clock drifts by ${largestDriftPpm}ppm at most`,
@@ -201,7 +201,7 @@ function parseGroups(text: string, nodes: number): NodeId[][] {
 function checkGroups(groups: NodeId[][]): NodeId[][] {
   if (groups.length < 2)
     throw new RangeError(
-      `a partition has two groups or more: write it like ${faultForms.partition}`,
+      `a partition has two groups or more: expected a value like ${faultForms.partition}`,
     )
   const seen = new Set<NodeId>()
   for (const node of groups.flat()) {

@@ -20,8 +20,8 @@ interface Sample {
 
 /**
  * Keeps a few of the messages that each node has received, for the fault `redeliver`. The first ones after a
- * start matter because volatile counters restart after a crash: a restarted node may mistake old replies to
- * those numbers for new ones.
+ * start matter because volatile counters restart after a crash: a restarted node reuses their numbers, and
+ * may mistake an old reply for a new one.
  */
 export class OldMessages {
   readonly #world: World

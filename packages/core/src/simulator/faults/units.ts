@@ -11,7 +11,7 @@ const microsPerUnit: { readonly [unit: string]: number } = {
 
 const maxFactor = 1_000_000
 /** Far longer than any run, and far enough below 2^53 that times can be added. */
-export const maxMicros = 36_525 * 86_400 * microsPerSecond
+export const maxDurationMicros = 36_525 * 86_400 * microsPerSecond
 
 /**
  * Parses a duration: `250ms`, `5s`, `1.5min`, `10min`, `2h`, `1d`. The unit is required.
@@ -25,7 +25,7 @@ export function parseDuration(text: string): Micros {
     )
   }
   const micros = Math.round(Number(match[1]) * (microsPerUnit[match[2] as string] as number))
-  if (micros > maxMicros)
+  if (micros > maxDurationMicros)
     throw new RangeError(`'${text}' is too long: write at most 36525d, a hundred years`)
   return micros
 }

@@ -75,11 +75,11 @@ describe('a network file', () => {
     ],
     [
       { regions: ['a'] },
-      "the network file has neither of 'roundTripMs' and 'oneWayLatencyMs': give one of them",
+      "the network file has neither 'roundTripMs' nor 'oneWayLatencyMs': it needs exactly one",
     ],
     [
       { ...two, oneWayLatencyMs: [[1]] },
-      "the network file has both of 'roundTripMs' and 'oneWayLatencyMs': give one of them",
+      "the network file has both 'roundTripMs' and 'oneWayLatencyMs': it needs exactly one",
     ],
     [
       { ...two, roundTripMs: 5 },

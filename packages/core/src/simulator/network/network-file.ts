@@ -127,9 +127,9 @@ function namesOf(regions: unknown): readonly string[] {
 function oneWayMs(file: NetworkFile, regions: number): readonly (readonly number[])[] {
   const { roundTripMs, oneWayLatencyMs } = file
   if ((roundTripMs === undefined) === (oneWayLatencyMs === undefined)) {
-    const both = roundTripMs === undefined ? 'neither' : 'both'
+    const [both, and] = roundTripMs === undefined ? ['neither', 'nor'] : ['both', 'and']
     throw new RangeError(
-      `the network file has ${both} of 'roundTripMs' and 'oneWayLatencyMs': give one of them`,
+      `the network file has ${both} 'roundTripMs' ${and} 'oneWayLatencyMs': it needs exactly one`,
     )
   }
   if (roundTripMs !== undefined) return halved(matrix(roundTripMs, 'roundTripMs', regions))

@@ -95,7 +95,7 @@ export class Network {
   }
 
   /**
-   * Decides whether and when a message of `bytes` arrives that an endpoint sends at `nowMicros`.
+   * Decides whether and when a message arrives. It has `bytes` bytes, and is sent at `nowMicros`.
    * @returns the number of copies that arrive: 0 (see `lostBecause`), 1 or 2. Their times are in
    * `arrivalMicros`.
    */

@@ -13,8 +13,8 @@ const onBell = (alarm: 'set' | 'cancel'): Action => ({ kind: 'onBell', alarm })
 describe('an outgoing message', () => {
   test('waits until everything recorded before it is durable, unless it is sent eagerly', () => {
     const world = new ScriptWorld()
-    world.tell(0, 5_000, send(1, 'a'), record('x'), send(1, 'b'), sendEagerly(1, 'c'), reply)
-    world.tell(0, 9_000, record('y'), { kind: 'replyEagerly' }).until(20_000)
+    world.perform(0, 5_000, send(1, 'a'), record('x'), send(1, 'b'), sendEagerly(1, 'c'), reply)
+    world.perform(0, 9_000, record('y'), { kind: 'replyEagerly' }).until(20_000)
     expect(world.log(1)).toEqual(['6000 a from 0', '6000 c from 0', '6200 b from 0'])
     expect(world.answers.got).toEqual(['6200 1 done by 0', '10000 2 done by 0'])
     expect(world.log(0)).toEqual(['5200 durable 1', '9200 durable 2'])
@@ -22,9 +22,9 @@ describe('an outgoing message', () => {
 
   test('waits for the second sync if its record was written during the first', () => {
     const world = new ScriptWorld()
-    world.tell(0, 5_000, record('x'))
-    world.tell(0, 5_100, record('y'), send(1, 'after y'))
-    world.tell(0, 5_300, send(1, 'later')).until(20_000)
+    world.perform(0, 5_000, record('x'))
+    world.perform(0, 5_100, record('y'), send(1, 'after y'))
+    world.perform(0, 5_300, send(1, 'later')).until(20_000)
     expect(world.log(0)).toEqual(['5200 durable 1', '5400 durable 2'])
     expect(world.log(1)).toEqual(['6400 after y from 0', '6400 later from 0'])
   })
@@ -50,7 +50,7 @@ describe('an outgoing message', () => {
             sent.push({ name: `m${sent.length}`, recorded })
             return send(1, `m${sent.length - 1}`)
           })
-          world.tell(0, at, ...actions)
+          world.perform(0, at, ...actions)
         }
         world.until(100_000)
         const heard = world.log(1).map((line) => line.split(' '))
@@ -72,8 +72,8 @@ describe('a crash', () => {
     const kept = new Set<number>()
     for (let seed = 0; seed < 20; seed++) {
       const world = new ScriptWorld({ seed })
-      world.tell(0, 5_000, record('a'), record('b'))
-      world.tell(0, 6_000, record('c'), record('d'), send(1, 'too late'), reply)
+      world.perform(0, 5_000, record('a'), record('b'))
+      world.perform(0, 6_000, record('c'), record('d'), send(1, 'too late'), reply)
       world.world.at(6_100, () => world.world.hostOf(0).crash())
       world.world.at(8_000, () => world.world.hostOf(0).restart())
       world.until(20_000)
@@ -86,7 +86,7 @@ describe('a crash', () => {
       expect(world.log(1)).toEqual([])
       expect(world.answers.got).toEqual([])
       // Nor does an fsync of the next incarnation release what was held in the last one.
-      for (const at of [21_000, 22_000, 23_000]) world.tell(0, at, record('e'))
+      for (const at of [21_000, 22_000, 23_000]) world.perform(0, at, record('e'))
       world.until(30_000)
       expect(world.log(0)).toHaveLength(3)
       expect(world.log(1)).toEqual([])
@@ -97,19 +97,19 @@ describe('a crash', () => {
 
   test('cancels the timers of the previous incarnation', () => {
     const world = new ScriptWorld()
-    world.tell(0, 5_000, setTimer('alarm', 3_000), setTimer('bell', 8_000))
+    world.perform(0, 5_000, setTimer('alarm', 3_000), setTimer('bell', 8_000))
     world.world.at(6_000, () => world.world.hostOf(0).crash())
     world.world.at(7_000, () => world.world.hostOf(0).restart())
-    world.tell(0, 7_500, setTimer('alarm', 4_000)).until(50_000)
+    world.perform(0, 7_500, setTimer('alarm', 4_000)).until(50_000)
     expect(world.log(0)).toEqual(['11500 alarm'])
   })
 
   test('discards an fsync of the previous incarnation', () => {
     const world = new ScriptWorld()
-    world.tell(0, 5_000, record('a'))
+    world.perform(0, 5_000, record('a'))
     world.world.at(5_050, () => world.world.hostOf(0).crash())
     world.world.at(5_100, () => world.world.hostOf(0).restart())
-    world.tell(0, 5_150, record('b'), send(1, 'b')).until(20_000)
+    world.perform(0, 5_150, record('b'), send(1, 'b')).until(20_000)
     expect(world.log(0).map((line) => line.split(' ')[0])).toEqual(['5350'])
     expect(world.log(1)).toEqual(['6350 b from 0'])
   })
@@ -130,7 +130,7 @@ describe('a crash', () => {
   test('with a corrupt record on disk keeps the node down permanently', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
-    world.tell(0, 5_000, record('a')).until(10_000)
+    world.perform(0, 5_000, record('a')).until(10_000)
     host.crash()
     host.disk.corrupt()
     host.restart()
@@ -146,7 +146,7 @@ describe('a crash', () => {
       const world = new ScriptWorld({ seed })
       const host = world.world.hostOf(0)
       host.disk.lying = true
-      world.tell(0, 5_000, record('a'), send(1, 'it is written')).until(10_000)
+      world.perform(0, 5_000, record('a'), send(1, 'it is written')).until(10_000)
       expect(world.log(1)).toEqual(['6200 it is written from 0'])
       host.crash()
       host.restart()
@@ -160,11 +160,18 @@ describe('a pause', () => {
   test('queues timers, syncs, requests and messages, and releases them in order', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
-    world.tell(0, 5_000, record('a'), setTimer('alarm', 400), setTimer('bell', 300), send(1, 'a'))
+    world.perform(
+      0,
+      5_000,
+      record('a'),
+      setTimer('alarm', 400),
+      setTimer('bell', 300),
+      send(1, 'a'),
+    )
     world.world.at(5_100, () => host.pause())
-    world.tell(1, 5_500, send(0, 'first'))
-    world.tell(0, 7_000, record('b'))
-    world.tell(1, 7_500, send(0, 'second'))
+    world.perform(1, 5_500, send(0, 'first'))
+    world.perform(0, 7_000, record('b'))
+    world.perform(1, 7_500, send(0, 'second'))
     world.world.at(20_000, () => host.resume())
     world.until(50_000)
     expect(host.node).toBe(world.node(0))
@@ -187,9 +194,9 @@ describe('a pause', () => {
     const host = world.world.hostOf(0)
     // Ten messages arrive at once and keep the node busy until 8,000 µs. The pause begins and ends within
     // that time.
-    for (let i = 0; i < 10; i++) world.tell(1, 6_000, send(0, `early ${i}`))
+    for (let i = 0; i < 10; i++) world.perform(1, 6_000, send(0, `early ${i}`))
     world.world.at(8_350, () => host.pause())
-    world.tell(2, 7_450, send(0, 'late'))
+    world.perform(2, 7_450, send(0, 'late'))
     for (const [pauseAt, resumeAt] of [
       [8_500, 8_560],
       [8_610, 9_999],
@@ -208,7 +215,7 @@ describe('a pause', () => {
   test('lets one timer cancel another that expired during the same pause', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
-    world.tell(0, 5_000, onBell('cancel'), setTimer('bell', 500), setTimer('alarm', 600))
+    world.perform(0, 5_000, onBell('cancel'), setTimer('bell', 500), setTimer('alarm', 600))
     world.world.at(5_100, () => host.pause())
     world.world.at(9_000, () => host.resume())
     world.until(50_000)
@@ -218,7 +225,7 @@ describe('a pause', () => {
   test('fires a rescheduled timer only at its new time', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
-    world.tell(0, 5_000, onBell('set'), setTimer('bell', 500), setTimer('alarm', 600))
+    world.perform(0, 5_000, onBell('set'), setTimer('bell', 500), setTimer('alarm', 600))
     world.world.at(5_100, () => host.pause())
     world.world.at(9_000, () => host.resume())
     world.until(50_000)
@@ -228,9 +235,9 @@ describe('a pause', () => {
   test('ends with a crash, which loses the queued events', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
-    world.tell(0, 5_000, setTimer('alarm', 500))
+    world.perform(0, 5_000, setTimer('alarm', 500))
     world.world.at(5_100, () => host.pause())
-    world.tell(1, 5_200, send(0, 'lost'))
+    world.perform(1, 5_200, send(0, 'lost'))
     world.world.at(7_000, () => host.crash())
     world.world.at(8_000, () => host.restart())
     world.world.at(9_000, () => host.resume())
@@ -242,8 +249,8 @@ describe('a pause', () => {
 test('a timer with a huge delay never fires, and can be rescheduled', () => {
   const world = new ScriptWorld()
   world.world.hostOf(0).clock.setDrift(0, -500_000)
-  world.tell(0, 5_000, setTimer('alarm', Number.MAX_SAFE_INTEGER), setTimer('bell', 2 ** 52))
-  world.tell(0, 6_000, setTimer('bell', 1_000)).until(1e15)
+  world.perform(0, 5_000, setTimer('alarm', Number.MAX_SAFE_INTEGER), setTimer('bell', 2 ** 52))
+  world.perform(0, 6_000, setTimer('bell', 1_000)).until(1e15)
   expect(world.log(0)).toEqual(['4000 bell'])
 })
 
@@ -252,7 +259,7 @@ describe('a busy node', () => {
 
   test('handles events in order, and sends its messages when each step finishes', () => {
     const world = new ScriptWorld({ costs })
-    for (let i = 0; i < 4; i++) world.tell(0, 5_000, send(1, `m${i}`))
+    for (let i = 0; i < 4; i++) world.perform(0, 5_000, send(1, `m${i}`))
     world.until(50_000)
     expect(world.node(0).log.slice(1)).toEqual([
       '5000 request 1',
@@ -270,8 +277,8 @@ describe('a busy node', () => {
 
   test('queues other events while it signs', () => {
     const world = new ScriptWorld({ costs })
-    world.tell(0, 5_000, { kind: 'sign', times: 2 }, send(1, 'signed'))
-    world.tell(0, 5_000, send(1, 'next'))
+    world.perform(0, 5_000, { kind: 'sign', times: 2 }, send(1, 'signed'))
+    world.perform(0, 5_000, send(1, 'next'))
     world.until(50_000)
     expect(world.node(0).log.slice(1)).toEqual(['5000 request 1', '6100 request 2'])
     expect(world.log(1)).toEqual(['7100 signed from 0', '7200 next from 0'])
@@ -279,8 +286,8 @@ describe('a busy node', () => {
 
   test('lets timers and syncs interrupt it', () => {
     const world = new ScriptWorld({ costs })
-    world.tell(0, 5_000, record('a'), setTimer('alarm', 250))
-    for (let i = 0; i < 5; i++) world.tell(0, 5_000)
+    world.perform(0, 5_000, record('a'), setTimer('alarm', 250))
+    for (let i = 0; i < 5; i++) world.perform(0, 5_000)
     world.until(50_000)
     expect(world.node(0).log.slice(1)).toEqual([
       '5000 request 1',
@@ -297,7 +304,7 @@ describe('a busy node', () => {
   test('is slowed by its slowdown factor, in whole microseconds', () => {
     const world = new ScriptWorld({ costs: { ...noCosts, messageMicros: 5 } })
     world.world.hostOf(0).cpu.slowness = 2.5
-    for (let i = 0; i < 3; i++) world.tell(0, 5_000, send(0, 'to itself'))
+    for (let i = 0; i < 3; i++) world.perform(0, 5_000, send(0, 'to itself'))
     world.until(50_000)
     expect(world.node(0).log.slice(1, 4)).toEqual([
       '5000 request 1',
@@ -310,7 +317,7 @@ describe('a busy node', () => {
   test('replies later under higher load', () => {
     const latencyAt = (intervalMicros: number) => {
       const world = new ScriptWorld({ costs, disk: instantDisk })
-      for (let i = 0; i < 50; i++) world.tell(0, 5_000 + i * intervalMicros, reply)
+      for (let i = 0; i < 50; i++) world.perform(0, 5_000 + i * intervalMicros, reply)
       world.until(100_000)
       const waits = world.answers.got.map(
         (line, i) => Number(line.split(' ')[0]) - (5_000 + i * intervalMicros),
@@ -325,10 +332,10 @@ describe('a busy node', () => {
 
   test('loses its queued events when it crashes', () => {
     const world = new ScriptWorld({ costs })
-    for (let i = 0; i < 9; i++) world.tell(0, 5_000)
+    for (let i = 0; i < 9; i++) world.perform(0, 5_000)
     world.world.at(5_250, () => world.world.hostOf(0).crash())
     world.world.at(5_260, () => world.world.hostOf(0).restart())
-    world.tell(0, 5_270)
+    world.perform(0, 5_270)
     world.until(50_000)
     expect(world.node(0).log).toEqual(['5260 start', '5270 request 10'])
   })
@@ -338,7 +345,7 @@ describe('a protocol that breaks the rules', () => {
   test('by throwing is a violation that names the node and the event', () => {
     const world = new ScriptWorld()
     world.world.network.isolate([2])
-    world.tell(0, 5_000, send(2, 'lost'), { kind: 'fail' }).until(50_000)
+    world.perform(0, 5_000, send(2, 'lost'), { kind: 'fail' }).until(50_000)
     const { violation, trace, nowMicros } = world.world
     expect(violation).toMatchObject({
       property: 'assertion',
@@ -351,7 +358,7 @@ describe('a protocol that breaks the rules', () => {
 
   test('by throwing while its records are replayed is a violation too', () => {
     const world = new ScriptWorld()
-    world.tell(0, 5_000, record('poison')).until(10_000)
+    world.perform(0, 5_000, record('poison')).until(10_000)
     expect(world.world.violation?.message).toBe(
       'node 0 threw an exception: a record that cannot be',
     )
@@ -371,7 +378,7 @@ describe('a protocol that breaks the rules', () => {
   test('by changing a durable field without a record is detected if record folding is verified', () => {
     const scribbled = (verifyFold: boolean) => {
       const world = new ScriptWorld({ verifyFold })
-      world.tell(1, 5_000, record('a'), { kind: 'scribble', value: 'b' }).until(50_000)
+      world.perform(1, 5_000, record('a'), { kind: 'scribble', value: 'b' }).until(50_000)
       return world.world.violation
     }
     expect(scribbled(true)).toMatchObject({
@@ -380,10 +387,12 @@ describe('a protocol that breaks the rules', () => {
       nodes: [1],
     })
     expect(scribbled(false)).toBeUndefined()
-    const honest = new ScriptWorld({ verifyFold: true }).tell(1, 5_000, record('a')).until(10_000)
+    const honest = new ScriptWorld({ verifyFold: true })
+      .perform(1, 5_000, record('a'))
+      .until(10_000)
     honest.world.hostOf(1).crash()
     honest.world.hostOf(1).restart()
-    honest.tell(1, 15_000, record('b')).until(50_000)
+    honest.perform(1, 15_000, record('b')).until(50_000)
     expect(honest.world.violation).toBeUndefined()
     expect(honest.node(1).notes).toEqual(['a', 'b'])
   })

@@ -16,7 +16,7 @@ import type { Step } from './step.ts'
  */
 export class Schedule {
   /** The listed arrivals, by send time. Most messages are not listed, and their time alone shows that. */
-  private readonly sendings = new Map<Micros, JournalMessage[]>()
+  private readonly sendings = new Map<Micros, ListedArrivals[]>()
   private readonly timeouts = new Map<string, Micros[]>()
   /** The random numbers that each step has yet to draw. */
   private readonly draws = new Map<string, number[]>()
@@ -48,7 +48,7 @@ export class Schedule {
 
   private list(
     { sentMicros, takesMicros, nth }: Extract<Step, { readonly kind: 'deliver' | 'answer' }>,
-    what: Pick<JournalMessage, 'kind' | 'from' | 'to'>,
+    what: Pick<ListedArrivals, 'kind' | 'from' | 'to'>,
   ): void {
     const ofTime = this.sendings.get(sentMicros) ?? []
     this.sendings.set(sentMicros, ofTime)
@@ -99,7 +99,7 @@ const answerKind = 'answer'
 const nothing: readonly never[] = []
 
 /** The listed arrivals of the messages of one kind that are sent on one link at one time. */
-interface JournalMessage {
+interface ListedArrivals {
   readonly kind: string
   readonly from: NodeId
   readonly to: number
@@ -108,7 +108,7 @@ interface JournalMessage {
   readonly arrivals: { readonly nth: number; readonly takesMicros: Micros }[]
 }
 
-function isSame(sending: JournalMessage, kind: string, from: NodeId, to: number): boolean {
+function isSame(sending: ListedArrivals, kind: string, from: NodeId, to: number): boolean {
   return sending.from === from && sending.to === to && sending.kind === kind
 }
 

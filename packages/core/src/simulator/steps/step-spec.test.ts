@@ -75,19 +75,19 @@ test('steps use the fault syntax: the step, @ its send time, + its duration', ()
 })
 
 test.each([
-  ['vote:1@5s', "unknown kind 'vote': write it like one of ask:"],
-  ['timeout:1@5s', 'write it like timeout:1:election@150ms'],
+  ['vote:1@5s', "unknown kind 'vote': expected one of ask:"],
+  ['timeout:1@5s', 'expected a value like timeout:1:election@150ms'],
   ['timeout:7:election@5s', 'there is no node 7: the nodes are 0 to 2'],
   ['timeout:1:lunch@5s', "'lunch' is not a timer: there are election, heartbeat"],
   ['timeout:1:election@5', "'5' is not a time"],
   ['deliver:1>0:letter@5s', "'letter' is not a message kind"],
-  ['deliver:1-0:requestVote@5s', 'write it like deliver:'],
+  ['deliver:1-0:requestVote@5s', 'expected a value like deliver:'],
   ['deliver:0>3:requestVote@5s', 'there is no node 3'],
   ['deliver:0>1:requestVote@5s+soon', "'soon' is not a time"],
   ['answer:0>2@5s', 'there is no client 2: the clients are 0 to 1'],
   ['ask:5.1>0:get k@5s', 'there is no client 5'],
-  ['draw:1:1.5@5s', 'write it like draw:1:0.25@150ms'],
-  ['draw:1:,@5s+1s', 'write it like draw:'],
+  ['draw:1:1.5@5s', 'expected a value like draw:1:0.25@150ms'],
+  ['draw:1:,@5s+1s', 'expected a value like draw:'],
 ])('%s is rejected with a reason', (spec, why) => {
   expect(() => parseStep(spec, names)).toThrow(`step '${spec}': `)
   expect(() => parseStep(spec, names)).toThrow(why)

@@ -30,10 +30,10 @@ export function parseStep(spec: string, names: StepNames): Step {
     const form = Object.hasOwn(stepForms, kind) ? (stepForms[kind] as string) : undefined
     if (!form) {
       const known = Object.values(stepForms).join(', ')
-      throw new RangeError(`unknown kind '${kind}': write it like one of ${known}`)
+      throw new RangeError(`unknown kind '${kind}': expected one of ${known}`)
     }
     const step = partsOf(kind, spec)
-    if (!step) throw new RangeError(`write it like ${form}`)
+    if (!step) throw new RangeError(`expected a value like ${form}`)
     checkNames(step, names)
     return step
   } catch (error) {

@@ -88,7 +88,7 @@ export class ScriptWorld {
   }
 
   /** Sends a node a request with these actions, which arrives at `atMicros`. */
-  tell(node: number, atMicros: number, ...actions: Action[]): this {
+  perform(node: number, atMicros: number, ...actions: Action[]): this {
     this.sequence++
     const request = { client: 0, sequence: this.sequence }
     this.world.at(Math.max(0, atMicros - latencyMicros), () => {

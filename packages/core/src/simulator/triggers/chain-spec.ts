@@ -20,9 +20,11 @@ export function parseChain(text: string, triggers: readonly string[]): TriggerCh
   if (waits.some((wait, i) => typeof wait === 'number' && typeof waits[i + 1] === 'number'))
     throw new RangeError(`'${text}' has two times in a row: write one, such as 1.5s`)
   if (waits.find((wait) => typeof wait !== 'number')?.isSameNode)
-    throw new RangeError(`'it:' needs an earlier trigger: write it like restarted,it:committed`)
+    throw new RangeError(
+      `'it:' needs an earlier trigger: expected a value like restarted,it:committed`,
+    )
   if (waits.every((wait) => wait === 0))
-    throw new RangeError(`'${text}' would repeat without a pause: write it like every:1s`)
+    throw new RangeError(`'${text}' would repeat without a pause: expected a value like every:1s`)
   return { waits, repeats }
 }
 
@@ -57,7 +59,7 @@ export function formatChain(chain: TriggerChain): string {
 }
 
 /** One element of a chain: a trigger to wait for, or a delay. */
-export type Wait = TriggerWait | Micros
+type Wait = TriggerWait | Micros
 
 export interface TriggerWait {
   readonly trigger: string

@@ -4,7 +4,7 @@ import type { Protocol, Trigger } from '../../model/index.ts'
 export type TriggerDescription = Pick<Trigger, 'name' | 'what'>
 
 /** The triggers that the simulator's own events fire. */
-export const hostTriggers = {
+const hostTriggers = {
   crashed: 'A node crashes.',
   restarted: 'A node starts again after a crash.',
   decided: 'A node decides a value.',

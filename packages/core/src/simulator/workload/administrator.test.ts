@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { type Desk, deskForms } from '../testing/desk.protocol.ts'
-import { allDesks, deskOf, deskWorld } from '../testing/desk-world.ts'
+import { type StubServer, stubForms } from '../testing/stub-server.protocol.ts'
+import { serverOf, setModeOfAll, stubServerWorld } from '../testing/stub-server-world.ts'
 import type { World } from '../world.ts'
 import { Administrator } from './administrator.ts'
 import { ClientGroups } from './client-groups.ts'
@@ -11,13 +11,13 @@ const paceMicros = 20_000
 const untilMicros = 5_000_000
 
 function start(): { world: World; administrator: Administrator } {
-  const administrator = new Administrator(deskForms, 0, paceMicros, untilMicros)
-  return { administrator, world: deskWorld(administrator, 1, { nodes: 5 }) }
+  const administrator = new Administrator(stubForms, 0, paceMicros, untilMicros)
+  return { administrator, world: stubServerWorld(administrator, 1, { nodes: 5 }) }
 }
 
-const asked = (world: World): Desk['asked'] =>
+const asked = (world: World): StubServer['asked'] =>
   world.hosts
-    .flatMap(({ self }) => deskOf(world, self).asked)
+    .flatMap(({ self }) => serverOf(world, self).asked)
     .sort((one, other) => one.atMicros - other.atMicros)
 
 describe('an administrator', () => {
@@ -48,11 +48,11 @@ describe('an administrator', () => {
 
   test('follows a leader hint, and abandons a change after a few attempts', () => {
     const { world, administrator } = start()
-    for (const id of [1, 2, 3, 4]) deskOf(world, id).mode = 'refer'
+    for (const id of [1, 2, 3, 4]) serverOf(world, id).mode = 'refer'
     world.advance(1_000_000)
     expect(administrator.granted).toBeGreaterThan(10)
-    expect(administrator.granted / deskOf(world, 0).asked.length).toBeGreaterThan(0.8)
-    allDesks(world, 'drop')
+    expect(administrator.granted / serverOf(world, 0).asked.length).toBeGreaterThan(0.8)
+    setModeOfAll(world, 'drop')
     const before = asked(world).length
     world.advance(5_000_000)
     const changes = asked(world)
@@ -71,13 +71,13 @@ describe('an administrator', () => {
 
 test('each group of clients receives only its own replies', () => {
   const settings = { ...defaultKeyValueSettings, clients: 2 }
-  const keyValue = new KeyValueWorkload(settings, deskForms)
-  const administrator = new Administrator(deskForms, 2, paceMicros, untilMicros)
+  const keyValue = new KeyValueWorkload(settings, stubForms)
+  const administrator = new Administrator(stubForms, 2, paceMicros, untilMicros)
   const groups = new ClientGroups([
     { workload: keyValue, firstClient: 0 },
     { workload: administrator, firstClient: 2 },
   ])
-  const world = deskWorld(groups, 3)
+  const world = stubServerWorld(groups, 3)
   world.advance(500_000)
   expect(keyValue.completed).toBeGreaterThan(400)
   expect(administrator.granted).toBeGreaterThan(10)

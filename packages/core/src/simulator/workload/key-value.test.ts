@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest'
 import { keyValueModel } from '../../checkers/linearizability/key-value-model.ts'
 import { checkLinearizability } from '../../checkers/linearizability/linearizability.ts'
 import { decodeCommand } from '../../machines/key-value-command.ts'
-import type { Desk } from '../testing/desk.protocol.ts'
-import { deskForms } from '../testing/desk.protocol.ts'
-import { allDesks, deskOf, deskWorld } from '../testing/desk-world.ts'
+import type { StubServer } from '../testing/stub-server.protocol.ts'
+import { stubForms } from '../testing/stub-server.protocol.ts'
+import { serverOf, setModeOfAll, stubServerWorld } from '../testing/stub-server-world.ts'
 import type { World, WorldOptions } from '../world.ts'
 import { KeyValueWorkload } from './key-value.ts'
 import { defaultKeyValueSettings, type KeyValueSettings } from './key-value-settings.ts'
@@ -14,14 +14,16 @@ function start(
   options: Partial<WorldOptions> = {},
 ): { world: World; workload: KeyValueWorkload } {
   const all = { ...defaultKeyValueSettings, clients: 1, ...settings }
-  const workload = new KeyValueWorkload(all, deskForms)
-  return { world: deskWorld(workload, all.clients, options), workload }
+  const workload = new KeyValueWorkload(all, stubForms)
+  return { world: stubServerWorld(workload, all.clients, options), workload }
 }
 
 /** Returns every request that reached a node, with that node, in time order. */
-function asked(world: World): (Desk['asked'][number] & { node: number })[] {
+function asked(world: World): (StubServer['asked'][number] & { node: number })[] {
   return world.hosts
-    .flatMap(({ self }) => deskOf(world, self).asked.map((request) => ({ ...request, node: self })))
+    .flatMap(({ self }) =>
+      serverOf(world, self).asked.map((request) => ({ ...request, node: self })),
+    )
     .sort((one, other) => one.atMicros - other.atMicros)
 }
 
@@ -111,7 +113,7 @@ describe('clients in a closed loop', () => {
 describe('clients that get no reply', () => {
   test('count the latency until they give up, and report the number of abandoned operations', () => {
     const { world, workload } = start({ clients: 1, attempts: 4, timeoutMicros: 50_000 })
-    allDesks(world, 'drop')
+    setModeOfAll(world, 'drop')
     const latencies: number[] = []
     workload.onLatency = (micros) => latencies.push(micros)
     world.advance(1_000_000)
@@ -121,7 +123,7 @@ describe('clients that get no reply', () => {
 
   test('report how long they have waited so far', () => {
     const { world, workload } = start({ clients: 3 })
-    allDesks(world, 'drop')
+    setModeOfAll(world, 'drop')
     world.advance(1_000_000)
     const waits = [...workload.waits(world)]
     expect(waits).toHaveLength(3)
@@ -131,7 +133,7 @@ describe('clients that get no reply', () => {
 
   test('in an open loop also count the operations queued behind the outstanding one', () => {
     const { world, workload } = start({ clients: 5, operationsPerSecond: 100 })
-    allDesks(world, 'drop')
+    setModeOfAll(world, 'drop')
     world.advance(1_500_000)
     const waits = [...workload.waits(world)]
     expect(Math.abs(waits.length - 150)).toBeLessThan(4 * Math.sqrt(150))
@@ -165,11 +167,11 @@ describe('clients in an open loop', () => {
   test('continue with the next due operation after abandoning one', () => {
     const settings = { operationsPerSecond: 20, attempts: 1, timeoutMicros: 10_000 }
     const { world, workload } = start({ ...writesOnly, ...settings })
-    allDesks(world, 'drop')
+    setModeOfAll(world, 'drop')
     const latencies: number[] = []
     workload.onLatency = (micros) => latencies.push(micros)
     world.advance(5_000_000)
-    allDesks(world, 'serve')
+    setModeOfAll(world, 'serve')
     world.advance(10_000_000)
     expect(asked(world).length).toBeGreaterThan(150)
     expect(latencies.length).toBeGreaterThan(60)
@@ -180,7 +182,7 @@ describe('clients in an open loop', () => {
 describe('a client whose request is rejected', () => {
   test('follows the leader hint at once, and stays there', () => {
     const { world, workload } = start({ clients: 5 })
-    for (const id of [1, 2]) deskOf(world, id).mode = 'refer'
+    for (const id of [1, 2]) serverOf(world, id).mode = 'refer'
     world.advance(500_000)
     const elsewhere = asked(world).filter(({ node }) => node !== 0)
     expect(elsewhere.length).toBeGreaterThan(0)
@@ -197,7 +199,7 @@ describe('a client whose request is rejected', () => {
 
   test('retries elsewhere with backoff, and finally gives up an operation that had no effect', () => {
     const { world, workload } = start({ ...writesOnly, attempts: 5 })
-    allDesks(world, 'refuse')
+    setModeOfAll(world, 'refuse')
     world.advance(6_000_000)
     const first = asked(world).filter(({ sequence }) => sequence === 1)
     expect(first).toHaveLength(5)
@@ -212,7 +214,7 @@ describe('a client whose request is rejected', () => {
 
   test('starts no new operation before the current one ends', () => {
     const { world } = start({ attempts: 5 })
-    allDesks(world, 'refuse')
+    setModeOfAll(world, 'refuse')
     world.advance(3_000_000)
     const names = asked(world).map(({ client, sequence }) => `${client} ${sequence}`)
     const changes = names.filter((name, i) => name !== names[i - 1])
@@ -225,9 +227,9 @@ describe('a client that gets no reply', () => {
 
   test('retries at another node with the same request id, and gets one reply', () => {
     const { world, workload } = start({ ...writesOnly, timeoutMicros })
-    allDesks(world, 'swallow')
+    setModeOfAll(world, 'swallow')
     world.advance(20_000)
-    allDesks(world, 'serve')
+    setModeOfAll(world, 'serve')
     world.advance(60_000)
     const [one, other] = asked(world)
     expect(other).toMatchObject({ client: one?.client, sequence: one?.sequence })
@@ -240,9 +242,9 @@ describe('a client that gets no reply', () => {
 
   test('eventually abandons a write, and leaves it pending in the history', () => {
     const { world, workload } = start({ ...writesOnly, timeoutMicros, attempts: 3 })
-    allDesks(world, 'swallow')
+    setModeOfAll(world, 'swallow')
     world.advance(150_000)
-    allDesks(world, 'serve')
+    setModeOfAll(world, 'serve')
     world.advance(600_000)
     const open = workload.history.history().filter((operation) => operation.return === undefined)
     expect(open.length).toBeGreaterThanOrEqual(2)
@@ -254,7 +256,7 @@ describe('a client that gets no reply', () => {
 
   test('drops an abandoned read from the history, because it has no effect', () => {
     const { world, workload } = start({ ...readsOnly, timeoutMicros, attempts: 3 })
-    allDesks(world, 'drop')
+    setModeOfAll(world, 'drop')
     world.advance(500_000)
     expect(new Set(asked(world).map(({ sequence }) => sequence)).size).toBeGreaterThan(3)
     expect(workload.history.history().length).toBeLessThanOrEqual(1)
@@ -262,9 +264,9 @@ describe('a client that gets no reply', () => {
 
   test('keeps a rejected write pending if an earlier attempt got no reply', () => {
     const { world, workload } = start({ ...writesOnly, timeoutMicros, attempts: 3 })
-    allDesks(world, 'swallow')
+    setModeOfAll(world, 'swallow')
     world.advance(25_000)
-    allDesks(world, 'refuse')
+    setModeOfAll(world, 'refuse')
     world.advance(300_000)
     expect(workload.completed).toBe(0)
     const [first, ...others] = workload.history.history()
@@ -279,8 +281,8 @@ describe('a client that gets no reply', () => {
       { ...writesOnly, timeoutMicros, attempts: 3 },
       { byzantine: new Map([[0, { kind: 'delayed', delayMicros: 30_000 }]]), seed: 3 },
     )
-    deskOf(world, 1).mode = 'refer'
-    deskOf(world, 2).mode = 'drop'
+    serverOf(world, 1).mode = 'refer'
+    serverOf(world, 2).mode = 'drop'
     world.advance(1_000_000)
     expect(workload.completed).toBeGreaterThan(5)
     expect([...workload.answers].map(({ node }) => node)).toEqual(
@@ -300,7 +302,7 @@ describe('a client that gets no reply', () => {
     )
     world.advance(3_000_000)
     expect(workload.completed).toBe(0)
-    expect(deskOf(world, 0).ran.length).toBeGreaterThan(10)
+    expect(serverOf(world, 0).ran.length).toBeGreaterThan(10)
     expect(judged(workload)).toBe('linearizable')
   })
 })
@@ -309,13 +311,13 @@ describe('a client whose session is lost', () => {
   test('starts a new one with an unused id, and counts from one', () => {
     const { world, workload } = start({ clients: 2, ...writesOnly })
     world.advance(20_000)
-    allDesks(world, 'expire')
+    setModeOfAll(world, 'expire')
     world.advance(23_000)
-    allDesks(world, 'serve')
+    setModeOfAll(world, 'serve')
     world.advance(60_000)
-    allDesks(world, 'expire')
+    setModeOfAll(world, 'expire')
     world.advance(63_000)
-    allDesks(world, 'serve')
+    setModeOfAll(world, 'serve')
     world.advance(90_000)
     const sessions = new Map<number, number[]>()
     for (const { client, sequence } of asked(world)) {
@@ -339,12 +341,12 @@ describe('a client whose session is lost', () => {
 test('a store that loses a write is detected by its clients alone', () => {
   const { world, workload } = start({ clients: 3, keys: 2 })
   world.advance(50_000)
-  for (const host of world.hosts) host.application.restore(deskWorldStart)
+  for (const host of world.hosts) host.application.restore(emptySnapshot)
   world.advance(100_000)
   expect(judged(workload)).toBe('violated')
 })
 
-const deskWorldStart = (() => {
+const emptySnapshot = (() => {
   const { world } = start()
   return world.hostOf(0).application.snapshot()
 })()

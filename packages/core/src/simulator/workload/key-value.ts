@@ -335,7 +335,7 @@ export class KeyValueWorkload implements Workload {
 
   /**
    * Gives up on an operation. A read changes nothing, and a write that was rejected every time did not take
-   * effect. Any other write stays open in the history.
+   * effect. Any other write stays pending in the history.
    */
   private abandon(world: World, state: ClientState, pending: Pending): void {
     const reading = pending.open.command.kind === 'get'

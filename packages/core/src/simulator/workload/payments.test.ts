@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { deskForms } from '../testing/desk.protocol.ts'
-import { allDesks, deskOf, deskWorld } from '../testing/desk-world.ts'
+import { stubForms } from '../testing/stub-server.protocol.ts'
+import { serverOf, setModeOfAll, stubServerWorld } from '../testing/stub-server-world.ts'
 import { type PaymentSettings, PaymentWorkload } from './payments.ts'
 
 const settings: PaymentSettings = {
@@ -13,8 +13,8 @@ const settings: PaymentSettings = {
 
 function start(changes: Partial<PaymentSettings> = {}, nodes = 3) {
   const all = { ...settings, ...changes }
-  const workload = new PaymentWorkload(all, deskForms.pay)
-  return { workload, world: deskWorld(workload, all.clients, { nodes }) }
+  const workload = new PaymentWorkload(all, stubForms.pay)
+  return { workload, world: stubServerWorld(workload, all.clients, { nodes }) }
 }
 
 describe('payment clients', () => {
@@ -31,7 +31,7 @@ describe('payment clients', () => {
     expect(payments.every(({ from, to }) => from !== to && to >= 0 && to < 3)).toBe(true)
     const amounts = payments.map(({ amount }) => amount)
     expect([Math.min(...amounts), Math.max(...amounts)]).toEqual([1, 50])
-    const asked = deskOf(world, 0).asked.map(({ command }) => command)
+    const asked = serverOf(world, 0).asked.map(({ command }) => command)
     for (const command of asked) expect(command).toMatchObject({ kind: 'pay', fee: 7 })
     for (let client = 0; client < 4; client++) {
       const sequences = payments
@@ -43,10 +43,10 @@ describe('payment clients', () => {
 
   test('retry at the same node with the same request id until they get a reply', () => {
     const { workload, world } = start({ clients: 1 })
-    allDesks(world, 'drop')
+    setModeOfAll(world, 'drop')
     world.advance(200_000)
     expect(workload.finalPayments).toEqual([])
-    const asked = world.hosts.map(({ self }) => deskOf(world, self).asked)
+    const asked = world.hosts.map(({ self }) => serverOf(world, self).asked)
     const [requests, ...others] = asked.filter((requests) => requests.length > 0)
     expect(others).toEqual([])
     expect(requests?.length).toBeGreaterThan(5)
@@ -58,9 +58,9 @@ describe('payment clients', () => {
 
   test('continue with the next payment after a rejection', () => {
     const { workload, world } = start({ clients: 1 })
-    allDesks(world, 'refuse')
+    setModeOfAll(world, 'refuse')
     world.advance(100_000)
-    allDesks(world, 'serve')
+    setModeOfAll(world, 'serve')
     world.advance(200_000)
     expect(workload.finalPayments[0]?.request.sequence).toBeGreaterThan(3)
   })

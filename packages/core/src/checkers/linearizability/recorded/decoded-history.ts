@@ -1,5 +1,5 @@
 import { type Datum, datumText, pairOf } from './datum.ts'
-import { errorOutcome } from './error-outcome.ts'
+import { errorOutcome } from './error-codes.ts'
 import { fieldNames } from './field-names.ts'
 import { type Action, actionNamed } from './function-names.ts'
 import { PorcupineDecoder } from './porcupine.ts'

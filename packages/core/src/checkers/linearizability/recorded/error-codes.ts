@@ -1,5 +1,7 @@
 import type { Datum } from './datum.ts'
 import { plainName } from './field-names.ts'
+import type { Action } from './function-names.ts'
+import type { RecordedOperation } from './recorded-history.ts'
 
 /** The meaning of an error code. `indefinite`: it may or may not have taken effect. */
 export type ErrorMeaning = 'none' | 'indefinite' | 'noKey' | 'wrongVersion'
@@ -21,4 +23,18 @@ export function errorMeaning(error: Datum | undefined): ErrorMeaning | undefined
   if (typeof text !== 'string') return undefined
   const code = plainName(text).replace(/^err(?:or)?/, '')
   return codes.find(([, pattern]) => pattern.test(code))?.[0]
+}
+
+/** The fields of an operation that its response determines. */
+export type Answer = Partial<RecordedOperation>
+
+/** Returns the outcome of an operation that returned this error code. */
+export function errorOutcome(action: Action, error: Exclude<ErrorMeaning, 'none'>): Answer {
+  if (error === 'indefinite') {
+    return { outcome: 'info', return: undefined, result: null, resultIn: undefined }
+  }
+  if (error === 'noKey' && action === 'read') {
+    return { outcome: 'ok', result: null, resultIn: 'answer' }
+  }
+  return { outcome: 'fail', hasError: true, result: null, resultIn: undefined, rejection: error }
 }

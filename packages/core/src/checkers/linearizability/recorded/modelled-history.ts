@@ -71,7 +71,7 @@ export function objectHistory(
   const zero = zeroValue(recorded, history)
   const options = zero === undefined ? given : { initial: zero, ...given }
   const operations = keyedOperations(history, (operation) => actionOf(kind, operation))
-  const { failedSwapCompared = saysWhyItFailed(kind, history), nilReadUnknown = false } = options
+  const { failedSwapCompared = reportsErrors(kind, history), nilReadUnknown = false } = options
   const informative = operations.flatMap((operation) =>
     known(kind, operation, { failedSwapCompared, isVersioned, ignored }),
   )
@@ -105,7 +105,7 @@ function foundNil({ action, recorded, result }: Known): boolean {
  * Whether a file says why operations failed. It does not if a read or a write failed without an error, and
  * then nothing follows from a CAS that failed without one.
  */
-function saysWhyItFailed(kind: ObjectKind, { operations }: RecordedHistory): boolean {
+function reportsErrors(kind: ObjectKind, { operations }: RecordedHistory): boolean {
   return !operations.some(
     (operation) =>
       operation.outcome === 'fail' && !operation.hasError && actionOf(kind, operation) !== 'cas',

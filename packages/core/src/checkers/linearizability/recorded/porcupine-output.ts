@@ -1,7 +1,6 @@
 import { HistoryError } from '../../history.ts'
 import { type Datum, datumText } from './datum.ts'
-import { errorMeaning } from './error-codes.ts'
-import { type Answer, errorOutcome } from './error-outcome.ts'
+import { type Answer, errorMeaning, errorOutcome } from './error-codes.ts'
 import { fieldNames, isMetadata } from './field-names.ts'
 import type { Action } from './function-names.ts'
 import type { Field } from './recorded-event.ts'

@@ -107,7 +107,7 @@ describe('the versioned puts of MIT’s course 6.5840', () => {
     ['a current put is rejected', 'violated', put('a', 0), put('b', 1, 'ErrVersion')],
     ['a rejected put is read', 'violated', put('a', 0), put('b', 0, 'ErrVersion'), get('b', 2)],
     ['a put finds no key', 'linearizable', put('a', 1, 'ErrNoKey'), noKey],
-    ['a put overlooks the key', 'violated', put('a', 0), put('b', 2, 'ErrNoKey')],
+    ['a put misses an existing key', 'violated', put('a', 0), put('b', 2, 'ErrNoKey')],
     ['a put with ErrMaybe took effect', 'linearizable', put('a', 0, 'ErrMaybe'), get('a', 1)],
     ['a put with ErrMaybe did not', 'linearizable', put('a', 0, 'ErrMaybe'), noKey],
     ['ErrMaybe on a stale version', 'violated', put('a', 0), put('b', 0, 'ErrMaybe'), get('b', 2)],

@@ -151,8 +151,8 @@ export function zeroValue(
 ): Datum | undefined {
   if (!recorded.operations.some(({ isPorcupine }) => isPorcupine)) return undefined
   const found = operations.filter(({ f, outcome }) => actionNamed(f) === 'read' && outcome === 'ok')
-  const saysWhether = ({ result }: RecordedOperation) => has(result, fieldNames.found)
-  if (recorded.operations.some(saysWhether) || found.some(({ result }) => result === null)) {
+  const reportsPresence = ({ result }: RecordedOperation) => has(result, fieldNames.found)
+  if (recorded.operations.some(reportsPresence) || found.some(({ result }) => result === null)) {
     return undefined
   }
   const zeros: Readonly<Record<string, Datum>> = { string: '', number: 0, boolean: false }

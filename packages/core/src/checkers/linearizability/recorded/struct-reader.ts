@@ -70,10 +70,10 @@ export class StructReader {
   }
 
   /** Marks the fields with these names as read if their values carry no information. */
-  skip(names: readonly string[], tellsNothing: (value: Datum) => boolean = isZero): void {
+  skip(names: readonly string[], isUninformative: (value: Datum) => boolean = isZero): void {
     for (const name of names) {
       const field = this.unread.get(name)
-      if (field !== undefined && tellsNothing(field[1])) this.unread.delete(name)
+      if (field !== undefined && isUninformative(field[1])) this.unread.delete(name)
     }
   }
 

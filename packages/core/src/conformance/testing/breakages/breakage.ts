@@ -9,7 +9,7 @@ export interface Breakage {
   /** A description of the fault. */
   readonly name: string
   /** The names of the tests that must detect it. */
-  readonly seenBy: readonly string[]
+  readonly detectedBy: readonly string[]
   readonly host: HostUnderTest
 }
 

@@ -4,17 +4,17 @@ import { alteredHost, type Breakage } from './breakage.ts'
 export const breakagesOfDuty1: readonly Breakage[] = [
   {
     name: 'lists a node among its own peers',
-    seenBy: ['tells each node who it is, and who else is there'],
+    detectedBy: ['tells each node who it is, and who else is there'],
     host: alteredHost((host) => ({ peers: host.nodes })),
   },
   {
     name: 'lists the nodes in any order',
-    seenBy: ['tells each node who it is, and who else is there'],
+    detectedBy: ['tells each node who it is, and who else is there'],
     host: alteredHost((host) => ({ nodes: [...host.nodes].reverse() })),
   },
   {
     name: 'lets time pass in a step',
-    seenBy: ['shows one time in one step, and never goes back'],
+    detectedBy: ['has a monotonic clock that does not advance within a step'],
     host: alteredHost((host) => {
       let reads = 0
       return {
@@ -27,14 +27,14 @@ export const breakagesOfDuty1: readonly Breakage[] = [
   },
   {
     name: 'fires timers early',
-    seenBy: ['lets a timer go off once, and not before it is due by the clock of its node'],
+    detectedBy: ['fires a timer once, and not before it is due on the clock of its node'],
     host: alteredHost((host) => ({
       setTimer: (timer, delay) => host.setTimer(timer, Math.floor(delay * 0.99)),
     })),
   },
   {
     name: 'leaves a timer where it was first set',
-    seenBy: ['moves a timer that is set again'],
+    detectedBy: ['moves a timer that is set again'],
     host: alteredHost((host) => {
       const armed = new Set<string>()
       return {
@@ -47,15 +47,15 @@ export const breakagesOfDuty1: readonly Breakage[] = [
   },
   {
     name: 'cannot cancel timers',
-    seenBy: [
-      'lets no timer go off that was cancelled',
-      'lets a node that was paused cancel a timer that was due meanwhile',
+    detectedBy: [
+      'never fires a cancelled timer',
+      'lets a resumed node cancel a timer that expired during the pause',
     ],
     host: alteredHost(() => ({ cancelTimer: () => {} })),
   },
   {
-    name: 'takes timers that nobody declared',
-    seenBy: ['refuses timers that nobody declared'],
+    name: 'accepts undeclared timers',
+    detectedBy: ['refuses timers that nobody declared'],
     host: alteredHost((host) => ({
       setTimer: (timer, delay) => {
         if (timer !== 'third') host.setTimer(timer, delay)
@@ -64,7 +64,7 @@ export const breakagesOfDuty1: readonly Breakage[] = [
   },
   {
     name: 'gives every node the same random numbers',
-    seenBy: ['draws numbers from 0 to 1, different ones for each node'],
+    detectedBy: ['draws numbers from 0 to 1, different ones for each node'],
     host: alteredHost(() => {
       let draws = 0
       return {
@@ -77,22 +77,22 @@ export const breakagesOfDuty1: readonly Breakage[] = [
   },
   {
     name: 'draws from a generator without a seed',
-    seenBy: ['repeats a run by its seed'],
+    detectedBy: ['repeats a run by its seed'],
     host: alteredHost(() => ({ random: () => Math.random() })),
   },
   {
     name: 'accepts any signature',
-    seenBy: ['hashes with SHA-256, and lets nobody sign for another'],
+    detectedBy: ['hashes with SHA-256, and prevents forged signatures'],
     host: alteredHost(() => ({ verify: () => true })),
   },
   {
-    name: 'takes any work for done',
-    seenBy: ['mines while it is asked to, and can tell work from none'],
+    name: 'accepts any proof of work',
+    detectedBy: ['mines only on request, and verifies proof of work'],
     host: alteredHost(() => ({ verifyWork: () => true })),
   },
   {
-    name: 'mines on when it was asked to stop',
-    seenBy: ['mines while it is asked to, and can tell work from none'],
+    name: 'keeps mining after stopMining',
+    detectedBy: ['mines only on request, and verifies proof of work'],
     host: alteredHost(() => ({ stopMining: () => {} })),
   },
 ]

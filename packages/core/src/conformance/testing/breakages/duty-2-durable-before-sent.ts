@@ -4,9 +4,9 @@ import { type AnyHost, altered, alteredHost, type Breakage, simulatorWith } from
 /** Hosts that break duty 2: messages that leave before the records that they depend on are durable. */
 export const breakagesOfDuty2: readonly Breakage[] = [
   {
-    name: 'sends before what was recorded is durable',
-    seenBy: [
-      'holds messages and replies until what was recorded before them is durable',
+    name: 'sends before earlier records are durable',
+    detectedBy: [
+      'holds messages and replies until earlier records are durable',
       'holds what a later step sends while an fsync is in flight',
       'never lets a crash undo what was already sent',
     ],
@@ -15,9 +15,9 @@ export const breakagesOfDuty2: readonly Breakage[] = [
     })),
   },
   {
-    name: 'answers before what was recorded is durable',
-    seenBy: [
-      'holds messages and replies until what was recorded before them is durable',
+    name: 'replies before earlier records are durable',
+    detectedBy: [
+      'holds messages and replies until earlier records are durable',
       'never lets a crash undo what was already sent',
     ],
     host: alteredHost((host) => ({
@@ -25,8 +25,8 @@ export const breakagesOfDuty2: readonly Breakage[] = [
     })),
   },
   {
-    name: 'holds back only what the same step recorded',
-    seenBy: ['holds what a later step sends while an fsync is in flight'],
+    name: 'waits only for the records of the same step',
+    detectedBy: ['holds what a later step sends while an fsync is in flight'],
     host: simulatorWith((nodeClass) => {
       const recording = new Set<NodeId>()
       return class extends nodeClass {
@@ -51,17 +51,17 @@ export const breakagesOfDuty2: readonly Breakage[] = [
   },
   {
     name: 'holds eager messages back',
-    seenBy: ['lets eager messages and replies go at once'],
+    detectedBy: ['sends eager messages and replies at once'],
     host: alteredHost((host) => ({ sendEagerly: (to, message) => host.send(to, message) })),
   },
   {
     name: 'counts records from 0',
-    seenBy: ['counts records from 1, and reports durability in order and never too early'],
+    detectedBy: ['counts records from 1, and reports durability in order and never too early'],
     host: alteredHost((host) => ({ persist: (record) => host.persist(record) - 1 })),
   },
   {
     name: 'never reports durability',
-    seenBy: ['counts records from 1, and reports durability in order and never too early'],
+    detectedBy: ['counts records from 1, and reports durability in order and never too early'],
     host: simulatorWith(
       (nodeClass) =>
         class extends nodeClass {
@@ -71,7 +71,7 @@ export const breakagesOfDuty2: readonly Breakage[] = [
   },
   {
     name: 'reports one record more than is durable',
-    seenBy: ['counts records from 1, and reports durability in order and never too early'],
+    detectedBy: ['counts records from 1, and reports durability in order and never too early'],
     host: simulatorWith(
       (nodeClass) =>
         class extends nodeClass {
@@ -83,7 +83,7 @@ export const breakagesOfDuty2: readonly Breakage[] = [
   },
   {
     name: 'sends in a new incarnation what an earlier one held back',
-    seenBy: ['sends nothing in a new incarnation that an earlier one held back'],
+    detectedBy: ['sends nothing in a new incarnation that an earlier one held back'],
     host: simulatorWith((nodeClass) => {
       const sent: { readonly from: NodeId; readonly to: NodeId; readonly message: unknown }[] = []
       return class extends nodeClass {

@@ -40,21 +40,21 @@ const notesOf = (node: AnyNode): WithNotes => node as unknown as WithNotes
  */
 export const breakagesOfDuty3: readonly Breakage[] = [
   {
-    name: 'forgets the last durable record',
-    seenBy: [
-      'gives a node back all that was durable, in order, crash after crash',
+    name: 'loses the last durable record',
+    detectedBy: [
+      'recovers all durable records in order, after every crash',
       'never lets a crash undo what was already sent',
     ],
     host: simulatorWith(remembering((node) => notesOf(node).notes.pop())),
   },
   {
-    name: 'gives records back in another order',
-    seenBy: ['gives a node back all that was durable, in order, crash after crash'],
+    name: 'recovers records out of order',
+    detectedBy: ['recovers all durable records in order, after every crash'],
     host: simulatorWith(remembering((node) => notesOf(node).notes.reverse())),
   },
   {
-    name: 'gives the latest record back, which was not durable, and not those before it',
-    seenBy: ['gives back of what was not durable at most the first records'],
+    name: 'recovers the last unsynced record without the earlier ones',
+    detectedBy: ['recovers at most a prefix of the unsynced records'],
     host: simulatorWith(
       remembering((node, persisted) => {
         if (notesOf(node).notes.length < persisted.length) node.apply(persisted.at(-1))
@@ -62,8 +62,8 @@ export const breakagesOfDuty3: readonly Breakage[] = [
     ),
   },
   {
-    name: 'gives back what an earlier crash has already lost',
-    seenBy: ['gives back of what was not durable at most the first records'],
+    name: 'recovers records that an earlier crash lost',
+    detectedBy: ['recovers at most a prefix of the unsynced records'],
     host: simulatorWith(
       remembering((node, persisted, life) => {
         if (life < 3) return
@@ -72,8 +72,8 @@ export const breakagesOfDuty3: readonly Breakage[] = [
     ),
   },
   {
-    name: 'keeps memory over a crash',
-    seenBy: ['gives back nothing else: memory and application begin anew'],
+    name: 'keeps memory across a crash',
+    detectedBy: ['recovers nothing else: memory and the state machine start empty'],
     host: simulatorWith((nodeClass) => {
       const kept = new Map<NodeId, Uint8Array[]>()
       return class extends nodeClass {
@@ -87,8 +87,8 @@ export const breakagesOfDuty3: readonly Breakage[] = [
     }),
   },
   {
-    name: 'keeps the application over a crash',
-    seenBy: ['gives back nothing else: memory and application begin anew'],
+    name: 'keeps the application across a crash',
+    detectedBy: ['recovers nothing else: memory and the state machine start empty'],
     host: (() => {
       const applications = new Map<AnyHost, AnyHost['application']>()
       return alteredHost((host) => {
@@ -99,8 +99,8 @@ export const breakagesOfDuty3: readonly Breakage[] = [
     })(),
   },
   {
-    name: 'keeps timers over a crash',
-    seenBy: ['lets timers die with their node'],
+    name: 'keeps timers across a crash',
+    detectedBy: ['lets timers die with their node'],
     host: simulatorWith((nodeClass) => {
       const armed = new Map<NodeId, Map<string, number>>()
       return class extends nodeClass {
@@ -125,7 +125,7 @@ export const breakagesOfDuty3: readonly Breakage[] = [
   },
   {
     name: 'starts a node twice in its second incarnation',
-    seenBy: ['starts a node once in each incarnation, before anything else'],
+    detectedBy: ['starts a node once in each incarnation, before anything else'],
     host: simulatorWith((nodeClass) => {
       const lives = new Map<NodeId, number>()
       return class extends nodeClass {
@@ -140,7 +140,7 @@ export const breakagesOfDuty3: readonly Breakage[] = [
   },
   {
     name: 'reports the positions of the last incarnation to the next',
-    seenBy: ['ends no sync that an earlier incarnation began'],
+    detectedBy: ['never completes an fsync of an earlier incarnation'],
     host: simulatorWith((nodeClass) => {
       const latest = new Map<NodeId, number>()
       return class extends nodeClass {
@@ -162,8 +162,8 @@ export const breakagesOfDuty3: readonly Breakage[] = [
     }),
   },
   {
-    name: 'hands what came for a node that was down to its next incarnation',
-    seenBy: ['lets a node that is down do nothing, and keeps nothing for it'],
+    name: 'delivers messages that arrived during an outage to the next incarnation',
+    detectedBy: ['lets a node that is down do nothing, and keeps nothing for it'],
     host: {
       ...simulatedHost,
       async start(nodeClass, setting, listener) {

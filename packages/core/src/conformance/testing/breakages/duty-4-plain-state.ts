@@ -4,7 +4,7 @@ import { type AnyHost, type Breakage, simulatorWith } from './breakage.ts'
 export const breakagesOfDuty4: readonly Breakage[] = [
   {
     name: 'puts an older state back',
-    seenBy: ['leaves the state of a node to the node'],
+    detectedBy: ['never changes the state of a node'],
     host: simulatorWith(
       (nodeClass) =>
         class extends nodeClass {
@@ -17,8 +17,8 @@ export const breakagesOfDuty4: readonly Breakage[] = [
     ),
   },
   {
-    name: 'hides something of its own in a node',
-    seenBy: ['adds nothing to a node'],
+    name: 'adds a hidden field to a node',
+    detectedBy: ['adds nothing to a node'],
     host: simulatorWith(
       (nodeClass) =>
         class extends nodeClass {

@@ -5,7 +5,7 @@ import { alteredHost, type Breakage } from './breakage.ts'
 export const breakagesOfDuty5: readonly Breakage[] = [
   {
     name: 'reports a record as durable while it is being persisted',
-    seenBy: ['tells nothing of the disk inside a step'],
+    detectedBy: ['tells nothing of the disk inside a step'],
     host: alteredHost((host, running) => ({
       persist: (record) => {
         const position = host.persist(record)
@@ -15,8 +15,8 @@ export const breakagesOfDuty5: readonly Breakage[] = [
     })),
   },
   {
-    name: 'delivers messages on the spot',
-    seenBy: ['delivers nothing inside a step'],
+    name: 'delivers messages synchronously',
+    detectedBy: ['delivers nothing inside a step'],
     host: (() => {
       const running = new Map<NodeId, () => AnyNode>()
       return alteredHost((host, node) => {
@@ -26,16 +26,16 @@ export const breakagesOfDuty5: readonly Breakage[] = [
     })(),
   },
   {
-    name: 'fires a timer without delay at once',
-    seenBy: ['lets no timer go off inside a step'],
+    name: 'fires a zero-delay timer synchronously',
+    detectedBy: ['lets no timer go off inside a step'],
     host: alteredHost((host, running) => ({
       setTimer: (timer, delay) =>
         delay === 0 ? running().timeout(timer) : host.setTimer(timer, delay),
     })),
   },
   {
-    name: 'asks for the template while it is asked to mine',
-    seenBy: ['finds no block inside a step'],
+    name: 'calls template from within mine',
+    detectedBy: ['finds no block inside a step'],
     host: alteredHost((host, running) => ({
       mine: (nBits) => {
         host.mine(nBits)

@@ -5,7 +5,7 @@ import { alteredHost, type Breakage, simulatorWith } from './breakage.ts'
 export const breakagesOfDuty6: readonly Breakage[] = [
   {
     name: 'receives every message into the same frame',
-    seenBy: [
+    detectedBy: [
       'never reuses the bytes of a message',
       'can copy, hash, compare and show a node at any moment',
     ],
@@ -23,7 +23,7 @@ export const breakagesOfDuty6: readonly Breakage[] = [
   },
   {
     name: 'loses the high bits of numbers',
-    seenBy: ['delivers a message of every type as it was sent'],
+    detectedBy: ['delivers a message of every type as it was sent'],
     host: simulatorWith(
       (nodeClass) =>
         class extends nodeClass {
@@ -36,8 +36,8 @@ export const breakagesOfDuty6: readonly Breakage[] = [
     ),
   },
   {
-    name: 'cuts long records short',
-    seenBy: ['gives back records as they were, whatever came after'],
+    name: 'truncates long records',
+    detectedBy: ['recovers records unchanged by later writes'],
     host: alteredHost((host) => ({
       persist: (record) => {
         const { note } = record as { note?: string }
@@ -46,10 +46,10 @@ export const breakagesOfDuty6: readonly Breakage[] = [
     })),
   },
   {
-    name: 'passes every message by reference, whatever it is asked',
-    seenBy: [
-      'shows in a frozen or encoded run who changes a message',
-      'shows in a frozen or encoded run who changes a record',
+    name: 'passes every message by reference, whatever the setting',
+    detectedBy: [
+      'detects a mutated message in a frozen or encoded run',
+      'detects a mutated record in a frozen or encoded run',
     ],
     host: simulatorWith(
       (nodeClass) => nodeClass,
@@ -57,8 +57,8 @@ export const breakagesOfDuty6: readonly Breakage[] = [
     ),
   },
   {
-    name: 'behaves differently where messages are encoded',
-    seenBy: ['gives the same run by reference, frozen and encoded'],
+    name: 'behaves differently if messages are encoded',
+    detectedBy: ['gives the same run by reference, frozen and encoded'],
     host: simulatorWith(
       (nodeClass) => nodeClass,
       (setting) =>

@@ -12,10 +12,10 @@ const noCancel = { cancels: false } as const
 
 async function identity(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
-    for (const node of [0, 1, 2]) await trial.tell(node, { kind: 'look' })
+    for (const node of [0, 1, 2]) await trial.perform(node, { kind: 'look' })
     for (const node of [0, 1, 2]) {
-      await trial.until(`node ${node} looks`, () => trial.sightings(node, 'looked').length > 0)
-      const looked = trial.sightings(node, 'looked')[0]?.seen
+      await trial.until(`node ${node} looks`, () => trial.observations(node, 'looked').length > 0)
+      const looked = trial.observations(node, 'looked')[0]?.seen
       mustEqual('self', looked?.self, node)
       mustEqual('nodes', looked?.nodes, [0, 1, 2])
       const peers = [...(looked?.peers ?? [])].sort((left, right) => left - right)
@@ -28,10 +28,10 @@ async function identity(host: HostUnderTest): Promise<void> {
 async function oneTimeAStep(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     for (let round = 1; round <= 10; round += 1) {
-      await trial.tell(0, { kind: 'look' })
-      await trial.until('node 0 looks', () => trial.sightings(0, 'looked').length === round)
+      await trial.perform(0, { kind: 'look' })
+      await trial.until('node 0 looks', () => trial.observations(0, 'looked').length === round)
     }
-    for (const { seen } of trial.sightings(0, 'looked')) {
+    for (const { seen } of trial.observations(0, 'looked')) {
       mustEqual('the clock at the end of a step', seen.later, seen.earlier)
     }
     const times = trial.reports(0).map(({ now }) => now)
@@ -44,14 +44,14 @@ async function oneTimeAStep(host: HostUnderTest): Promise<void> {
 async function timersAreDue(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     const delayMicros = 20_000
-    await trial.tell(0, { kind: 'setTimer', timer: 'first', delayMicros, ...noCancel })
-    const fired = () => trial.sightings(0, 'fired')
+    await trial.perform(0, { kind: 'setTimer', timer: 'first', delayMicros, ...noCancel })
+    const fired = () => trial.observations(0, 'fired')
     await trial.until('the timer fires', () => fired().length > 0)
-    const set = trial.sightings(0, 'asked')[0]?.now ?? 0
+    const set = trial.observations(0, 'asked')[0]?.now ?? 0
     const waited = (fired()[0]?.now ?? 0) - set
-    mustHold(waited >= delayMicros, `a timer of ${delayMicros} µs went off after ${waited}`)
+    mustHold(waited >= delayMicros, `a timer of ${delayMicros} µs fired after ${waited}`)
     await trial.pass(5 * delayMicros)
-    mustEqual('how often one timer went off', fired().length, 1)
+    mustEqual('the number of times that one timer fired', fired().length, 1)
   })
 }
 
@@ -60,10 +60,10 @@ async function timersMove(host: HostUnderTest): Promise<void> {
     const delayMicros = 60_000
     // Reset the timer repeatedly before it is due, and then let it fire.
     for (let i = 0; i < 6; i += 1) {
-      await trial.tell(0, { kind: 'setTimer', timer: 'first', delayMicros, ...noCancel })
+      await trial.perform(0, { kind: 'setTimer', timer: 'first', delayMicros, ...noCancel })
       await trial.pass(delayMicros / 4)
     }
-    await trial.until('every command arrives', () => trial.sightings(0, 'asked').length === 6)
+    await trial.until('every command arrives', () => trial.observations(0, 'asked').length === 6)
     await trial.pass(3 * delayMicros)
     // Each requested step set the timer. On a host with real time it may fire between two steps.
     let setAt: number | undefined
@@ -71,13 +71,13 @@ async function timersMove(host: HostUnderTest): Promise<void> {
     for (const { seen, now } of trial.reports(0)) {
       if (seen.kind === 'asked') setAt = now
       if (seen.kind !== 'fired') continue
-      mustHold(setAt !== undefined, 'a timer went off twice')
+      mustHold(setAt !== undefined, 'a timer fired twice')
       const waited = now - setAt
-      mustHold(waited >= delayMicros, `it went off ${waited} µs after it was set last`)
+      mustHold(waited >= delayMicros, `it fired ${waited} µs after it was last set`)
       setAt = undefined
       fired += 1
     }
-    mustHold(fired > 0 && setAt === undefined, 'a timer that was moved never went off')
+    mustHold(fired > 0 && setAt === undefined, 'a timer that was reset never fired')
   })
 }
 
@@ -86,16 +86,16 @@ async function cancelledTimers(host: HostUnderTest): Promise<void> {
     const delayMicros = 20_000
     const set = (timer: ProbeTimer) =>
       ({ kind: 'setTimer', timer, delayMicros, ...noCancel }) as const
-    await trial.tell(0, set('first'), { kind: 'cancelTimer', timer: 'first' })
-    await trial.tell(0, set('second'))
-    await trial.until('the timers are set', () => trial.sightings(0, 'asked').length === 2)
-    await trial.tell(0, { kind: 'cancelTimer', timer: 'second' })
-    await trial.tell(0, { kind: 'cancelTimer', timer: 'first' })
-    await trial.until('they are cancelled', () => trial.sightings(0, 'asked').length === 4)
-    const before = trial.sightings(0, 'fired')
+    await trial.perform(0, set('first'), { kind: 'cancelTimer', timer: 'first' })
+    await trial.perform(0, set('second'))
+    await trial.until('the timers are set', () => trial.observations(0, 'asked').length === 2)
+    await trial.perform(0, { kind: 'cancelTimer', timer: 'second' })
+    await trial.perform(0, { kind: 'cancelTimer', timer: 'first' })
+    await trial.until('they are cancelled', () => trial.observations(0, 'asked').length === 4)
+    const before = trial.observations(0, 'fired')
     await trial.pass(5 * delayMicros)
-    const fired = trial.sightings(0, 'fired')
-    mustEqual('timers that went off after they were cancelled', fired.length, before.length)
+    const fired = trial.observations(0, 'fired')
+    mustEqual('timers that fired after they were cancelled', fired.length, before.length)
     const cancelledAtOnce = fired.filter(({ seen }) => seen.timer === 'first')
     mustEqual('timers that were cancelled in the step that set them', cancelledAtOnce, [])
   })
@@ -103,8 +103,8 @@ async function cancelledTimers(host: HostUnderTest): Promise<void> {
 
 async function undeclaredTimers(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
-    await trial.tell(0, { kind: 'setUndeclaredTimer' })
-    const tried = (kind: 'prevented' | 'allowed') => trial.sightings(0, kind).length
+    await trial.perform(0, { kind: 'setUndeclaredTimer' })
+    const tried = (kind: 'prevented' | 'allowed') => trial.observations(0, kind).length
     await trial.until('it is tried', () => tried('prevented') + tried('allowed') > 0)
     mustEqual('undeclared timers that were set', tried('allowed'), 0)
   })
@@ -115,29 +115,29 @@ async function cancelledAfterAPause(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     const set = (timer: ProbeTimer, delayMicros: number) =>
       ({ kind: 'setTimer', timer, delayMicros, cancels: true }) as const
-    await trial.tell(0, set('first', 20_000), set('second', 21_000))
-    await trial.until('the timers are set', () => trial.sightings(0, 'asked').length > 0)
+    await trial.perform(0, set('first', 20_000), set('second', 21_000))
+    await trial.until('the timers are set', () => trial.observations(0, 'asked').length > 0)
     await trial.pause(0)
     const before = trial.reports(0).length
-    await trial.tell(0, { kind: 'look' })
+    await trial.perform(0, { kind: 'look' })
     await trial.pass(100_000)
     mustEqual('reports of a paused node', trial.reports(0).length - before, 0)
     await trial.resume(0)
     await trial.pass(100_000)
-    mustEqual('timers that went off', trial.sightings(0, 'fired').length, 1)
-    mustEqual('what waited for the node', trial.sightings(0, 'looked').length, 1)
+    mustEqual('timers that fired', trial.observations(0, 'fired').length, 1)
+    mustEqual('what waited for the node', trial.observations(0, 'looked').length, 1)
   })
 }
 
 async function chance(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     const nodes: NodeId[] = [0, 1, 2]
-    for (const node of nodes) await trial.tell(node, { kind: 'look' }, { kind: 'look' })
+    for (const node of nodes) await trial.perform(node, { kind: 'look' }, { kind: 'look' })
     for (const node of nodes) {
-      await trial.until('two looks', () => trial.sightings(node, 'looked').length === 2)
+      await trial.until('two looks', () => trial.observations(node, 'looked').length === 2)
     }
     const drawn = nodes.flatMap((node) =>
-      trial.sightings(node, 'looked').flatMap(({ seen }) => [...seen.drawn]),
+      trial.observations(node, 'looked').flatMap(({ seen }) => [...seen.drawn]),
     )
     for (const number of drawn) {
       mustHold(number >= 0 && number < 2 ** 32, `random() returned ${number / 2 ** 32}`)
@@ -149,32 +149,32 @@ async function chance(host: HostUnderTest): Promise<void> {
 async function oracles(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     const content = Uint8Array.of(1, 2, 3)
-    await trial.tell(1, { kind: 'hash', content }, { kind: 'sign', content })
-    await trial.until('the signature arrives', () => trial.sightings(0, 'verified').length > 0)
-    mustEqual('the digest', trial.sightings(1, 'hashed')[0]?.seen.digest, sha256(content))
-    const verified = trial.sightings(0, 'verified')[0]?.seen
-    mustEqual('whose signature it is', verified?.by, [1])
-    mustEqual('whether it holds for other bytes', verified?.forged, false)
+    await trial.perform(1, { kind: 'hash', content }, { kind: 'sign', content })
+    await trial.until('the signature arrives', () => trial.observations(0, 'verified').length > 0)
+    mustEqual('the digest', trial.observations(1, 'hashed')[0]?.seen.digest, sha256(content))
+    const verified = trial.observations(0, 'verified')[0]?.seen
+    mustEqual('the nodes for which the signature verifies', verified?.by, [1])
+    mustEqual('whether it verifies for other bytes', verified?.forged, false)
   })
 }
 
 async function work(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     await trial.pass(shortMicros)
-    await trial.tell(1, { kind: 'mine', nBits: easiest })
-    await trial.until('two blocks', () => trial.sightings(1, 'mined').length >= 2)
-    await trial.tell(1, { kind: 'stopMining' })
+    await trial.perform(1, { kind: 'mine', nBits: easiest })
+    await trial.until('two blocks', () => trial.observations(1, 'mined').length >= 2)
+    await trial.perform(1, { kind: 'stopMining' })
     await trial.pass(shortMicros)
-    const found = trial.sightings(1, 'mined').length
+    const found = trial.observations(1, 'mined').length
     await trial.pass(10 * shortMicros)
-    mustEqual('blocks found afterwards', trial.sightings(1, 'mined').length - found, 0)
+    mustEqual('blocks found afterwards', trial.observations(1, 'mined').length - found, 0)
     for (const node of [0, 1, 2]) {
-      mustEqual('templates unasked for', trial.sightings(node, 'templateUnasked'), [])
+      mustEqual('unexpected calls of template', trial.observations(node, 'unexpectedTemplate'), [])
     }
-    for (const { seen } of trial.sightings(1, 'mined')) {
+    for (const { seen } of trial.observations(1, 'mined')) {
       mustEqual('a block', seen, { kind: 'mined', sameHeader: true, valid: true, invalid: false })
     }
-    mustEqual('blocks of nodes that do not mine', trial.sightings(0, 'mined'), [])
+    mustEqual('blocks of nodes that do not mine', trial.observations(0, 'mined'), [])
   })
 }
 
@@ -185,7 +185,7 @@ async function sameSeed(host: HostUnderTest): Promise<void> {
       for (let round = 0; round < 30; round += 1) {
         const node = round % 3
         const to = (node + 1) % 3
-        await trial.tell(
+        await trial.perform(
           node,
           { kind: 'record', note: `r${round}` },
           { kind: 'send', to, note: `m${round}` },
@@ -214,27 +214,27 @@ export const duty1: readonly DutyTest[] = [
   { duty: 1, name: 'tells each node who it is, and who else is there', needs: [], run: identity },
   {
     duty: 1,
-    name: 'shows one time in one step, and never goes back',
+    name: 'has a monotonic clock that does not advance within a step',
     needs: [],
     run: oneTimeAStep,
   },
   {
     duty: 1,
-    name: 'lets a timer go off once, and not before it is due by the clock of its node',
+    name: 'fires a timer once, and not before it is due on the clock of its node',
     needs: ['clock'],
     run: timersAreDue,
   },
   { duty: 1, name: 'moves a timer that is set again', needs: ['clock'], run: timersMove },
   {
     duty: 1,
-    name: 'lets no timer go off that was cancelled',
+    name: 'never fires a cancelled timer',
     needs: ['clock'],
     run: cancelledTimers,
   },
   { duty: 1, name: 'refuses timers that nobody declared', needs: [], run: undeclaredTimers },
   {
     duty: 1,
-    name: 'lets a node that was paused cancel a timer that was due meanwhile',
+    name: 'lets a resumed node cancel a timer that expired during the pause',
     needs: ['clock', 'pause'],
     run: cancelledAfterAPause,
   },
@@ -246,13 +246,13 @@ export const duty1: readonly DutyTest[] = [
   },
   {
     duty: 1,
-    name: 'hashes with SHA-256, and lets nobody sign for another',
+    name: 'hashes with SHA-256, and prevents forged signatures',
     needs: ['signatures'],
     run: oracles,
   },
   {
     duty: 1,
-    name: 'mines while it is asked to, and can tell work from none',
+    name: 'mines only on request, and verifies proof of work',
     needs: ['work'],
     run: work,
   },

@@ -14,7 +14,7 @@ import {
 
 async function heldUntilDurable(host: HostUnderTest): Promise<void> {
   await Trial.run(host, slowDisk, async (trial) => {
-    const request = await trial.tell(
+    const request = await trial.perform(
       0,
       { kind: 'send', to: 1, note: 'before' },
       { kind: 'record', note: 'x' },
@@ -42,16 +42,16 @@ async function heldUntilDurable(host: HostUnderTest): Promise<void> {
 
 async function heldByALaterStep(host: HostUnderTest): Promise<void> {
   await Trial.run(host, slowDisk, async (trial) => {
-    await trial.tell(0, { kind: 'record', note: 'x' })
+    await trial.perform(0, { kind: 'record', note: 'x' })
     await trial.pass(shortMicros)
     // The sync of x is in flight. A message sent now must wait for it, and a record written now for the next
     // sync.
-    await trial.tell(0, { kind: 'send', to: 1, note: 'after x' })
-    await trial.tell(0, { kind: 'record', note: 'y' }, { kind: 'send', to: 1, note: 'after y' })
+    await trial.perform(0, { kind: 'send', to: 1, note: 'after x' })
+    await trial.perform(0, { kind: 'record', note: 'y' }, { kind: 'send', to: 1, note: 'after y' })
     await trial.pass(shortMicros)
     mustEqual('what left too early', trial.received(1), [])
-    await trial.until('x is durable', () => trial.sightings(0, 'durable').length > 0)
-    const first = trial.sightings(0, 'durable')[0]?.seen.position ?? 0
+    await trial.until('x is durable', () => trial.observations(0, 'durable').length > 0)
+    const first = trial.observations(0, 'durable')[0]?.seen.position ?? 0
     await trial.until('what waited for x arrives', () => trial.received(1).length > 0)
     if (first === 1) mustEqual('what left with x', trial.received(1), ['after x'])
     await trial.until('y is durable', () => trial.received(1).includes('after y'))
@@ -61,7 +61,7 @@ async function heldByALaterStep(host: HostUnderTest): Promise<void> {
 
 async function eagerlyAtOnce(host: HostUnderTest): Promise<void> {
   await Trial.run(host, slowDisk, async (trial) => {
-    const request = await trial.tell(
+    const request = await trial.perform(
       0,
       { kind: 'record', note: 'x' },
       { kind: 'send', to: 1, note: 'held' },
@@ -74,7 +74,7 @@ async function eagerlyAtOnce(host: HostUnderTest): Promise<void> {
     mustEqual('the answers', trial.replies(request), [
       { kind: 'refused', reason: 'eager', leader: 1 },
     ])
-    mustEqual('positions that are durable already', trial.sightings(0, 'durable'), [])
+    mustEqual('positions that are durable already', trial.observations(0, 'durable'), [])
   })
 }
 
@@ -82,12 +82,12 @@ async function positionsInOrder(host: HostUnderTest): Promise<void> {
   await Trial.run(host, { ...defaultSetting, syncMicros: 5_000 }, async (trial) => {
     const records = 30
     for (let i = 1; i <= records; i += 1) {
-      await trial.tell(0, { kind: 'record', note: `r${i}` })
+      await trial.perform(0, { kind: 'record', note: `r${i}` })
       await trial.pass(1_000)
     }
-    const durable = () => trial.sightings(0, 'durable').map(({ seen }) => seen.position)
+    const durable = () => trial.observations(0, 'durable').map(({ seen }) => seen.position)
     await trial.until('every record is durable', () => durable().at(-1) === records)
-    const recorded = trial.sightings(0, 'recorded').map(({ seen }) => seen.position)
+    const recorded = trial.observations(0, 'recorded').map(({ seen }) => seen.position)
     const all = Array.from({ length: records }, (_, i) => i + 1)
     mustEqual('the positions of the records', recorded, all)
     const inOrder = durable().every((position, i, others) => position > (others[i - 1] ?? 0))
@@ -111,11 +111,14 @@ async function acknowledgedSurvives(host: HostUnderTest, seed: number): Promise<
     const check = (): void => {
       const kept = trial.recovered(0)
       for (const note of trial.received(1)) {
-        mustHold(kept.includes(note), `node 1 was told ${note}, which node 0 then forgot`)
+        mustHold(kept.includes(note), `node 1 received ${note}, which node 0 then lost`)
       }
       requests.forEach((request, i) => {
         const done = trial.replies(request).length > 0
-        mustHold(!done || kept.includes(`r${i}`), `a client was told r${i}, which is forgotten`)
+        mustHold(
+          !done || kept.includes(`r${i}`),
+          `r${i} was acknowledged to a client, and then lost`,
+        )
       })
     }
     for (let life = 0; life < 8; life += 1) {
@@ -127,13 +130,16 @@ async function acknowledgedSurvives(host: HostUnderTest, seed: number): Promise<
           { kind: 'send', to: 1, note },
           { kind: 'reply' },
         ] as const
-        requests.push(await trial.tell(0, ...actions))
+        requests.push(await trial.perform(0, ...actions))
         await trial.pass(random.below(6_000))
       }
       await trial.crash(0)
       await trial.pass(random.below(10_000))
       await trial.restart(0)
-      await trial.until('a new life', () => trial.sightings(0, 'started').length === life + 2)
+      await trial.until(
+        'the node restarts',
+        () => trial.observations(0, 'started').length === life + 2,
+      )
       check()
     }
     await trial.pass(shortMicros)
@@ -143,7 +149,7 @@ async function acknowledgedSurvives(host: HostUnderTest, seed: number): Promise<
 
 async function diesWithItsSender(host: HostUnderTest): Promise<void> {
   await Trial.run(host, slowDisk, async (trial) => {
-    const request = await trial.tell(
+    const request = await trial.perform(
       0,
       { kind: 'record', note: 'x' },
       { kind: 'send', to: 1, note: 'after x' },
@@ -153,8 +159,8 @@ async function diesWithItsSender(host: HostUnderTest): Promise<void> {
     await trial.crash(0)
     await trial.restart(0)
     await trial.pass(longMicros)
-    await trial.tell(0, { kind: 'record', note: 'y' }, { kind: 'send', to: 1, note: 'after y' })
-    await trial.until('the next life sends', () => trial.received(1).includes('after y'))
+    await trial.perform(0, { kind: 'record', note: 'y' }, { kind: 'send', to: 1, note: 'after y' })
+    await trial.until('the next incarnation sends', () => trial.received(1).includes('after y'))
     mustEqual('what node 1 received', trial.received(1), ['after y'])
     mustEqual('answers of an earlier incarnation', trial.replies(request), [])
   })
@@ -166,7 +172,7 @@ const seeds = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
 export const duty2: readonly DutyTest[] = [
   {
     duty: 2,
-    name: 'holds messages and replies until what was recorded before them is durable',
+    name: 'holds messages and replies until earlier records are durable',
     needs: ['slow disk'],
     run: heldUntilDurable,
   },
@@ -178,7 +184,7 @@ export const duty2: readonly DutyTest[] = [
   },
   {
     duty: 2,
-    name: 'lets eager messages and replies go at once',
+    name: 'sends eager messages and replies at once',
     needs: ['slow disk'],
     run: eagerlyAtOnce,
   },

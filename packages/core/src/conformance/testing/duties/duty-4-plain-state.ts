@@ -12,7 +12,7 @@ async function busyTrial(
 ): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     for (let round = 0; round < 5; round += 1) {
-      await trial.tell(
+      await trial.perform(
         0,
         { kind: 'record', note: `r${round}` },
         { kind: 'sendBytes', to: 1, content: Uint8Array.of(round) },
@@ -21,7 +21,7 @@ async function busyTrial(
       await trial.until('bytes arrive', () => trial.received(1).length === round + 1)
     }
     await trial.until('all is durable', () =>
-      trial.sightings(0, 'durable').some(({ seen }) => seen.position === 5),
+      trial.observations(0, 'durable').some(({ seen }) => seen.position === 5),
     )
     await test(trial)
   })
@@ -59,7 +59,7 @@ async function nothingIsAdded(host: HostUnderTest): Promise<void> {
   await busyTrial(host, async (trial) => {
     const node = trial.node(0)
     const declared = ['host', 'parameters', ...state.names].sort()
-    mustEqual('what a node is made of', Object.keys(node).sort(), declared)
+    mustEqual('the fields of a node', Object.keys(node).sort(), declared)
     mustHold(!Object.isExtensible(node), 'fields can be added to a node')
   })
 }
@@ -72,11 +72,11 @@ async function canBeCopied(host: HostUnderTest): Promise<void> {
     state.copyInto(node, copy)
     mustHold(state.equal(node, copy), `${state.differing(node, copy).join()} differ in a copy`)
     mustEqual('the hash of a copy', state.hash(0, copy), state.hash(0, node))
-    await trial.tell(0, { kind: 'sendBytes', to: 1, content: Uint8Array.of(9) })
+    await trial.perform(0, { kind: 'sendBytes', to: 1, content: Uint8Array.of(9) })
     await trial.until('more bytes arrive', () => trial.received(1).length === 6)
-    mustEqual('a copy, after the node went on', JSON.stringify(state.view(copy)), before)
+    mustEqual('a copy, after further steps of the node', JSON.stringify(state.view(copy)), before)
     const later = trial.node(1) as unknown as FieldObject
-    mustHold(!state.equal(later, copy), 'the node did not go on')
+    mustHold(!state.equal(later, copy), 'the node took no further step')
   })
 }
 
@@ -84,7 +84,7 @@ async function canBeCopied(host: HostUnderTest): Promise<void> {
 export const duty4: readonly DutyTest[] = [
   {
     duty: 4,
-    name: 'leaves the state of a node to the node',
+    name: 'never changes the state of a node',
     needs: ['state'],
     run: nobodyElseWrites,
   },

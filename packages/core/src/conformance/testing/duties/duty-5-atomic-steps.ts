@@ -8,19 +8,19 @@ const instant: Setting = { ...defaultSetting, linkMicros: 0, syncMicros: 0 }
 async function mustNotReenter(trial: Trial): Promise<void> {
   await trial.pass(shortMicros)
   for (const node of [0, 1, 2]) {
-    mustEqual('steps inside a step', trial.sightings(node, 'reentered'), [])
+    mustEqual('steps inside a step', trial.observations(node, 'reentered'), [])
   }
 }
 
 async function byMessages(host: HostUnderTest): Promise<void> {
   await Trial.run(host, instant, async (trial) => {
-    await trial.tell(
+    await trial.perform(
       0,
       { kind: 'rally', to: 1, times: 6 },
       { kind: 'rally', to: 2, times: 6 },
       { kind: 'send', to: 1, note: 'after the rallies' },
     )
-    await trial.until('both rallies are over', () =>
+    await trial.until('both exchanges are over', () =>
       [1, 2].every((node) => trial.received(node).includes('rally 0')),
     )
     await mustNotReenter(trial)
@@ -29,7 +29,7 @@ async function byMessages(host: HostUnderTest): Promise<void> {
 
 async function byTheDisk(host: HostUnderTest): Promise<void> {
   await Trial.run(host, instant, async (trial) => {
-    await trial.tell(
+    await trial.perform(
       0,
       { kind: 'record', note: 'x' },
       { kind: 'send', to: 1, note: 'after x' },
@@ -45,14 +45,14 @@ async function byTheDisk(host: HostUnderTest): Promise<void> {
 
 async function byTimers(host: HostUnderTest): Promise<void> {
   await Trial.run(host, instant, async (trial) => {
-    await trial.tell(
+    await trial.perform(
       0,
       { kind: 'setTimer', timer: 'first', delayMicros: 0, cancels: false },
       { kind: 'record', note: 'x' },
       { kind: 'setTimer', timer: 'second', delayMicros: 0, cancels: false },
       { kind: 'look' },
     )
-    await trial.until('both timers go off', () => trial.sightings(0, 'fired').length === 2)
+    await trial.until('both timers fire', () => trial.observations(0, 'fired').length === 2)
     await mustNotReenter(trial)
   })
 }
@@ -60,9 +60,9 @@ async function byTimers(host: HostUnderTest): Promise<void> {
 async function byWork(host: HostUnderTest): Promise<void> {
   await Trial.run(host, instant, async (trial) => {
     const nBits = 0x207fffff
-    await trial.tell(0, { kind: 'mine', nBits }, { kind: 'look' }, { kind: 'mine', nBits })
-    await trial.until('blocks', () => trial.sightings(0, 'mined').length >= 3)
-    await trial.tell(0, { kind: 'stopMining' })
+    await trial.perform(0, { kind: 'mine', nBits }, { kind: 'look' }, { kind: 'mine', nBits })
+    await trial.until('blocks', () => trial.observations(0, 'mined').length >= 3)
+    await trial.perform(0, { kind: 'stopMining' })
     await mustNotReenter(trial)
   })
 }

@@ -15,7 +15,7 @@ const modes: readonly Setting['passing'][] = ['reference', 'frozen', 'encoded']
 
 async function asItWasSent(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
-    await trial.tell(0, { kind: 'sendEverything', to: 1 })
+    await trial.perform(0, { kind: 'sendEverything', to: 1 })
     await trial.until('it arrives', () => trial.received(1).length > 0)
     mustEqual('what arrived', trial.received(1), [everythingSeen])
   })
@@ -26,14 +26,14 @@ async function messagesStayIntact(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     const contents = Array.from({ length: 20 }, (_, i) => new Uint8Array(10 + (i % 3)).fill(i))
     for (const content of contents) {
-      await trial.tell(0, { kind: 'sendBytes', to: 1, content })
-      await trial.tell(2, { kind: 'send', to: 1, note: 'in between' })
+      await trial.perform(0, { kind: 'sendBytes', to: 1, content })
+      await trial.perform(2, { kind: 'send', to: 1, note: 'in between' })
       await trial.pass(500)
     }
     await trial.until('all arrive', () => trial.received(1).length === 2 * contents.length)
-    await trial.tell(1, { kind: 'look' })
-    await trial.until('node 1 looks', () => trial.sightings(1, 'looked').length > 0)
-    const kept = trial.sightings(1, 'looked')[0]?.seen.kept ?? []
+    await trial.perform(1, { kind: 'look' })
+    await trial.until('node 1 looks', () => trial.observations(1, 'looked').length > 0)
+    const kept = trial.observations(1, 'looked')[0]?.seen.kept ?? []
     const inOrder = [...kept].sort((left, right) => (left[0] ?? 0) - (right[0] ?? 0))
     mustEqual('what node 1 kept', inOrder, contents)
   })
@@ -43,14 +43,14 @@ async function messagesStayIntact(host: HostUnderTest): Promise<void> {
 async function recordsStayIntact(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     const notes = Array.from({ length: 20 }, (_, i) => `note ${i} ${'x'.repeat(i)}`)
-    for (const note of notes) await trial.tell(0, { kind: 'record', note })
+    for (const note of notes) await trial.perform(0, { kind: 'record', note })
     await trial.until('all are durable', () =>
-      trial.sightings(0, 'durable').some(({ seen }) => seen.position === notes.length),
+      trial.observations(0, 'durable').some(({ seen }) => seen.position === notes.length),
     )
     await trial.crash(0)
     await trial.restart(0)
-    await trial.until('a new life', () => trial.sightings(0, 'started').length === 2)
-    mustEqual('what came back', trial.recovered(0), trial.recorded(0))
+    await trial.until('the node restarts', () => trial.observations(0, 'started').length === 2)
+    mustEqual('the recovered records', trial.recovered(0), trial.recorded(0))
   })
 }
 
@@ -59,7 +59,7 @@ async function sameInEveryMode(host: HostUnderTest): Promise<void> {
   for (const passing of modes) {
     await Trial.run(host, { ...defaultSetting, passing }, async (trial) => {
       for (let round = 0; round < 20; round += 1) {
-        await trial.tell(
+        await trial.perform(
           round % 3,
           { kind: 'record', note: `r${round}` },
           { kind: 'sendEverything', to: (round + 1) % 3 },
@@ -87,7 +87,7 @@ async function changesAreFound(host: HostUnderTest): Promise<void> {
       await Trial.run(host, { ...setting, passing }, async (trial) => {
         const notes = ['a', 'b']
         // A slow disk holds the message back, and it must not change meanwhile either.
-        await trial.tell(
+        await trial.perform(
           0,
           { kind: 'record', note: 'x' },
           { kind: 'broadcastList', notes, change: true },
@@ -96,7 +96,7 @@ async function changesAreFound(host: HostUnderTest): Promise<void> {
         for (const node of [1, 2]) mustEqual('what arrived', trial.received(node), ['a b'])
         if (passing === 'frozen') {
           for (const node of [0, 1, 2]) {
-            const allowed = trial.sightings(node, 'allowed')
+            const allowed = trial.observations(node, 'allowed')
             mustEqual(`what node ${node} could do`, allowed, [])
           }
         }
@@ -109,13 +109,13 @@ async function changesAreFound(host: HostUnderTest): Promise<void> {
 async function changedRecordsAreFound(host: HostUnderTest): Promise<void> {
   for (const passing of ['frozen', 'encoded'] as const) {
     await Trial.run(host, { ...defaultSetting, passing }, async (trial) => {
-      await trial.tell(0, { kind: 'recordList', notes: ['a', 'b'] })
-      await trial.until('it is durable', () => trial.sightings(0, 'durable').length > 0)
+      await trial.perform(0, { kind: 'recordList', notes: ['a', 'b'] })
+      await trial.until('it is durable', () => trial.observations(0, 'durable').length > 0)
       await trial.crash(0)
       await trial.restart(0)
-      await trial.until('a new life', () => trial.sightings(0, 'started').length === 2)
-      mustEqual('what came back', trial.recovered(0), ['a', 'b'])
-      if (passing === 'frozen') mustEqual('what was changed', trial.sightings(0, 'allowed'), [])
+      await trial.until('the node restarts', () => trial.observations(0, 'started').length === 2)
+      mustEqual('the recovered records', trial.recovered(0), ['a', 'b'])
+      if (passing === 'frozen') mustEqual('what was changed', trial.observations(0, 'allowed'), [])
     })
   }
 }
@@ -126,7 +126,7 @@ export const duty6: readonly DutyTest[] = [
   { duty: 6, name: 'never reuses the bytes of a message', needs: [], run: messagesStayIntact },
   {
     duty: 6,
-    name: 'gives back records as they were, whatever came after',
+    name: 'recovers records unchanged by later writes',
     needs: ['crash'],
     run: recordsStayIntact,
   },
@@ -138,13 +138,13 @@ export const duty6: readonly DutyTest[] = [
   },
   {
     duty: 6,
-    name: 'shows in a frozen or encoded run who changes a message',
+    name: 'detects a mutated message in a frozen or encoded run',
     needs: ['passing', 'slow disk'],
     run: changesAreFound,
   },
   {
     duty: 6,
-    name: 'shows in a frozen or encoded run who changes a record',
+    name: 'detects a mutated record in a frozen or encoded run',
     needs: ['passing', 'crash'],
     run: changedRecordsAreFound,
   },

@@ -45,15 +45,15 @@ export const backbone: Reproduction = {
     const blocks = effort === 'full' ? 3_000 : 500
     const total = growthSettings.length + races.length + qualities.length
     let done = 0
-    const tell = (row: Row) => {
+    const withProgress = (row: Row) => {
       done += 1
       progress?.(done, total)
       return row
     }
     return [
-      ...growthSettings.map((delay) => tell(growthRow(delay, blocks))),
-      ...races.map((race) => tell(raceRow(race, blocks))),
-      ...qualities.map((setting) => tell(qualityRow(setting))),
+      ...growthSettings.map((delay) => withProgress(growthRow(delay, blocks))),
+      ...races.map((race) => withProgress(raceRow(race, blocks))),
+      ...qualities.map((setting) => withProgress(qualityRow(setting))),
     ]
   },
 }

@@ -106,13 +106,13 @@ export const doubleSpend: Reproduction = {
     series(rows) {
       const byName = new Map(rows.map((row) => [row.name, row]))
       return [0.1, 0.3].flatMap((hashShare) => {
-        const indexes = simulated.full.filter(([share]) => share === hashShare)
+        const settings = simulated.full.filter(([share]) => share === hashShare)
         const curve = (name: string, of: typeof rosenfeldProbability) => ({
           name: `${name}, q = ${hashShare}`,
-          points: indexes.map(([, z]) => [z, of(hashShare, z)] as const),
+          points: settings.map(([, z]) => [z, of(hashShare, z)] as const),
           style: 'curve' as const,
         })
-        const measured = indexes.flatMap(([, z]) => {
+        const measured = settings.flatMap(([, z]) => {
           const row = byName.get(simulatedName(hashShare, z))
           return row === undefined ? [] : [[z, row.ours] as const]
         })

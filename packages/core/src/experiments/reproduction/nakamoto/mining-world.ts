@@ -63,16 +63,16 @@ export function miningWorld(setting: MiningSetting, seed: number): World {
  * races end.
  */
 export function attackersNetwork(nodes: number): NetworkProfile {
-  const indexes = Array.from({ length: nodes }, (_, node) => node)
+  const ids = Array.from({ length: nodes }, (_, node) => node)
   return {
     name: 'attacker',
     summary: 'a mesh with links of 1 ms, those of node 0 of 1 µs',
-    regions: indexes.map(String),
-    latency: indexes.map((from) =>
-      indexes.map((to) => ({ kind: 'constant', micros: from === 0 || to === 0 ? 1 : 1_000 })),
+    regions: ids.map(String),
+    latency: ids.map((from) =>
+      ids.map((to) => ({ kind: 'constant', micros: from === 0 || to === 0 ? 1 : 1_000 })),
     ),
-    uploadBitsPerSecond: indexes.map(() => Number.POSITIVE_INFINITY),
-    downloadBitsPerSecond: indexes.map(() => Number.POSITIVE_INFINITY),
+    uploadBitsPerSecond: ids.map(() => Number.POSITIVE_INFINITY),
+    downloadBitsPerSecond: ids.map(() => Number.POSITIVE_INFINITY),
     placement: { kind: 'roundRobin' },
     topology: { kind: 'mesh' },
     ordered: true,

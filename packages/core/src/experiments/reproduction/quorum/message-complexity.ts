@@ -21,7 +21,7 @@ const logProtocols: readonly { readonly protocol: string; readonly power: number
  * A measured exponent is near the paper's but not equal to it: 2(n − 1) messages grow from 4 to 64
  * nodes a little faster than n.
  */
-const maxOff = 0.2
+const maxDeviation = 0.2
 
 interface Point {
   readonly n: number
@@ -73,8 +73,8 @@ function exponentRow(name: string, power: number, points: readonly Point[]): Row
     name: `${name}, exponent`,
     theirs: power,
     ours,
-    tolerance: `${maxOff}`,
-    agrees: Math.abs(ours - power) <= maxOff,
+    tolerance: `${maxDeviation}`,
+    agrees: Math.abs(ours - power) <= maxDeviation,
     runs: points.length,
     how: `messages per decision with ${sizes[0]} to ${sizes.at(-1)} nodes, one write at a time (${counts})`,
     points: points.map(({ n, y }) => [n, y] as const),

@@ -33,7 +33,7 @@ const syncMs = 11
 const crashedFromMicros: Micros = 2_000_000
 
 /** The maximum relative difference between a measured time and the published one. */
-const maxOff = 0.25
+const maxDeviation = 0.25
 
 /** The milliseconds until a new leader is elected, for each of a number of leader crashes. */
 function downtimesMs(spreadMs: number, trials: number): number[] {
@@ -99,8 +99,9 @@ export const raftElections: Reproduction = {
         name: rowName(spreadMs, which),
         theirs: theirs ?? Number.NaN,
         ours,
-        tolerance: theirs === undefined ? 'none: the paper gives no value' : `${maxOff * 100}%`,
-        agrees: theirs === undefined || Math.abs(ours / theirs - 1) <= maxOff,
+        tolerance:
+          theirs === undefined ? 'none: the paper gives no value' : `${maxDeviation * 100}%`,
+        agrees: theirs === undefined || Math.abs(ours / theirs - 1) <= maxDeviation,
         runs: trials,
         how,
         ...(finding === undefined ? {} : { finding }),

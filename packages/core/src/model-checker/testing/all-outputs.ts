@@ -2,7 +2,7 @@ import type { NodeId } from '../../model/index.ts'
 import type { HistoryVariable } from '../index.ts'
 
 /** Every output with its node, in order: the finest possible history. */
-export const everythingSaid: HistoryVariable<readonly (readonly [NodeId, string])[]> = {
+export const allOutputs: HistoryVariable<readonly (readonly [NodeId, string])[]> = {
   initial: [],
   observes: ({ outputs, replies }) => outputs.length + replies.length > 0,
   after: (history, { node, outputs, replies }) => [

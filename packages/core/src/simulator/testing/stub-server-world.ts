@@ -2,11 +2,11 @@ import { KeyValueStore } from '../../machines/key-value-store.ts'
 import { noCosts } from '../node/costs.ts'
 import { instantDisk } from '../node/disk.ts'
 import { type Workload, World, type WorldOptions } from '../world.ts'
-import { Desk, desk } from './desk.protocol.ts'
 import { networkWith } from './script-world.ts'
+import { StubServer, stubServer } from './stub-server.protocol.ts'
 
-/** Creates a world of three `Desk` nodes, one millisecond from their clients. Everything else is instant. */
-export function deskWorld(
+/** Creates a world of three `StubServer` nodes, one millisecond from their clients. Everything else is instant. */
+export function stubServerWorld(
   workload: Workload,
   clients: number,
   options: Partial<WorldOptions> = {},
@@ -16,8 +16,8 @@ export function deskWorld(
   const store = new KeyValueStore()
   const world = new World(
     {
-      protocol: desk,
-      node: Desk,
+      protocol: stubServer,
+      node: StubServer,
       nodes,
       clients,
       seed: 1,
@@ -42,11 +42,11 @@ export function deskWorld(
   return world
 }
 
-export function deskOf(world: World, id: number): Desk {
-  return world.hostOf(id).node as unknown as Desk
+export function serverOf(world: World, id: number): StubServer {
+  return world.hostOf(id).node as unknown as StubServer
 }
 
 /** Sets the mode of all nodes. */
-export function allDesks(world: World, mode: Desk['mode']): void {
-  for (const host of world.hosts) (host.node as unknown as Desk).mode = mode
+export function setModeOfAll(world: World, mode: StubServer['mode']): void {
+  for (const host of world.hosts) (host.node as unknown as StubServer).mode = mode
 }

@@ -11,7 +11,7 @@ import {
   union,
 } from '../../model/index.ts'
 
-const DeskCommand = union({
+const StubCommand = union({
   read: { body: bytes, lease: natural },
   write: { body: bytes },
   pay: { to: natural, amount: natural, fee: natural },
@@ -26,18 +26,18 @@ const DeskCommand = union({
  * - `drop`: neither.
  * - `refuse`: rejects it; `refer`: rejects it with a hint to node 0; `expire`: reports an unknown session.
  */
-export class Desk extends machine({
+export class StubServer extends machine({
   state: {
     mode: oneOf('serve', 'swallow', 'drop', 'refuse', 'refer', 'expire'),
     /** All requests, in order of arrival. */
     asked: list(
-      struct({ atMicros: natural, client: natural, sequence: natural, command: DeskCommand }),
+      struct({ atMicros: natural, client: natural, sequence: natural, command: StubCommand }),
     ),
     ran: list(struct({ client: natural, sequence: natural, result: bytes })),
   },
   message: union({ nothing: {} }),
   record: union({ nothing: {} }),
-  command: DeskCommand,
+  command: StubCommand,
   timers: [],
   parameters: {},
 }) {
@@ -94,17 +94,17 @@ export class Desk extends machine({
 }
 
 /** The subset of a protocol declaration that a world uses. */
-export const desk = {
-  name: 'desk',
-  title: 'Desk',
+export const stubServer = {
+  name: 'stubServer',
+  title: 'StubServer',
   shape: 'decision',
-  node: Desk,
+  node: StubServer,
   requests: {},
   roleOf: () => 'clerk',
 } as unknown as Protocol
 
-/** Converts a workload's requests to `Desk` commands. */
-export const deskForms = {
+/** Converts a workload's requests to `StubServer` commands. */
+export const stubForms = {
   read: (body: Uint8Array, lease: boolean) => ({ kind: 'read', body, lease: lease ? 1 : 0 }),
   write: (body: Uint8Array) => ({ kind: 'write', body }),
   pay: (to: number, amount: number, fee: number) => ({ kind: 'pay', to, amount, fee }),
