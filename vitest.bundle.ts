@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 
-/** The command's tests start it hundreds of times: they run the bundle that users install, made here anew. */
+/** The command's tests start it hundreds of times: they run the bundle that users install, which this rebuilds. */
 export default function setup(): void {
   const words = process.argv.slice(2)
   const filters = words.filter((word, i) => !/^(-|run$)/.test(word) && words[i - 1] !== '--project')
