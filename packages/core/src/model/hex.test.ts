@@ -14,7 +14,7 @@ test('encodes and decodes hex as Node.js does', () => {
 
 test('an odd number of digits is rejected', () => {
   expect(() => fromHex('abc')).toThrow(
-    new RangeError('3 hexadecimal digits are no whole number of bytes'),
+    new RangeError('3 hexadecimal digits do not make whole bytes'),
   )
 })
 

@@ -23,7 +23,7 @@ export function toHex(bytes: Uint8Array): string {
  */
 export function fromHex(text: string): Uint8Array {
   if (text.length % 2 !== 0) {
-    throw new RangeError(`${text.length} hexadecimal digits are no whole number of bytes`)
+    throw new RangeError(`${text.length} hexadecimal digits do not make whole bytes`)
   }
   const bytes = new Uint8Array(text.length / 2)
   for (let i = 0; i < bytes.length; i += 1) {
