@@ -71,6 +71,7 @@ export type {
   Protocol,
   RequestForms,
   Resilience,
+  StoredLog,
 } from './protocol.ts'
 export { ProtocolError, protocolErrorText, thrownText } from './protocol-error.ts'
 export type { ProtocolNode } from './protocol-node.ts'

@@ -17,6 +17,8 @@ export interface ProtocolNode<Message, Record, Command, Timer extends string> {
   apply(record: Record): void
   /** The snapshots that the node may still restore or send. Its host deletes the others. */
   snapshotsInUse?(): SnapshotHandle[]
+  /** The host has found a snapshot damaged: see `SnapshotStore.isDamaged`. */
+  snapshotDamaged?(): void
   /** A hint that a peer may be down. It may be wrong or never come, so it may only affect timers. */
   connectionLost?(peer: NodeId): void
   /** The 80-byte block header to mine on; the host varies its nonce. Only called between `mine` and `stopMining`. */

@@ -4,7 +4,7 @@ import type { Looks } from './deprecated-members.ts'
 import type { FastPath, FastPathHost } from './fast-path.ts'
 import type { Goal } from './goal.ts'
 import type { Signature } from './host.ts'
-import type { Micros, NodeId } from './identity.ts'
+import type { Micros, NodeId, RequestId } from './identity.ts'
 import type { AnyNode, AnyNodeClass } from './machine.ts'
 import type { ParameterValues } from './parameters.ts'
 import type { FaultState, Presentation } from './presentation.ts'
@@ -113,6 +113,8 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    * server uses it to forward requests, and reports it in etcd's API.
    */
   statusOf?(node: N): NodeStatus
+  /** The snapshot and log in a node's durable fields. With it, data can be recovered without a quorum. */
+  storedLogOf?(node: N): StoredLog
   /**
    * The node events that faults can wait for. Crashes, restarts, changes of role, and each kind of message
    * and record are triggers without being declared.
@@ -332,4 +334,18 @@ export interface Mutant<N extends AnyNode = AnyNode> {
    * A world in which the model checker finds it (default: the protocol's own worlds).
    */
   readonly world?: CheckWorld
+}
+
+/** What one node has stored. Its last entries may never have been committed. */
+export interface StoredLog {
+  readonly snapshot: SnapshotHandle | undefined
+  /** The index of the last entry that the snapshot covers. */
+  readonly snapshotIndex: number
+  /** The entries after the snapshot, up to the first gap. Undefined stands for an entry that is not a write. */
+  readonly entries: readonly (
+    | { readonly request: RequestId; readonly body: Uint8Array }
+    | undefined
+  )[]
+  /** The term or ballot of the last entry. Of two nodes, the one with the higher term is more up to date. */
+  readonly lastTerm: number
 }

@@ -18,6 +18,13 @@ export interface SnapshotHead {
 export interface SnapshotStore {
   /** True if the work is done when `save` or `assemble` returns. No timer fires then. */
   readonly isInstant: boolean
+  /** How many bytes of the log a node may keep before its snapshot, for peers that lag. No limit if omitted. */
+  readonly maxTrailingBytes?: number
+  /**
+   * Whether a snapshot has turned out to be corrupt. `read` then returns no bytes. The node must replace its
+   * own with a new one, and discard one that it received.
+   */
+  isDamaged?(handle: SnapshotHandle): boolean
   /** Whether to save a snapshot now. The protocol counts entries; the store may weigh bytes too. */
   isDue(hasEnoughEntries: boolean): boolean
   /** Saves the machine as it is at this call. The node may continue to apply commands. */

@@ -20,6 +20,9 @@ export const calls = {
   leaseExpiry: 24,
   alarm: 25,
   accounts: 26,
+  clusterVersion: 27,
+  leaseCheckpoint: 28,
+  publish: 29,
 } as const
 
 /** The first byte of a client's command. The user's name follows, and then the command. */

@@ -1,3 +1,4 @@
+import type { LeaseCheckpoint } from './messages.ts'
 import { refusal } from './refusal.ts'
 
 /** etcd's maximum TTL. */
@@ -6,10 +7,18 @@ const maxSeconds = 9_000_000_000
 export interface Lease {
   readonly ttlSeconds: number
   readonly keys: Set<string>
+  /** Tells this lease from an earlier one with the same id. */
+  readonly serial: number
+  /** The checkpointed deadline, in lease time. Without one (0), a new leader gives the lease its full TTL. */
+  deadlineMs: number
 }
 
 /** The leases and their attached keys. The leader decides when one expires, since a state machine has no clock. */
 export class Leases {
+  /** The lease time of the latest checkpoint. */
+  timeMs = 0
+  /** The highest serial number so far. */
+  lastSerial = 0
   private readonly leases = new Map<bigint, Lease>()
 
   get size(): number {
@@ -35,11 +44,24 @@ export class Leases {
   }
 
   /** @throws Refusal */
-  grant(id: bigint, ttlSeconds: number): void {
+  grant(id: bigint, ttlSeconds: number, serial = 0, deadlineMs = 0): void {
     if (id === 0n) throw refusal('leaseMissing')
     if (ttlSeconds > maxSeconds) throw refusal('leaseTooLong')
     if (this.leases.has(id)) throw refusal('leaseExists')
-    this.leases.set(id, { ttlSeconds, keys: new Set() })
+    this.leases.set(id, { ttlSeconds, keys: new Set(), serial, deadlineMs })
+    this.lastSerial = Math.max(this.lastSerial, serial)
+  }
+
+  checkpoint({ timeMs, deadlines, renewed }: LeaseCheckpoint): void {
+    this.timeMs = timeMs
+    for (const { id, serial, deadlineMs } of deadlines) {
+      const lease = this.leases.get(id)
+      if (lease?.serial === serial) lease.deadlineMs = deadlineMs
+    }
+    for (const id of renewed) {
+      const lease = this.leases.get(id)
+      if (lease) lease.deadlineMs = 0
+    }
   }
 
   /**

@@ -184,6 +184,28 @@ export const leaseRevokeRequest = message({ ID: bigInt64(1) })
 /** The id of the lease clock, and the leases that have expired according to it. */
 export const leaseExpiry = message({ clock: bigInt64(1), leases: list(bigInt64(2)) })
 
+/**
+ * Replicates how much time leases have left. Times are in lease time, which only runs while there is a leader.
+ * `renewed` lists the leases whose checkpointed deadline no longer applies.
+ */
+export const leaseCheckpoint = message({
+  clock: bigInt64(1),
+  timeMs: int64(2),
+  deadlines: list(nested(3, message({ id: bigInt64(1), serial: int64(2), deadlineMs: int64(3) }))),
+  renewed: list(bigInt64(4)),
+})
+export type LeaseCheckpoint = MessageOf<typeof leaseCheckpoint>
+
+export const clusterVersionRequest = message({ version: int64(1) })
+
+/** What a member publishes about itself. Without a name and URLs, it removes the member's attributes. */
+export const memberAttributes = message({
+  ID: bigInt64(1),
+  name: text(2),
+  clientURLs: list(text(3)),
+})
+export type MemberAttributes = MessageOf<typeof memberAttributes>
+
 export const eventTypes = { put: 0, delete: 1 } as const
 export const event = message({
   type: enumeration(1, ['PUT', 'DELETE']),

@@ -70,5 +70,5 @@ test('a snapshot of format 2 can be restored', () => {
     'a2',
     'b3',
   ])
-  expect(store.leases.get(7n)).toEqual({ ttlSeconds: 9, keys: new Set('a') })
+  expect(store.leases.get(7n)).toMatchObject({ ttlSeconds: 9, keys: new Set('a') })
 })

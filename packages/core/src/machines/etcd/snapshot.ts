@@ -6,7 +6,7 @@ import { utf8Bytes } from '../../model/utf8.ts'
 import { decodeSnapshot } from '../key-value-snapshot.ts'
 import { joinPieces, PieceReader } from '../pieces.ts'
 import { HistoryBuilder } from './history-builder.ts'
-import { Leases } from './leases.ts'
+import { type Lease, Leases } from './leases.ts'
 import { MvccHistory } from './mvcc-history.ts'
 import { bigInt64, byteString, int64, list, message, nested } from './protobuf.ts'
 
@@ -16,11 +16,18 @@ import { bigInt64, byteString, int64, list, message, nested } from './protobuf.t
  */
 const version = 3
 
-const lease = message({ id: bigInt64(1), ttlSeconds: int64(2) })
+const lease = message({
+  id: bigInt64(1),
+  ttlSeconds: int64(2),
+  serial: int64(3),
+  deadlineMs: int64(4),
+})
 const beginning = message({
   revision: int64(1),
   compacted: int64(2),
   leases: list(nested(3, lease)),
+  leaseTimeMs: int64(4),
+  lastLeaseSerial: int64(5),
 })
 
 /** The size at which a group is full. */
@@ -42,7 +49,9 @@ export function snapshotPieces(
     beginning.encode({
       revision: history.revision,
       compacted: history.compacted,
-      leases: leases.ids().map((id) => ({ id, ttlSeconds: leases.get(id)?.ttlSeconds ?? 0 })),
+      leases: leases.ids().map((id) => ({ id, ...(leases.get(id) as Lease) })),
+      leaseTimeMs: leases.timeMs,
+      lastLeaseSerial: leases.lastSerial,
     }),
   )
   writer.bytes(settings)
@@ -52,6 +61,24 @@ export function snapshotPieces(
     for (const group of groups) yield encode(bytes, group)
     yield Uint8Array.of(0)
   })()
+}
+
+/**
+ * The same snapshot with a revision that is higher by `amount`, and with its history marked as compacted. After
+ * a restore, no revision is then used twice, and watches that resume fail instead of skipping events.
+ * @throws DecodeError or ProtobufError if these bytes are no snapshot
+ */
+export function* withBumpedRevision(
+  pieces: Iterable<Uint8Array>,
+  amount: number,
+): Generator<Uint8Array, void> {
+  const reader = new PieceReader(pieces)
+  const found = reader.byte()
+  const saved = beginning.decode(reader.bytes())
+  const revision = saved.revision + amount
+  yield Uint8Array.of(found)
+  yield encode(bytes, beginning.encode({ ...saved, revision, compacted: revision }))
+  yield* reader.rest()
 }
 
 function* readingGroups(
@@ -91,8 +118,11 @@ export function* readingSnapshot(pieces: Iterable<Uint8Array>): Generator<void, 
   }
   if (found !== version && found !== 2)
     throw new DecodeError(`a snapshot of format ${found}, and not ${version}`)
-  const { revision, compacted, leases: granted } = beginning.decode(reader.bytes())
-  for (const { id, ttlSeconds } of granted) leases.grant(id, ttlSeconds)
+  const { revision, compacted, ...saved } = beginning.decode(reader.bytes())
+  for (const { id, ttlSeconds, serial, deadlineMs } of saved.leases)
+    leases.grant(id, ttlSeconds, serial, deadlineMs)
+  leases.timeMs = saved.leaseTimeMs
+  leases.lastSerial = saved.lastLeaseSerial
   const settings = reader.bytes()
   const builder = new HistoryBuilder(leases)
   yield* readingGroups(reader, (group) => builder.add(group))

@@ -16,7 +16,7 @@ import { multiPaxosWorlds } from './checks/multi-paxos.worlds.ts'
 import { checkMultiPaxosParameters, type multiPaxosParameters } from './multi-paxos.parameters.ts'
 import { MultiPaxos, type MultiPaxosCommand, type MultiPaxosRecord } from './multi-paxos.ts'
 import { multiPaxosPresentation } from './presentation/multi-paxos.presentation.ts'
-import { Snapshot } from './snapshots.ts'
+import { Snapshot, storedLogOf } from './snapshots.ts'
 
 export const multiPaxos = completeProtocol<MultiPaxos>({
   name: 'multi-paxos',
@@ -58,6 +58,7 @@ export const multiPaxos = completeProtocol<MultiPaxos>({
     term: node.promised,
     appliedIndex: node.executedSlot,
   }),
+  storedLogOf,
   triggers: multiPaxosTriggers,
   checkers: multiPaxosCheckers,
   lemmas: ['promises kept', 'one value a ballot', 'quorum on disk'],

@@ -7,6 +7,7 @@ import {
   type Infer,
   type NodeId,
   natural,
+  type StoredLog,
   shared,
 } from '../../model/index.ts'
 import { micros } from './multi-paxos.parameters.ts'
@@ -22,9 +23,10 @@ export type Snapshot = Infer<typeof Snapshot>
 export function takeSnapshotIfDue(node: MultiPaxos): void {
   const slot = node.executedSlot
   const slots = slot - (node.snapshot?.slot ?? 0)
-  if (slots === 0 || node.pendingSnapshot !== undefined) return
+  if (node.pendingSnapshot !== undefined) return
   const store = snapshotsOf(node)
-  if (!store.isDue(slots >= node.parameters.snapshotSlots)) return
+  const isDue = slots > 0 && store.isDue(slots >= node.parameters.snapshotSlots)
+  if (!isDue && !isDamaged(node, node.snapshot)) return
   const sessions = encode(Sessions, node.sessionsToSave())
   const content = store.save({ sessions, addressBook: new Uint8Array(0) })
   beginWriting(node, Snapshot({ slot, content }), true)
@@ -40,17 +42,48 @@ export function snapshotWritten(node: MultiPaxos): void {
   if (node.pendingSnapshot === undefined) return
   const { snapshot, isOwn } = node.pendingSnapshot
   node.pendingSnapshot = undefined
+  // A corrupt snapshot from a peer is discarded, and the missing slots are requested again.
+  if (isDamaged(node, snapshot)) return
   if (isOwn) discardLog(node, snapshot)
   // Meanwhile the node may have got these slots in another way.
   else if (snapshot.slot > node.executedSlot) installSnapshot(node, snapshot)
 }
 
+function isDamaged(node: MultiPaxos, snapshot: Snapshot | undefined): boolean {
+  return snapshot !== undefined && snapshotsOf(node).isDamaged?.(snapshot.content) === true
+}
+
+/** The slot after which the log is kept for replicas that are slightly behind, limited in slots and bytes. */
+function trailingStart(node: MultiPaxos, slot: number): number {
+  const first = Math.max(node.discardedSlot, slot - node.parameters.trailingSlots)
+  let roomBytes = snapshotsOf(node).maxTrailingBytes
+  if (roomBytes === undefined) return first
+  for (let start = slot; start > first; start -= 1) {
+    const value = node.log[start - node.discardedSlot - 1]?.value
+    if (value?.kind === 'write') roomBytes -= value.body.length
+    if (roomBytes < 0) return start
+  }
+  return first
+}
+
 function discardLog(node: MultiPaxos, snapshot: Snapshot): void {
   const { slot } = snapshot
   // While others are being sent a snapshot, the log that follows it must stay.
-  const needed = Math.min(slot - node.parameters.trailingSlots, node.offered?.slot ?? slot)
+  const needed = Math.min(trailingStart(node, slot), node.offered?.slot ?? slot)
   const discardedSlot = Math.max(node.discardedSlot, needed)
   node.record({ kind: 'snapshot', snapshot, discardedSlot })
+}
+
+export function storedLogOf({ snapshot, log, discardedSlot }: MultiPaxos): StoredLog {
+  const snapshotIndex = snapshot?.slot ?? 0
+  const entries: StoredLog['entries'][number][] = []
+  let lastTerm = log[snapshotIndex - discardedSlot - 1]?.ballot ?? 0
+  for (const pvalue of log.slice(snapshotIndex - discardedSlot)) {
+    if (pvalue === undefined) break
+    entries.push(pvalue.value.kind === 'write' ? pvalue.value : undefined)
+    lastTerm = pvalue.ballot
+  }
+  return { snapshot: snapshot?.content, snapshotIndex, entries, lastTerm }
 }
 
 /** Restores the state machine and the sessions from a snapshot. */
@@ -63,11 +96,12 @@ export function restoreSnapshot(node: MultiPaxos, { slot, content }: Snapshot): 
 }
 
 /**
- * The snapshot that is being sent stays the same until no replica requests it. There is one
- * exception: if this node had to install another, the log that follows the old one is gone.
+ * The snapshot that is being sent stays the same until no replica requests it. There are two
+ * exceptions: it is damaged, or this node had to install another, so the log that follows the old one is gone.
  */
 export function offerSnapshot(node: MultiPaxos, to: NodeId): void {
-  if ((node.offered?.slot ?? 0) < node.discardedSlot) node.offered = node.snapshot
+  if ((node.offered?.slot ?? 0) < node.discardedSlot || isDamaged(node, node.offered))
+    node.offered = node.snapshot
   sendChunks(node, to, 0)
 }
 
@@ -89,13 +123,15 @@ function sendChunks(node: MultiPaxos, to: NodeId, from: number): void {
   const totalBytes = store.size(content)
   const end = Math.min(totalBytes, from + maxSnapshotBytesAsked)
   for (let offset = from; offset < end; offset += snapshotPieceBytes) {
+    const data = store.read(content, offset, offset + snapshotPieceBytes)
+    if (isDamaged(node, node.offered)) return
     // A snapshot holds only committed state, so the message need not wait for this node's disk.
     node.host.sendEagerly(to, {
       kind: 'snapshot',
       slot,
       totalBytes,
       offset,
-      data: store.read(content, offset, offset + snapshotPieceBytes),
+      data,
     })
   }
 }

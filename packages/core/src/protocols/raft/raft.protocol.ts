@@ -76,6 +76,14 @@ export const raft = completeProtocol<Raft>({
     appliedIndex: node.lastApplied,
     matchIndex: node.matchIndex,
   }),
+  storedLogOf: (node) => ({
+    snapshot: node.snapshot?.content,
+    snapshotIndex: node.snapshotIndex,
+    entries: node.log
+      .slice(node.snapshotIndex - node.discardedIndex)
+      .map(({ content }) => (content.kind === 'write' ? content : undefined)),
+    lastTerm: node.termAt(node.lastIndex),
+  }),
   membershipOf: (node) => node.configuration,
   triggers: raftTriggers,
   checkers: raftCheckers,
