@@ -26,10 +26,18 @@ export {
 export { Transport, type TransportEvent, type TransportOptions } from './network/transport.ts'
 export { ClusterNode, type NodeEvents } from './node/cluster-node.ts'
 export { type SeedOptions, seedDataDirectory } from './node/seed-directory.ts'
+export { recoveryRevisionBump, StoppedNode } from './node/stopped-node.ts'
 export { freePorts } from './runtime/free-ports.ts'
 export { ClientPort, type ClientPortOptions } from './server/client-port.ts'
+export {
+  BackupFormatError,
+  backupFile,
+  readBackup,
+  readBackupHeader,
+} from './storage/backup-file.ts'
 export { DirectoryInUseError, DirectoryLock } from './storage/directory-lock.ts'
 export { Disk, DiskFile } from './storage/disk.ts'
-export { LogDamageError } from './storage/log-format.ts'
+export { DataLossError, LogDamageError } from './storage/log-format.ts'
+export type { StorageEvent } from './storage/snapshot-files.ts'
 export { WriteAheadLog, type WriteAheadLogOptions } from './storage/write-ahead-log.ts'
 export { ensureClientKey } from './wire/client-keys.ts'

@@ -10,11 +10,13 @@ export class UnknownOutcomeError extends Error {
 
 /** The request is invalid or not permitted, and had no effect. */
 export class BadRequestError extends Error {
-  override readonly name = 'BadRequestError'
+  override readonly name: string = 'BadRequestError'
 }
 
 /**
  * The revision that a read or a watch needs has been compacted. Read the current state, and continue from
  * its revision.
  */
-export class CompactedError extends BadRequestError {}
+export class CompactedError extends BadRequestError {
+  override readonly name = 'CompactedError'
+}

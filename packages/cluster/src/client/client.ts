@@ -1,3 +1,4 @@
+import { BackupEncoder, isBackup } from '../storage/backup-file.ts'
 import {
   /** A member of the cluster. */
   type Member as MemberMessage,
@@ -6,6 +7,7 @@ import {
   memberListResponse,
   memberRequest,
   methods,
+  snapshotRequest,
   snapshotResponse,
 } from '../wire/etcd-api.ts'
 import { CallError } from '../wire/method.ts'
@@ -105,10 +107,34 @@ export class Client extends Store {
    * A snapshot of the whole store, in chunks.
    * @throws RefusedError if the stream is interrupted; discard the chunks received so far
    */
-  async *backup(): AsyncGenerator<Uint8Array, void> {
+  backup(): AsyncGenerator<Uint8Array, void> {
+    return this.#snapshot(nothing)
+  }
+
+  /**
+   * A backup file for `quorate restore`, in chunks. Without a quorum it holds one node's own copy, which may
+   * lack the latest writes.
+   * @throws RefusedError if the stream is interrupted; discard the chunks received so far
+   */
+  async *backupFile(): AsyncGenerator<Uint8Array, void> {
+    let encoder: BackupEncoder | undefined
+    let isFirst = true
+    for await (const chunk of this.#snapshot(snapshotRequest.encode({ asFile: true }))) {
+      // A node of version 0.2.0 sends the bare snapshot.
+      if (isFirst && !isBackup(chunk)) {
+        encoder = new BackupEncoder()
+        yield encoder.header({ cluster: '', isLocal: false })
+      }
+      isFirst = false
+      yield encoder?.body(chunk) ?? chunk
+    }
+    if (encoder) yield encoder.trailer()
+  }
+
+  async *#snapshot(body: Uint8Array): AsyncGenerator<Uint8Array, void> {
     const request = {
       method: methods.snapshot,
-      request: nothing,
+      request: body,
       maxUnreadBytes: 1 << 30,
       signals: [],
     }

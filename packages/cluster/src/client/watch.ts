@@ -44,6 +44,8 @@ export class Watch {
   readonly #range: { readonly key: string; readonly rangeEnd: string }
   readonly #signals: readonly AbortSignal[]
   #next: number
+  /** The cluster, and the highest revision that this watch has seen it reach. */
+  #seen: { readonly clusterId: bigint | undefined; revision: number } | undefined
 
   constructor(channel: Channel, key: string, options: WatchOptions, closed: AbortSignal) {
     this.#channel = channel
@@ -71,7 +73,16 @@ export class Watch {
       effect: 'read',
       what: this.#what,
     })
-    return rangeResponse.decode(response).header?.revision ?? 0
+    const { clusterId, revision = 0 } = rangeResponse.decode(response).header ?? {}
+    this.#seen ??= { clusterId, revision }
+    // The read is linearizable, so the revision can only be lower if the store has lost writes.
+    if (clusterId !== this.#seen.clusterId || revision < this.#seen.revision) {
+      throw new CompactedError(
+        `'${this.#what}' cannot resume at revision ${this.#next}: the cluster was restored from a backup, and is at revision ${revision}`,
+      )
+    }
+    this.#seen.revision = revision
+    return revision
   }
 
   async *#changes(): AsyncGenerator<Change, void> {
@@ -114,6 +125,7 @@ export class Watch {
         if (this.#isOver) return
         const entry = entryOf(kv as KeyValue)
         this.#next = entry.modRevision + 1
+        if (this.#seen) this.#seen.revision = Math.max(this.#seen.revision, entry.modRevision)
         yield {
           kind: type === eventTypes.put ? 'put' : 'delete',
           revision: entry.modRevision,

@@ -1,9 +1,17 @@
 import { hash, randomBytes } from 'node:crypto'
-import { accountActions, accountChange, calls, refusal } from '@quorate/core/machines/etcd'
+import {
+  accountActions,
+  accountChange,
+  calls,
+  type EtcdStore,
+  refusal,
+} from '@quorate/core/machines/etcd'
 import type { Caller } from '../wire/method.ts'
 import type { Backend } from './backend.ts'
 import type { Call } from './handler.ts'
 import { Passwords } from './passwords.ts'
+
+type Accounts = EtcdStore['accounts']
 
 const tokenLifeMs = 24 * 3_600_000
 
@@ -65,6 +73,32 @@ export class Authenticator {
     return this.#byToken(caller, token) ?? this.#byLatestAccounts(caller, token)
   }
 
+  /**
+   * Requires the root role without asking a quorum, by the accounts in a copy of the store.
+   * @throws Refusal
+   */
+  async demandRootIn(copy: EtcdStore, caller: Caller): Promise<void> {
+    const { accounts } = copy
+    if (!accounts.isEnabled && !this.#isEnabled && !this.isMandatory) return
+    if (!accounts.isEnabled) throw refusal('permissionDenied')
+    const { token, connection } = caller
+    const name = token ? await this.#userIn(accounts, token, caller) : connection.certifiedName
+    copy.rightsOf(name ?? '').demandRoot()
+  }
+
+  async #userIn(accounts: Accounts, token: string, { connection }: Caller): Promise<string> {
+    const credentials = basicCredentials(token)
+    if (credentials === undefined) {
+      const name = userOfToken(accounts, token)
+      if (name === undefined) throw refusal('invalidToken')
+      return name
+    }
+    const passwordHash = accounts.users.get(credentials.name)?.passwordHash ?? ''
+    if (await this.passwords.matches(credentials.password, passwordHash, connection))
+      return credentials.name
+    throw refusal('wrongPassword')
+  }
+
   /** @returns a token that is valid on every node */
   async logIn(user: string, password: string, caller: Caller): Promise<string> {
     await this.prepare()
@@ -81,13 +115,10 @@ export class Authenticator {
   }
 
   #byToken(caller: Caller, token: string): Call | undefined {
-    const [encoded = '', secret = ''] = token.replace(/^bearer /i, '').split('.')
-    const name = Buffer.from(encoded, 'base64url').toString()
-    const user = this.#backend.store.accounts.users.get(name)
-    const atMs = user?.logins.get(digestOf(secret))
-    if (user === undefined || atMs === undefined || Date.now() > atMs + tokenLifeMs)
-      return undefined
-    return this.#callOf(caller, name, user.passwordHash)
+    const name = userOfToken(this.#backend.store.accounts, token)
+    return name === undefined
+      ? undefined
+      : this.#callOf(caller, name, this.#passwordHashOf(name) ?? '')
   }
 
   /** The token or the password may be so new that this node has not applied it yet. */
@@ -95,11 +126,10 @@ export class Authenticator {
     await this.#backend.proposer.barrier()
     await this.prepare()
     if (!this.#isEnabled) return { caller, user: () => '' }
-    if (/^basic /i.test(token)) {
-      const [name = '', ...rest] = Buffer.from(token.slice('basic '.length), 'base64')
-        .toString()
-        .split(':')
-      return this.#callOf(caller, name, await this.#checkPassword(name, rest.join(':'), caller))
+    const credentials = basicCredentials(token)
+    if (credentials) {
+      const { name, password } = credentials
+      return this.#callOf(caller, name, await this.#checkPassword(name, password, caller))
     }
     const call = this.#byToken(caller, token)
     if (call === undefined) throw refusal('invalidToken')
@@ -129,4 +159,21 @@ export class Authenticator {
 
 function digestOf(secret: string): string {
   return hash('sha256', secret, 'base64url')
+}
+
+/** The user that a token was issued to; undefined if it is unknown or has expired. */
+function userOfToken(accounts: Accounts, token: string): string | undefined {
+  const [encoded = '', secret = ''] = token.replace(/^bearer /i, '').split('.')
+  const name = Buffer.from(encoded, 'base64url').toString()
+  const atMs = accounts.users.get(name)?.logins.get(digestOf(secret))
+  return atMs !== undefined && Date.now() <= atMs + tokenLifeMs ? name : undefined
+}
+
+/** The user and password of HTTP's Basic authentication; undefined for any other token. */
+function basicCredentials(token: string): { name: string; password: string } | undefined {
+  if (!/^basic /i.test(token)) return undefined
+  const [name = '', ...rest] = Buffer.from(token.slice('basic '.length), 'base64')
+    .toString()
+    .split(':')
+  return { name, password: rest.join(':') }
 }

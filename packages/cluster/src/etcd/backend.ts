@@ -11,7 +11,7 @@ import {
 } from '@quorate/core/machines/etcd'
 import type { NodeStatus, Protocol } from '@quorate/core/model'
 import type { ProcessHost } from '../host/process-host.ts'
-import type { Membership } from '../members/membership.ts'
+import type { Membership, PeerVersions } from '../members/membership.ts'
 import type { PeerCalls } from '../network/peer-calls.ts'
 import { headerOnly } from '../wire/etcd-api.ts'
 import { failures } from '../wire/method.ts'
@@ -27,6 +27,9 @@ export interface BackendOptions {
   readonly store: EtcdStore
   readonly peers: PeerCalls
   readonly members: Membership
+  readonly versions: PeerVersions
+  /** The cluster's name, which backups record. */
+  readonly cluster: string
   readonly quotaBytes: number
 }
 

@@ -103,7 +103,7 @@ test('candidates lead in order; one that cancels or loses its lease never leads'
   await eventually(() => expect(observed().match(/(?<="lease":")\d/g)).toEqual(['1', '3']))
 })
 
-test('a snapshot is streamed in blobs that restore the store', async () => {
+test('a snapshot is streamed as a backup file that restores the store', async () => {
   const { url, grpc, service } = await startService()
   for (const key of 'abc') await http('PUT', `${url}/kv/${key}`, key.repeat(300_000))
   let blobs = ''
@@ -113,6 +113,6 @@ test('a snapshot is streamed in blobs that restore the store', async () => {
   send(new Uint8Array())
   expect(await ended).toBeUndefined()
   const store = new EtcdStore()
-  store.restore(bytesOf(blobs))
+  store.restore(Buffer.concat(readBackup([bytesOf(blobs)]).snapshot))
   expect(Buffer.compare(store.snapshot(), service().store.snapshot())).toBe(0)
 })

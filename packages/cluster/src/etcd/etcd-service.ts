@@ -6,6 +6,7 @@ import { CallError, failures, type Methods } from '../wire/method.ts'
 import { AdmissionControl } from './admission-control.ts'
 import { Authenticator } from './authenticator.ts'
 import { Backend, type BackendOptions } from './backend.ts'
+import { advanceClusterVersion } from './cluster-version.ts'
 import { Compactor, clearCompacted } from './compactor.ts'
 import { type Handlers, streaming } from './handler.ts'
 import { Lessor } from './lessor.ts'
@@ -16,6 +17,7 @@ import { leaseHandlers } from './methods/lease.ts'
 import { electionHandlers, lockHandlers } from './methods/lock-and-election.ts'
 import { LockQueues } from './methods/lock-queues.ts'
 import { maintenanceHandlers } from './methods/maintenance.ts'
+import { snapshotHandlers } from './methods/snapshot.ts'
 import { CallCounts, metricsPage } from './metrics.ts'
 import type { Proposer } from './proposer.ts'
 import { WatchStream } from './watches.ts'
@@ -86,6 +88,7 @@ export class EtcdService {
       ...leaseHandlers(backend, this.#leases),
       ...clusterHandlers(backend),
       ...maintenanceHandlers(backend),
+      ...snapshotHandlers(backend, this.#authenticator),
       ...authHandlers(backend, this.#authenticator),
       ...lockHandlers(backend, this.#queues),
       ...electionHandlers(backend, this.#queues),
@@ -105,7 +108,9 @@ export class EtcdService {
     const { largeAnswers } = this.store
     let lastOld = 0
     this.#repeat(tickMs, () => this.#authenticator.prepare())
+    this.#repeat(tickMs, () => advanceClusterVersion(backend))
     this.#repeat(tickMs, () => this.#leases.endExpired())
+    this.#repeat(tickMs, () => this.#leases.checkpointIfDue())
     this.#repeat(tickMs, () => this.#checkLeader())
     this.#repeat(tickMs, async () => {
       await this.#compactor?.compactIfDue()
@@ -144,6 +149,7 @@ export class EtcdService {
     // Runs after the node's current step, once for everything that it has committed.
     void Promise.resolve().then(() => {
       this.#isNotifyPending = false
+      if (this.store.isUpgraded) this.#backend.options.versions.refuseOlder()
       this.#backend.notifier.notify()
       this.proposer.applied()
     })

@@ -1,14 +1,28 @@
 import { randomBytes } from 'node:crypto'
-import { calls, LeaseClock, leaseExpiry } from '@quorate/core/machines/etcd'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { calls, LeaseClock, leaseCheckpoint, leaseExpiry } from '@quorate/core/machines/etcd'
 import { leaseKeepAliveRequest, leaseKeepAliveResponse } from '../wire/etcd-api.ts'
 import type { Backend } from './backend.ts'
+
+type Lease = NonNullable<Parameters<LeaseClock['renew']>[0]>
+
+/** A new leader checkpoints often, in case it does not last. The interval then grows with its time in office. */
+const minCheckpointIntervalMs = 500
+const maxCheckpointIntervalMs = 30_000
+const batchMs = 10
 
 /** The lease clock of one leader in one term. It takes effect once its id is committed to the store. */
 interface Leadership {
   readonly term: number
   readonly id: bigint
   readonly clock: LeaseClock
+  readonly startMs: number
   claiming?: Promise<unknown> | undefined
+  lastCheckpointMs: number
+  /** The checkpoint that was proposed last. They are proposed one at a time. */
+  checkpointing?: Promise<unknown>
+  /** The checkpoint that waits for its turn, and the renewals that it will record. */
+  next?: { readonly renewed: Map<bigint, Lease>; readonly done: Promise<void> } | undefined
 }
 
 /** Renews and expires leases, like etcd's lessor. The leader tracks their TTLs, and other nodes forward to it. */
@@ -23,10 +37,17 @@ export class Lessor {
   constructor(backend: Backend) {
     const { store } = backend
     this.#backend = backend
-    this.renew = this.#onLeader('renew lease', (clock, id) =>
-      clock.renew(store.leases.get(id), performance.now()),
-    )
-    this.leftSeconds = this.#onLeader('lease left', (clock, id) => {
+    this.renew = this.#onLeader('renew lease', async (leadership, id) => {
+      const lease = store.leases.get(id)
+      const seconds = leadership.clock.renew(lease, performance.now())
+      if (lease && seconds > 0 && leadership.clock.isCheckpointed(lease)) {
+        const { renewed, done } = this.#nextCheckpoint(leadership)
+        renewed.set(id, lease)
+        await done
+      }
+      return seconds
+    })
+    this.leftSeconds = this.#onLeader('lease left', ({ clock }, id) => {
       const lease = store.leases.get(id)
       return lease ? Math.max(0, Math.floor(clock.leftMs(lease, performance.now()) / 1000)) : -1
     })
@@ -48,7 +69,44 @@ export class Lessor {
     )
   }
 
-  #onLeader(method: string, seconds: (clock: LeaseClock, id: bigint) => number) {
+  /** Replicates the leases' remaining time, so that it survives a leader change. */
+  async checkpointIfDue(): Promise<void> {
+    const { store } = this.#backend
+    const leadership = store.isUpgraded && store.leases.size > 0 ? await this.#claim() : undefined
+    if (leadership === undefined || !this.#holds(leadership)) return
+    const nowMs = performance.now()
+    const intervalMs = Math.min(maxCheckpointIntervalMs, (nowMs - leadership.startMs) / 10)
+    if (nowMs - leadership.lastCheckpointMs >= Math.max(minCheckpointIntervalMs, intervalMs))
+      await this.#nextCheckpoint(leadership).done
+  }
+
+  #nextCheckpoint(leadership: Leadership): NonNullable<Leadership['next']> {
+    if (leadership.next) return leadership.next
+    const renewed = new Map<bigint, Lease>()
+    const done = this.#checkpoint(leadership, renewed)
+    leadership.checkpointing = done.catch(() => {})
+    leadership.next = { renewed, done }
+    return leadership.next
+  }
+
+  async #checkpoint(leadership: Leadership, renewed: ReadonlyMap<bigint, Lease>): Promise<void> {
+    const { clock, id } = leadership
+    await leadership.checkpointing
+    // Lease time must have advanced, and further renewals can share this checkpoint.
+    await sleep(batchMs)
+    leadership.next = undefined
+    leadership.lastCheckpointMs = performance.now()
+    const checkpoint = clock.checkpoint(this.#backend.store.leases, renewed, performance.now())
+    if (checkpoint === undefined) return
+    const request = leaseCheckpoint.encode({ ...checkpoint, clock: id })
+    await this.#backend.command(calls.leaseCheckpoint, request)
+    clock.committed(renewed)
+  }
+
+  #onLeader(
+    method: string,
+    seconds: (leadership: Leadership, id: bigint) => number | Promise<number>,
+  ) {
     const { proposer } = this.#backend
     const callLeader = proposer.onLeader(method, async (request) => {
       const leadership = await this.#claim()
@@ -56,7 +114,7 @@ export class Lessor {
       await proposer.barrier()
       if (leadership === undefined || !this.#holds(leadership)) return undefined
       return leaseKeepAliveResponse.encode({
-        TTL: seconds(leadership.clock, leaseKeepAliveRequest.decode(request).ID),
+        TTL: await seconds(leadership, leaseKeepAliveRequest.decode(request).ID),
       })
     })
     return async (id: bigint) =>
@@ -73,10 +131,18 @@ export class Lessor {
     const { isLeader, term } = this.#backend.nodeStatus
     if (!isLeader) return undefined
     if (!(this.#leadership && (this.#leadership.claiming || this.#holds(this.#leadership)))) {
-      const fresh: Leadership = { term, id: randomId(), clock: new LeaseClock() }
+      const fresh: Leadership = {
+        term,
+        id: randomId(),
+        clock: new LeaseClock(),
+        startMs: performance.now(),
+        lastCheckpointMs: 0,
+      }
       fresh.claiming = this.#backend
         .command(calls.leaseClock, leaseExpiry.encode({ clock: fresh.id }))
         .finally(() => {
+          // Also after a timeout, since the claim may have been applied just before it.
+          fresh.clock.start(this.#backend.store.leases, performance.now())
           fresh.claiming = undefined
         })
       this.#leadership = fresh

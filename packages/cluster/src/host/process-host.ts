@@ -1,4 +1,4 @@
-import { hash, randomFillSync } from 'node:crypto'
+import { hash } from 'node:crypto'
 import {
   type AnyNode,
   type Digest,
@@ -23,8 +23,10 @@ import { ProofOfWork } from '../mining/proof-of-work.ts'
 import type { NodeKeys } from '../network/node-keys.ts'
 import { monotonicMicros } from '../runtime/monotonic-clock.ts'
 import { PooledEncoder } from '../runtime/pooled-encoder.ts'
+import { secureRandom } from '../runtime/secure-random.ts'
 import { Disk } from '../storage/disk.ts'
 import { NodeStorage } from '../storage/node-storage.ts'
+import type { StorageEvent } from '../storage/snapshot-files.ts'
 import { statusFromFieldNames } from './deprecated-status.ts'
 import { Outbox, type OutboxItem } from './outbox.ts'
 import { PendingReplies } from './pending-replies.ts'
@@ -58,6 +60,8 @@ export interface ProcessHostOptions {
   readonly checkpointBytes?: number | undefined
   /** Called with the node's outputs. It must not call the node. */
   output?(event: Output): void
+  /** Called when the node has found damage that it can handle. */
+  report?(event: StorageEvent): void
   /** Called when the node has stopped because of an error: of the disk, or an assertion of the protocol. */
   failed(error: Error): void
 }
@@ -129,6 +133,8 @@ export class ProcessHost implements Host<unknown, unknown, string> {
       checkpointBytes: options.checkpointBytes,
       durable: (position) => this.#becameDurable(position),
       written: () => this.#snapshotWritten(),
+      damaged: () => setImmediate(() => this.#step(() => this.node.snapshotDamaged?.())),
+      report: (event) => options.report?.(event),
       failed: (error) => this.fail(error),
     })
     this.snapshots = this.#storage.snapshots
@@ -202,6 +208,20 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     this.#step(() => this.node.connectionLost?.(peer))
   }
 
+  /** Verifies the WAL and the snapshot, and rewrites damaged files from memory. Returns the bytes checked. */
+  async scrub(): Promise<number> {
+    return this.isRunning ? await this.#storage.scrub(this.node) : 0
+  }
+
+  /**
+   * Restores this node's snapshot into an empty state machine, and applies its whole log, committed or not.
+   * The node keeps running meanwhile.
+   * @throws DataLossError if the snapshot is damaged
+   */
+  async replayInto(machine: StateMachine): Promise<void> {
+    await this.#storage.replayInto(machine, this.node, this.#options.parameters)
+  }
+
   /** Stops the node cleanly: everything persisted so far reaches the disk. */
   async stop(): Promise<void> {
     this.#halt()
@@ -216,7 +236,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   }
 
   random(): number {
-    return nextRandom()
+    return secureRandom()
   }
 
   send(to: NodeId, message: unknown): void {
@@ -388,18 +408,4 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     this.#halt()
     this.#options.failed(error)
   }
-}
-
-const pool = new Uint32Array(512)
-let drawn = pool.length
-
-/** A number in [0, 1) from the operating system's CSPRNG, which no peer can predict. */
-function nextRandom(): number {
-  if (drawn === pool.length) {
-    randomFillSync(pool)
-    drawn = 0
-  }
-  const value = pool[drawn] as number
-  drawn += 1
-  return value / 2 ** 32
 }

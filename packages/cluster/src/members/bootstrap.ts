@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { addressText } from '../network/address.ts'
-import { lostData } from '../storage/log-format.ts'
+import { DataLossError } from '../storage/log-format.ts'
 import { headPath, logFormatOf } from '../storage/log-head.ts'
 import { requestJoin } from './join.ts'
 import {
@@ -24,11 +24,11 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   const saved = protocol.shape === 'chain' ? undefined : readIdentity(directory)
   const hasLog = logFormatOf(directory) !== undefined
   if (saved !== undefined) {
-    if (!hasLog) throw lostData(`${headPath(directory)} is missing`)
+    if (!hasLog) throw new DataLossError(`${headPath(directory)} is missing`)
     const identity =
       hasNeverConnected(saved) && join === undefined
         ? { ...saved, initialCluster: initialClusterOf(options) }
-        : saved
+        : withGivenName(saved, options)
     checkFlags(identity, options)
     const followsFlags = saved.table.version === 0 && !join?.knowsNoPeers
     return followsFlags
@@ -59,6 +59,15 @@ function hasNeverConnected({ initialCluster, directories, table }: MemberIdentit
     table.version === 0 &&
     directories.length === 1
   )
+}
+
+/** A backup of format 1 does not record its cluster's name, so a node restored from one takes it from its flags. */
+function withGivenName(saved: MemberIdentity, { cluster }: NodeOptions): MemberIdentity {
+  const { initialCluster, directories, table } = saved
+  const isRestored = initialCluster.backup !== '' && table.version === 0 && directories.length === 1
+  return isRestored && initialCluster.cluster === ''
+    ? { ...saved, initialCluster: { ...initialCluster, cluster } }
+    : saved
 }
 
 export function withNewDirectory(identity: MemberIdentity): MemberIdentity {
@@ -113,7 +122,9 @@ function checkFlags({ initialCluster, self, table }: MemberIdentity, options: No
     )
   }
   check('--protocol', 'a node of', initialCluster.protocol, options.protocol.name)
-  check('--cluster', 'the cluster', `'${initialCluster.cluster}'`, `'${options.cluster}'`)
+  // A restored node knows its cluster's name, and does not need the flag.
+  if (options.cluster !== '' || initialCluster.backup === '')
+    check('--cluster', 'the cluster', `'${initialCluster.cluster}'`, `'${options.cluster}'`)
   if (table.version > 0 && !table.entries.some(({ node }) => node === self))
     throw removedError(self)
   // A node that replaced an initial member may keep that member's flags.

@@ -9,10 +9,23 @@ import { addressText, parseAddress, urlOf } from '../network/address.ts'
 import type { PeerAuthorizer } from '../network/handshake.ts'
 import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
+import { hasValidChecksum } from '../storage/checksummed-file.ts'
 import { KnownMembers, type KnownMembersEvents } from './known-members.ts'
-import { InitialCluster, MemberIdentity, writeIdentity } from './member-identity.ts'
+import {
+  InitialCluster,
+  isUpgradedDirectory,
+  MemberIdentity,
+  memberPath,
+  writeIdentity,
+} from './member-identity.ts'
 import { activeEntries, Change, type MemberEntry, MemberTable } from './member-table.ts'
-import { type Member, type Membership, MembershipError, membershipReasons } from './membership.ts'
+import {
+  type Member,
+  type Membership,
+  MembershipError,
+  membershipReasons,
+  type PeerVersions,
+} from './membership.ts'
 import { commitTimeoutMs, RaftMembership } from './raft-membership.ts'
 
 const Answer = union({
@@ -38,7 +51,7 @@ export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'evicted'>
  * Keeps a node's peer connections in line with the member table, and forwards membership changes to the
  * leader.
  */
-export class ClusterMembers implements Membership, PeerAuthorizer {
+export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer {
   readonly clusterId: bigint
   readonly #parts: ClusterMembersParts
   readonly #known: KnownMembers
@@ -46,6 +59,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   readonly #replicated: RaftMembership | undefined
   readonly #ids: bigint[] = []
   #isStopped = false
+  #isUpgraded = false
 
   constructor(parts: ClusterMembersParts) {
     const { options, identity, host, transport, evicted } = parts
@@ -67,12 +81,34 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   }
 
   start(): void {
-    writeIdentity(this.#parts.options.directory, this.#known.identity)
+    if (isUpgradedDirectory(this.#parts.options.directory)) this.refuseOlder()
+    else this.#save(this.#known.identity)
     this.#reconcileUntilStopped().catch((error: Error) => this.#parts.host.fail(error))
   }
 
   stop(): void {
     this.#isStopped = true
+  }
+
+  /** Verifies the file `member`, and rewrites it if it is damaged. */
+  async scrub(report: (path: string) => void): Promise<void> {
+    const path = memberPath(this.#parts.options.directory)
+    if ((await hasValidChecksum(path)) || this.#isStopped) return
+    report(path)
+    this.#save(this.#known.identity)
+  }
+
+  // ── PeerVersions. ──
+
+  areAllCurrent(): boolean {
+    return this.#parts.transport.areAllPeersCurrent
+  }
+
+  refuseOlder(): void {
+    if (this.#isUpgraded || this.#isStopped) return
+    this.#isUpgraded = true
+    this.#save(this.#known.identity)
+    this.#parts.transport.refuseOlderPeers()
   }
 
   // ── Membership. ──
@@ -129,6 +165,10 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
 
   // ── Internals. ──
 
+  #save(identity: MemberIdentity): void {
+    writeIdentity(this.#parts.options.directory, identity, this.#isUpgraded)
+  }
+
   #memberWith(id: bigint): Member {
     const member = this.list().find((member) => member.id === id)
     if (member === undefined) throw new MembershipError('not found')
@@ -174,11 +214,11 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   }
 
   #changed(identity: MemberIdentity): void {
-    const { options, host, transport } = this.#parts
+    const { host, transport } = this.#parts
     if (this.#isStopped) throw new Error('the node is stopping')
     this.#connect(identity)
     try {
-      writeIdentity(options.directory, identity)
+      this.#save(identity)
     } catch (error) {
       host.fail(error as Error)
       throw error

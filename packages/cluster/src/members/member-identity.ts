@@ -11,7 +11,14 @@ import {
   text,
 } from '@quorate/core/model'
 import { tempSuffix } from '../storage/atomic-file.ts'
-import { readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
+import {
+  formatVersion,
+  readChecksummed,
+  readPart,
+  upgradedFormat,
+  versionOf,
+  withChecksum,
+} from '../storage/checksummed-file.ts'
 import { MemberTable } from './member-table.ts'
 
 /** The bootstrap configuration, on which all members must agree. */
@@ -54,15 +61,30 @@ export function readIdentity(directory: string): MemberIdentity | undefined {
   return existsSync(path) ? decode(MemberIdentity, Buffer.concat(readChecksummed(path))) : undefined
 }
 
+/** Whether the directory's node has seen its whole cluster upgraded: see `upgradedFormat`. */
+export function isUpgradedDirectory(directory: string): boolean {
+  const path = memberPath(directory)
+  return existsSync(path) && versionOf(readPart(path, 0, 16)) === upgradedFormat
+}
+
 /**
  * Writes and fsyncs the identity synchronously, so that no message from a new peer is handled first. This
  * is rare.
  */
-export function writeIdentity(directory: string, identity: MemberIdentity): void {
+export function writeIdentity(
+  directory: string,
+  identity: MemberIdentity,
+  isUpgraded = false,
+): void {
   const path = memberPath(directory)
   writeFileSync(
     path + tempSuffix,
-    Buffer.concat([...withChecksum([encode(MemberIdentity, identity)])]),
+    Buffer.concat([
+      ...withChecksum(
+        [encode(MemberIdentity, identity)],
+        isUpgraded ? upgradedFormat : formatVersion,
+      ),
+    ]),
     {
       flush: true,
     },

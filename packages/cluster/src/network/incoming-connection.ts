@@ -29,7 +29,7 @@ export interface IncomingConnectionOptions {
   /** The keep-alive interval. */
   readonly keepAliveMs: number
   /** Why this peer is refused now; undefined if it is not. */
-  refuses(peer: NodeId): string | undefined
+  refuses(hello: Hello): string | undefined
   /** Called once the peer is authenticated. Its messages follow. */
   opened(connection: IncomingConnection, hello: Hello): void
   /** Receives one message. It throws if the bytes are malformed. */
@@ -129,7 +129,7 @@ export class IncomingConnection {
       if (handshake.kind === 'join') return void this.#join(handshake)
       if (handshake.kind !== 'hello') throw new Error(`'${handshake.kind}' before 'hello'`)
       const reason =
-        refusalOf(handshake, party, gate !== undefined) ?? this.#options.refuses(handshake.from)
+        refusalOf(handshake, party, gate !== undefined) ?? this.#options.refuses(handshake)
       if (reason !== undefined) return this.#refuse(reason)
       this.#hello = handshake
       const proof = prove(party.keys, 'welcome', handshake, this.#challenge)

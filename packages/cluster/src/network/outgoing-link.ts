@@ -7,6 +7,7 @@ import { writeBatch, writeFrame } from './frame-writer.ts'
 import {
   challengeBytes,
   decodeHandshake,
+  downgradeRefusal,
   encodeHandshake,
   type Hello,
   identityOf,
@@ -24,6 +25,7 @@ import { dialPeer, type NodeTls } from './tls.ts'
 export interface OutgoingLinkOptions {
   readonly party: LocalNode
   gate(): PeerAuthorizer | undefined
+  minVersion(): number
   readonly peer: NodeId
   readonly address: Address
   readonly tls: NodeTls | undefined
@@ -57,6 +59,8 @@ const lastRetryMs = 1_000
  * since the operating system may take many minutes to notice that a machine is gone.
  */
 export class OutgoingLink {
+  /** The wire version of the latest connection. */
+  version = 0
   readonly #options: OutgoingLinkOptions
   #socket: Socket | undefined
   #state: 'idle' | 'waiting' | 'handshake' | 'open' | 'stopped' = 'idle'
@@ -234,13 +238,16 @@ export class OutgoingLink {
     }
     const gate = this.#options.gate()
     const reason =
-      versionRefusal(handshake.version) ?? gate?.refusalOf(peer, handshake.identity, true)
+      versionRefusal(handshake.version) ??
+      downgradeRefusal(handshake.version, this.#options.minVersion()) ??
+      gate?.refusalOf(peer, handshake.identity, true)
     if (reason !== undefined) throw new Error(reason)
     // The peer's identity may have changed its address, which closes this link.
     if (this.#socket !== socket) return
     const ours = prove(party.keys, 'proof', hello, challenge)
     writeFrame(socket, encodeHandshake({ kind: 'proof', proof: ours, identity: identityOf(gate) }))
     this.#state = 'open'
+    this.version = handshake.version
     this.#retryMs = firstRetryMs
     this.#options.opened(clientPort)
     this.#flush()

@@ -110,7 +110,7 @@ test('nodes with the wrong protocol, cluster or id are refused with a reason', a
     [{ to: 1 }, "the node dialled, '1' is not '0'"],
     [{ from: 2 }, 'node 2 is not a peer: there are nodes 0 to 1'],
     [{ from: 0 }, 'node 0 is not a peer: there are nodes 0 to 1'],
-    [{ version: 1 }, 'wire version 1 is not among 2 to 2: upgrade the older node'],
+    [{ version: 1 }, 'wire version 1 is not among 2 to 3: upgrade the older node'],
     [{ magic: 'x' }, "the magic 'x' is not 'quorate'"],
     [{ challenge: new Uint8Array(3) }, 'a challenge of 3 bytes: it must have 32'],
   ] as const
@@ -313,8 +313,8 @@ test('a newer peer negotiates the version that both support', async () => {
   const { ends, ports } = await makeEnds()
   await ends[0].transport.start()
   const peer = rawPeer(ports[0])
-  await peer.enter({ version: 3 })
-  expect(peer.handshakes[0]).toMatchObject({ kind: 'welcome', version: 2 })
+  await peer.enter({ version: 4 })
+  expect(peer.handshakes[0]).toMatchObject({ kind: 'welcome', version: 3 })
 })
 
 test('a call to a peer returns a reply, or reports whether it was sent', async () => {

@@ -3,7 +3,7 @@ import type { Server, Socket } from 'node:net'
 import type { NodeId } from '@quorate/core/model'
 import type { Address } from './address.ts'
 import { addressText } from './address.ts'
-import type { LocalNode, PeerAuthorizer } from './handshake.ts'
+import { downgradeRefusal, type LocalNode, type PeerAuthorizer, version } from './handshake.ts'
 import { IncomingConnection } from './incoming-connection.ts'
 import { OutgoingLink } from './outgoing-link.ts'
 import { callPrefix, PeerCalls } from './peer-calls.ts'
@@ -70,6 +70,7 @@ export class Transport {
   /** All accepted sockets, including those still in the TLS handshake. */
   readonly #sockets = new Set<Socket>()
   #paused = false
+  #minVersion = 0
 
   constructor(options: TransportOptions) {
     this.#options = options
@@ -149,6 +150,18 @@ export class Transport {
     return [...this.#links].filter(([, link]) => link.isOpen).map(([peer]) => peer)
   }
 
+  /** Whether every peer is connected, and speaks this node's wire version. */
+  get areAllPeersCurrent(): boolean {
+    return [...this.#links.values()].every((link) => link.isOpen && link.version === version)
+  }
+
+  /** Disconnects and refuses peers that speak an older wire version. */
+  refuseOlderPeers(): void {
+    this.#minVersion = version
+    for (const [peer, link] of this.#links)
+      if (link.isOpen && link.version < version) this.reconnect(peer)
+  }
+
   /** Messages dropped so far because a peer's queue was full. */
   get dropped(): number {
     return [...this.#links.values()].reduce((sum, link) => sum + link.dropped, 0)
@@ -186,6 +199,7 @@ export class Transport {
     return new OutgoingLink({
       party,
       gate: () => this.gate,
+      minVersion: () => this.#minVersion,
       peer,
       address,
       tls: this.#options.tls,
@@ -212,7 +226,8 @@ export class Transport {
       gate: this.gate,
       maxFrameBytes: maxFrameBytes ?? defaultMaxFrameBytes,
       keepAliveMs: (silenceMs ?? defaultSilenceMs) / keepAlivesPerTimeout,
-      refuses: (peer) => this.#refuses(peer),
+      refuses: (hello) =>
+        this.#refuses(hello.from) ?? downgradeRefusal(hello.version, this.#minVersion),
       opened: (opened, hello) => {
         for (const other of this.#incoming) {
           if (other !== opened && other.peer === hello.from) other.close()

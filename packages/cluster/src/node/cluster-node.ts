@@ -16,13 +16,18 @@ import type { ClientPort } from '../server/client-port.ts'
 import { type ClientServices, createClientServices } from '../server/client-services.ts'
 import { DirectoryLock } from '../storage/directory-lock.ts'
 import { Disk } from '../storage/disk.ts'
+import { DataLossError } from '../storage/log-format.ts'
 import { headPath } from '../storage/log-head.ts'
 import { NumberedFiles } from '../storage/numbered-files.ts'
+import type { StorageEvent } from '../storage/snapshot-files.ts'
 import { withClientKeys } from '../wire/client-keys.ts'
+import { repairFromPeer } from './repair-from-peer.ts'
+import { scrubUntil } from './scrubber.ts'
 
 /** Events that a node reports to its process. */
 export interface NodeEvents {
   network?(event: TransportEvent): void
+  storage?(event: StorageEvent): void
   output?(event: Output): void
   /** The node has stopped because of a fatal error. */
   failed(error: Error): void
@@ -44,7 +49,9 @@ export class ClusterNode {
   readonly #clients: Pick<ClientPort, 'stop'> | undefined
   readonly #lock: DirectoryLock
   #services: Services | undefined
+  #events: NodeEvents | undefined
   #stopped: Promise<void> | undefined
+  readonly #stopping = new AbortController()
 
   /**
    * Starts a node from its data directory.
@@ -58,9 +65,19 @@ export class ClusterNode {
     let node: ClusterNode | undefined
     try {
       ensureNodeKey(directory)
-      const identity = await loadIdentity(options)
       let clientSide: ClientServices | undefined
-      const { host, transport } = await startHost(options, identity, events, () => clientSide)
+      const startAs = async (identity: MemberIdentity) => ({
+        identity,
+        ...(await startHost(options, identity, events, () => clientSide)),
+      })
+      const { identity, host, transport } = await loadIdentity(options)
+        .then(startAs)
+        .catch(async (error: unknown) => {
+          if (!(error instanceof DataLossError)) throw error
+          const replacement = await repairFromPeer(options, error)
+          events.storage?.({ kind: 'rejoined', damage: error.damage })
+          return await startAs(replacement)
+        })
       const started = new ClusterNode(
         host,
         transport,
@@ -71,11 +88,20 @@ export class ClusterNode {
       const evicted = (why: 'lost' | 'removed') =>
         void started.#leave(why, directory).catch(events.failed)
       const members = new ClusterMembers({ options, identity, host, transport, evicted })
-      clientSide = createClientServices({ options, host, transport, members })
+      clientSide = createClientServices({
+        options: { ...options, cluster: identity.initialCluster.cluster },
+        host,
+        transport,
+        members,
+      })
       started.#services = { members, clientSide }
       members.start()
       await clientSide.start()
       await transport.start()
+      started.#events = events
+      scrubUntil(started.#stopping.signal, () => started.scrub()).catch((error: Error) =>
+        host.fail(error),
+      )
       return started
     } catch (error) {
       if (node) await node.stop()
@@ -104,6 +130,24 @@ export class ClusterNode {
     return this.#started.clientSide
   }
 
+  /**
+   * Verifies the node's files now, and starts to rewrite damaged ones from memory. A running node does this by
+   * itself from time to time.
+   * @returns the number of bytes checked
+   */
+  async scrub(): Promise<number> {
+    try {
+      await this.#started.members.scrub((path) =>
+        this.#events?.storage?.({ kind: 'damaged', path }),
+      )
+      return await this.host.scrub()
+    } catch (error) {
+      // With many clients, file descriptors may run out for a moment. The next pass tries again.
+      if (['EMFILE', 'ENFILE'].includes((error as NodeJS.ErrnoException).code ?? '')) return 0
+      throw error
+    }
+  }
+
   /** Graceful shutdown: transfers leadership, flushes the WAL and unlocks the data directory. */
   async stop(): Promise<void> {
     this.#stopped ??= this.#stopParts().finally(() => this.#lock.release())
@@ -116,6 +160,7 @@ export class ClusterNode {
   }
 
   async #stopParts(): Promise<void> {
+    this.#stopping.abort()
     await transferLeadership(this.host, this.transport)
     await this.#clients?.stop()
     // The last replies to peers leave at the end of this turn.
@@ -140,9 +185,9 @@ export class ClusterNode {
     if (why === 'removed') throw removedError(host.self)
     const remedy = host.protocol.membershipOf
       ? 'or with an empty one and --join HOST:PORT of a running peer'
-      : 'or restore the cluster from a backup'
+      : "or run 'quorate backup' on the other nodes and restore every node from that file"
     throw new NotAMemberError(
-      `node ${host.self} has run before with other data than ${directory} holds, so it must not vote: start it with its own directory, ${remedy}`,
+      `node ${host.self} has lost its data: it has run before with other data than ${directory} holds, so it must not vote. Start it with its own directory, ${remedy}`,
     )
   }
 }
@@ -161,7 +206,8 @@ async function startHost(
   events: NodeEvents,
   clientSide: () => ClientServices | undefined,
 ): Promise<{ host: ProcessHost; transport: Transport }> {
-  const { protocol, cluster, bind, clientPort, directory } = options
+  const { protocol, bind, clientPort, directory } = options
+  const { cluster } = identity.initialCluster
   const { self } = identity
   const nodes = identity.table.nextNode
   const keys = keysOf(options)
@@ -211,6 +257,7 @@ async function startHost(
       clientSide()?.output(event)
       events.output?.(event)
     },
+    report: (event) => events.storage?.(event),
     failed: events.failed,
   })
   return { host, transport }

@@ -14,6 +14,14 @@ const log = pino(
   pino.destination({ fd: 2, sync: true }),
 )
 
+const storageMessages = {
+  damaged: 'a file is damaged, and is being rewritten from memory: check the disk',
+  'snapshot rejected':
+    'a peer sent a corrupt snapshot, which was discarded: if this repeats, restart the leader',
+  rejoined:
+    "the data directory was damaged, so this node has rejoined as a new member; the old files are in its folder 'damaged': check the disk",
+}
+
 function fail(error: unknown, options: NodeOptions | undefined): never {
   // If the user can fix the error, one line is enough. Otherwise the stack is needed.
   const known = options && explainFailure(error, options)
@@ -31,6 +39,7 @@ async function run(options: NodeOptions): Promise<void> {
   }
   const node = await ClusterNode.start(options, {
     network: ({ kind, ...details }) => log.info(details, kind),
+    storage: ({ kind, ...details }) => log.warn(details, storageMessages[kind]),
     failed: (error) => fail(error, options),
   })
   let ending = false

@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { Sessions } from '@quorate/core/machines'
 import { encode, type NodeId, type Protocol, type Type } from '@quorate/core/model'
 import { withNewDirectory } from '../members/bootstrap.ts'
@@ -20,8 +20,8 @@ export interface SeedOptions {
   readonly nodes: number
   /** The name that the nodes will be started with; none by default. */
   readonly cluster?: string
-  /** The result of the state machine's `snapshot`. */
-  readonly snapshot: Uint8Array
+  /** The result of the state machine's `snapshot`, whole or in chunks. */
+  readonly snapshot: Uint8Array | readonly Uint8Array[]
 }
 
 /**
@@ -47,7 +47,10 @@ export async function seedDataDirectory(options: SeedOptions): Promise<void> {
     if (logFormatOf(directory) !== undefined || readIdentity(directory) !== undefined) {
       throw new RangeError(`${directory} holds the data of a node: give a new or empty directory`)
     }
-    const backup = hash('sha256', snapshot)
+    const chunks = snapshot instanceof Uint8Array ? [snapshot] : snapshot
+    const backup = chunks
+      .reduce((hash, chunk) => hash.update(chunk), createHash('sha256'))
+      .digest('hex')
     const initialCluster = {
       protocol: protocol.name,
       cluster,
@@ -63,7 +66,7 @@ export async function seedDataDirectory(options: SeedOptions): Promise<void> {
     await writeFileAtomically(
       disk,
       new NumberedFiles(disk, directory, 'snapshot').pathOf(1),
-      snapshotFile(head, [snapshot]),
+      snapshotFile(head, chunks),
     )
     await SegmentedLog.create(
       { disk, directory, owner: { protocol: protocol.name, node: self } },

@@ -1,4 +1,6 @@
 import { EventEmitter } from 'node:events'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { withBumpedRevision } from '@quorate/core/machines/etcd'
 import { BadRequestError } from '../client/client-errors.ts'
 import { parseEndpoints } from '../client/endpoint-address.ts'
 import { wholeNumber } from '../client/entries.ts'
@@ -6,6 +8,9 @@ import { RetryingChannel } from '../client/retrying-channel.ts'
 import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
 import { addressText, isLoopback } from '../network/address.ts'
 import { ClusterNode } from '../node/cluster-node.ts'
+import { seedDataDirectory } from '../node/seed-directory.ts'
+import { recoveryRevisionBump, StoppedNode } from '../node/stopped-node.ts'
+import { methods } from '../wire/etcd-api.ts'
 import { LocalRoute } from './local-route.ts'
 import type { Commands, Machine } from './machine.ts'
 import { MachineStore } from './machine-store.ts'
@@ -63,15 +68,19 @@ export async function createReplica<
   const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
   const changes = new EventEmitter().setMaxListeners(0)
   let failure: Error | undefined
+  let reported: Promise<void> | undefined
   let replica: Replica<State, UserCommands> | undefined
   const node = await ClusterNode.start(
     { ...nodeOptionsOf(nodeOptions), application: store },
     {
       output: () => changes.emit('change'),
       failed: (error) => {
-        failure = withOptionNames(error)
-        const report = () => setImmediate(onFailure, error)
-        replica?.close().then(report, report)
+        failure ??= withOptionNames(error)
+        const report = async () => {
+          setImmediate(onFailure, error)
+          await nextTurn()
+        }
+        reported ??= replica?.close().then(report, report)
       },
     },
   ).catch((error: Error) => Promise.reject(withOptionNames(error)))
@@ -80,8 +89,50 @@ export async function createReplica<
     throw failure
   }
   const channel = new RetryingChannel(new LocalRoute(node), timeouts)
+  const call = channel.call.bind(channel)
+  // A call that rejects may end the program, so it waits for `onFailure`, and names the cause.
+  channel.call = (request) =>
+    call(request).catch(async (error: Error) => {
+      if (failure === undefined || request.method === methods.leaseRevoke) throw error
+      await reported
+      const Kind = error.constructor as ErrorConstructor
+      throw new Kind(`${error.message}: ${failure.message}`, { cause: failure })
+    })
   replica = new Replica({ node, channel, store, changes })
   return replica
+}
+
+/** The options of `recoverReplica`. */
+export interface RecoverReplicaOptions<State extends object, UserCommands extends Commands<State>> {
+  /** The data directory of a surviving replica, which must not be running. It is not changed. */
+  readonly from: string
+  /** A new or empty directory, for the first replica of the new cluster. */
+  readonly directory: string
+  /** The machine that the replicas ran. */
+  readonly machine?: Machine<State, UserCommands>
+}
+
+/**
+ * Makes a new cluster of one replica from a survivor, after a majority has been lost for good. Start it with
+ * itself as the only member, and the others with `join`. Commands that never reached the survivor are lost.
+ * The revision is raised, so that fencing tokens do not repeat.
+ * @returns what is wrong with the survivor's files, if they could only be read in part
+ * @throws LogDamageError if nothing can be recovered, RangeError if `directory` holds data
+ */
+export async function recoverReplica<
+  State extends object = object,
+  UserCommands extends Commands<State> = Record<never, never>,
+>({
+  from,
+  directory,
+  machine,
+}: RecoverReplicaOptions<State, UserCommands>): Promise<{ readonly damage: string | undefined }> {
+  const survivor = await StoppedNode.open(from)
+  const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
+  survivor.replayInto(store)
+  const snapshot = [...withBumpedRevision(store.pieces(), recoveryRevisionBump)]
+  await seedDataDirectory({ directory, protocol: survivor.protocol, self: 0, nodes: 1, snapshot })
+  return { damage: survivor.damage }
 }
 
 function nodeOptionsOf(options: Omit<ReplicaOptions<object, never>, 'machine'>): NodeOptions {
@@ -126,7 +177,10 @@ function nodeOptionsOf(options: Omit<ReplicaOptions<object, never>, 'machine'>):
 function withOptionNames(error: Error): Error {
   const names: Record<string, string> = { join: 'join: true', id: 'self', nodes: 'members' }
   const reworded = (text: string) =>
-    text.replaceAll(/(?<= )--(join|id|nodes)\b/g, (_, flag) => `'${names[flag]}'`)
+    text
+      .replace(' HOST:PORT of a running peer', '')
+      .replaceAll(/(?<= )--(join|id|nodes)\b/g, (_, flag) => `'${names[flag]}'`)
+      .replace(/run 'quorate recover[^']*'/, 'call recoverReplica')
   error.stack &&= reworded(error.stack)
   error.message = reworded(error.message)
   return error

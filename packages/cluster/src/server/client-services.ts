@@ -4,7 +4,7 @@ import type { Output } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { EtcdService } from '../etcd/etcd-service.ts'
 import type { ProcessHost } from '../host/process-host.ts'
-import type { Membership } from '../members/membership.ts'
+import type { Membership, PeerVersions } from '../members/membership.ts'
 import type { Transport } from '../network/transport.ts'
 import { ClientPort } from './client-port.ts'
 import { signedMethods } from './signed-methods.ts'
@@ -13,7 +13,7 @@ export interface ClientServicesParts {
   readonly options: NodeOptions
   readonly host: ProcessHost
   readonly transport: Transport
-  readonly members: Membership
+  readonly members: Membership & PeerVersions
 }
 
 /** The client port of a node, and the services behind it. */
@@ -37,7 +37,13 @@ export function createClientServices({
   const { quotaBytes = defaultQuotaBytes() } = options
   const store = host.application
   const signs = protocol.clients?.signs
-  const settings = { quotaBytes, rootPassword, retention }
+  const settings = {
+    quotaBytes,
+    rootPassword,
+    retention,
+    cluster: options.cluster,
+    versions: members,
+  }
   const etcd =
     store instanceof EtcdStore && !signs
       ? new EtcdService({ protocol, host, store, peers: transport.calls, members, ...settings })

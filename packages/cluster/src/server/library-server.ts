@@ -173,7 +173,14 @@ class LibraryConnection implements Connection {
     if (method === undefined) return this.#end(id, unknownMethod(path))
     const listeners: (() => void)[] = []
     const onCancel = (listener: () => void) => void listeners.push(listener)
-    const caller = { connection: this, token: this.#token, name: requestId, needsLeader, onCancel }
+    const caller = {
+      connection: this,
+      isLibrary: true,
+      token: this.#token,
+      name: requestId,
+      needsLeader,
+      onCancel,
+    }
     this.#calls.add(listeners)
     this.#callBytes += body.length
     try {

@@ -1,7 +1,7 @@
-import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
+import { closeSync, createReadStream, existsSync, openSync, readSync, statSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import { PieceReader, withoutPauses } from '@quorate/core/machines'
-import { LogDamageError, lostData } from './log-format.ts'
+import { DataLossError, LogDamageError } from './log-format.ts'
 
 // The format of write-once files: `QUORATE`, a version byte, the content, and the CRC-32 of all that (4
 // bytes, little-endian).
@@ -9,14 +9,22 @@ import { LogDamageError, lostData } from './log-format.ts'
 const magic = 'QUORATE'
 /** The version of the data directory's format. In version 1, everything was in the file `log`. */
 export const formatVersion = 2
+/**
+ * The version of the file `member` once the whole cluster has been upgraded. Its content is unchanged, but
+ * version 0.2.0 refuses it, and so never replays commands that it would apply differently.
+ */
+export const upgradedFormat = 3
 const checksumBytes = 4
 /** The CRC-32 of any bytes that end with their own CRC-32. */
 const residue = 0x2144df1c
 const readBytes = 4 << 20
 
 /** The bytes of a file with this content. */
-export function* withChecksum(content: Iterable<Uint8Array>): Generator<Uint8Array, void> {
-  const beginning = Buffer.from(magic + String.fromCharCode(formatVersion))
+export function* withChecksum(
+  content: Iterable<Uint8Array>,
+  version = formatVersion,
+): Generator<Uint8Array, void> {
+  const beginning = Buffer.from(magic + String.fromCharCode(version))
   let checksum = crc32(beginning)
   yield beginning
   for (const piece of content) {
@@ -38,7 +46,7 @@ export function* verifyingChecksum(
   pieces: readonly Uint8Array[],
 ): Generator<void, Uint8Array[]> {
   let left = pieces.reduce((sum, { length }) => sum + length, 0) - checksumBytes
-  if (left <= magic.length) throw lostData(`${name} is cut short`)
+  if (left <= magic.length) throw new DataLossError(`${name} is cut short`)
   let checksum = 0
   const content: Uint8Array[] = []
   for (const piece of pieces) {
@@ -47,10 +55,10 @@ export function* verifyingChecksum(
     left -= piece.length
     yield
   }
-  if (checksum !== residue) throw lostData(`${name} does not match its checksum`)
+  if (checksum !== residue) throw new DataLossError(`${name} does not match its checksum`)
   const reader = new PieceReader(content)
   const version = versionOf(Uint8Array.from({ length: magic.length + 1 }, () => reader.byte()))
-  if (version !== formatVersion) throw unknownFormat(name, version)
+  if (version !== formatVersion && version !== upgradedFormat) throw unknownFormat(name, version)
   return [...reader.rest()]
 }
 
@@ -63,7 +71,7 @@ export function versionOf(beginning: Uint8Array): number | undefined {
 
 export function unknownFormat(name: string, version = 0): LogDamageError {
   return new LogDamageError(
-    `${name} has format ${version}, and this version of Quorate reads formats up to ${formatVersion}: run the version that wrote it`,
+    `${name} has format ${version}, and this version of Quorate reads formats up to ${upgradedFormat}: run the version that wrote it`,
   )
 }
 
@@ -72,13 +80,35 @@ export function unknownFormat(name: string, version = 0): LogDamageError {
  * @throws LogDamageError
  */
 export function readChecksummed(path: string): Uint8Array[] {
-  if (!existsSync(path)) throw lostData(`${path} is missing`)
+  return withoutPauses(verifyingChecksum(path, [...readChunks(path)]))
+}
+
+/** The bytes of a file, read as they are needed. @throws DataLossError if it is missing */
+export function* readChunks(path: string): Generator<Uint8Array, void> {
+  if (!existsSync(path)) throw new DataLossError(`${path} is missing`)
   const { size } = statSync(path)
-  const pieces: Uint8Array[] = []
-  for (let start = 0; start < size; start += readBytes) {
-    pieces.push(readPart(path, start, Math.min(size, start + readBytes)))
+  for (let start = 0; start < size; start += readBytes)
+    yield readPart(path, start, Math.min(size, start + readBytes))
+}
+
+/** Verifies a file without blocking. A file that cannot be read counts as damaged. */
+export async function hasValidChecksum(path: string): Promise<boolean> {
+  let checksum = 0
+  try {
+    for await (const chunk of createReadStream(path, { highWaterMark: 1 << 20 }))
+      checksum = crc32(chunk, checksum)
+  } catch (error) {
+    if (!isMediaError(error)) throw error
+    return false
   }
-  return withoutPauses(verifyingChecksum(path, pieces))
+  return checksum === residue
+}
+
+/** Whether a read failed because of the file itself, and not for lack of memory or file descriptors. */
+export function isMediaError(error: unknown): boolean {
+  return ['ENOENT', 'EIO', 'EBADMSG', 'EUCLEAN'].includes(
+    (error as NodeJS.ErrnoException).code ?? '',
+  )
 }
 
 /** The bytes of a file from `start` to `end`; fewer if it ends before. */

@@ -8,15 +8,21 @@ import { dirname, resolve } from 'node:path'
  */
 export class Disk {
   /**
-   * Opens a file for reading and writing; `create` makes it, or empties it.
+   * Opens a file. `create` makes it, or empties it, and `read` opens it read-only.
    * @param hint every write will be synced. Linux can do both in one call (O_DSYNC), which saves a trip to
    * the thread pool. On macOS that flag does not flush the drive's cache, so it is not used there.
    */
-  async open(path: string, how: 'existing' | 'create', hint?: 'write through'): Promise<DiskFile> {
-    const { O_RDWR, O_CREAT, O_TRUNC, O_DSYNC } = constants
+  async open(
+    path: string,
+    how: 'existing' | 'create' | 'read',
+    hint?: 'write through',
+  ): Promise<DiskFile> {
+    const { O_RDONLY, O_RDWR, O_CREAT, O_TRUNC, O_DSYNC } = constants
     const writesThrough = hint !== undefined && process.platform === 'linux'
     const flags =
-      O_RDWR | (how === 'create' ? O_CREAT | O_TRUNC : 0) | (writesThrough ? O_DSYNC : 0)
+      (how === 'read' ? O_RDONLY : O_RDWR) |
+      (how === 'create' ? O_CREAT | O_TRUNC : 0) |
+      (writesThrough ? O_DSYNC : 0)
     return new DiskFile(await open(path, flags, 0o600), writesThrough)
   }
 

@@ -71,6 +71,11 @@ export abstract class GroupCommit {
     await this.#closed
   }
 
+  /** Calls `write` soon, even if no record is waiting. */
+  protected commitSoon(): void {
+    if (!this.#closed) this.#commit ??= this.#commitAll()
+  }
+
   /** Whether the next batch must hold all waiting records, as before a checkpoint. */
   protected abstract get isCheckpointDue(): boolean
 
@@ -105,6 +110,6 @@ export abstract class GroupCommit {
     if (this.#hasFailed) return
     this.#durable += count
     this.#pendingBytes -= bytes
-    this.#events.durable(this.#durable)
+    if (count > 0) this.#events.durable(this.#durable)
   }
 }

@@ -19,10 +19,11 @@ export async function readLogFile(
   disk: Disk,
   path: string,
   owner: LogOwner,
+  maxBytes?: number,
 ): Promise<RecoveredLog> {
-  const file = await disk.open(path, 'existing')
+  const file = await disk.open(path, 'read')
   try {
-    return await recoverLog(file, path, owner)
+    return await recoverLog(file, path, owner, maxBytes)
   } finally {
     await file.close()
   }

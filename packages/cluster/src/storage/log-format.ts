@@ -51,11 +51,15 @@ export class LogDamageError extends Error {
   override readonly name = 'LogDamageError'
 }
 
-/** The error for a node whose disk has lost something that was durable. */
-export function lostData(what: string): LogDamageError {
-  return new LogDamageError(
-    `${what}: data that was durable is lost; replace this node by a new one (an empty directory and --join), or restore the cluster from a backup`,
-  )
+/** The disk has lost something that was durable. */
+export class DataLossError extends LogDamageError {
+  /** What is wrong with which file, without the remedy. */
+  readonly damage: string
+
+  constructor(damage: string) {
+    super(`${damage}: data that was durable is lost; restore the directory from a backup`)
+    this.damage = damage
+  }
 }
 
 export interface FrameHead {

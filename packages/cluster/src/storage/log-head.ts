@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LogPosition } from '@quorate/core/model'
 import { writeFileAtomically } from './atomic-file.ts'
@@ -10,7 +10,7 @@ import {
   withChecksum,
 } from './checksummed-file.ts'
 import type { Disk, DiskFile } from './disk.ts'
-import { lostData } from './log-format.ts'
+import { DataLossError } from './log-format.ts'
 
 /** The position is stored in two sectors that are written alternately, so that a torn write leaves one intact. */
 const sectorBytes = 512
@@ -26,9 +26,20 @@ export function headPath(directory: string): string {
 export function logFormatOf(directory: string): number | undefined {
   const path = headPath(directory)
   if (!existsSync(path)) return undefined
+  // One intact sector is enough: a flipped bit in the other's version byte is not another format.
+  if (positionsIn(path).some((position) => position >= 0)) return formatVersion
   const version = versionOf(readPart(path, 0, sectorBytes))
   if (version !== undefined && version > formatVersion) throw unknownFormat(path, version)
-  return version ?? formatVersion
+  return version === 1 ? version : formatVersion
+}
+
+/** The position in each sector; -1 for a sector that is damaged. */
+function positionsIn(path: string): number[] {
+  const file = Buffer.concat([readPart(path, 0, 2 * sectorBytes)], 2 * sectorBytes)
+  return [0, sectorBytes].map((start) => {
+    const position = file.readDoubleLE(start + positionOffset)
+    return sectorOf(position).equals(file.subarray(start, start + sectorBytes)) ? position : -1
+  })
 }
 
 /**
@@ -53,14 +64,11 @@ export class LogHead {
   /** @throws LogDamageError */
   static read(directory: string): LogPosition {
     const path = headPath(directory)
-    const file = Buffer.from(readPart(path, 0, 2 * sectorBytes))
-    if (file.length < 2 * sectorBytes) throw lostData(`${path} is cut short`)
-    const [first = -1, second = -1] = [0, sectorBytes].map((start) => {
-      const position = file.readDoubleLE(start + positionOffset)
-      return sectorOf(position).equals(file.subarray(start, start + sectorBytes)) ? position : -1
-    })
-    if (first < 0 && second < 0) throw lostData(`${path} does not match its checksum`)
-    return Math.max(first, second)
+    if (!existsSync(path)) throw new DataLossError(`${path} is missing`)
+    if (statSync(path).size < 2 * sectorBytes) throw new DataLossError(`${path} is cut short`)
+    const position = positionsIn(path).reduce((left, right) => Math.max(left, right))
+    if (position < 0) throw new DataLossError(`${path} does not match its checksum`)
+    return position
   }
 
   constructor(file: DiskFile, failed: (error: unknown) => void) {
@@ -72,6 +80,15 @@ export class LogHead {
   advance(position: LogPosition): void {
     this.#position = position
     this.#timer ??= setTimeout(() => this.#write(), lagMs).unref()
+  }
+
+  /** Whether both sectors are intact. It waits for the current write, which could look like damage. */
+  async isIntact(directory: string): Promise<boolean> {
+    for (let awaited: Promise<void> | undefined; awaited !== this.#writing; await awaited)
+      awaited = this.#writing
+    const path = headPath(directory)
+    const isComplete = statSync(path, { throwIfNoEntry: false })?.size === 2 * sectorBytes
+    return isComplete && positionsIn(path).every((position) => position >= 0)
   }
 
   async close(): Promise<void> {

@@ -1,6 +1,7 @@
 import { DecodeError, type LogPosition, type NodeId } from '@quorate/core/model'
-import type { DiskFile } from './disk.ts'
+import type { Disk, DiskFile } from './disk.ts'
 import {
+  DataLossError,
   decodeBatch,
   decodeHead,
   decodePreface,
@@ -11,7 +12,6 @@ import {
   isIntact,
   isMagic,
   LogDamageError,
-  lostData,
 } from './log-format.ts'
 
 /** The node that the log must belong to, and the functions that take its contents. */
@@ -49,16 +49,18 @@ const maxLaterBatches = 1 << 16
 
 /**
  * Crash recovery: replays a WAL file from its beginning into the owner.
+ * @param maxBytes where to stop in a file that is still being appended to
  * @throws LogDamageError if the log is not the owner's, or damaged anywhere but in its last write
  */
 export async function recoverLog(
   file: DiskFile,
   path: string,
   owner: LogOwner,
+  maxBytes = Number.POSITIVE_INFINITY,
 ): Promise<RecoveredLog> {
-  const frames = new FrameReader(file, await file.size())
+  const frames = new FrameReader(file, Math.min(maxBytes, await file.size()))
   if (!isMagic(await file.read(0, firstFrame))) {
-    throw new LogDamageError(`${path} is not a log of this version: it must begin with QUORATE 1`)
+    throw new DataLossError(`${path} is not a log of this version (it must begin with QUORATE 1)`)
   }
   const preface = readPreface(path, await frames.at(firstFrame), owner)
   if (preface.checkpoint !== undefined) owner.restore(preface.checkpoint)
@@ -86,6 +88,20 @@ export async function recoverLog(
   return { mark: preface.mark, beginning, number, start, end, position, torn: frames.size - end }
 }
 
+/** Whose log a file is; undefined if its first frame is damaged. */
+export async function readOwner(
+  disk: Disk,
+  path: string,
+): Promise<Pick<LogOwner, 'protocol' | 'node'> | undefined> {
+  const file = await disk.open(path, 'read')
+  try {
+    const frame = await new FrameReader(file, await file.size()).at(firstFrame)
+    return frame?.number === 0 && isIntact(frame) ? decodePreface(frame.payload) : undefined
+  } finally {
+    await file.close()
+  }
+}
+
 function readPreface(path: string, frame: Frame | undefined, owner: LogOwner) {
   if (frame === undefined || frame.number !== 0 || !isIntact(frame)) {
     throw damage(path, firstFrame, 0, 'which says whose log this is')
@@ -106,7 +122,7 @@ function readPreface(path: string, frame: Frame | undefined, owner: LogOwner) {
 }
 
 function damage(path: string, byte: number, number: number, why: string): LogDamageError {
-  return lostData(`${path} is damaged at byte ${byte} (batch ${number}), ${why}`)
+  return new DataLossError(`${path} is damaged at byte ${byte} (batch ${number}), ${why}`)
 }
 
 /**

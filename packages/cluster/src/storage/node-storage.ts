@@ -3,16 +3,20 @@ import {
   decode,
   type FieldObject,
   type LogPosition,
+  type ParameterValues,
   type Protocol,
   Reader,
+  type StateMachine,
   type Type,
 } from '@quorate/core/model'
 import { PooledEncoder } from '../runtime/pooled-encoder.ts'
+import { inSlices } from '../runtime/time-slices.ts'
 import { checkpointChunks } from './checkpoint-chunks.ts'
 import type { CommitEvents } from './group-commit.ts'
 import { LogDamageError } from './log-format.ts'
 import { logFormatOf } from './log-head.ts'
 import type { LogOwner } from './log-recovery.ts'
+import { replayingLog } from './log-replay.ts'
 import { migrateLog } from './migration.ts'
 import { SegmentedLog } from './segmented-log.ts'
 import { SnapshotFiles, type SnapshotFilesOptions } from './snapshot-files.ts'
@@ -83,6 +87,29 @@ export class NodeStorage {
     this.#cleanUp()
   }
 
+  /** Verifies all files in use, and starts the repair of damaged ones. Returns the number of bytes in them. */
+  async scrub(node: AnyNode): Promise<number> {
+    const [snapshot] = node.snapshotsInUse?.() ?? []
+    const logBytes = await this.log.scrub((path) =>
+      this.#options.report?.({ kind: 'damaged', path }),
+    )
+    return logBytes + (snapshot ? await this.snapshots.scrub(snapshot) : 0)
+  }
+
+  /** @throws DataLossError if the snapshot is damaged */
+  async replayInto(
+    machine: StateMachine,
+    node: AnyNode,
+    parameters: ParameterValues,
+  ): Promise<void> {
+    const { protocol } = this.#options
+    const log = protocol.storedLogOf?.(node)
+    if (log === undefined)
+      throw new Error(`${protocol.title} cannot replay its log without a quorum`)
+    const snapshot = log.snapshot && (await this.snapshots.load(log.snapshot))
+    await inSlices(replayingLog(machine, log, snapshot, parameters.maxSessions as number))
+  }
+
   async close(): Promise<void> {
     try {
       await this.#log?.close()
@@ -98,29 +125,38 @@ export class NodeStorage {
   }
 
   #ownerOf(node: AnyNode): LogOwner {
-    const { name, node: NodeClass } = this.#options.protocol
+    const { protocol, directory } = this.#options
+    const owner = logOwnerOf(protocol, node, directory)
     return {
-      protocol: name,
-      node: node.host.self,
+      ...owner,
       restore: (checkpoint) => {
         this.snapshots.loggedBytes = checkpoint.length
-        NodeClass.state.durable.readInto(new Reader(checkpoint), node as unknown as FieldObject)
+        owner.restore(checkpoint)
       },
       replay: (record) => {
         this.snapshots.loggedBytes += record.length
-        node.apply(this.#decoded(record))
+        owner.replay(record)
       },
     }
   }
+}
 
-  #decoded(record: Uint8Array): unknown {
+/** Fills a new node's durable fields from the log in a directory. */
+export function logOwnerOf(protocol: Protocol, node: AnyNode, directory: string): LogOwner {
+  const decoded = (record: Uint8Array): unknown => {
     try {
-      return decode(this.#recordType, record)
+      return decode(protocol.node.schema.record as Type<unknown>, record)
     } catch (error) {
-      const { directory, protocol } = this.#options
       throw new LogDamageError(
         `the log in ${directory} has a record that this version of ${protocol.name} cannot read: ${(error as Error).message}`,
       )
     }
+  }
+  return {
+    protocol: protocol.name,
+    node: node.host.self,
+    restore: (checkpoint) =>
+      protocol.node.state.durable.readInto(new Reader(checkpoint), node as unknown as FieldObject),
+    replay: (record) => node.apply(decoded(record)),
   }
 }

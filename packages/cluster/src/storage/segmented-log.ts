@@ -1,11 +1,16 @@
 import { joinPieces } from '@quorate/core/machines'
 import type { LogPosition } from '@quorate/core/model'
 import { writeFileAtomically } from './atomic-file.ts'
-import { readChecksummed, withChecksum } from './checksummed-file.ts'
+import {
+  hasValidChecksum,
+  isMediaError,
+  readChecksummed,
+  withChecksum,
+} from './checksummed-file.ts'
 import type { Disk } from './disk.ts'
 import { type CommitEvents, GroupCommit } from './group-commit.ts'
 import { LogFile, readLogFile } from './log-file.ts'
-import { lostData } from './log-format.ts'
+import { DataLossError, LogDamageError } from './log-format.ts'
 import { headPath, LogHead, logFormatOf } from './log-head.ts'
 import type { LogOwner, RecoveredLog } from './log-recovery.ts'
 import { NumberedFiles } from './numbered-files.ts'
@@ -48,6 +53,11 @@ export class SegmentedLog extends GroupCommit {
   #lastCheckpointBytes = 0
   #isCheckpointWanted = false
   #checkpointing: Promise<void> | undefined
+  /** The positions at which the segments in use start. The first is also that of the checkpoint. */
+  #starts: number[] = []
+  /** Set when a file is damaged, until a checkpoint has begun to replace it. */
+  #needsRepair = false
+  #isRotating = false
 
   /** Writes a complete log. The head is written last, so that a crash leaves either this log or none. */
   static async create(location: LogLocation, { checkpoint, records }: LogContents): Promise<void> {
@@ -76,31 +86,20 @@ export class SegmentedLog extends GroupCommit {
    * @throws LogDamageError if it is not the owner's, or if anything that was durable is damaged or missing
    */
   static async open(options: SegmentedLogOptions): Promise<SegmentedLog> {
-    const { disk, directory, owner } = options
+    const { disk, directory } = options
     const { segments, checkpoints } = filesOf(options)
     if (logFormatOf(directory) === undefined) await createFirst(options)
-    const expected = LogHead.read(directory)
-    const start = checkpoints.numbers().at(-1) ?? 0
-    const checkpoint =
-      start > 0 ? joinPieces(readChecksummed(checkpoints.pathOf(start))) : undefined
-    if (checkpoint) owner.restore(checkpoint)
-    const { path, recovered } = await replaySegments(options, start)
-    if (recovered.position < expected) {
-      throw lostData(
-        `${path} ends after record ${recovered.position}, but ${expected} were written`,
-      )
-    }
+    const { path, recovered, start, checkpointBytes } = await readLog(options)
     const segment = await LogFile.resume(disk, path, recovered)
     const log = new SegmentedLog(options, segment, recovered.position)
-    log.#lastCheckpointBytes = checkpoint?.length ?? 0
-    log.#head = new LogHead(await disk.open(headPath(directory), 'existing'), (error) =>
-      log.fail(error),
-    )
+    log.#lastCheckpointBytes = checkpointBytes
+    log.#starts = segments.numbers().filter((number) => number >= start)
+    await log.#openHead()
     for (const files of [segments, checkpoints]) {
       await files.removeTempFiles()
       await files.removeBelow(start)
     }
-    log.#head.advance(recovered.position)
+    log.#head?.advance(recovered.position)
     return log
   }
 
@@ -116,8 +115,62 @@ export class SegmentedLog extends GroupCommit {
       this.#segment.bytes + this.#lastCheckpointBytes >= earlyCheckpointBytes
   }
 
+  /**
+   * Verifies the files in use. If one is damaged, all are replaced by a new checkpoint, from memory.
+   * @returns the number of bytes in them
+   */
+  async scrub(report: (path: string) => void): Promise<number> {
+    const segment = this.#segment
+    const isReplacing = () =>
+      this.#checkpointing !== undefined || this.#needsRepair || this.#isRotating
+    const damaged = isReplacing() ? undefined : await this.#findDamage()
+    // A checkpoint that began meanwhile deletes the files that were being read.
+    if (damaged !== undefined && segment === this.#segment && !isReplacing()) {
+      report(damaged)
+      this.#needsRepair = true
+      this.commitSoon()
+    }
+    return this.#lastCheckpointBytes + this.#segment.bytes
+  }
+
+  async #findDamage(): Promise<string | undefined> {
+    const { disk, directory, owner } = this.#options
+    const { segments, checkpoints } = filesOf(this.#options)
+    const starts = this.#starts
+    const lastBytes = this.#segment.bytes
+    const [first = 0] = starts
+    if (!(await this.#head?.isIntact(directory))) return headPath(directory)
+    if (first > 0 && !(await hasValidChecksum(checkpoints.pathOf(first))))
+      return checkpoints.pathOf(first)
+    const reader = { ...owner, restore() {}, replay() {} }
+    for (const [index, start] of starts.entries()) {
+      const path = segments.pathOf(start)
+      const next = starts[index + 1]
+      try {
+        const { end, position } = await readLogFile(
+          disk,
+          path,
+          reader,
+          next === undefined ? lastBytes : undefined,
+        )
+        if (next === undefined ? end !== lastBytes : position !== next) return path
+      } catch (error) {
+        if (error instanceof LogDamageError || isMediaError(error)) return path
+        throw error
+      }
+    }
+    return undefined
+  }
+
+  async #openHead(): Promise<void> {
+    const { disk, directory } = this.#options
+    const file = await disk.open(headPath(directory), 'existing')
+    this.#head = new LogHead(file, (error) => this.fail(error))
+  }
+
   protected override get isCheckpointDue(): boolean {
     if (this.#checkpointing !== undefined) return false
+    if (this.#needsRepair) return true
     const { checkpointBytes = defaultCheckpointBytes } = this.#options
     // Checkpoints must not cost much more than the records between them, however large the fields are.
     const enough = this.#isCheckpointWanted
@@ -133,13 +186,23 @@ export class SegmentedLog extends GroupCommit {
     // A record is applied before it is appended, so the fields already include this batch.
     const checkpoint = this.isCheckpointDue ? this.#options.checkpoint() : undefined
     const position = this.durable + records.length
-    await this.#segment.append(records, recordBytes, 'with spare room')
+    const isRepair = checkpoint !== undefined && this.#needsRepair
+    this.#isRotating = checkpoint !== undefined
+    if (records.length > 0) await this.#segment.append(records, recordBytes, 'with spare room')
     this.#head?.advance(position)
     if (checkpoint === undefined) return
     const full = this.#segment
     this.#segment = await createSegment(this.#options, position)
     this.#isCheckpointWanted = false
+    this.#starts = [position]
     await full.close()
+    if (isRepair) {
+      await this.#head?.close()
+      await LogHead.create(this.#options.disk, this.#options.directory, position)
+      await this.#openHead()
+      this.#needsRepair = false
+    }
+    this.#isRotating = false
     this.#checkpointing = this.#writeCheckpoint(position, checkpoint).catch((error) =>
       this.fail(error),
     )
@@ -164,6 +227,26 @@ export class SegmentedLog extends GroupCommit {
   }
 }
 
+/**
+ * Hands the contents of a directory's log to its owner, and changes nothing. If it throws, the owner has got
+ * everything before the damage.
+ * @throws LogDamageError
+ */
+export async function readLog(location: LogLocation & { readonly owner: LogOwner }) {
+  const { checkpoints } = filesOf(location)
+  const start = checkpoints.numbers().at(-1) ?? 0
+  const checkpoint = start > 0 ? joinPieces(readChecksummed(checkpoints.pathOf(start))) : undefined
+  if (checkpoint) location.owner.restore(checkpoint)
+  const { path, recovered } = await replaySegments(location, start)
+  const expected = LogHead.read(location.directory)
+  if (recovered.position < expected) {
+    throw new DataLossError(
+      `${path} ends after record ${recovered.position}, but ${expected} were written`,
+    )
+  }
+  return { path, recovered, start, checkpointBytes: checkpoint?.length ?? 0 }
+}
+
 function filesOf({ disk, directory }: LogLocation) {
   return {
     segments: new NumberedFiles(disk, directory, 'log'),
@@ -184,7 +267,7 @@ function createSegment(location: LogLocation, position: LogPosition): Promise<Lo
 async function createFirst(options: SegmentedLogOptions): Promise<void> {
   const { segments, checkpoints } = filesOf(options)
   const refuse = (): never => {
-    throw lostData(`${headPath(options.directory)} is missing`)
+    throw new DataLossError(`${headPath(options.directory)} is missing`)
   }
   if (checkpoints.numbers().length > 0) refuse()
   for (const start of segments.numbers()) {
@@ -196,7 +279,7 @@ async function createFirst(options: SegmentedLogOptions): Promise<void> {
 
 /** Replays the segments from `start` on, each of which must begin where the one before ends. Returns the last. */
 async function replaySegments(
-  options: SegmentedLogOptions,
+  options: LogLocation & { readonly owner: LogOwner },
   start: LogPosition,
 ): Promise<{ path: string; recovered: RecoveredLog }> {
   const { segments } = filesOf(options)
@@ -205,9 +288,9 @@ async function replaySegments(
     const path = segments.pathOf(number)
     const reached = last?.recovered.position ?? start
     if (number !== reached)
-      throw lostData(`records ${reached + 1} to ${number} before ${path} are missing`)
+      throw new DataLossError(`records ${reached + 1} to ${number} before ${path} are missing`)
     last = { path, recovered: await readLogFile(options.disk, path, options.owner) }
   }
-  if (last === undefined) throw lostData(`${segments.pathOf(start)} is missing`)
+  if (last === undefined) throw new DataLossError(`${segments.pathOf(start)} is missing`)
   return last
 }

@@ -1,12 +1,29 @@
-import { statSync } from 'node:fs'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { PieceReader, withoutPauses } from '@quorate/core/machines'
 import type { SnapshotHandle, SnapshotHead, SnapshotStore, StateMachine } from '@quorate/core/model'
+import { inSlices } from '../runtime/time-slices.ts'
 import { writeFileAtomically } from './atomic-file.ts'
-import { readChecksummed, readPart, verifyingChecksum } from './checksummed-file.ts'
+import { BlockChecksums } from './block-checksums.ts'
+import {
+  hasValidChecksum,
+  isMediaError,
+  readChunks,
+  readPart,
+  verifyingChecksum,
+} from './checksummed-file.ts'
 import type { Disk } from './disk.ts'
+import { DataLossError } from './log-format.ts'
 import { NumberedFiles } from './numbered-files.ts'
 import { handleOf, numberOf, preparing, snapshotFile } from './snapshot-format.ts'
+
+/** Damage that a node has found and handles by itself. */
+export type StorageEvent =
+  /** A file is corrupt or missing, and is being rewritten from memory. */
+  | { readonly kind: 'damaged'; readonly path: string }
+  /** A peer's snapshot could not be read. It is discarded, and the peer will send it again. */
+  | { readonly kind: 'snapshot rejected'; readonly reason: string }
+  /** The data directory was damaged at startup, so the node has joined as a new member. */
+  | { readonly kind: 'rejoined'; readonly damage: string }
 
 export interface SnapshotFilesOptions {
   readonly disk: Disk
@@ -14,6 +31,9 @@ export interface SnapshotFilesOptions {
   readonly application: StateMachine
   /** The latest snapshot is durable. One from a peer can be restored at once, during this call. */
   written(): void
+  /** A snapshot in use is corrupt. This may be called from inside `read`. */
+  damaged(): void
+  report?(event: StorageEvent): void
   failed(error: Error): void
 }
 
@@ -25,9 +45,9 @@ const logFraction = 1 / 10
 /** A snapshot this small is written whenever the protocol wants it. */
 const smallBytes = 1 << 20
 /** This much log triggers a snapshot however few entries it has, because the log is also held in memory. */
-const longLogBytes = 64 << 20
-/** The time slice for loading a peer's snapshot, between which the node handles its messages. */
-const sliceMs = 4
+const longLogBytes = 32 << 20
+/** The log that is kept before a snapshot is limited to this, or to `logFraction` of the snapshot if that is more. */
+const minTrailingBytes = 8 << 20
 
 /** Keeps each snapshot in a separate file. */
 export class SnapshotFiles implements SnapshotStore {
@@ -36,6 +56,9 @@ export class SnapshotFiles implements SnapshotStore {
   loggedBytes = 0
   readonly #options: SnapshotFilesOptions
   readonly #files: NumberedFiles
+  /** By number, for the snapshots that this process has restored or written. */
+  readonly #checksums = new Map<number, BlockChecksums>()
+  readonly #damaged = new Set<number>()
   #lastNumber = 0
   #lastBytes = 0
   #cancel: AbortController | undefined
@@ -53,6 +76,10 @@ export class SnapshotFiles implements SnapshotStore {
     this.#lastNumber = this.#files.numbers().at(-1) ?? 0
   }
 
+  get maxTrailingBytes(): number {
+    return Math.max(minTrailingBytes, logFraction * this.#lastBytes)
+  }
+
   isDue(hasEnoughEntries: boolean): boolean {
     if (!hasEnoughEntries && this.loggedBytes < longLogBytes) return false
     return this.#lastBytes < smallBytes || this.loggedBytes >= logFraction * this.#lastBytes
@@ -68,31 +95,65 @@ export class SnapshotFiles implements SnapshotStore {
   assemble(pieces: readonly Uint8Array[]): SnapshotHandle {
     const { application } = this.#options
     function* preparation() {
-      try {
-        return yield* preparing(application, yield* verifyingChecksum("a peer's snapshot", pieces))
-      } catch (cause) {
-        throw new Error(
-          'a peer sent a snapshot that this node cannot read: check that both run the same version, and restart the leader, which checks its file then',
-          { cause },
-        )
-      }
+      return yield* preparing(application, yield* verifyingChecksum("a peer's snapshot", pieces))
     }
     return this.#begin(pieces, preparation())
   }
 
   restore(handle: SnapshotHandle): SnapshotHead {
-    if (this.#prepared && numberOf(handle) === this.#lastNumber) return this.#prepared()
-    const content = readChecksummed(this.#pathOf(handle))
-    this.#lastBytes = this.size(handle)
-    return withoutPauses(preparing(this.#options.application, content))()
+    const number = numberOf(handle)
+    if (this.#prepared && number === this.#lastNumber) return this.#prepared()
+    const checksums = new BlockChecksums()
+    const path = this.#files.pathOf(number)
+    const content = withoutPauses(verifyingChecksum(path, [...added(readChunks(path), checksums)]))
+    this.#checksums.set(number, checksums)
+    this.#lastBytes = checksums.size
+    return withoutPauses(preparing(this.#options.application, released(content)))()
   }
 
   size(handle: SnapshotHandle): number {
-    return statSync(this.#pathOf(handle)).size
+    return this.#checksumsOf(numberOf(handle)).size
   }
 
+  /** Verifies what it reads, so that a peer is never sent a corrupt chunk. */
   read(handle: SnapshotHandle, start: number, end: number): Uint8Array {
-    return readPart(this.#pathOf(handle), start, end)
+    const number = numberOf(handle)
+    const checksums = this.#checksumsOf(number)
+    const blocks = checksums.blocksAround(start, end)
+    if (this.#damaged.has(number) || start >= blocks.end) return new Uint8Array()
+    try {
+      const bytes = readPart(this.#files.pathOf(number), blocks.start, blocks.end)
+      if (checksums.matches(bytes, blocks))
+        return bytes.subarray(start - blocks.start, end - blocks.start)
+    } catch (error) {
+      if (!isMediaError(error)) throw error
+    }
+    this.#markDamaged(number)
+    return new Uint8Array()
+  }
+
+  isDamaged(handle: SnapshotHandle): boolean {
+    return this.#damaged.size > 0 && this.#damaged.has(numberOf(handle))
+  }
+
+  /** Verifies a whole snapshot in the background, and returns its size. */
+  async scrub(handle: SnapshotHandle): Promise<number> {
+    const number = numberOf(handle)
+    const isIntact = await hasValidChecksum(this.#files.pathOf(number))
+    // It may have been replaced and deleted meanwhile.
+    if (!isIntact && this.#checksums.has(number)) this.#markDamaged(number)
+    return this.#lastBytes
+  }
+
+  /** Reads and verifies a snapshot without blocking, and returns its content. @throws DataLossError */
+  async load(handle: SnapshotHandle): Promise<Iterable<Uint8Array>> {
+    const path = this.#files.pathOf(numberOf(handle))
+    const chunks: Uint8Array[] = []
+    for (const chunk of readChunks(path)) {
+      chunks.push(chunk)
+      await nextTurn()
+    }
+    return released(await inSlices(verifyingChecksum(path, chunks)))
   }
 
   /** Finds the files that are not in use now. The function that it returns deletes them. */
@@ -100,6 +161,8 @@ export class SnapshotFiles implements SnapshotStore {
     const kept = inUse.map(numberOf)
     if (this.#cancel !== undefined) kept.push(this.#lastNumber)
     const unused = this.#files.numbers().filter((number) => !kept.includes(number))
+    for (const known of [this.#checksums, this.#damaged])
+      for (const number of known.keys()) if (!kept.includes(number)) known.delete(number)
     return () => {
       for (const number of unused)
         this.#enqueue(() => this.#options.disk.remove(this.#files.pathOf(number)))
@@ -112,8 +175,17 @@ export class SnapshotFiles implements SnapshotStore {
     await this.#work
   }
 
-  #pathOf(handle: SnapshotHandle): string {
-    return this.#files.pathOf(numberOf(handle))
+  #checksumsOf(number: number): BlockChecksums {
+    const checksums = this.#checksums.get(number)
+    if (checksums === undefined) throw new RangeError(`snapshot ${number} is not in use`)
+    return checksums
+  }
+
+  #markDamaged(number: number): void {
+    if (!this.#damaged.has(number))
+      this.#options.report?.({ kind: 'damaged', path: this.#files.pathOf(number) })
+    this.#damaged.add(number)
+    this.#options.damaged()
   }
 
   #begin(
@@ -125,10 +197,26 @@ export class SnapshotFiles implements SnapshotStore {
     const { signal } = this.#cancel
     this.#lastNumber += 1
     this.loggedBytes = 0
-    const path = this.#files.pathOf(this.#lastNumber)
+    const number = this.#lastNumber
+    const reject = (error: Error): undefined => {
+      signal.throwIfAborted()
+      this.#damaged.add(number)
+      const cause = error instanceof DataLossError ? error.damage : error.message
+      this.#options.report?.({ kind: 'snapshot rejected', reason: cause })
+    }
     this.#enqueue(async () => {
-      const prepared = preparation && (await inSlices(preparation, signal))
-      this.#lastBytes = await writeFileAtomically(this.#options.disk, path, pieces, signal)
+      const prepared = preparation && (await inSlices(preparation, signal).catch(reject))
+      if (!this.#damaged.has(number)) {
+        const checksums = new BlockChecksums()
+        const path = this.#files.pathOf(number)
+        this.#lastBytes = await writeFileAtomically(
+          this.#options.disk,
+          path,
+          added(pieces, checksums),
+          signal,
+        )
+        this.#checksums.set(number, checksums)
+      }
       signal.throwIfAborted()
       this.#cancel = undefined
       this.#prepared = prepared
@@ -145,13 +233,17 @@ export class SnapshotFiles implements SnapshotStore {
   }
 }
 
-async function inSlices<T>(work: Generator<void, T>, signal: AbortSignal): Promise<T> {
-  for (;;) {
-    await nextTurn(undefined, { signal })
-    const endMs = performance.now() + sliceMs
-    do {
-      const step = work.next()
-      if (step.done) return step.value
-    } while (performance.now() < endMs)
+function* added(
+  chunks: Iterable<Uint8Array>,
+  checksums: BlockChecksums,
+): Generator<Uint8Array, void> {
+  for (const chunk of chunks) {
+    checksums.add(chunk)
+    yield chunk
   }
+}
+
+/** Lets go of each chunk once it is read, so that the file and the store are never both in memory whole. */
+function* released(chunks: Uint8Array[]): Generator<Uint8Array, void> {
+  for (let chunk = chunks.shift(); chunk !== undefined; chunk = chunks.shift()) yield chunk
 }

@@ -98,7 +98,14 @@ export const memberAddResponse = message({
 /** For removing, promoting and updating. */
 export const memberRequest = message({ ID: bigInt64(1), peerURLs: list(text(2)) })
 
-export const snapshotResponse = message({ header, remainingBytes: int64(2), blob: bytes(3) })
+/** `asFile` is our own field. With it, the client library gets a backup file, as etcd's clients always do. */
+export const snapshotRequest = message({ asFile: flag(100) })
+export const snapshotResponse = message({
+  header,
+  remainingBytes: int64(2),
+  blob: bytes(3),
+  version: text(4),
+})
 
 export const authenticateRequest = message({ name: text(1), password: text(2) })
 export const authenticateResponse = message({ header, token: text(2) })

@@ -28,6 +28,8 @@ export interface StreamMethod extends Signature {
 
 /** The context of one call, as the server provides it. */
 export interface Caller {
+  /** Whether the call comes from our client library, and not over gRPC or HTTP. */
+  readonly isLibrary?: boolean
   /** The same object for all calls on a connection. The fair scheduler keeps a queue for each. */
   readonly connection: Connection
   /** A token from `Authenticate`, or the value of an `Authorization` header. */

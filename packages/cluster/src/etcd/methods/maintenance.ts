@@ -4,7 +4,6 @@ import {
   alarmNames,
   alarmRequest,
   alarmResponse,
-  byteString,
   calls,
   header,
   int64,
@@ -17,17 +16,15 @@ import {
   etcdVersion,
   headerOnly,
   moveLeaderRequest,
-  snapshotResponse,
   statusResponse,
 } from '../../wire/etcd-api.ts'
-import { CallError, codes, failures, type MessageStream } from '../../wire/method.ts'
+import { CallError, codes, failures } from '../../wire/method.ts'
 import type { Backend } from '../backend.ts'
 import { clearCompacted } from '../compactor.ts'
-import { type Call, type Handlers, type StreamSession, streaming, unary } from '../handler.ts'
+import { type Call, type Handlers, unary } from '../handler.ts'
 
 const hashRequest = message({ revision: int64(1) })
 const hashResponse = message({ header, hash: int64(2), compactRevision: int64(3) })
-const blobBytes = 256 << 10
 
 export function maintenanceHandlers(backend: Backend): Handlers {
   const { store } = backend
@@ -56,12 +53,6 @@ export function maintenanceHandlers(backend: Backend): Handlers {
     }),
     '/etcdserverpb.Maintenance/Hash': hashing,
     '/etcdserverpb.Maintenance/HashKV': hashing,
-    '/etcdserverpb.Maintenance/Snapshot': streaming(
-      'root',
-      empty,
-      snapshotResponse,
-      (stream, call) => sendingSnapshot(backend, stream, call),
-    ),
     '/etcdserverpb.Maintenance/MoveLeader': unary(
       'root',
       moveLeaderRequest,
@@ -109,44 +100,6 @@ async function hashOf(backend: Backend, { caller }: Call, revision: number) {
     )
   }
   return { ...about, hash }
-}
-
-/** Streams a point-in-time snapshot of the store, as fast as the client reads it. */
-function sendingSnapshot(backend: Backend, stream: MessageStream, { caller }: Call): StreamSession {
-  const header = backend.header()
-  const blobs = blobsOf(backend.store.pieces())
-  let hasEnded = false
-  let resume = () => {}
-  stream.onDrain(() => resume())
-  const sendOne = () => {
-    const { value: blob } = blobs.next()
-    if (blob === undefined) stream.end()
-    else stream.send(snapshotResponse.encode({ header, blob }))
-  }
-  const sendAll = async () => {
-    while (!hasEnded) {
-      if (stream.isFull)
-        await new Promise<void>((resolve) => {
-          resume = resolve
-        })
-      await backend.scheduler.run(caller.connection, 'reads', sendOne)
-    }
-  }
-  let sending: Promise<void> | undefined
-  return {
-    message: () => (sending ??= sendAll()),
-    ended: () => {
-      hasEnded = true
-      resume()
-    },
-  }
-}
-
-function* blobsOf(pieces: Iterable<Uint8Array>): Generator<string, undefined> {
-  for (const piece of pieces) {
-    for (let start = 0; start < piece.length; start += blobBytes)
-      yield byteString(piece.subarray(start, start + blobBytes))
-  }
 }
 
 async function moveLeader(backend: Backend, id: bigint) {

@@ -1,0 +1,106 @@
+import { byteString, EtcdStore } from '@quorate/core/machines/etcd'
+import { backupFile } from '../../storage/backup-file.ts'
+import { etcdVersion, snapshotRequest, snapshotResponse } from '../../wire/etcd-api.ts'
+import { CallError, failures, type MessageStream } from '../../wire/method.ts'
+import type { Authenticator } from '../authenticator.ts'
+import type { Backend } from '../backend.ts'
+import { type Call, type Handlers, type StreamSession, streaming } from '../handler.ts'
+
+const blobBytes = 256 << 10
+
+/**
+ * The Snapshot method, from which backups are made. It works without a quorum too, as in etcd: the node then
+ * sends what its own snapshot and log hold.
+ */
+export function snapshotHandlers(backend: Backend, authenticator: Authenticator): Handlers {
+  let localCopy: Promise<EtcdStore> | undefined
+
+  // After a restart without a quorum, the live store lacks the log, since nothing is known to be committed.
+  const replayLocally = (): Promise<EtcdStore> => {
+    const copy = new EtcdStore()
+    localCopy ??= backend.options.host
+      .replayInto(copy)
+      .then(() => copy)
+      .finally(() => {
+        localCopy = undefined
+      })
+    return localCopy
+  }
+
+  const chunksFor = async (
+    request: Uint8Array,
+    { caller }: Call,
+  ): Promise<Iterable<Uint8Array>> => {
+    // Programs that use the client library get the bare snapshot unless they ask for a file.
+    const asFile = !caller.isLibrary || snapshotRequest.decode(request).asFile
+    const { cluster } = backend.options
+    try {
+      if (backend.nodeStatus.leader === undefined && asFile) throw failures.noLeader()
+      const call = await authenticator.identify(caller)
+      const snapshot = await backend.read(call, () => {
+        backend.store.rightsOf(call.user()).demandRoot()
+        return backend.store.pieces()
+      })
+      return asFile ? backupFile({ cluster, isLocal: false }, snapshot) : snapshot
+    } catch (error) {
+      if (!asFile || !(error instanceof CallError) || error.code !== failures.noLeader().code)
+        throw error
+    }
+    const copy = await replayLocally()
+    await authenticator.demandRootIn(copy, caller)
+    return backupFile({ cluster, isLocal: true }, copy.pieces())
+  }
+
+  return {
+    '/etcdserverpb.Maintenance/Snapshot': streaming(
+      // `chunksFor` checks the caller, because admission control would wait for a quorum.
+      'anybody',
+      snapshotRequest,
+      snapshotResponse,
+      (stream, call) => sending(backend, stream, call, (request) => chunksFor(request, call)),
+    ),
+  }
+}
+
+/** Streams the chunks as fast as the client reads them. */
+function sending(
+  backend: Backend,
+  stream: MessageStream,
+  { caller }: Call,
+  chunksFor: (request: Uint8Array) => Promise<Iterable<Uint8Array>>,
+): StreamSession {
+  let hasEnded = false
+  let resume = () => {}
+  stream.onDrain(() => resume())
+  const sendAll = async (request: Uint8Array) => {
+    const blobs = blobsOf(await chunksFor(request))
+    const about = { header: backend.header(), version: etcdVersion }
+    const sendOne = () => {
+      const { value: blob } = blobs.next()
+      if (blob === undefined) stream.end()
+      else stream.send(snapshotResponse.encode({ ...about, blob }))
+    }
+    while (!hasEnded) {
+      if (stream.isFull)
+        await new Promise<void>((resolve) => {
+          resume = resolve
+        })
+      await backend.scheduler.run(caller.connection, 'reads', sendOne)
+    }
+  }
+  let sent: Promise<void> | undefined
+  return {
+    message: (request) => (sent ??= sendAll(request)),
+    ended: () => {
+      hasEnded = true
+      resume()
+    },
+  }
+}
+
+function* blobsOf(chunks: Iterable<Uint8Array>): Generator<string, undefined> {
+  for (const chunk of chunks) {
+    for (let start = 0; start < chunk.length; start += blobBytes)
+      yield byteString(chunk.subarray(start, start + blobBytes))
+  }
+}

@@ -1,0 +1,159 @@
+import { readdirSync } from 'node:fs'
+import { withoutPauses } from '@quorate/core/machines'
+import {
+  type AnyNode,
+  type Protocol,
+  parameterValues,
+  type StateMachine,
+  type StoredLog,
+} from '@quorate/core/model'
+import { protocolNamed } from '@quorate/core/protocols'
+import { type MemberIdentity, readIdentity } from '../members/member-identity.ts'
+import { readChecksummed } from '../storage/checksummed-file.ts'
+import { DirectoryLock } from '../storage/directory-lock.ts'
+import { Disk } from '../storage/disk.ts'
+import { DataLossError, LogDamageError } from '../storage/log-format.ts'
+import { logFormatOf } from '../storage/log-head.ts'
+import { readOwner } from '../storage/log-recovery.ts'
+import { replayingLog } from '../storage/log-replay.ts'
+import { logOwnerOf } from '../storage/node-storage.ts'
+import { NumberedFiles } from '../storage/numbered-files.ts'
+import { readLog } from '../storage/segmented-log.ts'
+import { handleOf, numberOf } from '../storage/snapshot-format.ts'
+
+/** How far a recovery raises the revision: more than a cluster writes in a day at 10,000 writes per second. */
+export const recoveryRevisionBump = 1_000_000_000
+
+/** The data directory of a node that is not running. Reading it needs no quorum, and changes no data. */
+export class StoppedNode {
+  readonly directory: string
+  readonly protocol: Protocol
+  /** Undefined if the file `member` is damaged. */
+  readonly identity: MemberIdentity | undefined
+  /** As much of the log as could be read. */
+  readonly log: StoredLog
+  /** What is wrong with the files; undefined if they are intact. */
+  readonly damage: string | undefined
+  readonly #maxSessions: number
+
+  /** @throws DirectoryInUseError, or LogDamageError if the directory holds no data that can be recovered */
+  static async open(directory: string): Promise<StoppedNode> {
+    const lock = lockIfWritable(directory)
+    try {
+      const disk = new Disk()
+      const found = await ownerOf(disk, directory)
+      const protocol = protocolNamed(found.protocol)
+      if (protocol?.storedLogOf === undefined) {
+        throw new LogDamageError(
+          `${directory} belongs to ${found.protocol}: only the data of raft and multi-paxos can be recovered`,
+        )
+      }
+      const parameters = parameterValues(protocol.node.schema.parameters, {})
+      // The node only replays its records, which needs nothing of a host but its number.
+      const host = { self: found.node, nodes: [found.node], peers: [] }
+      const node: AnyNode = new protocol.node(host as never, parameters as never)
+      let damage: string | undefined
+      const note = (error: unknown): undefined => {
+        if (!(error instanceof DataLossError)) throw error
+        damage ??= error.damage
+      }
+      await readLog({ disk, directory, owner: logOwnerOf(protocol, node, directory) }).catch(note)
+      const identity = await Promise.resolve(directory).then(readIdentity).catch(note)
+      const log = withNewestSnapshot(protocol.storedLogOf(node), snapshotsIn(directory), damage)
+      return new StoppedNode(
+        directory,
+        protocol,
+        identity,
+        log,
+        damage,
+        parameters.maxSessions as number,
+      )
+    } finally {
+      lock?.release()
+    }
+  }
+
+  private constructor(
+    directory: string,
+    protocol: Protocol,
+    identity: MemberIdentity | undefined,
+    log: StoredLog,
+    damage: string | undefined,
+    maxSessions: number,
+  ) {
+    this.directory = directory
+    this.protocol = protocol
+    this.identity = identity
+    this.log = log
+    this.damage = damage
+    this.#maxSessions = maxSessions
+  }
+
+  /** The index of the last entry that could be read. */
+  get lastIndex(): number {
+    return this.log.snapshotIndex + this.log.entries.length
+  }
+
+  /**
+   * Restores the snapshot into an empty state machine, and applies the log.
+   * @throws DataLossError if the snapshot is damaged
+   */
+  replayInto(machine: StateMachine): void {
+    const { log } = this
+    const snapshot =
+      log.snapshot && readChecksummed(snapshotsIn(this.directory).pathOf(numberOf(log.snapshot)))
+    withoutPauses(replayingLog(machine, log, snapshot, this.#maxSessions))
+  }
+}
+
+/** A directory on read-only media cannot be locked, and cannot be in use. */
+function lockIfWritable(directory: string): DirectoryLock | undefined {
+  if (!readdirSync(directory).some((name) => /^(member|log|log-\d+)$/.test(name)))
+    throw new LogDamageError(`${directory} is not the data directory of a node`)
+  try {
+    return DirectoryLock.acquire(directory)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EROFS') return undefined
+    throw error
+  }
+}
+
+/** The protocol and the node's number are in the file `member`, and again in each WAL segment. */
+async function ownerOf(disk: Disk, directory: string): Promise<{ protocol: string; node: number }> {
+  if (logFormatOf(directory) === 1) {
+    throw new LogDamageError(
+      `${directory} was written by version 0.1.0: start its node once with this version, which migrates it`,
+    )
+  }
+  try {
+    const identity = readIdentity(directory)
+    if (identity) return { protocol: identity.initialCluster.protocol, node: identity.self }
+  } catch (error) {
+    if (!(error instanceof DataLossError)) throw error
+  }
+  const segments = new NumberedFiles(disk, directory, 'log')
+  for (const number of segments.numbers()) {
+    const owner = await readOwner(disk, segments.pathOf(number))
+    if (owner) return owner
+  }
+  throw new LogDamageError(
+    `${directory} has no readable file 'member' and no readable log: restore a backup`,
+  )
+}
+
+function snapshotsIn(directory: string): NumberedFiles {
+  return new NumberedFiles(new Disk(), directory, 'snapshot')
+}
+
+/** The readable part of a damaged log may end before the record of the only snapshot that still exists. */
+function withNewestSnapshot(
+  log: StoredLog,
+  snapshots: NumberedFiles,
+  damage: string | undefined,
+): StoredLog {
+  const numbers = snapshots.numbers()
+  const newest = numbers.at(-1)
+  const isUsable = log.snapshot !== undefined && numbers.includes(numberOf(log.snapshot))
+  if (damage === undefined || newest === undefined || isUsable) return log
+  return { snapshot: handleOf(newest), snapshotIndex: 0, entries: [], lastTerm: 0 }
+}

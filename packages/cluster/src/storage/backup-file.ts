@@ -1,0 +1,119 @@
+import { createHash } from 'node:crypto'
+
+/**
+ * The format of a backup, version 2:
+ *
+ *     quorate backup 2\n
+ *     one line of JSON: a `BackupInfo`
+ *     the store's snapshot
+ *     zeros, and their number as 2 bytes (big-endian), up to a multiple of 512 bytes
+ *     the SHA-256 of everything before it
+ *
+ * The padding and the hash are what `etcdctl snapshot save` requires of a snapshot. Version 1 has the first
+ * line, the snapshot, and the SHA-256 of the snapshot alone.
+ */
+const heading = 'quorate backup '
+const sectorBytes = 512
+const hashBytes = 32
+
+/** What a backup says about its origin. */
+export interface BackupInfo {
+  /** The `--cluster` name; empty if it has none. */
+  readonly cluster: string
+  /** True if it was taken from one node without a quorum, so that it may lack the latest writes. */
+  readonly isLocal: boolean
+}
+
+/** The file is not a backup, or is corrupt. The message continues a sentence that begins with the file's name. */
+export class BackupFormatError extends Error {
+  override readonly name = 'BackupFormatError'
+}
+
+/** Encodes a backup incrementally. */
+export class BackupEncoder {
+  readonly #hash = createHash('sha256')
+  #bytes = 0
+
+  header(info: BackupInfo): Uint8Array {
+    return this.body(Buffer.from(`${heading}2\n${JSON.stringify(info)}\n`))
+  }
+
+  body(chunk: Uint8Array): Uint8Array {
+    this.#hash.update(chunk)
+    this.#bytes += chunk.length
+    return chunk
+  }
+
+  trailer(): Uint8Array {
+    const zeros = sectorBytes - 1 - ((this.#bytes + 1) % sectorBytes)
+    const padding = Buffer.alloc(zeros + 2)
+    padding.writeUInt16BE(zeros, zeros)
+    return Buffer.concat([this.body(padding), this.#hash.digest()])
+  }
+}
+
+/** The chunks of a backup file, from those of a snapshot. */
+export function* backupFile(
+  info: BackupInfo,
+  snapshot: Iterable<Uint8Array>,
+): Generator<Uint8Array, void> {
+  const encoder = new BackupEncoder()
+  yield encoder.header(info)
+  for (const chunk of snapshot) yield encoder.body(chunk)
+  yield encoder.trailer()
+}
+
+export function isBackup(firstBytes: Uint8Array): boolean {
+  return Buffer.from(heading).equals(firstBytes.subarray(0, heading.length))
+}
+
+/**
+ * Parses the first chunk of a backup.
+ * @returns its info, its version, and the offset of the snapshot
+ * @throws BackupFormatError
+ */
+export function readBackupHeader(firstBytes: Uint8Array) {
+  const bytes = Buffer.from(firstBytes.buffer, firstBytes.byteOffset, firstBytes.length)
+  const secondLine = heading.length + 2
+  const version = bytes.toString('latin1', heading.length, secondLine)
+  if (!isBackup(bytes) || (version !== '1\n' && version !== '2\n'))
+    throw new BackupFormatError('was not written by quorate backup, or by a later version of it')
+  if (version === '1\n')
+    return { version: 1, info: { cluster: '', isLocal: false }, start: secondLine }
+  const start = bytes.indexOf('\n', secondLine) + 1
+  try {
+    const { cluster, isLocal } = JSON.parse(bytes.toString('utf8', secondLine, start))
+    if (typeof cluster === 'string')
+      return { version: 2, info: { cluster, isLocal: isLocal === true }, start }
+  } catch {
+    // Reported below.
+  }
+  throw new BackupFormatError('is damaged or cut short: its header cannot be read')
+}
+
+/**
+ * Verifies a whole backup, and returns its snapshot as views of the given chunks.
+ * @throws BackupFormatError
+ */
+export function readBackup(chunks: readonly Uint8Array[]): {
+  readonly info: BackupInfo
+  readonly snapshot: Uint8Array[]
+} {
+  const { version, info, start } = readBackupHeader(chunks[0] ?? new Uint8Array())
+  const end = chunks.reduce((sum, { length }) => sum + length, 0) - hashBytes
+  const hash = createHash('sha256')
+  for (const chunk of slice(chunks, version === 1 ? start : 0, end)) hash.update(chunk)
+  if (end < start + 2 || !hash.digest().equals(Buffer.concat(slice(chunks, end, end + hashBytes))))
+    throw new BackupFormatError('is damaged or cut short: its checksum is wrong')
+  const padding = version === 1 ? 0 : Buffer.concat(slice(chunks, end - 2, end)).readUInt16BE() + 2
+  return { info, snapshot: slice(chunks, start, end - padding) }
+}
+
+function slice(chunks: readonly Uint8Array[], start: number, end: number): Uint8Array[] {
+  let offset = 0
+  return chunks.flatMap((chunk) => {
+    const part = chunk.subarray(Math.max(0, start - offset), Math.max(0, end - offset))
+    offset += chunk.length
+    return part.length > 0 ? [part] : []
+  })
+}
