@@ -107,13 +107,18 @@ export const commands: { readonly [name: string]: CommandEntry } = {
   },
   backup: {
     group: operate,
-    description: 'save a running store to a file',
+    description: 'save the store to a file',
     load: async () => (await import('./commands/backup.ts')).addBackup,
   },
   restore: {
     group: operate,
     description: "create a new cluster's data from a backup",
     load: async () => (await import('./commands/restore.ts')).addRestore,
+  },
+  recover: {
+    group: operate,
+    description: 'create a new cluster from the survivors of a lost majority',
+    load: async () => (await import('./commands/recover.ts')).addRecover,
   },
   certificates: {
     group: operate,

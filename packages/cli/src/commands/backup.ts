@@ -1,43 +1,78 @@
-import type { Client } from '@quorate/cluster'
+import { backupFile, readBackupHeader } from '@quorate/cluster'
+import { shellWord } from '@quorate/core/experiments'
 import type { Command } from 'commander'
+import { UsageError } from '../exit-codes.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { ProgressLine } from '../output/progress-line.ts'
-import { backupOf } from '../service/backup-file.ts'
 import {
   addConnectionFlags,
   type ConnectionFlags,
   print,
   withClient,
 } from '../service/connection.ts'
+import { readSurvivor } from '../service/stopped-nodes.ts'
+
+interface BackupFlags extends ConnectionFlags {
+  readonly from?: string
+}
 
 export function addBackup(program: Command): void {
   const command = program
     .command('backup')
     .argument('<file>', 'the backup file to write')
-    .action((path: string, flags: ConnectionFlags) =>
-      withClient(flags, (client) => backup(client, path, flags)),
-    )
-  addConnectionFlags(command, ['quorate backup store.backup'])
+    .option('--from <directory>', "read a stopped node's data directory, or a folder of quorate up")
+    .action(async (path: string, flags: BackupFlags) => {
+      // Only its owner may read it: it contains all values and the password hashes.
+      const file = new OutputFile(path, 0o600)
+      if (flags.from !== undefined) await save(await backupOfStopped(flags.from), file, path, flags)
+      else await withClient(flags, (client) => save(client.backupFile(), file, path, flags))
+    })
+  addConnectionFlags(command, [
+    'quorate backup store.backup',
+    'quorate backup store.backup --from /var/lib/quorate',
+  ])
 }
 
-async function backup(client: Client, path: string, flags: ConnectionFlags): Promise<boolean> {
-  // Only its owner may read it: it contains all values and the password hashes.
-  const file = new OutputFile(path, 0o600)
+async function backupOfStopped(directory: string): Promise<Iterable<Uint8Array>> {
+  const { node, store } = await readSurvivor([directory])
+  if (node.damage !== undefined) {
+    throw new UsageError(
+      `${node.damage}: run 'quorate recover ${shellWord(directory)}' to keep what can still be read`,
+    )
+  }
+  const cluster = node.identity?.initialCluster.cluster ?? ''
+  return backupFile({ cluster, isLocal: true }, store.pieces())
+}
+
+async function save(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  file: OutputFile,
+  path: string,
+  flags: BackupFlags,
+): Promise<boolean> {
   const progress = new ProgressLine()
-  const pieces: Uint8Array[] = []
   let bytes = 0
+  let isLocal = false
   const size = () => `${bytes.toLocaleString('en-US')} bytes`
-  try {
-    for await (const piece of client.backup()) {
-      pieces.push(piece)
-      bytes += piece.length
+  async function* counted() {
+    for await (const chunk of chunks) {
+      if (bytes === 0) isLocal = readBackupHeader(chunk).info.isLocal
+      bytes += chunk.length
       progress.show(size)
+      yield chunk
     }
-    file.write(backupOf(pieces))
+  }
+  try {
+    await file.writeStream(counted())
   } finally {
     progress.clear()
     file.discard()
   }
-  print(flags, { file: path, bytes }, `saved ${size()} in ${path}`)
+  if (isLocal) {
+    process.stderr.write(
+      "quorate: this is one node's copy, which no quorum has confirmed: it may lack the latest writes\n",
+    )
+  }
+  print(flags, { file: path, bytes, isLocal }, `saved ${size()} in ${path}`)
   return true
 }

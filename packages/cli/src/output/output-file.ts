@@ -49,16 +49,36 @@ export class OutputFile {
    * @throws UsageError if the disk is full, or the file was taken away meanwhile
    */
   write(content: Uint8Array | Iterable<Uint8Array>): void {
+    const file = this.#checked(() => this.#open())
     try {
-      const pieces = content instanceof Uint8Array ? [content] : content
-      const file = this.#open()
-      try {
-        for (const piece of pieces) writeFileSync(file, piece)
-        if (this.#temporary !== undefined) fsyncSync(file)
-      } finally {
-        closeSync(file)
-      }
-      if (this.#temporary !== undefined) renameSync(this.#temporary, this.#path)
+      for (const piece of content instanceof Uint8Array ? [content] : content)
+        this.#checked(() => writeFileSync(file, piece))
+      this.#checked(() => this.#finish(file))
+    } finally {
+      closeSync(file)
+    }
+  }
+
+  /** Like `write`, for pieces that arrive over time. */
+  async writeStream(pieces: AsyncIterable<Uint8Array>): Promise<void> {
+    const file = this.#checked(() => this.#open())
+    try {
+      for await (const piece of pieces) this.#checked(() => writeFileSync(file, piece))
+      this.#checked(() => this.#finish(file))
+    } finally {
+      closeSync(file)
+    }
+  }
+
+  #finish(file: number): void {
+    if (this.#temporary === undefined) return
+    fsyncSync(file)
+    renameSync(this.#temporary, this.#path)
+  }
+
+  #checked<T>(act: () => T): T {
+    try {
+      return act()
     } catch (error) {
       throw new UsageError(`cannot write '${this.#path}': ${plainReason(error)}`)
     }

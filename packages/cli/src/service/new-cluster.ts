@@ -1,0 +1,60 @@
+import { join } from 'node:path'
+import { seedDataDirectory } from '@quorate/cluster'
+import { shellWord } from '@quorate/core/experiments'
+import { withBumpedRevision } from '@quorate/core/machines/etcd'
+import type { Protocol } from '@quorate/core/model'
+import { UsageError } from '../exit-codes.ts'
+import { asTyped } from '../run/run-text.ts'
+import { type ClusterSettings, defaultPort, writeClusterSettings } from './cluster-folder.ts'
+import { fillEmptyFolder } from './empty-folder.ts'
+
+/** A cluster that starts from a snapshot. */
+export interface NewCluster {
+  /** A new or empty folder. */
+  readonly data: string
+  readonly protocol: Protocol
+  readonly nodes: number
+  /** If given, `data` becomes the data directory of this one node. Otherwise it becomes a folder for `quorate up`. */
+  readonly id: number | undefined
+  readonly cluster: string
+  readonly snapshot: Iterable<Uint8Array>
+  readonly bumpRevision: number
+  /** The settings of the `quorate up` folder that this one replaces. */
+  readonly settings?: ClusterSettings | undefined
+}
+
+/** @throws UsageError */
+export function checkNodeId({ id, nodes }: Pick<NewCluster, 'id' | 'nodes'>): void {
+  if (id !== undefined && id >= nodes)
+    throw new UsageError(`--id is ${id}: it must be 0 to ${nodes - 1}`)
+}
+
+/** Writes the data directories. If that fails, the folder is left empty. @throws UsageError */
+export async function writeNewCluster(options: NewCluster): Promise<void> {
+  const { data, protocol, nodes, id, cluster, bumpRevision, settings } = options
+  const snapshot = [
+    ...(bumpRevision > 0 ? withBumpedRevision(options.snapshot, bumpRevision) : options.snapshot),
+  ]
+  const seed = (directory: string, self: number) =>
+    seedDataDirectory({ directory, protocol, self, nodes, cluster, snapshot })
+  await fillEmptyFolder(data, async () => {
+    if (id !== undefined) return await seed(data, id)
+    for (let node = 0; node < nodes; node++) await seed(join(data, `node-${node}`), node)
+    const port = settings?.port ?? defaultPort()
+    writeClusterSettings(data, {
+      ...settings,
+      protocol: protocol.name,
+      nodes,
+      port,
+      peerPorts: undefined,
+    })
+  })
+}
+
+/** The command that starts the new cluster, or its one node. */
+export function startCommand({ data, protocol, id, nodes }: NewCluster): string {
+  const addresses = nodes === 1 ? 'HOST:PORT' : 'ADDRESSES'
+  const start =
+    id === undefined ? 'up' : `node --protocol ${protocol.name} --id ${id} --nodes ${addresses}`
+  return asTyped(`quorate ${start} --data ${shellWord(data)}`)
+}
