@@ -37,11 +37,13 @@ export class ChaosCluster {
       for (const [to, port] of peerPorts.entries())
         if (from !== to) links.push({ from, to, proxy: await LinkProxy.to(port) })
     }
-    const addressesFor = (from: NodeId) =>
-      peerPorts.map((port, to) => {
-        const link = links.find((link) => link.from === from && link.to === to)
-        return `127.0.0.1:${link?.proxy.port ?? port}`
-      })
+    // By port, and not by node number, which changes when a damaged node rejoins.
+    const proxiesOf = (node: NodeId) =>
+      Object.fromEntries(
+        links
+          .filter(({ from }) => from === node)
+          .map(({ to, proxy }) => [peerPorts[to], proxy.port]),
+      )
     try {
       const processes = await Supervisor.start({
         protocol: protocol.name,
@@ -49,7 +51,7 @@ export class ChaosCluster {
         directory,
         peerPorts,
         program: new URL(`./chaos-node-worker${extname(import.meta.url)}`, import.meta.url),
-        flags: (node) => [...flags, '--nodes', addressesFor(node).join(','), variant],
+        flags: (node) => [...flags, JSON.stringify(proxiesOf(node)), variant],
       })
       return new ChaosCluster(options, processes, links)
     } catch (error) {
@@ -66,6 +68,10 @@ export class ChaosCluster {
 
   get nodes(): NodeId[] {
     return this.processes.nodes
+  }
+
+  get protocol(): Protocol {
+    return this.#options.protocol
   }
 
   /** A client of these nodes only. `stop` closes it. */

@@ -22,10 +22,12 @@ createInterface({ input: process.stdin })
   })
   .on('close', disk.cutPower)
 
-// The last word names the protocol, perhaps with a planted bug.
+// The last two words are the proxy's port for each peer's port, and the protocol, perhaps with a planted bug.
+const proxies = JSON.parse(process.argv.at(-2) as string) as Record<number, number>
 const { protocol, node } = variantNamed(process.argv.at(-1) as string)
-await runNode(process.argv.slice(2, -1), {
+await runNode(process.argv.slice(2, -2), {
   protocol: { ...protocol, node },
   disk,
+  proxyFor: ({ host, port }) => ({ host, port: proxies[port] ?? port }),
   clockOffsetMicros: () => offsetSeconds * 1e6,
 })

@@ -132,7 +132,9 @@ class ChaosRun {
       if (round === rounds || performance.now() - this.#startedMs > durationMs) return
       if (deck.length === 0) deck = random.shuffle([...kinds])
       const chosen = new Set(deck.splice(0, 1))
-      if (kinds.includes('cut') && random.bernoulli(0.4)) chosen.add('cut')
+      // A repair needs the other nodes, and a recovery needs to know the leader.
+      const mayCut = kinds.includes('cut') && !chosen.has('bit-rot') && !chosen.has('lost-majority')
+      if (mayCut && random.bernoulli(0.4)) chosen.add('cut')
       const leader = await this.#cluster.leader()
       await Promise.all(
         [...chosen].map((kind) => this.#inject(kind, leader, random.split(`${round} ${kind}`))),
@@ -159,6 +161,14 @@ class ChaosRun {
       last: async () => {
         await sleepUnlessAborted(random.uniform(200, 2_000), this.#options.signal)
         await this.#acknowledgesMore(divergenceMs)
+      },
+      until: async (isDone, failure) => {
+        const { signal } = this.#options
+        const deadlineMs = performance.now() + recoveryMs
+        while (!signal.aborted && !(await isDone())) {
+          if (performance.now() > deadlineMs) throw new NodeStartError(failure)
+          await sleepUnlessAborted(100, signal)
+        }
       },
     }
     try {

@@ -1,4 +1,9 @@
-import type { NodeId, Random } from '@quorate/core/model'
+import { rmSync } from 'node:fs'
+import { recoveryRevisionBump } from '@quorate/cluster'
+import type { NodeId, Protocol, Random } from '@quorate/core/model'
+import { writeNewCluster } from '../service/new-cluster.ts'
+import { readSurvivor } from '../service/stopped-nodes.ts'
+import { flipBit } from './bit-rot.ts'
 import type { ChaosCluster } from './chaos-cluster.ts'
 
 /** The context of one injected fault. */
@@ -10,6 +15,8 @@ export interface Round {
   readonly note: (text: string) => void
   /** Waits for as long as the fault lasts. */
   readonly last: () => Promise<void>
+  /** Waits until the cluster has done something by itself. If it does not, the run fails with this text. */
+  readonly until: (isDone: () => boolean | Promise<boolean>, failure: string) => Promise<void>
 }
 
 /** The faults to inject. Each one also heals, so that all nodes are running afterwards. */
@@ -75,6 +82,54 @@ export const faults = {
     await last()
     cluster.command(victim, { kind: 'clock', offsetSeconds: 0 })
   },
+
+  async 'bit-rot'({ cluster, victim, random, note, until }) {
+    const { processes, nodes, protocol } = cluster
+    // A stopped node can only be repaired by its peers, which must be a majority and able to change members.
+    const isStopped =
+      protocol.membershipOf !== undefined && nodes.length >= 3 && random.bernoulli(0.5)
+    if (isStopped) await processes.stopNode(victim)
+    const { name, isRepaired } = flipBit(processes.directoryOf(victim), random)
+    note(
+      `a bit flips in the file ${name} of node ${victim}${isStopped ? ', which is stopped' : ''}`,
+    )
+    if (!isStopped) await until(isRepaired, `node ${victim} did not repair its file ${name}`)
+    await processes.restart(victim)
+    if (!isStopped) return
+    const client = cluster.client(1_000)
+    const allVote = async () => {
+      const members = await client.members().catch(() => [])
+      return members.filter(({ isLearner }) => !isLearner).length === nodes.length
+    }
+    const own = cluster.client(1_000, [victim])
+    const serves = () =>
+      own.get('a').then(
+        () => true,
+        () => false,
+      )
+    await until(
+      async () => (await serves()) && (await allVote()),
+      `node ${victim} did not become a voter again`,
+    )
+  },
+
+  async 'lost-majority'({ cluster, victim, note }) {
+    const { processes, nodes, protocol } = cluster
+    note('all nodes but one lose their disks, and the cluster is recovered from that one')
+    const kept = (await cluster.leader()) ?? victim
+    await Promise.all(nodes.map((node) => (node === kept ? undefined : processes.kill(node))))
+    await processes.stopNode(kept)
+    // A survivor that lags would lose acknowledged writes, as `quorate recover` warns. So the one that survives
+    // is the most up-to-date node, which is nearly always the leader.
+    const { store, sessions } = await readSurvivor(nodes.map((node) => processes.directoryOf(node)))
+    for (const id of nodes) {
+      const data = processes.directoryOf(id)
+      rmSync(data, { recursive: true })
+      const from = { snapshot: store.pieces(), sessions, bumpRevision: recoveryRevisionBump }
+      await writeNewCluster({ data, protocol, nodes: nodes.length, id, cluster: '', ...from })
+    }
+    await Promise.all(nodes.map((node) => processes.startNode(node)))
+  },
 } satisfies Record<string, (round: Round) => Promise<void>>
 
 export type FaultKind = keyof typeof faults
@@ -83,3 +138,8 @@ export type FaultKind = keyof typeof faults
 export const faultKinds = (Object.keys(faults) as FaultKind[]).filter(
   (kind) => process.platform !== 'win32' || (kind !== 'pause' && kind !== 'restart'),
 )
+
+/** The faults after which a cluster of this protocol can serve again. */
+export function faultKindsOf(protocol: Protocol): FaultKind[] {
+  return faultKinds.filter((kind) => kind !== 'lost-majority' || protocol.storedLogOf !== undefined)
+}

@@ -17,7 +17,7 @@ export class FaultyDisk extends Disk {
     this.cutPower = cutPower
   }
 
-  override async open(path: string, how: 'existing' | 'create'): Promise<DiskFile> {
+  override async open(path: string, how: 'existing' | 'create' | 'read'): Promise<DiskFile> {
     return new CachedFile((await super.open(path, how)).handle, this)
   }
 }

@@ -12,6 +12,15 @@ test('Raft keeps acknowledged writes through a torn write and a crash of all nod
   expect(requests.done).toBeGreaterThan(30)
 })
 
+test.each(['raft', 'multi-paxos'])(
+  '%s holds through bit rot and the loss of a majority',
+  async (protocol) => {
+    const { verdict, faults } = await chaos(`${protocol} --faults bit-rot,lost-majority --rounds 2`)
+    expect(verdict).toBe('held')
+    expect(faults).toHaveLength(2)
+  },
+)
+
 long('a rolling restart under load fails no request', async () => {
   expect(await chaos('--faults restart --rounds 5')).toMatchObject({
     verdict: 'held',
@@ -22,6 +31,6 @@ long('a rolling restart under load fails no request', async () => {
 long.each(['multi-paxos', 'pbft', 'tendermint', 'hotstuff'])(
   '%s holds under every kind of fault',
   async (protocol) => {
-    expect(await chaos(`${protocol} --rounds 8`)).toMatchObject({ verdict: 'held' })
+    expect(await chaos(`${protocol} --rounds 10`)).toMatchObject({ verdict: 'held' })
   },
 )

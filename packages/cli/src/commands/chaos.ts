@@ -7,7 +7,7 @@ import { didYouMean } from '@quorate/core/settings'
 import type { Command } from 'commander'
 import { chaosReport, chaosText } from '../chaos/chaos-report.ts'
 import { type ChaosOptions, runChaos } from '../chaos/chaos-run.ts'
-import { type FaultKind, faultKinds } from '../chaos/faults.ts'
+import { type FaultKind, faultKinds, faultKindsOf } from '../chaos/faults.ts'
 import { exitCodes, UsageError } from '../exit-codes.ts'
 import { checkHistoryFile, defaultCheck } from '../linearizable/check-history.ts'
 import { jsonOf } from '../linearizable/linearizable-document.ts'
@@ -93,6 +93,9 @@ function chaosOptions(name: string, flags: ChaosFlags, signal: AbortSignal): Cha
     text,
   ])
   checkNodeFlags(protocol, nodes, nodeFlags)
+  const possible = faultKindsOf(protocol)
+  const impossible = flags.faults?.find((kind) => !possible.includes(kind))
+  if (impossible) throw new UsageError(`--faults ${impossible} is for raft and multi-paxos`)
   const directory = flags.data ?? mkdtempSync(join(tmpdir(), 'quorate-chaos-'))
   requireEmptyFolder(directory)
   return {
@@ -103,7 +106,7 @@ function chaosOptions(name: string, flags: ChaosFlags, signal: AbortSignal): Cha
     flags: nodeFlags,
     historyPath: join(directory, 'history.jsonl'),
     seed: flags.seed,
-    kinds: flags.faults ?? faultKinds,
+    kinds: flags.faults ?? possible,
     durationMs: flags.for ?? (flags.rounds === undefined ? 1 : maxMinutes) * 60_000,
     rounds: flags.rounds ?? Number.POSITIVE_INFINITY,
     signal,

@@ -64,7 +64,7 @@ async function recover(paths: readonly string[], flags: RecoverFlags): Promise<v
   checkNodeId({ id, nodes })
   const survivor = await readSurvivor(paths)
   requireEmptyFolder(data)
-  const { node, store } = survivor
+  const { node, store, sessions } = survivor
   const { protocol, identity } = node
   const cluster = identity?.initialCluster.cluster ?? ''
   const target = {
@@ -75,6 +75,7 @@ async function recover(paths: readonly string[], flags: RecoverFlags): Promise<v
     cluster,
     bumpRevision,
     settings,
+    sessions,
     snapshot: store.pieces(),
   }
   await writeNewCluster(target)

@@ -18,6 +18,7 @@ export interface NewCluster {
   readonly id: number | undefined
   readonly cluster: string
   readonly snapshot: Iterable<Uint8Array>
+  readonly sessions?: Uint8Array
   readonly bumpRevision: number
   /** The settings of the `quorate up` folder that this one replaces. */
   readonly settings?: ClusterSettings | undefined
@@ -31,12 +32,12 @@ export function checkNodeId({ id, nodes }: Pick<NewCluster, 'id' | 'nodes'>): vo
 
 /** Writes the data directories. If that fails, the folder is left empty. @throws UsageError */
 export async function writeNewCluster(options: NewCluster): Promise<void> {
-  const { data, protocol, nodes, id, cluster, bumpRevision, settings } = options
+  const { data, protocol, nodes, id, cluster, bumpRevision, settings, sessions } = options
   const snapshot = [
     ...(bumpRevision > 0 ? withBumpedRevision(options.snapshot, bumpRevision) : options.snapshot),
   ]
   const seed = (directory: string, self: number) =>
-    seedDataDirectory({ directory, protocol, self, nodes, cluster, snapshot })
+    seedDataDirectory({ directory, protocol, self, nodes, cluster, snapshot, sessions })
   await fillEmptyFolder(data, async () => {
     if (id !== undefined) return await seed(data, id)
     for (let node = 0; node < nodes; node++) await seed(join(data, `node-${node}`), node)

@@ -10,6 +10,7 @@ import { readClusterSettings } from './cluster-folder.ts'
 export interface Survivor {
   readonly node: StoppedNode
   readonly store: EtcdStore
+  readonly sessions: Uint8Array
   /** The nodes whose files are intact, including this one if they are. */
   readonly intact: readonly StoppedNode[]
   /** What is wrong with the directories that could not be used, or only in part. */
@@ -68,8 +69,14 @@ export async function readSurvivor(paths: readonly string[]): Promise<Survivor> 
   for (const node of nodes) {
     const store = new PlainStore()
     try {
-      node.replayInto(store)
-      return { node, store, problems, intact: nodes.filter(({ damage }) => damage === undefined) }
+      const sessions = node.replayInto(store)
+      return {
+        node,
+        store,
+        sessions,
+        problems,
+        intact: nodes.filter(({ damage }) => damage === undefined),
+      }
     } catch (error) {
       if (error === PlainStore.refusal)
         throw new UsageError(`cannot use ${node.directory}: ${PlainStore.refusal.message}`)

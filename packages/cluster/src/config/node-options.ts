@@ -40,6 +40,8 @@ export interface NodeOptions extends ClientOptions {
   /** The state machine to replicate, in its initial state. Default: a key-value store. */
   readonly application?: StateMachine
   readonly disk?: Disk
+  /** The address to dial for a peer, to test it with a faulty network in between. */
+  readonly proxyFor?: (peer: Address) => Address
   /** Added to the clock that the protocol reads, to test it with a clock that jumps. */
   readonly clockOffsetMicros?: () => Micros
 }

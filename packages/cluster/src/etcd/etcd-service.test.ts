@@ -1,5 +1,6 @@
 import { bytesOf, EtcdStore, putRequest } from '@quorate/core/machines/etcd'
 import { describe, expect, test } from 'vitest'
+import { readBackup } from '../storage/backup-file.ts'
 import { snapshotResponse } from '../wire/etcd-api.ts'
 import { eventually } from './testing/eventually.ts'
 import { base64, follow, http, post } from './testing/http-client.ts'

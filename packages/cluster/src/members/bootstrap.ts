@@ -132,7 +132,7 @@ function checkFlags({ initialCluster, self, table }: MemberIdentity, options: No
   check('--id', 'node', self, options.self)
   if (table.version === 0 && initialCluster.nodes !== options.addresses.length) {
     throw new NotAMemberError(
-      `${options.directory} belongs to a cluster of ${initialCluster.nodes}, but --nodes lists ${options.addresses.length}: keep the list, and start further nodes with --join`,
+      `${options.directory} belongs to a cluster of ${initialCluster.nodes}, but --nodes lists ${options.addresses.length}: keep the list, and start further nodes with --join. If the other nodes are lost for good, run 'quorate recover ${options.directory}'`,
     )
   }
 }

@@ -38,7 +38,9 @@ test('a node that lost its directory is refused, and comes back as a new member 
   rmSync(nodes.directory(2), { recursive: true })
   const amnesiac = await nodes.start(2, steady)
   await until(() => nodes.failures.has(2))
-  expect(nodes.failures.get(2)).toMatch(/node 2 has lost its data: it has run before with other data .* --join/)
+  expect(nodes.failures.get(2)).toMatch(
+    /node 2 has lost its data: it has run before with other data .* --join/,
+  )
   expect(amnesiac.host.positions.recorded).toBe(0)
 
   await nodes.start(2, joining(nodes, 1))

@@ -206,9 +206,10 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   }
 
   #connect({ self, table }: MemberIdentity): void {
+    const { proxyFor = (address: Address) => address } = this.#parts.options
     const peers = table.entries.filter(({ node, hasJoined }) => hasJoined && node !== self)
     this.#parts.transport.setPeers(
-      new Map(peers.map((entry) => [entry.node, this.#addressOf(entry)])),
+      new Map(peers.map((entry) => [entry.node, proxyFor(this.#addressOf(entry))])),
     )
     this.#parts.host.growTo(table.nextNode)
   }

@@ -73,6 +73,9 @@ export class ClusterNode {
       const { identity, host, transport } = await loadIdentity(options)
         .then(startAs)
         .catch(async (error: unknown) => {
+          if (error instanceof NotAMemberError && error.message.endsWith('has no leader'))
+            error.message +=
+              ". Start a majority of its nodes; if they are lost for good, stop the rest and run 'quorate recover' on their data directories"
           if (!(error instanceof DataLossError)) throw error
           const replacement = await repairFromPeer(options, error)
           events.storage?.({ kind: 'rejoined', damage: error.damage })
@@ -215,7 +218,10 @@ async function startHost(
     party: { protocol: protocol.name, cluster, self, nodes, clientPort, keys },
     // The member table replaces these later. They are needed for the messages that a node sends at
     // startup.
-    addresses: identity.table.version === 0 && !options.join ? options.addresses : [],
+    addresses:
+      identity.table.version === 0 && !options.join
+        ? options.addresses.map((address) => options.proxyFor?.(address) ?? address)
+        : [],
     listen: options.addresses[options.self] as Address,
     bind,
     ...(options.tls && { tls: options.tls }),

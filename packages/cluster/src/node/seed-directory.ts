@@ -20,6 +20,8 @@ export interface SeedOptions {
   readonly nodes: number
   /** The name that the nodes will be started with; none by default. */
   readonly cluster?: string
+  /** The encoded client sessions, so that a write that is retried across a recovery is applied once. */
+  readonly sessions?: Uint8Array | undefined
   /** The result of the state machine's `snapshot`, whole or in chunks. */
   readonly snapshot: Uint8Array | readonly Uint8Array[]
 }
@@ -62,7 +64,10 @@ export async function seedDataDirectory(options: SeedOptions): Promise<void> {
     const table = { version: 0, nextNode: nodes, entries: [] }
     // Write the identity first: no node starts from a directory that has an identity but no WAL.
     writeIdentity(directory, withNewDirectory({ initialCluster, self, directories: [], table }))
-    const head = { sessions: encode(Sessions, new Map()), addressBook: new Uint8Array(0) }
+    const head = {
+      sessions: options.sessions ?? encode(Sessions, new Map()),
+      addressBook: new Uint8Array(0),
+    }
     await writeFileAtomically(
       disk,
       new NumberedFiles(disk, directory, 'snapshot').pathOf(1),

@@ -1,7 +1,8 @@
 import { readdirSync } from 'node:fs'
-import { withoutPauses } from '@quorate/core/machines'
+import { Sessions, withoutPauses } from '@quorate/core/machines'
 import {
   type AnyNode,
+  encode,
   type Protocol,
   parameterValues,
   type StateMachine,
@@ -96,13 +97,17 @@ export class StoppedNode {
 
   /**
    * Restores the snapshot into an empty state machine, and applies the log.
+   * @returns the client sessions, for `seedDataDirectory`
    * @throws DataLossError if the snapshot is damaged
    */
-  replayInto(machine: StateMachine): void {
+  replayInto(machine: StateMachine): Uint8Array {
     const { log } = this
     const snapshot =
       log.snapshot && readChecksummed(snapshotsIn(this.directory).pathOf(numberOf(log.snapshot)))
-    withoutPauses(replayingLog(machine, log, snapshot, this.#maxSessions))
+    const sessions = withoutPauses(replayingLog(machine, log, snapshot, this.#maxSessions))
+    // The new cluster's log starts again at index 1, and its own sessions must count as more recent.
+    for (const session of sessions.values()) session.lastUsed = 0
+    return encode(Sessions, sessions)
   }
 }
 

@@ -129,9 +129,16 @@ export async function recoverReplica<
 }: RecoverReplicaOptions<State, UserCommands>): Promise<{ readonly damage: string | undefined }> {
   const survivor = await StoppedNode.open(from)
   const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
-  survivor.replayInto(store)
+  const sessions = survivor.replayInto(store)
   const snapshot = [...withBumpedRevision(store.pieces(), recoveryRevisionBump)]
-  await seedDataDirectory({ directory, protocol: survivor.protocol, self: 0, nodes: 1, snapshot })
+  await seedDataDirectory({
+    directory,
+    protocol: survivor.protocol,
+    self: 0,
+    nodes: 1,
+    snapshot,
+    sessions,
+  })
   return { damage: survivor.damage }
 }
 

@@ -1,4 +1,4 @@
-import { runOnce, Sessions } from '@quorate/core/machines'
+import { runOnce, type Session, Sessions } from '@quorate/core/machines'
 import { decode, type StateMachine, type StoredLog } from '@quorate/core/model'
 import { preparing } from './snapshot-format.ts'
 
@@ -6,13 +6,14 @@ import { preparing } from './snapshot-format.ts'
  * Rebuilds a state machine from what one node has stored, without asking a quorum what is committed. The
  * result has every write that the node acknowledged, and may have later ones that no client saw succeed.
  * @param snapshot the content of the file that `log.snapshot` names
+ * @returns the client sessions
  */
 export function* replayingLog(
   machine: StateMachine,
   log: StoredLog,
   snapshot: Iterable<Uint8Array> | undefined,
   maxSessions: number,
-): Generator<void, void> {
+): Generator<void, Map<number, Session>> {
   const head = snapshot && (yield* preparing(machine, snapshot))()
   const sessions = head ? decode(Sessions, head.sessions) : new Map()
   for (const [offset, write] of log.entries.entries()) {
@@ -20,4 +21,5 @@ export function* replayingLog(
     if (write) runOnce(machine, sessions, write.request, write.body, index, maxSessions)
     yield
   }
+  return sessions
 }

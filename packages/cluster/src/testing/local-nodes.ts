@@ -6,6 +6,7 @@ import { internalRequest } from '../members/internal-request.ts'
 import { MembershipError } from '../members/membership.ts'
 import { ClusterNode } from '../node/cluster-node.ts'
 import { freePorts } from '../runtime/free-ports.ts'
+import type { StorageEvent } from '../storage/snapshot-files.ts'
 import { until } from './raw-peer.ts'
 import { temporaryDirectory } from './temporary-directory.ts'
 
@@ -22,6 +23,7 @@ export class LocalNodes {
   readonly failures = new Map<number, string>()
   /** Why connections ended. */
   readonly reasons: string[] = []
+  readonly storageEvents: StorageEvent[] = []
   private readonly top = temporaryDirectory()
   private readonly protocol: keyof typeof parameters
   private readonly initialMembers: number[]
@@ -73,6 +75,7 @@ export class LocalNodes {
         network: (event) => {
           if (event.kind !== 'connected') this.reasons.push(event.reason)
         },
+        storage: (event) => this.storageEvents.push(event),
         failed: ({ message }) => {
           this.running.delete(index)
           this.failures.set(index, message)
