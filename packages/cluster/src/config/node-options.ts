@@ -8,7 +8,7 @@ import {
   type StateMachine,
 } from '@quorate/core/model'
 import { catalogue, protocolNamed } from '@quorate/core/protocols'
-import type { Address } from '../network/address.ts'
+import type { Address, Listener } from '../network/address.ts'
 import { addressText, parseAddress } from '../network/address.ts'
 import type { NodeTls } from '../network/tls.ts'
 import type { Disk } from '../storage/disk.ts'
@@ -37,6 +37,8 @@ export interface NodeOptions extends ClientOptions {
   /** Used only if the directory is empty. The node gets its number from the cluster: see `host.self`. */
   readonly join?: JoinOptions
   readonly tls?: NodeTls
+  /** Set if the node was started with etcd's flags. */
+  readonly etcd?: EtcdOptions
   /** The state machine to replicate, in its initial state. Default: a key-value store. */
   readonly application?: StateMachine
   readonly disk?: Disk
@@ -44,6 +46,20 @@ export interface NodeOptions extends ClientOptions {
   readonly proxyFor?: (peer: Address) => Address
   /** Added to the clock that the protocol reads, to test it with a clock that jumps. */
   readonly clockOffsetMicros?: () => Micros
+}
+
+/** What only etcd's flags can say. The listeners replace `bind` and `clientPort`, and `tls` is then for peers only. */
+export interface EtcdOptions {
+  readonly name: string
+  /** The URLs under which clients reach this member. */
+  readonly clientUrls: readonly string[]
+  /** The names in `--initial-cluster`, by `HOST:PORT`. They stand in until a member has published its own. */
+  readonly initialNames: ReadonlyMap<string, string>
+  readonly peerListeners: readonly Address[]
+  readonly clientListeners: readonly Listener[]
+  readonly metricsListeners: readonly Listener[]
+  /** The certificate of the secure listeners for clients and for metrics. */
+  readonly clientTls: NodeTls | undefined
 }
 
 /** The options with which a node with an empty directory becomes a member of a running cluster. */

@@ -70,6 +70,7 @@ export class AdmissionControl {
     let code = 0
     let isAdmitted = false
     this.running += 1
+    counts.started += 1
     try {
       this.#admit(caller, request.length)
       isAdmitted = true
@@ -136,6 +137,7 @@ export class AdmissionControl {
     const isOpen = () => this.streams.has(stream)
     const fail = (error: unknown) => stream.end(callErrorOf(error))
     this.streams.add(stream)
+    counts.started += 1
     const opened = (async () => {
       if (this.state !== 'open') throw failures.stopped()
       const call = await this.#authorize(handler.access, caller)

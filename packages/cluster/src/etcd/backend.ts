@@ -31,6 +31,8 @@ export interface BackendOptions {
   /** The cluster's name, which backups record. */
   readonly cluster: string
   readonly quotaBytes: number
+  /** The metrics of the disk, the network and the process, in the Prometheus text format. */
+  nodeMetrics(): string
 }
 
 /** The cost of touching one key, expressed in log bytes. */

@@ -45,6 +45,10 @@ const noBytes = new Uint8Array()
  * store has applied it. Retries reuse the request id, so a write is applied once even if the leader fails.
  */
 export class Proposer {
+  /** Writes that wait for their commit. */
+  pending = 0
+  /** Writes that ended without a known commit. */
+  failed = 0
   readonly #protocol: Protocol
   readonly #host: ProcessHost
   readonly #peers: PeerCalls
@@ -135,7 +139,7 @@ export class Proposer {
   /** @throws CallError */
   async write(command: Uint8Array, given?: RequestId): Promise<Answer> {
     let requestId = given ?? nextRequestId(this.#idle.pop())
-    const result = await this.#requests.run<Uint8Array>((attempt) => {
+    const committed = this.#requests.run<Uint8Array>((attempt) => {
       const refused = (reason: string) => {
         if (reason !== sessionExpired) return attempt.refused()
         if (attempt.mayHaveApplied) return attempt.failed(failures.timedOut())
@@ -155,6 +159,16 @@ export class Proposer {
         outcome.kind === 'done' ? attempt.done(outcome.result) : refused(outcome.reason),
       )
     })
+    let result: Uint8Array
+    this.pending += 1
+    try {
+      result = await committed
+    } catch (error) {
+      this.failed += 1
+      throw error
+    } finally {
+      this.pending -= 1
+    }
     if (given === undefined) this.#idle.push(requestId)
     return checkedAnswer(result)
   }

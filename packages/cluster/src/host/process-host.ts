@@ -21,6 +21,7 @@ import {
 import { meetsTarget } from '@quorate/core/protocols'
 import { ProofOfWork } from '../mining/proof-of-work.ts'
 import type { NodeKeys } from '../network/node-keys.ts'
+import type { Histogram } from '../runtime/histogram.ts'
 import { monotonicMicros } from '../runtime/monotonic-clock.ts'
 import { PooledEncoder } from '../runtime/pooled-encoder.ts'
 import { secureRandom } from '../runtime/secure-random.ts'
@@ -164,6 +165,10 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   get status(): NodeStatus {
     const { protocol, node } = this
     return protocol.statusOf?.(node) ?? statusFromFieldNames(protocol, node)
+  }
+
+  get syncDurations(): Histogram {
+    return this.#storage.log.syncDurations
   }
 
   get isRunning(): boolean {

@@ -6,6 +6,12 @@ export interface Address {
   readonly port: number
 }
 
+/** An address to listen on. */
+export interface Listener extends Address {
+  /** Whether its connections use TLS. */
+  readonly isSecure: boolean
+}
+
 /** Reads `HOST:PORT`, with or without `http://` or `https://`; undefined if the text is neither. */
 export function parseAddress(text: string): Address | undefined {
   const [, host, digits] =

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { NodeId } from '@quorate/core/model'
+import { Histogram } from '../runtime/histogram.ts'
 import type { Address } from './address.ts'
 import { FrameDecoder } from './frame-decoder.ts'
 import { writeBatch, writeFrame } from './frame-writer.ts'
@@ -42,6 +43,15 @@ export interface OutgoingLinkOptions {
   closed(reason: string): void
 }
 
+/** The traffic between this node and one peer, for the metrics. */
+export interface PeerTraffic {
+  sentBytes: number
+  receivedBytes: number
+  /** Connections that broke or could not be made, and messages that were dropped. */
+  failures: number
+  readonly roundTrips: Histogram
+}
+
 /** Short frames, such as heartbeats, take far more memory than their bytes. */
 const maxWaitingFrames = 1 << 16
 /** A link that was idle this long flushes at once, since more frames in this turn are unlikely. */
@@ -61,6 +71,12 @@ const lastRetryMs = 1_000
 export class OutgoingLink {
   /** The wire version of the latest connection. */
   version = 0
+  readonly traffic: PeerTraffic = {
+    sentBytes: 0,
+    receivedBytes: 0,
+    failures: 0,
+    roundTrips: Histogram.doubling(0.0001, 16),
+  }
   readonly #options: OutgoingLinkOptions
   #socket: Socket | undefined
   #state: 'idle' | 'waiting' | 'handshake' | 'open' | 'stopped' = 'idle'
@@ -133,6 +149,7 @@ export class OutgoingLink {
     this.#queue[this.#head] = undefined
     this.#head += 1
     this.dropped += 1
+    this.traffic.failures += 1
     this.#compact()
   }
 
@@ -152,6 +169,7 @@ export class OutgoingLink {
   #flush(): void {
     const socket = this.#socket
     if (this.#state !== 'open' || socket === undefined) return
+    const bytesBefore = this.#queueBytes
     while (this.#head < this.#queue.length && !socket.writableNeedDrain) {
       const end = writeBatch(socket, this.#queue, this.#head)
       for (; this.#head < end; this.#head += 1) {
@@ -159,6 +177,7 @@ export class OutgoingLink {
         this.#queue[this.#head] = undefined
       }
     }
+    this.traffic.sentBytes += bytesBefore - this.#queueBytes
     this.#compact()
   }
 
@@ -215,6 +234,7 @@ export class OutgoingLink {
       clearTimeout(silence)
       if (this.#socket !== socket) return
       this.#socket = undefined
+      this.traffic.failures += 1
       this.#options.closed(reason)
       this.#waitAndDial()
     })

@@ -1,10 +1,15 @@
 import { connect, createServer, isIP, type Server, type Socket } from 'node:net'
-import { connect as connectTls, createServer as createTlsServer } from 'node:tls'
+import {
+  connect as connectTls,
+  createServer as createTlsServer,
+  type SecureContextOptions,
+  type TLSSocket,
+} from 'node:tls'
 import type { Address } from './address.ts'
 import { connectionOptions } from './address.ts'
 import { handshakeTimeoutMs } from './handshake.ts'
 
-/** A node's certificate, for peers and clients alike. The strings are PEM, not paths. */
+/** A node's certificate, and what it demands of the other side. The strings are PEM, not paths. */
 export interface NodeTls {
   readonly cert: string
   readonly key: string
@@ -12,14 +17,35 @@ export interface NodeTls {
   readonly ca?: string
   /** Whether clients must show a certificate too. Peers always must. */
   readonly requireClientCertificate: boolean
+  readonly algorithms?: Pick<SecureContextOptions, 'ciphers' | 'minVersion' | 'maxVersion'>
+  /** If given, the certificate of an incoming connection must have one of these common names. */
+  readonly allowedCommonNames?: readonly string[] | undefined
+  /** If given, the certificate of an incoming connection must be valid for one of these hosts. */
+  readonly allowedHosts?: readonly string[] | undefined
 }
 
 /** The extended key usage serverAuth (RFC 5280, section 4.2.1.12). */
 const serverUsage = '1.3.6.1.5.5.7.3.1'
 
 /** The system's CAs are never trusted: anybody can get a certificate from them. */
-function credentials({ cert, key, ca }: NodeTls) {
-  return { cert, key, ca: ca ?? cert, rejectUnauthorized: true }
+export function credentials({ cert, key, ca, algorithms }: NodeTls) {
+  return { cert, key, ca: ca ?? cert, rejectUnauthorized: true, ...algorithms }
+}
+
+/** Whether the verified certificate of an incoming connection also has one of the allowed names. */
+export function isAllowed(
+  socket: TLSSocket,
+  { allowedCommonNames, allowedHosts }: NodeTls,
+): boolean {
+  if (allowedCommonNames) {
+    const name = socket.getPeerCertificate().subject?.CN
+    if (typeof name !== 'string' || !allowedCommonNames.includes(name)) return false
+  }
+  if (allowedHosts === undefined) return true
+  const certificate = socket.getPeerX509Certificate()
+  return allowedHosts.some((host) =>
+    isIP(host) ? certificate?.checkIP(host) : certificate?.checkHost(host, { subject: 'never' }),
+  )
 }
 
 /** Connects to a peer. With TLS, `ready` is called only if its certificate is valid for its address. */
@@ -38,7 +64,8 @@ export function createPeerServer(
   const options = { requestCert: true, handshakeTimeout: handshakeTimeoutMs }
   return createTlsServer({ ...connectionOptions, ...credentials(tls), ...options }, (socket) => {
     const usages = socket.getPeerCertificate().ext_key_usage
-    if (usages === undefined || usages.includes(serverUsage)) accept(socket)
+    const isNode = usages === undefined || usages.includes(serverUsage)
+    if (isNode && isAllowed(socket, tls)) accept(socket)
     else socket.destroy()
   }).on('tlsClientError', (_error, socket) => socket.destroy())
 }

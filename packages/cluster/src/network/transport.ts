@@ -1,11 +1,11 @@
 import { once } from 'node:events'
-import type { Server, Socket } from 'node:net'
+import { createServer, type Server, type Socket } from 'node:net'
 import type { NodeId } from '@quorate/core/model'
 import type { Address } from './address.ts'
-import { addressText } from './address.ts'
+import { addressText, connectionOptions } from './address.ts'
 import { downgradeRefusal, type LocalNode, type PeerAuthorizer, version } from './handshake.ts'
 import { IncomingConnection } from './incoming-connection.ts'
-import { OutgoingLink } from './outgoing-link.ts'
+import { OutgoingLink, type PeerTraffic } from './outgoing-link.ts'
 import { callPrefix, PeerCalls } from './peer-calls.ts'
 import { createPeerServer, type NodeTls } from './tls.ts'
 
@@ -24,6 +24,8 @@ export interface TransportOptions {
   readonly bind?: string
   /** This node's own address, where `addresses` lacks it. */
   readonly listen?: Address
+  /** The addresses to listen on, in place of `bind` and this node's own address. */
+  readonly listeners?: readonly Address[] | undefined
   readonly tls?: NodeTls
   /** Receives one message from a peer. If it throws because the bytes are malformed, the peer is disconnected. */
   receive(peer: NodeId, frame: Uint8Array): void
@@ -67,6 +69,8 @@ export class Transport {
   readonly #bannedUntil = new Map<NodeId, number>()
   readonly #cut = new Set<NodeId>()
   readonly #server: Server
+  /** The listeners after the first. They pass their connections to `#server`. */
+  readonly #otherServers: Server[] = []
   /** All accepted sockets, including those still in the TLS handshake. */
   readonly #sockets = new Set<Socket>()
   #paused = false
@@ -87,10 +91,17 @@ export class Transport {
 
   /** Listens and dials. @throws if the address is in use */
   async start(): Promise<void> {
-    const { party, addresses, bind, listen } = this.#options
-    const { host, port } = listen ?? (addresses[party.self] as Address)
-    this.#server.listen({ host: bind ?? host, port })
-    await once(this.#server, 'listening')
+    const { party, addresses, bind, listen, listeners = [] } = this.#options
+    const own = listen ?? (addresses[party.self] as Address)
+    const [first = { host: bind ?? own.host, port: own.port }, ...others] = listeners
+    await once(this.#server.listen({ host: first.host, port: first.port }), 'listening')
+    for (const { host, port } of others) {
+      const server = createServer(connectionOptions, (socket) =>
+        this.#server.emit('connection', socket),
+      )
+      this.#otherServers.push(server)
+      await once(server.listen({ host, port }), 'listening')
+    }
     for (const link of this.#links.values()) link.start()
   }
 
@@ -98,6 +109,7 @@ export class Transport {
     for (const peer of this.#links.keys()) this.#disconnect(peer)
     for (const socket of this.#sockets) socket.destroy()
     for (const connection of this.#incoming) connection.close()
+    for (const server of this.#otherServers) server.close()
     if (!this.#server.listening) return
     this.#server.close()
     await once(this.#server, 'close')
@@ -165,6 +177,11 @@ export class Transport {
   /** Messages dropped so far because a peer's queue was full. */
   get dropped(): number {
     return [...this.#links.values()].reduce((sum, link) => sum + link.dropped, 0)
+  }
+
+  /** The traffic with each peer so far. */
+  traffic(): Map<NodeId, PeerTraffic> {
+    return new Map([...this.#links].map(([peer, link]) => [peer, link.traffic]))
   }
 
   /** The port on which a peer serves clients, if the peer has announced it. */
@@ -236,8 +253,12 @@ export class Transport {
         this.#links.get(hello.from)?.retryNow()
         if (this.#paused) opened.pause()
       },
-      receive: (peer, frame) =>
-        frame[0] === callPrefix ? this.calls.receive(peer, frame) : receive(peer, frame),
+      receive: (peer, frame) => {
+        const link = this.#links.get(peer)
+        if (link) link.traffic.receivedBytes += frame.length
+        if (frame[0] === callPrefix) this.calls.receive(peer, frame)
+        else receive(peer, frame)
+      },
       misbehaved: (peer, error) => {
         this.#bannedUntil.set(peer, performance.now() + (banMs ?? defaultBanMs))
         report?.({ kind: 'misbehaved', peer, reason: error.message })

@@ -58,8 +58,9 @@ export class ClusterNode {
    * @throws LogDamageError, DirectoryInUseError, NodeKeysError, NotAMemberError, or the system's error if an
    * address is in use
    */
-  static async start(options: NodeOptions, events: NodeEvents): Promise<ClusterNode> {
+  static async start(options: NodeOptions, listener: NodeEvents): Promise<ClusterNode> {
     const { directory } = options
+    const { events, damagedFiles } = countingDamage(listener)
     await new Disk().createDirectory(directory)
     const lock = DirectoryLock.acquire(directory)
     let node: ClusterNode | undefined
@@ -96,6 +97,7 @@ export class ClusterNode {
         host,
         transport,
         members,
+        damagedFiles,
       })
       started.#services = { members, clientSide }
       members.start()
@@ -195,6 +197,21 @@ export class ClusterNode {
   }
 }
 
+/** Passes all events on, and counts those that report damage to this node's own files. */
+function countingDamage(listener: NodeEvents): { events: NodeEvents; damagedFiles(): number } {
+  let count = 0
+  const events: NodeEvents = {
+    network: (event) => listener.network?.(event),
+    output: (event) => listener.output?.(event),
+    failed: (error) => listener.failed(error),
+    storage: (event) => {
+      if (event.kind !== 'snapshot rejected') count += 1
+      listener.storage?.(event)
+    },
+  }
+  return { events, damagedFiles: () => count }
+}
+
 /** Deletes the files of a node that has persisted nothing, so that the directory can be used with `--join`. */
 async function undoFirstStart(directory: string): Promise<void> {
   const disk = new Disk()
@@ -224,6 +241,7 @@ async function startHost(
         : [],
     listen: options.addresses[options.self] as Address,
     bind,
+    listeners: options.etcd?.peerListeners,
     ...(options.tls && { tls: options.tls }),
     receive: (from, frame) => host.receive(from, frame),
     report: (event) => {

@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Protocol } from '@quorate/core/model'
 import type { EtcdService } from '../etcd/etcd-service.ts'
 import type { ProcessHost } from '../host/process-host.ts'
-import { connectionOptions } from '../network/address.ts'
+import { connectionOptions, type Listener } from '../network/address.ts'
 import type { NodeTls } from '../network/tls.ts'
 import type { Transport } from '../network/transport.ts'
 import { formatSentence } from '../wire/legacy/line-format.ts'
@@ -22,6 +22,10 @@ export interface ClientPortOptions {
   /** The address and port to listen on. */
   readonly bind: string
   readonly port: number
+  /** Several addresses to listen on, in place of `bind` and `port`. */
+  readonly listeners?: readonly Listener[] | undefined
+  /** Called for each new connection. */
+  readonly connected?: ((socket: Socket) => void) | undefined
   /** Whether any client may inject faults with `cut NODE` and `heal NODE`. For tests only. */
   readonly allowFaults: boolean
   readonly answerTimeoutMs?: number
@@ -69,7 +73,7 @@ const lineAuthError =
  */
 export class ClientPort {
   readonly #options: ClientPortOptions
-  readonly #server: Server
+  readonly #servers = new Map<Listener, Server>()
   readonly #multiplexer: PortMultiplexer
   readonly #sockets = new Set<Socket>()
   /** The connections that use the line protocol. */
@@ -112,18 +116,27 @@ export class ClientPort {
       library: (socket, { certifiedName }) =>
         serveLibrary(socket, { methods, certifiedName, isPaused: () => this.#paused }),
     })
-    this.#server = createServer({ ...connectionOptions, allowHalfOpen: true }, (socket) => {
+    const {
+      listeners = [{ host: options.bind, port: options.port, isSecure: tls !== undefined }],
+    } = options
+    for (const listener of listeners) this.#servers.set(listener, this.#createServer(listener))
+  }
+
+  #createServer({ isSecure }: Listener): Server {
+    const server = createServer({ ...connectionOptions, allowHalfOpen: true }, (socket) => {
+      this.#options.connected?.(socket)
       this.#sockets.add(socket)
       socket.on('close', () => this.#sockets.delete(socket))
-      this.#multiplexer.accept(socket)
+      this.#multiplexer.accept(socket, isSecure)
     })
-    this.#server.maxConnections = maxConnections
+    server.maxConnections = maxConnections
+    return server
   }
 
   /** @throws if the address is in use */
   async start(): Promise<void> {
-    this.#server.listen({ host: this.#options.bind, port: this.#options.port })
-    await once(this.#server, 'listening')
+    for (const [{ host, port }, server] of this.#servers)
+      await once(server.listen({ host, port }), 'listening')
     this.#options.etcd?.start()
     this.#sweep = setInterval(() => {
       for (const connection of this.#connections) connection.timeOutOverdue(performance.now())
@@ -143,7 +156,9 @@ export class ClientPort {
   /** Graceful shutdown: stops accepting connections, answers pending requests, and closes. */
   async stop(): Promise<void> {
     const { etcd } = this.#options
-    const closed = new Promise((resolve) => this.#server.close(resolve))
+    const closed = Promise.all(
+      [...this.#servers.values()].map((server) => new Promise((resolve) => server.close(resolve))),
+    )
     clearInterval(this.#sweep)
     // Send GOAWAY before ending the streams, so that clients reopen them on another node.
     const drained = this.#multiplexer.drain()

@@ -2,11 +2,14 @@ import { getHeapStatistics } from 'node:v8'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import type { Output } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
+import { AttributePublisher } from '../etcd/attribute-publisher.ts'
 import { EtcdService } from '../etcd/etcd-service.ts'
+import { NodeMetrics } from '../etcd/node-metrics.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership, PeerVersions } from '../members/membership.ts'
 import type { Transport } from '../network/transport.ts'
 import { ClientPort } from './client-port.ts'
+import { MetricsPort } from './metrics-port.ts'
 import { signedMethods } from './signed-methods.ts'
 
 export interface ClientServicesParts {
@@ -14,6 +17,7 @@ export interface ClientServicesParts {
   readonly host: ProcessHost
   readonly transport: Transport
   readonly members: Membership & PeerVersions
+  damagedFiles(): number
 }
 
 /** The client port of a node, and the services behind it. */
@@ -27,13 +31,11 @@ export interface ClientServices {
   output(event: Output): void
 }
 
-export function createClientServices({
-  options,
-  host,
-  transport,
-  members,
-}: ClientServicesParts): ClientServices {
-  const { protocol, bind, clientPort, allowFaults, tls, rootPassword, retention } = options
+export function createClientServices(parts: ClientServicesParts): ClientServices {
+  const { options, host, transport, members } = parts
+  const { protocol, bind, clientPort, allowFaults, rootPassword, retention } = options
+  const tls = options.etcd ? options.etcd.clientTls : options.tls
+  const metrics = new NodeMetrics(parts)
   const { quotaBytes = defaultQuotaBytes() } = options
   const store = host.application
   const signs = protocol.clients?.signs
@@ -43,6 +45,7 @@ export function createClientServices({
     retention,
     cluster: options.cluster,
     versions: members,
+    nodeMetrics: () => metrics.text(),
   }
   const etcd =
     store instanceof EtcdStore && !signs
@@ -53,12 +56,36 @@ export function createClientServices({
   const port =
     clientPort === 0
       ? undefined
-      : new ClientPort({ protocol, host, transport, bind, port: clientPort, ...listeners })
+      : new ClientPort({
+          protocol,
+          host,
+          transport,
+          bind,
+          port: clientPort,
+          ...listeners,
+          listeners: options.etcd?.clientListeners,
+          connected: (socket) => metrics.countClient(socket),
+        })
+  const { name = '', clientUrls = [], metricsListeners = [] } = options.etcd ?? {}
+  const attributes = { ID: members.idOf(host.self), name, clientURLs: [...clientUrls] }
+  const companions = etcd
+    ? [
+        metrics,
+        new AttributePublisher(etcd, members, attributes),
+        ...(metricsListeners.length > 0 ? [new MetricsPort(etcd, metricsListeners, tls)] : []),
+      ]
+    : []
   return {
     port,
     etcd,
-    start: async () => await (port ?? etcd)?.start(),
-    stop: async () => await (port ?? etcd)?.stop(),
+    start: async () => {
+      await (port ?? etcd)?.start()
+      for (const companion of companions) await companion.start()
+    },
+    stop: async () => {
+      for (const companion of companions) companion.stop()
+      await (port ?? etcd)?.stop()
+    },
     output: () => etcd?.changed(),
   }
 }

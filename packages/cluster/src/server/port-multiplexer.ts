@@ -5,7 +5,7 @@ import { drainMs } from '../etcd/etcd-service.ts'
 import type { Http2Session } from '../http2/exchange.ts'
 import { nodeSession } from '../http2/node-session.ts'
 import { builtInSession } from '../http2/session.ts'
-import type { NodeTls } from '../network/tls.ts'
+import { credentials, isAllowed, type NodeTls } from '../network/tls.ts'
 import { GrpcCall } from './grpc-call.ts'
 import { type ClientInfo, HttpServer } from './http/http-server.ts'
 import type { OptionalService } from './optional-service.ts'
@@ -59,10 +59,10 @@ export class PortMultiplexer {
       })
   }
 
-  accept(socket: Socket): void {
-    const refusal = this.#tls && 'this node speaks TLS only: use https'
+  accept(socket: Socket, isSecure: boolean): void {
+    const refusal = isSecure ? 'this node speaks TLS only: use https' : undefined
     // Without TLS there is no timeout: the client may be a person who is about to type a line.
-    if (this.#tls) socket.setTimeout(handshakeMs, () => socket.destroy())
+    if (isSecure) socket.setTimeout(handshakeMs, () => socket.destroy())
     this.#sniff(socket, { certifiedName: undefined, refusal })
   }
 
@@ -142,20 +142,15 @@ function sniffProtocol(first: string): WireProtocol | undefined {
   return prefixes.some(([prefix]) => prefix.startsWith(first)) ? undefined : 'lines'
 }
 
-function tlsServer(
-  { cert, key, ca, requireClientCertificate }: NodeTls,
-  accept: (socket: TLSSocket) => void,
-): Server {
+function tlsServer(tls: NodeTls, accept: (socket: TLSSocket) => void): Server {
   const options = {
-    cert,
-    key,
-    // Never trust the system's CAs: anybody can get a certificate from them.
-    ca: ca ?? cert,
-    requestCert: requireClientCertificate,
-    rejectUnauthorized: true,
+    ...credentials(tls),
+    requestCert: tls.requireClientCertificate,
     handshakeTimeout: handshakeMs,
     // gRPC clients offer only h2. All others are served over HTTP/1.1.
     ALPNProtocols: ['http/1.1', 'h2'],
   }
-  return createTlsServer(options, accept).on('tlsClientError', (_error, socket) => socket.destroy())
+  return createTlsServer(options, (socket) =>
+    isAllowed(socket, tls) ? accept(socket) : socket.destroy(),
+  ).on('tlsClientError', (_error, socket) => socket.destroy())
 }

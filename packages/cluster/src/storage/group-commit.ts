@@ -1,4 +1,5 @@
 import type { LogPosition } from '@quorate/core/model'
+import { Histogram } from '../runtime/histogram.ts'
 
 export interface CommitEvents {
   /** Called when every record up to `position` has reached the disk; never from inside `append`. */
@@ -19,6 +20,8 @@ const maxBatchBytes = 8 << 20
  * the log stops at the first error: it reports it once, and nothing becomes durable afterwards.
  */
 export abstract class GroupCommit {
+  /** How long each batch took to become durable. The buckets are those of etcd. */
+  readonly syncDurations = Histogram.doubling(0.001, 14)
   readonly #events: CommitEvents
   #appended: LogPosition
   #durable: LogPosition
@@ -106,7 +109,9 @@ export abstract class GroupCommit {
     for (; count < this.#pending.length && bytes < limit; count += 1) {
       bytes += (this.#pending[count] as Uint8Array).length
     }
+    const startMs = performance.now()
     await this.write(this.#pending.splice(0, count), bytes)
+    if (count > 0) this.syncDurations.observe(performance.now() - startMs)
     if (this.#hasFailed) return
     this.#durable += count
     this.#pendingBytes -= bytes

@@ -17,10 +17,11 @@ export interface ClientInfo {
   readonly certifiedName: string | undefined
   /** Why this client may only use the health endpoints; undefined if it may use all. */
   readonly refusal: string | undefined
+  /** Whether `/metrics` is served in spite of the refusal. */
+  readonly mayReadMetrics?: boolean
 }
 
-interface HttpConnection extends Connection {
-  readonly refusal: string | undefined
+interface HttpConnection extends Connection, Omit<ClientInfo, 'certifiedName'> {
   readonly calls: Set<HttpCall>
 }
 
@@ -97,7 +98,9 @@ export class HttpServer {
       connection.calls.delete(call)
       call.closed()
     })
-    this.#route(call, connection.refusal).catch((error: unknown) => call.fail(callErrorOf(error)))
+    const refusal =
+      connection.mayReadMetrics && call.path === '/metrics' ? undefined : connection.refusal
+    this.#route(call, refusal).catch((error: unknown) => call.fail(callErrorOf(error)))
   }
 
   async #route(call: HttpCall, refusal: string | undefined): Promise<void> {
