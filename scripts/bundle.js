@@ -101,6 +101,7 @@ function clusterModules() {
   return {
     cluster: join(source, 'index.ts'),
     'node-process': join(source, 'supervisor/node-process.ts'),
+    'bcrypt-worker': join(source, 'etcd/bcrypt-worker.ts'),
     'miner-worker': join(source, 'mining/miner-worker.ts'),
   }
 }

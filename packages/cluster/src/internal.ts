@@ -29,9 +29,11 @@ export { type SeedOptions, seedDataDirectory } from './node/seed-directory.ts'
 export { recoveryRevisionBump, StoppedNode } from './node/stopped-node.ts'
 export { freePorts } from './runtime/free-ports.ts'
 export { ClientPort, type ClientPortOptions } from './server/client-port.ts'
+export { defaultQuotaBytes } from './server/client-services.ts'
 export {
   BackupFormatError,
   backupFile,
+  isBackup,
   readBackup,
   readBackupHeader,
 } from './storage/backup-file.ts'

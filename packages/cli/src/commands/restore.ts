@@ -1,14 +1,12 @@
-import { createReadStream } from 'node:fs'
-import { BackupFormatError, readBackup } from '@quorate/cluster'
-import { shellWord } from '@quorate/core/experiments'
 import type { Command } from 'commander'
+import { describeImport, importWarnings } from '../etcd-snapshot/import-report.ts'
 import { UsageError } from '../exit-codes.ts'
-import { plainReason } from '../input/text-file.ts'
 import { integerFlag } from '../run/run-flags.ts'
 import { servedProtocol } from '../service/cluster-flags.ts'
 import { defaultFolder } from '../service/cluster-folder.ts'
 import { print } from '../service/connection.ts'
 import { checkNodeId, startCommand, writeNewCluster } from '../service/new-cluster.ts'
+import { readRestoreSource } from '../service/restore-source.ts'
 
 interface RestoreFlags {
   readonly data: string
@@ -17,13 +15,15 @@ interface RestoreFlags {
   readonly id?: number
   readonly cluster?: string
   readonly bumpRevision?: number
+  readonly markCompacted?: boolean
+  readonly skipHashCheck?: boolean
   readonly json?: boolean
 }
 
 export function addRestore(program: Command): void {
   program
     .command('restore')
-    .argument('<file>', 'a file written by quorate backup or etcdctl snapshot save')
+    .argument('<file>', 'a file written by quorate backup, or a snapshot of etcd 3.4 to 3.6')
     .option('--data <folder>', 'a new or empty folder', defaultFolder)
     .option('--protocol <name>', 'raft or multi-paxos', 'raft')
     .option('--nodes <n>', 'number of nodes in the new cluster', integerFlag('nodes', 1, 9), 3)
@@ -38,6 +38,8 @@ export function addRestore(program: Command): void {
       'raise the revision by this much, and compact the history',
       integerFlag('bump-revision', 0, 2 ** 50),
     )
+    .option('--mark-compacted', 'compact the history, so that watches from earlier revisions fail')
+    .option('--skip-hash-check', "accept a copy of etcd's member/snap/db, which has no checksum")
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
@@ -47,9 +49,13 @@ flags. If clients have seen later revisions than the backup's, use
 --bump-revision: their watches then fail instead of skipping changes, and
 fencing tokens do not repeat.
 
+From a snapshot of etcd, it imports the keys with their history, the leases,
+the users and the roles. It does not import members or alarms.
+
 Examples:
   quorate restore store.backup --data restored
   quorate restore store.backup --data restored --bump-revision 1000000000
+  quorate restore etcd-snapshot.db --data restored
   quorate restore store.backup --nodes 3 --id 0 --data /var/lib/quorate`,
     )
     .action(restore)
@@ -60,28 +66,17 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
   const protocol = servedProtocol(flags.protocol)
   if (protocol.family !== 'crash') throw new UsageError('a backup restores to raft or multi-paxos')
   checkNodeId({ id, nodes })
-  const { info, snapshot } = await readFile(path)
-  const { cluster = info.cluster, bumpRevision = 0 } = flags
+  const markCompacted = flags.markCompacted || Boolean(flags.bumpRevision)
+  const source = await readRestoreSource(path, { ...flags, markCompacted })
+  const { snapshot, imported } = source
+  const { cluster = source.cluster, bumpRevision = 0 } = flags
   const target = { data, protocol, nodes, id, cluster, snapshot, bumpRevision }
   await writeNewCluster(target)
+  const warnings = imported ? importWarnings(imported) : []
+  for (const warning of warnings) process.stderr.write(`quorate: warning: ${warning}\n`)
   print(
     flags,
-    { data, protocol: protocol.name, nodes, id, cluster },
-    `Restored. Start it: ${startCommand(target)}`,
+    { data, protocol: protocol.name, nodes, id, cluster, imported: imported?.summary },
+    `${imported ? `${describeImport(imported.summary)}\n` : ''}Restored. Start it: ${startCommand(target)}`,
   )
-}
-
-async function readFile(path: string): Promise<ReturnType<typeof readBackup>> {
-  const chunks: Uint8Array[] = []
-  try {
-    for await (const chunk of createReadStream(path, { highWaterMark: 4 << 20 })) chunks.push(chunk)
-    return readBackup(chunks)
-  } catch (error) {
-    if (error instanceof BackupFormatError) throw new UsageError(`${path} ${error.message}`)
-    const advice =
-      (error as NodeJS.ErrnoException).code === 'EISDIR'
-        ? `; for a data directory, run 'quorate recover ${shellWord(path)}'`
-        : ''
-    throw new UsageError(`cannot read '${path}': ${plainReason(error)}${advice}`)
-  }
 }

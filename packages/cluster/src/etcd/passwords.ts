@@ -1,6 +1,7 @@
 import { createHmac, randomBytes, scrypt, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
 import { failures } from '../wire/method.ts'
+import { Bcrypt, isBcryptHash } from './bcrypt.ts'
 
 const derive = promisify<string, string, number, Buffer>(scrypt)
 /** The name includes the cost: N = 16384, r = 8, p = 1, which are the defaults of Node.js. */
@@ -11,13 +12,14 @@ const maxWaitingPerCaller = 8
 const maxCacheEntries = 1_000
 
 /**
- * Hashes and verifies passwords with scrypt. It runs one hash at a time, because fsync needs the same
- * thread pool.
+ * Hashes and verifies passwords with scrypt, and verifies the bcrypt hashes of users imported from etcd. It runs
+ * one hash at a time, because fsync needs the same thread pool.
  */
 export class Passwords {
   readonly #secret = randomBytes(32)
   /** A cache of successful and in-flight checks, so that a client can send its password with every request. */
   readonly #checks = new Map<string, Promise<boolean>>()
+  readonly #bcrypt = new Bcrypt()
   readonly #callers: object[] = []
   #last: Promise<unknown> = Promise.resolve()
 
@@ -38,6 +40,8 @@ export class Passwords {
   }
 
   async #check(password: string, hash: string, caller: object): Promise<boolean> {
+    if (isBcryptHash(hash))
+      return await this.#enqueue(caller, () => this.#bcrypt.matches(password, hash))
     const [, salt = '', key = ''] = hash.split('$')
     const expected = Buffer.from(key, 'base64')
     const found = await this.#derive(password, salt, caller)
@@ -45,13 +49,15 @@ export class Passwords {
   }
 
   #derive(password: string, salt: string, caller: object): Promise<Buffer> {
+    return this.#enqueue(caller, () => derive(password, salt, keyBytes))
+  }
+
+  #enqueue<T>(caller: object, hash: () => Promise<T>): Promise<T> {
     const own = this.#callers.filter((other) => other === caller).length
     if (own >= maxWaitingPerCaller || this.#callers.length >= maxWaiting) throw failures.tooMany()
     this.#callers.push(caller)
-    const derived = this.#last
-      .then(() => derive(password, salt, keyBytes))
-      .finally(() => this.#callers.shift())
-    this.#last = derived.catch(() => {})
-    return derived
+    const result = this.#last.then(hash).finally(() => this.#callers.shift())
+    this.#last = result.catch(() => {})
+    return result
   }
 }

@@ -6,7 +6,7 @@ import type { KeyValue } from './messages.ts'
 /** The size at which a chunk is full. Compaction clears one chunk at a time. */
 const chunkBytes = 64 << 10
 /** The approximate overhead of a change besides its record: its row, and its key's slot in an index. */
-const overheadBytes = 100
+export const overheadBytes = 100
 
 // Besides its record, each change has a row of numbers. These are the columns:
 const serialAt = 0

@@ -3,6 +3,7 @@ export { alarmActions, alarmNames, alarmRequest, alarmResponse, alarmTypes } fro
 export { type Answer, decodeAnswer, encodeAnswer } from './answer.ts'
 export { type Command, calls, encodeCall } from './calls.ts'
 export * from './deprecated.ts'
+export { type ImportedState, importedSnapshot } from './imported-snapshot.ts'
 export { inheritedCommand } from './inherited.ts'
 export { isWithin, type KeyRange, prefixEnd, rangeOf } from './key-range.ts'
 export { keptAside } from './large-answers.ts'

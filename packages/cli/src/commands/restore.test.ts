@@ -1,0 +1,182 @@
+import { execFile } from 'node:child_process'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { freePorts } from '@quorate/cluster'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { installedEtcdVersion, startEtcd } from '../../../cluster/src/etcd/testing/etcd-server.ts'
+import { base64, follow, type Json, post } from '../../../cluster/src/etcd/testing/http-client.ts'
+import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+
+const version = installedEtcdVersion()
+const everyKey = { key: base64('\0'), range_end: base64('\0') }
+const oneNode = ['--nodes', '1', '--id', '0']
+
+function etcdctl(url: string, ...args: string[]) {
+  return promisify(execFile)('etcdctl', [`--endpoints=${url}`, ...args])
+}
+
+async function realEtcd() {
+  const etcd = await startEtcd(1)
+  onTestFinished(etcd.stop)
+  return etcd.urls[0] as string
+}
+
+/** Restores a file into a new node, and starts the node. */
+async function restoredNode(file: string, ...flags: string[]) {
+  const folder = temporaryFolder()
+  const restored = await quorateIn(folder, 'restore', file, '--data=data', ...oneNode, ...flags)
+  expect(restored).toMatchObject({ exitCode: 0 })
+  const [peerPort, port] = await freePorts(2)
+  const command = `node --protocol raft --id 0 --data data --nodes 127.0.0.1:${peerPort} --client-port ${port}`
+  const node = start(command.split(' '), {}, folder)
+  onTestFinished(async () => {
+    node.process.kill('SIGKILL')
+    await node.result
+  })
+  const url = `http://127.0.0.1:${port}`
+  await vi.waitFor(async () => expect((await fetch(`${url}/health`)).ok).toBe(true), 60_000)
+  return { url, ...restored }
+}
+
+async function saved(url: string, ...flags: string[]): Promise<string> {
+  const file = join(temporaryFolder(), 'snapshot.db')
+  await etcdctl(url, ...flags, 'snapshot', 'save', file)
+  return file
+}
+
+/** Writes enough for branch and overflow pages, and returns the last revision. */
+async function writeHistory(url: string): Promise<number> {
+  await post(url, 'lease/grant', { ID: '7', TTL: 600 })
+  await post(url, 'lease/grant', { ID: '9223372036854775807', TTL: 900 })
+  const put = (step: number, key = `key/${(step * 7) % 23}\xff`) => ({
+    key: base64(key),
+    value: base64(`${step}\0`.repeat(step % 20 === 0 ? 5_000 : 40)),
+    lease: step % 4 === 0 ? '7' : '0',
+  })
+  for (let step = 0; step < 80; step++) {
+    const deletion = { key: put(step - 1).key, range_end: base64('key/3') }
+    if (step % 9 === 8) await post(url, 'kv/deleterange', deletion)
+    const success = [put(step), put(step, `other/${step % 5}`)].map((request_put) => ({
+      request_put,
+    }))
+    await post(url, 'kv/txn', { success })
+  }
+  return Number((await post(url, 'kv/range', everyKey)).header.revision)
+}
+
+async function rangeAt(url: string, revision: number) {
+  const { header, kvs, count, message } = await post(url, 'kv/range', { ...everyKey, revision })
+  return { revision: header?.revision, kvs, count, message }
+}
+
+async function eventsBetween(url: string, first: number, last: number): Promise<Json[]> {
+  const create_request = { ...everyKey, start_revision: first, prev_kv: true }
+  const received = await follow(`${url}/v3/watch`, { create_request })
+  return await vi.waitFor(() => {
+    const lines = received().trim().split('\n')
+    const events = lines.flatMap((line) => JSON.parse(line).result.events ?? [])
+    expect(events.at(-1)?.kv.mod_revision).toBe(String(last))
+    return events
+  }, 30_000)
+}
+
+describe.skipIf(version === undefined)(
+  version ? `with etcd ${version}` : 'with etcd (skipped: it is not installed)',
+  () => {
+    test('an imported snapshot has the same revisions, events and leases as etcd', async () => {
+      const etcd = await realEtcd()
+      const last = await writeHistory(etcd)
+      await post(etcd, 'kv/compaction', { revision: 30, physical: true })
+      const { url, stdout, stderr } = await restoredNode(await saved(etcd))
+      const { count } = await rangeAt(etcd, 0)
+      expect(stdout).toContain(`${count} keys, revisions 30 to ${last}, 2 leases, 0 users`)
+      expect(stdout).toContain("Not imported: the old cluster's 1 member and 0 alarms")
+      expect(stderr).toBe('')
+      for (let revision = 29; revision <= last + 1; revision++)
+        expect(await rangeAt(url, revision)).toEqual(await rangeAt(etcd, revision))
+      expect(await eventsBetween(url, 31, last)).toEqual(await eventsBetween(etcd, 31, last))
+      const leaseAt = async (server: string, ID: string) => {
+        const { grantedTTL, keys } = await post(server, 'lease/timetolive', { ID, keys: true })
+        return { grantedTTL, keys: keys?.sort() }
+      }
+      for (const id of ['7', '9223372036854775807'])
+        expect(await leaseAt(url, id)).toEqual(await leaseAt(etcd, id))
+      for (const server of [url, etcd]) await post(server, 'lease/revoke', { ID: '7' })
+      expect(await rangeAt(url, 0)).toEqual(await rangeAt(etcd, 0))
+    })
+
+    test('imported users log in with their passwords, and keep their permissions', async () => {
+      const etcd = await realEtcd()
+      for (const command of [
+        'put app/a 1',
+        'user add root:secret',
+        'user grant-role root root',
+        'user add zoë:pässword',
+        'user add certified --no-password',
+        'role add reader',
+        'role grant-permission reader read app/ --prefix',
+        'user grant-role zoë reader',
+        'auth enable',
+      ])
+        await etcdctl(etcd, ...command.split(' '))
+      const { url, stdout } = await restoredNode(await saved(etcd, '--user=root:secret'), '--json')
+      expect(JSON.parse(stdout).imported).toMatchObject({ users: 3, roles: 1, authEnabled: true })
+      const as = (user: string, command: string) =>
+        etcdctl(
+          url,
+          `--user=${user}`,
+          '--command-timeout=60s',
+          '--dial-timeout=60s',
+          ...command.split(' '),
+        )
+      expect((await as('zoë:pässword', 'get app/a')).stdout).toBe('app/a\n1\n')
+      await expect(as('zoë:pässword', 'put app/a 2')).rejects.toThrow('permission denied')
+      await expect(as('zoë:secret', 'get app/a')).rejects.toThrow('authentication failed')
+      await expect(as('certified:x', 'get app/a')).rejects.toThrow(/authentication failed|password/)
+      await expect(etcdctl(url, 'get', 'app/a')).rejects.toThrow('user name is empty')
+      expect((await as('root:secret', 'put app/a 2')).stdout).toBe('OK\n')
+    })
+
+    test('the revision survives a compaction that removed the latest change', async () => {
+      const etcd = await realEtcd()
+      for (const command of ['put a 1', 'del a', 'compact 3 --physical'])
+        await etcdctl(etcd, ...command.split(' '))
+      const { url } = await restoredNode(await saved(etcd))
+      expect((await post(url, 'kv/put', { key: base64('b') })).header.revision).toBe('4')
+    })
+
+    test('a database without its checksum needs --skip-hash-check', async () => {
+      const etcd = await realEtcd()
+      await etcdctl(etcd, 'put', 'a', '1')
+      const file = await saved(etcd)
+      writeFileSync(file, readFileSync(file).subarray(0, -32))
+      const folder = temporaryFolder()
+      const refused = await quorateIn(folder, 'restore', file)
+      expect(refused).toMatchObject({
+        exitCode: 2,
+        stderr: expect.stringMatching(/^.*--skip-hash-check\n$/),
+      })
+      expect(readdirSync(folder)).toEqual([])
+      const flags = ['--skip-hash-check', '--bump-revision=1000', '--mark-compacted']
+      const { url, stderr } = await restoredNode(file, ...flags)
+      expect(stderr).toContain('lacks the writes that were only in its log')
+      expect(await rangeAt(url, 0)).toEqual({ ...(await rangeAt(etcd, 0)), revision: '1002' })
+      expect((await rangeAt(url, 2)).message).toContain('compacted')
+    })
+
+    test('etcdctl snapshot save works against Quorate, and quorate restore reads its file', async () => {
+      const original = await restoredNode(await saved(await realEtcd()))
+      const last = await writeHistory(original.url)
+      const file = await saved(original.url)
+      const [whole, compacted] = [
+        await restoredNode(file),
+        await restoredNode(file, '--mark-compacted'),
+      ]
+      for (const revision of [2, 40, last])
+        expect(await rangeAt(whole.url, revision)).toEqual(await rangeAt(original.url, revision))
+      expect(await rangeAt(compacted.url, last)).toEqual(await rangeAt(original.url, last))
+      expect((await rangeAt(compacted.url, last - 1)).message).toContain('compacted')
+    })
+  },
+)

@@ -1,0 +1,6 @@
+import { parentPort } from 'node:worker_threads'
+import { compareSync } from 'bcryptjs'
+
+parentPort?.on('message', ({ password, hash }: { password: string; hash: string }) =>
+  parentPort?.postMessage(compareSync(password, hash)),
+)
