@@ -37,10 +37,11 @@ const maxRevision = 2n ** 52n
  */
 export function readStore(file: BoltFile): ImportedState {
   // A compaction that is only scheduled has already removed some versions, and etcd resumes it at startup.
-  const compactions = ['finishedCompactRev', 'scheduledCompactRev']
-    .map((name) => lookUp(file, 'meta', name))
-    .map((value) => (value === undefined ? -1 : parseRevision(value)))
-  const compacted = Math.max(...compactions)
+  const compaction = (name: string) => {
+    const value = lookUp(file, 'meta', name)
+    return value === undefined ? -1 : parseRevision(value)
+  }
+  const compacted = Math.max(compaction('finishedCompactRev'), compaction('scheduledCompactRev'))
   // A compaction may have removed the latest change, if that was a deletion.
   let revision = Math.max(1, compacted)
   for (const { key } of file.entries('key')) revision = Math.max(revision, parseRevision(key))
