@@ -1,34 +1,28 @@
 /**
  * Compares the service with etcd: three nodes each on this machine, values of 100 bytes, 10,000 keys. The
- * two run alternately, and each figure is the median of its rounds.
+ * two run alternately, and each figure is the median of its rounds, whose number `--rounds N` sets.
  * `QUORATE_BENCH_PARTS=grpc,library,failover` picks parts. The part `http2` runs only if it is named: it
  * measures Quorate with `--node-http2`.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
 import { installedEtcdVersion } from '../packages/cluster/src/etcd/testing/etcd-server.ts'
 import { type Contender, leaderOf, processorMicros, startContender } from './service/contenders.ts'
+import { countFlag } from './service/count-flag.ts'
 import { drivers } from './service/drivers.ts'
+import { median, print, row, withRatio } from './service/table.ts'
 
+const { values } = parseArgs({ options: { rounds: { type: 'string', default: '15' } } })
 const keys = 10_000
 /** V8 has finished optimizing the per-call code after about this many calls. */
 const warmUpCalls = 20_000
 /** Many short rounds, since the speed of a shared machine changes within seconds. */
-const rounds = 15
+const rounds = countFlag('--rounds', values.rounds)
 const roundMs = 500
 const kills = 15
 const operations = ['put', 'read'] as const
 
 type Pairing = readonly [Contender, keyof typeof drivers]
-
-const print = (line: string) => process.stdout.write(`${line}\n`)
-const row = (...cells: (string | number)[]) => print(`| ${cells.join(' | ')} |`)
-const median = (values: readonly number[]) =>
-  values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0
-const withRatio = ([etcd = 0, ours = 0]: readonly number[]) => [
-  Math.round(etcd),
-  Math.round(ours),
-  (ours / etcd).toFixed(2),
-]
 
 /** A closed-loop load: each client waits for its response before it sends the next request. */
 async function load(
@@ -125,8 +119,8 @@ async function compareFailover(contenders: readonly Contender[]): Promise<void> 
 }
 
 const version = installedEtcdVersion()
-if (version === undefined || process.platform !== 'linux')
-  print('Skipped: this needs Linux and etcd (on Debian: etcd-server).')
+if (!version?.startsWith('3.6.') || process.platform !== 'linux')
+  print('Skipped: this needs Linux and etcd 3.6. See docs/service/speed.md.')
 else {
   const wants = (part: string) => process.env.QUORATE_BENCH_PARTS?.includes(part) ?? true
   const started: Contender[] = []
