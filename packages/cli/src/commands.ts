@@ -95,6 +95,11 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     description: 'run one node of a cluster',
     load: async () => (await import('./commands/node.ts')).addNode,
   },
+  etcd: {
+    group: operate,
+    description: "run one node in place of etcd, with etcd's flags",
+    load: async () => (await import('./commands/etcd.ts')).addEtcd,
+  },
   status: {
     group: operate,
     description: "show the leader and each node's progress",

@@ -11,11 +11,19 @@ export {
   parseNodeOptions,
 } from './config/node-options.ts'
 export { readPasswordFile } from './config/password-file.ts'
+export { readTlsFiles } from './config/tls-flags.ts'
 export { type Network, ProcessHost, type ProcessHostOptions } from './host/process-host.ts'
 export { NotAMemberError } from './members/member-identity.ts'
 export { type Membership, MembershipError } from './members/membership.ts'
 export { Miner, type MinerOptions } from './mining/miner.ts'
-export { type Address, isLoopback } from './network/address.ts'
+export {
+  type Address,
+  addressText,
+  isLoopback,
+  type Listener,
+  parseAddress,
+  urlOf,
+} from './network/address.ts'
 export {
   ensureNodeKey,
   type NodeKeys,
@@ -23,13 +31,15 @@ export {
   readNodeKeys,
   writePublicKeys,
 } from './network/node-keys.ts'
+export type { NodeTls } from './network/tls.ts'
 export { Transport, type TransportEvent, type TransportOptions } from './network/transport.ts'
 export { ClusterNode, type NodeEvents } from './node/cluster-node.ts'
-export { type SeedOptions, seedDataDirectory } from './node/seed-directory.ts'
+export { type InitialMembers, type NamedMember, numberMembers } from './node/etcd-bootstrap.ts'
+export { placeSeededDirectory, type SeedOptions, seedDataDirectory } from './node/seed-directory.ts'
 export { recoveryRevisionBump, StoppedNode } from './node/stopped-node.ts'
 export { freePorts } from './runtime/free-ports.ts'
 export { ClientPort, type ClientPortOptions } from './server/client-port.ts'
-export { defaultQuotaBytes } from './server/client-services.ts'
+export { defaultQuotaBytes, maxSafeQuotaBytes } from './server/client-services.ts'
 export {
   BackupFormatError,
   backupFile,
@@ -43,3 +53,4 @@ export { DataLossError, LogDamageError } from './storage/log-format.ts'
 export type { StorageEvent } from './storage/snapshot-files.ts'
 export { WriteAheadLog, type WriteAheadLogOptions } from './storage/write-ahead-log.ts'
 export { ensureClientKey } from './wire/client-keys.ts'
+export { etcdVersion } from './wire/etcd-api.ts'

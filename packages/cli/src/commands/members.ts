@@ -57,7 +57,8 @@ export function addMembers(program: Command): void {
 async function idOf(client: Client, word: string): Promise<string> {
   const members = await client.members()
   const member = members.find(
-    ({ id, name }) => [id, name].includes(word.toLowerCase()) || name === `node-${word}`,
+    ({ id, name }) =>
+      name === word || [id, name].includes(word.toLowerCase()) || name === `node-${word}`,
   )
   if (member !== undefined) return member.id
   throw new UsageError(

@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { addEtcdRestoreFlags, type EtcdRestoreFlags, restoredMember } from '../etcd/restore-flags.ts'
 import { describeImport, importWarnings } from '../etcd-snapshot/import-report.ts'
 import { UsageError } from '../exit-codes.ts'
 import { integerFlag } from '../run/run-flags.ts'
@@ -8,7 +9,7 @@ import { print } from '../service/connection.ts'
 import { checkNodeId, startCommand, writeNewCluster } from '../service/new-cluster.ts'
 import { readRestoreSource } from '../service/restore-source.ts'
 
-interface RestoreFlags {
+interface RestoreFlags extends EtcdRestoreFlags {
   readonly data: string
   readonly protocol: string
   readonly nodes: number
@@ -21,7 +22,7 @@ interface RestoreFlags {
 }
 
 export function addRestore(program: Command): void {
-  program
+  const command = program
     .command('restore')
     .argument('<file>', 'a file written by quorate backup, or a snapshot of etcd 3.4 to 3.6')
     .option('--data <folder>', 'a new or empty folder', defaultFolder)
@@ -56,21 +57,24 @@ Examples:
   quorate restore store.backup --data restored
   quorate restore store.backup --data restored --bump-revision 1000000000
   quorate restore etcd-snapshot.db --data restored
+  quorate restore etcd-snapshot.db --data-dir /var/lib/quorate
   quorate restore store.backup --nodes 3 --id 0 --data /var/lib/quorate`,
     )
     .action(restore)
+  addEtcdRestoreFlags(command)
 }
 
 async function restore(path: string, flags: RestoreFlags): Promise<void> {
-  const { data, nodes, id } = flags
+  const member = restoredMember(flags)
+  const { data, nodes, id } = { ...flags, ...member }
   const protocol = servedProtocol(flags.protocol)
   if (protocol.family !== 'crash') throw new UsageError('a backup restores to raft or multi-paxos')
   checkNodeId({ id, nodes })
   const markCompacted = flags.markCompacted || Boolean(flags.bumpRevision)
   const source = await readRestoreSource(path, { ...flags, markCompacted })
   const { snapshot, imported } = source
-  const { cluster = source.cluster, bumpRevision = 0 } = flags
-  const target = { data, protocol, nodes, id, cluster, snapshot, bumpRevision }
+  const { cluster = flags.initialClusterToken ?? source.cluster, bumpRevision = 0 } = flags
+  const target = { data, protocol, nodes, id, cluster, snapshot, bumpRevision, etcd: member }
   await writeNewCluster(target)
   const warnings = imported ? importWarnings(imported) : []
   for (const warning of warnings) process.stderr.write(`quorate: warning: ${warning}\n`)

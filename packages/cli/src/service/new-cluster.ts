@@ -1,8 +1,9 @@
 import { join } from 'node:path'
-import { seedDataDirectory } from '@quorate/cluster'
+import { placeSeededDirectory, seedDataDirectory } from '@quorate/cluster'
 import { shellWord } from '@quorate/core/experiments'
 import { withBumpedRevision } from '@quorate/core/machines/etcd'
 import type { Protocol } from '@quorate/core/model'
+import type { RestoredMember } from '../etcd/restore-flags.ts'
 import { UsageError } from '../exit-codes.ts'
 import { asTyped } from '../run/run-text.ts'
 import { type ClusterSettings, defaultPort, writeClusterSettings } from './cluster-folder.ts'
@@ -20,6 +21,8 @@ export interface NewCluster {
   readonly snapshot: Iterable<Uint8Array>
   readonly sessions?: Uint8Array
   readonly bumpRevision: number
+  /** Set if `data` is for `quorate etcd`. */
+  readonly etcd?: RestoredMember | undefined
   /** The settings of the `quorate up` folder that this one replaces. */
   readonly settings?: ClusterSettings | undefined
 }
@@ -39,7 +42,12 @@ export async function writeNewCluster(options: NewCluster): Promise<void> {
   const seed = (directory: string, self: number) =>
     seedDataDirectory({ directory, protocol, self, nodes, cluster, snapshot, sessions })
   await fillEmptyFolder(data, async () => {
-    if (id !== undefined) return await seed(data, id)
+    if (id !== undefined) {
+      await seed(data, id)
+      const addresses = options.etcd?.addresses
+      if (addresses) await placeSeededDirectory(data, { addresses, self: id })
+      return
+    }
     for (let node = 0; node < nodes; node++) await seed(join(data, `node-${node}`), node)
     const port = settings?.port ?? defaultPort()
     writeClusterSettings(data, {
@@ -53,7 +61,8 @@ export async function writeNewCluster(options: NewCluster): Promise<void> {
 }
 
 /** The command that starts the new cluster, or its one node. */
-export function startCommand({ data, protocol, id, nodes }: NewCluster): string {
+export function startCommand({ data, protocol, id, nodes, etcd }: NewCluster): string {
+  if (etcd) return asTyped(`quorate etcd --data-dir ${shellWord(data)} FLAGS-OF-ETCD`)
   const addresses = nodes === 1 ? 'HOST:PORT' : 'ADDRESSES'
   const start =
     id === undefined ? 'up' : `node --protocol ${protocol.name} --id ${id} --nodes ${addresses}`

@@ -11,7 +11,7 @@ const elsewhere = [
   /--redis/,
   // It serves until Ctrl-C: lab.test.ts runs it.
   /^lab\b/,
-  /^node /,
+  /^(node|etcd) /,
   // service-pages.test.ts runs these against a cluster.
   /^(up|down|get|put|delete|watch|status|members|backup|restore|certificates)\b/,
   /^bitcoin( --(port|seed)|$)/,

@@ -15,16 +15,33 @@ export function parseTlsFlags(given: GivenFlags<typeof tlsFlags>): NodeTls | und
   if ((given.cert ?? given.key ?? given.ca ?? given['client-cert-auth']) === undefined)
     return undefined
   const requireClientCertificate = given['client-cert-auth'] ?? false
-  const cert = readPem('--cert', given.cert, 'certificate')
-  const key = readPem('--key', given.key, 'private key')
+  return readTlsFiles(given, { cert: '--cert', key: '--key', ca: '--ca' }, requireClientCertificate)
+}
+
+type TlsFile = 'cert' | 'key' | 'ca'
+
+/**
+ * Reads a certificate, its key and its authority.
+ * @param flags the flags that gave the paths, for messages
+ * @throws NodeOptionsError
+ */
+export function readTlsFiles(
+  paths: { readonly [File in TlsFile]?: string | undefined },
+  flags: Readonly<Record<TlsFile, string>>,
+  requireClientCertificate: boolean,
+): NodeTls {
+  const cert = readPem(flags.cert, paths.cert, 'certificate')
+  const key = readPem(flags.key, paths.key, 'private key')
   if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) {
-    throw new NodeOptionsError(`--key ${given.key} is not the key of --cert ${given.cert}`)
+    throw new NodeOptionsError(
+      `${flags.key} ${paths.key} is not the key of ${flags.cert} ${paths.cert}`,
+    )
   }
-  const needsAuthority = given.ca !== undefined || requireClientCertificate
+  const needsAuthority = paths.ca !== undefined || requireClientCertificate
   return {
     cert,
     key,
-    ...(needsAuthority && { ca: readPem('--ca', given.ca, 'certificate') }),
+    ...(needsAuthority && { ca: readPem(flags.ca, paths.ca, 'certificate') }),
     requireClientCertificate,
   }
 }

@@ -1,13 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
-import { addressText } from '../network/address.ts'
+import { type Address, addressText } from '../network/address.ts'
 import { DataLossError } from '../storage/log-format.ts'
 import { headPath, logFormatOf } from '../storage/log-head.ts'
 import { requestJoin } from './join.ts'
 import {
   type InitialCluster,
   type MemberIdentity,
+  memberPath,
   NotAMemberError,
   readIdentity,
 } from './member-identity.ts'
@@ -32,7 +33,7 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
     checkFlags(identity, options)
     const followsFlags = saved.table.version === 0 && !join?.knowsNoPeers
     return followsFlags
-      ? { ...identity, table: initialTable(options, identity.initialCluster) }
+      ? { ...identity, table: initialTable(options.addresses, identity.initialCluster) }
       : identity
   }
   if (join === undefined) {
@@ -41,9 +42,10 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
       initialCluster,
       self: options.self,
       directories: [],
-      table: initialTable(options, initialCluster),
+      table: initialTable(options.addresses, initialCluster),
     })
   }
+  if (hasLog && options.etcd) throw new DataLossError(`${memberPath(directory)} is missing`)
   if (hasLog) throw new NotAMemberError(`${directory} holds a log: --join needs an empty directory`)
   return withNewDirectory(await requestJoin(options, join))
 }
@@ -52,7 +54,7 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
  * An initial member that needs peers and has reached none has committed nothing, so its flags may still be
  * corrected.
  */
-function hasNeverConnected({ initialCluster, directories, table }: MemberIdentity): boolean {
+export function hasNeverConnected({ initialCluster, directories, table }: MemberIdentity): boolean {
   return (
     initialCluster.voters > 1 &&
     initialCluster.backup === '' &&
@@ -77,9 +79,14 @@ export function withNewDirectory(identity: MemberIdentity): MemberIdentity {
   }
 }
 
-export function removedError(node: NodeId): NotAMemberError {
+/** How a node with an empty directory joins, in the flags that this node was started with. */
+export function howToJoin({ etcd }: Pick<NodeOptions, 'etcd'>): string {
+  return etcd ? "the settings that 'etcdctl member add' prints" : '--join'
+}
+
+export function removedError(node: NodeId, options: NodeOptions): NotAMemberError {
   return new NotAMemberError(
-    `node ${node} was removed from its cluster: to come back as a new member, start with an empty directory and --join`,
+    `node ${node} was removed from its cluster: to come back as a new member, start with an empty directory and ${howToJoin(options)}`,
   )
 }
 
@@ -101,7 +108,10 @@ function initialClusterOf({
   }
 }
 
-function initialTable({ addresses }: NodeOptions, { voters }: InitialCluster): MemberTable {
+export function initialTable(
+  addresses: readonly Address[],
+  { voters }: InitialCluster,
+): MemberTable {
   const entries = addresses.map(addressText).map((address, node) => {
     return {
       node,
@@ -126,7 +136,7 @@ function checkFlags({ initialCluster, self, table }: MemberIdentity, options: No
   if (options.cluster !== '' || initialCluster.backup === '')
     check('--cluster', 'the cluster', `'${initialCluster.cluster}'`, `'${options.cluster}'`)
   if (table.version > 0 && !table.entries.some(({ node }) => node === self))
-    throw removedError(self)
+    throw removedError(self, options)
   // A node that replaced an initial member may keep that member's flags.
   if (options.join?.knowsNoPeers || self >= initialCluster.nodes) return
   check('--id', 'node', self, options.self)

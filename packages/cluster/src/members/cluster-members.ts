@@ -156,10 +156,19 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     return this.#known.checkPeer(peer, decode(MemberIdentity, identity), isOutgoing)
   }
 
-  async join(request: Uint8Array): Promise<Uint8Array> {
+  async join(request: Uint8Array, mustBeListed = false): Promise<Uint8Array> {
     const change = decode(Change, request)
     if (change.kind !== 'join') throw new Error('a new node can only request to join')
-    const self = await this.#change({ ...change, address: checkedAddress(change.address) })
+    const address = checkedAddress(change.address)
+    const isListed = activeEntries(this.#known.identity.table).some(
+      (entry) => entry.address === address,
+    )
+    if (mustBeListed && !isListed) {
+      throw new Error(
+        `no member has the peer address ${address}: run 'etcdctl member add' first, and use the settings that it prints`,
+      )
+    }
+    const self = await this.#change({ ...change, address })
     return encode(MemberIdentity, { ...this.#known.identity, self })
   }
 
@@ -181,12 +190,17 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     const address = this.#addressOf(entry)
     const port = node === host.self ? options.clientPort : transport.clientPortOf(node)
     const hasTls = options.tls !== undefined
+    const { etcd } = options
+    const name = node === host.self ? etcd?.name : etcd?.initialNames.get(entry.address)
+    // A member with a name publishes its client URLs, which need not be on the host of its peer URL.
+    const derivedUrl =
+      port && name === undefined ? urlOf({ host: address.host, port }, hasTls) : undefined
     return {
       node,
       id: this.idOf(node),
-      name: hasJoined ? `node-${node}` : '',
+      name: hasJoined ? (name ?? `node-${node}`) : '',
       peerUrl: urlOf(address, hasTls),
-      clientUrl: port ? urlOf({ host: address.host, port }, hasTls) : undefined,
+      clientUrl: node === host.self && etcd ? etcd.clientUrls[0] : derivedUrl,
       isLearner: role === 'learner' || (hasJoined && this.#replicated?.isVoting(node) === false),
     }
   }

@@ -32,13 +32,19 @@ export async function requestJoin(
   const { protocol, cluster, addresses, self, tls } = options
   const address = addressText(addresses[self] as Address)
   const request = encode(Change, { kind: 'join', address, replaces })
-  const handshake = { kind: 'join', protocol: protocol.name, cluster, request } as const
+  const handshake: HandshakeMessage = options.etcd
+    ? { kind: 'joinAsListed', protocol: protocol.name, request }
+    : { kind: 'join', protocol: protocol.name, cluster, request }
   const deadlineMs = performance.now() + retryWindowMs
   for (;;) {
     const failures: string[] = []
     let wasRefused = false
     for (const member of through) {
-      const answer = await exchange(await peerAddressOf(member, tls), tls, handshake)
+      const answer = await exchange(
+        options.etcd ? member : await peerAddressOf(member, tls),
+        tls,
+        handshake,
+      )
       if (answer.kind === 'joined') return decode(MemberIdentity, answer.identity)
       wasRefused ||= answer.kind === 'refused'
       failures.push(`${addressText(member)}: ${answer.reason.replaceAll(/\p{Cc}+/gu, ' ')}`)

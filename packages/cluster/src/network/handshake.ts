@@ -51,6 +51,11 @@ export const HandshakeMessage = union({
   /** Sent instead of `hello` by a node that wants to join. The reply ends the connection. */
   join: { protocol: text, cluster: text, request: bytes },
   joined: { identity: bytes },
+  /**
+   * Like `join`, from a node that does not know the cluster's name, which `etcdctl member add` does not print. It
+   * is accepted only if a member already has the node's address.
+   */
+  joinAsListed: { protocol: text, request: bytes },
 })
 export type HandshakeMessage = Infer<typeof HandshakeMessage>
 export type Hello = Extract<HandshakeMessage, { kind: 'hello' }>
@@ -85,7 +90,7 @@ export interface PeerAuthorizer {
    */
   refusalOf(peer: NodeId, identity: Uint8Array, isOutgoing: boolean): string | undefined
   /** Adds a new node as a member, and returns its identity. Rejects with the reason for a refusal. */
-  join(request: Uint8Array): Promise<Uint8Array>
+  join(request: Uint8Array, mustBeListed?: boolean): Promise<Uint8Array>
 }
 
 /** The settings that both ends of a connection must agree on, and this end's identity. */

@@ -126,7 +126,8 @@ export class IncomingConnection {
     const { party, gate } = this.#options
     const handshake = decodeHandshake(frame)
     if (this.#hello === undefined) {
-      if (handshake.kind === 'join') return void this.#join(handshake)
+      if (handshake.kind === 'join' || handshake.kind === 'joinAsListed')
+        return void this.#join(handshake)
       if (handshake.kind !== 'hello') throw new Error(`'${handshake.kind}' before 'hello'`)
       const reason =
         refusalOf(handshake, party, gate !== undefined) ?? this.#options.refuses(handshake)
@@ -163,9 +164,9 @@ export class IncomingConnection {
     this.#options.opened(this, hello)
   }
 
-  async #join(handshake: HandshakeMessage & { kind: 'join' }): Promise<void> {
+  async #join(handshake: HandshakeMessage & { kind: 'join' | 'joinAsListed' }): Promise<void> {
     const { party, gate } = this.#options
-    const reason = clusterRefusal(handshake, party)
+    const reason = clusterRefusal({ cluster: party.cluster, ...handshake }, party)
     if (reason !== undefined || gate === undefined)
       return this.#refuse(reason ?? 'the members of this cluster are fixed')
     this.#decoder.stop()
@@ -174,7 +175,10 @@ export class IncomingConnection {
     try {
       writeFrame(
         this.#socket,
-        encodeHandshake({ kind: 'joined', identity: await gate.join(handshake.request) }),
+        encodeHandshake({
+          kind: 'joined',
+          identity: await gate.join(handshake.request, handshake.kind === 'joinAsListed'),
+        }),
       )
       this.#socket.end()
     } catch (error) {

@@ -90,7 +90,7 @@ export class ClusterNode {
       )
       node = started
       const evicted = (why: 'lost' | 'removed') =>
-        void started.#leave(why, directory).catch(events.failed)
+        void started.#leave(why, options).catch(events.failed)
       const members = new ClusterMembers({ options, identity, host, transport, evicted })
       clientSide = createClientServices({
         options: { ...options, cluster: identity.initialCluster.cluster },
@@ -179,7 +179,8 @@ export class ClusterNode {
    * Stops a node that is no longer a member.
    * @throws NotAMemberError unless the node was already stopping
    */
-  async #leave(why: 'lost' | 'removed', directory: string): Promise<void> {
+  async #leave(why: 'lost' | 'removed', options: NodeOptions): Promise<void> {
+    const { directory } = options
     if (why === 'removed') await sleep(removalGraceMs)
     if (this.#stopped !== undefined) return
     const { host } = this
@@ -187,9 +188,9 @@ export class ClusterNode {
       .then(() => (host.positions.recorded === 0 ? undoFirstStart(directory) : undefined))
       .finally(() => this.#lock.release())
     await this.#stopped
-    if (why === 'removed') throw removedError(host.self)
+    if (why === 'removed') throw removedError(host.self, options)
     const remedy = host.protocol.membershipOf
-      ? 'or with an empty one and --join HOST:PORT of a running peer'
+      ? `or with an empty one and ${options.etcd ? '--initial-cluster-state existing' : '--join HOST:PORT of a running peer'}`
       : "or run 'quorate backup' on the other nodes and restore every node from that file"
     throw new NotAMemberError(
       `node ${host.self} has lost its data: it has run before with other data than ${directory} holds, so it must not vote. Start it with its own directory, ${remedy}`,

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeOptions } from '../config/node-options.ts'
-import { withNewDirectory } from '../members/bootstrap.ts'
+import { howToJoin, withNewDirectory } from '../members/bootstrap.ts'
 import { requestJoin } from '../members/join.ts'
 import { type MemberIdentity, NotAMemberError, readIdentity } from '../members/member-identity.ts'
 import { activeEntries } from '../members/member-table.ts'
@@ -51,7 +51,7 @@ export async function repairFromPeer(
       if (!(error instanceof NotAMemberError)) throw error
       if (error.message.includes('no such member')) {
         throw new LogDamageError(
-          `${damage}, and this node is no longer a member: start it with an empty directory and --join`,
+          `${damage}, and this node is no longer a member: start it with an empty directory and ${howToJoin(options)}`,
         )
       }
       if (performance.now() > deadlineMs) {

@@ -1,4 +1,5 @@
-import { pino } from 'pino'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Logger } from 'pino'
 import {
   type NodeOptions,
   NodeOptionsError,
@@ -7,12 +8,11 @@ import {
 } from '../config/node-options.ts'
 import { isLoopback } from '../network/address.ts'
 import { ClusterNode } from './cluster-node.ts'
+import { type InitialMembers, placementOf } from './etcd-bootstrap.ts'
 import { exitCodes, explainFailure } from './node-failure.ts'
+import { createEtcdLog, createLog, type EtcdLogOptions } from './node-log.ts'
 
-const log = pino(
-  { base: null, timestamp: pino.stdTimeFunctions.isoTime },
-  pino.destination({ fd: 2, sync: true }),
-)
+const readyPollMs = 50
 
 const storageMessages = {
   damaged: 'a file is damaged, and is being rewritten from memory: check the disk',
@@ -22,7 +22,7 @@ const storageMessages = {
     "the data directory was damaged, so this node has rejoined as a new member; the old files are in its folder 'damaged': check the disk",
 }
 
-function fail(error: unknown, options: NodeOptions | undefined): never {
+function fail(log: Logger, error: unknown, options: NodeOptions | undefined): never {
   // If the user can fix the error, one line is enough. Otherwise the stack is needed.
   const known = options && explainFailure(error, options)
   if (known) log.fatal(known.line)
@@ -30,17 +30,12 @@ function fail(error: unknown, options: NodeOptions | undefined): never {
   process.exit(known?.exitCode ?? exitCodes.internal)
 }
 
-async function run(options: NodeOptions): Promise<void> {
-  const { protocol, self, addresses, clientPort, bind, tls } = options
-  if (tls === undefined && !isLoopback(bind)) {
-    log.warn(
-      `listening on ${bind} without TLS: anyone who reaches it can read and change the data; see --cert, --key and --ca`,
-    )
-  }
+/** Starts the node, and stops it on a signal. */
+async function start(log: Logger, options: NodeOptions): Promise<ClusterNode> {
   const node = await ClusterNode.start(options, {
     network: ({ kind, ...details }) => log.info(details, kind),
     storage: ({ kind, ...details }) => log.warn(details, storageMessages[kind]),
-    failed: (error) => fail(error, options),
+    failed: (error) => fail(log, error, options),
   })
   let ending = false
   const end = (reason: string): void => {
@@ -49,12 +44,23 @@ async function run(options: NodeOptions): Promise<void> {
     log.info({ reason }, 'ending')
     node.stop().then(
       () => process.exit(0),
-      (error: unknown) => fail(error, options),
+      (error: unknown) => fail(log, error, options),
     )
   }
   process.on('SIGTERM', end)
   process.on('SIGINT', end)
   if (options.endWithInput) process.stdin.on('end', () => end('standard input ended')).resume()
+  return node
+}
+
+async function run(log: Logger, options: NodeOptions): Promise<void> {
+  const { protocol, self, addresses, clientPort, bind, tls } = options
+  if (tls === undefined && !isLoopback(bind)) {
+    log.warn(
+      `listening on ${bind} without TLS: anyone who reaches it can read and change the data; see --cert, --key and --ca`,
+    )
+  }
+  const node = await start(log, options)
   const { host, port } = addresses[self] ?? {}
   log.info(
     { protocol: protocol.name, node: node.host.self, host, port, clientPort, process: process.pid },
@@ -73,15 +79,54 @@ export async function runNode(
   flags: readonly string[],
   overrides: Partial<NodeOptions> = {},
 ): Promise<void> {
+  const log = createLog()
   let options: NodeOptions | undefined
   try {
     options = { ...parseNodeOptions(flags), ...overrides }
-    await run(options)
+    await run(log, options)
   } catch (error) {
     if (error instanceof NodeOptionsError) {
       process.stderr.write(`${error.message}\nusage: ${nodeUsage}\n`)
       process.exit(exitCodes.unusable)
     }
-    fail(error, options)
+    fail(log, error, options)
+  }
+}
+
+/** What etcd's flags, variables and configuration file say. */
+export interface EtcdConfiguration {
+  /** Its `addresses`, `self` and `cluster` are replaced according to `initial` and the data directory. */
+  readonly options: NodeOptions
+  readonly initial: InitialMembers
+  readonly log: EtcdLogOptions
+  /** Remarks about the configuration, for the log. */
+  readonly remarks: readonly { readonly level: 'info' | 'warn'; readonly message: string }[]
+}
+
+/**
+ * Runs one node in this process, in place of etcd.
+ * @throws NodeOptionsError
+ */
+export async function runEtcdNode(configuration: EtcdConfiguration): Promise<void> {
+  const { options, initial, remarks } = configuration
+  const log = createEtcdLog(configuration.log)
+  try {
+    const placement = await placementOf(options.directory, initial, (message) => log.warn(message))
+    for (const { level, message } of remarks) log[level](message)
+    const { members, host, clientSide } = await start(log, { ...options, ...placement })
+    const details = {
+      name: initial.name,
+      'local-member-id': members.idOf(host.self).toString(16),
+      'cluster-id': members.clusterId.toString(16),
+      'data-dir': options.directory,
+      'advertise-client-urls': options.etcd?.clientUrls,
+    }
+    log.info(details, 'started, and waiting for a leader')
+    while (await clientSide.etcd?.checkHealth('without alarms')) await sleep(readyPollMs)
+    // Scripts and test harnesses wait for this line of etcd.
+    log.info('ready to serve client requests')
+  } catch (error) {
+    if (error instanceof NodeOptionsError) throw error
+    fail(log, error, options)
   }
 }

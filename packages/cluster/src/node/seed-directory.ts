@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto'
 import { Sessions } from '@quorate/core/machines'
 import { encode, type NodeId, type Protocol, type Type } from '@quorate/core/model'
-import { withNewDirectory } from '../members/bootstrap.ts'
-import { readIdentity, writeIdentity } from '../members/member-identity.ts'
+import { protocolNamed } from '@quorate/core/protocols'
+import { initialTable, withNewDirectory } from '../members/bootstrap.ts'
+import { type MemberIdentity, readIdentity, writeIdentity } from '../members/member-identity.ts'
+import type { Address } from '../network/address.ts'
 import { writeFileAtomically } from '../storage/atomic-file.ts'
 import { DirectoryLock } from '../storage/directory-lock.ts'
 import { Disk } from '../storage/disk.ts'
@@ -33,15 +35,7 @@ export interface SeedOptions {
  */
 export async function seedDataDirectory(options: SeedOptions): Promise<void> {
   const { directory, protocol, self, nodes, cluster = '', snapshot } = options
-  const records = protocol
-    .bootstrapRecords?.(
-      handleOf(1),
-      Array.from({ length: nodes }, (_, node) => node),
-    )
-    .map((record) => encode(protocol.node.schema.record as Type<unknown>, record))
-  if (records === undefined) {
-    throw new RangeError(`${protocol.title} cannot begin from a backup: use raft or multi-paxos`)
-  }
+  const records = bootstrapRecords(protocol, nodes)
   const disk = new Disk()
   await disk.createDirectory(directory)
   const lock = DirectoryLock.acquire(directory)
@@ -80,4 +74,47 @@ export async function seedDataDirectory(options: SeedOptions): Promise<void> {
   } finally {
     lock.release()
   }
+}
+
+/**
+ * Makes a seeded Raft directory whose node has never run one of these members. The member table is written last, so
+ * that after a crash the directory can be placed again.
+ * @returns its new identity
+ */
+export async function placeSeededDirectory(
+  directory: string,
+  { addresses, self }: { readonly addresses: readonly Address[]; readonly self: NodeId },
+): Promise<MemberIdentity> {
+  const lock = DirectoryLock.acquire(directory)
+  try {
+    const seeded = readIdentity(directory)
+    const protocol = protocolNamed(seeded?.initialCluster.protocol ?? '')
+    if (seeded === undefined || protocol === undefined || seeded.table.entries.length > 0)
+      throw new RangeError(`${directory} is not a newly restored data directory`)
+    const nodes = addresses.length
+    await SegmentedLog.create(
+      { disk: new Disk(), directory, owner: { protocol: protocol.name, node: self } },
+      { records: bootstrapRecords(protocol, nodes) },
+    )
+    const initialCluster = { ...seeded.initialCluster, nodes, voters: nodes }
+    const table = initialTable(addresses, initialCluster)
+    const identity = withNewDirectory({ initialCluster, self, directories: [], table })
+    writeIdentity(directory, identity)
+    return identity
+  } finally {
+    lock.release()
+  }
+}
+
+function bootstrapRecords(protocol: Protocol, nodes: number): Uint8Array[] {
+  const records = protocol
+    .bootstrapRecords?.(
+      handleOf(1),
+      Array.from({ length: nodes }, (_, node) => node),
+    )
+    .map((record) => encode(protocol.node.schema.record as Type<unknown>, record))
+  if (records === undefined) {
+    throw new RangeError(`${protocol.title} cannot begin from a backup: use raft or multi-paxos`)
+  }
+  return records
 }

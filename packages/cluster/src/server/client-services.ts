@@ -91,6 +91,10 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
 }
 
 /** Node.js sets its heap limit by the machine's memory. The store must leave room for the log, and for a leader's snapshot. */
+export function maxSafeQuotaBytes(): number {
+  return Math.floor(getHeapStatistics().heap_size_limit / 3)
+}
+
 export function defaultQuotaBytes(): number {
-  return Math.floor(Math.min(2 * 2 ** 30, getHeapStatistics().heap_size_limit / 3))
+  return Math.min(2 * 2 ** 30, maxSafeQuotaBytes())
 }

@@ -1,4 +1,4 @@
-import { flag, message } from '@quorate/core/machines/etcd'
+import { flag, type MemberAttributes, message } from '@quorate/core/machines/etcd'
 import { type Member as ClusterMember, MembershipError } from '../../members/membership.ts'
 import {
   type Member,
@@ -33,7 +33,10 @@ const etcdErrors: { readonly [Reason in MembershipError['reason']]?: readonly [n
 
 export function clusterHandlers(backend: Backend): Handlers {
   const { members } = backend.options
-  const listing = () => ({ header: backend.header(), members: members.list().map(memberOf) })
+  const listing = () => ({
+    header: backend.header(),
+    members: members.list().map((member) => memberOf(member, backend.store.members.get(member.id))),
+  })
   const changing = (change: (id: bigint, urls: readonly string[]) => Promise<void>) =>
     unary('root', memberRequest, memberListResponse, ({ ID, peerURLs }) =>
       change(ID, peerURLs).then(listing, rethrowAsEtcdError),
@@ -67,8 +70,12 @@ function onlyUrl([url = '', ...others]: readonly string[]): string {
   return url
 }
 
-function memberOf({ id, name, peerUrl, clientUrl, isLearner }: ClusterMember): Member {
-  return { ID: id, name, peerURLs: [peerUrl], clientURLs: clientUrl ? [clientUrl] : [], isLearner }
+function memberOf(
+  { id, name, peerUrl, clientUrl, isLearner }: ClusterMember,
+  published?: MemberAttributes,
+): Member {
+  const clientURLs = clientUrl ? [clientUrl] : []
+  return { ID: id, name, peerURLs: [peerUrl], clientURLs, isLearner, ...published }
 }
 
 function rethrowAsEtcdError(error: unknown): never {

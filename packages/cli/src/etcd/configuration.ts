@@ -1,0 +1,187 @@
+import {
+  addressText,
+  type InitialMembers,
+  isLoopback,
+  type Listener,
+  maxSafeQuotaBytes,
+  type NodeOptions,
+  parseNodeOptions,
+  urlOf,
+} from '@quorate/cluster'
+import type { EtcdConfiguration } from '@quorate/cluster/run-node'
+import { keptRevisions } from '@quorate/core/machines/etcd'
+import { UsageError } from '../exit-codes.ts'
+import type { HonouredFlag } from './flag-table.ts'
+import { durationMs } from './go-values.ts'
+import type { Settings } from './settings.ts'
+import { tlsFor } from './tls-settings.ts'
+import { bound, isWildcard, parseInitialCluster, parseUrl, reachable, repeated } from './urls.ts'
+
+type Listeners = readonly [Listener, ...Listener[]]
+
+const defaultClientListener = { host: 'localhost', port: 2379, isSecure: false }
+const defaultPeerListener = { host: 'localhost', port: 2380, isSecure: false }
+const maxElectionTimeoutMs = 50_000
+const maxEntries = 1_000_000_000
+
+/**
+ * Translates etcd's settings into the options of a node. The defaults are etcd's.
+ * @throws UsageError or NodeOptionsError
+ */
+export function configurationOf(settings: Settings): EtcdConfiguration {
+  const peers = urlsOf(settings, 'listen-peer-urls') ?? [defaultPeerListener]
+  const grpc = urlsOf(settings, 'listen-client-urls') ?? [defaultClientListener]
+  const clients = [...grpc, ...(urlsOf(settings, 'listen-client-http-urls') ?? [])]
+  const metrics = urlsOf(settings, 'listen-metrics-urls') ?? []
+  checkListeners(settings, peers, clients, metrics)
+  const initial = initialMembersOf(settings, peers)
+  const { name, address, listed = [] } = initial
+  const advertised = urlsOf(settings, 'advertise-client-urls') ?? grpc.map(reachable)
+  const hasClientTls = [...clients, ...metrics].some(({ isSecure }) => isSecure)
+  const options: NodeOptions = {
+    ...parseNodeOptions([
+      '--protocol=raft',
+      '--id=0',
+      `--nodes=${addressText(address)}`,
+      `--data=${settings.text('data-dir') ?? `${name}.etcd`}`,
+      ...raftParametersOf(settings),
+    ]),
+    clientPort: grpc[0].port,
+    ...limitsOf(settings),
+    retention: retentionOf(settings),
+    ...(peers[0].isSecure && { tls: tlsFor('peers', settings) }),
+    etcd: {
+      name,
+      clientUrls: advertised.map((url) => urlOf(url, url.isSecure)),
+      initialNames: new Map(
+        listed.flatMap(({ name, address }) => (name ? [[addressText(address), name]] : [])),
+      ),
+      peerListeners: peers.map(bound),
+      clientListeners: clients.map(bound),
+      metricsListeners: metrics.map(bound),
+      clientTls: hasClientTls ? tlsFor('clients', settings) : undefined,
+    },
+  }
+  return { options, initial, log: logOptionsOf(settings), remarks: settings.remarks }
+}
+
+function urlsOf(settings: Settings, flag: HonouredFlag): Listeners | undefined {
+  const [first, ...others] = (settings.list(flag) ?? []).map((url) =>
+    parseUrl(settings.sourceOf(flag), url),
+  )
+  return first && [first, ...others]
+}
+
+function checkListeners(
+  settings: Settings,
+  peers: readonly Listener[],
+  clients: readonly Listener[],
+  metrics: readonly Listener[],
+): void {
+  const twice = repeated([...peers, ...clients, ...metrics].map(bound).map(addressText))
+  if (twice)
+    throw new UsageError(`the --listen flags have ${twice} twice: give each URL its own port`)
+  // etcd allows these, so the operator is warned and not refused.
+  for (const listener of [...peers, ...clients]) {
+    if (listener.isSecure || isLoopback(listener.host)) continue
+    const access = peers.includes(listener)
+      ? 'can join the cluster and get all data, without a password'
+      : 'can use the store, unless authentication is enabled'
+    settings.warn(`${urlOf(listener, false)} has no TLS: anyone who reaches it ${access}`)
+  }
+}
+
+function initialMembersOf(settings: Settings, peers: Listeners): InitialMembers {
+  const [advertised, ...others] = urlsOf(settings, 'initial-advertise-peer-urls') ?? []
+  if (others.length > 0)
+    throw settings.error(
+      'initial-advertise-peer-urls',
+      'has several URLs: a member has one peer URL',
+    )
+  const list = settings.text('initial-cluster')
+  const listed = list ? parseInitialCluster(settings.sourceOf('initial-cluster'), list) : undefined
+  const address = advertised ?? reachable(peers[0])
+  const peerUrls = [...peers, address, ...(listed ?? []).map((member) => member.address)]
+  if (peerUrls.some(({ isSecure }) => isSecure !== address.isSecure)) {
+    throw new UsageError(
+      '--listen-peer-urls, --initial-advertise-peer-urls and --initial-cluster mix http and https: use one of them for all peers',
+    )
+  }
+  if (isWildcard(address) && (listed?.length ?? 1) > 1)
+    throw settings.error(
+      'initial-advertise-peer-urls',
+      `has ${address.host}: give the address that peers dial`,
+    )
+  return {
+    name: settings.text('name') ?? 'default',
+    address,
+    isAdvertised: advertised !== undefined,
+    listed,
+    state: settings.choice('initial-cluster-state', ['new', 'existing']) ?? 'new',
+    token: settings.text('initial-cluster-token') ?? 'etcd-cluster',
+  }
+}
+
+function raftParametersOf(settings: Settings): string[] {
+  const heartbeatMs = settings.number('heartbeat-interval') ?? 100
+  const electionTimeoutMs = settings.number('election-timeout') ?? 1_000
+  if (heartbeatMs === 0) throw settings.error('heartbeat-interval', 'is 0: it must be 1 ms or more')
+  if (electionTimeoutMs < 5 * heartbeatMs || electionTimeoutMs > maxElectionTimeoutMs) {
+    throw settings.error(
+      'election-timeout',
+      `is ${electionTimeoutMs} ms: it must be at least 5 heartbeat intervals of ${heartbeatMs} ms, and at most ${maxElectionTimeoutMs} ms`,
+    )
+  }
+  // For both counts, etcd reads 0 as its default.
+  const entries = (flag: HonouredFlag) => Math.min(settings.number(flag) ?? 0, maxEntries)
+  const parameters = {
+    heartbeatMs,
+    electionTimeoutMs,
+    // etcd draws each timeout between one and two times the flag.
+    electionSpreadMs: electionTimeoutMs,
+    snapshotEntries: entries('snapshot-count'),
+    trailingEntries: entries('snapshot-catchup-entries'),
+  }
+  return Object.entries(parameters).flatMap(([name, value]) =>
+    value > 0 ? `--param=${name}=${value}` : [],
+  )
+}
+
+function limitsOf(settings: Settings): Partial<NodeOptions> {
+  const quota = settings.number('quota-backend-bytes') ?? 0
+  const safeBytes = maxSafeQuotaBytes()
+  if (quota > safeBytes) {
+    settings.warn(
+      `${settings.sourceOf('quota-backend-bytes')} is ${quota}, but the store is in memory and the heap has room for ${safeBytes} bytes: before the data grows to that, set NODE_OPTIONS=--max-old-space-size=${Math.ceil((3 * quota) / 2 ** 20)}`,
+    )
+  }
+  // A negative quota turns etcd's off. Here memory still sets a limit.
+  return { quotaBytes: quota < 0 ? safeBytes : quota || undefined }
+}
+
+function retentionOf(settings: Settings): NodeOptions['retention'] {
+  const mode = settings.choice('auto-compaction-mode', ['periodic', 'revision']) ?? 'periodic'
+  const text = settings.text('auto-compaction-retention') ?? '0'
+  const isNumber = /^\d+$/.test(text)
+  const wrong = (form: string) =>
+    settings.error('auto-compaction-retention', `is '${text}': write ${form}`)
+  if (mode === 'revision') {
+    const revisions = Number(text)
+    if (!isNumber || revisions > keptRevisions) throw wrong(`0 to ${keptRevisions} revisions`)
+    return revisions === 0 ? undefined : { revisions }
+  }
+  const ageMs = durationMs(isNumber ? `${text}h` : text)
+  if (ageMs === undefined) throw wrong('a number of hours, or a duration such as 30m')
+  return ageMs === 0 ? undefined : { ageMs }
+}
+
+function logOptionsOf(settings: Settings): EtcdConfiguration['log'] {
+  const level =
+    settings.choice('log-level', ['debug', 'info', 'warn', 'error', 'panic', 'fatal']) ?? 'info'
+  const outputs = (settings.list('log-outputs') ?? ['default']).map((output) => {
+    if (output === 'stdout') return 1
+    // Under systemd, standard error goes to the journal.
+    return ['default', 'stderr', 'systemd/journal'].includes(output) ? 2 : output
+  })
+  return { level: level === 'panic' ? 'fatal' : level, outputs: [...new Set(outputs)] }
+}

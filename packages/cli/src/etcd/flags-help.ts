@@ -1,0 +1,40 @@
+import { wrapped } from '../output/text-layout.ts'
+import { etcdFlags, type Support } from './flag-table.ts'
+
+const width = 80
+
+/** Lists every flag by what Quorate does with it. */
+export function flagsHelp(): string {
+  return [
+    'Honoured:',
+    groupsOf('honoured'),
+    '\nAccepted without effect:',
+    groupsOf('ignored'),
+    '\nRefused:',
+    groupsOf('refused'),
+    '\nA flag with experimental- in front counts as the flag without it.',
+  ].join('\n')
+}
+
+function groupsOf(kind: Support['kind']): string {
+  const groups = new Map<string, string[]>()
+  for (const [flag, support] of etcdFlags) {
+    if (support.kind !== kind) continue
+    const note = noteOf(support)
+    groups.set(note, [...(groups.get(note) ?? []), `--${flag}`])
+  }
+  return [...groups]
+    .flatMap(([note, flags]) => [...indented('  ', flags.join(' ')), ...indented('      ', note)])
+    .join('\n')
+}
+
+function noteOf(support: Support): string {
+  if (support.kind === 'honoured') return ''
+  if (support.kind === 'ignored') return support.reason
+  const accepted = support.accepted.find(Boolean)
+  return accepted ? `(unless ${accepted}) ${support.remedy}` : support.remedy
+}
+
+function indented(indent: string, text: string): string[] {
+  return text === '' ? [] : wrapped(text, width - indent.length).map((line) => indent + line)
+}

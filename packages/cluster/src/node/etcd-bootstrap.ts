@@ -1,0 +1,142 @@
+import { statSync } from 'node:fs'
+import { isIP } from 'node:net'
+import { join } from 'node:path'
+import { type NodeOptions, NodeOptionsError } from '../config/node-options.ts'
+import { hasNeverConnected } from '../members/bootstrap.ts'
+import { type MemberIdentity, memberPath, readIdentity } from '../members/member-identity.ts'
+import { type Address, addressText, parseAddress } from '../network/address.ts'
+import { LogDamageError } from '../storage/log-format.ts'
+import { placeSeededDirectory } from './seed-directory.ts'
+
+/** An entry of `--initial-cluster`. */
+export interface NamedMember {
+  readonly name: string
+  readonly address: Address
+}
+
+/** etcd's `--name` and `--initial-` flags. As in etcd, they count only until the data directory has a member. */
+export interface InitialMembers {
+  readonly name: string
+  /** Where peers reach this member, unless `listed` says so. */
+  readonly address: Address
+  /** Whether `address` was given, and is not a default. */
+  readonly isAdvertised: boolean
+  /** Undefined without `--initial-cluster`. */
+  readonly listed: readonly NamedMember[] | undefined
+  readonly state: 'new' | 'existing'
+  readonly token: string
+}
+
+type Placement = Pick<NodeOptions, 'addresses' | 'self' | 'cluster' | 'join'>
+
+/**
+ * Decides which member of which cluster a data directory is, by etcd's rules. A directory that was restored and
+ * has never run takes its place from the flags.
+ * @throws NodeOptionsError or DirectoryInUseError
+ */
+export async function placementOf(
+  directory: string,
+  initial: InitialMembers,
+  warn: (message: string) => void,
+): Promise<Placement> {
+  checkDirectory(directory)
+  const saved = savedIdentity(directory)
+  const { listed, state, token } = initial
+  if (saved === undefined || (hasNeverConnected(saved) && listed && state === 'new')) {
+    const { addresses, self } = numberMembers(initial)
+    if (state === 'new') return { addresses, self, cluster: token }
+    const through = addresses.filter((_, node) => node !== self)
+    if (through.length === 0) {
+      throw new NodeOptionsError(
+        `${directory} is empty and --initial-cluster-state is 'existing', but --initial-cluster lists no other member: use the settings that 'etcdctl member add' prints`,
+      )
+    }
+    return asMember(addresses[self] as Address, token, through)
+  }
+  const { protocol, nodes } = saved.initialCluster
+  if (protocol !== 'raft')
+    throw new NodeOptionsError(`${directory} belongs to ${protocol}: start it with 'quorate node'`)
+  if (saved.table.entries.length > 0) return resumed(saved, initial)
+  // Its only member may be all that is left of the cluster in the flags, as after `quorate recover`.
+  const own = listed?.filter(({ name }) => name === initial.name)
+  if (nodes === 1 && (listed?.length ?? 1) > 1) {
+    warn(
+      `${directory} was created for a cluster of one member, so the others in --initial-cluster are ignored: add them with 'etcdctl member add'`,
+    )
+  }
+  const place = numberMembers(
+    nodes === 1 ? { ...initial, listed: own?.length ? own : undefined } : initial,
+  )
+  return resumed(await placeSeededDirectory(directory, place), initial)
+}
+
+/**
+ * Numbers the members in the order of their names, so that the order in `--initial-cluster` does not matter.
+ * @throws NodeOptionsError
+ */
+export function numberMembers(
+  initial: Omit<InitialMembers, 'state' | 'token'>,
+): Pick<NodeOptions, 'addresses' | 'self'> {
+  const { name, address, isAdvertised, listed = [{ name, address }] } = initial
+  const members = listed.toSorted((left, right) => (left.name < right.name ? -1 : 1))
+  const self = members.findIndex((member) => member.name === name)
+  const own = members[self]?.address
+  if (own === undefined) {
+    throw new NodeOptionsError(
+      `--name is '${name}', but --initial-cluster has only ${members.map((member) => `'${member.name}'`).join(', ')}`,
+    )
+  }
+  // A host name may resolve to the other host, so only two IP addresses can be compared.
+  const hostsDiffer = isIP(own.host) !== 0 && isIP(address.host) !== 0 && own.host !== address.host
+  if (isAdvertised && (hostsDiffer || own.port !== address.port)) {
+    throw new NodeOptionsError(
+      `--initial-cluster has '${name}' at ${addressText(own)}, but --initial-advertise-peer-urls says ${addressText(address)}: make them agree`,
+    )
+  }
+  return { addresses: members.map((member) => member.address), self }
+}
+
+function checkDirectory(directory: string): void {
+  if (kindOf(memberPath(directory)) === 'directory') {
+    throw new NodeOptionsError(
+      `${directory} holds etcd's own files, which were left as they are: run 'etcdctl snapshot save FILE' against etcd and 'quorate restore FILE --data-dir NEW', then start with --data-dir NEW`,
+    )
+  }
+  if (kindOf(memberPath(join(directory, 'node-0'))) === 'file') {
+    throw new NodeOptionsError(
+      `${directory} is a folder of 'quorate up': give --data-dir one of the directories in it, such as ${join(directory, 'node-0')}`,
+    )
+  }
+}
+
+function kindOf(path: string): 'directory' | 'file' | undefined {
+  try {
+    return statSync(path).isDirectory() ? 'directory' : 'file'
+  } catch {
+    return undefined
+  }
+}
+
+/** If the file cannot be read, the node finds that out again when it starts, and reports or repairs it. */
+function savedIdentity(directory: string): MemberIdentity | undefined {
+  try {
+    return readIdentity(directory)
+  } catch (error) {
+    if (error instanceof LogDamageError || (error as NodeJS.ErrnoException).syscall)
+      return undefined
+    throw error
+  }
+}
+
+function resumed(
+  { initialCluster, self, table }: MemberIdentity,
+  { address }: InitialMembers,
+): Placement {
+  const stored = table.entries.find(({ node }) => node === self)?.address
+  return asMember(parseAddress(stored ?? '') ?? address, initialCluster.cluster, [])
+}
+
+/** A node with these options takes its peers from its member table, and not from its flags. */
+function asMember(address: Address, cluster: string, through: readonly Address[]): Placement {
+  return { addresses: [address], self: 0, cluster, join: { through, knowsNoPeers: true } }
+}
