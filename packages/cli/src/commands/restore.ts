@@ -1,5 +1,9 @@
 import type { Command } from 'commander'
-import { addEtcdRestoreFlags, type EtcdRestoreFlags, restoredMember } from '../etcd/restore-flags.ts'
+import {
+  addEtcdRestoreFlags,
+  type EtcdRestoreFlags,
+  restoredMember,
+} from '../etcd/restore-flags.ts'
 import { describeImport, importWarnings } from '../etcd-snapshot/import-report.ts'
 import { UsageError } from '../exit-codes.ts'
 import { integerFlag } from '../run/run-flags.ts'

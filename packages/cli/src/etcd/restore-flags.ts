@@ -47,13 +47,22 @@ export function restoredMember(flags: EtcdRestoreFlags): RestoredMember | undefi
   const { dataDir: data, name, initialCluster, initialAdvertisePeerUrls: url } = flags
   if (data === undefined) {
     if ((name ?? initialCluster ?? url) === undefined) return undefined
-    throw new UsageError('--name, --initial-cluster and --initial-advertise-peer-urls need --data-dir')
+    throw new UsageError(
+      '--name, --initial-cluster and --initial-advertise-peer-urls need --data-dir',
+    )
   }
   // Any size but 1 will do: a directory that was made for one member stays alone.
   if (initialCluster === undefined) return { data, nodes: 3, id: 0, addresses: undefined }
   const listed = parseInitialCluster('--initial-cluster', initialCluster)
-  const address = url === undefined ? listed[0]?.address : parseUrl('--initial-advertise-peer-urls', url)
-  if (address === undefined) throw new UsageError('--initial-cluster is empty: write NAME=URL for each member')
-  const { addresses, self } = numberMembers({ name: name ?? 'default', address, isAdvertised: url !== undefined, listed })
+  const address =
+    url === undefined ? listed[0]?.address : parseUrl('--initial-advertise-peer-urls', url)
+  if (address === undefined)
+    throw new UsageError('--initial-cluster is empty: write NAME=URL for each member')
+  const { addresses, self } = numberMembers({
+    name: name ?? 'default',
+    address,
+    isAdvertised: url !== undefined,
+    listed,
+  })
   return { data, nodes: addresses.length, id: self, addresses }
 }
