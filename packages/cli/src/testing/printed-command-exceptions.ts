@@ -13,7 +13,7 @@ const elsewhere = [
   /^lab\b/,
   /^(node|etcd) /,
   // service-pages.test.ts runs these against a cluster.
-  /^(up|down|get|put|delete|watch|status|members|backup|restore|certificates)\b/,
+  /^(up|down|get|put|delete|watch|status|members|backup|restore|recover|certificates)\b/,
   /^bitcoin( --(port|seed)|$)/,
   /^run scenario\.yaml/,
   // user-protocol.test.ts follows those pages.

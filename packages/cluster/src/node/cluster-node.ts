@@ -74,7 +74,10 @@ export class ClusterNode {
       const { identity, host, transport } = await loadIdentity(options)
         .then(startAs)
         .catch(async (error: unknown) => {
-          if (error instanceof NotAMemberError && error.message.endsWith('has no leader'))
+          if (
+            error instanceof NotAMemberError &&
+            /has no leader|make a majority/.test(error.message)
+          )
             error.message +=
               ". Start a majority of its nodes; if they are lost for good, stop the rest and run 'quorate recover' on their data directories"
           if (!(error instanceof DataLossError)) throw error

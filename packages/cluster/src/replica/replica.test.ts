@@ -3,7 +3,7 @@ import { freePorts } from '../runtime/free-ports.ts'
 import { pollOptions, take } from '../testing/library-clients.ts'
 import { quickRaft } from '../testing/start-cluster.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
-import { createReplica, type ReplicaOptions } from './create-replica.ts'
+import { createReplica, type ReplicaOptions, recoverReplica } from './create-replica.ts'
 import { CommandError } from './machine.ts'
 
 async function prepareReplicas(count: number) {
@@ -19,21 +19,22 @@ async function prepareReplicas(count: number) {
   })
 }
 
-async function startBank(options: Omit<ReplicaOptions<object, never>, 'machine'>) {
-  const replica = await createReplica({
-    ...options,
-    machine: {
-      state: { balances: new Map<string, bigint>() },
-      commands: {
-        pay({ balances }, account: string, amount: bigint) {
-          const balance = (balances.get(account) ?? 0n) + amount
-          if (balance < 0n) throw new Error('not enough money')
-          balances.set(account, balance)
-          return balance
-        },
-      },
+type Bank = { balances: Map<string, bigint> }
+
+const bank = {
+  state: { balances: new Map<string, bigint>() },
+  commands: {
+    pay({ balances }: Bank, account: string, amount: bigint) {
+      const balance = (balances.get(account) ?? 0n) + amount
+      if (balance < 0n) throw new Error('not enough money')
+      balances.set(account, balance)
+      return balance
     },
-  })
+  },
+}
+
+async function startBank(options: Omit<ReplicaOptions<object, never>, 'machine'>) {
+  const replica = await createReplica({ ...options, machine: bank })
   onTestFinished(() => replica.close())
   return replica
 }
@@ -91,27 +92,27 @@ test('a replica that has lost its data is refused, and recovers it by joining', 
 })
 
 test('errors of commands reach their caller, reads are copies, and observers see changes', async () => {
-  const bank = await startBank((await prepareReplicas(1))(0))
-  const seen = bank.observe(({ balances }) => balances.get('ada'))
+  const replica = await startBank((await prepareReplicas(1))(0))
+  const seen = replica.observe(({ balances }) => balances.get('ada'))
   const both = take(seen, 2)
-  await expect(bank.run.pay('ada', -1n)).rejects.toEqual(new CommandError('not enough money'))
-  await expect(bank.run.pay((() => {}) as never, 1n)).rejects.toThrow(
+  await expect(replica.run.pay('ada', -1n)).rejects.toEqual(new CommandError('not enough money'))
+  await expect(replica.run.pay((() => {}) as never, 1n)).rejects.toThrow(
     'pay.arguments[0] is not plain data',
   )
-  const copy = await bank.read(({ balances }) => balances)
+  const copy = await replica.read(({ balances }) => balances)
   copy.set('ada', 100n)
-  expect(await bank.run.pay('ada', 5n)).toBe(5n)
+  expect(await replica.run.pay('ada', 5n)).toBe(5n)
   expect(await both).toEqual([undefined, 5n])
   const end = seen.next()
-  await bank.close()
+  await replica.close()
   expect((await end).done).toBe(true)
 })
 
 test('a replica stops if its log has a command that its machine lacks', async () => {
   const own = (await prepareReplicas(1))(0)
-  const bank = await startBank(own)
-  await bank.run.pay('ada', 1n)
-  await bank.close()
+  const first = await startBank(own)
+  await first.run.pay('ada', 1n)
+  await first.close()
   const failure = new Promise(
     (_, onFailure) => void createReplica({ ...own, onFailure }).catch(onFailure),
   )
@@ -136,4 +137,31 @@ test('invalid options are rejected before any port is opened', async () => {
   ]
   for (const [options, reason] of wrong)
     await expect(createReplica({ ...own, ...options })).rejects.toThrow(reason)
+})
+
+test('a lost directory is reported to onFailure before any call fails, and calls name it too', async () => {
+  const optionsOf = await prepareReplicas(3)
+  const [, , lost] = await Promise.all([0, 1, 2].map((index) => startBank(optionsOf(index))))
+  await lost?.run.pay('ada', 7n)
+  await lost?.close()
+  const failures: string[] = []
+  const onFailure = ({ message }: Error) => failures.push(message)
+  const empty = await startBank({ ...optionsOf(2), directory: temporaryDirectory(), onFailure })
+  const lostData = /has lost its data.* with an empty one and 'join: true'$/
+  await expect(empty.ready().finally(() => failures.push('rejected'))).rejects.toThrow(lostData)
+  expect(failures).toEqual([expect.stringMatching(lostData), 'rejected'])
+})
+
+test('recoverReplica makes a new cluster from one survivor, with its state and higher revisions', async () => {
+  const optionsOf = await prepareReplicas(3)
+  const replicas = await Promise.all([0, 1, 2].map((index) => startBank(optionsOf(index))))
+  await replicas[0]?.run.pay('ada', 7n)
+  await Promise.all(replicas.map((replica) => replica.close()))
+  const { directory: from, members } = optionsOf(0)
+  const directory = temporaryDirectory()
+  expect(await recoverReplica({ from, directory, machine: bank })).toEqual({ damage: undefined })
+  const first = await startBank({ ...optionsOf(0), members: members.slice(0, 1), directory })
+  expect((await first.put('k', 'v')).revision).toBeGreaterThan(1e9)
+  const second = await startBank({ ...optionsOf(1), directory: temporaryDirectory(), join: true })
+  expect(await second.run.pay('ada', 1n)).toBe(8n)
 })

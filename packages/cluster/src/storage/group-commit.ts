@@ -74,6 +74,10 @@ export abstract class GroupCommit {
     await this.#closed
   }
 
+  protected get isStopped(): boolean {
+    return this.#hasFailed || this.#closed !== undefined
+  }
+
   /** Calls `write` soon, even if no record is waiting. */
   protected commitSoon(): void {
     if (!this.#closed) this.#commit ??= this.#commitAll()

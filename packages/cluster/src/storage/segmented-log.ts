@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { joinPieces } from '@quorate/core/machines'
 import type { LogPosition } from '@quorate/core/model'
 import { writeFileAtomically } from './atomic-file.ts'
@@ -120,17 +121,24 @@ export class SegmentedLog extends GroupCommit {
    * @returns the number of bytes in them
    */
   async scrub(report: (path: string) => void): Promise<number> {
+    await this.#replaced()
     const segment = this.#segment
-    const isReplacing = () =>
-      this.#checkpointing !== undefined || this.#needsRepair || this.#isRotating
-    const damaged = isReplacing() ? undefined : await this.#findDamage()
+    const damaged = await this.#findDamage()
     // A checkpoint that began meanwhile deletes the files that were being read.
-    if (damaged !== undefined && segment === this.#segment && !isReplacing()) {
+    const isCurrent = segment === this.#segment && !this.#isRotating && !this.isStopped
+    if (damaged !== undefined && isCurrent) {
       report(damaged)
       this.#needsRepair = true
       this.commitSoon()
+      await this.#replaced()
     }
     return this.#lastCheckpointBytes + this.#segment.bytes
+  }
+
+  /** Waits until no checkpoint is replacing the files. */
+  async #replaced(): Promise<void> {
+    while ((this.#needsRepair || this.#isRotating || this.#checkpointing) && !this.isStopped)
+      await sleep(10)
   }
 
   async #findDamage(): Promise<string | undefined> {

@@ -1,0 +1,86 @@
+import { bytesOf, EtcdStore } from '@quorate/core/machines/etcd'
+import { expect, test } from 'vitest'
+import { readBackup } from '../../storage/backup-file.ts'
+import { clientOf } from '../../testing/library-clients.ts'
+import { snapshotResponse } from '../../wire/etcd-api.ts'
+import type { Method } from '../../wire/method.ts'
+import { eventually } from '../testing/eventually.ts'
+import { protocols, startService } from '../testing/service-cluster.ts'
+
+function restored(chunks: readonly Uint8Array[]) {
+  const { info, snapshot } = readBackup(chunks)
+  const store = new EtcdStore()
+  store.restore(Buffer.concat(snapshot))
+  return { ...info, value: store.valueOf('k') }
+}
+
+async function all(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array[]> {
+  const list: Uint8Array[] = []
+  for await (const chunk of chunks) list.push(chunk)
+  return list
+}
+
+test.each(protocols)(
+  'on %s, a node without a quorum is backed up, also after a restart',
+  async (protocol) => {
+    const cluster = await startService({ protocol, nodes: 3, flags: ['--cluster=prod'] })
+    const client = clientOf([cluster.port])
+    await client.put('k', 'v')
+    expect(restored(await all(client.backupFile()))).toEqual({
+      cluster: 'prod',
+      isLocal: false,
+      value: 'v',
+    })
+    for (const id of [0, 1, 2]) await cluster.stop(id)
+    await cluster.start(0)
+    const alone = clientOf([cluster.port])
+    expect(restored(await all(alone.backupFile()))).toEqual({
+      cluster: 'prod',
+      isLocal: true,
+      value: 'v',
+    })
+  },
+)
+
+test('without a quorum, only root gets a backup', async () => {
+  const cluster = await startService({ nodes: 3 })
+  const { url } = cluster
+  const post = async (route: string, body: object) => {
+    const response = await fetch(`${url}/v3/${route}`, {
+      method: 'POST',
+      body: JSON.stringify(body),
+    })
+    expect(response.status).toBe(200)
+  }
+  await post('kv/put', { key: btoa('k'), value: btoa('v') })
+  for (const name of ['root', 'ada']) await post('auth/user/add', { name, password: name })
+  await post('auth/user/grant', { user: 'root', role: 'root' })
+  await post('auth/enable', {})
+  for (const id of [0, 1, 2]) await cluster.stop(id)
+  // The restarted node has applied nothing, so its live store does not know that authentication is enabled.
+  await cluster.start(0)
+  await eventually(() => expect(cluster.service().store.accounts.isEnabled).toBe(false))
+  const method = cluster.service().methods.get('/etcdserverpb.Maintenance/Snapshot') as Method & {
+    kind: 'stream'
+  }
+  const backupAs = (login?: string) =>
+    new Promise<Uint8Array[]>((resolve, reject) => {
+      const chunks: Uint8Array[] = []
+      const stream = {
+        isFull: false,
+        onDrain() {},
+        send: (response: Uint8Array) =>
+          void chunks.push(bytesOf(snapshotResponse.decode(response).blob)),
+        end: (error?: Error) => (error ? reject(error) : resolve(chunks)),
+      }
+      const caller = {
+        connection: { unreadBytes: 0, close() {} },
+        token: login && `Basic ${btoa(login)}`,
+      }
+      method.open(stream, caller).message(new Uint8Array())
+    })
+  await expect(backupAs()).rejects.toThrow('user name is empty')
+  await expect(backupAs('root:guess')).rejects.toThrow('authentication failed')
+  await expect(backupAs('ada:ada')).rejects.toThrow('permission denied')
+  expect(restored(await backupAs('root:root')).value).toBe('v')
+})
