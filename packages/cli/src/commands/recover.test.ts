@@ -1,7 +1,7 @@
 // Each test provokes an error, does what its message says, and ends with a cluster that has the data.
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { connect, freePorts } from '@quorate/cluster'
+import { connect, freePorts, Supervisor } from '@quorate/cluster'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { quorate, quorateJson, type Running, start, temporaryFolder } from '../testing/command.ts'
 
@@ -226,6 +226,25 @@ test('a node that was removed while it was down and damaged is told to join anew
   rmSync(data(2), { recursive: true })
   await run(2, '--join', peer(0))
   await expectHealthy(0, 1, 2)
+})
+
+test('a damaged PBFT node that keeps only its key catches up, and helps to make a quorum', async () => {
+  const cluster = await Supervisor.start({ protocol: 'pbft', nodes: 4 })
+  const client = cluster.connect({ timeoutMs: 60_000 })
+  onTestFinished(async () => {
+    await client.close()
+    await cluster.stop()
+  })
+  await client.put('k', 'v')
+  await cluster.stopNode(3)
+  const directory = cluster.directoryOf(3)
+  rmSync(join(directory, 'log'))
+  await expect(cluster.startNode(3)).rejects.toThrow(/delete everything in .* except key.pem/)
+  for (const name of readdirSync(directory)) if (name !== 'key.pem') rmSync(join(directory, name))
+  await cluster.startNode(3)
+  await cluster.kill(2)
+  await client.put('other', 'write')
+  expect(await client.get('k')).toBe('v')
 })
 
 test('quorate recover refuses what is not a data directory, and writes nothing', async () => {

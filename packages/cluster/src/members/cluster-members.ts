@@ -107,8 +107,12 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   refuseOlder(): void {
     if (this.#isUpgraded || this.#isStopped) return
     this.#isUpgraded = true
-    this.#save(this.#known.identity)
     this.#parts.transport.refuseOlderPeers()
+    try {
+      this.#save(this.#known.identity)
+    } catch (error) {
+      this.#parts.host.fail(error as Error)
+    }
   }
 
   // ── Membership. ──

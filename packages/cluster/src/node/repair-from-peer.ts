@@ -27,6 +27,14 @@ export async function repairFromPeer(
   { damage }: DataLossError,
 ): Promise<MemberIdentity> {
   const { directory, protocol } = options
+  // A mistyped --data may name a folder that merely has a file called `log`.
+  if (!readdirSync(directory).some((name) => name !== 'log' && dataFile.test(name)))
+    throw new LogDamageError(`${damage}: check --data, or start with an empty directory and --join`)
+  if (protocol.storedLogOf === undefined) {
+    throw new LogDamageError(
+      `${damage}: delete everything in ${directory} except key.pem and start the node again. It counts as a faulty node until it has caught up with its peers`,
+    )
+  }
   const identity = readableIdentity(directory)
   const through = peersOf(options, identity)
   if (through.length === 0) {

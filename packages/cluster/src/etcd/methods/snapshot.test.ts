@@ -79,8 +79,10 @@ test('without a quorum, only root gets a backup', async () => {
       }
       method.open(stream, caller).message(new Uint8Array())
     })
-  await expect(backupAs()).rejects.toThrow('user name is empty')
-  await expect(backupAs('root:guess')).rejects.toThrow('authentication failed')
-  await expect(backupAs('ada:ada')).rejects.toThrow('permission denied')
-  expect(restored(await backupAs('root:root')).value).toBe('v')
+  await Promise.all([
+    expect(backupAs()).rejects.toThrow('user name is empty'),
+    expect(backupAs('root:guess')).rejects.toThrow('authentication failed'),
+    expect(backupAs('ada:ada')).rejects.toThrow('permission denied'),
+    expect(backupAs('root:root').then(restored)).resolves.toMatchObject({ value: 'v' }),
+  ])
 })

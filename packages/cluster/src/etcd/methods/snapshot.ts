@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { byteString, EtcdStore } from '@quorate/core/machines/etcd'
 import { backupFile } from '../../storage/backup-file.ts'
 import { etcdVersion, snapshotRequest, snapshotResponse } from '../../wire/etcd-api.ts'
@@ -7,6 +8,7 @@ import type { Backend } from '../backend.ts'
 import { type Call, type Handlers, type StreamSession, streaming } from '../handler.ts'
 
 const blobBytes = 256 << 10
+const electionMs = 2_500
 
 /**
  * The Snapshot method, from which backups are made. It works without a quorum too, as in etcd: the node then
@@ -35,7 +37,7 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
     const asFile = !caller.isLibrary || snapshotRequest.decode(request).asFile
     const { cluster } = backend.options
     try {
-      if (backend.nodeStatus.leader === undefined && asFile) throw failures.noLeader()
+      if (asFile) await awaitLeader(backend)
       const call = await authenticator.identify(caller)
       const snapshot = await backend.read(call, () => {
         backend.store.rightsOf(call.user()).demandRoot()
@@ -59,6 +61,15 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
       snapshotResponse,
       (stream, call) => sending(backend, stream, call, (request) => chunksFor(request, call)),
     ),
+  }
+}
+
+/** An election should not make a backup stale. @throws CallError */
+async function awaitLeader(backend: Backend): Promise<void> {
+  const deadlineMs = performance.now() + electionMs
+  while (backend.nodeStatus.leader === undefined) {
+    if (performance.now() > deadlineMs) throw failures.noLeader()
+    await sleep(50)
   }
 }
 
