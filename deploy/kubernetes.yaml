@@ -66,7 +66,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
           readinessProbe:
-            httpGet: { scheme: HTTPS, port: 2379, path: /health }
+            httpGet: { scheme: HTTPS, port: 2379, path: /readyz }
             timeoutSeconds: 5
           resources:
             requests: { cpu: 500m, memory: 512Mi }

@@ -35,7 +35,11 @@ export type { NodeTls } from './network/tls.ts'
 export { Transport, type TransportEvent, type TransportOptions } from './network/transport.ts'
 export { ClusterNode, type NodeEvents } from './node/cluster-node.ts'
 export { type InitialMembers, type NamedMember, numberMembers } from './node/etcd-bootstrap.ts'
-export { placeSeededDirectory, type SeedOptions, seedDataDirectory } from './node/seed-directory.ts'
+export {
+  assignSeededDirectory,
+  type SeedOptions,
+  seedDataDirectory,
+} from './node/seed-directory.ts'
 export { recoveryRevisionBump, StoppedNode } from './node/stopped-node.ts'
 export { freePorts } from './runtime/free-ports.ts'
 export { ClientPort, type ClientPortOptions } from './server/client-port.ts'

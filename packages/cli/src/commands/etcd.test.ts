@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { get } from 'node:https'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
@@ -22,7 +23,7 @@ function voters(members: EtcdMembers, ...names: readonly Name[]): string[] {
 }
 
 async function idOf(members: EtcdMembers, name: Name): Promise<string> {
-  const list = await members.etcdctl('a', 'member', 'list')
+  const list = await members.etcdctl(name, 'member', 'list')
   return new RegExp(`^(\\w+), started, ${name},`, 'm').exec(list)?.[1] ?? ''
 }
 
@@ -77,7 +78,7 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
     await expectVoters('a')
   })
 
-  test('initial members agree in any order, and one that lost its data is told how to return', async () => {
+  test('initial members agree in any order, and those that lose files come back', async () => {
     const members = await EtcdMembers.prepare()
     await Promise.all([
       members.start('a', members.initialCluster('c', 'a', 'b')),
@@ -85,6 +86,13 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
       members.start('c', members.initialCluster('a', 'b', 'c')),
     ])
     await members.etcdctl('a', 'put', 'greeting', 'hello')
+    await members.stop('c')
+    rmSync(join(members.folder, 'c.etcd/log'))
+    await members.start('c')
+    await expect
+      .poll(() => listAt(members, 'a'), eventually)
+      .toEqual(voters(members, 'a', 'b', 'c'))
+
     await members.stop('b')
     rmSync(join(members.folder, 'b.etcd'), { recursive: true })
     const all = members.initialCluster('a', 'b', 'c')
@@ -180,6 +188,38 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
     expect(await Promise.all(paths.map(statusOf))).toEqual([200, 200, 200, 200, 400])
   })
 
+  test('a certificate must have an allowed name, and names a user only with --client-cert-auth', async () => {
+    const members = await EtcdMembers.prepare()
+    await quorateIn(members.folder, 'certificates', 'tls')
+    const secure = members.url('b', 'client', 'https')
+    const flags =
+      `--listen-client-urls=${members.url('a', 'client')},${secure} --trusted-ca-file=tls/ca.pem
+      --cert-file=tls/node.pem --key-file=tls/node-key.pem --client-cert-allowed-hostname=localhost`.split(
+        /\s+/,
+      )
+    const statusAs = (name: string) => {
+      const [ca, cert, key] = ['ca', name, `${name}-key`].map((file) =>
+        readFileSync(join(members.folder, `tls/${file}.pem`)),
+      )
+      return new Promise((resolve) =>
+        get(`${secure}/kv/missing`, { ca, cert, key, agent: false }, (response) =>
+          resolve(response.resume().statusCode),
+        ).on('error', () => resolve('closed')),
+      )
+    }
+    await members.start('a', ...flags)
+    expect([await statusAs('node'), await statusAs('client')]).toEqual([404, 'closed'])
+    for (const user of ['root', 'node']) {
+      await members.etcdctl('a', 'user', 'add', `${user}:secret`)
+      await members.etcdctl('a', 'user', 'grant-role', user, 'root')
+    }
+    await members.etcdctl('a', 'auth', 'enable')
+    expect(await statusAs('node')).toBe(401)
+    await members.stop('a')
+    await members.start('a', ...flags, '--client-cert-auth')
+    expect(await statusAs('node')).toBe(404)
+  })
+
   test("the metrics of etcd's dashboard and alerts have its types, and move", async () => {
     const members = await EtcdMembers.prepare()
     const all = members.initialCluster('a', 'b')
@@ -261,7 +301,7 @@ test('a data directory of etcd is refused, and stays as it is', async () => {
     .result
   expect(exitCode).toBe(2)
   expect(stderr).toMatch(/^quorate: a.etcd holds etcd's own files.*'quorate restore FILE.*\n$/)
-  expect(readdirSync(directory, { recursive: true }).sort()).toEqual([
+  expect(readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()).toEqual([
     'member',
     'member/snap',
     'member/snap/db',

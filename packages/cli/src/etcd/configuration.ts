@@ -37,7 +37,7 @@ export function configurationOf(settings: Settings): EtcdConfiguration {
   const initial = initialMembersOf(settings, peers)
   const { name, address, listed = [] } = initial
   const advertised = urlsOf(settings, 'advertise-client-urls') ?? grpc.map(reachable)
-  const hasClientTls = [...clients, ...metrics].some(({ isSecure }) => isSecure)
+  const peerTls = tlsFor('peers', peers, settings)
   const options: NodeOptions = {
     ...parseNodeOptions([
       '--protocol=raft',
@@ -49,7 +49,7 @@ export function configurationOf(settings: Settings): EtcdConfiguration {
     clientPort: grpc[0].port,
     ...limitsOf(settings),
     retention: retentionOf(settings),
-    ...(peers[0].isSecure && { tls: tlsFor('peers', settings) }),
+    ...(peerTls && { tls: peerTls }),
     etcd: {
       name,
       clientUrls: advertised.map((url) => urlOf(url, url.isSecure)),
@@ -59,7 +59,7 @@ export function configurationOf(settings: Settings): EtcdConfiguration {
       peerListeners: peers.map(bound),
       clientListeners: clients.map(bound),
       metricsListeners: metrics.map(bound),
-      clientTls: hasClientTls ? tlsFor('clients', settings) : undefined,
+      clientTls: tlsFor('clients', [...clients, ...metrics], settings),
     },
   }
   return { options, initial, log: logOptionsOf(settings), remarks: settings.remarks }

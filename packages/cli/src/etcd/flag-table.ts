@@ -249,6 +249,7 @@ const refusedFlags = [
     { 'enable-v2': 'boolean' },
     'false',
   ),
+  ...refused('there is only API version 3, as in etcd 3.6', { 'enable-v2v3': 'text' }),
   ...refused("connect clients to the members, or run etcd's grpc-proxy", { proxy: 'text' }, 'off'),
 ]
 

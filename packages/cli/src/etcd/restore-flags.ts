@@ -51,6 +51,10 @@ export function restoredMember(flags: EtcdRestoreFlags): RestoredMember | undefi
       '--name, --initial-cluster and --initial-advertise-peer-urls need --data-dir',
     )
   }
+  if (initialCluster === undefined && (name ?? url) !== undefined)
+    throw new UsageError(
+      '--name and --initial-advertise-peer-urls need --initial-cluster: add it, or leave all three to the first start',
+    )
   // Any size but 1 will do: a directory that was made for one member stays alone.
   if (initialCluster === undefined) return { data, nodes: 3, id: 0, addresses: undefined }
   const listed = parseInitialCluster('--initial-cluster', initialCluster)

@@ -1,5 +1,5 @@
 import { getCiphers } from 'node:tls'
-import { type NodeTls, readTlsFiles } from '@quorate/cluster'
+import { type Listener, type NodeTls, readTlsFiles } from '@quorate/cluster'
 import type { Settings } from './settings.ts'
 
 const flags = {
@@ -22,21 +22,33 @@ const flags = {
 const versions = { 'TLS1.2': 'TLSv1.2', 'TLS1.3': 'TLSv1.3' } as const
 
 /**
- * Reads the certificates for the https URLs of clients or of peers.
+ * Reads the certificates for the listeners of clients or of peers; undefined if none of them uses https.
  * @throws UsageError or NodeOptionsError
  */
-export function tlsFor(side: keyof typeof flags, settings: Settings): NodeTls {
+export function tlsFor(
+  side: keyof typeof flags,
+  listeners: readonly Listener[],
+  settings: Settings,
+): NodeTls | undefined {
   const { cert, key, ca, commonNames, hosts } = flags[side]
+  if (!listeners.some(({ isSecure }) => isSecure)) {
+    if (settings.text(cert) !== undefined)
+      settings.warn(
+        `${settings.sourceOf(cert)} has no effect, because no URL for ${side} begins with https`,
+      )
+    return undefined
+  }
   if (settings.text(cert) === undefined)
     throw settings.error(cert, `is missing, but a URL for ${side} begins with https`)
   const allowedCommonNames = settings.list(commonNames)
   const allowedHosts = settings.list(hosts)
   if (allowedCommonNames && allowedHosts)
     throw settings.error(commonNames, `and ${settings.sourceOf(hosts)} are both set: remove one`)
-  // As in etcd, a trusted CA alone makes certificates mandatory.
+  // As in etcd, a trusted CA alone makes certificates mandatory, but does not make them name users.
+  const namesUsers = settings.text('client-cert-auth') === 'true'
   const requiresCertificate =
     side === 'peers' ||
-    settings.text('client-cert-auth') === 'true' ||
+    namesUsers ||
     (settings.text(ca) ?? allowedCommonNames ?? allowedHosts) !== undefined
   if (requiresCertificate && settings.text(ca) === undefined) {
     throw settings.error(
@@ -49,7 +61,13 @@ export function tlsFor(side: keyof typeof flags, settings: Settings): NodeTls {
     { cert: settings.sourceOf(cert), key: settings.sourceOf(key), ca: settings.sourceOf(ca) },
     requiresCertificate,
   )
-  return { ...files, allowedCommonNames, allowedHosts, algorithms: algorithmsOf(settings) }
+  return {
+    ...files,
+    allowedCommonNames,
+    allowedHosts,
+    ignoresCommonName: !namesUsers,
+    algorithms: algorithmsOf(settings),
+  }
 }
 
 function algorithmsOf(settings: Settings): NonNullable<NodeTls['algorithms']> {

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { placeSeededDirectory, seedDataDirectory } from '@quorate/cluster'
+import { assignSeededDirectory, seedDataDirectory } from '@quorate/cluster'
 import { shellWord } from '@quorate/core/experiments'
 import { withBumpedRevision } from '@quorate/core/machines/etcd'
 import type { Protocol } from '@quorate/core/model'
@@ -45,7 +45,7 @@ export async function writeNewCluster(options: NewCluster): Promise<void> {
     if (id !== undefined) {
       await seed(data, id)
       const addresses = options.etcd?.addresses
-      if (addresses) await placeSeededDirectory(data, { addresses, self: id })
+      if (addresses) await assignSeededDirectory(data, { addresses, self: id })
       return
     }
     for (let node = 0; node < nodes; node++) await seed(join(data, `node-${node}`), node)

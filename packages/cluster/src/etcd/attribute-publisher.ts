@@ -15,7 +15,7 @@ interface Service {
   readonly isLeader: boolean
 }
 
-const tickMs = 100
+const tickMs = 250
 
 /**
  * Keeps this member's name and client URLs in the replicated store, where the other members look them up. The

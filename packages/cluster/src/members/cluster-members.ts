@@ -196,9 +196,9 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     const hasTls = options.tls !== undefined
     const { etcd } = options
     const name = node === host.self ? etcd?.name : etcd?.initialNames.get(entry.address)
-    // A member with a name publishes its client URLs, which need not be on the host of its peer URL.
-    const derivedUrl =
-      port && name === undefined ? urlOf({ host: address.host, port }, hasTls) : undefined
+    // This guess stands in until the member has published its client URLs.
+    const hasClientTls = etcd?.clientListeners[0]?.isSecure ?? hasTls
+    const derivedUrl = port ? urlOf({ host: address.host, port }, hasClientTls) : undefined
     return {
       node,
       id: this.idOf(node),

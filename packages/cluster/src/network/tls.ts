@@ -17,6 +17,8 @@ export interface NodeTls {
   readonly ca?: string
   /** Whether clients must show a certificate too. Peers always must. */
   readonly requireClientCertificate: boolean
+  /** If true, a client's certificate only admits it, and its common name does not log it in as a user. */
+  readonly ignoresCommonName?: boolean
   readonly algorithms?: Pick<SecureContextOptions, 'ciphers' | 'minVersion' | 'maxVersion'>
   /** If given, the certificate of an incoming connection must have one of these common names. */
   readonly allowedCommonNames?: readonly string[] | undefined

@@ -6,7 +6,7 @@ import { hasNeverConnected } from '../members/bootstrap.ts'
 import { type MemberIdentity, memberPath, readIdentity } from '../members/member-identity.ts'
 import { type Address, addressText, parseAddress } from '../network/address.ts'
 import { LogDamageError } from '../storage/log-format.ts'
-import { placeSeededDirectory } from './seed-directory.ts'
+import { assignSeededDirectory } from './seed-directory.ts'
 
 /** An entry of `--initial-cluster`. */
 export interface NamedMember {
@@ -27,18 +27,18 @@ export interface InitialMembers {
   readonly token: string
 }
 
-type Placement = Pick<NodeOptions, 'addresses' | 'self' | 'cluster' | 'join'>
+type ResolvedMember = Pick<NodeOptions, 'addresses' | 'self' | 'cluster' | 'join'>
 
 /**
  * Decides which member of which cluster a data directory is, by etcd's rules. A directory that was restored and
- * has never run takes its place from the flags.
+ * has never run takes its number and its peers from the flags.
  * @throws NodeOptionsError or DirectoryInUseError
  */
-export async function placementOf(
+export async function resolveMember(
   directory: string,
   initial: InitialMembers,
   warn: (message: string) => void,
-): Promise<Placement> {
+): Promise<ResolvedMember> {
   checkDirectory(directory)
   const saved = savedIdentity(directory)
   const { listed, state, token } = initial
@@ -48,7 +48,7 @@ export async function placementOf(
     const through = addresses.filter((_, node) => node !== self)
     if (through.length === 0) {
       throw new NodeOptionsError(
-        `${directory} is empty and --initial-cluster-state is 'existing', but --initial-cluster lists no other member: use the settings that 'etcdctl member add' prints`,
+        `${directory} belongs to no cluster yet and --initial-cluster-state is 'existing', but --initial-cluster lists no other member: use the settings that 'etcdctl member add' prints`,
       )
     }
     return asMember(addresses[self] as Address, token, through)
@@ -56,7 +56,7 @@ export async function placementOf(
   const { protocol, nodes } = saved.initialCluster
   if (protocol !== 'raft')
     throw new NodeOptionsError(`${directory} belongs to ${protocol}: start it with 'quorate node'`)
-  if (saved.table.entries.length > 0) return resumed(saved, initial)
+  if (saved.table.entries.length > 0) return resumed(saved, initial, warn)
   // Its only member may be all that is left of the cluster in the flags, as after `quorate recover`.
   const own = listed?.filter(({ name }) => name === initial.name)
   if (nodes === 1 && (listed?.length ?? 1) > 1) {
@@ -64,10 +64,10 @@ export async function placementOf(
       `${directory} was created for a cluster of one member, so the others in --initial-cluster are ignored: add them with 'etcdctl member add'`,
     )
   }
-  const place = numberMembers(
+  const members = numberMembers(
     nodes === 1 ? { ...initial, listed: own?.length ? own : undefined } : initial,
   )
-  return resumed(await placeSeededDirectory(directory, place), initial)
+  return resumed(await assignSeededDirectory(directory, members), initial, warn)
 }
 
 /**
@@ -86,9 +86,7 @@ export function numberMembers(
       `--name is '${name}', but --initial-cluster has only ${members.map((member) => `'${member.name}'`).join(', ')}`,
     )
   }
-  // A host name may resolve to the other host, so only two IP addresses can be compared.
-  const hostsDiffer = isIP(own.host) !== 0 && isIP(address.host) !== 0 && own.host !== address.host
-  if (isAdvertised && (hostsDiffer || own.port !== address.port)) {
+  if (isAdvertised && differ(own, address)) {
     throw new NodeOptionsError(
       `--initial-cluster has '${name}' at ${addressText(own)}, but --initial-advertise-peer-urls says ${addressText(address)}: make them agree`,
     )
@@ -130,13 +128,30 @@ function savedIdentity(directory: string): MemberIdentity | undefined {
 
 function resumed(
   { initialCluster, self, table }: MemberIdentity,
-  { address }: InitialMembers,
-): Placement {
-  const stored = table.entries.find(({ node }) => node === self)?.address
-  return asMember(parseAddress(stored ?? '') ?? address, initialCluster.cluster, [])
+  { address, isAdvertised }: InitialMembers,
+  warn: (message: string) => void,
+): ResolvedMember {
+  const addressesOf = (isOwn: boolean) =>
+    table.entries
+      .filter(({ node }) => (node === self) === isOwn)
+      .flatMap((entry) => parseAddress(entry.address) ?? [])
+  const [own = address] = addressesOf(true)
+  if (isAdvertised && differ(own, address)) {
+    warn(
+      `peers dial this member at ${addressText(own)}, and not at --initial-advertise-peer-urls: change that with 'etcdctl member update'`,
+    )
+  }
+  // If its log turns out to be damaged, the node rejoins through the others.
+  return asMember(own, initialCluster.cluster, addressesOf(false))
+}
+
+/** A host name may resolve to the other host, so only two IP addresses can be compared. */
+function differ(left: Address, right: Address): boolean {
+  const hostsDiffer = isIP(left.host) !== 0 && isIP(right.host) !== 0 && left.host !== right.host
+  return hostsDiffer || left.port !== right.port
 }
 
 /** A node with these options takes its peers from its member table, and not from its flags. */
-function asMember(address: Address, cluster: string, through: readonly Address[]): Placement {
+function asMember(address: Address, cluster: string, through: readonly Address[]): ResolvedMember {
   return { addresses: [address], self: 0, cluster, join: { through, knowsNoPeers: true } }
 }

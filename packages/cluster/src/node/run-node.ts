@@ -8,7 +8,7 @@ import {
 } from '../config/node-options.ts'
 import { isLoopback } from '../network/address.ts'
 import { ClusterNode } from './cluster-node.ts'
-import { type InitialMembers, placementOf } from './etcd-bootstrap.ts'
+import { type InitialMembers, resolveMember } from './etcd-bootstrap.ts'
 import { exitCodes, explainFailure } from './node-failure.ts'
 import { createEtcdLog, createLog, type EtcdLogOptions } from './node-log.ts'
 
@@ -111,9 +111,10 @@ export async function runEtcdNode(configuration: EtcdConfiguration): Promise<voi
   const { options, initial, remarks } = configuration
   const log = createEtcdLog(configuration.log)
   try {
-    const placement = await placementOf(options.directory, initial, (message) => log.warn(message))
+    const member = await resolveMember(options.directory, initial, (message) => log.warn(message))
     for (const { level, message } of remarks) log[level](message)
-    const { members, host, clientSide } = await start(log, { ...options, ...placement })
+    const node = await start(log, { ...options, ...member })
+    const { members, host } = node
     const details = {
       name: initial.name,
       'local-member-id': members.idOf(host.self).toString(16),
@@ -122,11 +123,18 @@ export async function runEtcdNode(configuration: EtcdConfiguration): Promise<voi
       'advertise-client-urls': options.etcd?.clientUrls,
     }
     log.info(details, 'started, and waiting for a leader')
-    while (await clientSide.etcd?.checkHealth('without alarms')) await sleep(readyPollMs)
+    while (!(await isReady(node))) await sleep(readyPollMs)
     // Scripts and test harnesses wait for this line of etcd.
     log.info('ready to serve client requests')
   } catch (error) {
     if (error instanceof NodeOptionsError) throw error
     fail(log, error, options)
   }
+}
+
+/** As in etcd, a member is ready when it can serve and the others know its name. */
+async function isReady({ members, host, clientSide: { etcd } }: ClusterNode): Promise<boolean> {
+  if (etcd === undefined || (await etcd.checkHealth('without alarms'))) return false
+  // Names are published only once all members have been seen on this version.
+  return !etcd.store.isUpgraded || etcd.store.members.has(members.idOf(host.self))
 }

@@ -78,10 +78,10 @@ export async function seedDataDirectory(options: SeedOptions): Promise<void> {
 
 /**
  * Makes a seeded Raft directory whose node has never run one of these members. The member table is written last, so
- * that after a crash the directory can be placed again.
+ * that after a crash the directory can be assigned again.
  * @returns its new identity
  */
-export async function placeSeededDirectory(
+export async function assignSeededDirectory(
   directory: string,
   { addresses, self }: { readonly addresses: readonly Address[]; readonly self: NodeId },
 ): Promise<MemberIdentity> {

@@ -51,7 +51,10 @@ export class PortMultiplexer {
     this.#tls =
       options.tls &&
       tlsServer(options.tls, (socket) => {
-        const name = socket.authorized ? socket.getPeerCertificate().subject?.CN : undefined
+        const name =
+          socket.authorized && !options.tls?.ignoresCommonName
+            ? socket.getPeerCertificate().subject?.CN
+            : undefined
         this.#sniff(socket, {
           certifiedName: typeof name === 'string' ? name : undefined,
           refusal: undefined,

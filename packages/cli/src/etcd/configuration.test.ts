@@ -1,0 +1,197 @@
+import { spawnSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { temporaryFolder } from '../testing/command.ts'
+import { configurationOf } from './configuration.ts'
+import { currentName, etcdFlags, type Given } from './flag-table.ts'
+import { durationMs } from './go-values.ts'
+import { parseCommandLine, Settings } from './settings.ts'
+
+function configure(line: string | readonly string[], environment: NodeJS.ProcessEnv = {}) {
+  const words = typeof line === 'string' ? line.split(' ').filter(Boolean) : line
+  return configurationOf(new Settings(parseCommandLine(words) as Given[], environment))
+}
+
+function fileWith(yaml: string): string {
+  const path = join(temporaryFolder(), 'etcd.yaml')
+  writeFileSync(path, yaml)
+  return path
+}
+
+const etcdHelp = spawnSync('etcd', ['--help'], { encoding: 'utf8' })
+
+test.skipIf(etcdHelp.error)("the table has every flag in etcd's help (needs etcd)", () => {
+  const flags = `${etcdHelp.stdout}${etcdHelp.stderr}`.match(/(?<=^ {2}--)[\w-]+/gm) ?? []
+  expect(flags.length).toBeGreaterThan(50)
+  expect(flags.filter((flag) => !etcdFlags.has(currentName(flag)))).toEqual([])
+})
+
+test("the defaults are etcd's", () => {
+  expect(configure('')).toMatchObject({
+    options: {
+      directory: 'default.etcd',
+      parameters: { heartbeatMs: 100, electionTimeoutMs: 1_000, snapshotEntries: 10_000 },
+      retention: undefined,
+      etcd: {
+        clientUrls: ['http://localhost:2379'],
+        clientListeners: [{ host: '127.0.0.1', port: 2379, isSecure: false }],
+        peerListeners: [{ host: '127.0.0.1', port: 2380 }],
+      },
+    },
+    initial: { name: 'default', state: 'new', token: 'etcd-cluster' },
+    log: { level: 'info', outputs: [2] },
+    remarks: [],
+  })
+})
+
+test("flags have Go's syntax, and variables fill in the rest", () => {
+  const { options, remarks } = configure(
+    '-name x --name=-a=b --force-new-cluster=F --pre-vote -snapshot-count 5 --election-timeout=700',
+    {
+      ETCD_QUOTA_BACKEND_BYTES: '1000',
+      ETCD_WAL_DIR: '',
+      ETCD_VERSION: '3.6',
+      ETCD_ROOT_PASSWORD: 'secret',
+    },
+  )
+  expect(options).toMatchObject({
+    directory: '-a=b.etcd',
+    quotaBytes: 1_000,
+    parameters: { snapshotEntries: 5, electionTimeoutMs: 700, electionSpreadMs: 700 },
+  })
+  expect(remarks.map(({ message }) => message)).toEqual([
+    'ETCD_ROOT_PASSWORD is not a variable of etcd 3.6, and is ignored',
+    expect.stringMatching(/^--pre-vote has no effect: /),
+  ])
+  expect(() => configure('--name a', { ETCD_NAME: 'a' })).toThrow(
+    'both --name and ETCD_NAME are set',
+  )
+  expect(() => configure('', { ETCD_ENABLE_V2: 'true' })).toThrow(
+    /^ETCD_ENABLE_V2 .* not supported/,
+  )
+})
+
+test('a configuration file replaces flags and variables', () => {
+  const path = fileWith(`name: 1e3
+wal-dir:
+discovery: null
+strict-reconfig-check: yes
+proxy: 'off'
+auto-compaction-retention: "1"
+grpc-keepalive-timeout: 20000000000
+log-outputs: [stdout, default, stderr]
+client-transport-security:
+  cert-file:
+  auto-tls: false
+peer-transport-security:
+  client-cert-auth: no
+  allowed-cn:
+nmae: typo`)
+  const { options, log, remarks } = configure('--name=b', {
+    ETCD_CONFIG_FILE: path,
+    ETCD_DATA_DIR: 'c',
+  })
+  expect(options).toMatchObject({ directory: '1e3.etcd', retention: { ageMs: 3_600_000 } })
+  expect(log.outputs).toEqual([1, 2])
+  expect(remarks[0]?.message).toBe(`nmae in ${path} is not a setting of etcd 3.6, and is ignored`)
+})
+
+test.each([
+  [
+    'peer-transport-security: {auto-tls: true}',
+    /^peer-transport-security.auto-tls in .* not supported/,
+  ],
+  ['peer-transport-security: on', /must consist of lines such as/],
+  ['name: {a: b}', /must be one value or a list/],
+  ['name: a\nname: b', /is not YAML: Map keys must be unique at line 2, column 1$/],
+])('the file %j is refused', (yaml, message) => {
+  expect(() => configure(['--config-file', fileWith(yaml)])).toThrow(message)
+})
+
+test.each([
+  ['--auto-compaction-retention=1h30m', { ageMs: 5_400_000 }],
+  ['--auto-compaction-mode=revision --auto-compaction-retention=1000', { revisions: 1_000 }],
+  ['--auto-compaction-mode=revision --auto-compaction-retention=0', undefined],
+])('%s keeps %j', (line, retention) => {
+  expect(configure(line).options.retention).toEqual(retention)
+})
+
+test.each([
+  ['--listen-client-urls=http://0.0.0.0:1', /^http:..0.0.0.0:1 has no TLS: .* can use the store/],
+  ['--listen-peer-urls=http://10.0.0.1:1', /can join the cluster/],
+  ['--cert-file=a.pem', /^--cert-file has no effect, because no URL for clients begins with https/],
+  ['--quota-backend-bytes=1000000000000', /max-old-space-size=2861023$/],
+])('%s is accepted with a warning', (line, message) => {
+  expect(configure(line).remarks).toEqual([
+    { level: 'warn', message: expect.stringMatching(message) },
+  ])
+})
+
+test.each([
+  ['--force-new-cluster', /not supported: .*quorate recover/],
+  [
+    '--experimental-enable-distributed-tracing',
+    /^--experimental-enable-distributed-tracing .* not supported/,
+  ],
+  ['--max-txn-ops 1000', /at most 128/],
+  ['--nmae a', /--nmae is not a flag/],
+  ['--name', /--name needs a value/],
+  ['--client-cert-auth true', /write --FLAG=true/],
+  ['grpc-proxy start', /'etcd grpc-proxy' is not supported/],
+  ['--heartbeat-interval 100ms', /write a whole number/],
+  ['--heartbeat-interval 300', /at least 5 heartbeat intervals/],
+  ['--watch-progress-notify-interval 5', /write a duration/],
+  ['--auto-compaction-mode revision --auto-compaction-retention 1h', /revisions$/],
+  ['--listen-client-urls 127.0.0.1:1', /write http:..HOST:PORT/],
+  ['--listen-client-urls unix://etcd:0', /Unix sockets/],
+  ['--listen-client-urls https://127.0.0.1:1', /--cert-file is missing/],
+  [
+    '--listen-peer-urls https://127.0.0.1:1 --peer-cert-file a',
+    /--peer-trusted-ca-file is missing/,
+  ],
+  ['--listen-metrics-urls http://127.0.0.1:2379', /127.0.0.1:2379 twice/],
+  ['--initial-cluster a=https://h:1', /mix http and https/],
+  ['--initial-cluster a=http://h:1,a=http://h:2', /one peer URL/],
+  ['--initial-cluster http://h:1', /write NAME=URL/],
+  ['--initial-cluster-state old', /one of new, existing/],
+  ['--config-file /nonexistent', /cannot read/],
+])('%s is refused', (line, message) => {
+  expect(() => configure(line)).toThrow(message)
+})
+
+test('a duration is the sum of its parts', () => {
+  fc.assert(
+    fc.property(fc.nat(999), fc.nat(999), fc.nat(999), (hours, seconds, ms) => {
+      expect(durationMs(`${hours}h${seconds}.5s${ms}ms`)).toBe(
+        hours * 3_600_000 + seconds * 1_000 + 500 + ms,
+      )
+    }),
+  )
+  for (const text of ['', '5', 's', '-1s', '1s ', '1d', '1s2'])
+    expect(durationMs(text)).toBeUndefined()
+})
+
+test('any value of any flag is accepted, or refused as a usage error', () => {
+  const flag = fc.constantFrom(
+    ...[...etcdFlags]
+      .filter(([name, { kind }]) => kind === 'honoured' && !name.endsWith('-file'))
+      .map(([name]) => name),
+  )
+  const value = fc.oneof(
+    fc.string(),
+    fc.bigInt(-9n, 10n ** 20n).map(String),
+    fc.constantFrom('0', 'true', '1ns', ',', '=', 'http://[::1]:1', 'a=http://h:1,=http://h:2'),
+  )
+  fc.assert(
+    fc.property(fc.array(fc.tuple(flag, value), { maxLength: 3 }), (flags) => {
+      try {
+        configure(flags.map(([name, text]) => `--${name}=${text}`))
+      } catch (error) {
+        expect((error as Error).name).toBe('UsageError')
+      }
+    }),
+    { numRuns: 500 },
+  )
+})
