@@ -60,6 +60,7 @@ export async function installAndUse(wanted: string): Promise<void> {
   const { traceHash } = JSON.parse((await run(process.execPath, [launcher, ...scenario])).stdout)
   const report = await inProject('npx', 'quorate', ...scenario)
   expect(JSON.parse(report)).toMatchObject({ traceHash })
+  expect(await inProject('npx', 'quorate-etcd', '--version')).toMatch(/^etcd Version: 3\./)
   // Its worker threads start too, and it knows its code hash.
   await inProject('npx', 'quorate', 'sweep', 'paxos', '--runs', '1', '--results', 'results')
   expect(readFileSync(join(project, 'results'), 'utf8')).toContain(sourcesHash())
