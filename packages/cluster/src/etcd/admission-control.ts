@@ -19,9 +19,6 @@ import type {
 } from './handler.ts'
 import type { CallCounts } from './metrics.ts'
 
-/** The same limit as etcd's. */
-const maxRequestBytes = 1.5 * (1 << 20)
-
 interface OpenStream {
   readonly caller: Caller
   end(error?: CallError): void
@@ -72,6 +69,7 @@ export class AdmissionControl {
     this.running += 1
     counts.started += 1
     try {
+      this.#checkLeader(caller)
       this.#admit(caller, request.length)
       isAdmitted = true
       const call = await this.#authorize(handler.access, caller)
@@ -87,10 +85,15 @@ export class AdmissionControl {
     }
   }
 
-  #admit({ connection, needsLeader }: Caller, bytes: number): void {
+  /** A stream is checked only when it opens. After that it survives a short election, as in etcd. */
+  #checkLeader({ needsLeader }: Caller): void {
+    if (needsLeader && this.state !== 'closed' && this.#backend.nodeStatus.leader === undefined)
+      throw failures.noLeader()
+  }
+
+  #admit({ connection }: Caller, bytes: number): void {
     if (this.state === 'closed') throw failures.stopped()
-    if (bytes > maxRequestBytes) throw failures.tooLarge()
-    if (needsLeader && this.#backend.nodeStatus.leader === undefined) throw failures.noLeader()
+    if (bytes > this.#backend.limits.maxRequestBytes) throw failures.tooLarge()
     this.#backend.scheduler.admit(connection, bytes)
   }
 
@@ -140,6 +143,7 @@ export class AdmissionControl {
     counts.started += 1
     const opened = (async () => {
       if (this.state !== 'open') throw failures.stopped()
+      this.#checkLeader(caller)
       const call = await this.#authorize(handler.access, caller)
       if (isOpen()) session = handler.open(stream, call)
     })().catch(fail)

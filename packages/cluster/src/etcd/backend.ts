@@ -10,6 +10,7 @@ import {
   type ResponseHeader,
 } from '@quorate/core/machines/etcd'
 import type { NodeStatus, Protocol } from '@quorate/core/model'
+import type { ClientLimits } from '../config/client-flags.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership, PeerVersions } from '../members/membership.ts'
 import type { PeerCalls } from '../network/peer-calls.ts'
@@ -19,6 +20,8 @@ import { ChangeNotifier } from './change-notifier.ts'
 import { FairScheduler } from './fair-scheduler.ts'
 import type { Call } from './handler.ts'
 import { requestTimeoutMs } from './leader-requests.ts'
+import { type Limits, limitsOf } from './limits.ts'
+import { LongJobs } from './long-jobs.ts'
 import { Proposer } from './proposer.ts'
 
 export interface BackendOptions {
@@ -31,6 +34,7 @@ export interface BackendOptions {
   /** The cluster's name, which backups record. */
   readonly cluster: string
   readonly quotaBytes: number
+  readonly limits?: ClientLimits
   /** The metrics of the disk, the network and the process, in the Prometheus text format. */
   nodeMetrics(): string
 }
@@ -46,6 +50,8 @@ export class Backend {
   readonly proposer: Proposer
   readonly notifier: ChangeNotifier
   readonly scheduler = new FairScheduler()
+  readonly longJobs = new LongJobs(this.scheduler)
+  readonly limits: Limits
   readonly memberId: bigint
   #raisingAlarm: Promise<unknown> | undefined
 
@@ -53,6 +59,7 @@ export class Backend {
     const { protocol, host, store, peers, members } = options
     this.options = options
     this.store = store
+    this.limits = limitsOf(options.limits)
     this.proposer = new Proposer(protocol, host, peers)
     this.notifier = new ChangeNotifier(store)
     this.memberId = members.idOf(host.self)
@@ -73,7 +80,7 @@ export class Backend {
   }
 
   /** A linearizable read: runs `query` once the local store has every write acknowledged so far. */
-  async read<T>({ caller }: Call, query: () => T): Promise<T> {
+  async read<T>({ caller }: Call, query: () => T | Promise<T>): Promise<T> {
     await this.proposer.barrier()
     return await this.scheduler.run(caller.connection, 'reads', query)
   }
@@ -93,7 +100,8 @@ export class Backend {
     try {
       answer = await scheduler.run(connection, 'writes', () => {
         if (performance.now() > deadlineMs) throw failures.tooMany()
-        weight = request.length + keyBytes * Math.ceil(store.keysTouchedBy(command))
+        weight =
+          request.length + keyBytes * Math.ceil(store.keysTouchedBy(command, this.limits.write))
         scheduler.countWrite(connection, weight)
         return this.proposer.write(encodeCall(command), requestId)
       })
@@ -101,11 +109,16 @@ export class Backend {
       scheduler.countWrite(connection, -weight)
     }
     if (answer.code !== keptAside) return this.withHeader(answer)
-    const encode = store.largeAnswers.encoderOf(Number(Buffer.from(answer.body).toString()))
-    if (encode === undefined) throw failures.timedOut()
-    return await scheduler.run(connection, 'reads', () =>
-      this.withHeader({ ...answer, body: encode() }),
-    )
+    const encoding = store.largeAnswers.encodingOf(Number(Buffer.from(answer.body).toString()))
+    if (encoding === undefined) throw failures.timedOut()
+    const header = headerOnly.encode({ header: this.header(answer.revision) })
+    const job = function* () {
+      const encoded = yield* encoding()
+      encoded.pieces.unshift(header)
+      encoded.length += header.length
+      return encoded
+    }
+    return await scheduler.run(connection, 'reads', () => this.longJobs.respond(connection, job()))
   }
 
   /** Proposes a command on behalf of this node, without permission checks. */

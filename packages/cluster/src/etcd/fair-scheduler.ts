@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type Connection, failures } from '../wire/method.ts'
 
 /** The time slice for client work. After it, the event loop gets to handle peers and timers. */
@@ -10,11 +11,11 @@ const longJobMs = 20
 const maxThrottleMs = 500
 /**
  * Backpressure: a connection's jobs wait while it has this many unread bytes. If it stalls for too long,
- * it is closed.
+ * it is closed. Streams with their own flow control do not count, nor do single responses above this size.
  */
-const maxUnreadBytes = 8 << 20
+export const maxUnreadBytes = 8 << 20
 const maxStallMs = 30_000
-/** Above this total, the connection with the most unread bytes is closed. */
+/** Above this total, the connection with the most unread bytes is closed. Large responses have the same total again. */
 const maxTotalUnreadBytes = 256 << 20
 /** Limits on pending requests, per connection and in total. */
 const maxRequestBytes = 64 << 20
@@ -40,6 +41,9 @@ interface ConnectionQueue {
   readonly writes: Job[]
   requestBytes: number
   writeBytes: number
+  /** How many of the connection's unread bytes belong to large responses, at most. */
+  largeBytes: number
+  unsentLargeBytes: number
   throttledUntilMs: number
   stalledSinceMs: number | undefined
 }
@@ -89,14 +93,39 @@ export class FairScheduler {
     work: () => T | Promise<T>,
   ): T | Promise<T> {
     const queue = this.#queueOf(connection)
-    const isFree =
-      this.#spentMs < sliceMs && queue[lane].length === 0 && connection.unreadBytes < maxUnreadBytes
+    const isFree = this.#spentMs < sliceMs && queue[lane].length === 0 && !isBackedUp(queue)
     if (isFree && !isThrottled(queue) && (lane === 'reads' || this.#mayWrite(queue)))
       return this.#timed(queue, work)
     return new Promise((resolve, fail) => {
       queue[lane].push({ run: () => resolve(this.#timed(queue, work)), fail })
       this.#waiting.add(queue)
       this.#schedule()
+    })
+  }
+
+  /** Waits until clients have read enough of the earlier large responses. One that takes too long is closed. */
+  async roomForLargeResponse(connection: Connection): Promise<void> {
+    let deadlineMs = performance.now() + maxStallMs
+    while (!connection.isClosed) {
+      const { total, worst } = this.#unread((queue) => queue.largeBytes)
+      if (worst === undefined || total <= maxTotalUnreadBytes) return
+      if (performance.now() > deadlineMs) {
+        this.#close(worst)
+        deadlineMs = performance.now() + maxStallMs
+      }
+      await sleep(pollMs)
+    }
+  }
+
+  /** Counts a large response that is about to be sent. The connection's other calls do not wait until it is read. */
+  countLargeResponse(connection: Connection, bytes: number): void {
+    const queue = this.#queueOf(connection)
+    queue.largeBytes += bytes
+    queue.unsentLargeBytes += bytes
+    // By then the response has reached the connection, and is among its unread bytes.
+    setImmediate(() => {
+      queue.unsentLargeBytes -= bytes
+      this.#answered.add(connection)
     })
   }
 
@@ -151,7 +180,7 @@ export class FairScheduler {
   }
 
   #isStalled(queue: ConnectionQueue): boolean {
-    if (queue.connection.unreadBytes < maxUnreadBytes) {
+    if (!isBackedUp(queue)) {
       queue.stalledSinceMs = undefined
       return false
     }
@@ -161,15 +190,28 @@ export class FairScheduler {
   }
 
   #limitUnread(): void {
+    const { total, worst } = this.#unread(
+      (queue) => queue.connection.unreadBytes - queue.largeBytes,
+    )
+    if (worst && total > maxTotalUnreadBytes) this.#close(worst)
+  }
+
+  /** The total of one kind of unread bytes, and the connection that has the most. */
+  #unread(bytesOf: (queue: ConnectionQueue) => number) {
     let total = 0
+    let most = 0
     let worst: Connection | undefined
     for (const connection of this.#answered) {
+      const queue = this.#queueOf(connection)
       const { unreadBytes } = connection
+      queue.largeBytes = Math.min(queue.largeBytes, unreadBytes + queue.unsentLargeBytes)
       if (unreadBytes === 0) this.#answered.delete(connection)
-      if (unreadBytes > (worst?.unreadBytes ?? 0)) worst = connection
-      total += unreadBytes
+      const bytes = Math.max(0, bytesOf(queue))
+      if (bytes > most) worst = connection
+      most = Math.max(most, bytes)
+      total += bytes
     }
-    if (worst && total > maxTotalUnreadBytes) this.#close(worst)
+    return { total, worst }
   }
 
   #close(connection: Connection): void {
@@ -193,6 +235,8 @@ export class FairScheduler {
         writes: [],
         requestBytes: 0,
         writeBytes: 0,
+        largeBytes: 0,
+        unsentLargeBytes: 0,
         throttledUntilMs: 0,
         stalledSinceMs: undefined,
       }
@@ -200,6 +244,11 @@ export class FairScheduler {
     }
     return queue
   }
+}
+
+function isBackedUp({ connection, largeBytes }: ConnectionQueue): boolean {
+  const { unreadBytes, unreadStreamBytes = 0 } = connection
+  return unreadBytes - unreadStreamBytes - largeBytes >= maxUnreadBytes
 }
 
 function isThrottled({ throttledUntilMs }: ConnectionQueue): boolean {

@@ -3,6 +3,7 @@ import {
   eventBytes,
   nextEvents,
   rangeOf,
+  refusals,
   type WatchCursor,
 } from '@quorate/core/machines/etcd'
 import {
@@ -15,8 +16,6 @@ import { callErrorOf, codeNames, type MessageStream } from '../wire/method.ts'
 import type { Backend } from './backend.ts'
 import type { Call, StreamSession } from './handler.ts'
 
-/** The interval of progress notifications for idle watches that requested them. */
-const progressMs = 5_000
 const fragmentBytes = 1 << 20
 /** Only a deletion of many large values can reach it. */
 const maxEventBytes = 64 << 20
@@ -76,7 +75,10 @@ export class WatchStream implements StreamSession {
     const { store, scheduler } = this.#backend
     const { watchId, startRevision, prevKv } = request
     const range = rangeOf({ ...request, key: request.key || '\0' })
-    const cancelReason = this.#denial(range) ?? this.#validate(range, watchId)
+    const cancelReason =
+      startRevision < 0
+        ? refusals.compacted[1]
+        : (this.#denial(range) ?? this.#validate(range, watchId))
     if (cancelReason !== undefined) {
       this.#send({ watchId: noWatch, created: true, canceled: true, cancelReason })
       return
@@ -99,7 +101,10 @@ export class WatchStream implements StreamSession {
     this.#behind.add(watch)
     this.#count(1)
     if (request.progressNotify)
-      this.#progress ??= setInterval(() => this.#notifyProgress(), progressMs)
+      this.#progress ??= setInterval(
+        () => this.#notifyProgress(),
+        this.#backend.limits.progressIntervalMs,
+      )
     this.#send({ watchId: id, created: true })
   }
 
@@ -161,6 +166,10 @@ export class WatchStream implements StreamSession {
     if (watch) this.#advance(watch)
     if (this.#behind.size > 0 || !this.#owesProgress) return
     this.#owesProgress = false
+    // The client would resume a watch from the reported revision, even if that is before the watch's start.
+    const { revision } = this.#backend.store
+    for (const { request } of this.#watches.values())
+      if (request.startRevision > revision + 1) return
     this.#send({ watchId: noWatch })
   }
 

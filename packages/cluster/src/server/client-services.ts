@@ -41,6 +41,7 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
   const signs = protocol.clients?.signs
   const settings = {
     quotaBytes,
+    limits: options,
     rootPassword,
     retention,
     cluster: options.cluster,

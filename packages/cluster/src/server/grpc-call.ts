@@ -23,6 +23,8 @@ const success: Fields = new Map([['grpc-status', '0']])
 const unitsMs = new Map(
   Object.entries({ H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 1e-3, n: 1e-6 }),
 )
+/** A shorter message is copied behind its prefix, so that both go into one frame. */
+const maxCopiedBytes = 16 << 10
 const callBytes = 1_024
 const fieldBytes = 64
 const maxTimerMs = 2 ** 31 - 1
@@ -90,11 +92,13 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
     if (this.#hasEnded) return
     if (!this.#hasBegun) this.#exchange.begin(responseHeaders)
     this.#hasBegun = true
-    const frame = Buffer.allocUnsafe(prefixBytes + message.length)
+    const isCopied = message.length <= maxCopiedBytes
+    const frame = Buffer.allocUnsafe(prefixBytes + (isCopied ? message.length : 0))
     frame[0] = 0
     frame.writeUInt32BE(message.length, 1)
-    frame.set(message, prefixBytes)
+    if (isCopied) frame.set(message, prefixBytes)
     this.#exchange.send(frame)
+    if (!isCopied) this.#exchange.send(message)
   }
 
   end(error?: CallError): void {

@@ -86,6 +86,9 @@ export const statusResponse = message({
   errors: list(text(8)),
   dbSizeInUse: int64(9),
   isLearner: flag(10),
+  storageVersion: text(11),
+  dbSizeQuota: int64(12),
+  downgradeInfo: nested(13, message({ enabled: flag(1), targetVersion: text(2) })),
 })
 
 export const moveLeaderRequest = message({ targetID: bigInt64(1) })
@@ -111,7 +114,9 @@ export const authenticateRequest = message({ name: text(1), password: text(2) })
 export const authenticateResponse = message({ header, token: text(2) })
 
 /** The etcd version that a node reports. Clients use it to detect features. */
-export const etcdVersion = '3.4.0'
+export const etcdVersion = '3.6.18'
+/** The cluster and storage versions that go with it. etcd reports them without a patch level. */
+export const etcdClusterVersion = '3.6.0'
 
 /** The gRPC paths of the methods that the client library calls. */
 export const methods = {

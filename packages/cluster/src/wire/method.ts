@@ -45,6 +45,8 @@ export interface Caller {
 export interface Connection {
   /** Response bytes that the client has not read yet. While there are many, further responses wait. */
   readonly unreadBytes: number
+  /** The part of them that belongs to streaming calls with their own flow control. It delays no other call. */
+  readonly unreadStreamBytes?: number
   /** The common name of the client's certificate, if that was verified. */
   readonly certifiedName?: string | undefined
   /** Once the connection is closed, its queued calls are dropped. */
@@ -71,7 +73,12 @@ export interface StreamHandler {
 }
 
 /** The largest message that a server accepts. It exceeds the limit for a request, which has its own error. */
-export const maxMessageBytes = 2 << 20
+export function maxMessageBytesFor(maxRequestBytes: number): number {
+  return maxRequestBytes + (512 << 10)
+}
+
+/** The same for the default limit. */
+export const maxMessageBytes = maxMessageBytesFor(1.5 * 2 ** 20)
 
 /** The status codes of gRPC that are used here. */
 export const codes = {

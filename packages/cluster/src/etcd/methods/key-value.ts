@@ -3,27 +3,39 @@ import {
   compactionRequest,
   deleteRequest,
   deleteResponse,
-  encodeCall,
+  encodingInSteps,
   isReadOnly,
   putRequest,
   putResponse,
+  type RangeRequest,
   rangeRequest,
   rangeResponse,
+  sortOrders,
+  sortTargets,
+  type Transaction,
   transaction,
   transactionResponse,
 } from '@quorate/core/machines/etcd'
 import { headerOnly } from '../../wire/etcd-api.ts'
+import { CallError, codes } from '../../wire/method.ts'
 import type { Backend } from '../backend.ts'
 import { clearCompacted } from '../compactor.ts'
 import { type Handlers, unary } from '../handler.ts'
-import { checkedAnswer } from '../proposer.ts'
 
 export function keyValueHandlers(backend: Backend): Handlers {
-  const { store } = backend
+  const { store, limits, longJobs } = backend
   return {
     '/etcdserverpb.KV/Range': unary('users', rangeRequest, rangeResponse, (request, call) => {
-      const query = () =>
-        rangeResponse.encode({ ...store.range(request, call.user()), header: backend.header() })
+      checkSortOptions(request)
+      const job = function* () {
+        const read = store.beginRead({ requestRange: request }, call.user(), limits.read)
+        const response = yield* read.range(request)
+        return yield* encodingInSteps(rangeResponse, {
+          ...response,
+          header: backend.header(read.revision),
+        })
+      }
+      const query = () => longJobs.respond(call.caller.connection, job())
       return request.serializable ? query() : backend.read(call, query)
     }),
     // Put is the hot path, so only the store decodes its request.
@@ -45,11 +57,17 @@ export function keyValueHandlers(backend: Backend): Handlers {
       transaction,
       transactionResponse,
       (decoded, call, request) => {
+        checkSortOptionsIn(decoded)
         if (!isReadOnly(decoded)) return backend.write(call, calls.transaction, request)
-        const query = () => {
-          const question = encodeCall({ call: calls.transaction, request, user: call.user() })
-          return backend.withHeader(checkedAnswer(store.query(question)))
+        const job = function* () {
+          const read = store.beginRead({ requestTxn: decoded }, call.user(), limits.read)
+          const response = yield* read.transaction(decoded)
+          return yield* encodingInSteps(transactionResponse, {
+            ...response,
+            header: backend.header(read.revision),
+          })
         }
+        const query = () => longJobs.respond(call.caller.connection, job())
         const reads = [...decoded.success, ...decoded.failure]
         const mayBeStale =
           reads.length > 0 && reads.every(({ requestRange }) => requestRange?.serializable)
@@ -66,5 +84,22 @@ export function keyValueHandlers(backend: Backend): Handlers {
         return response
       },
     ),
+  }
+}
+
+function checkSortOptions({ sortOrder, sortTarget }: RangeRequest): void {
+  if (
+    sortOrder < 0 ||
+    sortOrder > sortOrders.descending ||
+    sortTarget < 0 ||
+    sortTarget > sortTargets.value
+  )
+    throw new CallError(codes.invalidArgument, 'etcdserver: invalid sort option')
+}
+
+function checkSortOptionsIn({ success, failure }: Transaction): void {
+  for (const { requestRange, requestTxn } of [...success, ...failure]) {
+    if (requestRange) checkSortOptions(requestRange)
+    if (requestTxn) checkSortOptionsIn(requestTxn)
   }
 }

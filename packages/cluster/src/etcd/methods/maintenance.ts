@@ -5,14 +5,17 @@ import {
   alarmRequest,
   alarmResponse,
   calls,
+  enumeration,
   header,
   int64,
   keyValue,
   message,
   refusal,
+  text,
 } from '@quorate/core/machines/etcd'
 import {
   empty,
+  etcdClusterVersion,
   etcdVersion,
   headerOnly,
   moveLeaderRequest,
@@ -24,7 +27,17 @@ import { clearCompacted } from '../compactor.ts'
 import { type Call, type Handlers, unary } from '../handler.ts'
 
 const hashRequest = message({ revision: int64(1) })
-const hashResponse = message({ header, hash: int64(2), compactRevision: int64(3) })
+const hashResponse = message({
+  header,
+  hash: int64(2),
+  compactRevision: int64(3),
+  hashRevision: int64(4),
+})
+const downgradeRequest = message({
+  action: enumeration(1, ['VALIDATE', 'ENABLE', 'CANCEL']),
+  version: text(2),
+})
+const cancelDowngrade = 2
 
 export function maintenanceHandlers(backend: Backend): Handlers {
   const { store } = backend
@@ -53,6 +66,19 @@ export function maintenanceHandlers(backend: Backend): Handlers {
     }),
     '/etcdserverpb.Maintenance/Hash': hashing,
     '/etcdserverpb.Maintenance/HashKV': hashing,
+    '/etcdserverpb.Maintenance/Downgrade': unary(
+      'root',
+      downgradeRequest,
+      headerOnly,
+      ({ action }) => {
+        throw new CallError(
+          codes.failedPrecondition,
+          action === cancelDowngrade
+            ? 'etcdserver: no inflight downgrade job'
+            : 'this is Quorate, which has no older etcd version to downgrade to',
+        )
+      },
+    ),
     '/etcdserverpb.Maintenance/MoveLeader': unary(
       'root',
       moveLeaderRequest,
@@ -66,7 +92,7 @@ function statusOf(backend: Backend) {
   const {
     store,
     nodeStatus,
-    options: { members, host },
+    options: { members, host, quotaBytes },
   } = backend
   const { leader, appliedIndex, term } = nodeStatus
   const alarms = store.alarms.raised.map(
@@ -77,6 +103,9 @@ function statusOf(backend: Backend) {
     version: etcdVersion,
     dbSize: store.sizeBytes,
     dbSizeInUse: store.sizeBytes,
+    dbSizeQuota: Math.floor(quotaBytes),
+    storageVersion: etcdClusterVersion,
+    downgradeInfo: { enabled: false, targetVersion: '' },
     leader: leader === undefined ? 0n : members.idOf(leader),
     raftIndex: appliedIndex,
     raftAppliedIndex: appliedIndex,
@@ -89,7 +118,11 @@ function statusOf(backend: Backend) {
 /** A checksum of the history up to a revision. Members with the same last compaction get the same checksum. */
 async function hashOf(backend: Backend, { caller }: Call, revision: number) {
   const { history } = backend.store
-  const about = { header: backend.header(), compactRevision: history.compacted }
+  const about = {
+    header: backend.header(),
+    compactRevision: history.compacted,
+    hashRevision: revision,
+  }
   if (revision > history.revision) throw refusal('futureRevision')
   if (revision < history.compacted) throw refusal('compacted')
   let hash = 0

@@ -26,6 +26,7 @@ export const gatewayRoutes: ReadonlyMap<string, string> = new Map([
   ['maintenance/hashkv', '/etcdserverpb.Maintenance/HashKV'],
   ['maintenance/snapshot', '/etcdserverpb.Maintenance/Snapshot'],
   ['maintenance/transfer-leadership', '/etcdserverpb.Maintenance/MoveLeader'],
+  ['maintenance/downgrade', '/etcdserverpb.Maintenance/Downgrade'],
   ['auth/enable', '/etcdserverpb.Auth/AuthEnable'],
   ['auth/disable', '/etcdserverpb.Auth/AuthDisable'],
   ['auth/status', '/etcdserverpb.Auth/AuthStatus'],

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { isIP, type Socket } from 'node:net'
 import { isLoopback } from '../../network/address.ts'
-import { etcdVersion } from '../../wire/etcd-api.ts'
+import { etcdClusterVersion, etcdVersion } from '../../wire/etcd-api.ts'
 import { type Connection, callErrorOf } from '../../wire/method.ts'
 import { type OptionalService, requireService } from '../optional-service.ts'
 import type { ReceiveBudget } from '../receive-budget.ts'
@@ -118,7 +118,11 @@ export class HttpServer {
     else if (path.startsWith('/v3')) await serveGateway(call, service)
     else if (path === '/metrics') call.reply(200, 'text/plain; version=0.0.4', service.metrics())
     else if (path === '/version')
-      call.replyJson(200, { etcdserver: etcdVersion, etcdcluster: etcdVersion })
+      call.replyJson(200, {
+        etcdserver: etcdVersion,
+        etcdcluster: etcdClusterVersion,
+        storage: etcdClusterVersion,
+      })
     else
       throw new HttpError(404, 'there is no such page: see /kv/KEY, /v3/..., /health and /metrics')
   }

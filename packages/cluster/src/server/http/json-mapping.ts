@@ -6,7 +6,7 @@ import { CallError, codes } from '../../wire/method.ts'
 
 /** etcd writes these names in camel case, and all others in snake case. */
 const camelNames =
-  /[A-Z]{2}|^(isLearner|dbSize|dbSizeInUse|raftIndex|raftAppliedIndex|permType|authRevision)$/
+  /[A-Z]{2}|^(isLearner|dbSize|dbSizeInUse|dbSizeQuota|storageVersion|downgradeInfo|targetVersion|raftIndex|raftAppliedIndex|permType|authRevision)$/
 const maxDepth = 64
 const maxListLength = 4_096
 

@@ -2,7 +2,7 @@ import { DecodeError } from '../../model/schema/decode-error.ts'
 import type { Reader } from '../../model/schema/reader.ts'
 import type { Writer } from '../../model/schema/writer.ts'
 import type { KeyValue } from './messages.ts'
-import { byteString, compareBytes } from './protobuf.ts'
+import { byteString, compareBytes, writeByteString, writePart, writeVarint64 } from './protobuf.ts'
 
 /** The serial number of no change. */
 export const noChange = -1
@@ -13,8 +13,29 @@ export function writeChange(writer: Writer, change: KeyValue): void {
   writer.natural(change.createRevision)
   writer.natural(change.modRevision)
   writer.natural(change.version)
-  writer.latin1(change.value)
+  writeByteString(writer, change.value)
   writer.latin1(change.lease === 0n ? '' : change.lease.toString())
+}
+
+/** Writes the record of a deletion, whose key is a part of an array. */
+export function writeTombstone(
+  writer: Writer,
+  keys: Uint8Array,
+  start: number,
+  end: number,
+  revision: number,
+): void {
+  writePart(writer, keys, start, end)
+  writer.byte(0)
+  writer.natural(revision)
+  writer.byte(0)
+  writer.byte(0)
+  writer.byte(0)
+}
+
+/** The length of a value, without decoding it. */
+export function valueBytesOf(pair: Pick<KeyValue, 'value'>): number {
+  return pair instanceof Change ? pair.valueBytes : pair.value.length
 }
 
 /** One version of a key, decoded from its record. `version` is 0 for a deletion (a tombstone). */
@@ -53,11 +74,39 @@ export class Change implements KeyValue {
     return compareBytes(this.bytes, this.valueStart, this.valueEnd, other)
   }
 
+  get valueBytes(): number {
+    return this.valueEnd - this.valueStart
+  }
+
+  /** Writes the fields of the message `keyValue`. The value is copied from the record, and never decoded. */
+  writeFields(writer: Writer): void {
+    if (this.key !== '') {
+      writer.byte(1 * 8 + 2)
+      writeByteString(writer, this.key)
+    }
+    writeNumber(writer, 2, this.createRevision)
+    writeNumber(writer, 3, this.modRevision)
+    writeNumber(writer, 4, this.version)
+    if (this.valueBytes > 0) {
+      writer.byte(5 * 8 + 2)
+      writePart(writer, this.bytes, this.valueStart, this.valueEnd)
+    }
+    if (this.lease === 0n) return
+    writer.byte(6 * 8)
+    writeVarint64(writer, this.lease)
+  }
+
   /** Decoded lazily, since most callers never need it. */
   get value(): string {
     this.decoded ??= byteString(this.bytes, this.valueStart, this.valueEnd)
     return this.decoded
   }
+}
+
+function writeNumber(writer: Writer, field: number, value: number): void {
+  if (value === 0) return
+  writer.byte(field * 8)
+  writer.natural(value)
 }
 
 /** Skips a length-prefixed field, and returns the offset of its content. */

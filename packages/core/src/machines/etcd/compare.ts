@@ -2,16 +2,32 @@ import type { Change } from './change.ts'
 import type { Cost } from './cost.ts'
 import { type Compare, comparisons, comparisonTargets } from './messages.ts'
 import type { MvccHistory } from './mvcc-history.ts'
-import { currentIn } from './range-query.ts'
+import { scanning } from './range-query.ts'
 
-/** Whether a comparison of a transaction is true of every key in its range. */
-export function holds(history: MvccHistory, comparison: Compare, cost: Cost): boolean {
-  const found = currentIn(history, comparison, cost)
-  if (found.length > 0)
-    return found.every((change) => {
+/**
+ * Whether a comparison of a transaction is true of every key in its range.
+ * @param revision 0 for the present, if the store does not change during the pauses
+ */
+export function* comparing(
+  history: MvccHistory,
+  comparison: Compare,
+  revision: number,
+  cost: Cost,
+): Generator<void, boolean> {
+  const { key, rangeEnd } = comparison
+  let holds = true
+  const count = yield* scanning(
+    history,
+    { key, rangeEnd, revision },
+    Number.POSITIVE_INFINITY,
+    cost,
+    (change) => {
+      if (!holds) return
       cost.compare(comparison.value)
-      return compares(comparison, change)
-    })
+      holds = compares(comparison, change)
+    },
+  )
+  if (count > 0) return holds
   return comparison.target !== comparisonTargets.value && compares(comparison, absent)
 }
 

@@ -1,4 +1,5 @@
 import type { Cost } from './cost.ts'
+import type { Encoded } from './encoding-in-steps.ts'
 import { Refusal } from './refusal.ts'
 
 /** A pseudo status code: the command succeeded, and the body is a ticket for its response in `LargeAnswers`. */
@@ -6,6 +7,8 @@ export const keptAside = 255
 
 /** The oldest answers are dropped when all together refer to more keys than this. */
 const maxKeys = 1_000_000
+
+type Encoding = () => Generator<void, Encoded>
 
 /**
  * Holds large responses to writes. A protocol keeps every client's last result, on every replica and in
@@ -17,21 +20,30 @@ export class LargeAnswers {
   count = 0
   private readonly waiting = new Map<
     number,
-    { readonly keys: number; readonly encode: () => Uint8Array }
+    {
+      readonly keys: number
+      readonly encode: () => Uint8Array
+      readonly encoding: Encoding | undefined
+    }
   >()
   private keys = 0
 
-  keep(encode: () => Uint8Array, { keys }: Cost): Refusal {
+  keep(encode: () => Uint8Array, { keys }: Cost, encoding?: Encoding): Refusal {
     this.count += 1
-    this.waiting.set(this.count, { keys, encode })
+    this.waiting.set(this.count, { keys, encode, encoding })
     this.keys += keys
-    this.dropWhile(() => this.keys > maxKeys)
+    this.dropWhile((ticket) => this.keys > maxKeys && ticket < this.count)
     return new Refusal(keptAside, String(this.count))
   }
 
   /** Undefined if the answer was dropped, or its command was skipped by installing a snapshot. */
   encoderOf(ticket: number): (() => Uint8Array) | undefined {
     return this.waiting.get(ticket)?.encode
+  }
+
+  /** The same as an encoding that pauses. */
+  encodingOf(ticket: number): Encoding | undefined {
+    return this.waiting.get(ticket)?.encoding
   }
 
   dropWhile(isOld: (ticket: number) => boolean): void {

@@ -1,3 +1,4 @@
+import { Change } from './change.ts'
 import {
   bigInt64,
   bytes,
@@ -17,7 +18,7 @@ import {
  * the response header, which differs between members; the server prepends it.
  */
 
-export const keyValue = message({
+const keyValueFields = message({
   key: bytes(1),
   createRevision: int64(2),
   modRevision: int64(3),
@@ -25,7 +26,13 @@ export const keyValue = message({
   value: bytes(5),
   lease: bigInt64(6),
 })
-export type KeyValue = MessageOf<typeof keyValue>
+export type KeyValue = MessageOf<typeof keyValueFields>
+
+export const keyValue: Message<KeyValue> = {
+  ...keyValueFields,
+  write: (writer, pair) =>
+    pair instanceof Change ? pair.writeFields(writer) : keyValueFields.write(writer, pair),
+}
 
 export const sortOrders = { none: 0, ascending: 1, descending: 2 } as const
 export const sortTargets = { key: 0, version: 1, create: 2, mod: 3, value: 4 } as const

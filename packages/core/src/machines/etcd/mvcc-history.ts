@@ -25,6 +25,8 @@ export class MvccHistory {
   /** The chunk to be cleared next; undefined if nothing is left to be cleared. */
   private clearing: number | undefined = undefined
   private isInheriting = false
+  /** The revisions that reads in progress need. */
+  private readonly readers = new Set<{ readonly revision: number }>()
 
   constructor(changes = new ChangeList()) {
     this.changes = changes
@@ -138,9 +140,20 @@ export class MvccHistory {
     this.clearing = 0
   }
 
+  /**
+   * Keeps a revision readable, even if it is compacted meanwhile.
+   * @returns a function that releases it
+   */
+  retain(revision: number): () => void {
+    const reader = { revision }
+    this.readers.add(reader)
+    return () => this.readers.delete(reader)
+  }
+
   /** Removes one chunk of compacted versions. Returns whether there was one. */
   clear(): boolean {
     if (this.clearing === undefined) return false
+    for (const { revision } of this.readers) if (revision < this.compacted) return false
     this.clearing = this.changes.clear(this.clearing, this.compacted, (key, serial) => {
       if (this.deleted.get(key) === serial) this.deleted.delete(key)
     })

@@ -153,7 +153,7 @@ export function message<F extends { readonly [name: string]: Field<never> | Fiel
   }
 }
 
-function writeField(writer: Writer, field: Field<unknown>, value: unknown): void {
+export function writeField(writer: Writer, field: Field<unknown>, value: unknown): void {
   writer.natural(field.number * 8 + field.wire)
   field.write(writer, value)
 }
@@ -213,11 +213,7 @@ const byteStrings: Kind<string> = {
   type: { kind: 'bytes' },
   wire: 2,
   initial: '',
-  write: (writer, value) => {
-    writer.natural(value.length)
-    copyBytes(value, reserve(writer, value.length), writer.length)
-    writer.length += value.length
-  },
+  write: writeByteString,
   read: (reader) => reader.bytesAs(byteString),
 }
 
@@ -236,7 +232,7 @@ const texts: Kind<string> = {
 const sixtyFourBits = new DataView(new ArrayBuffer(8))
 
 /** Writes a 64-bit varint. A negative number is written in two's complement, which takes ten bytes. */
-function writeVarint64(writer: Writer, value: bigint): void {
+export function writeVarint64(writer: Writer, value: bigint): void {
   // Arithmetic on a bigint is slow, so it is split into two numbers first.
   sixtyFourBits.setBigInt64(0, value)
   let high = sixtyFourBits.getUint32(0)
@@ -257,6 +253,18 @@ const charactersAtATime = 4096
  */
 const argumentLists = Array.from({ length: 129 }, (_, length) => new Array<number>(length).fill(0))
 
+interface NativeBytes {
+  toString(encoding: 'latin1'): string
+  write(text: string, encoding: 'latin1'): number
+}
+
+/** Node.js converts long byte strings as fast as it copies memory. Browsers have no such function. */
+const nativeBuffer = (
+  globalThis as {
+    Buffer?: { from(memory: ArrayBufferLike, start: number, length: number): NativeBytes }
+  }
+).Buffer
+
 /** Converts bytes to a byte string, with one character per byte. */
 export function byteString(from: Uint8Array, start = 0, end = from.length): string {
   const length = end - start
@@ -265,6 +273,8 @@ export function byteString(from: Uint8Array, start = 0, end = from.length): stri
     for (let index = 0; index < length; index += 1) codes[index] = from[start + index] as number
     return String.fromCharCode.apply(null, codes)
   }
+  if (nativeBuffer)
+    return nativeBuffer.from(from.buffer, from.byteOffset + start, length).toString('latin1')
   if (length <= charactersAtATime)
     return String.fromCharCode.apply(null, from.subarray(start, end) as never)
   // Join instead of concatenating: V8's rope strings are slow to read.
@@ -293,5 +303,25 @@ export function bytesOf(text: string): Uint8Array {
 
 /** Writes the bytes of a byte string into an array. */
 export function copyBytes(text: string, to: Uint8Array, start: number): void {
-  for (let index = 0; index < text.length; index += 1) to[start + index] = text.charCodeAt(index)
+  if (nativeBuffer && text.length >= argumentLists.length)
+    nativeBuffer.from(to.buffer, to.byteOffset + start, text.length).write(text, 'latin1')
+  else
+    for (let index = 0; index < text.length; index += 1) to[start + index] = text.charCodeAt(index)
+}
+
+/** Writes a byte string with its length. */
+export function writeByteString(writer: Writer, text: string): void {
+  writer.natural(text.length)
+  copyBytes(text, reserve(writer, text.length), writer.length)
+  writer.length += text.length
+}
+
+/** Writes a part of an array with its length. For a short part, a loop is faster than creating a view. */
+export function writePart(writer: Writer, from: Uint8Array, start: number, end: number): void {
+  writer.natural(end - start)
+  if (end - start > 64) return writer.raw(from.subarray(start, end))
+  const to = reserve(writer, end - start)
+  let at = writer.length
+  for (let index = start; index < end; index += 1) to[at++] = from[index] as number
+  writer.length = at
 }

@@ -1,0 +1,98 @@
+import type { Encoded } from '@quorate/core/machines/etcd'
+import { type Connection, failures } from '../wire/method.ts'
+import { type FairScheduler, maxUnreadBytes } from './fair-scheduler.ts'
+
+/** Each running job may hold a large part of the store in memory, so further ones wait. */
+const maxRunning = 4
+/** A job counts as long after this many steps. So a page of a list never waits for a scan of the whole store. */
+const shortSteps = 16
+
+/** Builds large responses in steps, between which the node serves its peers and other clients. */
+export class LongJobs {
+  readonly #scheduler: FairScheduler
+  // A connection runs one short job and one long job at a time. So its backpressure applies between them.
+  readonly #shortJobs = new WeakMap<Connection, Promise<unknown>>()
+  readonly #longJobs = new WeakMap<Connection, Promise<unknown>>()
+  readonly #waiting: (() => void)[] = []
+  #running = 0
+
+  constructor(scheduler: FairScheduler) {
+    this.#scheduler = scheduler
+  }
+
+  /**
+   * Runs a job, and abandons it if its connection closes.
+   * @returns the response, without a promise if it took only one step
+   */
+  respond(connection: Connection, job: Generator<void, Encoded>): Uint8Array | Promise<Uint8Array> {
+    const first = this.#shortJobs.has(connection) ? undefined : job.next()
+    if (!first?.done) return this.#finish(connection, job)
+    const { pieces, length } = first.value
+    if (length > maxUnreadBytes) return this.#join(connection, first.value)
+    return pieces.length === 1 ? (pieces[0] as Uint8Array) : Buffer.concat(pieces)
+  }
+
+  async #finish(connection: Connection, job: Generator<void, Encoded>): Promise<Uint8Array> {
+    const run = async (maxSteps: number) => {
+      for (let steps = 0; steps < maxSteps; steps += 1) {
+        const step = await this.#step(connection, () => job.next())
+        if (step.done) return await this.#join(connection, step.value)
+      }
+      return undefined
+    }
+    const runToEnd = () => this.#inTurn(() => run(Number.POSITIVE_INFINITY))
+    try {
+      const response = await inOrder(this.#shortJobs, connection, () => run(shortSteps))
+      return response ?? ((await inOrder(this.#longJobs, connection, runToEnd)) as Uint8Array)
+    } finally {
+      job.return(undefined as never)
+    }
+  }
+
+  #step<T>(connection: Connection, work: () => T): T | Promise<T> {
+    if (connection.isClosed) throw failures.timedOut()
+    return this.#scheduler.run(connection, 'reads', work)
+  }
+
+  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#running < maxRunning) this.#running += 1
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
+    try {
+      return await work()
+    } finally {
+      const next = this.#waiting.shift()
+      if (next) next()
+      else this.#running -= 1
+    }
+  }
+
+  async #join(connection: Connection, { pieces, length }: Encoded): Promise<Uint8Array> {
+    const isLarge = length > maxUnreadBytes
+    if (isLarge) await this.#scheduler.roomForLargeResponse(connection)
+    const response = Buffer.allocUnsafe(length)
+    let offset = 0
+    // Each piece is dropped once it is copied.
+    for (pieces.reverse(); pieces.length > 0; ) {
+      await this.#step(connection, () => {
+        const piece = pieces.pop() as Uint8Array
+        response.set(piece, offset)
+        offset += piece.length
+      })
+    }
+    if (isLarge) this.#scheduler.countLargeResponse(connection, length)
+    return response
+  }
+}
+
+/** Starts `work` when the connection's earlier work has ended. `latest` has the end of each connection's queue. */
+function inOrder<T>(
+  latest: WeakMap<Connection, Promise<unknown>>,
+  connection: Connection,
+  work: () => Promise<T>,
+): Promise<T> {
+  const result = latest.get(connection)?.then(work) ?? work()
+  const leave = () => latest.get(connection) === ended && latest.delete(connection)
+  const ended: Promise<unknown> = result.then(leave, leave)
+  latest.set(connection, ended)
+  return result
+}
