@@ -308,6 +308,18 @@ test('a data directory of etcd is refused, and stays as it is', async () => {
   ])
 })
 
+test('the only member rewrites a lost file member from its flags, and keeps its keys', async () => {
+  const members = await EtcdMembers.prepare()
+  const key = `${members.url('a', 'client')}/kv/greeting`
+  await members.start('a')
+  await fetch(key, { method: 'PUT', body: 'hello' })
+  await members.stop('a', 'SIGKILL')
+  rmSync(join(members.folder, 'a.etcd/member'))
+  await members.start('a')
+  expect(await (await fetch(key)).text()).toBe('hello')
+  expect(readdirSync(join(members.folder, 'a.etcd'))).toContain('member')
+})
+
 test('a configuration file sets the log, and replaces the flags', async () => {
   const members = await EtcdMembers.prepare()
   const settings = members.listening('a').map((flag) => flag.slice(2).replace('=', ': '))

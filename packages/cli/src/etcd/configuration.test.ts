@@ -34,6 +34,7 @@ test("the defaults are etcd's", () => {
       directory: 'default.etcd',
       parameters: { heartbeatMs: 100, electionTimeoutMs: 1_000, snapshotEntries: 10_000 },
       retention: undefined,
+      allowedHosts: ['*'],
       etcd: {
         clientUrls: ['http://localhost:2379'],
         clientListeners: [{ host: '127.0.0.1', port: 2379, isSecure: false }],
@@ -73,11 +74,22 @@ test("flags have Go's syntax, and variables fill in the rest", () => {
   )
 })
 
+test('the limits on clients reach the node', () => {
+  const line =
+    '--max-request-bytes=5000000 --experimental-watch-progress-notify-interval=1m30s --host-whitelist=a,b'
+  expect(configure(line).options).toMatchObject({
+    maxRequestBytes: 5_000_000,
+    watchProgressNotifyIntervalMs: 90_000,
+    allowedHosts: ['a', 'b'],
+  })
+})
+
 test('a configuration file replaces flags and variables', () => {
   const path = fileWith(`name: 1e3
 wal-dir:
 discovery: null
-strict-reconfig-check: yes
+strict-reconfig-check: no
+enable-grpc-gateway: yes
 proxy: 'off'
 auto-compaction-retention: "1"
 grpc-keepalive-timeout: 20000000000
@@ -135,6 +147,7 @@ test.each([
     '--experimental-enable-distributed-tracing',
     /^--experimental-enable-distributed-tracing .* not supported/,
   ],
+  ['--max-request-bytes 33554432', /must be 1 to 10485760/],
   ['--max-txn-ops 1000', /at most 128/],
   ['--nmae a', /--nmae is not a flag/],
   ['--name', /--name needs a value/],
@@ -189,7 +202,7 @@ test('any value of any flag is accepted, or refused as a usage error', () => {
       try {
         configure(flags.map(([name, text]) => `--${name}=${text}`))
       } catch (error) {
-        expect((error as Error).name).toBe('UsageError')
+        expect(['UsageError', 'NodeOptionsError']).toContain((error as Error).name)
       }
     }),
     { numRuns: 500 },

@@ -22,6 +22,8 @@ type Listeners = readonly [Listener, ...Listener[]]
 const defaultClientListener = { host: 'localhost', port: 2379, isSecure: false }
 const defaultPeerListener = { host: 'localhost', port: 2380, isSecure: false }
 const maxElectionTimeoutMs = 50_000
+/** etcd raises a shorter interval to this one. */
+const minProgressMs = 100
 const maxEntries = 1_000_000_000
 
 /**
@@ -45,9 +47,10 @@ export function configurationOf(settings: Settings): EtcdConfiguration {
       `--nodes=${addressText(address)}`,
       `--data=${settings.text('data-dir') ?? `${name}.etcd`}`,
       ...raftParametersOf(settings),
+      ...clientFlagsOf(settings),
     ]),
     clientPort: grpc[0].port,
-    ...limitsOf(settings),
+    quotaBytes: quotaBytesOf(settings),
     retention: retentionOf(settings),
     ...(peerTls && { tls: peerTls }),
     etcd: {
@@ -147,7 +150,20 @@ function raftParametersOf(settings: Settings): string[] {
   )
 }
 
-function limitsOf(settings: Settings): Partial<NodeOptions> {
+/** The settings for which `quorate node` has flags too, and checks their values. */
+function clientFlagsOf(settings: Settings): string[] {
+  const requestBytes = settings.text('max-request-bytes')
+  const progressMs = settings.number('watch-progress-notify-interval')
+  return [
+    `--allowed-hosts=${settings.list('host-whitelist')?.join() ?? '*'}`,
+    ...(requestBytes && requestBytes !== '0' ? [`--max-request-bytes=${requestBytes}`] : []),
+    ...(progressMs
+      ? [`--watch-progress-notify-interval=${Math.max(minProgressMs, Math.round(progressMs))}ms`]
+      : []),
+  ]
+}
+
+function quotaBytesOf(settings: Settings): number | undefined {
   const quota = settings.number('quota-backend-bytes') ?? 0
   const safeBytes = maxSafeQuotaBytes()
   if (quota > safeBytes) {
@@ -156,7 +172,7 @@ function limitsOf(settings: Settings): Partial<NodeOptions> {
     )
   }
   // A negative quota turns etcd's off. Here memory still sets a limit.
-  return { quotaBytes: quota < 0 ? safeBytes : quota || undefined }
+  return quota < 0 ? safeBytes : quota || undefined
 }
 
 function retentionOf(settings: Settings): NodeOptions['retention'] {

@@ -52,6 +52,7 @@ const honoured = {
   'cipher-suites': 'text',
   'tls-min-version': 'text',
   'tls-max-version': 'text',
+  'host-whitelist': 'text',
   'log-level': 'text',
   'log-outputs': 'text',
 } as const satisfies Types
@@ -105,7 +106,10 @@ const ignoredFlags = [
     'pre-vote': 'boolean',
     'initial-election-tick-advance': 'boolean',
   }),
-  ...ignored('any member may be a learner', { 'max-learners': 'integer' }),
+  ...ignored('a change of members that would lose the quorum is always refused', {
+    'strict-reconfig-check': 'boolean',
+  }),
+  ...ignored('the number of learners is not limited', { 'max-learners': 'integer' }),
   ...ignored('connections have their own keep-alives and limits', {
     'grpc-keepalive-min-time': 'duration',
     'grpc-keepalive-interval': 'duration',
@@ -189,11 +193,6 @@ const refusedFlags = [
     'discovery-srv': 'text',
   }),
   ...refused(
-    "a change that would lose the quorum is always refused; after a lost majority, use 'quorate recover'",
-    { 'strict-reconfig-check': 'boolean' },
-    'true',
-  ),
-  ...refused(
     'a transaction has at most 128 operations per branch, so split larger ones',
     { 'max-txn-ops': 'natural' },
     '128',
@@ -217,7 +216,7 @@ const refusedFlags = [
   }),
   ...refused(
     'requests from web pages are always refused, so put a proxy in front for them',
-    { cors: 'text', 'host-whitelist': 'text' },
+    { cors: 'text' },
     '*',
   ),
   ...refused(
