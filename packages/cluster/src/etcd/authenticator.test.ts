@@ -54,6 +54,22 @@ test('with a root password, no transport and no method serves an anonymous clien
   })
 })
 
+test('a permission for a range that can hold no key is refused', async () => {
+  const { url } = await startService()
+  await post(url, 'auth/role/add', { name: 'app' })
+  const errorOf = async (key: string, end: string) => {
+    const perm = { key: base64(key), range_end: base64(end) }
+    return (await post(url, 'auth/role/grant', { name: 'app', perm })).message
+  }
+  for (const [key, end] of [
+    ['', ''],
+    ['b', 'a'],
+    ['b', 'b'],
+  ] as const)
+    expect(await errorOf(key, end)).toBe('etcdserver: invalid auth management')
+  for (const end of ['', 'c', '\0']) expect(await errorOf('b', end)).toBeUndefined()
+})
+
 test('a user has the same permissions on every node, until they are revoked', async () => {
   const { url, urlOf, service } = await startGuarded(3)
   const [own, secret] = [{ key: base64('own') }, { key: base64('secret') }]

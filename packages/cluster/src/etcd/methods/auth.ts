@@ -88,16 +88,21 @@ function changes(backend: Backend, { passwords, isMandatory }: Authenticator): H
     })),
     RoleAdd: change('addRole', byName, ({ name }) => ({ role: name })),
     RoleDelete: change('deleteRole', byRole, (request) => request),
-    RoleGrantPermission: change('grantPermission', permissionGrant, ({ name, perm }) => ({
-      role: name,
-      permission: perm,
-    })),
+    RoleGrantPermission: change('grantPermission', permissionGrant, ({ name, perm }) => {
+      if (perm && coversNoKey(perm))
+        throw new CallError(codes.invalidArgument, 'etcdserver: invalid auth management')
+      return { role: name, permission: perm }
+    }),
     RoleRevokePermission: change(
       'revokePermission',
       permissionRevocation,
       ({ role, ...range }) => ({ role, permission: { ...range, permType: 0 } }),
     ),
   }
+}
+
+function coversNoKey({ key, rangeEnd }: { key: string; rangeEnd: string }): boolean {
+  return key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key)
 }
 
 function queries(backend: Backend, authenticator: Authenticator): Handlers {
