@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { byteString, EtcdStore } from '@quorate/core/machines/etcd'
 import { backupFile } from '../../storage/backup-file.ts'
-import { etcdVersion, snapshotRequest, snapshotResponse } from '../../wire/etcd-api.ts'
+import { etcdClusterVersion, snapshotRequest, snapshotResponse } from '../../wire/etcd-api.ts'
 import { CallError, failures, type MessageStream } from '../../wire/method.ts'
 import type { Authenticator } from '../authenticator.ts'
 import type { Backend } from '../backend.ts'
@@ -85,7 +85,7 @@ function sending(
   stream.onDrain(() => resume())
   const sendAll = async (request: Uint8Array) => {
     const blobs = blobsOf(await chunksFor(request))
-    const about = { header: backend.header(), version: etcdVersion }
+    const about = { header: backend.header(), version: etcdClusterVersion }
     const sendOne = () => {
       const { value: blob } = blobs.next()
       if (blob === undefined) stream.end()
