@@ -113,13 +113,13 @@ test.each(['member', 'log-', 'checkpoint-', 'snapshot-'])(
     await settled(nodes.directory(2))
     await nodes.stop(2)
     const path = fileOf(nodes.directory(2), kind)
-    harms['a flipped bit'](path)
+    harms[kind === 'snapshot-' ? 'deletion' : 'a flipped bit'](path)
     const { host, members } = await nodes.start(2)
     expect(host.self).toBe(3)
     expect(nodes.storageEvents).toEqual([
       { kind: 'rejoined', damage: expect.stringContaining(path) },
     ])
-    expect(existsSync(path.replace(/[^/]+$/, 'damaged/$&'))).toBe(true)
+    expect(existsSync(join(nodes.directory(2), 'damaged', 'member'))).toBe(true)
     await eventually(() =>
       expect(
         members

@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, rmSync } from 'node:fs'
+import { cpSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { decodeResult, encodeCommand } from '@quorate/core/machines'
@@ -24,7 +24,7 @@ function snapshotsIn(directory: string): string[] {
 }
 
 describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
-  test('a lagging node receives a snapshot, restarts from its file, and detects if the file is missing', async () => {
+  test('a lagging node receives a snapshot, and restarts from its file', async () => {
     const nodes = await LocalNodes.prepare(name)
     await nodes.start(0)
     await nodes.start(1)
@@ -37,9 +37,6 @@ describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
     await nodes.stopAll()
     await nodes.start(2)
     expect(nodes.valueAt(2, 'a0')).toBe('0')
-    await nodes.stop(2)
-    for (const file of snapshotsIn(nodes.directory(2))) rmSync(join(nodes.directory(2), file))
-    await expect(nodes.start(2)).rejects.toThrow(/snapshot-\d+ is missing/)
   })
 
   test('directories of format 1 open, and all nodes give the keys the same revisions', async () => {
