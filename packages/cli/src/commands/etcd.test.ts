@@ -308,16 +308,19 @@ test('a data directory of etcd is refused, and stays as it is', async () => {
   ])
 })
 
-test('the only member rewrites a lost file member from its flags, and keeps its keys', async () => {
+test('a member without its file member does not found a new cluster, but can be recovered', async () => {
   const members = await EtcdMembers.prepare()
   const key = `${members.url('a', 'client')}/kv/greeting`
   await members.start('a')
   await fetch(key, { method: 'PUT', body: 'hello' })
-  await members.stop('a', 'SIGKILL')
+  await members.stop('a')
   rmSync(join(members.folder, 'a.etcd/member'))
-  await members.start('a')
+  await expect(members.start('a')).rejects.toThrow(
+    /code 2.*member is missing.*'quorate recover a.etcd'/s,
+  )
+  await quorateIn(members.folder, 'recover', 'a.etcd', '--data=recovered')
+  await members.start('a', '--data-dir=recovered')
   expect(await (await fetch(key)).text()).toBe('hello')
-  expect(readdirSync(join(members.folder, 'a.etcd'))).toContain('member')
 })
 
 test('a configuration file sets the log, and replaces the flags', async () => {

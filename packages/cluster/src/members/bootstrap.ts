@@ -2,8 +2,9 @@ import { randomUUID } from 'node:crypto'
 import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
+import { formatVersion } from '../storage/checksummed-file.ts'
 import { DataLossError } from '../storage/log-format.ts'
-import { headPath, logFormatOf } from '../storage/log-head.ts'
+import { headPath, LogHead, logFormatOf } from '../storage/log-head.ts'
 import { requestJoin } from './join.ts'
 import {
   type InitialCluster,
@@ -36,6 +37,9 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
       ? { ...identity, table: initialTable(options.addresses, identity.initialCluster) }
       : identity
   }
+  // With other flags than before, the node would found a second cluster on the data of the first.
+  if (protocol.shape !== 'chain' && hasRecords(directory))
+    throw new DataLossError(`${memberPath(directory)} is missing`)
   if (join === undefined) {
     const initialCluster = initialClusterOf(options)
     return withNewDirectory({
@@ -45,9 +49,13 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
       table: initialTable(options.addresses, initialCluster),
     })
   }
-  if (hasLog && options.etcd) throw new DataLossError(`${memberPath(directory)} is missing`)
   if (hasLog) throw new NotAMemberError(`${directory} holds a log: --join needs an empty directory`)
   return withNewDirectory(await requestJoin(options, join))
+}
+
+/** Format 1 had no file `member`, and a first start creates an empty log before that file. */
+function hasRecords(directory: string): boolean {
+  return logFormatOf(directory) === formatVersion && LogHead.read(directory) > 0
 }
 
 /**

@@ -38,8 +38,11 @@ export async function repairFromPeer(
   const identity = readableIdentity(directory)
   const through = peersOf(options, identity)
   if (through.length === 0) {
+    // etcd's flags need not list the peers after the first start, and the file that did is lost.
+    const rejoin =
+      options.etcd && !identity ? 'list its peers in --initial-cluster. If it has none, ' : ''
     throw new LogDamageError(
-      `${damage}: restore a backup, or run 'quorate recover ${directory}' to keep what can still be read`,
+      `${damage}: ${rejoin}restore a backup, or run 'quorate recover ${directory}' to keep what can still be read`,
     )
   }
   if (protocol.membershipOf === undefined || options.publicKeysPath !== undefined) {
