@@ -41,7 +41,7 @@ export class KnownMembers {
   checkPeer(peer: NodeId, theirs: MemberIdentity, isOutgoing: boolean): string | undefined {
     const { initialCluster, self, table } = this.#identity
     if (!InitialCluster.equal(initialCluster, theirs.initialCluster)) {
-      return `nodes ${self} and ${peer} were bootstrapped with different lists of members or from different backups; a new member starts with an empty directory and --join, or --initial-cluster-state existing`
+      return `nodes ${self} and ${peer} were bootstrapped with another list of members or from another backup; a new member starts with an empty directory and --join, or --initial-cluster-state existing`
     }
     if (theirs.table.nextNode > maxNextNode) return `node ${peer} names too many members`
     const shared = theirs.directories.filter(({ node }) => this.#idOf(node) !== undefined)
