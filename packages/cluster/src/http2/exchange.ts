@@ -6,6 +6,8 @@ export interface Exchange {
   readonly headers: Fields
   /** Backpressure: whether the send buffer is full, so that the sender should wait for `drained`. */
   readonly isFull: boolean
+  /** Set before the first `send` if the sender obeys `isFull`. Its data then counts as `unreadStreamBytes`. */
+  isStreaming: boolean
   begin(headers: Fields): void
   send(data: Uint8Array): void
   /** Ends the response with these trailers. Without `begin`, they are its only headers. */
@@ -24,6 +26,8 @@ export interface ExchangeListener {
 export interface Http2Session {
   /** Bytes of responses that the client has not read yet. */
   readonly unreadBytes: number
+  /** The part of them that waits in streaming exchanges. */
+  readonly unreadStreamBytes: number
   /** Sends GOAWAY, and closes the connection once its streams have ended. */
   goAway(): void
 }

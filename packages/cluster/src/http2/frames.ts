@@ -137,7 +137,11 @@ export class FrameOutput {
   add(type: number, frameFlags: number, stream: number, payload: Uint8Array): void {
     if (this.#end + headBytes + payload.length > this.#buffer.length) {
       this.flush()
-      this.#buffer = Buffer.allocUnsafe(4 * (headBytes + maxPayloadBytes))
+      // Most of a fleet's connections are nearly idle, so the first buffer is small.
+      const isFirst = this.#buffer.length === 0
+      this.#buffer = Buffer.allocUnsafe(
+        isFirst ? headBytes + payload.length + 2_048 : 4 * (headBytes + maxPayloadBytes),
+      )
       this.#start = 0
       this.#end = 0
     }

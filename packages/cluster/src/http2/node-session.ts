@@ -13,7 +13,7 @@ export function nodeSession(socket: Socket, accept: AcceptExchange): Http2Sessio
     settings: { maxConcurrentStreams: maxStreams },
     maxSessionMemory: 128,
   })
-  const unread = { bytes: 0 }
+  const unread = { bytes: 0, streamBytes: 0 }
   let session: ServerHttp2Session | undefined
   server.on('session', (opened) => {
     session = opened
@@ -32,6 +32,9 @@ export function nodeSession(socket: Socket, accept: AcceptExchange): Http2Sessio
     get unreadBytes() {
       return socket.destroyed ? 0 : unread.bytes
     },
+    get unreadStreamBytes() {
+      return unread.streamBytes
+    },
     goAway: () => session?.close(),
   }
 }
@@ -39,11 +42,12 @@ export function nodeSession(socket: Socket, accept: AcceptExchange): Http2Sessio
 function exchangeOf(
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,
-  unread: { bytes: number },
+  unread: { bytes: number; streamBytes: number },
 ): Exchange {
   const isOver = () => stream.destroyed || stream.closed || stream.writableEnded
   return {
     headers: new Map(Object.entries(headers).map(([name, value]) => [name, String(value)])),
+    isStreaming: false,
     get isFull() {
       return stream.writableNeedDrain
     },
@@ -52,9 +56,12 @@ function exchangeOf(
     },
     send(data) {
       if (isOver()) return
+      const streamBytes = this.isStreaming ? data.length : 0
       unread.bytes += data.length
+      unread.streamBytes += streamBytes
       stream.write(data, () => {
         unread.bytes -= data.length
+        unread.streamBytes -= streamBytes
       })
     },
     finish(fields) {

@@ -1,6 +1,7 @@
 import type { Fields } from './exchange.ts'
 import type { HeaderField } from './hpack-tables.ts'
 
+const forbiddenInValues = /[\0\r\n]/
 const required = [':method', ':scheme', ':path']
 const pseudoNames = new Set([...required, ':authority'])
 const http1Only = new Set([
@@ -18,6 +19,7 @@ export function requestFields(list: readonly HeaderField[]): Fields | undefined 
   for (const field of list) {
     const isPseudo = pseudoNames.has(field[0])
     if (isPseudo ? hasOrdinary || fields.has(field[0]) : !isOrdinary(field)) return undefined
+    if (isPseudo && forbiddenInValues.test(field[1])) return undefined
     hasOrdinary = !isPseudo
     fields.set(field[0], field[1])
   }
@@ -26,5 +28,5 @@ export function requestFields(list: readonly HeaderField[]): Fields | undefined 
 
 export function isOrdinary([name, value]: HeaderField): boolean {
   if (name === 'te') return value === 'trailers'
-  return /^[!-9;-@[-~]+$/.test(name) && !http1Only.has(name) && !/[\0\r\n]/.test(value)
+  return /^[!-9;-@[-~]+$/.test(name) && !http1Only.has(name) && !forbiddenInValues.test(value)
 }

@@ -21,6 +21,7 @@ import {
 } from './frames.ts'
 import { HeaderDecoder } from './hpack.ts'
 import { nodeSession } from './node-session.ts'
+import { requestFields } from './request-fields.ts'
 import { builtInSession } from './session.ts'
 
 /** A server that answers each request with its body, after a handshake. */
@@ -76,9 +77,13 @@ function frame(
 const postBlock = Buffer.of(0x83, 0x86, 0x84)
 
 /** The code with which the server ends a connection that has sent these frames; undefined for none. */
-async function verdictOn(port: number, frames: readonly Buffer[]): Promise<number | undefined> {
+async function verdictOn(
+  port: number,
+  frames: readonly Buffer[],
+  first = frame(frameTypes.settings, 0, 0),
+): Promise<number | undefined> {
   const { socket } = rawClient(port)
-  const bytes = await buffer(socket.end(Buffer.concat([preface, ...frames])))
+  const bytes = await buffer(socket.end(Buffer.concat([preface, first, ...frames])))
   for (let start = 0; ; ) {
     const found = frameAt(bytes, start)
     if (found === undefined || found.type === frameTypes.goAway)
@@ -115,6 +120,50 @@ describe.each([
     const [echoed] = await Promise.all([buffer(stream.end('again')), once(session, 'close')])
     expect(String(echoed)).toBe('hello again')
   })
+})
+
+test('the first frame must be SETTINGS', async () => {
+  const { port } = await startEcho()
+  expect(await verdictOn(port, [], frame(frameTypes.ping, 0, 0, Buffer.alloc(8)))).toBe(
+    errorCodes.protocol,
+  )
+  expect(await verdictOn(port, [])).toBeUndefined()
+})
+
+test('a pseudo-header may not contain NUL, CR or LF', () => {
+  const withPath = (path: string) =>
+    requestFields([
+      [':method', 'POST'],
+      [':scheme', 'http'],
+      [':path', path],
+    ])
+  expect(['/a', '/a\0', '/a\r', '/a\n'].map((path) => withPath(path) !== undefined)).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ])
+})
+
+test('a later GOAWAY never names a higher stream', async () => {
+  const { port, sessions, received } = await startEcho()
+  const { socket } = rawClient(port)
+  const chunks: Buffer[] = []
+  socket.on('data', (chunk: Buffer) => chunks.push(chunk))
+  const open = (id: number) => frame(frameTypes.headers, flags.endHeaders, id, postBlock)
+  socket.write(Buffer.concat([preface, frame(frameTypes.settings, 0, 0), open(1)]))
+  await eventually(() => expect(received).toHaveLength(1))
+  sessions[0]?.goAway()
+  const pong = frame(frameTypes.ping, flags.acknowledge, 0, Buffer.from('draining'))
+  socket.write(Buffer.concat([pong, open(3), open(4)]))
+  await once(socket, 'end')
+  const bytes = Buffer.concat(chunks)
+  const named: number[] = []
+  for (let start = 0, found = frameAt(bytes, 0); found; found = frameAt(bytes, start)) {
+    if (found.type === frameTypes.goAway) named.push(found.payload.readUInt32BE(0))
+    start += headBytes + found.payload.length
+  }
+  expect(named).toEqual([2 ** 31 - 1, 1, 1])
 })
 
 test('decodes headers compressed by Node.js, as its dynamic table fills and empties', async () => {
@@ -195,6 +244,7 @@ test('the server stops reading from a client that pings and never reads', async 
     .write(
       Buffer.concat([
         preface,
+        frame(frameTypes.settings, 0, 0),
         Buffer.alloc(17 * 2_000_000, frame(frameTypes.ping, 0, 0, uint32s(1, 2))),
       ]),
     )

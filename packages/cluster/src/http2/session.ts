@@ -54,9 +54,12 @@ class Session implements Http2Session {
   readonly #resets = new Set<number>()
   #input = noBytes
   #hasPreface = false
+  #hasSettings = false
   /** `warned`: the first GOAWAY was sent. `draining`: the client has acknowledged the PING that followed it. */
   #state: 'open' | 'warned' | 'draining' | 'ended' = 'open'
   #lastStream = 0
+  /** The last stream that a GOAWAY has named. A later one must not name a higher stream (section 6.8). */
+  #lastServed = maxInt31
   /** Caches the last validation: repeated headers decode to the identical array. */
   #checked:
     | { readonly list: unknown; readonly headers: ReturnType<typeof requestFields> }
@@ -90,6 +93,10 @@ class Session implements Http2Session {
     return this.#socket.destroyed ? 0 : this.#sender.queuedBytes + this.#output.unsentBytes
   }
 
+  get unreadStreamBytes(): number {
+    return this.#sender.streamingBytes
+  }
+
   /** Streams that the client opens until it has answered the ping are still served (section 6.8). */
   goAway(): void {
     if (this.#state !== 'open') return
@@ -112,7 +119,7 @@ class Session implements Http2Session {
         frameTypes.goAway,
         0,
         0,
-        Buffer.concat([uint32s(this.#lastStream, code), why]),
+        Buffer.concat([uint32s(Math.min(this.#lastStream, this.#lastServed), code), why]),
       )
       this.#end()
     }
@@ -154,6 +161,12 @@ class Session implements Http2Session {
   }
 
   #take(frame: Frame): void {
+    if (
+      !this.#hasSettings &&
+      (frame.type !== frameTypes.settings || frame.flags & flags.acknowledge)
+    )
+      throw new ConnectionError('protocol', 'the first frame must be SETTINGS')
+    this.#hasSettings = true
     if (this.#unfinished)
       return this.#continueHeaders(frame, this.#unfinished.first, this.#unfinished.pieces)
     switch (frame.type) {
@@ -277,6 +290,7 @@ class Session implements Http2Session {
       return this.#output.add(frameTypes.ping, flags.acknowledge, 0, frame.payload)
     if (this.#state !== 'warned' || !frame.payload.equals(lastPing)) return
     this.#state = 'draining'
+    this.#lastServed = this.#lastStream
     this.#output.add(frameTypes.goAway, 0, 0, uint32s(this.#lastStream, errorCodes.none))
     if (this.#streams.size === 0) this.#end()
   }

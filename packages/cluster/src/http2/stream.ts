@@ -18,6 +18,8 @@ export class Sender {
   /** The initial window of each stream. */
   streamWindow = firstWindowBytes
   queuedBytes = 0
+  /** The part of `queuedBytes` that belongs to streaming exchanges. */
+  streamingBytes = 0
   /** The streams that have data, and room in their own windows. */
   readonly ready = new Set<Stream>()
 
@@ -48,6 +50,7 @@ export class Stream implements Exchange {
   readonly headers: Fields
   listener: ExchangeListener | undefined
   isRequestComplete = false
+  isStreaming = false
   receivedBytes = 0
   /** Bytes received since the last WINDOW_UPDATE. */
   owedBytes = 0
@@ -150,5 +153,6 @@ export class Stream implements Exchange {
   #countQueued(bytes: number): void {
     this.#queuedBytes += bytes
     this.#sender.queuedBytes += bytes
+    if (this.isStreaming) this.#sender.streamingBytes += bytes
   }
 }
