@@ -1,23 +1,14 @@
 import { Reader } from '../../model/schema/reader.ts'
 import { Writer } from '../../model/schema/writer.ts'
-import { Change, noChange, writeChange } from './change.ts'
+import { type Change, noChange, writeChange, writeTombstone } from './change.ts'
+import { beforeAt, Chunk, endAt, revisionAt, serialAt, untilAt } from './change-chunk.ts'
+import type { KeyRange } from './key-range.ts'
 import type { KeyValue } from './messages.ts'
 
 /** The size at which a chunk is full. Compaction clears one chunk at a time. */
 const chunkBytes = 64 << 10
 /** The approximate overhead of a change besides its record: its row, and its key's slot in an index. */
 export const overheadBytes = 100
-
-// Besides its record, each change has a row of numbers. These are the columns:
-const serialAt = 0
-/** The serial number of the change of the same key before it. */
-const beforeAt = 1
-const revisionAt = 2
-/** The first revision at which a read no longer finds it. For a deletion that is its own. */
-const untilAt = 3
-/** Where its record ends. */
-const endAt = 4
-const rowLength = 5
 
 /**
  * The versions of the MVCC store in the order of their revisions, each with a serial number. They are
@@ -33,6 +24,8 @@ export class ChangeList {
   /** None of them is empty. */
   private readonly chunks: Chunk[] = []
   private nextSerial = 0
+  /** The index of the chunk that was found last. */
+  private recent = 0
 
   /** Returns its serial number. */
   append(change: KeyValue, before: number): number {
@@ -40,6 +33,39 @@ export class ChangeList {
     const chunk = this.chunkWithRoom()
     writeChange(chunk.records, change)
     return this.addRow(chunk, change, before, chunk.records.length)
+  }
+
+  /**
+   * Appends a tombstone of a bulk deletion, without making objects or strings. Returns its serial number.
+   * @param span contains all keys of the deletion
+   */
+  appendTombstone(
+    keys: Uint8Array,
+    start: number,
+    end: number,
+    before: number,
+    revision: number,
+    span: KeyRange,
+  ): number {
+    this.chunkWith(before)?.supersede(before, revision)
+    const chunk = this.chunkWithRoom()
+    const isAllInSpan = chunk.length === 0 || chunk.span === span
+    const startBytes = chunk.records.length
+    writeTombstone(chunk.records, keys, start, end, revision)
+    this.bytes += chunk.records.length - startBytes + overheadBytes
+    chunk.addRow(this.nextSerial, before, revision, revision, chunk.records.length)
+    if (isAllInSpan) chunk.span = span
+    return this.nextSerial++
+  }
+
+  /** Whether the record of a change ends with these bytes. */
+  endsWith(serial: number, suffix: Uint8Array): boolean {
+    const chunk = this.chunkWith(serial) as Chunk
+    const start = chunk.at(chunk.rowOf(serial) as number, endAt) - suffix.length
+    const { buffer } = chunk.records
+    for (let index = suffix.length - 1; index >= 0; index -= 1)
+      if (buffer[start + index] !== suffix[index]) return false
+    return true
   }
 
   /**
@@ -81,11 +107,18 @@ export class ChangeList {
     return row === undefined ? undefined : chunk?.change(row, key)
   }
 
-  /** The changes from a revision on, without those that a compaction has made obsolete. */
-  walk(revision: number, compacted: number): Generator<Change, void> {
+  /** The changes from a revision on, without those that a compaction has made obsolete. See `MvccHistory.from`. */
+  walk(
+    revision: number,
+    compacted: number,
+    isWanted?: (span: KeyRange) => boolean,
+  ): Generator<Change, void> {
     const view = this.viewFrom(Math.max(0, this.chunksBelow(revisionAt, revision) - 1))
     return (function* changes() {
       for (const { chunk, length } of view) {
+        const isSkipped =
+          chunk.span && isWanted && (chunk.at(0, revisionAt) < revision || !isWanted(chunk.span))
+        if (isSkipped) continue
         for (let row = chunk.rowsBelow(revisionAt, revision); row < length; row += 1)
           if (chunk.isKept(row, compacted)) yield chunk.change(row)
       }
@@ -169,7 +202,17 @@ export class ChangeList {
 
   /** The only chunk that can have this change. */
   private chunkWith(serial: number): Chunk | undefined {
-    const count = serial < 0 ? 0 : this.chunksBelow(serialAt, serial + 1)
+    if (serial < 0) return undefined
+    // Neighbouring keys were often written together.
+    const recent = this.chunks[this.recent]
+    if (
+      recent &&
+      serial >= recent.at(0, serialAt) &&
+      serial <= recent.at(recent.length - 1, serialAt)
+    )
+      return recent
+    const count = this.chunksBelow(serialAt, serial + 1)
+    this.recent = Math.max(0, count - 1)
     return count === 0 ? undefined : this.chunks[count - 1]
   }
 
@@ -182,116 +225,5 @@ export class ChangeList {
       else high = middle
     }
     return low
-  }
-}
-
-/** Some consecutive changes: their records, and their rows. */
-class Chunk {
-  readonly records = new Writer()
-  length = 0
-  private rows: Float64Array
-
-  constructor(roomBytes: number, roomRows: number) {
-    this.records.buffer = new Uint8Array(roomBytes)
-    this.rows = new Float64Array(roomRows * rowLength)
-  }
-
-  at(row: number, column: number): number {
-    return this.rows[row * rowLength + column] as number
-  }
-
-  set(row: number, column: number, value: number): void {
-    this.rows[row * rowLength + column] = value
-  }
-
-  startOf(row: number): number {
-    return row === 0 ? 0 : this.at(row - 1, endAt)
-  }
-
-  recordsOf(firstRow: number, endRow: number): Uint8Array {
-    return this.records.buffer.subarray(this.startOf(firstRow), this.startOf(endRow))
-  }
-
-  change(row: number, key?: string): Change {
-    // `| 0` keeps the reader's position a small integer, as it is in every other reader.
-    return new Change(
-      new Reader(this.records.buffer, this.startOf(row) | 0),
-      this.at(row, beforeAt),
-      key,
-    )
-  }
-
-  /** Whether a change can be seen at the compacted revision, or later. */
-  isKept(row: number, compacted: number): boolean {
-    // A watch may start at the compacted revision, and must see its deletions.
-    return this.at(row, untilAt) > compacted || this.at(row, revisionAt) >= compacted
-  }
-
-  /** The first row from `first` on that is not kept, or that comes after `enoughBytes`; at most `limit`. */
-  endOfKeptRun(first: number, limit: number, compacted: number, enoughBytes: number): number {
-    const enough = this.startOf(first) + enoughBytes
-    let row = first
-    while (row < limit && this.startOf(row) < enough && this.isKept(row, compacted)) row += 1
-    return row
-  }
-
-  /** How many rows have less than `value` in this column, which ascends. */
-  rowsBelow(column: number, value: number): number {
-    let low = 0
-    for (let high = this.length; low < high; ) {
-      const middle = (low + high) >>> 1
-      if (this.at(middle, column) < value) low = middle + 1
-      else high = middle
-    }
-    return low
-  }
-
-  rowOf(serial: number): number | undefined {
-    // Until a chunk is cleared, its serial numbers have no gaps.
-    const guess = serial - this.at(0, serialAt)
-    if (guess < this.length && this.at(guess, serialAt) === serial) return guess
-    const row = this.rowsBelow(serialAt, serial)
-    return row < this.length && this.at(row, serialAt) === serial ? row : undefined
-  }
-
-  /** Notes that a change's key was changed again, in this revision. */
-  supersede(serial: number, revision: number): void {
-    const row = this.rowOf(serial)
-    if (row !== undefined) this.set(row, untilAt, Math.min(this.at(row, untilAt), revision))
-  }
-
-  addRow(serial: number, before: number, revision: number, until: number, end: number): void {
-    const start = this.length * rowLength
-    if (start === this.rows.length) {
-      const larger = new Float64Array(2 * start)
-      larger.set(this.rows)
-      this.rows = larger
-    }
-    this.rows[start + serialAt] = serial
-    this.rows[start + beforeAt] = before
-    this.rows[start + revisionAt] = revision
-    this.rows[start + untilAt] = until
-    this.rows[start + endAt] = end
-    this.length += 1
-  }
-
-  copyRows(from: Chunk, rows: readonly number[]): this {
-    for (const row of rows) {
-      this.records.raw(from.recordsOf(row, row + 1))
-      this.addRow(
-        from.at(row, serialAt),
-        from.at(row, beforeAt),
-        from.at(row, revisionAt),
-        from.at(row, untilAt),
-        this.records.length,
-      )
-    }
-    return this
-  }
-
-  /** Frees the space that a large record has left unused. */
-  trim(): void {
-    const { records } = this
-    if (records.buffer.length > 1.125 * records.length) records.buffer = records.finish()
   }
 }

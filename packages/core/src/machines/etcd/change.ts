@@ -2,7 +2,14 @@ import { DecodeError } from '../../model/schema/decode-error.ts'
 import type { Reader } from '../../model/schema/reader.ts'
 import type { Writer } from '../../model/schema/writer.ts'
 import type { KeyValue } from './messages.ts'
-import { byteString, compareBytes, writeByteString, writePart, writeVarint64 } from './protobuf.ts'
+import {
+  byteString,
+  bytesOf,
+  compareBytes,
+  writeByteString,
+  writePart,
+  writeVarint64,
+} from './protobuf.ts'
 
 /** The serial number of no change. */
 export const noChange = -1
@@ -31,6 +38,12 @@ export function writeTombstone(
   writer.byte(0)
   writer.byte(0)
   writer.byte(0)
+}
+
+/** The last bytes of every record with this lease, and of no other record: a length is never a digit. */
+export function leaseSuffix(lease: bigint): Uint8Array {
+  const digits = lease === 0n ? '' : lease.toString()
+  return bytesOf(String.fromCharCode(digits.length) + digits)
 }
 
 /** The length of a value, without decoding it. */

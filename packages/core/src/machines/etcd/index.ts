@@ -7,7 +7,7 @@ export * from './deprecated.ts'
 export { type Encoded, encodingInSteps } from './encoding-in-steps.ts'
 export { type ImportedState, importedSnapshot } from './imported-snapshot.ts'
 export { inheritedCommand } from './inherited.ts'
-export { isWithin, type KeyRange, prefixEnd, rangeOf } from './key-range.ts'
+export { isWithin, type KeyRange, overlap, prefixEnd, rangeOf } from './key-range.ts'
 export { keptAside } from './large-answers.ts'
 export { LeaseClock } from './lease-clock.ts'
 export * from './messages.ts'
@@ -17,6 +17,7 @@ export {
   bytes,
   bytesOf,
   enumeration,
+  type Field,
   type FieldType,
   flag,
   int64,
@@ -27,9 +28,9 @@ export {
   nested,
   text,
 } from './protobuf.ts'
-export { nearestSafe, ProtobufError } from './protobuf-reader.ts'
+export { nearestSafe, ProtobufError, ProtobufReader } from './protobuf-reader.ts'
 export { Refusal, refusal, refusals } from './refusal.ts'
 export { type StoreState, withBumpedRevision } from './snapshot.ts'
 export { EtcdStore, keptRevisions, latestClusterVersion } from './store.ts'
 export { isReadOnly } from './validation.ts'
-export { eventBytes, nextEvents, type WatchCursor } from './watch.ts'
+export { eventBytes, gatheringEvents, nextEvents, type WatchCursor } from './watch.ts'

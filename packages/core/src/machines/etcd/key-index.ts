@@ -9,9 +9,9 @@ const maxBytes = 16 << 10
  * A million keys are therefore few objects for the garbage collector, and a change moves at most one page.
  */
 export class KeyIndex {
-  private readonly pages = [new Page(new Uint8Array(), [], [])]
+  private pages = [new Page(new Uint8Array(), [], [])]
   /** A key belongs in the last page whose bound is not above it. The first page has no bound that counts. */
-  private readonly bounds = ['']
+  private bounds = ['']
   // Caches the last search, because a put looks up the same key three times.
   private sought: string | undefined = undefined
   private pageNumber = 0
@@ -75,6 +75,65 @@ export class KeyIndex {
     return upToEnd - this.keysBefore(start)
   }
 
+  /**
+   * Moves keys of a range to another index, which must have none of them. It rebuilds whole pages, which is
+   * much faster than moving the keys one by one.
+   * @param move is called for each key in ascending order, and returns its new value, or undefined to leave it
+   */
+  moveTo(
+    target: KeyIndex,
+    start: string,
+    end: string | undefined,
+    move: (keys: Uint8Array, start: number, end: number, value: number) => number | undefined,
+  ): void {
+    const own = this.cursorOver(start, end)
+    const other = target.cursorOver(start, end)
+    const first = this.keysBefore(start) - this.keysInPages(own.firstPage)
+    const last = first + this.count(start, end)
+    const kept = new KeyIndex()
+    const merged = new KeyIndex()
+    for (let index = 0; own.page; index += 1, own.advance()) {
+      const { bytes } = own.page
+      const value =
+        index >= first && index < last ? move(bytes, own.start, own.end, own.value) : undefined
+      if (value === undefined) {
+        kept.push(bytes, own.start, own.end, own.value)
+        continue
+      }
+      for (; other.page && other.isBefore(own); other.advance())
+        merged.push(other.page.bytes, other.start, other.end, other.value)
+      merged.push(bytes, own.start, own.end, value)
+    }
+    for (; other.page; other.advance())
+      merged.push(other.page.bytes, other.start, other.end, other.value)
+    this.replacePages(own, kept)
+    target.replacePages(other, merged)
+  }
+
+  /** A cursor over all pages that may have keys of a range. */
+  private cursorOver(start: string, end: string | undefined): PageCursor {
+    this.seek(start)
+    const firstPage = this.pageNumber
+    if (end !== undefined) this.seek(end)
+    return new PageCursor(
+      this.pages,
+      firstPage,
+      end === undefined ? this.pages.length : this.pageNumber + 1,
+    )
+  }
+
+  private replacePages({ firstPage, endPage }: PageCursor, { pages, bounds }: KeyIndex): void {
+    const isDropped = pages[0]?.length === 0 && endPage - firstPage < this.pages.length
+    bounds[0] = this.bounds[firstPage] as string
+    this.pages = this.pages
+      .slice(0, firstPage)
+      .concat(isDropped ? [] : pages, this.pages.slice(endPage))
+    this.bounds = this.bounds
+      .slice(0, firstPage)
+      .concat(isDropped ? [] : bounds, this.bounds.slice(endPage))
+    this.sought = undefined
+  }
+
   private keysBefore(key: string): number {
     this.seek(key)
     return this.keysInPages(this.pageNumber) + this.slot
@@ -104,9 +163,54 @@ export class KeyIndex {
   }
 }
 
+/** Walks over the keys of some pages, without making strings of them. */
+class PageCursor {
+  readonly firstPage: number
+  readonly endPage: number
+  /** Undefined after the last key. */
+  page: Page | undefined
+  /** Where the key is in the page's bytes. */
+  start = 0
+  end = 0
+  value = 0
+  private readonly pages: readonly Page[]
+  private pageNumber: number
+  private slot = -1
+
+  constructor(pages: readonly Page[], firstPage: number, endPage: number) {
+    this.pages = pages
+    this.firstPage = firstPage
+    this.endPage = endPage
+    this.pageNumber = firstPage
+    this.page = pages[firstPage]
+    this.advance()
+  }
+
+  advance(): void {
+    for (this.slot += 1; this.page && this.slot >= this.page.length; this.slot = 0) {
+      this.pageNumber += 1
+      this.page = this.pageNumber < this.endPage ? this.pages[this.pageNumber] : undefined
+    }
+    if (this.page === undefined) return
+    this.start = this.page.startOf(this.slot)
+    this.end = this.page.startOf(this.slot + 1)
+    this.value = this.page.values[this.slot] as number
+  }
+
+  isBefore(other: PageCursor): boolean {
+    const own = (this.page as Page).bytes
+    const others = (other.page as Page).bytes
+    let i = this.start
+    let j = other.start
+    for (; i < this.end && j < other.end; i += 1, j += 1)
+      if (own[i] !== others[j]) return (own[i] as number) < (others[j] as number)
+    return j < other.end
+  }
+}
+
 /** Some keys in ascending order, with their values. */
 class Page {
-  private bytes: Uint8Array
+  bytes: Uint8Array
   /** Where each key ends in `bytes`. */
   private readonly ends: number[]
   readonly values: number[]
@@ -196,7 +300,7 @@ class Page {
     return this.startOf(this.length)
   }
 
-  private startOf(slot: number): number {
+  startOf(slot: number): number {
     return slot === 0 ? 0 : (this.ends[slot - 1] as number)
   }
 

@@ -23,6 +23,10 @@ export function isWithin(key: string, { start, end }: KeyRange): boolean {
   return key >= start && (end === undefined || key < end)
 }
 
+export function overlap(one: KeyRange, other: KeyRange): boolean {
+  return isWithin(one.start, other) || isWithin(other.start, one)
+}
+
 /** The `rangeEnd` with which a request means all keys that begin with `prefix`. */
 export function prefixEnd(prefix: string): string {
   for (let index = prefix.length - 1; index >= 0; index -= 1) {

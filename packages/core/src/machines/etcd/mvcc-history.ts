@@ -1,7 +1,12 @@
-import { type Change, noChange } from './change.ts'
+import { type Change, leaseSuffix, noChange } from './change.ts'
 import { ChangeList } from './change-list.ts'
 import { KeyIndex } from './key-index.ts'
+import type { KeyRange } from './key-range.ts'
 import type { KeyValue } from './messages.ts'
+import { byteString } from './protobuf.ts'
+
+/** Fewer keys are deleted one by one. */
+export const minBulkKeys = 256
 
 type IndexEntry = [key: string, serial: number]
 
@@ -57,6 +62,36 @@ export class MvccHistory {
       value: content?.value ?? '',
       lease: content?.lease ?? 0n,
     })
+  }
+
+  /** Whether deleting this many keys of a range is faster in bulk, which rebuilds the range in both indexes. */
+  suitsBulkDeletion({ start, end }: KeyRange, keys: number): boolean {
+    return (
+      keys >= minBulkKeys &&
+      32 * keys > this.live.count(start, end) + this.deleted.count(start, end)
+    )
+  }
+
+  /**
+   * Deletes the keys of a range, with the same result as `add` for each of them in ascending order.
+   * @param which the id of a lease, to delete only its keys; or a function that is told each deleted key that had a lease
+   */
+  deleteInBulk(
+    range: KeyRange,
+    revision: number,
+    which: bigint | ((leased: Change) => void),
+  ): void {
+    this.sortInherited()
+    const { changes } = this
+    const suffix = leaseSuffix(typeof which === 'bigint' ? which : 0n)
+    this.live.moveTo(this.deleted, range.start, range.end, (keys, start, end, serial) => {
+      if (!changes.endsWith(serial, suffix)) {
+        if (typeof which === 'bigint') return undefined
+        which(changes.get(serial, byteString(keys, start, end)) as Change)
+      }
+      return changes.appendTombstone(keys, start, end, serial, revision, range)
+    })
+    this.newest = revision
   }
 
   private append(change: KeyValue): void {
@@ -117,10 +152,13 @@ export class MvccHistory {
     return change !== undefined && change.version > 0 ? change : undefined
   }
 
-  /** The changes from a revision on, up to the latest one now, whatever happens until they are read. */
-  from(revision: number): Generator<Change, void> {
+  /**
+   * The changes from a revision on, up to the latest one now, whatever happens until they are read.
+   * @param isWanted is asked about the ranges of bulk deletions. If it says no, some of their changes are skipped.
+   */
+  from(revision: number, isWanted?: (span: KeyRange) => boolean): Generator<Change, void> {
     // The contents of revision 1 predate the history, so they produce no events.
-    return this.changes.walk(Math.max(2, revision), -1)
+    return this.changes.walk(Math.max(2, revision), -1, isWanted)
   }
 
   /** The uncompacted changes, as of now. */
