@@ -15,6 +15,8 @@ export interface StreamListener {
 }
 
 export interface OpenStream {
+  /** Its connection; undefined for a stream to a node in this process. */
+  readonly link?: Link
   send(body: Uint8Array): void
   close(): void
 }
@@ -120,6 +122,7 @@ export class Link {
     this.#socket.ref()
     this.#batch.add({ kind: 'open', id, method })
     return {
+      link: this,
       send: (body) => this.#batch.add({ kind: 'message', id, body }),
       close: () => {
         if (this.#removeStream(id)) this.#batch.add({ kind: 'close', id })

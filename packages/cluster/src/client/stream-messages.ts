@@ -1,18 +1,16 @@
 import { CallError, codes } from '../wire/method.ts'
 import type { Channel } from './channel.ts'
+import type { WatchProgress } from './watch-progress.ts'
 
 export interface StreamRequest {
   readonly method: string
   readonly request: Uint8Array
-  /** Sent once a second for as long as the stream is open. */
-  readonly keepAlive?: Uint8Array
+  readonly progress?: WatchProgress
   /** The stream fails if more than this is buffered. Messages that are already buffered are still delivered. */
   readonly maxUnreadBytes: number
   /** Any of them ends the stream, without an error. */
   readonly signals: readonly AbortSignal[]
 }
-
-const keepAliveMs = 1_000
 
 /**
  * The messages of one stream.
@@ -20,7 +18,7 @@ const keepAliveMs = 1_000
  */
 export async function* streamMessages(
   channel: Channel,
-  { method, request, keepAlive, maxUnreadBytes, signals }: StreamRequest,
+  { method, request, progress, maxUnreadBytes, signals }: StreamRequest,
 ): AsyncGenerator<Uint8Array, void> {
   const unread: Uint8Array[] = []
   let unreadBytes = 0
@@ -28,11 +26,13 @@ export async function* streamMessages(
   let wake = () => {}
   const ended = (error?: CallError) => {
     end ??= { error }
+    progress?.ended()
     wake()
   }
   const stream = await channel.open(method, {
     ended,
     message: (body) => {
+      progress?.received(stream)
       // A copy, since a view would keep its whole chunk in memory.
       unread.push(Buffer.from(body))
       unreadBytes += body.length
@@ -42,10 +42,8 @@ export async function* streamMessages(
       ended(new CallError(codes.unavailable, 'the stream is read too slowly'))
     },
   })
-  const timer = keepAlive && setInterval(() => stream.send(keepAlive), keepAliveMs).unref()
   const stop = () => {
     for (const signal of signals) signal.removeEventListener('abort', stop)
-    clearInterval(timer)
     stream.close()
     ended()
   }

@@ -13,6 +13,7 @@ import { BadRequestError, CompactedError } from './client-errors.ts'
 import { type Entry, entryOf, prefixRange, stored, wholeNumber } from './entries.ts'
 import { failureOf, finalError, isOutage } from './failures.ts'
 import { streamMessages } from './stream-messages.ts'
+import { WatchProgress } from './watch-progress.ts'
 
 /** The options of `watch`. */
 export interface WatchOptions {
@@ -105,15 +106,24 @@ export class Watch {
 
   async *#changesOfOneStream(): AsyncGenerator<Change, void> {
     const createRequest = { ...this.#range, startRevision: this.#next } as WatchCreateRequest
+    const progress = new WatchProgress()
     const messages = streamMessages(this.#channel, {
       method: methods.watch,
       request: watchRequest.encode({ createRequest }),
-      // Without progress notifications, a watch on an idle key would resume at a revision that was
-      // compacted long ago.
-      keepAlive: watchRequest.encode({ progressRequest: {} }),
+      progress,
       maxUnreadBytes,
       signals: this.#signals,
     })
+    try {
+      yield* this.#changesIn(messages)
+    } catch (error) {
+      // A broken stream has delivered every message that arrived before its progress was noted.
+      if (error instanceof CallError) this.#next = Math.max(this.#next, progress.revision + 1)
+      throw error
+    }
+  }
+
+  async *#changesIn(messages: AsyncIterable<Uint8Array>): AsyncGenerator<Change, void> {
     for await (const message of messages) {
       const response = watchResponse.decode(message)
       if (response.canceled) return this.#checkResumable(response)

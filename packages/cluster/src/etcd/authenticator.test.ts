@@ -7,6 +7,7 @@ import { connect } from '../client/connect.ts'
 import { parseClientFlags } from '../config/client-flags.ts'
 import { rawClient } from '../testing/single-node.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
+import { grpcHealthPrefix } from './methods/health.ts'
 import { eventually } from './testing/eventually.ts'
 import { base64, follow, http, post } from './testing/http-client.ts'
 import { startService } from './testing/service-cluster.ts'
@@ -43,6 +44,7 @@ test('with a root password, no transport and no method serves an anonymous clien
   ]) {
     const open: string[] = []
     for (const path of service().methods.keys()) {
+      if (path.startsWith(grpcHealthPrefix)) continue
       const outcome = await client.call(path, new Uint8Array(), { token }).then(() => '', String)
       if (!outcome.endsWith(`etcdserver: ${refusal}`)) open.push(path.replace(/.*\//, ''))
     }

@@ -1,10 +1,13 @@
-import type { EtcdStore, KeyRange } from '@quorate/core/machines/etcd'
+import { type EtcdStore, type KeyRange, overlap } from '@quorate/core/machines/etcd'
 
 interface Listener {
   readonly range: KeyRange
   /** @param from the first revision since it began to listen that may have changed its range */
   wake(from: number): void
 }
+
+/** If more keys have changed, all listeners are woken. They look at the changes in time slices. */
+const maxKeys = 50_000
 
 /** Wakes listeners when keys in their range change. An idle listener costs almost nothing. */
 export class ChangeNotifier {
@@ -46,14 +49,26 @@ export class ChangeNotifier {
 
   #affected(from: number): Listener[] {
     const { history } = this.#store
-    if (from < history.compacted)
-      return [...this.#listeners.values()].flatMap((group) => [...group])
-    const keys = [...new Set(Array.from(history.from(from), ({ key }) => key))].sort()
+    if (from < history.compacted) return this.#all()
+    // The keys of a bulk deletion are not read. Its range stands for them.
+    const spans = new Set<KeyRange>()
+    const changes = history.from(from, (span) => !spans.add(span))
+    const changed = new Set<string>()
+    for (const { key } of changes) if (changed.add(key).size > maxKeys) return this.#all()
+    const keys = [...changed].sort()
     const affected = keys.flatMap((key) => [...(this.#listeners.get(key) ?? [])])
     for (const listener of this.#listeners.get(undefined) ?? []) {
       if (hasKeyIn(keys, listener.range)) affected.push(listener)
     }
-    return affected
+    if (spans.size === 0) return affected
+    const inSpans = this.#all().filter(({ range }) =>
+      [...spans].some((span) => overlap(span, range)),
+    )
+    return [...new Set([...affected, ...inSpans])]
+  }
+
+  #all(): Listener[] {
+    return [...this.#listeners.values()].flatMap((group) => [...group])
   }
 }
 

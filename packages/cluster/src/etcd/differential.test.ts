@@ -57,7 +57,8 @@ class Side {
         body,
         token ? { authorization: token } : {},
       )
-      return { status, ...comparable(json) }
+      // Our errors repeat their message as `error`, for the clients of older versions of etcd.
+      return { status, ...comparable({ ...json, error: json.code ? undefined : json.error }) }
     }
     const path = gatewayRoutes.get(route) as string
     const { request: asked, response } = this.#methods.get(path) as Method
@@ -102,8 +103,8 @@ async function startBoth(protocol: (typeof protocols)[number], nodes: number) {
   return { etcd, ours, same, sameCall }
 }
 
-describe.skipIf(!installedEtcdVersion()?.startsWith('3.4.'))(
-  'compared with etcd 3.4 (needs etcd-server)',
+describe.skipIf(!installedEtcdVersion()?.startsWith('3.6.'))(
+  'compared with etcd 3.6 (skipped unless that version of etcd is on the PATH)',
   () => {
     test.each(isLong ? protocols : protocols.slice(0, 1))(
       'random calls to %s get the same responses and events',
@@ -122,12 +123,10 @@ describe.skipIf(!installedEtcdVersion()?.startsWith('3.4.'))(
         const changeWatches = async () => {
           const request = draw.watch()
           const start = request.start_revision ?? Number.POSITIVE_INFINITY
-          // etcd 3.4 loses the deletions of the compacted revision.
-          if (start === compacted) return
           const created = await same(request, (side) =>
             side.tellWatches({ create_request: request }),
           )
-          if (!created.canceled && start > compacted) open.push(created.watch_id ?? '0')
+          if (!created.canceled && start >= compacted) open.push(created.watch_id ?? '0')
           await compareWatches()
           const cancel = open.length > 6 && { cancel_request: { watch_id: open.shift() } }
           if (cancel) await same(cancel, (side) => side.tellWatches(cancel))

@@ -1,17 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { alarmNames, type EtcdStore } from '@quorate/core/machines/etcd'
 import type { Retention } from '../config/client-flags.ts'
-import { watchRequest, watchResponse } from '../wire/etcd-api.ts'
+import { empty, headerOnly, methods, watchRequest, watchResponse } from '../wire/etcd-api.ts'
 import { CallError, failures, type Methods } from '../wire/method.ts'
 import { AdmissionControl } from './admission-control.ts'
 import { Authenticator } from './authenticator.ts'
 import { Backend, type BackendOptions } from './backend.ts'
 import { advanceClusterVersion } from './cluster-version.ts'
 import { Compactor, clearCompacted } from './compactor.ts'
-import { type Handlers, streaming } from './handler.ts'
+import { type Handlers, streaming, unary } from './handler.ts'
 import { Lessor } from './lessor.ts'
+import type { Limits } from './limits.ts'
 import { authHandlers } from './methods/auth.ts'
 import { clusterHandlers } from './methods/cluster.ts'
+import { healthHandlers } from './methods/health.ts'
 import { keyValueHandlers } from './methods/key-value.ts'
 import { leaseHandlers } from './methods/lease.ts'
 import { electionHandlers, lockHandlers } from './methods/lock-and-election.ts'
@@ -20,12 +22,19 @@ import { maintenanceHandlers } from './methods/maintenance.ts'
 import { snapshotHandlers } from './methods/snapshot.ts'
 import { CallCounts, metricsPage } from './metrics.ts'
 import type { Proposer } from './proposer.ts'
-import { WatchStream } from './watches.ts'
+import { progressOf, WatchStream } from './watches.ts'
 
 export interface EtcdServiceOptions extends BackendOptions {
   /** If set, every call requires authentication. */
   readonly rootPassword: string | undefined
   readonly retention: Retention | undefined
+  readonly http?: HttpSettings
+}
+
+interface HttpSettings {
+  readonly allowedHosts: readonly string[]
+  /** Whether the probes always respond in etcd's format, and not in our JSON. */
+  readonly hasEtcdProbes: boolean
 }
 
 const tickMs = 250
@@ -42,6 +51,8 @@ export class EtcdService {
   readonly methods: Methods
   readonly store: EtcdStore
   readonly proposer: Proposer
+  readonly limits: Limits
+  readonly http: HttpSettings
   readonly #backend: Backend
   readonly #authenticator: Authenticator
   readonly #admission: AdmissionControl
@@ -57,6 +68,8 @@ export class EtcdService {
     const backend = new Backend(options)
     this.#backend = backend
     this.store = backend.store
+    this.limits = backend.limits
+    this.http = options.http ?? { allowedHosts: [], hasEtcdProbes: false }
     this.proposer = backend.proposer
     this.#authenticator = new Authenticator(backend, options.rootPassword)
     this.#admission = new AdmissionControl(backend, this.#authenticator)
@@ -85,6 +98,10 @@ export class EtcdService {
         watchResponse,
         (stream, call) => new WatchStream(backend, stream, call, countWatches),
       ),
+      [methods.watchProgress]: unary('users', empty, headerOnly, (_, { caller }) => ({
+        header: backend.header(progressOf(backend, caller.connection)),
+      })),
+      ...healthHandlers(() => this.#admission.state !== 'open'),
       ...leaseHandlers(backend, this.#leases),
       ...clusterHandlers(backend),
       ...maintenanceHandlers(backend),
@@ -97,6 +114,16 @@ export class EtcdService {
 
   get isLeader(): boolean {
     return this.#backend.nodeStatus.isLeader
+  }
+
+  get isLearner(): boolean {
+    const { members, host } = this.#backend.options
+    return members.list().some(({ node, isLearner }) => node === host.self && isLearner)
+  }
+
+  /** The names of the alarms that are raised. */
+  get alarms(): string[] {
+    return this.store.alarms.raised.map(({ alarm }) => String(alarmNames[alarm]))
   }
 
   get demandsAuthentication(): boolean {
@@ -168,8 +195,8 @@ export class EtcdService {
       sleep(healthMs, false, { ref: false }),
     ])
     if (!hasRead) return 'no majority answers'
-    const [first] = alarms === 'with alarms' ? this.store.alarms.raised : []
-    return first && `ALARM ${alarmNames[first.alarm]}`
+    const [first] = alarms === 'with alarms' ? this.alarms : []
+    return first && `ALARM ${first}`
   }
 
   /** @deprecated Use `checkHealth`. */

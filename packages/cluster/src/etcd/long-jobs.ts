@@ -6,6 +6,8 @@ import { type FairScheduler, maxUnreadBytes } from './fair-scheduler.ts'
 const maxRunning = 4
 /** A job counts as long after this many steps. So a page of a list never waits for a scan of the whole store. */
 const shortSteps = 16
+/** A longer response is joined in steps, too. */
+const maxJoinedBytes = 2 << 20
 
 /** Builds large responses in steps, between which the node serves its peers and other clients. */
 export class LongJobs {
@@ -22,28 +24,48 @@ export class LongJobs {
 
   /**
    * Runs a job, and abandons it if its connection closes.
-   * @returns the response, without a promise if it took only one step
+   * @returns its result, without a promise if it took only one step
    */
-  respond(connection: Connection, job: Generator<void, Encoded>): Uint8Array | Promise<Uint8Array> {
-    const first = this.#shortJobs.has(connection) ? undefined : job.next()
-    if (!first?.done) return this.#finish(connection, job)
-    const { pieces, length } = first.value
-    if (length > maxUnreadBytes) return this.#join(connection, first.value)
-    return pieces.length === 1 ? (pieces[0] as Uint8Array) : Buffer.concat(pieces)
+  run<T>(connection: Connection, job: Generator<void, T>): T | Promise<T> {
+    return this.#start(connection, job, (result) => result)
   }
 
-  async #finish(connection: Connection, job: Generator<void, Encoded>): Promise<Uint8Array> {
+  /** The same for a job that encodes a response. */
+  respond(connection: Connection, job: Generator<void, Encoded>): Uint8Array | Promise<Uint8Array> {
+    return this.#start(connection, job, (encoded) => {
+      const { pieces, length } = encoded
+      if (length > maxJoinedBytes) return this.#join(connection, encoded)
+      return pieces.length === 1 ? (pieces[0] as Uint8Array) : Buffer.concat(pieces)
+    })
+  }
+
+  #start<T, R>(
+    connection: Connection,
+    job: Generator<void, T>,
+    end: (result: T) => R | Promise<R>,
+  ): R | Promise<R> {
+    const first = this.#shortJobs.has(connection) ? undefined : job.next()
+    return first?.done ? end(first.value) : this.#finish(connection, job, end)
+  }
+
+  async #finish<T, R>(
+    connection: Connection,
+    job: Generator<void, T>,
+    end: (result: T) => R | Promise<R>,
+  ): Promise<R> {
     const run = async (maxSteps: number) => {
       for (let steps = 0; steps < maxSteps; steps += 1) {
         const step = await this.#step(connection, () => job.next())
-        if (step.done) return await this.#join(connection, step.value)
+        if (step.done) return { result: await end(step.value) }
       }
       return undefined
     }
     const runToEnd = () => this.#inTurn(() => run(Number.POSITIVE_INFINITY))
     try {
-      const response = await inOrder(this.#shortJobs, connection, () => run(shortSteps))
-      return response ?? ((await inOrder(this.#longJobs, connection, runToEnd)) as Uint8Array)
+      const ended =
+        (await inOrder(this.#shortJobs, connection, () => run(shortSteps))) ??
+        (await inOrder(this.#longJobs, connection, runToEnd))
+      return ended?.result as R
     } finally {
       job.return(undefined as never)
     }

@@ -1,7 +1,9 @@
 import {
+  type EtcdStore,
   type Event,
+  encodingInSteps,
   eventBytes,
-  nextEvents,
+  gatheringEvents,
   rangeOf,
   refusals,
   type WatchCursor,
@@ -12,13 +14,19 @@ import {
   watchRequest,
   watchResponse,
 } from '../wire/etcd-api.ts'
-import { callErrorOf, codeNames, type MessageStream } from '../wire/method.ts'
+import {
+  CallError,
+  type Connection,
+  callErrorOf,
+  codeNames,
+  codes,
+  type MessageStream,
+} from '../wire/method.ts'
 import type { Backend } from './backend.ts'
 import type { Call, StreamSession } from './handler.ts'
 
 const fragmentBytes = 1 << 20
-/** Only a deletion of many large values can reach it. */
-const maxEventBytes = 64 << 20
+const eventsPerStep = 10_000
 /** The watch id for the whole stream, or for a watch that was not created. */
 const noWatch = -1
 
@@ -27,6 +35,18 @@ interface Watch extends WatchCursor {
   readonly request: WatchCreateRequest
   isIdle: boolean
   stopListening?: () => void
+}
+
+/** The watches of each connection that may have events to send. */
+const behindByConnection = new WeakMap<Connection, Set<Watch>>()
+
+/** A revision up to which every watch of a connection has been sent its events. Idle watches add no work. */
+export function progressOf({ notifier, store }: Backend, connection: Connection): number {
+  notifier.notify()
+  let { revision } = store
+  for (const { next } of behindByConnection.get(connection) ?? [])
+    revision = Math.min(revision, next - 1)
+  return revision
 }
 
 /** The watches of one stream. A slow client catches up from the MVCC history, so no events are buffered. */
@@ -38,6 +58,9 @@ export class WatchStream implements StreamSession {
   readonly #watches = new Map<number, Watch>()
   /** The watches that may have events to send (etcd calls them unsynced). The others wait for a notification. */
   readonly #behind = new Set<Watch>()
+  readonly #behindInConnection: Set<Watch>
+  /** Resumes a watch that waits between two fragments. */
+  #resume: (() => void) | undefined
   #progress: NodeJS.Timeout | undefined
   #nextId = 0
   #isSending = false
@@ -54,7 +77,13 @@ export class WatchStream implements StreamSession {
     this.#stream = stream
     this.#call = call
     this.#count = count
-    stream.onDrain(() => void this.#sendAll())
+    const { connection } = call.caller
+    this.#behindInConnection = behindByConnection.get(connection) ?? new Set()
+    behindByConnection.set(connection, this.#behindInConnection)
+    stream.onDrain(() => {
+      this.#resume?.()
+      void this.#sendAll()
+    })
   }
 
   message(encoded: Uint8Array): void {
@@ -74,6 +103,7 @@ export class WatchStream implements StreamSession {
   #create(request: WatchCreateRequest): void {
     const { store, scheduler } = this.#backend
     const { watchId, startRevision, prevKv } = request
+    this.#checkCredentials()
     const range = rangeOf({ ...request, key: request.key || '\0' })
     const cancelReason =
       startRevision < 0
@@ -98,7 +128,7 @@ export class WatchStream implements StreamSession {
       isIdle: true,
     }
     this.#watches.set(id, watch)
-    this.#behind.add(watch)
+    this.#markBehind(watch)
     this.#count(1)
     if (request.progressNotify)
       this.#progress ??= setInterval(
@@ -140,9 +170,20 @@ export class WatchStream implements StreamSession {
   #remove(watch: Watch): void {
     watch.stopListening?.()
     this.#watches.delete(watch.id)
-    this.#behind.delete(watch)
+    this.#unmark(watch)
+    this.#resume?.()
     this.#count(-1)
     this.#backend.scheduler.release(this.#call.caller.connection, sizeOf(watch.request))
+  }
+
+  #markBehind(watch: Watch): void {
+    this.#behind.add(watch)
+    this.#behindInConnection.add(watch)
+  }
+
+  #unmark(watch: Watch): void {
+    this.#behind.delete(watch)
+    this.#behindInConnection.delete(watch)
   }
 
   async #sendAll(): Promise<void> {
@@ -158,13 +199,17 @@ export class WatchStream implements StreamSession {
     this.#isSending = false
   }
 
-  #step(): void {
+  #step(): Promise<void> | undefined {
     // A progress notification promises that all earlier events were sent, so deliver pending changes
     // first.
     if (this.#owesProgress) this.#backend.notifier.notify()
     const [watch] = this.#behind
-    if (watch) this.#advance(watch)
-    if (this.#behind.size > 0 || !this.#owesProgress) return
+    if (watch) return this.#advance(watch)
+    if (this.#owesProgress) this.#reportProgress()
+    return undefined
+  }
+
+  #reportProgress(): void {
     this.#owesProgress = false
     // The client would resume a watch from the reported revision, even if that is before the watch's start.
     const { revision } = this.#backend.store
@@ -173,43 +218,71 @@ export class WatchStream implements StreamSession {
     this.#send({ watchId: noWatch })
   }
 
-  #advance(watch: Watch): void {
-    const { store, notifier } = this.#backend
+  /** Sends the next events of a watch. A large revision takes many turns, and the watch may end meanwhile. */
+  async #advance(watch: Watch): Promise<void> {
+    const { store, longJobs, limits } = this.#backend
+    const { connection } = this.#call.caller
+    this.#checkCredentials()
     const cancelReason = this.#denial(watch.range)
     if (cancelReason !== undefined) return this.#cancel(watch, { cancelReason })
-    const events = nextEvents(store.history, watch)
-    if (events === 'compacted')
+    const isOpen = () => this.#watches.get(watch.id) === watch
+    const cursor = { ...watch }
+    const gathered = longJobs.run(connection, gatheringResponses(store.history, cursor))
+    const responses = gathered instanceof Promise ? await gathered : gathered
+    if (!isOpen()) return
+    if (responses === 'compacted')
       return this.#cancel(watch, { compactRevision: store.history.compacted })
-    if (events.reduce((bytes, event) => bytes + eventBytes(event), 0) > maxEventBytes) {
-      return this.#cancel(watch, { cancelReason: 'the events of one revision are too large' })
-    }
-    this.#behind.delete(watch)
-    if (watch.next <= store.revision) this.#behind.add(watch)
-    else {
-      watch.stopListening = notifier.once(watch.range, (from) => {
-        watch.next = Math.max(watch.next, from)
-        this.#behind.add(watch)
-        // Deferred, so that all affected watches are marked before progress is reported.
-        queueMicrotask(() => void this.#sendAll())
+    if (responses.some(({ bytes }) => bytes > limits.maxResponseBytes))
+      return this.#cancel(watch, {
+        cancelReason:
+          'the events of one revision are too large: ask for fragments, or raise --max-response-bytes',
       })
+    // Some clients resume after the header's revision, so it must not be ahead of the events.
+    const about = { header: this.#backend.header(cursor.next - 1), watchId: watch.id }
+    for (const [index, { events }] of responses.entries()) {
+      while (index > 0 && this.#stream.isFull && isOpen())
+        await new Promise<void>((resolve) => {
+          this.#resume = resolve
+        })
+      const fragment = index < responses.length - 1
+      const encoded = longJobs.respond(
+        connection,
+        encodingInSteps(watchResponse, { ...about, fragment, events }),
+      )
+      const response = encoded instanceof Promise ? await encoded : encoded
+      if (!isOpen()) return
+      watch.isIdle = false
+      this.#stream.send(response)
     }
-    if (events.length > 0) this.#sendEvents(watch, events)
+    watch.next = cursor.next
+    this.#awaitChanges(watch)
   }
 
-  #sendEvents(watch: Watch, events: readonly Event[]): void {
-    watch.isIdle = false
-    // Some clients resume after the header's revision, so it must not be ahead of the events.
-    const about = { header: this.#backend.header(watch.next - 1), watchId: watch.id }
-    let start = 0
-    let bytes = 0
-    for (const [index, event] of watch.request.fragment ? events.entries() : []) {
-      bytes += eventBytes(event)
-      if (bytes <= fragmentBytes || index === start) continue
-      this.#send({ ...about, fragment: true, events: events.slice(start, index) })
-      start = index
-      bytes = eventBytes(event)
+  /**
+   * A new password invalidates the stream's token. Clients give up on a canceled watch, but after this error
+   * they log in again and resume without a gap.
+   */
+  #checkCredentials(): void {
+    try {
+      this.#call.user()
+    } catch {
+      throw new CallError(
+        codes.unavailable,
+        'the password of this user has changed: log in again, and resume the watch',
+      )
     }
-    this.#send({ ...about, events: events.slice(start) })
+  }
+
+  #awaitChanges(watch: Watch): void {
+    const { store, notifier } = this.#backend
+    this.#unmark(watch)
+    if (watch.next <= store.revision) return this.#markBehind(watch)
+    watch.stopListening = notifier.once(watch.range, (from) => {
+      watch.next = Math.max(watch.next, from)
+      this.#markBehind(watch)
+      // Deferred, so that all affected watches are marked before progress is reported.
+      queueMicrotask(() => void this.#sendAll())
+    })
   }
 
   #notifyProgress(): void {
@@ -230,4 +303,22 @@ export class WatchStream implements StreamSession {
 
 function sizeOf({ key, rangeEnd }: WatchCreateRequest): number {
   return key.length + rangeEnd.length
+}
+
+/** The next events of a watch, divided into responses. There are several only if it accepts fragments. */
+function* gatheringResponses(history: EtcdStore['history'], watch: Watch) {
+  const events = yield* gatheringEvents(history, watch)
+  if (events === 'compacted') return events
+  const responses: { readonly events: Event[]; bytes: number }[] = []
+  for (let index = 0; index < events.length; index += 1) {
+    const event = events[index] as Event
+    const bytes = eventBytes(event)
+    const last = responses.at(-1)
+    if (last && !(watch.request.fragment && last.bytes + bytes > fragmentBytes)) {
+      last.events.push(event)
+      last.bytes += bytes
+    } else responses.push({ events: [event], bytes })
+    if ((index + 1) % eventsPerStep === 0) yield
+  }
+  return responses
 }

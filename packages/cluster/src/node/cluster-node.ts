@@ -29,6 +29,8 @@ export interface NodeEvents {
   network?(event: TransportEvent): void
   storage?(event: StorageEvent): void
   output?(event: Output): void
+  /** Clients have reached a limit of this node. */
+  clientWarning?(message: string): void
   /** The node has stopped because of a fatal error. */
   failed(error: Error): void
 }
@@ -101,6 +103,7 @@ export class ClusterNode {
         transport,
         members,
         damagedFiles,
+        warn: (message) => events.clientWarning?.(message),
       })
       started.#services = { members, clientSide }
       members.start()

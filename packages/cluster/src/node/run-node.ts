@@ -35,6 +35,7 @@ async function start(log: Logger, options: NodeOptions): Promise<ClusterNode> {
   const node = await ClusterNode.start(options, {
     network: ({ kind, ...details }) => log.info(details, kind),
     storage: ({ kind, ...details }) => log.warn(details, storageMessages[kind]),
+    clientWarning: (message) => log.warn(message),
     failed: (error) => fail(log, error, options),
   })
   let ending = false

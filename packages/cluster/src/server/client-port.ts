@@ -9,13 +9,14 @@ import type { NodeTls } from '../network/tls.ts'
 import type { Transport } from '../network/transport.ts'
 import { formatSentence } from '../wire/legacy/line-format.ts'
 import type { Methods } from '../wire/method.ts'
+import { ConnectionLimit, type ConnectionLimitOptions } from './connection-limit.ts'
 import { LineConnection } from './legacy/line-connection.ts'
 import { LineParser } from './legacy/line-parser.ts'
 import { serveLibrary } from './library-server.ts'
 import { PortMultiplexer } from './port-multiplexer.ts'
 import { unsignedRefusal } from './signed-methods.ts'
 
-export interface ClientPortOptions {
+export interface ClientPortOptions extends ConnectionLimitOptions {
   readonly protocol: Protocol
   readonly host: ProcessHost
   readonly transport: Transport
@@ -41,7 +42,8 @@ export interface ClientPortOptions {
 const defaultAnswerTimeoutMs = 10_000
 /** How often connections check for timed-out requests. */
 const sweepMs = 500
-const maxConnections = 1_000
+/** A fleet reconnects all at once after a restart. The operating system may allow less. */
+const backlog = 4_096
 const lineAuthError =
   'authentication is enabled, and the line protocol cannot authenticate: use HTTP, gRPC or the client library'
 
@@ -75,6 +77,7 @@ export class ClientPort {
   readonly #options: ClientPortOptions
   readonly #servers = new Map<Listener, Server>()
   readonly #multiplexer: PortMultiplexer
+  readonly #limit: ConnectionLimit
   readonly #sockets = new Set<Socket>()
   /** The connections that use the line protocol. */
   readonly #connections = new Set<LineConnection>()
@@ -83,6 +86,7 @@ export class ClientPort {
 
   constructor(options: ClientPortOptions) {
     this.#options = options
+    this.#limit = new ConnectionLimit(options)
     const parser = new LineParser(options.protocol, options.allowFaults)
     const answerTimeoutMs = options.answerTimeoutMs ?? defaultAnswerTimeoutMs
     const serveLines = (socket: Socket) => {
@@ -105,16 +109,17 @@ export class ClientPort {
       : `${protocol.title} has no MVCC store: use the line protocol`
     this.#multiplexer = new PortMultiplexer({
       service: etcd ?? closed,
+      limit: this.#limit,
       tls,
       usesNodeHttp2: options.usesNodeHttp2 ?? false,
-      lines: (socket, { refusal }) => {
-        const why = refusal ?? (etcd?.demandsAuthentication ? lineAuthError : undefined)
+      lines: (socket, { refusal, overload }) => {
+        const why = refusal ?? overload ?? (etcd?.demandsAuthentication ? lineAuthError : undefined)
         if (why === undefined) serveLines(socket)
         else socket.setTimeout(sweepMs, () => socket.destroy()).end(formatSentence('error', why))
         socket.resume()
       },
-      library: (socket, { certifiedName }) =>
-        serveLibrary(socket, { methods, certifiedName, isPaused: () => this.#paused }),
+      library: (socket, { certifiedName, overload }) =>
+        serveLibrary(socket, { methods, certifiedName, overload, isPaused: () => this.#paused }),
     })
     const {
       listeners = [{ host: options.bind, port: options.port, isSecure: tls !== undefined }],
@@ -123,20 +128,19 @@ export class ClientPort {
   }
 
   #createServer({ isSecure }: Listener): Server {
-    const server = createServer({ ...connectionOptions, allowHalfOpen: true }, (socket) => {
+    return createServer({ ...connectionOptions, allowHalfOpen: true }, (socket) => {
       this.#options.connected?.(socket)
+      this.#limit.add(socket)
       this.#sockets.add(socket)
       socket.on('close', () => this.#sockets.delete(socket))
       this.#multiplexer.accept(socket, isSecure)
     })
-    server.maxConnections = maxConnections
-    return server
   }
 
   /** @throws if the address is in use */
   async start(): Promise<void> {
     for (const [{ host, port }, server] of this.#servers)
-      await once(server.listen({ host, port }), 'listening')
+      await once(server.listen({ host, port, backlog }), 'listening')
     this.#options.etcd?.start()
     this.#sweep = setInterval(() => {
       for (const connection of this.#connections) connection.timeOutOverdue(performance.now())

@@ -18,6 +18,8 @@ export interface ClientServicesParts {
   readonly transport: Transport
   readonly members: Membership & PeerVersions
   damagedFiles(): number
+  /** Writes a warning to the node's log. */
+  readonly warn?: ((message: string) => void) | undefined
 }
 
 /** The client port of a node, and the services behind it. */
@@ -42,6 +44,7 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
   const settings = {
     quotaBytes,
     limits: options,
+    http: { allowedHosts: options.allowedHosts ?? [], hasEtcdProbes: options.etcd !== undefined },
     rootPassword,
     retention,
     cluster: options.cluster,
@@ -64,6 +67,8 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
           bind,
           port: clientPort,
           ...listeners,
+          maxConnections: options.maxConnections,
+          warn: parts.warn,
           listeners: options.etcd?.clientListeners,
           connected: (socket) => metrics.countClient(socket),
         })

@@ -6,7 +6,6 @@ import {
   callErrorOf,
   codes,
   type MessageStream,
-  maxMessageBytes,
   type StreamHandler,
   type UnaryMethod,
 } from '../wire/method.ts'
@@ -50,7 +49,7 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
   constructor(
     exchange: Exchange,
     connection: Connection,
-    service: OptionalService,
+    service: OptionalService | CallError,
     budget: ReceiveBudget,
   ) {
     const { headers } = exchange
@@ -65,8 +64,10 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
       return
     }
     try {
+      if (service instanceof CallError) throw service
       this.#hold(headers)
       const method = methodAt(service, headers.get(':path') ?? '')
+      exchange.isStreaming = method.kind === 'stream'
       if (method.kind === 'unary') this.#unary = method
       else this.#handler = method.open(this, this)
       this.#setDeadline(headers.get('grpc-timeout'))
@@ -149,11 +150,11 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
     let bytes = chunk
     if (this.#partial?.length) {
       this.#partial.add(chunk)
-      if (endOfMessage(this.#partial.bytes, 0) > this.#partial.length) return
+      if (endOfMessage(this.#partial.bytes, 0, this.#budget) > this.#partial.length) return
       bytes = this.#partial.take()
     }
     for (let start = 0; start < bytes.length && !this.#hasEnded; ) {
-      const end = endOfMessage(bytes, start)
+      const end = endOfMessage(bytes, start, this.#budget)
       if (end <= bytes.length) this.#take(bytes.subarray(start + prefixBytes, end))
       else {
         this.#partial ??= new PartialRequest(this.#budget, this.connection)
@@ -189,7 +190,7 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
 }
 
 /** The end offset of the message at `start`. It lies beyond the buffer if the message is incomplete. */
-function endOfMessage(bytes: Buffer, start: number): number {
+function endOfMessage(bytes: Buffer, start: number, { maxMessageBytes }: ReceiveBudget): number {
   if (bytes.length < start + prefixBytes) return start + prefixBytes
   if (bytes[start] !== 0)
     throw new CallError(codes.unimplemented, 'compressed messages are not supported')

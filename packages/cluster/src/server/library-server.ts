@@ -19,6 +19,8 @@ export interface LibraryServerOptions {
   readonly methods: Methods
   /** The common name of the client's certificate, if that was verified. */
   readonly certifiedName?: string | undefined
+  /** Why the node has no room for this connection, if so. */
+  readonly overload?: string | undefined
   /** Whether the node is applying backpressure. */
   isPaused?(): boolean
 }
@@ -140,6 +142,9 @@ class LibraryConnection implements Connection {
   }
 
   #take(frame: ClientFrame): void {
+    const { overload } = this.#options
+    if (overload !== undefined && frame.kind !== 'token')
+      return this.#end(frame.id, new CallError(codes.resourceExhausted, overload))
     switch (frame.kind) {
       case 'hello':
         return this.#greet(frame.id, frame.version)
@@ -184,7 +189,7 @@ class LibraryConnection implements Connection {
     this.#calls.add(listeners)
     this.#callBytes += body.length
     try {
-      this.#batch.add({ kind: 'message', id, body: await callOnce(method, body, caller) })
+      this.#send(id, await callOnce(method, body, caller))
     } catch (error) {
       this.#end(id, callErrorOf(error))
     }
@@ -207,7 +212,7 @@ class LibraryConnection implements Connection {
           return isFull()
         },
         onDrain: (listener) => stream.drains.push(listener),
-        send: (body) => isOpen() && this.#batch.add({ kind: 'message', id, body }),
+        send: (body) => isOpen() && this.#send(id, body),
         end: (error) => {
           if (!isOpen()) return
           this.#end(id, error)
@@ -217,6 +222,11 @@ class LibraryConnection implements Connection {
       { connection: this, token: this.#token },
     )
     if (!isOpen()) stream.handler.ended()
+  }
+
+  #send(id: number, body: Uint8Array): void {
+    if (body.length <= maxUnreadBytes) this.#batch.add({ kind: 'message', id, body })
+    else this.#batch.addWithBody({ kind: 'message', id, body: new Uint8Array() }, body)
   }
 
   #closeStream(id: number): void {

@@ -2,10 +2,13 @@ import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createServer as createTlsServer, type Server, type TLSSocket } from 'node:tls'
 import { drainMs } from '../etcd/etcd-service.ts'
+import { grpcHealthPrefix } from '../etcd/methods/health.ts'
 import type { Http2Session } from '../http2/exchange.ts'
 import { nodeSession } from '../http2/node-session.ts'
 import { builtInSession } from '../http2/session.ts'
 import { credentials, isAllowed, type NodeTls } from '../network/tls.ts'
+import { CallError, codes } from '../wire/method.ts'
+import type { ConnectionLimit } from './connection-limit.ts'
 import { GrpcCall } from './grpc-call.ts'
 import { type ClientInfo, HttpServer } from './http/http-server.ts'
 import type { OptionalService } from './optional-service.ts'
@@ -14,6 +17,7 @@ import { ReceiveBudget } from './receive-budget.ts'
 export interface PortMultiplexerOptions {
   readonly service: OptionalService
   readonly tls: NodeTls | undefined
+  readonly limit: ConnectionLimit
   readonly usesNodeHttp2: boolean
   lines(socket: Socket, info: ClientInfo): void
   library(socket: Socket, info: ClientInfo): void
@@ -37,7 +41,7 @@ const lastRequestMs = 250
 /** Detects a connection's protocol from its first bytes, and passes the connection to the matching server. */
 export class PortMultiplexer {
   readonly #options: PortMultiplexerOptions
-  readonly #budget = new ReceiveBudget()
+  readonly #budget: ReceiveBudget
   readonly #http: HttpServer
   readonly #tls: Server | undefined
   readonly #sessions = new Set<Http2Session>()
@@ -46,7 +50,11 @@ export class PortMultiplexer {
   #isDraining = false
 
   constructor(options: PortMultiplexerOptions) {
+    const { service } = options
     this.#options = options
+    this.#budget = new ReceiveBudget(
+      typeof service === 'string' ? undefined : service.limits.maxRequestBytes,
+    )
     this.#http = new HttpServer(options.service, this.#budget)
     this.#tls =
       options.tls &&
@@ -95,7 +103,7 @@ export class PortMultiplexer {
       if (protocol === undefined) return
       this.#silent.delete(socket)
       socket.off('data', onData).off('end', leave).setTimeout(0).pause().unshift(received)
-      this.#dispatch(socket, protocol, info)
+      this.#dispatch(socket, protocol, { ...info, overload: this.#options.limit.refusalOf(socket) })
     }
     this.#silent.add(socket)
     socket
@@ -115,12 +123,15 @@ export class PortMultiplexer {
     else socket.destroy()
   }
 
-  #serveGrpc(socket: Socket, { certifiedName, refusal }: ClientInfo): void {
+  #serveGrpc(socket: Socket, { certifiedName, refusal, overload }: ClientInfo): void {
     const service = refusal ?? this.#options.service
     const connection = {
       certifiedName,
       get unreadBytes(): number {
         return session.unreadBytes
+      },
+      get unreadStreamBytes(): number {
+        return session.unreadStreamBytes
       },
       get isClosed() {
         return !socket.writable
@@ -128,10 +139,12 @@ export class PortMultiplexer {
       close: () => socket.destroy(),
     }
     const serve = this.#options.usesNodeHttp2 ? nodeSession : builtInSession
-    const session = serve(
-      socket,
-      (exchange) => new GrpcCall(exchange, connection, service, this.#budget),
-    )
+    const session = serve(socket, (exchange) => {
+      const isRefused =
+        overload !== undefined && !exchange.headers.get(':path')?.startsWith(grpcHealthPrefix)
+      const target = isRefused ? new CallError(codes.unavailable, overload) : service
+      return new GrpcCall(exchange, connection, target, this.#budget)
+    })
     this.#sessions.add(session)
     socket.on('close', () => this.#sessions.delete(session))
     if (this.#isDraining) session.goAway()

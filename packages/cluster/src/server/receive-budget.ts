@@ -1,4 +1,5 @@
-import { failures } from '../wire/method.ts'
+import { defaultClientLimits } from '../config/client-flags.ts'
+import { failures, maxMessageBytesFor } from '../wire/method.ts'
 
 const maxBytesPerConnection = 32 << 20
 const maxTotalBytes = 256 << 20
@@ -9,6 +10,11 @@ const guaranteedBytes = 64 << 10
 export class ReceiveBudget {
   readonly #held = new WeakMap<object, number>()
   #bytes = 0
+  readonly maxMessageBytes: number
+
+  constructor(maxRequestBytes: number = defaultClientLimits.maxRequestBytes) {
+    this.maxMessageBytes = maxMessageBytesFor(maxRequestBytes)
+  }
 
   /** @throws CallError if the budget is exceeded; nothing is charged in that case */
   hold(connection: object, bytes: number): void {

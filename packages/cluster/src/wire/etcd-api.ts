@@ -126,6 +126,8 @@ export const methods = {
   transaction: '/etcdserverpb.KV/Txn',
   compact: '/etcdserverpb.KV/Compact',
   watch: '/etcdserverpb.Watch/Watch',
+  /** Our own method. Its header has a revision up to which all watches of the connection have been sent their events. */
+  watchProgress: '/quorate.Watch/Progress',
   leaseGrant: '/etcdserverpb.Lease/LeaseGrant',
   leaseRevoke: '/etcdserverpb.Lease/LeaseRevoke',
   leaseKeepAlive: '/etcdserverpb.Lease/LeaseKeepAlive',

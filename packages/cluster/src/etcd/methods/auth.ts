@@ -77,8 +77,15 @@ function changes(backend: Backend, { passwords, isMandatory }: Authenticator): H
     UserAdd: change('addUser', newUser, ({ name, password, options }, call) =>
       credentials(name, options?.noPassword ? '' : password, call),
     ),
-    UserChangePassword: change('changePassword', authenticateRequest, ({ name, password }, call) =>
-      credentials(name, password, call),
+    UserChangePassword: change(
+      'changePassword',
+      authenticateRequest,
+      async ({ name, password }, call) => {
+        // Setting the same password again keeps its hash, on which the user's open streams depend.
+        const passwordHash = backend.store.accounts.users.get(name)?.passwordHash ?? ''
+        const isSame = await passwords.matches(password, passwordHash, call)
+        return isSame ? { user: name, passwordHash } : await credentials(name, password, call)
+      },
     ),
     UserDelete: change('deleteUser', byName, ({ name }) => ({ user: name })),
     UserGrantRole: change('grantRole', roleGrant, (request) => request),

@@ -36,7 +36,7 @@ export function keyValueHandlers(backend: Backend): Handlers {
         })
       }
       const query = () => longJobs.respond(call.caller.connection, job())
-      return request.serializable ? query() : backend.read(call, query)
+      return isLocal(backend, request) ? query() : backend.read(call, query)
     }),
     // Put is the hot path, so only the store decodes its request.
     '/etcdserverpb.KV/Put': {
@@ -70,7 +70,8 @@ export function keyValueHandlers(backend: Backend): Handlers {
         const query = () => longJobs.respond(call.caller.connection, job())
         const reads = [...decoded.success, ...decoded.failure]
         const mayBeStale =
-          reads.length > 0 && reads.every(({ requestRange }) => requestRange?.serializable)
+          reads.length > 0 &&
+          reads.every(({ requestRange }) => requestRange && isLocal(backend, requestRange))
         return mayBeStale ? query() : backend.read(call, query)
       },
     ),
@@ -85,6 +86,17 @@ export function keyValueHandlers(backend: Backend): Handlers {
       },
     ),
   }
+}
+
+/**
+ * Whether a range is read without a barrier. A client may have learned a revision from another node a moment
+ * ago, as etcd's STM does, so a follower catches up before it calls a revision a future one.
+ */
+function isLocal(
+  { store, nodeStatus }: Backend,
+  { serializable, revision }: RangeRequest,
+): boolean {
+  return serializable && (revision <= store.revision || nodeStatus.leader === undefined)
 }
 
 function checkSortOptions({ sortOrder, sortTarget }: RangeRequest): void {

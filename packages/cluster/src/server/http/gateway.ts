@@ -2,8 +2,8 @@ import { STATUS_CODES } from 'node:http'
 import { type CallError, callErrorOf, type Method, type StreamMethod } from '../../wire/method.ts'
 import { methodAt, type OptionalService } from '../optional-service.ts'
 import { gatewayRoutes } from './gateway-routes.ts'
-import { type HttpCall, HttpError, statusOf } from './http-call.ts'
-import { fromJson, toJson } from './json-mapping.ts'
+import { gatewayStatusOf, type HttpCall, HttpError } from './http-call.ts'
+import { fromJson, jsonPieces, maxConvertedBytes } from './json-mapping.ts'
 
 /** etcd's JSON gateway: every method as `POST /v3/...`. */
 export async function serveGateway(call: HttpCall, service: OptionalService): Promise<void> {
@@ -13,28 +13,39 @@ export async function serveGateway(call: HttpCall, service: OptionalService): Pr
   call.allow('POST')
   if (method.kind === 'stream') return await serveStream(call, method)
   const response = await method.answer(requestOf(method, await call.body()), call)
-  call.replyJson(200, jsonOf(method, response))
+  const line = lineOf('', jsonPieces(method.response, response), '')
+  if (response.length <= maxConvertedBytes)
+    return call.reply(200, 'application/json', [...line].join(''))
+  call.write('application/json', line)
+  call.end()
 }
 
 function requestOf({ request }: Method, body: Buffer): Uint8Array {
   return fromJson(request, body.toString().trim() || '{}')
 }
 
-function jsonOf({ response }: Method, encoded: Uint8Array): object {
-  return toJson(response, response.decode(encoded))
+function* lineOf(start: string, pieces: Iterable<string>, end: string): Generator<string, void> {
+  yield start
+  yield* pieces
+  yield `${end}\n`
 }
 
 /** The request body is a sequence of JSON objects. The response has one object per line. */
 async function serveStream(call: HttpCall, method: StreamMethod): Promise<void> {
-  const write = (content: object) => call.write('application/json', `${JSON.stringify(content)}\n`)
+  const write = (content: object) =>
+    call.write('application/json', [`${JSON.stringify(content)}\n`])
   const end = (error?: CallError) => {
     if (error && !call.response.headersSent)
-      return call.replyJson(statusOf(error), streamError(error))
+      return call.replyJson(gatewayStatusOf(error), streamError(error))
     if (error) write(streamError(error))
-    call.response.end()
+    call.end()
   }
   const handler = call.openStream(method, {
-    send: (response) => write({ result: jsonOf(method, response) }),
+    send: (response) =>
+      call.write(
+        'application/json',
+        lineOf('{"result":', jsonPieces(method.response, response), '}'),
+      ),
     end,
   })
   const objects = new ObjectEnds()
@@ -61,7 +72,7 @@ async function serveStream(call: HttpCall, method: StreamMethod): Promise<void> 
 }
 
 function streamError(error: CallError): object {
-  const status = statusOf(error)
+  const status = gatewayStatusOf(error)
   return {
     error: {
       grpc_code: error.code,

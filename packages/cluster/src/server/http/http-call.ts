@@ -9,18 +9,16 @@ import {
   codes,
   failures,
   type MessageStream,
-  maxMessageBytes,
   type StreamHandler,
   type StreamMethod,
 } from '../../wire/method.ts'
 import { PartialRequest, type ReceiveBudget } from '../receive-budget.ts'
+import { ResponseBody } from './response-body.ts'
 
 /** The HTTP status for each gRPC status code, as in etcd's gateway. */
 const statuses = [
   200, 408, 500, 400, 504, 404, 409, 403, 429, 412, 409, 400, 501, 500, 503, 500, 401,
 ]
-/** Base64 makes a request longer by a third. */
-const maxBodyBytes = 1.5 * maxMessageBytes
 /** A stored value must never run as a page in a browser. */
 const safeHeaders = { 'x-content-type-options': 'nosniff', 'cache-control': 'no-store' }
 
@@ -38,6 +36,11 @@ export function statusOf(error: CallError): number {
   return error instanceof HttpError ? error.status : (statuses[error.code] ?? 500)
 }
 
+/** etcd's gateway has answered a failed precondition with 400 since version 3.6. */
+export function gatewayStatusOf(error: CallError): number {
+  return error.code === codes.failedPrecondition ? 400 : statusOf(error)
+}
+
 /** One HTTP/1.1 request and its response. */
 export class HttpCall implements Caller {
   readonly request: IncomingMessage
@@ -50,6 +53,8 @@ export class HttpCall implements Caller {
   readonly query: URLSearchParams
   readonly partial: PartialRequest
   readonly #onCancel: (() => void)[] = []
+  readonly #maxBodyBytes: number
+  #body: ResponseBody | undefined
   #isClosed = false
 
   constructor(
@@ -65,6 +70,8 @@ export class HttpCall implements Caller {
     this.token = request.headers.authorization
     this.needsLeader = request.headers['grpc-metadata-hasleader'] === 'true'
     this.path = path
+    // Base64 makes a request longer by a third.
+    this.#maxBodyBytes = 1.5 * budget.maxMessageBytes
     this.query = new URLSearchParams(query.join('?'))
     this.partial = new PartialRequest(budget, connection)
   }
@@ -93,7 +100,7 @@ export class HttpCall implements Caller {
     return new Promise((resolve, reject) => {
       const listener = (chunk: Buffer) => {
         try {
-          if (this.partial.length > maxBodyBytes) throw failures.tooLarge()
+          if (this.partial.length > this.#maxBodyBytes) throw failures.tooLarge()
           if (!this.#isClosed) take(chunk)
         } catch (error) {
           this.request.off('data', listener)
@@ -116,7 +123,7 @@ export class HttpCall implements Caller {
     body: string | Uint8Array,
     headers: OutgoingHttpHeaders = {},
   ): void {
-    if (this.response.headersSent) this.response.end()
+    if (this.response.headersSent) this.end()
     else
       this.response
         .writeHead(status, {
@@ -135,7 +142,7 @@ export class HttpCall implements Caller {
   fail(error: CallError): void {
     const { code, message } = error
     if (this.path.startsWith('/v3'))
-      return this.replyJson(statusOf(error), { error: message, message, code })
+      return this.replyJson(gatewayStatusOf(error), { error: message, message, code })
     const isAnonymous = message === refusals.userEmpty[1]
     if (isAnonymous || code === codes.unauthenticated || message === refusals.wrongPassword[1]) {
       const why = isAnonymous ? 'this cluster needs a user and a password' : message
@@ -147,20 +154,30 @@ export class HttpCall implements Caller {
   }
 
   /** Appends to a streaming response. */
-  write(type: string, text: string): void {
+  write(type: string, pieces: Iterable<string>): void {
     if (!this.response.headersSent)
       this.response.writeHead(200, { ...safeHeaders, 'content-type': type })
-    if (!this.response.writableEnded) this.response.write(text)
+    this.#streamingBody().write(pieces)
+  }
+
+  /** Ends a streaming response. */
+  end(): void {
+    this.#streamingBody().end()
+  }
+
+  #streamingBody(): ResponseBody {
+    this.#body ??= new ResponseBody(this.response)
+    return this.#body
   }
 
   openStream(method: StreamMethod, sink: Pick<MessageStream, 'send' | 'end'>): StreamHandler {
-    const { response } = this
+    const body = this.#streamingBody()
     const stream = {
       ...sink,
       get isFull() {
-        return response.writableNeedDrain
+        return body.isFull
       },
-      onDrain: (listener: () => void) => response.on('drain', listener),
+      onDrain: (listener: () => void) => body.onDrain(listener),
     }
     const handler = method.open(stream, this)
     this.onCancel(() => handler.ended())

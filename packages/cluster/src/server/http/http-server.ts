@@ -7,6 +7,7 @@ import { type OptionalService, requireService } from '../optional-service.ts'
 import type { ReceiveBudget } from '../receive-budget.ts'
 import { serveGateway } from './gateway.ts'
 import { HttpCall, HttpError } from './http-call.ts'
+import { isProbe, serveProbe } from './probes.ts'
 import { serveRest } from './rest-api.ts'
 
 /** A client that sends more requests than this without reading their responses is disconnected. */
@@ -19,6 +20,8 @@ export interface ClientInfo {
   readonly refusal: string | undefined
   /** Whether `/metrics` is served in spite of the refusal. */
   readonly mayReadMetrics?: boolean
+  /** Why the node has no room for this connection, if so. It may then use only the probes and `/metrics`. */
+  readonly overload?: string | undefined
 }
 
 interface HttpConnection extends Connection, Omit<ClientInfo, 'certifiedName'> {
@@ -91,7 +94,7 @@ export class HttpServer {
       request.socket.destroy()
       return
     }
-    if (this.#isDraining) response.shouldKeepAlive = false
+    if (this.#isDraining || connection.overload) response.shouldKeepAlive = false
     const call = new HttpCall(request, response, connection, this.#budget)
     connection.calls.add(call)
     response.on('close', () => {
@@ -100,18 +103,26 @@ export class HttpServer {
     })
     const refusal =
       connection.mayReadMetrics && call.path === '/metrics' ? undefined : connection.refusal
-    this.#route(call, refusal).catch((error: unknown) => call.fail(callErrorOf(error)))
+    this.#route(call, refusal, connection.overload).catch((error: unknown) =>
+      call.fail(callErrorOf(error)),
+    )
   }
 
-  async #route(call: HttpCall, refusal: string | undefined): Promise<void> {
+  async #route(
+    call: HttpCall,
+    refusal: string | undefined,
+    overload: string | undefined,
+  ): Promise<void> {
     const { path, request } = call
-    if (['/health', '/readyz', '/livez'].includes(path)) return await this.#health(call)
+    if (isProbe(path)) return await serveProbe(call, this.#service)
     if (refusal !== undefined) throw new HttpError(400, refusal)
+    if (overload !== undefined && path !== '/metrics') throw new HttpError(503, overload)
+    const allowedHosts = typeof this.#service === 'string' ? [] : this.#service.http.allowedHosts
     // Prevents cross-site request forgery: any page open in a local browser could otherwise use the store.
-    if (isFromWebPage(request))
+    if (isFromWebPage(request, allowedHosts))
       throw new HttpError(
         403,
-        'this may come from a web page: send no Origin, and use an IP address, localhost or TLS',
+        'this may come from a web page: send no Origin, and use an IP address, localhost, TLS or a name in --allowed-hosts',
       )
     const service = requireService(this.#service)
     if (path === '/kv' || path.startsWith('/kv/')) await serveRest(call, service)
@@ -126,26 +137,21 @@ export class HttpServer {
     else
       throw new HttpError(404, 'there is no such page: see /kv/KEY, /v3/..., /health and /metrics')
   }
-
-  async #health(call: HttpCall): Promise<void> {
-    const alarms = call.path === '/health' ? 'with alarms' : 'without alarms'
-    const isAliveEnough = call.path === '/livez' || typeof this.#service === 'string'
-    const reason = isAliveEnough
-      ? undefined
-      : await requireService(this.#service).checkHealth(alarms)
-    call.replyJson(reason ? 503 : 200, { health: String(reason === undefined), reason })
-  }
 }
 
 /**
  * Detects browser requests. With DNS rebinding, a page can read without sending `Origin`; with TLS, its
  * host name would not match the certificate. A page can also change its user agent, so on loopback only
- * `localhost` and IP addresses are accepted.
+ * `localhost` and IP addresses are accepted, besides the names that the operator has allowed.
  */
-function isFromWebPage({ headers, socket }: IncomingMessage): boolean {
+function isFromWebPage(
+  { headers, socket }: IncomingMessage,
+  allowedHosts: readonly string[],
+): boolean {
   if (headers.origin !== undefined) return true
   const host = headers.host?.replace(/:\d+$/, '').replace(/^\[|\]$/g, '') ?? 'localhost'
   if ('encrypted' in socket || host === 'localhost' || isIP(host) !== 0) return false
+  if (allowedHosts.includes(host.toLowerCase()) || allowedHosts.includes('*')) return false
   return (
     isLoopback(socket.localAddress ?? '') || (headers['user-agent'] ?? '').startsWith('Mozilla')
   )

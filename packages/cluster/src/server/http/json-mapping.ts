@@ -1,4 +1,10 @@
-import { type FieldType, type Message, nearestSafe } from '@quorate/core/machines/etcd'
+import {
+  type Field,
+  type FieldType,
+  type Message,
+  nearestSafe,
+  ProtobufReader,
+} from '@quorate/core/machines/etcd'
 import { CallError, codes } from '../../wire/method.ts'
 
 // The JSON mapping of protobuf messages, as in etcd's gateway: bytes in base64, numbers as strings,
@@ -42,6 +48,40 @@ export function toJson(message: Message<unknown>, content: unknown): Content {
       : valueToJson(type, value)
   }
   return json
+}
+
+/** A longer message is converted in pieces, since a node must not be busy with one response for long. */
+export const maxConvertedBytes = 256 << 10
+
+/** The JSON text of one of our own encoded messages, in which the items of a list follow each other. */
+export function* jsonPieces(
+  message: Message<unknown>,
+  encoded: Uint8Array,
+): Generator<string, void> {
+  if (encoded.length <= maxConvertedBytes)
+    return yield JSON.stringify(toJson(message, message.decode(encoded)))
+  const fields = fieldsOf(message)
+  let last: (typeof fields)[number] | undefined
+  for (const reader = new ProtobufReader(encoded); !reader.isAtEnd; ) {
+    const number = reader.int64() >> 3
+    const field = fields.find((known) => known.number === number) as (typeof fields)[number]
+    if (field === last) yield ','
+    else
+      yield `${last?.isRepeated ? ']' : ''}${last ? ',' : '{'}"${field.jsonName}":${field.isRepeated ? '[' : ''}`
+    if (field.type.kind === 'nested') yield* jsonPieces(field.type.message(), reader.bytes())
+    else yield JSON.stringify(valueToJson(field.type, field.read(reader)))
+    last = field
+  }
+  yield last?.isRepeated ? ']}' : '}'
+}
+
+/** Decodes the items of one list of a message, each only when it is needed. */
+export function* itemsOf<T>(encoded: Uint8Array, list: Field<readonly T[]>): Generator<T, void> {
+  for (const reader = new ProtobufReader(encoded); !reader.isAtEnd; ) {
+    const tag = reader.int64()
+    if (tag >> 3 === list.number) yield list.read(reader) as T
+    else reader.skip(tag % 8)
+  }
 }
 
 function valueToJson(type: FieldType, value: unknown): unknown {

@@ -3,6 +3,12 @@ import {
   type Compare,
   comparisons,
   comparisonTargets,
+  type Field,
+  flag,
+  header as headerField,
+  int64,
+  type KeyValue,
+  message,
   type Operation,
   rangeRequest,
   rangeResponse,
@@ -13,8 +19,12 @@ import type { UnaryMethod } from '../../wire/method.ts'
 import { methodAt, type OptionalService } from '../optional-service.ts'
 import { serveEvents } from './event-stream.ts'
 import { type HttpCall, HttpError } from './http-call.ts'
-import { integerOf } from './json-mapping.ts'
+import { integerOf, itemsOf, maxConvertedBytes } from './json-mapping.ts'
 import { allowOptions, entryOf, isSet, keysOf, naturalOf } from './rest-format.ts'
+
+/** A range's response without its keys, which are decoded one by one. */
+const rangeSummary = message({ header: headerField, more: flag(3), count: int64(4) })
+const pairList = rangeResponse.fields.kvs as Field<readonly KeyValue[]>
 
 /** `GET`, `PUT` and `DELETE /kv/KEY`, with the value as the body. */
 export async function serveRest(call: HttpCall, service: OptionalService): Promise<void> {
@@ -44,18 +54,32 @@ async function get(call: HttpCall, service: OptionalService): Promise<void> {
     revision: naturalOf(call.query.get('revision'), 'revision'),
     serializable: isSet(call, 'stale'),
   })
-  const { header, kvs, count, more } = rangeResponse.decode(
-    await callKv(call, service, 'Range', request),
-  )
+  const response = await callKv(call, service, 'Range', request)
+  const { header, count, more } = rangeSummary.decode(response)
   const revision = header?.revision ?? 0
   call.response.setHeader('quorate-revision', revision)
-  if (isSet(call, 'prefix'))
-    return call.replyJson(200, { revision, count, more, entries: kvs.map(entryOf) })
-  const [found] = kvs
+  const pairs = itemsOf(response, pairList)
+  if (isSet(call, 'prefix')) {
+    if (response.length <= maxConvertedBytes)
+      return call.replyJson(200, { revision, count, more, entries: Array.from(pairs, entryOf) })
+    call.write('application/json', listPieces({ revision, count, more }, pairs))
+    return call.end()
+  }
+  const [found] = pairs
   if (found === undefined) throw new HttpError(404, 'there is no such key')
   const value = Buffer.from(found.value, 'latin1')
   const type = isUtf8(value) ? 'text/plain; charset=utf-8' : 'application/octet-stream'
   call.reply(200, type, value, { etag: `"${found.modRevision}"` })
+}
+
+function* listPieces(summary: object, pairs: Iterable<KeyValue>): Generator<string, void> {
+  yield `${JSON.stringify(summary).slice(0, -1)},"entries":[`
+  let separator = ''
+  for (const pair of pairs) {
+    yield separator + JSON.stringify(entryOf(pair))
+    separator = ','
+  }
+  yield ']}\n'
 }
 
 async function put(call: HttpCall, service: OptionalService): Promise<void> {
