@@ -63,6 +63,7 @@ async function readQuorateBackup(
     if (chunks.length === 0) checkFirstChunk(chunk)
     chunks.push(chunk)
   }
+  if (chunks.length === 0) throw new BackupFormatError('is empty')
   const { info, snapshot } = readBackup(chunks)
   return {
     cluster: info.cluster,
