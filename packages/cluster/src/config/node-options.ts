@@ -49,7 +49,7 @@ export interface NodeOptions extends ClientOptions {
 }
 
 /** What only etcd's flags can say. The listeners replace `bind` and `clientPort`, and `tls` is then for peers only. */
-export interface EtcdOptions {
+interface EtcdOptions {
   readonly name: string
   /** The URLs under which clients reach this member. */
   readonly clientUrls: readonly string[]
