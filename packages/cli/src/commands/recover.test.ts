@@ -140,7 +140,8 @@ test('with two of three directories damaged, quorate recover takes the best of a
     from: data(2),
     keys: 20,
   })
-  await run(0, '--nodes', peer(0), '--data', recovered)
+  // The survivor may once have joined, and still have those flags.
+  await run(0, '--listen', peer(0), '--join', peer(1), '--data', recovered)
   await expectHealthy(0)
 })
 

@@ -32,7 +32,7 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
         ? { ...saved, initialCluster: initialClusterOf(options) }
         : withGivenName(saved, options)
     checkFlags(identity, options)
-    const followsFlags = saved.table.version === 0 && !join?.knowsNoPeers
+    const followsFlags = saved.table.version === 0 && (!join?.knowsNoPeers || isSeeded(saved))
     return followsFlags
       ? { ...identity, table: initialTable(options.addresses, identity.initialCluster) }
       : identity
@@ -78,6 +78,11 @@ function withGivenName(saved: MemberIdentity, { cluster }: NodeOptions): MemberI
   return isRestored && initialCluster.cluster === ''
     ? { ...saved, initialCluster: { ...initialCluster, cluster } }
     : saved
+}
+
+/** A restored directory has no addresses until its first start, which must take them from the flags. */
+function isSeeded({ table }: Pick<MemberIdentity, 'table'>): boolean {
+  return table.entries.length === 0
 }
 
 export function withNewDirectory(identity: MemberIdentity): MemberIdentity {
@@ -146,7 +151,7 @@ function checkFlags({ initialCluster, self, table }: MemberIdentity, options: No
   if (table.version > 0 && !table.entries.some(({ node }) => node === self))
     throw removedError(self, options)
   // A node that replaced an initial member may keep that member's flags.
-  if (options.join?.knowsNoPeers || self >= initialCluster.nodes) return
+  if ((options.join?.knowsNoPeers && !isSeeded({ table })) || self >= initialCluster.nodes) return
   check('--id', 'node', self, options.self)
   if (table.version === 0 && initialCluster.nodes !== options.addresses.length) {
     throw new NotAMemberError(

@@ -1,5 +1,4 @@
 import { cpSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { decodeResult, encodeCommand } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
