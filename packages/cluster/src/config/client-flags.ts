@@ -28,7 +28,7 @@ export const defaultClientLimits = {
 } as const
 
 /** A request must fit into one message between nodes, together with others. */
-export const largestMaxRequestBytes = 10 * 2 ** 20
+const maxRequestLimitBytes = 10 * 2 ** 20
 
 /** The options for serving clients. */
 export interface ClientOptions extends ClientLimits {
@@ -98,7 +98,7 @@ export function parseClientFlags(
     maxRequestBytes: parseLimit(
       '--max-request-bytes',
       given['max-request-bytes'],
-      largestMaxRequestBytes,
+      maxRequestLimitBytes,
     ),
     // gRPC's clients accept no longer message.
     maxResponseBytes: parseLimit('--max-response-bytes', given['max-response-bytes'], 2 ** 31 - 1),

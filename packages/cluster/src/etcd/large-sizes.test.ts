@@ -104,6 +104,13 @@ test('a request beyond a configured limit is refused with the name of its flag, 
   await expect(put(3_000_000)).rejects.toThrow('request is too large')
 })
 
+test('a lease takes no more keys than one write may delete', async () => {
+  const { library } = await startFilled(0, 0, ['--max-keys-per-write=2'])
+  const lease = await library.lease(60)
+  for (const key of 'aba') await library.put(key, '', { lease })
+  await expect(library.put('c', '', { lease })).rejects.toThrow('a lease holds at most 2 keys')
+})
+
 test.each([
   ['max-connections', '0'],
   ['max-request-bytes', '99999999'],

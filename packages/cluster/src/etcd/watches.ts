@@ -222,14 +222,15 @@ export class WatchStream implements StreamSession {
   async #advance(watch: Watch): Promise<void> {
     const { store, longJobs, limits } = this.#backend
     const { connection } = this.#call.caller
-    this.#checkCredentials()
-    const cancelReason = this.#denial(watch.range)
-    if (cancelReason !== undefined) return this.#cancel(watch, { cancelReason })
     const isOpen = () => this.#watches.get(watch.id) === watch
     const cursor = { ...watch }
     const gathered = longJobs.run(connection, gatheringResponses(store.history, cursor))
     const responses = gathered instanceof Promise ? await gathered : gathered
     if (!isOpen()) return
+    // Checked after the events are gathered, so that none of them is newer than a lost permission.
+    this.#checkCredentials()
+    const cancelReason = this.#denial(watch.range)
+    if (cancelReason !== undefined) return this.#cancel(watch, { cancelReason })
     if (responses === 'compacted')
       return this.#cancel(watch, { compactRevision: store.history.compacted })
     if (responses.some(({ bytes }) => bytes > limits.maxResponseBytes))
@@ -255,7 +256,7 @@ export class WatchStream implements StreamSession {
       this.#stream.send(response)
     }
     watch.next = cursor.next
-    this.#awaitChanges(watch)
+    if (isOpen()) this.#awaitChanges(watch)
   }
 
   /**

@@ -44,7 +44,7 @@ export function serveEvents(call: HttpCall, service: OptionalService): void {
   const method = methodAt(service, '/etcdserverpb.Watch/Watch') as StreamMethod
   const send = (response: Uint8Array) => {
     if (itemsOf(response, eventList).next().done) onResponse(watchResponse.decode(response))
-    else call.write('text/event-stream', eventTexts(itemsOf(response, eventList)))
+    else call.write('text/event-stream', eventTexts(itemsOf(response, eventList)), response.length)
   }
   call.openStream(method, { send, end }).message(watchRequest.encode({ createRequest }))
 }

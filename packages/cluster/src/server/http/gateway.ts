@@ -16,7 +16,7 @@ export async function serveGateway(call: HttpCall, service: OptionalService): Pr
   const line = lineOf('', jsonPieces(method.response, response), '')
   if (response.length <= maxConvertedBytes)
     return call.reply(200, 'application/json', [...line].join(''))
-  call.write('application/json', line)
+  call.write('application/json', line, response.length)
   call.end()
 }
 
@@ -45,6 +45,7 @@ async function serveStream(call: HttpCall, method: StreamMethod): Promise<void> 
       call.write(
         'application/json',
         lineOf('{"result":', jsonPieces(method.response, response), '}'),
+        response.length,
       ),
     end,
   })

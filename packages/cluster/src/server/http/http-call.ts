@@ -153,11 +153,18 @@ export class HttpCall implements Caller {
     })
   }
 
-  /** Appends to a streaming response. */
-  write(type: string, pieces: Iterable<string>): void {
+  get unreadBytes(): number {
+    return this.response.writableLength + (this.#body?.heldBytes ?? 0)
+  }
+
+  /**
+   * Appends to a streaming response.
+   * @param heldBytes the size of the message from which the pieces are made
+   */
+  write(type: string, pieces: Iterable<string>, heldBytes = 0): void {
     if (!this.response.headersSent)
       this.response.writeHead(200, { ...safeHeaders, 'content-type': type })
-    this.#streamingBody().write(pieces)
+    this.#streamingBody().write(pieces, heldBytes)
   }
 
   /** Ends a streaming response. */

@@ -59,7 +59,7 @@ export class HttpServer {
       ...info,
       calls,
       get unreadBytes() {
-        return [...calls].reduce((sum, { response }) => sum + response.writableLength, 0)
+        return [...calls].reduce((sum, call) => sum + call.unreadBytes, 0)
       },
       get isClosed() {
         return !socket.writable

@@ -6,7 +6,7 @@ const charactersPerTurn = 256 << 10
 /** Writes the body of a response from lazy sequences of text, as fast as the client reads it. */
 export class ResponseBody {
   readonly #response: ServerResponse
-  readonly #queue: Iterator<string>[] = []
+  readonly #queue: { readonly pieces: Iterator<string>; readonly heldBytes: number }[] = []
   readonly #drainListeners: (() => void)[] = []
   #isEnding = false
 
@@ -19,13 +19,18 @@ export class ResponseBody {
     return this.#queue.length > 0 || this.#response.writableNeedDrain
   }
 
+  /** The memory behind the text that is not produced yet. */
+  get heldBytes(): number {
+    return this.#queue.reduce((sum, { heldBytes }) => sum + heldBytes, 0)
+  }
+
   onDrain(listener: () => void): void {
     this.#drainListeners.push(listener)
   }
 
-  write(pieces: Iterable<string>): void {
+  write(pieces: Iterable<string>, heldBytes: number): void {
     if (this.#isEnding) return
-    if (this.#queue.push(pieces[Symbol.iterator]()) === 1) this.#pump()
+    if (this.#queue.push({ pieces: pieces[Symbol.iterator](), heldBytes }) === 1) this.#pump()
   }
 
   /** Ends the response after everything that was written. */
@@ -44,9 +49,9 @@ export class ResponseBody {
     if (response.destroyed || response.writableEnded) return
     let text = ''
     for (
-      let pieces = this.#queue[0];
+      let pieces = this.#queue[0]?.pieces;
       pieces && text.length < charactersPerTurn;
-      pieces = this.#queue[0]
+      pieces = this.#queue[0]?.pieces
     ) {
       const piece = pieces.next()
       if (piece.done) this.#queue.shift()

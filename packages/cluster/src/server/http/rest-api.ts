@@ -62,7 +62,7 @@ async function get(call: HttpCall, service: OptionalService): Promise<void> {
   if (isSet(call, 'prefix')) {
     if (response.length <= maxConvertedBytes)
       return call.replyJson(200, { revision, count, more, entries: Array.from(pairs, entryOf) })
-    call.write('application/json', listPieces({ revision, count, more }, pairs))
+    call.write('application/json', listPieces({ revision, count, more }, pairs), response.length)
     return call.end()
   }
   const [found] = pairs

@@ -18,6 +18,10 @@ const rowLength = 5
 export class Chunk {
   readonly records = new Writer()
   length = 0
+  /** The serial number in the first row. A search over all chunks then need not load their rows. */
+  firstSerial = 0
+  /** Whether any record has a lease. If not, a bulk deletion need not load the records. */
+  hasLeases = false
   /** The range of a bulk deletion, if all changes here are its tombstones. */
   span: KeyRange | undefined = undefined
   private rows: Float64Array
@@ -79,7 +83,7 @@ export class Chunk {
 
   rowOf(serial: number): number | undefined {
     // Until a chunk is cleared, its serial numbers have no gaps.
-    const guess = serial - this.at(0, serialAt)
+    const guess = serial - this.firstSerial
     if (guess < this.length && this.at(guess, serialAt) === serial) return guess
     const row = this.rowsBelow(serialAt, serial)
     return row < this.length && this.at(row, serialAt) === serial ? row : undefined
@@ -103,6 +107,8 @@ export class Chunk {
     this.rows[start + revisionAt] = revision
     this.rows[start + untilAt] = until
     this.rows[start + endAt] = end
+    if (this.length === 0) this.firstSerial = serial
+    this.hasLeases ||= this.records.buffer[end - 1] !== 0
     this.length += 1
     this.span = undefined
   }

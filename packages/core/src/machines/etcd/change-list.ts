@@ -58,9 +58,10 @@ export class ChangeList {
     return this.nextSerial++
   }
 
-  /** Whether the record of a change ends with these bytes. */
-  endsWith(serial: number, suffix: Uint8Array): boolean {
+  /** Whether a change has the lease with this `leaseSuffix`. */
+  hasLease(serial: number, suffix: Uint8Array): boolean {
     const chunk = this.chunkWith(serial) as Chunk
+    if (!chunk.hasLeases) return suffix.length === 1
     const start = chunk.at(chunk.rowOf(serial) as number, endAt) - suffix.length
     const { buffer } = chunk.records
     for (let index = suffix.length - 1; index >= 0; index -= 1)
@@ -203,17 +204,19 @@ export class ChangeList {
   /** The only chunk that can have this change. */
   private chunkWith(serial: number): Chunk | undefined {
     if (serial < 0) return undefined
-    // Neighbouring keys were often written together.
-    const recent = this.chunks[this.recent]
-    if (
-      recent &&
-      serial >= recent.at(0, serialAt) &&
-      serial <= recent.at(recent.length - 1, serialAt)
-    )
+    const { chunks } = this
+    // The same change is often looked up twice, and neighbouring keys were often written together.
+    const recent = chunks[this.recent]
+    if (recent && serial >= recent.firstSerial && serial < recent.firstSerial + recent.length)
       return recent
-    const count = this.chunksBelow(serialAt, serial + 1)
-    this.recent = Math.max(0, count - 1)
-    return count === 0 ? undefined : this.chunks[count - 1]
+    let low = 0
+    for (let high = chunks.length; low < high; ) {
+      const middle = (low + high) >>> 1
+      if ((chunks[middle] as Chunk).firstSerial <= serial) low = middle + 1
+      else high = middle
+    }
+    this.recent = Math.max(0, low - 1)
+    return low === 0 ? undefined : chunks[low - 1]
   }
 
   /** How many chunks begin with less than `value` in this column. */

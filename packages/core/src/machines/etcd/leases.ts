@@ -19,6 +19,8 @@ export class Leases {
   timeMs = 0
   /** The highest serial number so far. */
   lastSerial = 0
+  /** No lease has ever had more keys than this. It is not part of the replicated state. */
+  peakKeys = 0
   private readonly leases = new Map<bigint, Lease>()
 
   get size(): number {
@@ -76,7 +78,8 @@ export class Leases {
   }
 
   attach(id: bigint, key: string): void {
-    if (id !== 0n) this.leases.get(id)?.keys.add(key)
+    if (id === 0n) return
+    this.peakKeys = Math.max(this.peakKeys, this.leases.get(id)?.keys.add(key).size ?? 0)
   }
 
   detach(id: bigint, key: string): void {

@@ -85,7 +85,7 @@ export class MvccHistory {
     const { changes } = this
     const suffix = leaseSuffix(typeof which === 'bigint' ? which : 0n)
     this.live.moveTo(this.deleted, range.start, range.end, (keys, start, end, serial) => {
-      if (!changes.endsWith(serial, suffix)) {
+      if (!changes.hasLease(serial, suffix)) {
         if (typeof which === 'bigint') return undefined
         which(changes.get(serial, byteString(keys, start, end)) as Change)
       }
