@@ -40,7 +40,7 @@ ask --cert tls/client.pem --key tls/client-key.pem`)
 
   longTest("etcd's API", async () => {
     expect(await outputOf(page('etcd'))).toMatch(
-      /hello\nonly one at a time\n.*3\.4\.0.*compacted revision 5/s,
+      /hello\nonly one at a time\n.*3\.6\..*compacted revision 5/s,
     )
   })
 
