@@ -258,14 +258,13 @@ interface NativeBytes {
   write(text: string, encoding: 'latin1'): number
 }
 
+interface NativeBuffer {
+  from(memory: ArrayBufferLike, start: number, length: number): NativeBytes
+}
+
 /** Node.js converts long byte strings as fast as it copies memory. Browsers have no such function. */
-const nativeBuffer =
-  // oxlint-disable-next-line no-restricted-globals -- a pure conversion, with the same result as the loops below
-  (
-    globalThis as {
-      Buffer?: { from(memory: ArrayBufferLike, start: number, length: number): NativeBytes }
-    }
-  ).Buffer
+// oxlint-disable-next-line no-restricted-globals -- a pure conversion, with the same result as the loops below
+const nativeBuffer = (globalThis as { Buffer?: NativeBuffer }).Buffer
 
 /** Converts bytes to a byte string, with one character per byte. */
 export function byteString(from: Uint8Array, start = 0, end = from.length): string {
