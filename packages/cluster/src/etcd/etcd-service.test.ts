@@ -107,6 +107,8 @@ test('candidates lead in order; one that cancels or loses its lease never leads'
 test('a snapshot is streamed as a backup file that restores the store', async () => {
   const { url, grpc, service } = await startService()
   for (const key of 'abc') await http('PUT', `${url}/kv/${key}`, key.repeat(300_000))
+  // Raising the cluster version would change the store after the snapshot.
+  await eventually(() => expect(service().store.isUpgraded).toBe(true))
   let blobs = ''
   const { send, ended } = grpc().open('/etcdserverpb.Maintenance/Snapshot', (response) => {
     blobs += snapshotResponse.decode(response).blob
