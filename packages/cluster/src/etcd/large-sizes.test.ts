@@ -138,7 +138,7 @@ test.each([[[]], [['--node-http2']]])(
 )
 
 test('beyond the limit of connections, clients are told why, and probes and metrics still answer', async () => {
-  const { url, port, grpc } = await startService({ flags: ['--max-connections=2'] })
+  const { url, port, grpc, warnings } = await startService({ flags: ['--max-connections=2'] })
   const held = [rawClient(port), rawClient(port)]
   for (const { socket, answers } of held) {
     socket.write('get a\n')
@@ -158,6 +158,7 @@ test('beyond the limit of connections, clients are told why, and probes and metr
   const library = connect({ endpoints: [url], timeoutMs: 1_000 })
   onTestFinished(() => library.close())
   await expect(library.get('a')).rejects.toThrow('too many connections')
+  expect(warnings[0]).toContain('--max-connections')
   held[0]?.socket.destroy()
   await eventually(async () => expect((await http('GET', `${url}/kv/a`)).status).toBe(404))
 })

@@ -210,6 +210,7 @@ function countingDamage(listener: NodeEvents): { events: NodeEvents; damagedFile
   const events: NodeEvents = {
     network: (event) => listener.network?.(event),
     output: (event) => listener.output?.(event),
+    clientWarning: (message) => listener.clientWarning?.(message),
     failed: (error) => listener.failed(error),
     storage: (event) => {
       if (event.kind !== 'snapshot rejected') count += 1

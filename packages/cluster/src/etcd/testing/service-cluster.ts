@@ -26,6 +26,8 @@ export async function startService({
   const peers = ports.splice(nodes).map((port) => `127.0.0.1:${port}`)
   const directory = temporaryDirectory()
   const running = new Map<number, ClusterNode>()
+  const warnings: string[] = []
+  const clientWarning = (message: string) => warnings.push(message)
   const start = async (id: number) => {
     const options = parseNodeOptions([
       ...`--protocol ${protocol} --id ${id} --nodes ${peers.join()} --client-port ${ports[id]}`.split(
@@ -38,7 +40,7 @@ export async function startService({
     const failed = (error: Error) => {
       throw error
     }
-    running.set(id, await ClusterNode.start(options, { failed }))
+    running.set(id, await ClusterNode.start(options, { failed, clientWarning }))
   }
   const node = (id: number) => running.get(id) as ClusterNode
   const stop = async (id: number) => {
@@ -74,6 +76,7 @@ export async function startService({
     grpc,
     service,
     links,
+    warnings,
     url: urlOf(0),
     port: ports[0] as number,
     urlOf,
