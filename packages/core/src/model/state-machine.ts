@@ -8,6 +8,11 @@
 export interface StateMachine {
   /** Applies one command and returns the client's result. A malformed command returns an error result; it never throws. */
   apply(command: Uint8Array): Uint8Array
+  /**
+   * For commands that take long: does a short step of the next command's work, without a visible effect. Raft calls
+   * it until it returns true, and sends heartbeats in between. `apply` must give the same result without it.
+   */
+  prepare?(command: Uint8Array): boolean
   /** Answers a read-only query. */
   query(question: Uint8Array): Uint8Array
   /** Serialises the whole state. Equal states must give equal bytes. */

@@ -1,3 +1,4 @@
+import { addAll } from '../../model/long-lists.ts'
 import { Reader } from '../../model/schema/reader.ts'
 import { Writer } from '../../model/schema/writer.ts'
 import { type Change, noChange, writeChange, writeTombstone } from './change.ts'
@@ -24,6 +25,7 @@ export class ChangeList {
   /** None of them is empty. */
   private readonly chunks: Chunk[] = []
   private nextSerial = 0
+  private readonly unmarked: Chunk[] = []
   /** The index of the chunk that was found last. */
   private recent = 0
 
@@ -35,8 +37,36 @@ export class ChangeList {
     return this.addRow(chunk, change, before, chunk.records.length)
   }
 
+  /** An empty list whose serial numbers continue this one's, for `appendList`. */
+  continuation(): ChangeList {
+    const list = new ChangeList()
+    list.nextSerial = this.nextSerial
+    return list
+  }
+
+  /** Appends a continuation. The changes that it replaces are marked later, by `markSuperseded`. */
+  appendList({ chunks, bytes, nextSerial }: ChangeList): void {
+    this.chunks.at(-1)?.trim()
+    addAll(this.chunks, chunks)
+    addAll(this.unmarked, chunks)
+    this.bytes += bytes
+    this.nextSerial = nextSerial
+  }
+
+  /** Marks the changes that one appended chunk replaces, which a compaction needs. Returns whether there was one. */
+  markSuperseded(): boolean {
+    const chunk = this.unmarked.pop()
+    if (chunk === undefined) return false
+    for (let row = 0; row < chunk.length; row += 1) {
+      const before = chunk.at(row, beforeAt)
+      this.chunkWith(before)?.supersede(before, chunk.at(row, revisionAt))
+    }
+    return true
+  }
+
   /**
-   * Appends a tombstone of a bulk deletion, without making objects or strings. Returns its serial number.
+   * Appends a tombstone of a bulk deletion to a continuation, without making objects or strings. Returns its
+   * serial number.
    * @param span contains all keys of the deletion
    */
   appendTombstone(
@@ -47,7 +77,6 @@ export class ChangeList {
     revision: number,
     span: KeyRange,
   ): number {
-    this.chunkWith(before)?.supersede(before, revision)
     const chunk = this.chunkWithRoom()
     const isAllInSpan = chunk.length === 0 || chunk.span === span
     const startBytes = chunk.records.length

@@ -3,6 +3,8 @@ import { byteString, compareBytes, copyBytes } from './protobuf.ts'
 /** A page is split in two once it has more keys or bytes than this. */
 const maxKeys = 128
 const maxBytes = 16 << 10
+/** `moving` yields after this many keys, which take a few milliseconds. */
+const keysPerStep = 8_192
 
 /**
  * A sorted map from keys to numbers. It is a list of pages, each of which packs its keys into one buffer.
@@ -77,15 +79,16 @@ export class KeyIndex {
 
   /**
    * Moves keys of a range to another index, which must have none of them. It rebuilds whole pages, which is
-   * much faster than moving the keys one by one.
+   * much faster than moving the keys one by one. Neither index changes until the returned function is called, and
+   * nothing else may change them meanwhile.
    * @param move is called for each key in ascending order, and returns its new value, or undefined to leave it
    */
-  moveTo(
+  *moving(
     target: KeyIndex,
     start: string,
     end: string | undefined,
     move: (keys: Uint8Array, start: number, end: number, value: number) => number | undefined,
-  ): void {
+  ): Generator<void, () => void> {
     const own = this.cursorOver(start, end)
     const other = target.cursorOver(start, end)
     const first = this.keysBefore(start) - this.keysInPages(own.firstPage)
@@ -93,6 +96,7 @@ export class KeyIndex {
     const kept = new KeyIndex()
     const merged = new KeyIndex()
     for (let index = 0; own.page; index += 1, own.advance()) {
+      if (index % keysPerStep === keysPerStep - 1) yield
       const { bytes } = own.page
       const value =
         index >= first && index < last ? move(bytes, own.start, own.end, own.value) : undefined
@@ -106,8 +110,10 @@ export class KeyIndex {
     }
     for (; other.page; other.advance())
       merged.push(other.page.bytes, other.start, other.end, other.value)
-    this.replacePages(own, kept)
-    target.replacePages(other, merged)
+    return () => {
+      this.replacePages(own, kept)
+      target.replacePages(other, merged)
+    }
   }
 
   /** A cursor over all pages that may have keys of a range. */

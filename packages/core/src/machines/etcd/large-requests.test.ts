@@ -179,3 +179,31 @@ test('a selection equals the beginning of a stable sort', () => {
     { numRuns: 20 },
   )
 })
+
+test.each([
+  ['deletion', encodeCall({ call: calls.delete, request: deleteRequest.encode(all) })],
+  [
+    'revocation',
+    encodeCall({ call: calls.leaseRevoke, request: leaseRevokeRequest.encode({ ID: 7n }) }),
+  ],
+])('a large %s is prepared in steps that nobody sees, and leaves the same store', (_, command) => {
+  const snapshot = filledStore(75_000).snapshot()
+  const [prepared, plain, abandoned] = [copyOf(snapshot), copyOf(snapshot), copyOf(snapshot)]
+  let steps = 0
+  while (!prepared.prepare(command)) steps += 1
+  expect(steps).toBeGreaterThan(5)
+  expect(Buffer.compare(prepared.snapshot(), snapshot)).toBe(0)
+  // The command may turn out to be a retry, which is not applied.
+  abandoned.prepare(command)
+  const extra = { key: 'k0', value: 'new', lease: 7n }
+  const expected = copyOf(snapshot)
+  for (const store of [abandoned, expected]) run(store, calls.put, putRequest, extra)
+  const after = (store: EtcdStore) => {
+    const result = store.apply(command)
+    run(store, calls.put, putRequest, { key: 'z' })
+    run(store, calls.compact, compactionRequest, { revision: store.revision })
+    return Buffer.concat([result, store.snapshot()])
+  }
+  expect(after(prepared).equals(after(plain))).toBe(true)
+  expect(after(abandoned).equals(after(expected))).toBe(true)
+})

@@ -1,9 +1,17 @@
+import { withoutPauses } from '../pieces.ts'
 import { type Change, leaseSuffix, noChange } from './change.ts'
 import { ChangeList } from './change-list.ts'
 import { KeyIndex } from './key-index.ts'
 import type { KeyRange } from './key-range.ts'
 import type { KeyValue } from './messages.ts'
 import { byteString } from './protobuf.ts'
+
+interface BulkDeletion {
+  readonly range: KeyRange
+  readonly lease: bigint
+  readonly steps: Generator<void, () => Change[]>
+  finish: (() => Change[]) | undefined
+}
 
 /** Fewer keys are deleted one by one. */
 export const minBulkKeys = 256
@@ -30,6 +38,8 @@ export class MvccHistory {
   /** The chunk to be cleared next; undefined if nothing is left to be cleared. */
   private clearing: number | undefined = undefined
   private isInheriting = false
+  /** A deletion that is being prepared. Any change makes it useless. */
+  private prepared: BulkDeletion | undefined = undefined
   /** The revisions that reads in progress need. */
   private readonly readers = new Set<{ readonly revision: number }>()
 
@@ -73,28 +83,69 @@ export class MvccHistory {
   }
 
   /**
-   * Deletes the keys of a range, with the same result as `add` for each of them in ascending order.
-   * @param which the id of a lease, to delete only its keys; or a function that is told each deleted key that had a lease
+   * Does most of the work of a coming `deleteInBulk`, without a visible effect. Call it until it returns true.
+   * @param lease to delete only the keys of this lease; 0 for all keys
    */
-  deleteInBulk(
-    range: KeyRange,
-    revision: number,
-    which: bigint | ((leased: Change) => void),
-  ): void {
+  prepareBulkDeletion(range: KeyRange, lease: bigint): boolean {
+    const deletion = this.bulkDeletionOf(range, lease)
+    const step = deletion.finish ? undefined : deletion.steps.next()
+    if (step?.done) deletion.finish = step.value
+    return deletion.finish !== undefined
+  }
+
+  private bulkDeletionOf(range: KeyRange, lease: bigint): BulkDeletion {
+    const { prepared } = this
+    const isSame =
+      prepared?.lease === lease &&
+      prepared.range.start === range.start &&
+      prepared.range.end === range.end
+    if (isSame) return prepared
     this.sortInherited()
+    this.prepared = { range, lease, steps: this.preparing(range, lease), finish: undefined }
+    return this.prepared
+  }
+
+  private *preparing(range: KeyRange, lease: bigint): Generator<void, () => Change[]> {
     const { changes } = this
-    const suffix = leaseSuffix(typeof which === 'bigint' ? which : 0n)
-    this.live.moveTo(this.deleted, range.start, range.end, (keys, start, end, serial) => {
-      if (!changes.hasLease(serial, suffix)) {
-        if (typeof which === 'bigint') return undefined
-        which(changes.get(serial, byteString(keys, start, end)) as Change)
-      }
-      return changes.appendTombstone(keys, start, end, serial, revision, range)
-    })
-    this.newest = revision
+    const revision = this.revision + 1
+    const tombstones = changes.continuation()
+    const suffix = leaseSuffix(lease)
+    const leased: Change[] = []
+    const move = yield* this.live.moving(
+      this.deleted,
+      range.start,
+      range.end,
+      (keys, start, end, serial) => {
+        if (!changes.hasLease(serial, suffix)) {
+          if (lease !== 0n) return undefined
+          leased.push(changes.get(serial, byteString(keys, start, end)) as Change)
+        }
+        return tombstones.appendTombstone(keys, start, end, serial, revision, range)
+      },
+    )
+    return () => {
+      move()
+      changes.appendList(tombstones)
+      return leased
+    }
+  }
+
+  /**
+   * Deletes the keys of a range in the next revision, with the same result as `add` for each of them in ascending
+   * order.
+   * @param lease to delete only the keys of this lease; 0 for all keys
+   * @returns the deleted keys that were attached to other leases
+   */
+  deleteInBulk(range: KeyRange, lease: bigint): Change[] {
+    const deletion = this.bulkDeletionOf(range, lease)
+    const leased = (deletion.finish ?? withoutPauses(deletion.steps))()
+    this.prepared = undefined
+    this.newest = this.revision + 1
+    return leased
   }
 
   private append(change: KeyValue): void {
+    this.prepared = undefined
     const { key, version, modRevision } = change
     const serial = this.changes.append(change, this.serialOf(key))
     if (version > 0) {
@@ -110,6 +161,7 @@ export class MvccHistory {
   /** Sets or deletes a key of revision 1, which holds the data from before there were revisions. */
   inherit(key: string, value: string | undefined): void {
     this.isInheriting = true
+    this.prepared = undefined
     if (value === undefined) this.live.delete(key)
     else this.append({ key, createRevision: 1, modRevision: 1, version: 1, value, lease: 0n })
   }
@@ -174,6 +226,8 @@ export class MvccHistory {
   }
 
   compact(revision: number): void {
+    while (this.changes.markSuperseded());
+    this.prepared = undefined
     this.compacted = revision
     this.clearing = 0
   }
@@ -190,6 +244,8 @@ export class MvccHistory {
 
   /** Removes one chunk of compacted versions. Returns whether there was one. */
   clear(): boolean {
+    if (this.prepared) return false
+    if (this.changes.markSuperseded()) return true
     if (this.clearing === undefined) return false
     for (const { revision } of this.readers) if (revision < this.compacted) return false
     this.clearing = this.changes.clear(this.clearing, this.compacted, (key, serial) => {
