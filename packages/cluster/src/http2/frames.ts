@@ -135,12 +135,18 @@ export class FrameOutput {
   }
 
   add(type: number, frameFlags: number, stream: number, payload: Uint8Array): void {
-    if (this.#end + headBytes + payload.length > this.#buffer.length) {
-      this.flush()
+    const neededBytes = headBytes + payload.length
+    if (this.#end + neededBytes > this.#buffer.length) this.flush()
+    // The buffer is reused once the kernel has taken all of it. New buffers would trigger full garbage collections.
+    if (this.#end === this.#start && this.#socket.writableLength === 0) {
+      this.#start = 0
+      this.#end = 0
+    }
+    if (this.#end + neededBytes > this.#buffer.length) {
       // Most of a fleet's connections are nearly idle, so the first buffer is small.
       const isFirst = this.#buffer.length === 0
       this.#buffer = Buffer.allocUnsafe(
-        isFirst ? headBytes + payload.length + 2_048 : 4 * (headBytes + maxPayloadBytes),
+        isFirst ? neededBytes + 2_048 : 4 * (headBytes + maxPayloadBytes),
       )
       this.#start = 0
       this.#end = 0
@@ -151,7 +157,7 @@ export class FrameOutput {
     buffer[this.#end + 4] = frameFlags
     buffer.writeInt32BE(stream, this.#end + 5)
     buffer.set(payload, this.#end + headBytes)
-    this.#end += headBytes + payload.length
+    this.#end += neededBytes
   }
 
   readonly flush = (): void => {

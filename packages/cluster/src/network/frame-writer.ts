@@ -54,6 +54,9 @@ function writeHead(socket: Socket, length: number): void {
   socket.write(head)
 }
 
+/** Allocating a buffer for each write would cost more than the copy. */
+let scratch = Buffer.allocUnsafeSlow(32 << 10)
+
 /** Copies a run of short frames into one buffer and writes it; returns the index after the run. */
 function writeCopied(
   socket: Socket,
@@ -68,7 +71,8 @@ function writeCopied(
     if (length > copiedBytes) break
     bytes += lengthBytes + length
   }
-  const run = Buffer.allocUnsafe(bytes)
+  const isReused = bytes <= scratch.length && socket.writableCorked === 0
+  const run = isReused ? scratch.subarray(0, bytes) : Buffer.allocUnsafe(bytes)
   let offset = 0
   for (let i = from; i < end; i += 1) {
     const payload = payloads[i] as Uint8Array
@@ -77,5 +81,7 @@ function writeCopied(
     offset += lengthBytes + payload.length
   }
   socket.write(run)
+  // The kernel usually takes all of it at once. Otherwise the socket keeps this buffer.
+  if (isReused && socket.writableLength > 0) scratch = Buffer.allocUnsafeSlow(scratch.length)
   return end
 }

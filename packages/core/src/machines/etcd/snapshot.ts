@@ -1,5 +1,5 @@
 import { DecodeError } from '../../model/schema/decode-error.ts'
-import { bytes } from '../../model/schema/scalars.ts'
+import { bytes, natural } from '../../model/schema/scalars.ts'
 import { encode } from '../../model/schema/type.ts'
 import { Writer } from '../../model/schema/writer.ts'
 import { utf8Bytes } from '../../model/utf8.ts'
@@ -58,7 +58,7 @@ export function snapshotPieces(
   const groups = history.keptRecords(groupBytes)
   return (function* inOrder() {
     yield writer.finish()
-    for (const group of groups) yield encode(bytes, group)
+    for (const group of groups) yield joinPieces([encode(natural, group.length), group])
     yield Uint8Array.of(0)
   })()
 }
