@@ -39,13 +39,13 @@ async function measure(name: string, node: number, step: () => Promise<unknown>)
   const termOf = async () => (await statusOf(leader))?.term ?? Number.NaN
   const term = await termOf()
   const startMs = performance.now()
-  let longestMs = 0
+  let slowestPutMs = 0
   let isRunning = true
   const writing = (async () => {
     for (; isRunning; await sleep(20)) {
       const sentMs = performance.now()
       await client.put('probe', '')
-      longestMs = Math.max(longestMs, performance.now() - sentMs)
+      slowestPutMs = Math.max(slowestPutMs, performance.now() - sentMs)
     }
   })()
   await step()
@@ -55,7 +55,7 @@ async function measure(name: string, node: number, step: () => Promise<unknown>)
   isRunning = false
   await writing
   const elections = (await termOf()) - term
-  printRow(name, [seconds, longestMs.toFixed(0), elections, peakMegabytes(node)])
+  printRow(name, [seconds, slowestPutMs.toFixed(0), elections, peakMegabytes(node)])
   if (elections !== 0) process.exitCode = 1
 }
 

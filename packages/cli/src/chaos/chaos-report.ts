@@ -1,3 +1,4 @@
+import { formatInteger } from '@quorate/core/experiments'
 import type { HistoryReport } from '../linearizable/history-report.ts'
 import { linearizableDocument } from '../linearizable/linearizable-document.ts'
 import { linearizableText } from '../linearizable/linearizable-text.ts'
@@ -16,8 +17,6 @@ interface Property {
 
 type ChaosReport = ReturnType<typeof chaosReport>
 
-const count = (number: number) => number.toLocaleString('en-US')
-
 /** The verdict of a run, as `--json` prints it. */
 export function chaosReport(
   { variant, nodes, seed }: Pick<ChaosOptions, 'variant' | 'nodes' | 'seed'>,
@@ -29,7 +28,7 @@ export function chaosReport(
     {
       name: 'linearizable',
       verdict: history.outcome.verdict === 'linearizable' ? 'held' : history.outcome.verdict,
-      evidence: `${count(history.recorded.operations.length)} operations`,
+      evidence: `${formatInteger(history.recorded.operations.length)} operations`,
     },
     durability(result),
     {
@@ -57,14 +56,14 @@ export function chaosReport(
 
 function durability({ acknowledged, lost }: ChaosResult): Property {
   const name = 'nothing lost'
-  const writes = `${count(acknowledged.length)} acknowledged keys`
+  const writes = `${formatInteger(acknowledged.length)} acknowledged keys`
   if (lost === undefined)
     return { name, verdict: 'inconclusive', evidence: `${writes} were not read back` }
   if (lost.length === 0) return { name, verdict: 'held', evidence: `all ${writes} were read back` }
   return {
     name,
     verdict: 'violated',
-    evidence: `${count(lost.length)} of ${writes} are gone, such as ${lost[0]}`,
+    evidence: `${formatInteger(lost.length)} of ${writes} are gone, such as ${lost[0]}`,
   }
 }
 
@@ -88,5 +87,5 @@ export function chaosText(report: ChaosReport, history: HistoryReport, columns: 
 }
 
 function countsText({ done, refused, unknown }: RequestCounts): string {
-  return `${count(done)} requests done, ${count(refused)} refused, ${count(unknown)} with an unknown outcome`
+  return `${formatInteger(done)} requests done, ${formatInteger(refused)} refused, ${formatInteger(unknown)} with an unknown outcome`
 }

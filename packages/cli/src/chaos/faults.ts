@@ -117,7 +117,7 @@ export const faults = {
     const { processes, nodes, protocol } = cluster
     note('all nodes but one lose their disks, and the cluster is recovered from that one')
     const kept = (await cluster.leader()) ?? victim
-    await Promise.all(nodes.map((node) => (node === kept ? undefined : processes.kill(node))))
+    await Promise.all(nodes.filter((node) => node !== kept).map((node) => processes.kill(node)))
     await processes.stopNode(kept)
     // A survivor that lags would lose acknowledged writes, as `quorate recover` warns. So the one that survives
     // is the most up-to-date node, which is nearly always the leader.

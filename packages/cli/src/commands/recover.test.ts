@@ -20,10 +20,9 @@ async function machines(protocol: string, nodes: number) {
     const where = flags.includes('--listen')
       ? []
       : ['--id', `${id}`, '--nodes', ids.map(peer).join()]
-    const node = start([
-      ...['node', '--protocol', protocol, '--cluster', 'prod', '--param', snapshots],
-      ...['--client-port', `${ports[3 + id]}`, '--data', data(id), ...where, ...flags],
-    ])
+    const common = ['node', '--protocol', protocol, '--cluster', 'prod', '--param', snapshots]
+    const own = ['--client-port', `${ports[3 + id]}`, '--data', data(id)]
+    const node = start([...common, ...own, ...where, ...flags])
     running.set(id, node)
     const ready = new Promise<string>((resolve) =>
       node.process.stdout?.once('data', () => resolve('ready')),
@@ -36,7 +35,7 @@ async function machines(protocol: string, nodes: number) {
   }
   const stop = async (...stopped: number[]) => {
     for (const id of stopped) running.get(id)?.process.kill()
-    await Promise.all(stopped.map((id) => running.get(id)?.result))
+    for (const id of stopped) await running.get(id)?.result
   }
   const clientOf = (...used: number[]) => {
     const client = connect({ endpoints: used.map(endpoint), timeoutMs: 60_000 })

@@ -1,4 +1,5 @@
 import { recoveryRevisionBump } from '@quorate/cluster'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import type { Command } from 'commander'
 import { integerFlag } from '../run/run-flags.ts'
 import { readClusterSettings } from '../service/cluster-folder.ts'
@@ -92,16 +93,15 @@ async function recover(paths: readonly string[], flags: RecoverFlags): Promise<v
     mayHaveLostWrites: mayHaveLostWrites(survivor),
     problems: survivor.problems,
   }
-  const count = (number: number) => number.toLocaleString('en-US')
   const lines = [
-    `Recovered ${count(result.keys)} ${result.keys === 1 ? 'key' : 'keys'} from ${node.directory}, up to revision ${count(result.lastRevision)}.`,
+    `Recovered ${pluralize(result.keys, 'key')} from ${node.directory}, up to revision ${formatInteger(result.lastRevision)}.`,
     ...survivor.problems.map((problem) => `Damage: ${problem}.`),
     result.mayHaveLostWrites
-      ? `Writes after revision ${count(result.lastRevision)} are lost, if the other nodes acknowledged any.`
+      ? `Writes after revision ${formatInteger(result.lastRevision)} are lost, if the other nodes acknowledged any.`
       : 'No acknowledged write is lost: every majority of the voters includes a directory that was read.',
     'The last writes before the failure may be included even if their clients saw no answer.',
     bumpRevision > 0
-      ? `The new cluster continues at revision ${count(result.revision)}, so open watches fail and fencing tokens do not repeat.`
+      ? `The new cluster continues at revision ${formatInteger(result.revision)}, so open watches fail and fencing tokens do not repeat.`
       : 'The revision was not raised, so fencing tokens may repeat.',
     `Start it: ${startCommand(target)}`,
     ...growthAdvice(target),

@@ -1,17 +1,15 @@
 import { defaultQuotaBytes } from '@quorate/cluster'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { keptRevisions } from '@quorate/core/machines/etcd'
 import type { EtcdImport, ImportSummary } from './import-snapshot.ts'
-
-const number = (value: number) => value.toLocaleString('en-US')
-const counted = (count: number, noun: string) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`
 
 /** Says what was imported, and what was not. */
 export function describeImport(summary: ImportSummary): string {
   const { keys, revision, compactedRevision, leases, users, roles, authEnabled, skipped } = summary
   return [
-    `Imported from etcd: ${counted(keys, 'key')}, revisions ${number(Math.max(1, compactedRevision))} to ${number(revision)}, ${counted(leases, 'lease')}, ${counted(users, 'user')} and ${counted(roles, 'role')}.`,
+    `Imported from etcd: ${pluralize(keys, 'key')}, revisions ${formatInteger(Math.max(1, compactedRevision))} to ${formatInteger(revision)}, ${pluralize(leases, 'lease')}, ${pluralize(users, 'user')} and ${pluralize(roles, 'role')}.`,
     `Authentication is ${authEnabled ? 'enabled: clients log in with the same passwords' : 'disabled'}.`,
-    `Not imported: the old cluster's ${counted(skipped.members, 'member')} and ${counted(skipped.alarms, 'alarm')}.`,
+    `Not imported: the old cluster's ${pluralize(skipped.members, 'member')} and ${pluralize(skipped.alarms, 'alarm')}.`,
   ].join('\n')
 }
 
@@ -27,11 +25,11 @@ export function importWarnings(imported: EtcdImport): string[] {
     warnings.push('one of the two meta pages is damaged, so the latest writes may be missing')
   if (revision - compactedRevision >= 2 * keptRevisions)
     warnings.push(
-      `the history has ${number(revision - compactedRevision)} revisions, and the store keeps at most ${number(2 * keptRevisions)}. Once started, it compacts to the latest ${number(keptRevisions)}: current values stay, but older revisions can no longer be read or watched`,
+      `the history has ${formatInteger(revision - compactedRevision)} revisions, and the store keeps at most ${formatInteger(2 * keptRevisions)}. Once started, it compacts to the latest ${formatInteger(keptRevisions)}: current values stay, but older revisions can no longer be read or watched`,
     )
   if (imported.sizeBytes > defaultQuotaBytes())
     warnings.push(
-      `the store takes about ${number(imported.sizeBytes)} bytes, more than the default quota of ${number(defaultQuotaBytes())} on this machine. Start the nodes with a higher --quota-bytes, or they will refuse writes`,
+      `the store takes about ${formatInteger(imported.sizeBytes)} bytes, more than the default quota of ${formatInteger(defaultQuotaBytes())} on this machine. Start the nodes with a higher --quota-bytes, or they will refuse writes`,
     )
   return warnings
 }

@@ -280,7 +280,7 @@ function nextRequestId(last: RequestId | undefined): RequestId {
 }
 
 /** @throws CallError if the store refused */
-export function checkedAnswer(result: Uint8Array): Answer {
+function checkedAnswer(result: Uint8Array): Answer {
   const answer = decodeAnswer(result)
   if (answer.code === 0 || answer.code === keptAside) return answer
   throw new CallError(answer.code, Buffer.from(answer.body).toString())

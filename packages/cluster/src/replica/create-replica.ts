@@ -122,11 +122,10 @@ export interface RecoverReplicaOptions<State extends object, UserCommands extend
 export async function recoverReplica<
   State extends object = object,
   UserCommands extends Commands<State> = Record<never, never>,
->({
-  from,
-  directory,
-  machine,
-}: RecoverReplicaOptions<State, UserCommands>): Promise<{ readonly damage: string | undefined }> {
+>(
+  options: RecoverReplicaOptions<State, UserCommands>,
+): Promise<{ readonly damage: string | undefined }> {
+  const { from, directory, machine } = options
   const survivor = await StoppedNode.open(from)
   const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
   const sessions = survivor.replayInto(store)

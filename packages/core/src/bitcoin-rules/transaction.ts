@@ -295,7 +295,7 @@ function withoutScriptSigs(transaction: TransactionFields): TransactionFields {
 }
 
 /** The outputs of a transaction at `height` as coins, with undefined for unspendable outputs. */
-export function coinsOf(
+function coinsOf(
   outputs: readonly TransactionOutput[],
   height: number,
   coinbase: boolean,

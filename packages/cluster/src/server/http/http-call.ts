@@ -32,7 +32,7 @@ export class HttpError extends CallError {
   }
 }
 
-export function statusOf(error: CallError): number {
+function statusOf(error: CallError): number {
   return error instanceof HttpError ? error.status : (statuses[error.code] ?? 500)
 }
 

@@ -13,7 +13,7 @@ import { isTrue } from './script-number.ts'
 import { maxScriptBytes } from './script-pubkey.ts'
 
 /** The maximum size of a stack item. */
-export const maxItemBytes = 520
+const maxItemBytes = 520
 /** The maximum number of items on both stacks together. */
 export const maxStackItems = 1_000
 

@@ -14,7 +14,7 @@ import { refusal } from './refusal.ts'
 import { SortedSelection } from './sorted-selection.ts'
 
 /** A scan pauses after this much work, counted in keys. */
-export const keysPerStep = 1_000
+const keysPerStep = 1_000
 
 /** @throws Refusal if the revision is compacted or in the future */
 export function checkRevision(

@@ -61,7 +61,7 @@ export function formatChain(chain: TriggerChain): string {
 /** One element of a chain: a trigger to wait for, or a delay. */
 type Wait = TriggerWait | Micros
 
-export interface TriggerWait {
+interface TriggerWait {
   readonly trigger: string
   /** Only the node that fired the previous trigger counts: `restarted,it:elected`. */
   readonly isSameNode: boolean
