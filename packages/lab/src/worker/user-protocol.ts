@@ -3,6 +3,7 @@ import * as checkers from '@quorate/core/checkers'
 import { ScenarioError } from '@quorate/core/experiments'
 import * as machines from '@quorate/core/machines'
 import * as model from '@quorate/core/model'
+import { loadProtocol, protocolNames } from '@quorate/core/protocols'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
 import { type LibraryPart, userProtocolPath } from '../served-files.ts'
 import * as protocols from './protocols-entry.ts'
@@ -28,7 +29,7 @@ const loaded = new Set<string>()
 export async function loadUserProtocol(file: string): Promise<void> {
   if (loaded.has(file)) return
   // The user's protocol may extend any protocol in the catalogue.
-  for (const known of protocols.protocolNames) await protocols.loadProtocol(known)
+  for (const known of protocolNames) await loadProtocol(known)
   Object.assign(globalThis, { quorateLibrary: (part: LibraryPart) => library[part] })
   // The worker is one folder below the page.
   const url = new URL(`../${userProtocolPath(file)}`, location.href)
