@@ -19,8 +19,9 @@ const slowFiles = [
   'packages/cluster/src/{supervisor/supervisor.*,etcd/differential,etcd/kubernetes}',
   'packages/core/src/{conformance/protocols,experiments/campaign,model-checker/models/reference-models}',
   'packages/core/src/protocols/**/*.mutants',
-  'packages/cluster/src/{node/repair,etcd/lessor,etcd/methods/snapshot}',
-  'packages/cluster/src/etcd/{large-sizes,etcd-3.6}',
+  'packages/cli/src/user-files/{protocol-errors,user-protocol}',
+  'packages/cluster/src/{node/repair,server/client-port}',
+  'packages/cluster/src/etcd/{lessor,methods/snapshot,large-sizes,etcd-3.6}',
   // Quick, but it needs a process of its own: it registers a protocol under a name that is taken.
   'packages/core/src/user-protocols/define-protocol',
 ].map((name) => `${name}.test.ts`)
