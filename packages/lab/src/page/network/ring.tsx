@@ -1,7 +1,6 @@
 import { useMemo, useRef } from 'preact/hooks'
 import type { FaultInjector } from '../../state/fault-injector.ts'
 import type { Player } from '../../state/player.ts'
-import { seconds } from '../../ui/time-text.ts'
 import { useRoving } from '../../ui/use-roving.ts'
 import { useSize } from '../../ui/use-size.ts'
 import { CutGesture } from './cut-gesture.tsx'
@@ -71,7 +70,7 @@ function CutLines({
             <path d={`M${from.x} ${from.y}L${to.x} ${to.y}`} />
             {index === 0 && cut && (
               <text x={high.x} y={high.y - 8} text-anchor={high.x > 0 ? 'end' : 'middle'}>
-                partitioned at {seconds(cut.atMicros, 2)}
+                partitioned
               </text>
             )}
           </g>
