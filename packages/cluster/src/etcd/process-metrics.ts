@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
+import { descriptorLimit } from '../runtime/descriptor-limit.ts'
 import { counter, gauge } from './prometheus-text.ts'
 
 /** The standard metrics of a Prometheus client about its process. */
@@ -15,10 +16,12 @@ export function processMetrics(): string[] {
 /** They are left out on systems without /proc, and while no descriptor is free to read it with. */
 function fileDescriptorMetrics(): string[] {
   try {
-    const limit = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1]
+    const limit = descriptorLimit()
     return [
       gauge('process_open_fds', 'Open file descriptors.', readdirSync('/proc/self/fd').length),
-      ...(limit ? [gauge('process_max_fds', 'The limit of file descriptors.', Number(limit))] : []),
+      ...(Number.isFinite(limit)
+        ? [gauge('process_max_fds', 'The limit of file descriptors.', limit)]
+        : []),
     ]
   } catch {
     return []

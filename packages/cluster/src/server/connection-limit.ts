@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { defaultClientLimits } from '../config/client-flags.ts'
+import { descriptorLimit } from '../runtime/descriptor-limit.ts'
 
 /** Beyond the limit, this many connections are kept briefly, to answer a probe or to say why they are refused. */
 const maxExtra = 256
@@ -78,14 +78,4 @@ export class ConnectionLimit {
 
 function addressesOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
   return [remoteAddress, remotePort, localAddress, localPort].join(' ')
-}
-
-/** Infinite where it is not known, which is on systems without /proc. */
-function descriptorLimit(): number {
-  try {
-    const limits = readFileSync('/proc/self/limits', 'latin1')
-    return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Number.POSITIVE_INFINITY)
-  } catch {
-    return Number.POSITIVE_INFINITY
-  }
 }
