@@ -199,6 +199,7 @@ test.for([
   ['--bin absent', 'there is no such file'],
   ['--bin node.js -w email', "there is no workload 'email'"],
   ['--bin node.js --concurrency 0n', "--concurrency is '0n'"],
+  ['--bin node.js --node-count 0', "quorate: --node-count is '0'"],
   ['--bin node.js --budget 10', "--budget '10'"],
   ['--bin node.js --nemesis clock', "--nemesis has 'clock'"],
   ['--bin node.js --availability 2', "--availability is '2'"],

@@ -55,7 +55,7 @@ function addWorkloadFlags(command: Command): Command {
     .option(
       '--node-count <n>',
       'number of nodes, n0 and up (default: five, n1 to n5)',
-      integerFlag('--node-count', 1, maxNodes),
+      integerFlag('node-count', 1, maxNodes),
     )
     .option(
       '--concurrency <n>',
@@ -86,19 +86,19 @@ function addWorkloadFlags(command: Command): Command {
     .option(
       '--key-count <n>',
       'keys in use at a time',
-      integerFlag('--key-count', 1, 10_000),
+      integerFlag('key-count', 1, 10_000),
       defaults.keyCount,
     )
     .option(
       '--max-txn-length <n>',
       'max reads and writes in a transaction',
-      integerFlag('--max-txn-length', 1, 10_000),
+      integerFlag('max-txn-length', 1, 10_000),
       defaults.maxTxnLength,
     )
     .option(
       '--max-writes-per-key <n>',
       'writes after which a key is retired',
-      integerFlag('--max-writes-per-key', 1),
+      integerFlag('max-writes-per-key', 1),
       defaults.maxWritesPerKey,
     )
 }
@@ -151,11 +151,11 @@ function addRunFlags(command: Command): Command {
     )
     .option('--max-latency <ms>', 'max stable latency', number('--max-latency', 0, 1e9))
     .optionsGroup('Seeds and replay:')
-    .option('--seed <s>', 'random seed', integerFlag('--seed'), defaults.seed)
+    .option('--seed <s>', 'random seed', integerFlag('seed'), defaults.seed)
     .option(
       '--test-count <n>',
       'run this many seeds, from --seed on',
-      integerFlag('--test-count', 1, 1_000_000),
+      integerFlag('test-count', 1, 1_000_000),
       defaults.testCount,
     )
     .option(
