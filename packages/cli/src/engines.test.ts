@@ -137,3 +137,23 @@ test('wrong options are refused before any work', async () => {
   )
   await expect(testProgram({ bin: 'none', rate: -1 })).rejects.toThrow('settings.rate')
 })
+
+test.for<[string, () => Promise<unknown>]>([
+  ['Did you mean depth?', () => check('paxos', { world: 1, dept: 3 } as never)],
+  ['steps must be an integer, not NaN', () => check('paxos', { steps: Number.NaN })],
+  ['threads must be at least 1, not 0', () => check('paxos', { search: 'deep', threads: 0 })],
+  ['threads must be at least 1, not 0', () => sweep({ scenario: failing }, { threads: 0 })],
+  ["unknown field 'seed'", () => run(failing, { seed: 3 } as never)],
+  ['Did you mean requestSize?', () => compare({ ...small, requestsize: '1kB' } as never)],
+  ['clients[1] must be at least 1, not 0', () => compare({ ...small, clients: [4, 0] })],
+])('a misspelt option or one out of range is refused: %s', async ([message, job]) => {
+  await expect(job()).rejects.toThrow(message)
+})
+
+test('an option that is undefined keeps its default', async () => {
+  const [given, omitted] = [
+    await compare({ ...small, seed: undefined } as never),
+    await compare(small),
+  ]
+  expect(given.protocols).toEqual(omitted.protocols)
+})

@@ -1,4 +1,4 @@
-import type { SearchOptions } from '@quorate/engines/check/search-choice'
+import { maxSearchThreads, type SearchOptions } from '@quorate/engines/check/search-choice'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { integerFlag } from '../run/run-flags.ts'
@@ -18,7 +18,7 @@ export function addSearchFlags(command: Command): Command {
     .option(
       '--threads <n>',
       'threads for a depth-first or deep search (default: one per core)',
-      integerFlag('threads', 1, 64),
+      integerFlag('threads', 1, maxSearchThreads),
     )
     .option('--memory <size>', 'max memory for visited states, such as 512MB')
     .option('--seed <s>', 'random seed of the deep search (default: 1)', integerFlag('seed'))

@@ -1,7 +1,7 @@
 import { SweepPlan, type SweepReport } from '@quorate/core/experiments'
 import { OutputFile } from '@quorate/engines/output/output-file'
 import { columnsOf } from '@quorate/engines/output/text-layout'
-import { sweepAll } from '@quorate/engines/sweep/sweep'
+import { maxSweepThreads, sweepAll } from '@quorate/engines/sweep/sweep'
 import { sweepCsv } from '@quorate/engines/sweep/sweep-csv'
 import { sweepPage } from '@quorate/engines/sweep/sweep-page'
 import type { Command } from 'commander'
@@ -46,7 +46,7 @@ export function addSweep(program: Command): void {
   addEngineFlags(command).option(
     '--threads <n>',
     'number of threads (default: one per core)',
-    integerFlag('threads', 1, 1_024),
+    integerFlag('threads', 1, maxSweepThreads),
   )
   addScenarioFlags(command)
   // `sweepOf` refuses --seed, and names the flags to use instead.

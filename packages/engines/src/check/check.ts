@@ -4,13 +4,19 @@ import { maxSlots } from '@quorate/core/model-checker/deep/run'
 import { defaultDeepSteps } from '@quorate/core/model-checker/deep/trials'
 import { protocolNamed } from '@quorate/core/protocols'
 import { defineProtocol } from '@quorate/core/user-protocols'
+import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { Job, type JobOptions } from '../job.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { loadForThreads, loadProtocols } from '../user-files/user-protocol.ts'
 import { type CheckReport, checkReport, type SkippedWorld } from './check-report.ts'
 import { type CheckedWorld, type CheckSubject, protocolSubject } from './check-subject.ts'
 import { type DeepOutcome, runTrials } from './run-trials.ts'
-import { type SearchChoice, type SearchOptions, searchChoice } from './search-choice.ts'
+import {
+  maxSearchThreads,
+  type SearchChoice,
+  type SearchOptions,
+  searchChoice,
+} from './search-choice.ts'
 import { limitsOf } from './search-limits.ts'
 import { type SearchedWorld, searchWorld } from './search-world.ts'
 import { worldReport } from './world-report.ts'
@@ -29,6 +35,24 @@ export interface CheckOptions extends SearchOptions, JobOptions {
   readonly states?: number | undefined
 }
 
+const optionShapes: OptionShapes<CheckOptions> = {
+  world: { type: ['string', 'integer', 'object'] },
+  parameters: { type: 'object' },
+  liveness: { type: 'boolean' },
+  depth: { type: 'integer' },
+  states: { type: 'integer' },
+  search: { type: 'string' },
+  threads: { type: 'integer', minimum: 1, maximum: maxSearchThreads },
+  memory: { type: 'string' },
+  seed: { type: 'integer', minimum: 0 },
+  steps: { type: 'integer', minimum: 0 },
+  budget: { type: 'string' },
+  redis: { type: 'string' },
+  symmetry: { type: ['boolean', 'array'], items: { type: 'integer' } },
+  reduction: { type: 'string' },
+  ...jobOptionShapes,
+}
+
 /**
  * Model-checks a protocol, as `quorate check` does. If the check is aborted, its verdict is inconclusive.
  * @param protocol a name, a file, or the result of `defineProtocol`. A name or a file may end in `+PLANTED-BUG`.
@@ -37,7 +61,7 @@ export async function check<N extends AnyNode>(
   protocol: string | Protocol<N>,
   options: CheckOptions = {},
 ): Promise<CheckReport> {
-  const { world, parameters, liveness = false } = options
+  const { world, parameters, liveness = false } = validOptions(options, optionShapes)
   const choice = searchChoice(options)
   const name = typeof protocol === 'string' ? protocol : registeredName(protocol)
   const usesThreads =

@@ -6,6 +6,7 @@ import {
   defaultComparison,
 } from '@quorate/core/experiments'
 import { comparisonOf } from '@quorate/core/experiments/comparison/comparison'
+import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { Job, type JobOptions } from '../job.ts'
 import { inThreads, workerFile } from '../process/thread-pool.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
@@ -16,6 +17,23 @@ export interface ColumnTask {
   readonly settings: ComparisonSettings
 }
 
+const settingShapes: OptionShapes<ComparisonSettings> = {
+  protocols: { type: 'array', items: { type: 'string' } },
+  nodes: { type: 'integer' },
+  network: { type: ['string', 'object'] },
+  seed: { type: 'integer' },
+  clients: { type: 'array', items: { type: 'integer', minimum: 1 } },
+  risk: { type: 'number', minimum: 0, maximum: 1 },
+  attackerShare: { type: 'number', minimum: 0, maximum: 0.5 },
+  regions: { type: ['string', 'object'] },
+  leader: { type: 'string' },
+  requestSize: { type: 'string' },
+  reads: { type: 'number' },
+  bandwidth: { type: 'string' },
+  disk: { type: 'string' },
+  parameters: { type: 'object' },
+}
+
 /**
  * Compares protocols on one deployment, as `quorate compare` does. A protocol of your own is named by its file.
  * @throws the signal's reason if it is aborted, since a partial comparison has no figures
@@ -24,10 +42,11 @@ export async function compare(
   given: Partial<ComparisonSettings> = {},
   options: JobOptions = {},
 ): Promise<Comparison> {
-  const settings = { ...defaultComparison, ...given }
+  const job = new Job(validOptions(options, jobOptionShapes))
+  const settings = { ...defaultComparison, ...validOptions(given, settingShapes) }
   await loadForThreads(settings.protocols)
   checkComparison(settings)
-  return compareAll(settings, new Job(options))
+  return compareAll(settings, job)
 }
 
 /** Runs a comparison whose settings are valid, as many protocols at once as there are cores. */

@@ -1,4 +1,5 @@
 import { Experiment, planOf, type RunReport, type Shrunk } from '@quorate/core/experiments'
+import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { Job, type JobOptions } from '../job.ts'
 import { loadProtocols } from '../user-files/user-protocol.ts'
 import { runToVerdict } from './run-to-end.ts'
@@ -9,6 +10,8 @@ export interface RunOptions extends JobOptions {
   /** Whether to shrink a violation (default: yes, unless the scenario expects it). */
   readonly shrink?: boolean | undefined
 }
+
+const optionShapes: OptionShapes<RunOptions> = { shrink: { type: 'boolean' }, ...jobOptionShapes }
 
 /** What `quorate run --json` prints. */
 export interface RunResult extends RunReport {
@@ -24,7 +27,7 @@ export async function run(
   scenario: Parameters<typeof planOf>[0],
   options: RunOptions = {},
 ): Promise<RunResult> {
-  const job = new Job(options)
+  const job = new Job(validOptions(options, optionShapes))
   if (typeof scenario.protocol === 'string') await loadProtocols([scenario.protocol])
   const experiment = new Experiment(planOf(scenario))
   const { wallSeconds, interrupted } = await runToVerdict(experiment, job)

@@ -6,6 +6,7 @@ import {
   type SweepReport,
   sweepFrom,
 } from '@quorate/core/experiments'
+import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { Job, type JobOptions } from '../job.ts'
 import { buildId } from '../program.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
@@ -25,6 +26,15 @@ export interface SweepOptions extends JobOptions {
   readonly redis?: string | undefined
 }
 
+export const maxSweepThreads = 1_024
+
+const optionShapes: OptionShapes<SweepOptions> = {
+  results: { type: 'string' },
+  threads: { type: 'integer', minimum: 1, maximum: maxSweepThreads },
+  redis: { type: 'string' },
+  ...jobOptionShapes,
+}
+
 /**
  * Runs a scenario with many seeds and settings, as `quorate sweep` does with a sweep file. A protocol of your own
  * is named by its file. If the sweep is aborted, the report has the runs that were done.
@@ -33,9 +43,10 @@ export async function sweep(
   given: Pick<Sweep, 'scenario'> & Partial<Sweep>,
   options: SweepOptions = {},
 ): Promise<SweepReport> {
+  const job = new Job(validOptions(options, optionShapes))
   const valid = sweepFrom(given)
   await loadForThreads([valid.scenario.protocol, ...((valid.vary.protocol ?? []) as string[])])
-  return sweepAll(new SweepPlan(valid), options, new Job(options))
+  return sweepAll(new SweepPlan(valid), options, job)
 }
 
 /** Does what is left of a sweep. */
