@@ -157,3 +157,17 @@ test('an option that is undefined keeps its default', async () => {
   ]
   expect(given.protocols).toEqual(omitted.protocols)
 })
+
+test('a job reads the file of its network', async () => {
+  const network = join(temporaryFolder(), 'Round-Trips.csv')
+  writeFileSync(network, 'from,to,rtt\nOslo,Lima,20\n')
+  const scenario = { protocol: 'raft', nodes: 3, for: '1s' }
+  const varied = await sweep({ scenario, vary: { network: [network, 'lan'] }, seeds: '1-1' })
+  const reports = [
+    await run({ ...scenario, network }),
+    await sweep({ scenario: { ...scenario, network }, seeds: '1-1' }),
+    varied.points[0],
+    await compare({ ...small, network }),
+  ]
+  for (const report of reports) expect(report?.placement).toEqual(['Oslo', 'Lima', 'Oslo'])
+})

@@ -2,12 +2,8 @@ import { dirname } from 'node:path'
 import { defaultSeeds, type Scenario, type Sweep, sweepFrom } from '@quorate/core/experiments'
 import { protocolNamed } from '@quorate/core/protocols'
 import { fieldNamed, isDecimal, type SettingField, settings } from '@quorate/core/settings'
-import {
-  looksLikeFile,
-  networkNamed,
-  readDataFile,
-  settingsIn,
-} from '@quorate/engines/run/scenario-file'
+import { looksLikeFile, readDataFile, settingsIn } from '@quorate/engines/run/scenario-file'
+import { withVariedNetworkFiles } from '@quorate/engines/sweep/sweep'
 import { UsageError } from '@quorate/engines/usage-error'
 import { givenScenario, isName, networkOf, type RunFlags, withFlags } from '../run/run-flags.ts'
 
@@ -51,10 +47,7 @@ function baseOf(subject: string): Sweep | undefined {
   return readDataFile(subject, (data) => {
     if (typeof data !== 'object' || data === null || !('scenario' in data)) return undefined
     const sweep = sweepFrom({ ...data, scenario: settingsIn(data.scenario, folders) })
-    const network = sweep.vary.network?.map((value) =>
-      typeof value === 'string' ? networkNamed(value, folders) : value,
-    )
-    return network ? { ...sweep, vary: { ...sweep.vary, network } } : sweep
+    return withVariedNetworkFiles(sweep, folders)
   })
 }
 

@@ -9,6 +9,7 @@ import { comparisonOf } from '@quorate/core/experiments/comparison/comparison'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { Job, type JobOptions } from '../job.ts'
 import { inThreads, workerFile } from '../process/thread-pool.ts'
+import { withNetworkFile } from '../run/scenario-file.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
 
 /** One protocol's column; the columns are computed in parallel. */
@@ -43,7 +44,7 @@ export async function compare(
   options: JobOptions = {},
 ): Promise<Comparison> {
   const job = new Job(validOptions(options, jobOptionShapes))
-  const settings = { ...defaultComparison, ...validOptions(given, settingShapes) }
+  const settings = withNetworkFile({ ...defaultComparison, ...validOptions(given, settingShapes) })
   await loadForThreads(settings.protocols)
   checkComparison(settings)
   return compareAll(settings, job)

@@ -3,6 +3,7 @@ import { jobOptionShapes, type OptionShapes, validOptions } from '../input/optio
 import { Job, type JobOptions } from '../job.ts'
 import { loadProtocols } from '../user-files/user-protocol.ts'
 import { runToVerdict } from './run-to-end.ts'
+import { withNetworkFile } from './scenario-file.ts'
 import { shrinkToEnd } from './shrink-to-end.ts'
 
 /** The options of `run`. */
@@ -29,7 +30,7 @@ export async function run(
 ): Promise<RunResult> {
   const job = new Job(validOptions(options, optionShapes))
   if (typeof scenario.protocol === 'string') await loadProtocols([scenario.protocol])
-  const experiment = new Experiment(planOf(scenario))
+  const experiment = new Experiment(planOf(withNetworkFile(scenario)))
   const { wallSeconds, interrupted } = await runToVerdict(experiment, job)
   const report = experiment.report(wallSeconds)
   const { shrink = report.asExpected !== true } = options

@@ -64,6 +64,14 @@ export function networkNamed(text: string, folders: readonly string[] = []): Sce
   return path === undefined ? plainName(text) : readNetworkFile(path)
 }
 
+/** The settings that a program gave, with the content of their network's file if they name one. */
+export function withNetworkFile<Settings extends Pick<Scenario, 'network'>>(
+  settings: Settings,
+): Settings {
+  const { network } = settings
+  return typeof network === 'string' ? { ...settings, network: networkNamed(network) } : settings
+}
+
 /**
  * Whether the subject is a file of data. Names have no dot or slash, except that of a protocol in a file. A
  * file without either is given as `./file`.

@@ -9,6 +9,7 @@ import {
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { Job, type JobOptions } from '../job.ts'
 import { buildId } from '../program.ts'
+import { networkNamed, withNetworkFile } from '../run/scenario-file.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
 import type { Engine } from './engine.ts'
 import { ResultsFile } from './results-file.ts'
@@ -44,9 +45,21 @@ export async function sweep(
   options: SweepOptions = {},
 ): Promise<SweepReport> {
   const job = new Job(validOptions(options, optionShapes))
-  const valid = sweepFrom(given)
+  const parsed = sweepFrom(given)
+  const valid = withVariedNetworkFiles({ ...parsed, scenario: withNetworkFile(parsed.scenario) })
   await loadForThreads([valid.scenario.protocol, ...((valid.vary.protocol ?? []) as string[])])
   return sweepAll(new SweepPlan(valid), options, job)
+}
+
+/**
+ * Reads the files among the networks that a sweep varies.
+ * @param folders where they may be, in order of preference
+ */
+export function withVariedNetworkFiles(given: Sweep, folders: readonly string[] = []): Sweep {
+  const network = given.vary.network?.map((value) =>
+    typeof value === 'string' ? networkNamed(value, folders) : value,
+  )
+  return network ? { ...given, vary: { ...given.vary, network } } : given
 }
 
 /** Does what is left of a sweep. */
