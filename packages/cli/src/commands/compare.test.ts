@@ -42,6 +42,16 @@ test('quorate compare --json prints one document', async () => {
   expect(raft.verdict).toBe('held')
 })
 
+test('quorate compare --csv has the figures of --json', async () => {
+  const args = ['compare', 'raft', '--regions', 'Dallas=2,Tokyo=1', '--clients', '4']
+  const [header = '', row = ''] = (await quorate(...args, '--csv')).stdout.split(/\r?\n/)
+  const cell = (name: string) => row.split(',')[header.split(',').indexOf(name)]
+  const [{ leader, throughput, latencyByRegionMs }] = (await quorateJson(...args)).protocols
+  expect([cell('protocol'), cell('leaderRegion')]).toEqual(['raft', leader.region])
+  expect(Number(cell('decisionsPerSecond'))).toBeCloseTo(throughput.perSecond)
+  expect(Number(cell('latencyP50Ms:Tokyo'))).toBeCloseTo(latencyByRegionMs.Tokyo.p50)
+})
+
 test('the README’s comparison on a file of round-trip times runs as printed', async () => {
   const readme = readFileSync(join(root, 'README.md'), 'utf8')
   const [, command = '', shown = ''] =
