@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import {
   ChainCheck,
@@ -10,6 +10,7 @@ import {
 } from '@quorate/bitcoin/verify'
 import type { ChainParameters } from '@quorate/core/bitcoin-rules'
 import { formatInteger } from '@quorate/core/experiments'
+import { readFileOrStdin } from '@quorate/engines/input/file-or-stdin'
 import { plainReason } from '@quorate/engines/input/text-file'
 import { columnsOf } from '@quorate/engines/output/text-layout'
 import { UsageError } from '@quorate/engines/usage-error'
@@ -50,7 +51,7 @@ async function startedCheck(
   file: string,
   { from, network: chain, scripts }: VerifyFlags,
 ): Promise<ChainCheck> {
-  const data = readChain(file)
+  const data = await readChain(file)
   const verifyScripts = scripts
     ? (await import('@quorate/bitcoin/scripts')).verifyScripts
     : undefined
@@ -73,21 +74,21 @@ async function startedCheck(
  * @param file a path, or - for standard input
  * @throws UsageError if the file is unreadable or contains no chain
  */
-function readChain(file: string): ChainData {
-  const bytes = readBytes(file)
+async function readChain(file: string): Promise<ChainData> {
+  const bytes = await readBytes(file)
   const key = join(dirname(file), 'xor.dat')
   const isMasked = /^blk\d+\.dat$/.test(basename(file)) && existsSync(key)
   try {
-    return chainDataOf(isMasked ? withoutMask(bytes, readBytes(key)) : bytes)
+    return chainDataOf(isMasked ? withoutMask(bytes, await readBytes(key)) : bytes)
   } catch (error) {
     if (error instanceof NoChainError) throw new UsageError(`${file}: ${error.message}`)
     throw error
   }
 }
 
-function readBytes(file: string): Uint8Array {
+async function readBytes(file: string): Promise<Uint8Array> {
   try {
-    return readFileSync(file === '-' ? 0 : file)
+    return await readFileOrStdin(file)
   } catch (error) {
     throw new UsageError(`cannot read '${file}': ${plainReason(error)}`)
   }

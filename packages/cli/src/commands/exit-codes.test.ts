@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Writable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { launcher, quorate, start, temporaryFolder } from '../testing/command.ts'
@@ -82,6 +83,22 @@ describe.runIf(existsSync('/dev/full'))('a result that is not written whole is a
     const { status, stderr } = inShell(script, temporaryFolder())
     expect([status, stderr]).toEqual([2, expect.stringContaining('cannot write the result')])
   })
+})
+
+test.each([
+  ['linearizable -', staleRead, 1, 'not linearizable'],
+  ['transactions -', abortedRead, 1, 'G1a'],
+  ['bitcoin verify -', [], 2, 'quorate: -: '],
+])('%s waits for a slow writer', async (command, events, exitCode, text) => {
+  const running = start(command.split(' '))
+  const input = (running.process.stdin as Writable).on('error', () => {})
+  // A pipe holds less than this, so the write ends only after the command has begun to read.
+  await new Promise((resolve) => input.write('\n'.repeat(1 << 20), resolve))
+  await sleep(200)
+  input.end(events.map((one) => JSON.stringify(one)).join('\n'))
+  const result = await running.result
+  expect(result.stdout + result.stderr).toContain(text)
+  expect(result.exitCode).toBe(exitCode)
 })
 
 describe.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('%s is no success', (signal) => {

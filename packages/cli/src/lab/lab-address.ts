@@ -30,7 +30,7 @@ export async function subjectAddress(
   subject: string,
   flags: RunFlags,
 ): Promise<string> {
-  const recorded = isName(subject) || isInline(subject) ? undefined : recordedIn(subject)
+  const recorded = isName(subject) || isInline(subject) ? undefined : await recordedIn(subject)
   if (recorded === undefined) {
     const scenario = givenScenario(subject, flags)
     // Reject an invalid scenario before opening the browser.

@@ -18,7 +18,7 @@ export type Recorded = 'trace' | 'counterexample' | 'history'
  * Detects the kind of a file. Returns undefined for a scenario.
  * @throws UsageError if the file is damaged or of an unknown kind
  */
-export function recordedIn(path: string): Recorded | undefined {
+export async function recordedIn(path: string): Promise<Recorded | undefined> {
   const bytes = bytesOf(path)
   const text = bytes.toString('utf8')
   try {
@@ -34,7 +34,7 @@ export function recordedIn(path: string): Recorded | undefined {
     throw new UsageError(`${path}: ${(error as Error).message}`)
   }
   if (/\.ya?ml$/i.test(path) || /^\s*\{[^}]*"protocol"\s*:/.test(text)) return undefined
-  return history(path)
+  return await history(path)
 }
 
 function bytesOf(path: string): Buffer {
@@ -49,8 +49,8 @@ function bytesOf(path: string): Buffer {
   )
 }
 
-function history(path: string): Recorded {
-  const text = historyText(path, new MemoryLimit(undefined))
+async function history(path: string): Promise<Recorded> {
+  const text = await historyText(path, new MemoryLimit(undefined))
   try {
     readHistory(text, guessedFormat(text))
     return 'history'

@@ -66,7 +66,7 @@ export async function checkHistoryFile(
 ): Promise<HistoryReport> {
   const started = performance.now()
   const memory = new MemoryLimit(options.maxBytes)
-  const text = historyText(path, memory)
+  const text = await historyText(path, memory)
   const file = path === '-' ? 'standard input' : path
   try {
     const format = options.format ?? guessedFormat(text)

@@ -1,5 +1,6 @@
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
+import { readFileOrStdin } from '../input/file-or-stdin.ts'
 import { isGzip, wideEncoding } from '../input/file-signatures.ts'
 import { plainReason } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
@@ -12,12 +13,12 @@ const maxBytes = 256 * 2 ** 20
  * The text of a file, unpacked if it is a gzip archive; `-` is the standard input.
  * @throws UsageError if the file cannot be read, or is too large
  */
-export function historyText(path: string, memory: MemoryLimit): string {
+export async function historyText(path: string, memory: MemoryLimit): Promise<string> {
   try {
     const status = path === '-' ? undefined : statSync(path)
     if (status?.isFile() && status.size > maxBytes) throw tooLarge(path)
     if (status?.isFile()) memory.checkHistory(path, status.size)
-    const bytes = readFileSync(path === '-' ? 0 : path)
+    const bytes = await readFileOrStdin(path)
     if (bytes.length > maxBytes) throw tooLarge(path)
     const plain = isGzip(bytes) ? gunzipSync(bytes, { maxOutputLength: maxBytes }) : bytes
     memory.checkHistory(path, plain.length)
