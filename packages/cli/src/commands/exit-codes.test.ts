@@ -112,7 +112,9 @@ describe.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('%s is no success', (sig
     // Usually the work has begun by then. If it has not, the signal must still end the command.
     await sleep(1_500)
     running.process.kill(signal)
-    expect((await running.result).exitCode).not.toBe(0)
+    const { exitCode, stderr } = await running.result
+    // A command that does not handle the signal is killed by it, and has no exit code.
+    expect([130, null], stderr).toContain(exitCode)
   })
 })
 
