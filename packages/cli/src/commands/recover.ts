@@ -97,7 +97,7 @@ async function recover(paths: readonly string[], flags: RecoverFlags): Promise<v
     ...survivor.warnings.map((warning) => `Warning: ${warning}.`),
     result.mayHaveLostWrites
       ? `Writes after revision ${formatInteger(result.lastRevision)} are lost, if the other nodes acknowledged any.`
-      : 'No acknowledged write is lost: every majority of the voters includes a directory that was read. This assumes that none is an old copy, and that not every member was emptied.',
+      : 'No acknowledged write is lost: every majority of the voters includes a directory that was read. This assumes that none is an old copy, that not every member was emptied, and that all members had run together before any was emptied.',
     'The last writes before the failure may be included even if their clients saw no answer.',
     revisionText(result.revision, flags, result.mayHaveLostWrites),
     `Start it: ${startCommand(target)}`,
