@@ -69,5 +69,3 @@ function checkStandardOutputs(
   }
   return undefined
 }
-
-/** The number before OP_CHECKMULTISIG. */
