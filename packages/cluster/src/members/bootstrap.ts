@@ -1,4 +1,11 @@
 import { randomUUID } from 'node:crypto'
+import {
+  type InitialCluster,
+  isEvicted,
+  type MemberIdentity,
+  type MemberTable,
+  withDirectory,
+} from '@quorate/core/members/member-identity'
 import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
@@ -6,15 +13,7 @@ import { formatVersion } from '../storage/checksummed-file.ts'
 import { DataLossError } from '../storage/log-format.ts'
 import { headPath, LogHead, logFormatOf } from '../storage/log-head.ts'
 import { requestJoin } from './join.ts'
-import {
-  type InitialCluster,
-  isEvicted,
-  type MemberIdentity,
-  memberPath,
-  NotAMemberError,
-  readIdentity,
-} from './member-identity.ts'
-import type { MemberTable } from './member-table.ts'
+import { memberPath, NotAMemberError, readIdentity } from './member-identity.ts'
 
 /**
  * Determines the identity of a starting node: from its data directory, or else by joining, or else by
@@ -88,10 +87,7 @@ function isSeeded({ table }: Pick<MemberIdentity, 'table'>): boolean {
 }
 
 export function withNewDirectory(identity: MemberIdentity): MemberIdentity {
-  return {
-    ...identity,
-    directories: [...identity.directories, { node: identity.self, id: randomUUID() }],
-  }
+  return withDirectory(identity, randomUUID())
 }
 
 /** How a node with an empty directory joins, in the flags that this node was started with. */

@@ -1,25 +1,29 @@
-import { hash } from 'node:crypto'
+import { hash, randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { FirstElection } from '@quorate/core/members/first-election'
+import {
+  KnownMembers,
+  type KnownMembersEvents,
+  type PeerStanding,
+} from '@quorate/core/members/known-members'
+import {
+  InitialCluster,
+  type MemberEntry,
+  MemberIdentity,
+  MemberTable,
+} from '@quorate/core/members/member-identity'
 import { decode, encode, type NodeId, nodeId, oneOf, union } from '@quorate/core/model'
 import { Raft } from '@quorate/core/protocols'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Address } from '../network/address.ts'
 import { addressText, parseAddress, urlOf } from '../network/address.ts'
-import type { PeerAuthorizer, PeerStanding } from '../network/handshake.ts'
+import type { PeerAuthorizer } from '../network/handshake.ts'
 import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 import { hasValidChecksum } from '../storage/checksummed-file.ts'
-import { FirstElection } from './first-election.ts'
-import { KnownMembers, type KnownMembersEvents } from './known-members.ts'
-import {
-  InitialCluster,
-  isUpgradedDirectory,
-  MemberIdentity,
-  memberPath,
-  writeIdentity,
-} from './member-identity.ts'
-import { activeEntries, Change, type MemberEntry, MemberTable } from './member-table.ts'
+import { isUpgradedDirectory, memberPath, writeIdentity } from './member-identity.ts'
+import { activeEntries, Change } from './member-table.ts'
 import {
   type Member,
   type Membership,
@@ -67,7 +71,11 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     const { options, identity, host, transport, evicted } = parts
     this.#parts = parts
     this.clusterId = idFrom(encode(InitialCluster, identity.initialCluster))
-    this.#known = new KnownMembers(identity, { changed: (next) => this.#changed(next), evicted })
+    this.#known = new KnownMembers(
+      identity,
+      { changed: (next) => this.#changed(next), evicted },
+      randomUUID,
+    )
     if (host.node instanceof Raft && options.publicKeysPath === undefined) {
       this.#replicated = new RaftMembership(host.node, host, transport, this.#known)
       this.#firstElection = new FirstElection(host.node, host, this.#known)
@@ -91,7 +99,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
 
   /** Called once peers can reach this node. */
   listening(): void {
-    this.#firstElection?.schedule()
+    if (this.#parts.host.isRunning) this.#firstElection?.schedule()
   }
 
   stop(): void {
@@ -165,10 +173,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   }
 
   identityWithoutIds(): Uint8Array {
-    const { identity } = this.#known
-    // Without the ids, the peer cannot tell whether this table is of its own cluster, so it must not adopt it.
-    const table = { ...identity.table, version: 0 }
-    return encode(MemberIdentity, { ...identity, table, directories: [] })
+    return encode(MemberIdentity, this.#known.identityWithoutIds)
   }
 
   get isRestored(): boolean {

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { MemberIdentity } from '@quorate/core/members/member-identity'
 import { decode, encode } from '@quorate/core/model'
 import type { JoinOptions, NodeOptions } from '../config/node-options.ts'
 import type { Address } from '../network/address.ts'
@@ -13,7 +14,7 @@ import {
   maxHandshakeBytes,
 } from '../network/handshake.ts'
 import { dialPeer, type NodeTls } from '../network/tls.ts'
-import { MemberIdentity, NotAMemberError } from './member-identity.ts'
+import { NotAMemberError } from './member-identity.ts'
 import { Change } from './member-table.ts'
 import { peerAddressOf } from './peer-addresses.ts'
 

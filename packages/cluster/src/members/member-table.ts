@@ -1,39 +1,6 @@
-import {
-  bool,
-  type Immutable,
-  type Infer,
-  list,
-  type NodeId,
-  natural,
-  nodeId,
-  oneOf,
-  option,
-  struct,
-  text,
-  union,
-} from '@quorate/core/model'
+import type { MemberEntry, MemberTable } from '@quorate/core/members/member-identity'
+import { type Infer, type NodeId, nodeId, oneOf, option, text, union } from '@quorate/core/model'
 import { MembershipError } from './membership.ts'
-
-const MemberEntry = struct({
-  node: nodeId,
-  /** `HOST:PORT`, for its peers. */
-  address: text,
-  /** The address that it had when it became a member. */
-  firstAddress: text,
-  /** The desired role. The leader reconciles Raft's configuration with it. */
-  role: oneOf('voter', 'learner', 'leaving'),
-  /** False from when the member is added until a node joins as that member, which happens only once. */
-  hasJoined: bool,
-})
-export type MemberEntry = Immutable<Infer<typeof MemberEntry>>
-
-/** The members and their addresses. Version 0 comes from the flags; Raft commits each later version. */
-export const MemberTable = struct({
-  version: natural,
-  nextNode: nodeId,
-  entries: list(MemberEntry),
-})
-export type MemberTable = Infer<typeof MemberTable>
 
 export const Change = union({
   add: { address: text, role: oneOf('voter', 'learner') },

@@ -1,16 +1,16 @@
+import type { KnownMembers } from '@quorate/core/members/known-members'
+import { MemberTable } from '@quorate/core/members/member-identity'
 import { decode, encode, type NodeId } from '@quorate/core/model'
 import { AddressBook, type Raft } from '@quorate/core/protocols'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Transport } from '../network/transport.ts'
 import { internalRequest } from './internal-request.ts'
-import type { KnownMembers } from './known-members.ts'
 import {
   activeEntries,
   applyChange,
   type Change,
   type Changed,
   type Health,
-  MemberTable,
 } from './member-table.ts'
 import { MembershipError } from './membership.ts'
 

@@ -1,3 +1,4 @@
+import type { PeerStanding } from '@quorate/core/members/known-members'
 import {
   bytes,
   decode,
@@ -75,9 +76,6 @@ export const challengeBytes = 32
 export const handshakeTimeoutMs = 5_000
 /** A request to join may have to wait for a leader and a commit. */
 export const joinTimeoutMs = 10_000
-
-/** What a node number is in a member table. An unknown node has joined later, or is of another cluster. */
-export type PeerStanding = 'member' | 'former member' | 'unknown'
 
 /**
  * Decides which peers are members, if the membership can change. Nodes exchange their identities in the

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
+import { RedialBackoff } from '@quorate/core/members/redial-backoff'
 import type { NodeId } from '@quorate/core/model'
 import { Histogram } from '../runtime/histogram.ts'
 import type { Address } from './address.ts'
@@ -56,10 +57,6 @@ export interface PeerTraffic {
 const maxWaitingFrames = 1 << 16
 /** A link that was idle this long flushes at once, since more frames in this turn are unlikely. */
 const idleMs = 0.5
-const firstRetryMs = 20
-const lastRetryMs = 1_000
-/** The longest pause between two attempts to connect, with jitter. Earlier versions have the same. */
-export const maxRedialMs = 1.5 * lastRetryMs
 
 /**
  * This node's connection to one peer. It only carries messages to the peer; the peer's own messages come
@@ -83,7 +80,7 @@ export class OutgoingLink {
   #socket: Socket | undefined
   #state: 'idle' | 'waiting' | 'handshake' | 'open' | 'stopped' = 'idle'
   #retry: NodeJS.Timeout | undefined
-  #retryMs = firstRetryMs
+  readonly #backoff = new RedialBackoff()
   /** Frames from `#head` on are waiting; those before it were sent or dropped. */
   #queue: (Uint8Array | undefined)[] = []
   #head = 0
@@ -270,16 +267,13 @@ export class OutgoingLink {
     writeFrame(socket, encodeHandshake({ kind: 'proof', proof: ours, identity: identityOf(gate) }))
     this.#state = 'open'
     this.version = handshake.version
-    this.#retryMs = firstRetryMs
+    this.#backoff.reset()
     this.#options.opened(clientPort)
     this.#flush()
   }
 
   #waitAndDial(): void {
     this.#state = 'waiting'
-    // Add jitter, so that a peer that comes back is not dialled by all others at once.
-    const pauseMs = this.#retryMs * (1 + Math.random() / 2)
-    this.#retryMs = Math.min(2 * this.#retryMs, lastRetryMs)
-    this.#retry = setTimeout(() => this.#dial(), pauseMs)
+    this.#retry = setTimeout(() => this.#dial(), this.#backoff.nextPauseMs(Math.random()))
   }
 }

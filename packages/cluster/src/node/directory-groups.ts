@@ -1,4 +1,4 @@
-import { directoryIdOf, InitialCluster } from '../members/member-identity.ts'
+import { directoryIdOf, InitialCluster } from '@quorate/core/members/member-identity'
 import type { StoppedNode } from './stopped-node.ts'
 
 /**

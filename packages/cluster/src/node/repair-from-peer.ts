@@ -1,15 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import { howToJoin, withNewDirectory } from '../members/bootstrap.ts'
 import { requestJoin } from '../members/join.ts'
-import {
-  type MemberIdentity,
-  memberPath,
-  NotAMemberError,
-  readIdentity,
-} from '../members/member-identity.ts'
+import { memberPath, NotAMemberError, readIdentity } from '../members/member-identity.ts'
 import { activeEntries } from '../members/member-table.ts'
 import { type Address, parseAddress } from '../network/address.ts'
 import { Disk } from '../storage/disk.ts'

@@ -1,4 +1,5 @@
 import { Sessions, withoutPauses } from '@quorate/core/machines'
+import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import {
   type AnyNode,
   encode,
@@ -8,7 +9,7 @@ import {
   type StoredLog,
 } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
-import { type MemberIdentity, readIdentity } from '../members/member-identity.ts'
+import { readIdentity } from '../members/member-identity.ts'
 import { readChecksummed } from '../storage/checksummed-file.ts'
 import { DirectoryLock } from '../storage/directory-lock.ts'
 import { Disk } from '../storage/disk.ts'

@@ -1,5 +1,5 @@
 import type { EtcdStore } from '@quorate/core/machines/etcd'
-import { isEvicted } from '../members/member-identity.ts'
+import { isEvicted } from '@quorate/core/members/member-identity'
 import { DataLossError, LogDamageError } from '../storage/log-format.ts'
 import { groupByCluster, knowsOtherDirectory } from './directory-groups.ts'
 import { defaultMaxSessions, StoppedNode } from './stopped-node.ts'

@@ -1,8 +1,14 @@
-import type { NodeId } from '@quorate/core/model'
-import type { PeerStanding } from '../network/handshake.ts'
-import { withNewDirectory } from './bootstrap.ts'
-import { directoryIdOf, InitialCluster, MemberIdentity } from './member-identity.ts'
-import type { MemberTable } from './member-table.ts'
+import type { NodeId } from '../model/index.ts'
+import {
+  directoryIdOf,
+  InitialCluster,
+  MemberIdentity,
+  type MemberTable,
+  withDirectory,
+} from './member-identity.ts'
+
+/** What a node number is in a member table. An unknown node has joined later, or is of another cluster. */
+export type PeerStanding = 'member' | 'former member' | 'unknown'
 
 /**
  * Why a node must stop: its peers know it with another data directory, it was about to found a cluster at the
@@ -30,14 +36,23 @@ const maxNextNode = 100_000
 export class KnownMembers {
   #identity: MemberIdentity
   readonly #events: KnownMembersEvents
+  readonly #newDirectoryId: () => string
 
-  constructor(identity: MemberIdentity, events: KnownMembersEvents) {
+  constructor(identity: MemberIdentity, events: KnownMembersEvents, newDirectoryId: () => string) {
     this.#identity = identity
     this.#events = events
+    this.#newDirectoryId = newDirectoryId
   }
 
   get identity(): MemberIdentity {
     return this.#identity
+  }
+
+  /** What this node tells a peer whose standing is `unknown`, before it has seen that peer's identity. */
+  get identityWithoutIds(): MemberIdentity {
+    // Without the ids, the peer cannot tell whether this table is of its own cluster, so it must not adopt it.
+    const table = { ...this.#identity.table, version: 0 }
+    return { ...this.#identity, table, directories: [] }
   }
 
   standingOf(node: NodeId): PeerStanding {
@@ -52,9 +67,10 @@ export class KnownMembers {
    */
   checkPeer(peer: NodeId, theirs: MemberIdentity, isOutgoing: boolean): string | undefined {
     const { initialCluster, self, table } = this.#identity
-    if (this.#provesLoss(peer, theirs, isOutgoing)) {
+    if (this.provesLoss(peer, theirs, isOutgoing)) {
       // A node without peers would otherwise serve again after each restart, until it is next dialled.
-      if (table.entries.length === 1) this.#events.changed(withNewDirectory(this.#identity))
+      if (table.entries.length === 1)
+        this.#events.changed(withDirectory(this.#identity, this.#newDirectoryId()))
       this.#events.evicted('lost')
       return `node ${self} has lost its data directory, or is of another cluster`
     }
@@ -79,7 +95,7 @@ export class KnownMembers {
   }
 
   /** Whether a peer's identity shows that its cluster has had another directory in this node's place. */
-  #provesLoss(peer: NodeId, theirs: MemberIdentity, isOutgoing: boolean): boolean {
+  protected provesLoss(peer: NodeId, theirs: MemberIdentity, isOutgoing: boolean): boolean {
     const { initialCluster, self, table } = this.#identity
     // If this node has met another directory in the peer's place, either of the two may be the emptied one.
     const peerId = this.#idOf(peer)

@@ -1,7 +1,9 @@
-import type { Raft } from '@quorate/core/protocols'
-import type { ProcessHost } from '../host/process-host.ts'
-import { maxRedialMs } from '../network/outgoing-link.ts'
+import type { Host } from '../model/index.ts'
+import type { Raft } from '../protocols/raft/raft.ts'
 import type { KnownMembers } from './known-members.ts'
+import { maxRedialMs } from './redial-backoff.ts'
+
+type Timers = Pick<Host<unknown, unknown, string>, 'setTimer' | 'cancelTimer'>
 
 /** Every running peer dials within this time, even on a busy machine. */
 const minWaitMs = maxRedialMs + 500
@@ -13,19 +15,19 @@ const minWaitMs = maxRedialMs + 500
  */
 export class FirstElection {
   readonly #raft: Raft
-  readonly #host: ProcessHost
+  readonly #host: Timers
   readonly #known: KnownMembers
 
-  constructor(raft: Raft, host: ProcessHost, known: KnownMembers) {
+  constructor(raft: Raft, host: Timers, known: KnownMembers) {
     this.#raft = raft
     this.#host = host
     this.#known = known
-    if (this.#isPending) host.cancelTimer('election')
+    if (this.isPending) host.cancelTimer('election')
   }
 
-  /** Starts the wait. The node must be listening for peers. */
+  /** Starts the wait. The node must be running, and listening for peers. */
   schedule(): void {
-    if (!this.#isPending || !this.#host.isRunning) return
+    if (!this.isPending) return
     this.#host.setTimer('election', Math.max(1_000 * minWaitMs, this.#raft.minimumElectionTimeout))
   }
 
@@ -36,10 +38,10 @@ export class FirstElection {
    */
   isForbiddenBy(name: string): boolean {
     const { cluster, backup } = this.#known.identity.initialCluster
-    return this.#isPending && backup === '' && (name === cluster || name === '' || cluster === '')
+    return this.isPending && backup === '' && (name === cluster || name === '' || cluster === '')
   }
 
-  get #isPending(): boolean {
+  protected get isPending(): boolean {
     const { initialCluster, table } = this.#known.identity
     return initialCluster.nodes === 1 && table.version === 0 && this.#raft.votedFor === undefined
   }
