@@ -27,7 +27,7 @@ export function storeVariants(): {
   readonly planted: boolean
 }[] {
   return [
-    ...['store', 'store+bursts'].flatMap((workload) =>
+    ...['store', 'store+bursts', 'store+emptied-members'].flatMap((workload) =>
       ['raft', 'multi-paxos'].map((variant) => ({ variant, workload, planted: false })),
     ),
     ...storeBugs.map((bug) => ({ variant: 'raft', workload: `store+${bug}`, planted: true })),

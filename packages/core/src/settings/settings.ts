@@ -147,6 +147,7 @@ export const settings = {
       'none',
       'store',
       'store+bursts',
+      'store+emptied-members',
       ...storeBugs.map((bug) => `store+${bug}`),
     ],
     what: 'client workload: key-value, store, proposals, payments, transactions or none',

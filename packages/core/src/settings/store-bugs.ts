@@ -8,6 +8,9 @@ export const storeBugs = [
   'follower-renews-lease',
   'lease-ends-with-leader',
   'first-request-retried',
+  'directory-ids-ignored',
+  'first-election-at-once',
+  'first-member-never-stops',
 ] as const
 
 export type StoreBug = (typeof storeBugs)[number]

@@ -16,6 +16,7 @@ import { isBitcoinLike } from '../plan/chain-timing.ts'
 import type { Plan } from '../plan/plan.ts'
 import { hasReads } from '../plan/plan.ts'
 import { burstingClientOf } from '../store/bursting-client.mutants.ts'
+import { memberChecksOf } from '../store/emptied-members.mutants.ts'
 import { type Scenario, ScenarioError } from './scenario.ts'
 import { toleratesTriggeredChaos, withTriggeredChaos } from './triggered-chaos.ts'
 
@@ -27,6 +28,8 @@ const firstTriggeredSeed = 12
 const triggeredShare = 2 / 3
 /** With these values of `maxSessions`, a run has many bursts that exceed the session table. */
 const smallSessionTables = [4, 8, 32]
+/** A cluster with emptied members began with all its nodes (0), or has grown from one or two. */
+const initialVoters = [0, 0, 1, 1, 2]
 
 /**
  * The scenario of one campaign run: chaos, with swarm settings drawn from the seed. A planted bug adds the
@@ -51,6 +54,7 @@ export function campaignScenario(
   const swarmSettings = isTriggered
     ? withTriggeredChaos(plain, protocol, workload?.split('+')[0], draw)
     : plain
+  const mayHaveGrown = protocol.name === 'raft' && memberChecksOf(workload) !== undefined
   return {
     ...swarmSettings,
     ...(mutant?.scenario as Partial<Scenario> | undefined),
@@ -61,6 +65,7 @@ export function campaignScenario(
     parameters: {
       ...swarmSettings.parameters,
       ...(burstingClientOf({ workload }) && { maxSessions: draw.pick(smallSessionTables) }),
+      ...(mayHaveGrown && { initialVoters: draw.pick(initialVoters) }),
       ...mutant?.parameters,
     },
   }

@@ -42,6 +42,9 @@ const breaks: { readonly [bug in StoreBug]: readonly [property: string, seed: nu
   'follower-renews-lease': ['a lock has one holder', 4],
   'lease-ends-with-leader': ['a lock has one holder', 10],
   'first-request-retried': ['exactly once', 7],
+  'directory-ids-ignored': ['quorum on disk', 3],
+  'first-election-at-once': ['revisions never go back', 112],
+  'first-member-never-stops': ['revisions never go back', 4],
 }
 
 test.each(storeBugs)('the planted bug %s is found', (bug) => {

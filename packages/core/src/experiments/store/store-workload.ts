@@ -5,6 +5,8 @@ import type { Workload, World } from '../../simulator/world.ts'
 import { clientTimeoutOf } from '../clients/client-timeout.ts'
 import type { Plan } from '../plan/plan.ts'
 import { burstingClientOf } from './bursting-client.mutants.ts'
+import { memberChecksOf } from './emptied-members.mutants.ts'
+import { EmptiedMembers } from './emptied-members.ts'
 import { type Script, ScriptClient, type Wait } from './script.ts'
 import type { FireStoreTrigger } from './store.triggers.ts'
 import { StoreClient } from './store-client.ts'
@@ -73,6 +75,8 @@ export class StoreWorkload implements Workload {
         server.keepLeases(newRequester(clients + node), isVaried ? 5 : 1),
       ),
     ]
+    const checks = memberChecksOf(scenario.workload)
+    if (checks) new EmptiedMembers(world, this.plan, checks).start()
     for (const client of this.scripts.keys()) this.woken(world, client)
   }
 

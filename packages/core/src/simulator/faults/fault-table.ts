@@ -355,7 +355,7 @@ function messageText({ message, from, to }: MessageName): string {
 }
 
 /** Drops every message in flight between one of these nodes and another node. */
-function resetConnections(world: World, nodes: readonly NodeId[]): void {
+export function resetConnections(world: World, nodes: readonly NodeId[]): void {
   const { wheel, trace } = world
   const inFlight = wheel
     .scheduledOf(queuedKind.deliver)

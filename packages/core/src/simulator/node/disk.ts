@@ -66,6 +66,8 @@ export class Disk {
 
   /** @internal The size of all records that were appended. */
   appendedBytes = 0
+  /** @internal Later records may have survived the last crash. The observers learn of those at the next start. */
+  durableAtCrash: LogPosition = 0
 
   readonly #model: DiskModel
   readonly random: Random
@@ -142,6 +144,7 @@ export class Disk {
    * survives, and is durable from now on.
    */
   crash(): void {
+    this.durableAtCrash = this.durablePosition
     const atRisk = this.position - this.#stablePosition
     const kept = atRisk === 0 ? 0 : this.random.below(atRisk + 1)
     const torn = kept < atRisk && this.random.bernoulli(this.#model.tornProbability)
@@ -206,6 +209,7 @@ export class Disk {
     this.lying = other.lying
     this.condition = other.condition
     this.durablePosition = other.durablePosition
+    this.durableAtCrash = other.durableAtCrash
     this.#records = other.#records.slice()
     this.#firstPosition = other.#firstPosition
     this.#checkpoint = other.#checkpoint
@@ -222,6 +226,7 @@ export class Disk {
     this.#checkpoint = undefined
     this.#stablePosition = 0
     this.durablePosition = 0
+    this.durableAtCrash = 0
     this.#syncingTo = -1
     this.#unsyncedBytes = 0
     this.condition = wasEmpty ? 'intact' : 'lost'

@@ -37,14 +37,15 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   application: StateMachine
   #node: AnyNode | undefined = undefined
   paused = false
+  /** @internal If set, only the messages of the senders that it accepts are delivered. */
+  accepts: ((from: NodeId) => boolean) | undefined = undefined
   #class: AnyNodeClass
-  #observers: Observers
+  /** @internal */
+  observers: Observers
   /** The node's incarnation number. Events for an earlier incarnation are dropped. */
   #life = 0
   /** Whether an fsync completed while the node was paused. There is at most one. */
   #syncedWhilePaused = false
-  /** Later records may have survived the last crash. The observers are notified of those at the next start. */
-  #durableAtCrash: LogPosition = 0
   /** Lets a crash skip the search for such messages. */
   #hasSentToItself = false
   readonly #outbox = new Outbox()
@@ -53,7 +54,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   constructor(world: NodeWorld, self: NodeId, parts: SimulatedNodeParts) {
     super(world, self, parts)
     this.#class = parts.nodeClass
-    this.#observers = parts.observers
+    this.observers = parts.observers
     this.#disk = parts.disk
     this.#folding = new RecordFolding(parts.nodeClass, this, world.options, parts.disk)
     this.application = world.options.machine()
@@ -104,13 +105,13 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const type = this.#class.schema.record as Type<unknown>
     const kept = handOver(this.world.options.passing, type, record)
     this.#folding.shadow?.apply(kept)
-    this.#observers.recorded(this.self, kept)
+    this.observers.recorded(this.self, kept)
     return this.#disk.append(kept, type.size(kept))
   }
 
   output(event: Output): void {
     this.world.onOutput?.(this.self, event)
-    this.#observers.output(this.self, event)
+    this.observers.output(this.self, event)
   }
 
   reply(request: RequestId, outcome: Outcome): void {
@@ -126,7 +127,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
 
   #reply(request: RequestId, outcome: Outcome, sentIn: number): void {
     const leaves = this.cpu.departureMicros
-    this.#observers.replied(this.self, request, outcome)
+    this.observers.replied(this.self, request, outcome)
     this.world.transmission.reply(this.self, this.hostIndex, request, outcome, leaves, sentIn)
   }
 
@@ -135,7 +136,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   /** Delivers a message. The node handles it now, or when it is no longer busy. */
   arrivePacket(from: NodeId, packet: Packet): void {
     const node = this.#node
-    if (!node) return
+    if (!node || this.accepts?.(from) === false) return
     if (this.cpu.free && !this.paused) this.#receive(node, from, packet)
     else this.#wait({ kind: 'message', from, packet })
   }
@@ -208,7 +209,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const hash = type.hash(mixNumber(0, request.sequence), command as never)
     trace.add(eventCode.propose, nowMicros, this.self, request.client, kind, hash)
     causes?.note(trace.current, sentIn, command)
-    this.#observers.proposed(this.self, command, request)
+    this.observers.proposed(this.self, command, request)
     try {
       node.propose(command, request)
     } catch (error) {
@@ -228,7 +229,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const { trace, nowMicros, options } = this.world
     if (options.schedule) this.timers.wentOff(timer, nowMicros)
     trace.add(eventCode.timeout, nowMicros, this.self, -1, timer, 0)
-    this.#observers.hasTimedOut = true
+    this.observers.hasTimedOut = true
     const name = this.#class.schema.timers[timer] as string
     if (this.world.fastPathDriver?.timeout(this.hostIndex, timer)) return
     this.#beginStep()
@@ -252,7 +253,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     this.cpu.beginStep()
     const before = this.#disk.durablePosition
     const position = this.#disk.completeSync()
-    this.#observers.written(this.self, this.#disk, before, position)
+    this.observers.written(this.self, this.#disk, before, position)
     trace.add(eventCode.durable, nowMicros, this.self, -1, -1, position | 0)
     try {
       this.#release(position)
@@ -297,7 +298,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   #failed(error: unknown): void {
     if (error instanceof ForgottenPart || error instanceof ProtocolError) throw error
     const what = thrownText(error)
-    this.#observers.report('assertion', this.self, `node ${this.self} threw an exception: ${what}`)
+    this.observers.report('assertion', this.self, `node ${this.self} threw an exception: ${what}`)
   }
 
   /** After a step, starts the fsync of its records and notifies the observers. */
@@ -313,9 +314,9 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
       this.world.options.verifyFold && this.#node && this.#folding.unrecorded(this.#node)
     if (fields) {
       const what = `node ${this.self} changed ${fields} without a record`
-      this.#observers.report('fold', this.self, what)
+      this.observers.report('fold', this.self, what)
     }
-    if (this.#node) this.#observers.stepped(this.self, this.#node)
+    if (this.#node) this.observers.stepped(this.self, this.#node)
   }
 
   // Crashes, restarts and pauses.
@@ -329,8 +330,8 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const { options, trace, nowMicros } = this.world
     const records = this.#disk.recover()
     this.application = options.machine()
-    this.#observers.written(this.self, this.#disk, this.#durableAtCrash, this.#disk.durablePosition)
-    this.#durableAtCrash = this.#disk.durablePosition
+    const disk = this.#disk
+    this.observers.written(this.self, disk, disk.durableAtCrash, disk.durablePosition)
     this.cpu.beginStep()
     trace.add(code, nowMicros, this.self, -1, -1, this.#disk.position)
     try {
@@ -349,7 +350,6 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const { trace, nowMicros, mining } = this.world
     trace.add(eventCode.crash, nowMicros, this.self, -1, -1, 0)
     this.world.fastPathDriver?.handBack(this.hostIndex)
-    this.#durableAtCrash = this.#disk.durablePosition
     this.#disk.crash()
     this.#node = undefined
     this.#folding.shadow = undefined
@@ -361,13 +361,13 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (this.#hasSentToItself) this.world.flights.dropOwn(this.self, this.hostIndex)
     this.cpu.end()
     mining.stop(this.self)
-    this.#observers.crashed(this.self)
+    this.observers.crashed(this.self)
   }
 
   restart(): void {
     if (this.#node) return
     this.boot(eventCode.restart)
-    if (this.#node) this.#observers.restarted(this.self, this.#node)
+    if (this.#node) this.observers.restarted(this.self, this.#node)
   }
 
   /**
@@ -378,7 +378,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const wasUp = this.#node !== undefined
     const attacks = nodeClass !== this.#class
     if (attacks) this.crash()
-    this.#observers = observers
+    this.observers = observers
     if (!attacks) return this.#folding.share()
     this.#class = nodeClass
     this.#folding = new RecordFolding(nodeClass, this, this.world.options, this.#disk)

@@ -1,0 +1,42 @@
+import { FirstElection } from '../../members/first-election.ts'
+import { KnownMembers } from '../../members/known-members.ts'
+import type { MemberIdentity } from '../../members/member-identity.ts'
+import type { NodeId } from '../../model/index.ts'
+import type { MemberChecks } from './member-process.ts'
+
+/** The checks of a workload with emptied members, correct or with a planted bug; undefined for other workloads. */
+export function memberChecksOf(workload: string | undefined): MemberChecks | undefined {
+  switch (workload) {
+    case 'store+emptied-members':
+      return { KnownMembers, FirstElection }
+    case 'store+directory-ids-ignored':
+      return { KnownMembers: IgnoresDirectoryIds, FirstElection }
+    case 'store+first-election-at-once':
+      return { KnownMembers, FirstElection: DoesNotWait }
+    case 'store+first-member-never-stops':
+      return { KnownMembers: StopsOnlyWhenDialling, FirstElection: DoesNotWait }
+    default:
+      return undefined
+  }
+}
+
+/** An emptied member is accepted, and votes although it has forgotten its votes and entries. */
+class IgnoresDirectoryIds extends KnownMembers {
+  override checkPeer(peer: NodeId, theirs: MemberIdentity, isOutgoing: boolean) {
+    return super.checkPeer(peer, { ...theirs, directories: [] }, isOutgoing)
+  }
+}
+
+/** An emptied first member may elect itself before a peer has dialled it. */
+class DoesNotWait extends FirstElection {
+  protected override get isPending(): boolean {
+    return false
+  }
+}
+
+/** Only an outgoing connection can stop a node, and an emptied first member dials nobody. */
+class StopsOnlyWhenDialling extends KnownMembers {
+  protected override provesLoss(peer: NodeId, theirs: MemberIdentity, isOutgoing: boolean) {
+    return isOutgoing && super.provesLoss(peer, theirs, isOutgoing)
+  }
+}

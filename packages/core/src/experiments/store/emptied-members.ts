@@ -1,0 +1,260 @@
+import type { Eviction } from '../../members/known-members.ts'
+import { type MemberIdentity, withDirectory } from '../../members/member-identity.ts'
+import { micros } from '../../model/identity.ts'
+import type { Micros, NodeId } from '../../model/index.ts'
+import type { Raft } from '../../protocols/raft/raft.ts'
+import { noEvent } from '../../simulator/causes.ts'
+import { resetConnections } from '../../simulator/faults/fault-table.ts'
+import { Disk } from '../../simulator/node/disk.ts'
+import type { SimulatedNode } from '../../simulator/node/simulated-node.ts'
+import { Observers } from '../../simulator/observers.ts'
+import type { World } from '../../simulator/world.ts'
+import { faultyShare } from '../plan/derived-settings.ts'
+import type { Plan } from '../plan/plan.ts'
+import {
+  type DataDirectory,
+  type MemberChecks,
+  MemberProcess,
+  type MemberProcessParts,
+} from './member-process.ts'
+
+const maxStepMs = 10
+/** How often the leader tries to make the members that have joined voters, as in a real node. */
+const reconcileMicros = 100_000
+/** The mean time between two attempts to empty a member. */
+const lossPaceMicros = 200_000
+/** How long a member stays without its own directory. The longest exceeds the wait before a first election. */
+const lossMicros = [300_000, 1_000_000, 4_000_000]
+/** The service manager's pause before a start. During the longest, the peers' backoff reaches its maximum. */
+const restartPauseMicros = [10_000, 100_000, 100_000, 1_500_000]
+
+interface Member {
+  readonly host: SimulatedNode
+  readonly own: DataDirectory
+  process: MemberProcess | undefined
+  loss: Loss | undefined
+}
+
+/** The time during which a member is without its own directory. */
+interface Loss {
+  readonly untilMicros: Micros
+  /** The contents of its own disk. */
+  readonly disk: Disk
+  readonly observers: Observers
+  /** The directory that it runs with instead; undefined while that is empty. */
+  directory: DataDirectory | undefined
+  /** When the service manager starts it; undefined unless it waits for that. */
+  startMicros: Micros | undefined
+  /** The peers that could reach its process at all times since that started. */
+  reachedBy: Member[]
+}
+
+/**
+ * Takes the data directories of initial members away. A service manager restarts each with its original flags,
+ * whenever it exits, until an operator gives it its own directory back.
+ *
+ * If Raft has fewer `initialVoters` than nodes, the cluster has grown: the other nodes have just joined through
+ * node 0, and the initial members' flags do not list them.
+ */
+export class EmptiedMembers {
+  private readonly plan: Plan
+  private readonly parts: MemberProcessParts
+  private readonly members: readonly Member[]
+  private readonly initialNodes: number
+  private readonly stepMicros: Micros
+  private directories = 0
+  private hasAllVoters: boolean
+  private reconciliations = 0
+
+  constructor(world: World, plan: Plan, checks: MemberChecks) {
+    const { protocol, parameters, nodes } = plan
+    const isRaft = protocol.name === 'raft'
+    const random = world.faultRandom.split('emptied members')
+    this.plan = plan
+    this.parts = { world, checks, random, newDirectoryId: () => `${this.directories++}` }
+    this.initialNodes = Math.min(nodes, (isRaft && parameters.initialVoters) || nodes)
+    this.hasAllVoters = this.initialNodes === nodes
+    // A step must notice a restarted node before its election timer fires.
+    this.stepMicros = micros(Math.min(maxStepMs, parameters.heartbeatMs ?? maxStepMs))
+    const directories = this.initialDirectories()
+    this.members = world.hosts.map((host) => {
+      host.accepts = (from) => from === host.self || this.isLinked(from, host.self)
+      const own = directories[host.self] as DataDirectory
+      return { host, own, process: undefined, loss: undefined }
+    })
+  }
+
+  start(): void {
+    const { world, random } = this.parts
+    const repeat = (action: () => void, pauseMicros: () => Micros) => {
+      action()
+      world.at(world.nowMicros + pauseMicros(), () => repeat(action, pauseMicros))
+    }
+    repeat(this.step.bind(this), () => this.stepMicros)
+    repeat(this.reconcile.bind(this), () => reconcileMicros)
+    repeat(this.emptyOne.bind(this), () => 1 + Math.round(random.exponential(lossPaceMicros)))
+  }
+
+  private step(): void {
+    const { world } = this.parts
+    for (const member of this.members) {
+      const { host, loss } = member
+      if (loss?.startMicros !== undefined && world.nowMicros >= loss.startMicros) host.restart()
+      if (member.process?.node !== host.node) this.replaceProcess(member)
+    }
+    for (const { process } of this.members) process?.connect((node) => this.members[node]?.process)
+    for (const member of this.members) {
+      if (member.process?.eviction) this.exit(member, member.process.eviction)
+      const { loss } = member
+      if (loss && (world.nowMicros >= loss.untilMicros || this.isUnreachableAlone(member, loss)))
+        this.giveBack(member, loss)
+    }
+  }
+
+  /** Follows a crash or a start of the node, which other faults may have caused. */
+  private replaceProcess(member: Member): void {
+    const { host, own, loss } = member
+    member.process = undefined
+    if (!host.node) return
+    if (loss) {
+      loss.directory ??= this.newDirectory(this.identityOf(host.self, this.initialNodes))
+      loss.startMicros = undefined
+      loss.reachedBy = this.members.filter((peer) => peer !== member)
+    }
+    member.process = new MemberProcess(host.node, loss?.directory ?? own, this.parts)
+  }
+
+  private exit(member: Member, why: Eviction): void {
+    const { world, random } = this.parts
+    const { host, loss } = member
+    if (!loss) {
+      const message = `node ${host.self} exits (${why}), although it has its own data directory`
+      return world.observers.report('assertion', host.self, message)
+    }
+    world.noteFault(`node ${host.self} exits: ${why}`)
+    host.crash()
+    member.process = undefined
+    // A node that has persisted nothing deletes its files, and gets another directory id at its next start.
+    if (host.disk.position === 0) loss.directory = undefined
+    loss.startMicros = world.nowMicros + random.pick(restartPauseMicros)
+  }
+
+  private emptyOne(): void {
+    const { world, random } = this.parts
+    const { nowMicros, options, trace } = world
+    const lastMicros = this.plan.endMicros * faultyShare - this.stepMicros
+    const member = random.pick(this.members.slice(0, this.initialNodes))
+    if (nowMicros >= lastMicros || !this.mayEmpty(member)) return
+    const { host } = member
+    world.noteFault(`node ${host.self} loses its data directory`)
+    host.crash()
+    const disk = new Disk(options.disk, random)
+    disk.become(host.disk)
+    host.disk.lose()
+    member.loss = {
+      untilMicros: Math.min(lastMicros, nowMicros + random.pick(lossMicros)),
+      disk,
+      observers: host.observers,
+      directory: undefined,
+      startMicros: nowMicros + random.pick(restartPauseMicros),
+      reachedBy: [],
+    }
+    // The protocol's checkers would report the empty disk itself. What matters is its effect on peers and clients.
+    host.observers = new Observers([], trace, world)
+  }
+
+  /**
+   * Directory ids protect a cluster only if the emptied members are not a majority by their flags, and if the peers
+   * know the lost directory. A sole initial member is such a majority: see `isUnreachableAlone`.
+   */
+  private mayEmpty({ host, own, loss }: Member): boolean {
+    const { protocol, nodes } = this.plan
+    const emptied = this.members.filter((member) => member.loss).length
+    const maxEmptied = Math.min(
+      protocol.resilience.maximumFaulty(nodes),
+      Math.max(1, Math.floor(this.initialNodes / 2)),
+    )
+    const isKnown = own.met.size === nodes - 1
+    return this.hasAllVoters && isKnown && emptied < maxEmptied && !loss && host.node !== undefined
+  }
+
+  /**
+   * Whether an emptied member is its only initial member, and no peer could reach it at all times since its start. It
+   * might then found a new cluster, which nothing can prevent.
+   */
+  private isUnreachableAlone({ process }: Member, loss: Loss): boolean {
+    if (this.initialNodes > 1 || !process) return false
+    loss.reachedBy = loss.reachedBy.filter((peer) => peer.process?.reaches(process))
+    return loss.reachedBy.length === 0
+  }
+
+  private giveBack(member: Member, loss: Loss): void {
+    const { world } = this.parts
+    const { host } = member
+    const isKeptDown = !host.node && loss.startMicros === undefined
+    world.noteFault(`node ${host.self} gets its data directory back`)
+    host.crash()
+    // Other faults of the disk may have begun or ended meanwhile.
+    loss.disk.slowness = host.disk.slowness
+    loss.disk.lying = host.disk.lying
+    host.disk.become(loss.disk)
+    host.observers = loss.observers
+    member.loss = undefined
+    // Otherwise messages of the emptied process could arrive on the connections of the next one.
+    resetConnections(world, [host.self])
+    if (!isKeptDown) host.restart()
+  }
+
+  /** Has the leader make voters of the members that have joined. */
+  private reconcile(): void {
+    if (this.hasAllVoters) return
+    for (const { host } of this.members) {
+      const raft = host.node as Raft | undefined
+      if (raft?.role !== 'leader' || raft.change || raft.commitIndex < raft.configurationIndex)
+        continue
+      this.hasAllVoters ||= raft.configuration.voters.length === host.nodes.length && !raft.isJoint
+      if (this.hasAllVoters) return
+      const command = this.plan.protocol.requests.configure?.(host.nodes, [])
+      // No script uses stream 0, so the reply is ignored.
+      const request = { client: 0, sequence: ++this.reconciliations }
+      host.arriveRequest({ command, request, sentIn: noEvent })
+    }
+  }
+
+  private initialDirectories(): DataDirectory[] {
+    const directories: DataDirectory[] = []
+    for (let self = 0; self < this.plan.nodes; self++) {
+      const identity = this.identityOf(self, Math.max(this.initialNodes, self + 1))
+      const first = self >= this.initialNodes ? directories[0] : undefined
+      // A node that joins gets the identity of the member that it asks.
+      if (first) first.identity = { ...first.identity, table: identity.table }
+      directories.push(this.newDirectory(first ? { ...first.identity, self } : identity))
+    }
+    return directories
+  }
+
+  /** The identity of a node in a cluster of this size, without directory ids. */
+  private identityOf(self: NodeId, size: number): MemberIdentity {
+    const { initialNodes: nodes } = this
+    const protocol = this.plan.protocol.name
+    const entries = Array.from({ length: size }, (_, node) => {
+      const address = `node-${node}`
+      return { node, address, firstAddress: address, role: 'voter', hasJoined: true } as const
+    })
+    return {
+      initialCluster: { protocol, cluster: '', backup: '', nodes, voters: nodes, learners: 0 },
+      self,
+      directories: [],
+      table: { version: size - nodes, nextNode: size, entries },
+    }
+  }
+
+  private newDirectory(identity: MemberIdentity): DataDirectory {
+    return { identity: withDirectory(identity, this.parts.newDirectoryId()), met: new Set() }
+  }
+
+  private isLinked(from: NodeId, to: NodeId): boolean {
+    const receiver = this.members[to]?.process
+    return (receiver && this.members[from]?.process?.isLinkedTo(receiver)) ?? false
+  }
+}

@@ -1,0 +1,161 @@
+import type { FirstElection } from '../../members/first-election.ts'
+import type { Eviction, KnownMembers } from '../../members/known-members.ts'
+import { isEvicted, type MemberIdentity } from '../../members/member-identity.ts'
+import { RedialBackoff } from '../../members/redial-backoff.ts'
+import { micros } from '../../model/identity.ts'
+import type { AnyNode, Micros, NodeId } from '../../model/index.ts'
+import type { Random } from '../../model/random.ts'
+import type { Raft } from '../../protocols/raft/raft.ts'
+import type { World } from '../../simulator/world.ts'
+
+/** The classes that decide whether a member may run. A planted bug replaces them. */
+export interface MemberChecks {
+  readonly KnownMembers: typeof KnownMembers
+  readonly FirstElection: typeof FirstElection
+}
+
+/** What a data directory holds besides the simulated disk. */
+export interface DataDirectory {
+  identity: MemberIdentity
+  /** The peers that have completed a handshake with it. Only fault injection reads this. */
+  readonly met: Set<NodeId>
+}
+
+export interface MemberProcessParts {
+  readonly world: World
+  readonly checks: MemberChecks
+  readonly random: Random
+  newDirectoryId(): string
+}
+
+/** A connection that carries messages to one peer, as `OutgoingLink` does in a real node. */
+interface Link {
+  /** The process at the other end; undefined while the link is closed. */
+  peer: MemberProcess | undefined
+  /** The identity that was last sent on it. */
+  announced: MemberIdentity | undefined
+  dialMicros: Micros
+  readonly backoff: RedialBackoff
+}
+
+/**
+ * One incarnation of a member, with a model of its peer connections. A handshake takes no time, and needs only that
+ * both nodes run and that the network is not cut between them. All decisions are made by the code of real nodes.
+ */
+export class MemberProcess {
+  readonly node: AnyNode
+  /** Set when the process must exit. */
+  eviction: Eviction | undefined
+  private readonly self: NodeId
+  private readonly directory: DataDirectory
+  private readonly parts: MemberProcessParts
+  private readonly known: KnownMembers
+  private readonly firstElection: FirstElection | undefined
+  private readonly links: Link[]
+
+  constructor(node: AnyNode, directory: DataDirectory, parts: MemberProcessParts) {
+    const { world, checks, newDirectoryId } = parts
+    const { identity } = directory
+    this.node = node
+    this.self = identity.self
+    this.directory = directory
+    this.parts = parts
+    this.eviction = isEvicted(identity) ? 'lost' : undefined
+    const events = {
+      changed: (next: MemberIdentity) => {
+        directory.identity = next
+      },
+      evicted: (why: Eviction) => {
+        this.eviction ??= why
+      },
+    }
+    this.known = new checks.KnownMembers(identity, events, newDirectoryId)
+    this.firstElection =
+      world.options.protocol.name === 'raft'
+        ? new checks.FirstElection(node as Raft, world.hostOf(this.self), this.known)
+        : undefined
+    this.firstElection?.schedule()
+    this.links = world.hosts.map(() => ({
+      peer: undefined,
+      announced: undefined,
+      dialMicros: world.nowMicros,
+      backoff: new RedialBackoff(),
+    }))
+  }
+
+  /** Whether its messages are delivered to this process. */
+  isLinkedTo(peer: MemberProcess): boolean {
+    return this.isRunning && peer.isRunning && this.linkTo(peer.self).peer === peer
+  }
+
+  /** Whether a handshake with this process is possible now. */
+  reaches(peer: MemberProcess): boolean {
+    const { network } = this.parts.world
+    const isCut =
+      !network.connected(this.self, peer.self) || !network.connected(peer.self, this.self)
+    return this.isResponsive && peer.isResponsive && !isCut
+  }
+
+  /** Dials the members of its table when that is due, and announces its identity if that has changed. */
+  connect(processOf: (node: NodeId) => MemberProcess | undefined): void {
+    for (const { node } of this.known.identity.table.entries) {
+      if (node === this.self || !this.isResponsive) continue
+      const link = this.linkTo(node)
+      const peer = processOf(node)
+      if (link.peer === undefined) this.dialIfDue(link, peer)
+      else if (link.peer !== peer) this.close(link)
+      else if (link.announced !== this.known.identity && this.reaches(peer))
+        this.announce(link, peer)
+    }
+  }
+
+  private dialIfDue(link: Link, peer: MemberProcess | undefined): void {
+    const { nowMicros } = this.parts.world
+    if (nowMicros < link.dialMicros) return
+    if (!peer || !this.reaches(peer) || !this.handshake(peer)) return this.close(link)
+    link.peer = peer
+    link.announced = this.known.identity
+    link.backoff.reset()
+    this.directory.met.add(peer.self)
+    peer.directory.met.add(this.self)
+    // A node that is dialled skips its own backoff.
+    peer.linkTo(this.self).dialMicros = nowMicros
+  }
+
+  /** Exchanges `hello`, `welcome` and `proof`, and returns whether both ends accept. */
+  private handshake(peer: MemberProcess): boolean {
+    const { known, self } = this
+    if (peer.firstElection?.isForbiddenBy(known.identity.initialCluster.cluster))
+      peer.eviction ??= 'address taken'
+    const isUnknown = peer.known.standingOf(self) === 'unknown'
+    const welcome = isUnknown ? peer.known.identityWithoutIds : peer.known.identity
+    const refusal =
+      known.checkPeer(peer.self, welcome, true) ?? peer.known.checkPeer(self, known.identity, false)
+    return refusal === undefined
+  }
+
+  private announce(link: Link, peer: MemberProcess): void {
+    link.announced = this.known.identity
+    if (peer.known.checkPeer(this.self, link.announced, false) === undefined) return
+    this.close(link)
+    peer.close(peer.linkTo(this.self))
+  }
+
+  private close(link: Link): void {
+    const { world, random } = this.parts
+    link.peer = undefined
+    link.dialMicros = world.nowMicros + micros(link.backoff.nextPauseMs(random.next()))
+  }
+
+  private linkTo(node: NodeId): Link {
+    return this.links[node] as Link
+  }
+
+  private get isRunning(): boolean {
+    return this.eviction === undefined && this.parts.world.hostOf(this.self).node === this.node
+  }
+
+  private get isResponsive(): boolean {
+    return this.isRunning && !this.parts.world.hostOf(this.self).paused
+  }
+}
