@@ -109,8 +109,11 @@ class DeclarationGraph {
 
   /** Undefined for a module of Node.js or of another project. */
   #resolve(path: string, specifier: string): string | undefined {
-    if (!specifier.startsWith('.')) return this.#entries.get(specifier)
-    return declarationPath(join(dirname(path), specifier))
+    if (specifier.startsWith('.')) return declarationPath(join(dirname(path), specifier))
+    // Our packages also import each other's files that are not entry points.
+    const [, name = '', file] = /^(@quorate\/\w+)\/(.+)/.exec(specifier) ?? []
+    const index = this.#entries.get(name)
+    return this.#entries.get(specifier) ?? (index && join(dirname(index), `${file}.d.ts`))
   }
 
   #fileAt(path: string): DeclarationFile {
