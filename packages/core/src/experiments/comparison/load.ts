@@ -58,25 +58,27 @@ const maxTimeouts = 20
 /**
  * Measures in whole rounds, in each of which the clients complete one request on average. Replies come in
  * batches, so a fixed period would count one batch more or less by chance.
- * @param isScaled false simulates every client and every byte
+ * @param isScaled false simulates every client and every byte, for the same number of rounds
  */
 export function measureLoad(deployment: Deployment, load: Load, isScaled = true): LoadPoint {
   const { clients } = load
   const { plan, parameters, timeoutMicros } = tunedPlan(deployment, load)
   const changed = Object.keys({ ...parameters, ...deployment.scenario.parameters })
-  const experiment = startRun(
-    isScaled ? withSmallerRequests(withFewerClients(plan, changed)) : plan,
-  )
+  const scaledPlan = withSmallerRequests(withFewerClients(plan, changed))
+  const experiment = startRun(isScaled ? scaledPlan : plan)
   const { clients: simulated, requestBytes = 1, costs } = experiment.plan
   const { requestWeight: scale = 1 } = costs
   const { world } = experiment
   const workload = experiment.clients.keyValue as KeyValueWorkload
-  const { warmUp, measured } = roundsOf(load, experiment.plan)
+  const { warmUp, measured } = roundsOf(load, scaledPlan)
   const latencies = new LatencyHistogram()
   const complete = (rounds: number, onLatency?: (micros: Micros) => void) =>
     runUntilCompleted(world, workload, rounds * simulated, maxTimeouts * timeoutMicros, onLatency)
   const pace = new ReplicaPace(world)
-  complete(warmUp)
+  // If the latency is far below the expected one, the first clients finish the warm-up before the last have started.
+  const { startMicros = 0, rampUpMicros = 0 } = plan.clientSettings ?? {}
+  let isGoing = complete(warmUp)
+  while (isGoing && world.nowMicros < startMicros + rampUpMicros) isGoing = complete(1)
   const [fromMicros, before] = [world.nowMicros, workload.completed]
   const busiestBytes = watchBusiestNode(world)
   const utilisation = watchUtilisation(world)
@@ -84,7 +86,7 @@ export function measureLoad(deployment: Deployment, load: Load, isScaled = true)
   const record = (micros: Micros) => latencies.record(micros)
   const isLong = () =>
     world.nowMicros - fromMicros >= sustainedBounds * defaultDelayBound(plan.network)
-  let isGoing = complete(measured, record)
+  isGoing = complete(measured, record)
   while (isGoing && load.mustBeSustained && !isLong()) isGoing = complete(1, record)
   const isSustained = isLong() || !isGoing
   const completed = workload.completed - before

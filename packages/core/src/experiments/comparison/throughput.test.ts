@@ -83,13 +83,16 @@ describe('the throughput and its limit', () => {
   })
 })
 
-describe('a run at a smaller scale agrees with the full run within 5%', () => {
+describe('at saturation, a run at a smaller scale agrees with the full run within 5%', () => {
   const cases = [
     ['raft', 2048, 500, { bandwidth: '50Mbit' }],
     ['hotstuff', 1024, 1_000, { bandwidth: '20Mbit' }],
     ['pbft', 1024, 90, { network: 'zones' }],
     ['pbft', 8, 1_200, { requestSize: '128kB', bandwidth: '20Mbit' }],
-    ...(isLong ? logs.map((protocol) => [protocol, 8192, 800, {}] as const) : []),
+    // It takes more clients to saturate Raft than the others.
+    ...(isLong
+      ? logs.map((name) => [name, name === 'raft' ? 32_768 : 8192, 800, {}] as const)
+      : []),
   ] as const
   test.each(cases)(
     '%s with %i clients, about %i ms and %j',
@@ -115,7 +118,7 @@ describe('four times or a quarter of a tuned parameter adds at most 10%', () => 
     const { perSecond, parameters } = figuresOf(protocol, changed).throughput
     expect(Object.keys(parameters)).not.toEqual([])
     for (const [name, value] of Object.entries(parameters).slice(0, isLong ? undefined : 1)) {
-      const { maximum = 0 } =
+      const { maximum = Number.POSITIVE_INFINITY } =
         deploymentOf(protocol, defaultComparison).protocol.node.schema.parameters[name] ?? {}
       for (const other of [Math.ceil(value / 4), Math.min(maximum, 4 * value)]) {
         const { throughput } = figuresOf(protocol, { ...changed, parameters: { [name]: other } })
