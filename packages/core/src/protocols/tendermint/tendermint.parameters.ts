@@ -125,7 +125,9 @@ export function defaultTendermintParameters(
     timeoutPrecommitMs: vote,
     timeoutDeltaMs: vote,
     statusMs: Math.min(statusMs, given.idleStatusMs ?? statusMs),
-    ...aboveDefaults(tendermintParameters, { idleStatusMs: statusMs }),
+    ...aboveDefaults(tendermintParameters, {
+      idleStatusMs: Math.max(statusMs, given.statusMs ?? 0),
+    }),
   }
 }
 
