@@ -42,7 +42,9 @@ test.each(['simplex', 'minimmit'])(
 test.each(['raft', 'multi-paxos'])('%s applies no write of a burst twice', async (protocol) => {
   const { verdict, properties } = await chaos(`${protocol} --faults burst --rounds 2`)
   expect(verdict).toBe('held')
-  expect(properties).toContainEqual(expect.objectContaining({ name: 'exactly once' }))
+  expect(properties).toContainEqual(
+    expect.objectContaining({ name: 'exactly once', verdict: 'held' }),
+  )
 })
 
 long('a rolling restart under load fails no request', async () => {

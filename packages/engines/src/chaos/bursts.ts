@@ -48,16 +48,18 @@ export class Bursts {
     await Promise.all(senders)
   }
 
-  /** The keys that were written more than once. */
-  async repeatedAt(client: Client): Promise<string[]> {
+  /** Counts the writes that were applied, and lists the keys that were written more than once. */
+  async readBack(client: Client): Promise<{ applied: number; repeated: string[] }> {
+    let applied = 0
     const repeated: string[] = []
     for (let after: string | undefined, more = true; more; ) {
       const page = await client.list(prefix, { limit: keysPerPage, after })
       for (const { key, version } of page.entries) if (version > 1) repeated.push(key)
+      applied += page.entries.length
       after = page.entries.at(-1)?.key
       more = page.more
     }
-    return repeated
+    return { applied, repeated }
   }
 
   #newKeys(count: number): string[] {

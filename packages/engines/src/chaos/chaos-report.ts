@@ -62,13 +62,21 @@ function durability({ acknowledged, lost }: ChaosResult): Property {
   }
 }
 
-function exactlyOnce({ writes, repeated }: NonNullable<ChaosResult['bursts']>): Property {
+function exactlyOnce({
+  writes,
+  applied = 0,
+  repeated,
+}: NonNullable<ChaosResult['bursts']>): Property {
   const name = 'exactly once'
   const sent = `${formatInteger(writes)} writes in bursts`
   if (repeated === undefined)
     return { name, verdict: 'inconclusive', evidence: `${sent} were not read back` }
-  if (repeated.length === 0)
-    return { name, verdict: 'held', evidence: `none of ${sent} was applied twice` }
+  if (applied === 0)
+    return { name, verdict: 'inconclusive', evidence: `none of ${sent} was applied` }
+  if (repeated.length === 0) {
+    const evidence = `${formatInteger(applied)} of ${sent} were applied, and none twice`
+    return { name, verdict: 'held', evidence }
+  }
   return {
     name,
     verdict: 'violated',

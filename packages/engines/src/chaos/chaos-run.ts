@@ -35,8 +35,8 @@ export interface ChaosResult {
   readonly acknowledged: readonly string[]
   /** The acknowledged keys that some node lacks; absent if they could not be read. */
   lost?: string[]
-  /** The writes of all bursts, if there was one, and the keys that were written twice, if they could be read. */
-  bursts?: { readonly writes: number; repeated?: string[] }
+  /** The writes of all bursts, if there was one. If they could be read, also how many were applied, and which twice. */
+  bursts?: { readonly writes: number; readonly applied?: number; readonly repeated?: string[] }
   /** Why a node ended by itself, or did not start again. */
   nodeFailure?: string | undefined
 }
@@ -226,8 +226,8 @@ class ChaosRun {
     }, outcomeOf)
     const { bursts } = this.#result
     if (bursts === undefined) return
-    await this.#bursts.repeatedAt(this.#cluster.client(recoveryMs)).then((repeated) => {
-      bursts.repeated = repeated
+    await this.#bursts.readBack(this.#cluster.client(recoveryMs)).then((found) => {
+      this.#result.bursts = { ...bursts, ...found }
     }, outcomeOf)
   }
 }
