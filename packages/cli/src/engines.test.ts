@@ -146,6 +146,10 @@ test.for<[string, () => Promise<unknown>]>([
   ["unknown field 'seed'", () => run(failing, { seed: 3 } as never)],
   ['Did you mean requestSize?', () => compare({ ...small, requestsize: '1kB' } as never)],
   ['clients[1] must be at least 1, not 0', () => compare({ ...small, clients: [4, 0] })],
+  ['Did you mean nemesis?', () => testProgram({ bin: 'none', nemeses: ['kill'] } as never)],
+  ['Did you mean partition?', () => testProgram({ bin: 'none', nemesis: ['partitions' as never] })],
+  ['testCount must be at least 1, not 0', () => testProgram({ bin: 'none', testCount: 0 })],
+  ['bin is missing', () => testProgram({} as never)],
 ])('a misspelt option or one out of range is refused: %s', async ([message, job]) => {
   await expect(job()).rejects.toThrow(message)
 })

@@ -1,4 +1,5 @@
-import { type TestSettings, workloadNamed } from '@quorate/core/maelstrom'
+import { nemeses, type TestSettings, workloadNamed } from '@quorate/core/maelstrom'
+import { type OptionShapes, validOptions } from '../input/options.ts'
 import { UsageError } from '../usage-error.ts'
 
 /** The flags of `quorate test`, in camel case. Times are in seconds, and latencies in milliseconds. */
@@ -51,7 +52,7 @@ export interface TestOptions {
   readonly testCount?: number
   /**
    * Searches for this long, such as `10m`, on all cores, until a seed fails. Each seed has its own latency unless that is
-   * given, and its own mix of the nemeses (default: all).
+   * given, and its own mix of the nemeses (default: all; none for `echo`).
    */
   readonly budget?: string
   /** A file for a JUnit report, with one test case per seed. */
@@ -99,6 +100,52 @@ export function withDefaults(given: TestOptions) {
 
 export const maxNodes = 1_000
 export const maxClients = 100_000
+
+const text = { type: 'string' }
+const texts = { type: 'array', items: text }
+const amount = { type: 'number' }
+const count = { type: 'integer', minimum: 1 }
+
+/** `checkSettings` checks the other ranges, which also apply to a stored plan. */
+const optionShapes: OptionShapes<TestOptions> = {
+  bin: text,
+  args: texts,
+  workload: text,
+  nodeCount: { ...count, maximum: maxNodes },
+  concurrency: { type: ['string', 'integer'] },
+  timeLimit: amount,
+  rate: amount,
+  latency: amount,
+  latencyDist: text,
+  nemesis: { type: 'array', items: { enum: nemeses } },
+  nemesisInterval: amount,
+  fault: texts,
+  topology: text,
+  consistencyModels: texts,
+  keyCount: count,
+  maxTxnLength: count,
+  maxWritesPerKey: count,
+  availability: amount,
+  maxMsgsPerOp: amount,
+  maxMedianLatency: amount,
+  maxLatency: amount,
+  seed: { type: 'integer', minimum: 0 },
+  testCount: count,
+  budget: text,
+  junit: text,
+  realTime: { type: 'boolean' },
+  plan: text,
+  shrink: { type: 'boolean' },
+  shrinkSeconds: { ...amount, minimum: 0 },
+  store: text,
+}
+
+/** @throws UsageError that names a missing or unknown option, or one with a wrong type or value */
+export function validTestOptions(given: TestOptions): TestOptions {
+  const options = validOptions(given, optionShapes)
+  if (options.bin === undefined) throw new UsageError('bin is missing: give the program to test')
+  return options
+}
 
 /** @throws RangeError for an unknown workload */
 export function settingsOf(given: TestOptions): TestSettings {

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { shellWord } from '@quorate/core/experiments'
 import { type RunListeners, workloadNamed } from '@quorate/core/maelstrom'
+import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { budgetSecondsOf } from '../input/time-budget.ts'
 import { Job, type JobOptions } from '../job.ts'
 import { OutputFile } from '../output/output-file.ts'
@@ -8,7 +9,7 @@ import { junitReport } from './junit-report.ts'
 import { planText } from './plan-file.ts'
 import { ProgramRunner } from './program-runner.ts'
 import { type TestResult, testJson, testResult } from './test-document.ts'
-import { type TestOptions, withDefaults } from './test-options.ts'
+import { type TestOptions, validTestOptions, withDefaults } from './test-options.ts'
 import { testPage } from './test-page.ts'
 import { plansOf } from './test-plans.ts'
 import { runTests } from './test-session.ts'
@@ -21,8 +22,9 @@ import type { Finding } from './test-summary.ts'
  * @throws the signal's reason if it is aborted before the first run has ended
  */
 export async function test(given: TestOptions, options: JobOptions = {}): Promise<TestResult> {
-  const job = new Job(options)
-  const tested = await testProgram(given, { replayOf: (seed) => commandOf(given, seed) }, job)
+  const job = new Job(validOptions(options, jobOptionShapes))
+  const valid = validTestOptions(given)
+  const tested = await testProgram(valid, { replayOf: (seed) => commandOf(valid, seed) }, job)
   if (tested === undefined) throw job.signal.reason
   tested.store()
   return testResult(tested.finding)
