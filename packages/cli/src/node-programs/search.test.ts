@@ -133,3 +133,11 @@ test.runIf(process.platform === 'linux')(
       .not.toBe(0)
   },
 )
+
+test('a search does not blame a correct echo node for faults that nobody asked for', async () => {
+  const folder = temporaryFolder()
+  await quorateIn(folder, 'new', 'node', '--node', 'js')
+  const [bin = ''] = readdirSync(folder)
+  const echo = ['-w', 'echo', '--bin', bin, '--budget', '1h', '--test-count', '3']
+  expect(await resultIn(folder, 'test', ...echo)).toMatchObject({ exitCode: 0, verdict: 'held' })
+})

@@ -27,7 +27,9 @@ export async function plansOf(given: TestOptions): Promise<Plans> {
       checkSettings(settings)
       if (given.budget === undefined) return drawPlan(settings, seed + index)
       const all = isVirtual ? nemeses : nemeses.filter(worksInRealTime)
-      return drawSwarmPlan({ ...settings, nemeses: given.nemesis ?? all }, seed + index, latency)
+      // Echo requires a reply to every request, which no correct node can give while it is down.
+      const chosen = given.nemesis ?? (workload === 'echo' ? [] : all)
+      return drawSwarmPlan({ ...settings, nemeses: chosen }, seed + index, latency)
     })
 }
 
