@@ -138,6 +138,25 @@ describe.skipIf(!chromiumFound)(`the book in a browser${unlessFound}`, () => {
     await teacher.sees('The moves in this link do not fit')
   })
 
+  test('a solution that “Show me” began earns no tick, also after a reload', async () => {
+    const user = await open('book/paxos.html#figure-paxos-break-it')
+    const figure = user.page.locator('[data-figure=paxos-break-it]')
+    await figure.getByRole('switch', { name: 'Wait for a majority' }).press('Space')
+    for (const name of ['Show me', 'Pause', 'Next'])
+      await figure.getByRole('button', { name }).click()
+    await user.page.reload()
+    await figure.getByRole('button', { name: 'Propose B' }).press('Enter')
+    await user.sees('Two nodes have decided different values')
+    expect(await figure.getByText('✓ solved').count()).toBe(0)
+  })
+
+  test('a figure says when it has no further view', async () => {
+    const user = await open(
+      'book/tendermint-and-hotstuff.html?hotstuff-break-it=_A1.A2.A3.A4.A5.A6.A7.A8.A9#figure-hotstuff-break-it',
+    )
+    await user.sees('This is the last view of the figure.')
+  })
+
   test('“Show me” plays a solution, and a figure goes full screen', async () => {
     const user = await open('book/raft.html#figure-raft-stale-read', {
       viewport: { width: 1366, height: 768 },

@@ -40,6 +40,7 @@ function GameView<State>(props: FigureProps & Views<State> & { readonly game: Ga
   const { root, isNarrow } = useNarrow()
   useKeptFocus(root)
   const shown = { state, play: control.play, viewer, isNarrow, isUntouched: moves.length === 0 }
+  const limit = !game.isWon(state) && game.limit?.(state)
   const verdicts = game.verdicts?.(state) ?? []
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the keys are shortcuts for buttons inside it
@@ -61,6 +62,7 @@ function GameView<State>(props: FigureProps & Views<State> & { readonly game: Ga
             <b class="fault">The moves in this link do not fit the figure. </b>
           )}
           <RichText text={game.narration(state, viewer)} />
+          {limit && ` ${limit} Go back or start again to try something else.`}
         </p>
         {verdicts.length > 0 && <Verdicts verdicts={verdicts} />}
       </div>

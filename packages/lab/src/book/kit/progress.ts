@@ -4,18 +4,21 @@ export interface Progress {
   readonly address: string
   /** The rules without which the reader has won. */
   readonly solved: readonly string[]
+  /** Whether the moves come from "Show me" or from a link. */
+  readonly isBorrowed: boolean
 }
 
 const keyOf = (figure: string) => `quorate.figure.${figure}`
 
 export function loadProgress(figure: string): Progress {
   try {
-    const { address, solved } = JSON.parse(localStorage.getItem(keyOf(figure)) ?? '{}')
-    if (typeof address === 'string' && Array.isArray(solved)) return { address, solved }
+    const { address, solved, isBorrowed } = JSON.parse(localStorage.getItem(keyOf(figure)) ?? '{}')
+    if (typeof address === 'string' && Array.isArray(solved))
+      return { address, solved, isBorrowed: isBorrowed === true }
   } catch {
     // The browser may forbid storage. The figure works without it.
   }
-  return { address: '_', solved: [] }
+  return { address: '_', solved: [], isBorrowed: false }
 }
 
 export function saveProgress(figure: string, progress: Progress): void {

@@ -20,11 +20,10 @@ interface Session<State> {
 
 function openSession<State>(game: Game<State>, name: string): Session<State> {
   const playthrough = new Playthrough(game)
-  const { address, solved } = loadProgress(name)
+  const { address, solved, isBorrowed: wasBorrowed } = loadProgress(name)
   const linked = new URLSearchParams(location.search).get(name)
   const isOpened = playthrough.open(linked ?? address)
-  const isBorrowed =
-    (linked !== null && playthrough.moves.length > 0) || game.isWon(playthrough.state)
+  const isBorrowed = (linked !== null || wasBorrowed) && playthrough.moves.length > 0
   return { playthrough, solved, isShowing: false, isBorrowed, hasBadLink: !isOpened && !!linked }
 }
 
@@ -44,7 +43,7 @@ function recordProgress<State>(session: Session<State>, name: string): void {
   if (rule && others.length === 0 && !session.isBorrowed && game.isWon(state))
     session.solved = [...new Set([...session.solved, rule.name])]
   forgetLink(name)
-  saveProgress(name, { address, solved: session.solved })
+  saveProgress(name, { address, solved: session.solved, isBorrowed: session.isBorrowed })
 }
 
 /** A game as a figure's state. `name` is the figure's, under which addresses and progress keep it. */

@@ -89,6 +89,9 @@ function gasperGame(setting: Setting): Game<GasperState> {
       if (viewer !== undefined) return viewText(validators, viewer)
       return lastMove === undefined ? introduction : narration(validators, lastMove)
     },
+    limit: ({ validators }) =>
+      branches.some((branch) => validators.epochOf(branch) > lastEpoch) &&
+      `The figure has no epoch after ${lastEpoch}.`,
   }
 }
 

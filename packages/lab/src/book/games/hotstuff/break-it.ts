@@ -2,7 +2,7 @@ import type { NodeId } from '@quorate/core/model'
 import { type Game, verdict } from '../../kit/game.ts'
 import { values } from '../../kit/values.ts'
 import { nodeList, nodesDo } from '../bft/node-list.ts'
-import { Branches, correct, type Proposed, reader } from './branches.ts'
+import { Branches, correct, lastView, type Proposed, reader } from './branches.ts'
 
 export interface BranchesState {
   readonly branches: Branches
@@ -28,6 +28,8 @@ export const breakIt: Game<BranchesState> = {
     return branches.moves().findLast((move) => move.startsWith(branch))
   },
   narration: ({ narration }) => narration,
+  limit: ({ branches }) =>
+    branches.proposed.at(-1)?.block.view === lastView && 'This is the last view of the figure.',
   verdicts: ({ branches }) => [
     verdict('Only one branch is committed', branches.isForked && 'Both branches are committed'),
   ],

@@ -4,7 +4,7 @@ import { Pbft } from '@quorate/core/protocols/pbft/pbft'
 import { type Game, verdict } from '../../kit/game.ts'
 import { withPlantedBugs } from '../../kit/planted-bugs.ts'
 import { playAndNarrate, viewText } from './pbft-narration.ts'
-import { PbftViews } from './pbft-views.ts'
+import { lastView, PbftViews } from './pbft-views.ts'
 
 export interface PbftState {
   readonly views: PbftViews
@@ -48,6 +48,7 @@ function pbftGame(setting: PbftSetting): Game<PbftState> {
     next: setting.next ?? nextStep,
     narration: ({ views, narration }, viewer) =>
       viewer === undefined ? narration : viewText(views, viewer),
+    limit: ({ views }) => views.view === lastView && 'This is the last view of the figure.',
     isWon: ({ views }) => setting.isReached(views),
     viewers: { noun: 'node', nodes: [0, 1, 2, 3].filter((id) => id !== reader) },
   }

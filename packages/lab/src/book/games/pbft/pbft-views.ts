@@ -7,7 +7,7 @@ import { requestFor } from '../bft/client-requests.ts'
 import { PbftReplicas, type Phase, sequence } from './pbft-replicas.ts'
 
 /** Every node is the primary once. */
-const lastView = 3
+export const lastView = 3
 
 /**
  * PBFT replicas that the reader leads through views. The moves are `A2` and `B2` (a client's request to a
