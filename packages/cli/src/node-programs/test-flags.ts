@@ -160,7 +160,7 @@ function addRunFlags(command: Command): Command {
     )
     .option(
       '--budget <time>',
-      `search on all cores until a seed fails, such as 10m; each seed has its own latency and mix of faults (defaults then: all nemeses, --time-limit ${defaultsWithBudget.timeLimit}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds})`,
+      `search on all cores until a seed fails, such as 10m; each seed has its own latency and mix of faults (defaults then: all nemeses but none for echo, --time-limit ${defaultsWithBudget.timeLimit}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds})`,
     )
     .option('--real-time', 'use the real clock, even if the program could run in virtual time')
     .option('--plan <file>', 'run the requests and faults of a shrunk.json')

@@ -10,10 +10,10 @@ export class RedialBackoff {
   /**
    * The pause before the next attempt. It has jitter, so that a peer that comes back is not dialled by all others
    * at once.
-   * @param drawn a random number from 0 to 1
+   * @param jitter a random number from 0 to 1
    */
-  nextPauseMs(drawn: number): number {
-    const pauseMs = this.#retryMs * (1 + drawn / 2)
+  nextPauseMs(jitter: number): number {
+    const pauseMs = this.#retryMs * (1 + jitter / 2)
     this.#retryMs = Math.min(2 * this.#retryMs, lastRetryMs)
     return pauseMs
   }

@@ -35,7 +35,7 @@ export interface ChaosResult {
   readonly acknowledged: readonly string[]
   /** The acknowledged keys that some node lacks; absent if they could not be read. */
   lost?: string[]
-  /** The writes of all bursts, if there was one. If they could be read, also how many were applied, and which twice. */
+  /** Absent without a burst. `applied` and `repeated` are absent if the keys could not be read back. */
   bursts?: { readonly writes: number; readonly applied?: number; readonly repeated?: string[] }
   /** Why a node ended by itself, or did not start again. */
   nodeFailure?: string | undefined

@@ -75,7 +75,7 @@ export function measureLoad(deployment: Deployment, load: Load, isScaled = true)
   const complete = (rounds: number, onLatency?: (micros: Micros) => void) =>
     runUntilCompleted(world, workload, rounds * simulated, maxTimeouts * timeoutMicros, onLatency)
   const pace = new ReplicaPace(world)
-  // If the latency is far below the expected one, the first clients finish the warm-up before the last have started.
+  // The warm-up lasts until all clients have started, which takes more rounds if the latency was overestimated.
   const { startMicros = 0, rampUpMicros = 0 } = plan.clientSettings ?? {}
   let isGoing = complete(warmUp)
   while (isGoing && world.nowMicros < startMicros + rampUpMicros) isGoing = complete(1)

@@ -20,7 +20,7 @@ export interface Game<State> {
   next?(state: State): string | undefined
   /** @param viewer the node to whose view the picture is limited */
   narration(state: State, viewer: number | undefined): string
-  /** Says so once the figure has no further view or epoch, since the protocol itself would go on. */
+  /** A sentence for when the figure has reached its last view or epoch. The real protocol has no such limit. */
   limit?(state: State): string | false
   verdicts?(state: State): readonly Verdict[]
   /** Whether the reader has reached the goal. */
