@@ -1,7 +1,15 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { defineProtocol, protocolNamed } from '@quorate/core'
-import { assertHeld, check, compare, run, sweep, test as testProgram } from '@quorate/engines'
+import {
+  assertHeld,
+  check,
+  compare,
+  type JobOptions,
+  run,
+  sweep,
+  test as testProgram,
+} from '@quorate/engines'
 import { describe, expect, test } from 'vitest'
 import { quorate, temporaryFolder } from './testing/command.ts'
 
@@ -32,6 +40,7 @@ function wrongEchoNode(): string {
 }
 
 const failing = { protocol: 'paxos+ballots-shared', chaos: true, seed: 10 }
+const endless = { protocol: 'raft', for: '3000s' }
 const small = { protocols: ['raft'], nodes: 3, network: 'zones', clients: [4] }
 
 describe('a job returns what its command prints with --json', () => {
@@ -108,10 +117,10 @@ describe('an aborted job', () => {
   }
 
   test('reports what it has found, and does not hold', async () => {
-    const endless = { protocol: 'raft', for: '3000s' }
     const results = [
       await check('raft', abortedEarly()),
       await run(endless, abortedEarly()),
+      await run({ ...endless, expect: { verdict: 'inconclusive' } }, abortedEarly()),
       await sweep({ scenario: endless }, abortedEarly()),
     ]
     for (const result of results) expect(() => assertHeld(result)).toThrow(/inconclusive/)
@@ -122,6 +131,20 @@ describe('an aborted job', () => {
     const signal = AbortSignal.abort(new Error('no time'))
     await expect(testProgram({ bin: wrongEchoNode() }, { signal })).rejects.toThrow('no time')
   })
+})
+
+test.for<[string, (options: JobOptions) => Promise<unknown>]>([
+  ['check', (options) => check('raft', { ...options, search: 'depth-first', threads: 2 })],
+  ['run', (options) => run(endless, options)],
+  ['sweep', (options) => sweep({ scenario: endless }, options)],
+  ['compare', (options) => compare({}, options)],
+  ['test', (options) => testProgram({ bin: wrongEchoNode(), workload: 'echo' }, options)],
+])('%s rejects with the error that its progress callback throws', async ([, job]) => {
+  const error = new Error('from the callback')
+  const onProgress = () => {
+    throw error
+  }
+  await expect(job({ onProgress })).rejects.toBe(error)
 })
 
 test('a protocol object can be checked, but a job in threads asks for its file', async () => {
@@ -146,6 +169,7 @@ test.for<[string, () => Promise<unknown>]>([
   ["unknown field 'seed'", () => run(failing, { seed: 3 } as never)],
   ['Did you mean requestSize?', () => compare({ ...small, requestsize: '1kB' } as never)],
   ['clients[1] must be at least 1, not 0', () => compare({ ...small, clients: [4, 0] })],
+  ['write ascending numbers', () => compare({ ...small, clients: [8, 4] })],
   ['Did you mean nemesis?', () => testProgram({ bin: 'none', nemeses: ['kill'] } as never)],
   ['Did you mean partition?', () => testProgram({ bin: 'none', nemesis: ['partitions' as never] })],
   ['testCount must be at least 1, not 0', () => testProgram({ bin: 'none', testCount: 0 })],

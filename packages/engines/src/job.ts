@@ -57,3 +57,35 @@ export class Job {
     return { wallSeconds: this.wallSeconds - before, interrupted: this.signal.aborted }
   }
 }
+
+/**
+ * Runs a job for a user of the library. Callbacks are also called from timers and event listeners, where an exception
+ * would end the user's process. So a callback that throws aborts the job, which cleans up and rejects with that error.
+ */
+export async function runJob<T>(
+  { signal, onProgress, onNotice }: JobOptions,
+  work: (job: Job) => Promise<T>,
+): Promise<T> {
+  const controller = new AbortController()
+  const thrown: unknown[] = []
+  const guarded = (callback: (text: string) => void) => (text: string) => {
+    try {
+      callback(text)
+    } catch (error) {
+      thrown.push(error)
+      controller.abort(error)
+    }
+  }
+  // Not `AbortSignal.any`: it lets Node.js 20 collect a timeout signal before it fires.
+  const abort = () => controller.abort(signal?.reason)
+  if (signal?.aborted) abort()
+  signal?.addEventListener('abort', abort)
+  const job = new Job({
+    signal: controller.signal,
+    onProgress: onProgress && guarded(onProgress),
+    onNotice: onNotice && guarded(onNotice),
+  })
+  const result = await work(job).finally(() => signal?.removeEventListener('abort', abort))
+  if (thrown.length > 0) throw thrown[0]
+  return result
+}

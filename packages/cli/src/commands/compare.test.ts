@@ -167,7 +167,7 @@ test.each([
   [['raft', '--reads', '90'], "--reads is '90'"],
   [['paxos'], 'Paxos cannot be compared'],
   [['raft', '--nodes', 'many'], "--nodes is 'many': it must be a whole number from 1 to 1000"],
-  [['raft', '--clients', '8,4'], "--clients is '8,4': write ascending numbers"],
+  [['raft', '--clients', '8,4'], 'clients is 8,4: write ascending numbers'],
   [['raft', '--risk', '2'], "--risk is '2': it must be more than 0% and less than 100%"],
   [['raft', '--attacker', '50%'], "--attacker is '50%': it must be more than 0% and less than 50%"],
   [['raft', '--html', '/nowhere/at/all.html'], "cannot write '/nowhere/at/all.html'"],

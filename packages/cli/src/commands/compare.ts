@@ -131,11 +131,10 @@ function exitCodeOf({ protocols }: Comparison): number {
 
 function clientsOf(text: string): number[] {
   const clients = text.split(',').map(Number)
-  const ascending = clients.every((count, i) => i === 0 || count > (clients[i - 1] as number))
   const known = clients.every(
     (count) => Number.isInteger(count) && count >= 1 && count <= 1_000_000,
   )
-  if (!known || !ascending)
+  if (!known)
     throw new UsageError(
       `--clients is '${text}': write ascending numbers from 1 to 1000000, such as 16,256,2048`,
     )

@@ -9,7 +9,7 @@ import {
 } from '@quorate/core/experiments'
 import { displayNameIn } from '@quorate/engines/output/display-names'
 import { OutputFile } from '@quorate/engines/output/output-file'
-import { runToVerdict } from '@quorate/engines/run/run-to-end'
+import { runReport, runToVerdict } from '@quorate/engines/run/run-to-end'
 import { scenarioBytes } from '@quorate/engines/run/scenario-file'
 import { maxEventsDrawn, shrinkToEnd } from '@quorate/engines/run/shrink-to-end'
 import { UsageError } from '@quorate/engines/usage-error'
@@ -94,11 +94,10 @@ async function run(
   const file = flags.trace === undefined ? undefined : new OutputFile(flags.trace)
   const shrunkFile = flags.shrunk === undefined ? undefined : new OutputFile(flags.shrunk)
   try {
-    const { wallSeconds, interrupted } = await untilInterrupted((job) =>
-      runToVerdict(experiment, job),
-    )
+    const ended = await untilInterrupted((job) => runToVerdict(experiment, job))
+    const { interrupted } = ended
     const replay = rerunCommand(subject, flags, experiment.plan.scenario)
-    const report = { ...experiment.report(wallSeconds), replay }
+    const report = { ...runReport(experiment, ended), replay }
     if (!flags.json) process.stdout.write(runText(report, experiment) + drawnText(given, scenario))
     file?.write(traceFilePieces(scenario, experiment.world.trace, experiment.isOver))
     const { shrunk, interrupted: shrinkInterrupted } =

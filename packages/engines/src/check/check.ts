@@ -5,7 +5,7 @@ import { defaultDeepSteps } from '@quorate/core/model-checker/deep/trials'
 import { protocolNamed } from '@quorate/core/protocols'
 import { defineProtocol } from '@quorate/core/user-protocols'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
-import { Job, type JobOptions } from '../job.ts'
+import { type Job, type JobOptions, runJob } from '../job.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { loadForThreads, loadProtocols } from '../user-files/user-protocol.ts'
 import { type CheckReport, checkReport, type SkippedWorld } from './check-report.ts'
@@ -80,7 +80,7 @@ export async function check<N extends AnyNode>(
       ),
     liveness,
   })
-  return checkWorlds(subject, choice, new Job(options))
+  return runJob(options, (job) => checkWorlds(subject, choice, job))
 }
 
 /** Reports and counterexamples name their protocol, so it must be the one that is registered under its name. */

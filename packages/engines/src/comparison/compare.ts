@@ -7,7 +7,7 @@ import {
 } from '@quorate/core/experiments'
 import { comparisonOf } from '@quorate/core/experiments/comparison/comparison'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
-import { Job, type JobOptions } from '../job.ts'
+import { type Job, type JobOptions, runJob } from '../job.ts'
 import { inThreads, workerFile } from '../process/thread-pool.ts'
 import { withNetworkFile } from '../run/scenario-file.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
@@ -23,7 +23,7 @@ const settingShapes: OptionShapes<ComparisonSettings> = {
   nodes: { type: 'integer' },
   network: { type: ['string', 'object'] },
   seed: { type: 'integer' },
-  clients: { type: 'array', items: { type: 'integer', minimum: 1 } },
+  clients: { type: 'array', items: { type: 'integer', minimum: 1, maximum: 1_000_000 } },
   risk: { type: 'number', minimum: 0, maximum: 1 },
   attackerShare: { type: 'number', minimum: 0, maximum: 0.5 },
   regions: { type: ['string', 'object'] },
@@ -43,11 +43,11 @@ export async function compare(
   given: Partial<ComparisonSettings> = {},
   options: JobOptions = {},
 ): Promise<Comparison> {
-  const job = new Job(validOptions(options, jobOptionShapes))
+  validOptions(options, jobOptionShapes)
   const settings = withNetworkFile({ ...defaultComparison, ...validOptions(given, settingShapes) })
   await loadForThreads(settings.protocols)
   checkComparison(settings)
-  return compareAll(settings, job)
+  return runJob(options, (job) => compareAll(settings, job))
 }
 
 /** Runs a comparison whose settings are valid, as many protocols at once as there are cores. */

@@ -3,7 +3,7 @@ import { shellWord } from '@quorate/core/experiments'
 import { type RunListeners, workloadNamed } from '@quorate/core/maelstrom'
 import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { budgetSecondsOf } from '../input/time-budget.ts'
-import { Job, type JobOptions } from '../job.ts'
+import { type Job, type JobOptions, runJob } from '../job.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { junitReport } from './junit-report.ts'
 import { planText } from './plan-file.ts'
@@ -22,12 +22,14 @@ import type { Finding } from './test-summary.ts'
  * @throws the signal's reason if it is aborted before the first run has ended
  */
 export async function test(given: TestOptions, options: JobOptions = {}): Promise<TestResult> {
-  const job = new Job(validOptions(options, jobOptionShapes))
+  validOptions(options, jobOptionShapes)
   const valid = validTestOptions(given)
-  const tested = await testProgram(valid, { replayOf: (seed) => commandOf(valid, seed) }, job)
-  if (tested === undefined) throw job.signal.reason
-  tested.store()
-  return testResult(tested.finding)
+  return runJob(options, async (job) => {
+    const tested = await testProgram(valid, { replayOf: (seed) => commandOf(valid, seed) }, job)
+    if (tested === undefined) throw job.signal.reason
+    tested.store()
+    return testResult(tested.finding)
+  })
 }
 
 export interface TestCaller {

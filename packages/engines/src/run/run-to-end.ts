@@ -1,4 +1,9 @@
-import { type Experiment, formatInteger, formatNumber } from '@quorate/core/experiments'
+import {
+  type Experiment,
+  formatInteger,
+  formatNumber,
+  type RunReport,
+} from '@quorate/core/experiments'
 import type { Ended, Job } from '../job.ts'
 import { HeapMonitor } from '../process/heap-monitor.ts'
 
@@ -55,6 +60,14 @@ export async function toVerdict(experiment: Experiment, run: Ended, job: Job): P
   )
   if (interrupted) experiment.leaveUndecided()
   return { ...run, interrupted }
+}
+
+/** An interrupted run is inconclusive whatever its scenario, so it does not meet the expectation of that verdict. */
+export function runReport(experiment: Experiment, { wallSeconds, interrupted }: Ended): RunReport {
+  const report = experiment.report(wallSeconds)
+  return interrupted && report.asExpected && report.verdict === 'inconclusive'
+    ? { ...report, asExpected: false }
+    : report
 }
 
 function liveLine({ world, plan, chain, decisions }: Experiment, seconds: number): string {

@@ -1,8 +1,8 @@
 import { Experiment, planOf, type RunReport, type Shrunk } from '@quorate/core/experiments'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
-import { Job, type JobOptions } from '../job.ts'
+import { type JobOptions, runJob } from '../job.ts'
 import { loadProtocols } from '../user-files/user-protocol.ts'
-import { runToVerdict } from './run-to-end.ts'
+import { runReport, runToVerdict } from './run-to-end.ts'
 import { withNetworkFile } from './scenario-file.ts'
 import { shrinkToEnd } from './shrink-to-end.ts'
 
@@ -28,13 +28,15 @@ export async function run(
   scenario: Parameters<typeof planOf>[0],
   options: RunOptions = {},
 ): Promise<RunResult> {
-  const job = new Job(validOptions(options, optionShapes))
+  validOptions(options, optionShapes)
   if (typeof scenario.protocol === 'string') await loadProtocols([scenario.protocol])
   const experiment = new Experiment(planOf(withNetworkFile(scenario)))
-  const { wallSeconds, interrupted } = await runToVerdict(experiment, job)
-  const report = experiment.report(wallSeconds)
-  const { shrink = report.asExpected !== true } = options
-  if (interrupted || report.verdict !== 'violated' || !shrink) return report
-  const { shrunk } = await shrinkToEnd(report.scenario, job)
-  return { ...report, ...(shrunk && { shrunk }) }
+  return runJob(options, async (job) => {
+    const ended = await runToVerdict(experiment, job)
+    const report = runReport(experiment, ended)
+    const { shrink = report.asExpected !== true } = options
+    if (ended.interrupted || report.verdict !== 'violated' || !shrink) return report
+    const { shrunk } = await shrinkToEnd(report.scenario, job)
+    return { ...report, ...(shrunk && { shrunk }) }
+  })
 }

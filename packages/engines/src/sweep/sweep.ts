@@ -7,7 +7,7 @@ import {
   sweepFrom,
 } from '@quorate/core/experiments'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
-import { Job, type JobOptions } from '../job.ts'
+import { type Job, type JobOptions, runJob } from '../job.ts'
 import { buildId } from '../program.ts'
 import { networkNamed, withNetworkFile } from '../run/scenario-file.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
@@ -44,11 +44,11 @@ export async function sweep(
   given: Pick<Sweep, 'scenario'> & Partial<Sweep>,
   options: SweepOptions = {},
 ): Promise<SweepReport> {
-  const job = new Job(validOptions(options, optionShapes))
+  validOptions(options, optionShapes)
   const parsed = sweepFrom(given)
   const valid = withVariedNetworkFiles({ ...parsed, scenario: withNetworkFile(parsed.scenario) })
   await loadForThreads([valid.scenario.protocol, ...((valid.vary.protocol ?? []) as string[])])
-  return sweepAll(new SweepPlan(valid), options, job)
+  return runJob(options, (job) => sweepAll(new SweepPlan(valid), options, job))
 }
 
 /**
