@@ -22,9 +22,9 @@ export function costSoFar(): Cost {
   }
 }
 
-/** Does the work and prints its measurement, which is that of the work alone or of the whole process. */
-export function printMeasurement(span: 'work' | 'process', work: () => string): void {
-  const before = span === 'work' ? costSoFar() : { processorSeconds: 0, wallSeconds: 0 }
+/** Does the work and prints its measurement, without the startup of the process. */
+export function printMeasurement(work: () => string): void {
+  const before = costSoFar()
   const answer = work()
   const after = costSoFar()
   const measurement: Measurement = {

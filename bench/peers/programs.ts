@@ -1,16 +1,14 @@
 /** Builds the drivers into `bench/dist/peers`. Each is built when a row first needs it. */
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, readFileSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { dirname, join } from 'node:path'
 import { build } from 'rolldown'
-import { checkoutOf, commitNamed } from '../earlier-commit.ts'
 
 const here = import.meta.dirname
 const root = join(here, '../..')
 const target = join(here, '../dist/peers')
-const releasedCommit = '9d0a8a4'
 
-/** Thrown for a toolchain or a commit that this machine lacks. The rows that need it are skipped. */
+/** Thrown for a toolchain that this machine lacks. The rows that need it are skipped. */
 export class Missing extends Error {}
 
 export interface Program {
@@ -20,12 +18,10 @@ export interface Program {
   readonly path: string
 }
 
-const simulate = join(here, 'quorate/simulate.ts')
-
 /** This checkout, bundled as it is for users. */
 export const checkout = once(async (): Promise<Program> => {
   const drivers = ['check-histories', 'step-raft', 'cost-at-exit']
-  const path = await bundle('checkout', [
+  const path = await bundle([
     ...drivers.map((name) => join(here, `quorate/${name}.ts`)),
     join(root, 'packages/cli/src/main.ts'),
     join(root, 'packages/engines/src/check/depth-first-thread.ts'),
@@ -37,20 +33,6 @@ export const checkout = once(async (): Promise<Program> => {
     encoding: 'utf8',
   }).stdout
   return { name: `Quorate ${commit ?? ''}`.trim(), path }
-})
-
-/** This checkout's simulator alone, in one file. */
-export const simulator = once(async (): Promise<Program> => {
-  const path = await bundle('simulator', [simulate])
-  return { name: (await checkout()).name, path }
-})
-
-/** The simulator of version 0.1.0, taken from git and bundled in the same way. */
-export const release = once(async (): Promise<Program> => {
-  const commit = commitNamed(releasedCommit)
-  if (commit === undefined) throw new Missing(`git does not have the commit ${releasedCommit}`)
-  const path = await bundle('release', [join(checkoutOf(commit), relative(root, simulate))])
-  return { name: `Quorate ${releasedCommit}`, path }
 })
 
 export const stateright = once((): Program => {
@@ -83,9 +65,9 @@ function goProgram(
   return { name: `${name} ${Version}`, path, moduleFolder: Dir }
 }
 
-/** Bundles the entries with the sources of their checkout. Returns the folder of the bundle. */
-async function bundle(name: string, entries: string[]): Promise<string> {
-  const dir = join(target, name)
+/** Bundles the entries with the sources of this checkout. Returns the folder of the bundle. */
+async function bundle(entries: string[]): Promise<string> {
+  const dir = join(target, 'checkout')
   await build({
     input: entries,
     platform: 'node',

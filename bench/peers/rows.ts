@@ -2,18 +2,9 @@
 import { globSync, statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import type { Scenario } from '@quorate/core/experiments'
 import { sized } from '../size.ts'
 import type { Clock, Side } from './comparison.ts'
-import {
-  checkout,
-  etcdRaft,
-  type Program,
-  porcupine,
-  release,
-  simulator,
-  stateright,
-} from './programs.ts'
+import { checkout, etcdRaft, type Program, porcupine, stateright } from './programs.ts'
 
 export interface Row {
   readonly name: string
@@ -29,22 +20,8 @@ export interface Row {
 const cores = availableParallelism()
 const paxosClients = sized(3, 1)
 const paxosModel = ['--model', 'paxos-register', '--param', `clients=${paxosClients}`]
-const raft: Scenario = { protocol: 'raft', nodes: 5, network: 'lan', seed: 1 }
 
 export const rows: readonly Row[] = [
-  { name: 'nakamoto-300', what: 'Nakamoto, 300 nodes, 1,000 blocks', sides: chain(300, 1000) },
-  { name: 'nakamoto-1k', what: 'Nakamoto, 1,000 nodes, 1,000 blocks', sides: chain(1000, 1000) },
-  { name: 'nakamoto-10k', what: 'Nakamoto, 10,000 nodes, 100 blocks', sides: chain(10_000, 100) },
-  {
-    name: 'simulated-raft',
-    what: 'simulated Raft, 5 nodes, 10 seconds',
-    sides: simulation({ ...raft, for: sized('10s', '2.5s') }),
-  },
-  {
-    name: 'simulated-raft-long',
-    what: 'simulated Raft, 5 nodes, 1 minute',
-    sides: simulation({ ...raft, for: sized('60s', '2.5s') }),
-  },
   {
     name: 'model-checker-breadth',
     what: 'Paxos, 3 clients, breadth first',
@@ -109,19 +86,6 @@ export const rows: readonly Row[] = [
     ...histories('kv/c50-ok.txt', 'decide'),
   },
 ]
-
-function chain(nodes: number, blocks: number): Row['sides'] {
-  const size = sized({ nodes, until: blocks }, { nodes: 20, until: 5 })
-  return simulation({ protocol: 'nakamoto', network: 'bitcoin', seed: 1, ...size })
-}
-
-function simulation(scenario: Scenario): Row['sides'] {
-  const words = [JSON.stringify(scenario)]
-  return async () => [
-    script(await simulator(), 'simulate', words),
-    script(await release(), 'simulate', words),
-  ]
-}
 
 function exploration(search: string, threads: number): Row['sides'] {
   return async () => [

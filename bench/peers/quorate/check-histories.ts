@@ -21,7 +21,7 @@ const histories = files.map((file) => {
 // Other threads are still compiling the readers, which would count as the time of the check.
 await setTimeout(300)
 
-printMeasurement('work', () => {
+printMeasurement(() => {
   const verdicts = histories.map(({ history, model }) => check(history, model).verdict)
   return verdicts.join(' ')
 })

@@ -6,7 +6,7 @@ const [proposals, batch] = process.argv.slice(2).map(Number) as [number, number]
 const group = new RaftGroup()
 const body = new Uint8Array(100)
 
-printMeasurement('work', () => {
+printMeasurement(() => {
   for (let sequence = 1; sequence <= proposals; sequence += 1) {
     group.leader.propose({ kind: 'write', body }, { client: 1, sequence })
     if (sequence % batch === 0) group.settle()
