@@ -1,7 +1,7 @@
-import { type Comparison, checkComparison, defaultComparison } from '@quorate/core/experiments'
+import { type Comparison, defaultComparison } from '@quorate/core/experiments'
 import { settings as scenarioSettings } from '@quorate/core/settings'
 import { shareIn } from '@quorate/core/simulator'
-import { compareAll } from '@quorate/engines/comparison/compare'
+import { checkSettings, compareAll, maxComparedClients } from '@quorate/engines/comparison/compare'
 import { comparisonCsv } from '@quorate/engines/comparison/comparison-csv'
 import { comparisonPage } from '@quorate/engines/comparison/comparison-page'
 import { OutputFile } from '@quorate/engines/output/output-file'
@@ -96,7 +96,7 @@ function addDeploymentFlags(command: Command): Command {
 
 async function compare(words: readonly string[], flags: CompareFlags): Promise<number> {
   const { settings, unused } = comparisonSettings(words, flags)
-  checkComparison(settings)
+  checkSettings(settings)
   if (unused.length > 0)
     process.stderr.write(
       `quorate: a comparison chooses its own clients, faults and durations, so it does not use the scenario’s ${unused.join(', ')}\n`,
@@ -131,12 +131,12 @@ function exitCodeOf({ protocols }: Comparison): number {
 
 function clientsOf(text: string): number[] {
   const clients = text.split(',').map(Number)
-  const known = clients.every(
-    (count) => Number.isInteger(count) && count >= 1 && count <= 1_000_000,
+  const inRange = clients.every(
+    (count) => Number.isInteger(count) && count >= 1 && count <= maxComparedClients,
   )
-  if (!known)
+  if (!inRange)
     throw new UsageError(
-      `--clients is '${text}': write ascending numbers from 1 to 1000000, such as 16,256,2048`,
+      `--clients is '${text}': write ascending numbers from 1 to ${maxComparedClients}, such as 16,256,2048`,
     )
   return clients
 }

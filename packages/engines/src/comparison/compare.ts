@@ -10,6 +10,7 @@ import { jobOptionShapes, type OptionShapes, validOptions } from '../input/optio
 import { type Job, type JobOptions, runJob } from '../job.ts'
 import { inThreads, workerFile } from '../process/thread-pool.ts'
 import { withNetworkFile } from '../run/scenario-file.ts'
+import { UsageError } from '../usage-error.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
 
 /** One protocol's column; the columns are computed in parallel. */
@@ -18,12 +19,14 @@ export interface ColumnTask {
   readonly settings: ComparisonSettings
 }
 
+export const maxComparedClients = 1_000_000
+
 const settingShapes: OptionShapes<ComparisonSettings> = {
   protocols: { type: 'array', items: { type: 'string' } },
   nodes: { type: 'integer' },
   network: { type: ['string', 'object'] },
   seed: { type: 'integer' },
-  clients: { type: 'array', items: { type: 'integer', minimum: 1, maximum: 1_000_000 } },
+  clients: { type: 'array', items: { type: 'integer', minimum: 1, maximum: maxComparedClients } },
   risk: { type: 'number', minimum: 0, maximum: 1 },
   attackerShare: { type: 'number', minimum: 0, maximum: 0.5 },
   regions: { type: ['string', 'object'] },
@@ -46,8 +49,18 @@ export async function compare(
   validOptions(options, jobOptionShapes)
   const settings = withNetworkFile({ ...defaultComparison, ...validOptions(given, settingShapes) })
   await loadForThreads(settings.protocols)
-  checkComparison(settings)
+  checkSettings(settings)
   return runJob(options, (job) => compareAll(settings, job))
+}
+
+/** Refuses wrong settings before anything runs. `checkComparison` is public, and its callers need not give `clients`. */
+export function checkSettings(settings: ComparisonSettings): void {
+  const { clients } = settings
+  if (clients.some((count, i) => i > 0 && count <= (clients[i - 1] as number)))
+    throw new UsageError(
+      `clients is ${clients.join(',')}: write ascending numbers, such as 16,256,2048`,
+    )
+  checkComparison(settings)
 }
 
 /** Runs a comparison whose settings are valid, as many protocols at once as there are cores. */

@@ -14,15 +14,11 @@ const maxNodes = 1_000
  * @throws ScenarioError with a one-line message that says what is wrong, and how to fix it
  */
 export function checkComparison(settings: ComparisonSettings): void {
-  const { protocols, clients, leader } = settings
+  const { protocols, leader } = settings
   if (protocols.length === 0)
     throw new ScenarioError('nothing to compare: name protocols, such as raft and pbft')
   const twice = protocols.find((name, i) => protocols.indexOf(name) !== i)
   if (twice !== undefined) throw new ScenarioError(`'${twice}' is named twice: name it once`)
-  if (clients.some((count, i) => i > 0 && count <= (clients[i - 1] as number)))
-    throw new ScenarioError(
-      `clients is ${clients.join(',')}: write ascending numbers, such as 16,256,2048`,
-    )
   const deployments = protocols.map((name) => checked(deploymentOf(name, settings)))
   checkParametersApply(settings)
   if (leader === undefined) return

@@ -86,6 +86,11 @@ describe('a comparison', () => {
   ])('with invalid options is rejected before anything runs: %j', (changed, reason) => {
     expect(() => checkComparison({ ...settings, ...changed })).toThrow(reason)
   })
+
+  test('can be checked without client counts', () => {
+    const given = { protocols: ['raft'], nodes: 3, network: 'lan', seed: 1 }
+    expect(() => checkComparison(given as never)).not.toThrow()
+  })
 })
 
 describe('what is measured agrees with the declared axes', () => {
