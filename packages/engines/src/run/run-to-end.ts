@@ -62,7 +62,7 @@ export async function toVerdict(experiment: Experiment, run: Ended, job: Job): P
   return { ...run, interrupted }
 }
 
-/** An interrupted run is inconclusive whatever its scenario, so it does not meet the expectation of that verdict. */
+/** The report of a run. An interruption makes any run inconclusive, so it must not satisfy `expect: inconclusive`. */
 export function runReport(experiment: Experiment, { wallSeconds, interrupted }: Ended): RunReport {
   const report = experiment.report(wallSeconds)
   return interrupted && report.asExpected && report.verdict === 'inconclusive'
