@@ -1,8 +1,5 @@
 /** The names of earlier releases. */
-export {
-  /** @deprecated Use `defaultComparison`. */
-  defaultComparison as usualComparison,
-} from './comparison/comparison-settings.ts'
+
 export {
   /** @deprecated Use `formatInteger`. */
   formatInteger as whole,
@@ -10,5 +7,9 @@ export {
   formatNumber as rounded,
   /** @deprecated Use `pluralize`. */
   pluralize as counted,
-} from './quantity.ts'
+} from '../model/quantity.ts'
+export {
+  /** @deprecated Use `defaultComparison`. */
+  defaultComparison as usualComparison,
+} from './comparison/comparison-settings.ts'
 export * from './sweep/deprecated.ts'

@@ -1,4 +1,12 @@
 export {
+  byteCount,
+  formatInteger,
+  formatNumber,
+  pluralize,
+  timeSpan,
+  wallTime,
+} from '../model/quantity.ts'
+export {
   campaignRun,
   campaignScenario,
   campaignVariants,
@@ -16,14 +24,6 @@ export { loadOptionalParts } from './optional/load-optional-parts.ts'
 export type { Plan } from './plan/plan.ts'
 export { planOf } from './plan/plan-of.ts'
 export { triggersOf } from './plan/run-triggers.ts'
-export {
-  byteCount,
-  formatInteger,
-  formatNumber,
-  pluralize,
-  timeSpan,
-  wallTime,
-} from './quantity.ts'
 export type { ChainReport, PropertyReport, RunReport, Verdict } from './report.ts'
 export { reproductions } from './reproduction/index.ts'
 export type { Effort, Reproduction, Row } from './reproduction/reproduction.ts'

@@ -1,8 +1,8 @@
 import type { NodeId, Violation } from '../model/index.ts'
+import type { Verdict } from '../model/verdict.ts'
 import type { Scenario } from './scenario/scenario.ts'
 
-/** A run's result: every property held, one was violated, or one could not be decided. */
-export type Verdict = 'held' | 'violated' | 'inconclusive'
+export type { Verdict }
 
 /** The result of checking one property in a run. */
 export interface PropertyReport {

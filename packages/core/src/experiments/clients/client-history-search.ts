@@ -12,9 +12,9 @@ import {
 import { unexplainedByLog } from '../../checkers/linearizability/log-order.ts'
 import { stepsPerSlice } from '../../checkers/linearizability/search.ts'
 import { answerText, commandText } from '../../checkers/operation-text.ts'
+import { formatInteger, pluralize } from '../../model/quantity.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
-import { formatInteger, pluralize } from '../quantity.ts'
 import type { PropertyReport } from '../report.ts'
 import { linearizability, undecided } from './linearizability-report.ts'
 

@@ -1,5 +1,6 @@
 import { answerText } from '../../checkers/operation-text.ts'
 import type { Micros, NodeId, Outcome, RequestForms } from '../../model/index.ts'
+import { timeSpan } from '../../model/quantity.ts'
 import type { FaultDriver } from '../../simulator/faults/fault-driver.ts'
 import { leaderOf, membershipOf, nodesOf } from '../../simulator/faults/target-nodes.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
@@ -7,7 +8,6 @@ import { resultOf } from '../../simulator/workload/key-value.ts'
 import type { ScriptedCommands } from '../../simulator/workload/scripted-commands.ts'
 import type { World } from '../../simulator/world.ts'
 import type { Plan } from '../plan/plan.ts'
-import { timeSpan } from '../quantity.ts'
 import { drawChange } from '../scenario/random-change.ts'
 import {
   formatScriptedRequest,

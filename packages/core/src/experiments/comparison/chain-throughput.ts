@@ -1,7 +1,7 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { byteCount, formatInteger } from '../../model/quantity.ts'
 import type { Experiment } from '../experiment.ts'
 import type { Plan } from '../plan/plan.ts'
-import { byteCount, formatInteger } from '../quantity.ts'
 import { chainPlan, durationText, intervalMicrosOf, startChainRun } from './chain-run.ts'
 import type { Throughput } from './compared.ts'
 import type { Deployment } from './deployment.ts'

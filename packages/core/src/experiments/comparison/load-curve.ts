@@ -1,5 +1,5 @@
 import { maxOf } from '../../model/index.ts'
-import { pluralize } from '../quantity.ts'
+import { pluralize } from '../../model/quantity.ts'
 import { busyMicros, fullSizePlan } from './deployed-plan.ts'
 import type { Deployment } from './deployment.ts'
 import { type LoadPoint, measureLoad } from './load.ts'

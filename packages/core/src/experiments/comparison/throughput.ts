@@ -1,5 +1,5 @@
+import { pluralize } from '../../model/quantity.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
-import { pluralize } from '../quantity.ts'
 import type { Limit, Throughput } from './compared.ts'
 import { fullSizePlan } from './deployed-plan.ts'
 import type { Deployment } from './deployment.ts'

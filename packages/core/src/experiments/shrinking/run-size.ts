@@ -1,5 +1,5 @@
+import { pluralize } from '../../model/quantity.ts'
 import type { Experiment } from '../experiment.ts'
-import { pluralize } from '../quantity.ts'
 
 /** The size of a run. */
 export interface RunSize {

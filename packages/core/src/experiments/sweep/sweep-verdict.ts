@@ -1,6 +1,6 @@
 import { type Evidence, witnesses } from '../../model/evidence.ts'
+import { pluralize } from '../../model/quantity.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
-import { pluralize } from '../quantity.ts'
 import type { Verdict } from '../report.ts'
 import { isSelected } from '../verdict/properties.ts'
 import type { RunRow } from './run-row.ts'

@@ -1,8 +1,8 @@
 import type { JsonShape } from '../../model/json-shape.ts'
 import { didYouMean } from '../../model/nearest-name.ts'
+import { formatInteger, pluralize } from '../../model/quantity.ts'
 import { settingTexts } from '../../settings/setting-text.ts'
 import { planOf } from '../plan/plan-of.ts'
-import { formatInteger, pluralize } from '../quantity.ts'
 import { sourceOf } from '../scenario/network-source.ts'
 import {
   checkData,

@@ -1,5 +1,6 @@
 import { optionalParts } from '#optional-parts'
 import type { Micros, NodeId } from '../../model/index.ts'
+import { pluralize, timeSpan } from '../../model/quantity.ts'
 import type { Fault, FaultAction, MessageAction } from '../../simulator/faults/fault.ts'
 import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
@@ -7,7 +8,6 @@ import { definitionOf } from '../../simulator/faults/fault-table.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import { excessStakeOf } from '../plan/faulty-stake.ts'
 import type { Plan } from '../plan/plan.ts'
-import { pluralize, timeSpan } from '../quantity.ts'
 import { formatStrategy } from '../scenario/format-strategy.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { pluralize } from '../../experiments/quantity.ts'
+import { pluralize } from '../../model/quantity.ts'
 import type { HistoryEvent, Invocation, Workload, WorkloadResult } from '../protocol/workload.ts'
 import { isOk, type Operation, operationsOf } from './operations.ts'
 import { missingFinalRead, propertyResult, type Violation } from './properties.ts'

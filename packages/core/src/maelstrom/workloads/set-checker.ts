@@ -1,4 +1,4 @@
-import { pluralize } from '../../experiments/quantity.ts'
+import { pluralize } from '../../model/quantity.ts'
 import type { Json } from '../protocol/json.ts'
 import type { HistoryEvent, WorkloadResult } from '../protocol/workload.ts'
 import { isOk, type Operation, operationsOf } from './operations.ts'
