@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { type DesignAxes, designAxes } from '@quorate/core/model'
 import { catalogue, realSystems } from '@quorate/core/protocols'
+import { table, withTable } from './markdown-table.ts'
 
 export const choosingPage = join(import.meta.dirname, '../../docs/choosing.md')
 
@@ -8,12 +9,7 @@ const axes = Object.keys(designAxes) as (keyof DesignAxes)[]
 
 /** The text of docs/choosing.md, with its two tables of the map rewritten from the declarations. */
 export function withMapTables(page: string): string {
-  return [protocolTable(), systemTable()].reduce((text, [heading = '', ...rows]) => {
-    const start = text.indexOf(heading)
-    if (start < 0) throw new Error(`docs/choosing.md has no table that begins with ${heading}`)
-    const length = /^(?:\|.*\n)+/.exec(text.slice(start))?.[0].length ?? 0
-    return `${text.slice(0, start)}${[heading, ...rows].join('\n')}\n${text.slice(start + length)}`
-  }, page)
+  return [protocolTable(), systemTable()].reduce(withTable, page)
 }
 
 function protocolTable(): string[] {
@@ -34,11 +30,5 @@ function systemTable(): string[] {
       Object.values(own).join(', '),
       differences,
     ]),
-  )
-}
-
-function table(heads: readonly string[], rows: readonly (readonly string[])[]): string[] {
-  return [heads, heads.map(() => '---'), ...rows].map((cells) =>
-    `| ${cells.join(' | ')} |`.replaceAll('|  |', '| |'),
   )
 }

@@ -1,7 +1,8 @@
-/** Rewrites docs/reference and the map in docs/choosing.md from the sources. */
+/** Rewrites docs/reference, and the generated tables of two other pages, from the sources. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { choosingPage, withMapTables } from './map-tables.ts'
+import { protocolPage, withMemberTable } from './member-table.ts'
 import { referenceFolder, referencePages } from './reference.ts'
 
 const pages = await referencePages()
@@ -9,4 +10,5 @@ rmSync(referenceFolder, { recursive: true, force: true })
 mkdirSync(referenceFolder)
 for (const [name, text] of pages) writeFileSync(join(referenceFolder, name), text)
 writeFileSync(choosingPage, withMapTables(readFileSync(choosingPage, 'utf8')))
+writeFileSync(protocolPage, withMemberTable(readFileSync(protocolPage, 'utf8')))
 process.stdout.write(`Wrote ${pages.size} pages to docs/reference.\n`)

@@ -3,6 +3,7 @@
  * @internal
  */
 
+export { worldFrom } from '../model/world-shape.ts'
 export { looksLikeCounterexample } from './counterexample/counterexample.ts'
 export {
   type CounterexampleReplay,
@@ -33,7 +34,6 @@ export type {
   Timing,
   WorldView,
 } from './setup/options.ts'
-export { worldFrom } from './setup/world-shape.ts'
 export type { SymmetryOption } from './symmetry/symmetry.ts'
 export type { Attacker } from './world/byzantine-nodes.ts'
 export { CommandList } from './world/command-list.ts'

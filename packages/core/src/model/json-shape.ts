@@ -14,16 +14,40 @@ export interface JsonShape {
   readonly description?: string
 }
 
+/** A field that a schema does not have, and the names of those that it has. */
+export interface UnknownField {
+  readonly path: string
+  readonly name: string
+  readonly value: unknown
+  readonly known: readonly string[]
+}
+
+interface Root {
+  readonly name: string
+  /** Present if the value comes from a program, and not from JSON. */
+  readonly unknown?: UnknownField[]
+}
+
 /**
  * Validates untrusted data, from a file or a URL, against a JSON Schema.
  * @param root the name of the data, such as `the scenario`. The paths of nested fields omit it.
  * @throws RangeError that names the field and says how to fix it
  */
 export function checkShape(data: unknown, schema: JsonShape, root: string): void {
-  check(data, schema, root, root)
+  check(data, schema, root, { name: root })
 }
 
-function check(value: unknown, schema: JsonShape, path: string, root: string): void {
+/**
+ * Like `checkShape`, for an object in a user's program: fields may be inherited or undefined, and numbers infinite.
+ * @returns the unknown fields, instead of refusing them
+ */
+export function checkDeclared(value: object, schema: JsonShape, root: string): UnknownField[] {
+  const unknown: UnknownField[] = []
+  check(value, schema, root, { name: root, unknown })
+  return unknown
+}
+
+function check(value: unknown, schema: JsonShape, path: string, root: Root): void {
   if (schema.enum) {
     if (!schema.enum.includes(value as string))
       fail(
@@ -35,7 +59,8 @@ function check(value: unknown, schema: JsonShape, path: string, root: string): v
     return
   }
   const types = typeof schema.type === 'string' ? [schema.type] : (schema.type ?? [])
-  if (!types.some((type) => isOfType(value, type)))
+  const finite = root.unknown && value === Number.POSITIVE_INFINITY ? 0 : value
+  if (!types.some((type) => isOfType(finite, type)))
     fail(path, `must be ${types.map(article).join(' or ')}`, value)
   if (typeof value === 'number') {
     if (schema.minimum !== undefined && value < schema.minimum)
@@ -49,23 +74,26 @@ function check(value: unknown, schema: JsonShape, path: string, root: string): v
   } else if (typeof value === 'object' && value !== null) checkObject(value, schema, path, root)
 }
 
-function checkObject(value: object, schema: JsonShape, path: string, root: string): void {
-  const inside = (name: string) => (path === root ? name : `${path}.${name}`)
+function checkObject(value: object, schema: JsonShape, path: string, root: Root): void {
+  const inside = (name: string) => (path === root.name ? name : `${path}.${name}`)
   for (const name of schema.required ?? []) {
-    if (!Object.hasOwn(value, name))
+    if (root.unknown ? Reflect.get(value, name) === undefined : !Object.hasOwn(value, name))
       throw new RangeError(`${path} has no '${name}', which is required`)
   }
   const properties = schema.properties ?? {}
   for (const [name, content] of Object.entries(value)) {
+    if (root.unknown && content === undefined) continue
     const property = Object.hasOwn(properties, name) ? properties[name] : undefined
     if (property) check(content, property, inside(name), root)
     else if (typeof schema.additionalProperties === 'object') {
       check(content, schema.additionalProperties, inside(name), root)
     } else if (schema.additionalProperties === false) {
       const known = Object.keys(properties)
-      throw new RangeError(
-        `${path} has the unknown field '${name}': its fields are ${known.join(', ')}${didYouMean(name, known)}`,
-      )
+      if (root.unknown) root.unknown.push({ path: inside(name), name, value: content, known })
+      else
+        throw new RangeError(
+          `${path} has the unknown field '${name}': its fields are ${known.join(', ')}${didYouMean(name, known)}`,
+        )
     }
   }
 }
@@ -90,7 +118,17 @@ function article(type: string): string {
 }
 
 function fail(path: string, rule: string, value: unknown, hint = ''): never {
-  const shown = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? String(value))
+  const shown = textOf(value)
   const short = shown.length > 60 ? `${shown.slice(0, 57)}...` : shown
   throw new RangeError(`${path} ${rule}, not ${short}${hint}`)
+}
+
+function textOf(value: unknown): string {
+  if (typeof value === 'function') return 'a function'
+  try {
+    return typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? String(value))
+  } catch {
+    // JSON has no bigints and no cycles.
+    return article(typeof value)
+  }
 }

@@ -12,11 +12,15 @@ import {
   type RequestForms,
   type Type,
 } from '../model/index.ts'
+import { checkDeclared, type UnknownField } from '../model/json-shape.ts'
+import { checkWorldValues } from '../model/world-shape.ts'
+import { declarationShape, families, shapes } from './declaration-table.ts'
 import { defaultSwarmSettings } from './default-swarm-settings.ts'
 import { defaultWorlds } from './default-worlds.ts'
 import { guardedCallbacks } from './guarded-callbacks.ts'
 import { InvariantChecker } from './invariant-checker.ts'
 import { registerProtocol } from './registry.ts'
+import { unknownKeys } from './unknown-keys.ts'
 
 /**
  * The argument of `defineProtocol`. The name, fault model, shape and class are required. Every other
@@ -24,9 +28,6 @@ import { registerProtocol } from './registry.ts'
  */
 export type ProtocolDeclaration<N extends AnyNode = AnyNode> = Partial<Protocol<N>> &
   Pick<Protocol<N>, 'name' | 'family' | 'shape' | 'node'>
-
-const families = ['crash', 'byzantine', 'proof-of-work', 'proof-of-stake', 'model'] as const
-const shapes = ['decision', 'log', 'chain', 'none'] as const
 
 /**
  * Validates a user's protocol, fills in the defaults and registers it, so that scenarios can name it.
@@ -36,13 +37,15 @@ export function defineProtocol<N extends AnyNode>(
   declared: ProtocolDeclaration<N>,
 ): DefinedProtocol<N> {
   const declaration = withCurrentMembers(declared)
-  check(declaration)
-  checkTriggers(declaration)
-  checkSometimes(declaration)
+  checkRequired(declaration)
+  // JavaScript programs also write null for a member that they leave out.
+  const given = Object.entries(declaration).filter(([, one]) => one !== undefined && one !== null)
+  const members = Object.fromEntries(given) as typeof declaration
+  Object.assign(members, { [unknownKeys]: checkMembers(members) })
+  checkTriggers(members)
+  checkSometimes(members)
   const { name, family, shape } = declaration
   const requests = declaration.requests ?? requestsOf(declaration)
-  const given = Object.entries(declaration).filter(([, member]) => member !== undefined)
-  const members = Object.fromEntries(given) as typeof declaration
   const defaults: Omit<
     DefinedProtocol<N>,
     'name' | 'family' | 'shape' | 'node' | 'requests' | 'narrate' | DeprecatedMember
@@ -89,7 +92,7 @@ function withInvariants<N extends AnyNode>({
   }
 }
 
-function check(declaration: Partial<ProtocolDeclaration>): void {
+function checkRequired(declaration: Partial<ProtocolDeclaration>): void {
   const { name, family, shape, node } = declaration
   const oneOf = (values: readonly string[]) => values.map((value) => `'${value}'`).join(', ')
   if (typeof name !== 'string' || !/^[^\s+]+$/.test(name))
@@ -108,24 +111,6 @@ function check(declaration: Partial<ProtocolDeclaration>): void {
     (method) => node.prototype[method].constructor.name === 'AsyncFunction',
   )
   if (waits) throw wrong(`its method ${waits} must not be async: a step of a node cannot wait`)
-  const notArray = (
-    [
-      'invariants',
-      'sometimes',
-      'worlds',
-      'mutants',
-      'attacks',
-      'roles',
-      'brokenAssumptions',
-      'triggers',
-      'rateBounds',
-    ] as const
-  ).find((member) => declaration[member] !== undefined && !Array.isArray(declaration[member]))
-  if (notArray) throw wrong(`${notArray} must be an array`)
-  for (const variant of [...(declaration.mutants ?? []), ...(declaration.attacks ?? [])]) {
-    if (typeof variant?.name !== 'string' || variant.node?.schema === undefined)
-      throw wrong('each of its mutants and attacks needs a name, and a class as its node')
-  }
   const parameters: { readonly [name: string]: Partial<ParameterDeclaration> } =
     node.schema.parameters
   for (const [parameter, { initial = NaN, minimum = NaN, maximum = NaN }] of Object.entries(
@@ -133,6 +118,24 @@ function check(declaration: Partial<ProtocolDeclaration>): void {
   )) {
     if (minimum <= initial && initial <= maximum) continue
     throw wrong(`parameter ${parameter} needs a minimum, an initial value and a maximum, in order`)
+  }
+}
+
+/** Checks the members against the declaration table, and returns the keys that it does not have. */
+function checkMembers(members: Partial<ProtocolDeclaration>): UnknownField[] {
+  const { name, worlds = [], mutants = [], attacks = [] } = members
+  let where = name
+  try {
+    const unknown = checkDeclared(members, declarationShape, 'the declaration')
+    if ([...mutants, ...attacks].some((one) => one.name === undefined || !one.node?.schema))
+      throw new RangeError('each of its mutants and attacks needs a name, and a class as its node')
+    for (const world of [...worlds, ...mutants.flatMap((mutant) => mutant.world ?? [])]) {
+      where = `${name}, world '${world.name}'`
+      checkWorldValues(world)
+    }
+    return unknown
+  } catch (error) {
+    throw new RangeError(`${where}: ${(error as Error).message}`)
   }
 }
 

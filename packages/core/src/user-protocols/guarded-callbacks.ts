@@ -143,7 +143,11 @@ function guardedCondition<N extends AnyNode>(
 ): object {
   const { property } = condition
   const what = `holds() of the condition '${property}'`
-  return { property, holds: guard.method(condition, 'holds', what, isOfType('boolean')) }
+  return {
+    ...condition,
+    property,
+    holds: guard.method(condition, 'holds', what, isOfType('boolean')),
+  }
 }
 
 function guardedTrigger<N extends AnyNode>(trigger: Trigger<N>, guard: Guard): object {
@@ -153,7 +157,7 @@ function guardedTrigger<N extends AnyNode>(trigger: Trigger<N>, guard: Guard): o
     if (typeof result !== 'number' && typeof result !== 'boolean')
       throw wrongResult(result, 'a number or a boolean')
   })
-  return { name: trigger.name, what: trigger.what, level }
+  return { ...trigger, name: trigger.name, what: trigger.what, level }
 }
 
 function checkMembership(result: unknown): void {

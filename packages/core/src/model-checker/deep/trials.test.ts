@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import type { CheckWorld, Protocol } from '../../model/index.ts'
+import { worldFrom } from '../../model/world-shape.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { worldOptions } from '../index.ts'
 import { settingOf } from '../setup/setting.ts'
-import { worldFrom } from '../setup/world-shape.ts'
 import { defaultDeepSteps, type Trial, trialsOf } from './trials.ts'
 
 function passes(protocol: Protocol, count = 1, more: Partial<CheckWorld> = {}): Trial[] {

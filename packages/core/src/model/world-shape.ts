@@ -1,7 +1,7 @@
-import type { CheckWorld } from '../../model/check-world.ts'
-import { checkShape, type JsonShape } from '../../model/json-shape.ts'
+import type { CheckWorld } from './check-world.ts'
+import { checkShape, type JsonShape } from './json-shape.ts'
 
-const count = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER } as const
+const count = { type: 'integer', minimum: 0 } as const
 const text = { type: 'string' } as const
 const nodeNumber = { type: 'integer', minimum: 0, maximum: 63 } as const
 const nodeNumbers = { type: 'array', items: nodeNumber } as const
@@ -40,7 +40,7 @@ const openingEvents: { readonly [kind: string]: readonly string[] } = {
 }
 
 /** The JSON Schema of a small world. */
-const worldShape: JsonShape = {
+export const worldShape: JsonShape = {
   type: 'object',
   required: ['nodes'],
   additionalProperties: false,
@@ -69,7 +69,7 @@ const worldShape: JsonShape = {
       type: 'object',
       additionalProperties: false,
       properties: {
-        timeouts: bound,
+        timeouts: { ...bound, additionalProperties: bound },
         crashes: bound,
         restarts: bound,
         losses: bound,
@@ -143,6 +143,12 @@ const worldShape: JsonShape = {
 export function worldFrom(data: unknown): CheckWorld {
   checkShape(data, worldShape, 'the world')
   const world = data as CheckWorld
+  checkWorldValues(world)
+  return { ...world, name: world.name ?? 'a world of its own' }
+}
+
+/** Checks what `worldShape` cannot express. */
+export function checkWorldValues(world: CheckWorld): void {
   const { timeouts, crashes, restarts, losses } = world.bounds ?? {}
   if (typeof timeouts === 'object') {
     for (const [timer, most] of Object.entries(timeouts)) checkBound(`timeouts.${timer}`, most)
@@ -161,7 +167,6 @@ export function worldFrom(data: unknown): CheckWorld {
     }
   }
   checkOpening(world.opening)
-  return { ...world, name: world.name ?? 'a world of its own' }
 }
 
 function checkOpening(opening: CheckWorld['opening'] = 'started'): void {
@@ -188,7 +193,7 @@ function checkOpening(opening: CheckWorld['opening'] = 'started'): void {
 }
 
 function checkBound(name: string, most: unknown): void {
-  if (most === undefined || most === 'any') return
+  if (most === undefined || most === 'any' || most === Number.POSITIVE_INFINITY) return
   if (Number.isSafeInteger(most) && (most as number) >= 0) return
   throw new RangeError(
     `bounds.${name} must be a natural number or any, not ${JSON.stringify(most)}`,
