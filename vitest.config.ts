@@ -30,7 +30,7 @@ const slowFiles = [
   'packages/core/src/protocols/**/*.mutants',
   'packages/core/src/checkers/transactions/recorded-histories',
   'packages/cli/src/docs-tests/transactions-page',
-  'packages/cli/src/user-files/{protocol-errors,user-protocol}',
+  'packages/cli/src/user-files/{changing-code,protocol-errors,user-protocol}',
   'packages/engines/src/node-programs/virtual/{*/*-adapter,go/*}',
   'packages/cluster/src/{node/{repair,survivor},members/emptied-members,server/client-port,client/one-proposer}',
   'packages/cluster/src/{client/client,replica/replica}',

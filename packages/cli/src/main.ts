@@ -39,7 +39,8 @@ program.hook('preAction', async (_program, command) => {
   const { loadedFiles, loadProtocols, protocolsNamedBy } = await import(
     '@quorate/engines/user-files/user-protocol'
   )
-  await loadProtocols(protocolsNamedBy(named))
+  const { printNotice } = await import('./process/terminal-job.ts')
+  await loadProtocols(protocolsNamedBy(named), printNotice)
   // A protocol that uses its own promises or timers can throw outside of any step.
   if (loadedFiles().length > 0) process.on('uncaughtException', exitWith)
 })

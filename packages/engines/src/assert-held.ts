@@ -11,6 +11,7 @@ import { firstViolation, jsonText } from '@quorate/core/maelstrom'
 import { displayName } from '@quorate/core/model'
 import { foundCounterexample } from './check/check-counterexample.ts'
 import type { CheckReport } from './check/check-report.ts'
+import { withCodeOf } from './job-code.ts'
 import type { TestResult } from './node-programs/test-document.ts'
 import { displayedCommand, displayNameIn } from './output/display-names.ts'
 import type { RunResult } from './run/run.ts'
@@ -27,7 +28,7 @@ const maxListed = 20
 export function assertHeld(
   result: CheckReport | RunResult | SweepReport | TestResult | Comparison,
 ): void {
-  const lines = failureLines(result)
+  const lines = withCodeOf(result, () => failureLines(result))
   if (lines.length > 0) throw new Error(lines.join('\n'))
 }
 

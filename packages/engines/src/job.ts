@@ -1,3 +1,5 @@
+import { withCodeOf, withOwnCode } from './job-code.ts'
+
 /** The options that every job takes. */
 export interface JobOptions {
   /** Ends the job early, as Ctrl-C ends a command. */
@@ -62,7 +64,7 @@ export class Job {
  * Runs a job for a user of the library. Callbacks are also called from timers and event listeners, where an exception
  * would end the user's process. So a callback that throws aborts the job, which cleans up and rejects with that error.
  */
-export async function runJob<T>(
+export async function runJob<T extends object>(
   { signal, onProgress, onNotice }: JobOptions,
   work: (job: Job) => Promise<T>,
 ): Promise<T> {
@@ -70,7 +72,7 @@ export async function runJob<T>(
   const thrown: unknown[] = []
   const guarded = (callback: (text: string) => void) => (text: string) => {
     try {
-      callback(text)
+      withCodeOf(undefined, () => callback(text))
     } catch (error) {
       thrown.push(error)
       controller.abort(error)
@@ -85,7 +87,9 @@ export async function runJob<T>(
     onProgress: onProgress && guarded(onProgress),
     onNotice: onNotice && guarded(onNotice),
   })
-  const result = await work(job).finally(() => signal?.removeEventListener('abort', abort))
+  const result = await withOwnCode(() => work(job)).finally(() =>
+    signal?.removeEventListener('abort', abort),
+  )
   if (thrown.length > 0) throw thrown[0]
   return result
 }

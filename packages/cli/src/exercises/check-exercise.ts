@@ -6,7 +6,7 @@ import { loadExercise } from '@quorate/engines/exercises/exercise'
 import { UsageError } from '@quorate/engines/usage-error'
 import { exitCodes } from '../exit-codes.ts'
 import { type Found, showFound } from '../lab/found.ts'
-import { untilInterrupted } from '../process/terminal-job.ts'
+import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { failedText, passedText } from './stage-text.ts'
 
 interface ExerciseFlags {
@@ -16,7 +16,7 @@ interface ExerciseFlags {
 
 /** Checks the stages of an exercise in order, up to the first that fails, and returns the exit code. */
 export async function checkExercise(folder: string, flags: ExerciseFlags): Promise<number> {
-  const exercise = await loadExercise(folder)
+  const exercise = await loadExercise(folder, printNotice)
   const { protocol, stages } = exercise
   if (flags.stage !== undefined && flags.stage > stages.length)
     throw new UsageError(`--stage ${flags.stage}: ${folder} has the stages 1 to ${stages.length}`)

@@ -1,18 +1,41 @@
 import type { AnyNode, DefinedProtocol } from '../model/index.ts'
 
-/** The user-defined protocols by name. A scenario is plain data, so it refers to its protocol by name. */
-const known = new Map<string, DefinedProtocol>()
+let currentJob: () => object | undefined = () => undefined
+
+/** Tells the registries how to find the job that is running. */
+export function setCurrentJob(find: typeof currentJob): void {
+  currentJob = find
+}
+
+/** A user's code by name. A scenario is plain data, so that is how it refers to code. */
+export class Registry<T> extends Map<string, T> {
+  readonly #pinned = new WeakMap<object, Map<string, T | undefined>>()
+
+  override get(name: string): T | undefined {
+    const job = currentJob()
+    const pinned = job && this.#pinned.get(job)
+    return pinned?.has(name) ? pinned.get(name) : super.get(name)
+  }
+
+  /** The current job keeps what this name means now, even if the name is registered again. */
+  pin(name: string): void {
+    const job = currentJob()
+    if (job) this.#pinned.set(job, new Map(this.#pinned.get(job)).set(name, super.get(name)))
+  }
+}
+
+export const userProtocols = new Registry<DefinedProtocol>()
 
 /** Registers a protocol, so that scenarios and commands can name it. */
 export function registerProtocol<N extends AnyNode>(
   protocol: DefinedProtocol<N>,
 ): DefinedProtocol<N> {
-  known.set(protocol.name, protocol as unknown as DefinedProtocol)
+  userProtocols.set(protocol.name, protocol as unknown as DefinedProtocol)
   return protocol
 }
 
 export function userProtocolNamed(name: string): DefinedProtocol | undefined {
-  return known.get(name)
+  return userProtocols.get(name)
 }
 
 /**

@@ -7,7 +7,7 @@ import { defineProtocol } from '@quorate/core/user-protocols'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
-import { loadForThreads, loadProtocols } from '../user-files/user-protocol.ts'
+import { loadForThreads, loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
 import { type CheckReport, checkReport, type SkippedWorld } from './check-report.ts'
 import { type CheckedWorld, type CheckSubject, protocolSubject } from './check-subject.ts'
 import { type DeepOutcome, runTrials } from './run-trials.ts'
@@ -66,21 +66,25 @@ export async function check<N extends AnyNode>(
   const name = typeof protocol === 'string' ? protocol : registeredName(protocol)
   const usesThreads =
     (choice.name === 'depth-first' && choice.threads > 1) || choice.redis !== undefined
-  await (usesThreads ? loadForThreads : loadProtocols)([name])
-  const subject = protocolSubject(name, {
-    world: typeof world === 'number' ? String(world) : world,
-    isCustom: false,
-    change: (base) =>
-      withUsageErrors(() =>
-        worldFrom({
-          ...base,
-          ...(parameters && { parameters: { ...base.parameters, ...parameters } }),
-          bounds: { ...base.bounds, ...limitsOf(options) },
-        }),
-      ),
-    liveness,
+  return runJob(options, async (job) => {
+    if (usesThreads) await loadForThreads([name], job.notify)
+    else if (typeof protocol === 'string') await loadProtocols([name], job.notify)
+    else pinProtocol(name, job.notify)
+    const subject = protocolSubject(name, {
+      world: typeof world === 'number' ? String(world) : world,
+      isCustom: false,
+      change: (base) =>
+        withUsageErrors(() =>
+          worldFrom({
+            ...base,
+            ...(parameters && { parameters: { ...base.parameters, ...parameters } }),
+            bounds: { ...base.bounds, ...limitsOf(options) },
+          }),
+        ),
+      liveness,
+    })
+    return checkWorlds(subject, choice, job)
   })
-  return runJob(options, (job) => checkWorlds(subject, choice, job))
 }
 
 /** Reports and counterexamples name their protocol, so it must be the one that is registered under its name. */

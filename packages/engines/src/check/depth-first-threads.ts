@@ -1,5 +1,5 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
-import { Worker } from 'node:worker_threads'
+import type { Worker } from 'node:worker_threads'
 import {
   type ExplorationResult,
   type ExploredSubject,
@@ -9,6 +9,7 @@ import {
   type Tally,
   tallied,
 } from '@quorate/core/model-checker'
+import { threadWithCode } from '../job-code.ts'
 import { threadArguments } from '../process/thread-arguments.ts'
 import { workerFile } from '../process/thread-pool.ts'
 import type { ThreadTask } from './depth-first-thread.ts'
@@ -134,7 +135,7 @@ class OtherThreads {
   start(): void {
     while (this.#workers.length < this.#count) {
       const file = workerFile('depth-first-thread', import.meta.url)
-      const worker = new Worker(file, { execArgv: threadArguments() })
+      const worker = threadWithCode(file, { execArgv: threadArguments() })
       const tally = tallyOf(worker, this.#workers.push(worker))
       this.#tallies.push(tally)
     }

@@ -48,9 +48,11 @@ export async function compare(
 ): Promise<Comparison> {
   validOptions(options, jobOptionShapes)
   const settings = withNetworkFile({ ...defaultComparison, ...validOptions(given, settingShapes) })
-  await loadForThreads(settings.protocols)
-  checkSettings(settings)
-  return runJob(options, (job) => compareAll(settings, job))
+  return runJob(options, async (job) => {
+    await loadForThreads(settings.protocols, job.notify)
+    checkSettings(settings)
+    return compareAll(settings, job)
+  })
 }
 
 /** Refuses wrong settings before anything runs. `checkComparison` is public, and its callers need not give `clients`. */

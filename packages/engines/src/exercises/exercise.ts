@@ -47,12 +47,15 @@ export function isExerciseFolder(name: string): boolean {
 }
 
 /** @throws UsageError if the folder has no exercise, or if its files cannot be loaded */
-export async function loadExercise(folder: string): Promise<Exercise> {
+export async function loadExercise(
+  folder: string,
+  notify?: (sentence: string) => void,
+): Promise<Exercise> {
   const protocol = `${folder.replace(/[\\/]+$/, '')}/stages.ts`
   const advice = 'create an exercise with quorate new NAME --exercise raft'
   if (!existsSync(protocol))
     throw new UsageError(`${folder} is a folder without a file stages.ts: ${advice}`)
-  await loadProtocols([protocol])
+  await loadProtocols([protocol], notify)
   const { stages, explanations, describeNode } = (await exportsOf(protocol)) as Partial<Exercise>
   const hasCases = (stage: Stage) => Array.isArray(stage?.cases) && stage.cases.length > 0
   const hasStages = Array.isArray(stages) && stages.length > 0 && stages.every(hasCases)

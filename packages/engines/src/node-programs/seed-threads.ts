@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
-import { Worker } from 'node:worker_threads'
 import type { Job } from '../job.ts'
+import { threadWithCode } from '../job-code.ts'
 import { threadArguments } from '../process/thread-arguments.ts'
 import { workerFile } from '../process/thread-pool.ts'
 import type { SeedResult } from './seed-result.ts'
@@ -24,7 +24,7 @@ export async function runSeedsInThreads(
   let done = first
   let isOver = false
   const work = async (): Promise<void> => {
-    const thread = new Worker(workerFile('seed-worker', import.meta.url), {
+    const thread = threadWithCode(workerFile('seed-worker', import.meta.url), {
       workerData: options,
       execArgv: threadArguments(),
     })

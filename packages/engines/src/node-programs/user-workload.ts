@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { basename, extname } from 'node:path'
 import { isObject, type Json, type JsonObject, jsonText, parseJson } from '@quorate/core/maelstrom'
 import { registerWorkload } from '@quorate/core/maelstrom/harness/settings'
@@ -61,7 +60,6 @@ export interface UserWorkload {
  */
 export async function loadWorkload(file: string): Promise<void> {
   if (!/\.[cm]?[jt]s$/.test(file)) return
-  if (!existsSync(file)) throw new UsageError(`there is no file ${file}`)
   const given = Object((await exportsOf(file)).default) as Partial<UserWorkload>
   const checks = Object.values(Object(given.properties))
   if (

@@ -1,7 +1,8 @@
 import { availableParallelism } from 'node:os'
 import { extname } from 'node:path'
-import { parentPort, Worker } from 'node:worker_threads'
+import { parentPort, type Worker } from 'node:worker_threads'
 import type { Job } from '../job.ts'
+import { threadWithCode } from '../job-code.ts'
 import { type Deferred, deferred } from './deferred.ts'
 import { threadArguments } from './thread-arguments.ts'
 
@@ -81,7 +82,7 @@ export class ThreadPool<Task, Result> {
 
   #startIfNeeded(): void {
     if (this.#waiting.length === 0 || this.#all.size >= this.size) return
-    const thread = new Worker(this.#file, { execArgv: threadArguments() })
+    const thread = threadWithCode(this.#file, { execArgv: threadArguments() })
     this.#all.add(thread)
     this.#release(thread)
   }

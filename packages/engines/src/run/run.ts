@@ -1,7 +1,7 @@
 import { Experiment, planOf, type RunReport, type Shrunk } from '@quorate/core/experiments'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type JobOptions, runJob } from '../job.ts'
-import { loadProtocols } from '../user-files/user-protocol.ts'
+import { loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
 import { runReport, runToVerdict } from './run-to-end.ts'
 import { withNetworkFile } from './scenario-file.ts'
 import { shrinkToEnd } from './shrink-to-end.ts'
@@ -29,9 +29,12 @@ export async function run(
   options: RunOptions = {},
 ): Promise<RunResult> {
   validOptions(options, optionShapes)
-  if (typeof scenario.protocol === 'string') await loadProtocols([scenario.protocol])
-  const experiment = new Experiment(planOf(withNetworkFile(scenario)))
   return runJob(options, async (job) => {
+    const { protocol } = scenario
+    if (typeof protocol === 'string') await loadProtocols([protocol], job.notify)
+    const plan = planOf(withNetworkFile(scenario))
+    if (typeof protocol !== 'string') pinProtocol(plan.protocol.name, job.notify)
+    const experiment = new Experiment(plan)
     const ended = await runToVerdict(experiment, job)
     const report = runReport(experiment, ended)
     const { shrink = report.asExpected !== true } = options

@@ -1,4 +1,5 @@
 import { ThreadPool, ThreadsStopped, workerFile } from '../process/thread-pool.ts'
+import { UsageError } from '../usage-error.ts'
 import { crashOf, outOfMemory, type Result, type Task } from './task.ts'
 
 /** The tasks that a thread runs in one go. */
@@ -31,6 +32,9 @@ export class RunThreads extends ThreadPool<TaskList, Result[]> {
         return tasks.map((task) => crashed.get(task) ?? (done.next().value as Result))
       } catch (error) {
         if (error instanceof ThreadsStopped) throw error
+        // The thread could not load the job's code, which is no task's fault.
+        if (error instanceof Error && error.name === 'UsageError')
+          throw new UsageError(error.message)
         // The thread's results are lost. The tasks are run again, without the one that killed it.
         const task = rest[current[0] as number] as Task
         crashed.set(task, crashOf(task, error, causeOfDeath(error)))

@@ -47,8 +47,13 @@ export async function sweep(
   validOptions(options, optionShapes)
   const parsed = sweepFrom(given)
   const valid = withVariedNetworkFiles({ ...parsed, scenario: withNetworkFile(parsed.scenario) })
-  await loadForThreads([valid.scenario.protocol, ...((valid.vary.protocol ?? []) as string[])])
-  return runJob(options, (job) => sweepAll(new SweepPlan(valid), options, job))
+  return runJob(options, async (job) => {
+    await loadForThreads(
+      [valid.scenario.protocol, ...((valid.vary.protocol ?? []) as string[])],
+      job.notify,
+    )
+    return sweepAll(new SweepPlan(valid), options, job)
+  })
 }
 
 /**

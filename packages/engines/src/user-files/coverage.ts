@@ -5,10 +5,9 @@ import { relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { maxOf } from '@quorate/core/model'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
-import { coveredQuery } from './covered-copy.ts'
-import { importFile } from './import-file.ts'
 import type { LinesNeverRun } from './lines-never-run.ts'
-import { loadedFiles } from './user-protocol.ts'
+import { coveredQuery } from './module-copies.ts'
+import { exportsOf, loadedFiles } from './user-protocol.ts'
 
 /** A line with code, and the offsets of its words in the text that V8 compiled. */
 interface CodeLine {
@@ -40,7 +39,7 @@ export async function startCoverage(): Promise<TakeCoverage> {
   session.connect()
   session.post('Profiler.enable')
   session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true })
-  for (const file of loadedFiles()) registerProtocolFile(file, await importFile(file, coveredQuery))
+  for (const file of loadedFiles()) registerProtocolFile(file, await exportsOf(file, coveredQuery))
   const take = () => {
     let scripts: Profiler.ScriptCoverage[] = []
     // A session in the same thread answers before `post` returns. Taking the counts resets them.

@@ -1,36 +1,163 @@
-import module from 'node:module'
-import { resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { coveredSpecifier } from './covered-copy.ts'
-import { libraryName } from './library-name.ts'
+import { existsSync, realpathSync } from 'node:fs'
+import module, { createRequire } from 'node:module'
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { isModuleNamespaceObject } from 'node:util/types'
+import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
+import { isLibraryFile, libraryName } from './library-name.ts'
+import { copyOf, fileHash, type Import } from './module-copies.ts'
 
-let isReady = false
+export type Exports = { readonly [name: string]: unknown }
 
-/**
- * Imports a file of the user's, in JavaScript or TypeScript, which may import `quorate`.
- * @param query appended to the file's URL, to load another copy of it
- */
-export async function importFile(
-  path: string,
-  query = '',
-): Promise<{ readonly [name: string]: unknown }> {
-  if (!isReady) addHooks()
-  isReady = true
-  return await import(pathToFileURL(resolve(path)).href + query)
+/** One version of a user's file and of all that it imports. */
+export interface LoadedFile {
+  readonly url: string
+  readonly exports: Exports
+  /** The relative paths and the hashes of the files, which are the same on every machine. */
+  readonly version: string
+}
+
+interface Sources {
+  readonly query: string
+  /** By real path. */
+  readonly hashes: Map<string, string>
+  /** The paths in `cachedForGood` that these files depend on. */
+  readonly fixed: Set<string>
+}
+
+const { cache: commonJsCache } = createRequire(import.meta.url)
+const latest = new Map<string, LoadedFile & Sources>()
+/** Node.js reads a symlink, a package.json and a required ES module only once. Each has a test for a change. */
+const cachedForGood = new Map<string, () => boolean>()
+const imports = new MessageChannel()
+let copies = 0
+let loading: Sources | undefined
+let queue: Promise<unknown> = Promise.resolve()
+
+/** The exports of a file of the user's, in JavaScript or TypeScript, which may import `quorate`. */
+export async function importFile(path: string): Promise<Exports> {
+  return (await loadFile(realpathSync(path))).exports
+}
+
+/** Loads the current version of a file. Loads take turns, because they share the cache of CommonJS. */
+export function loadFile(realPath: string): Promise<LoadedFile> {
+  const loaded = queue.then(async () => {
+    const known = latest.get(realPath)
+    const file = known && !changedIn(known) ? known : await loadCopy(realPath)
+    const changed = file !== known && changedIn(file)
+    if (changed) throw new Error(`${changed} changed after Node.js read it: restart the program`)
+    latest.set(realPath, file)
+    return file
+  })
+  queue = loaded.catch(() => {})
+  return loaded
+}
+
+function changedIn({ hashes, fixed }: Sources): string | undefined {
+  const edited = [...hashes.keys()].find((path) => fileHash(path) !== hashes.get(path))
+  return edited ?? [...fixed].find((path) => cachedForGood.get(path)?.())
+}
+
+async function loadCopy(path: string): Promise<LoadedFile & Sources> {
+  if (copies++ === 0) addHooks()
+  const hashes = new Map([[path, fileHash(path)]])
+  const sources = { query: `quorate=${copies}`, hashes, fixed: new Set<string>() }
+  const url = `${pathToFileURL(path).href}?${sources.query}`
+  const cached = { ...commonJsCache }
+  loading = sources
+  const imported = import(url)
+  await imported.catch(() => {})
+  receiveImports()
+  loading = undefined
+  // CommonJS ignores the query, so a module that was in its cache may be out of date.
+  const stale = [...hashes.keys()].filter((one) => cached[one] && !one.endsWith('.node'))
+  for (const one of stale.length > 0 ? hashes.keys() : []) forget(one)
+  if (stale.length > 0) return loadCopy(path)
+  const lines = [...hashes].map(([one, hash]) => `${relative(path, one)} ${hash}`)
+  const version = lines
+    .map((line) => line.replaceAll('\\', '/'))
+    .sort()
+    .join('\n')
+  return { ...sources, url, exports: await imported, version }
+}
+
+function forget(path: string): void {
+  // A native addon cannot be loaded twice.
+  if (!path.endsWith('.node')) delete commonJsCache[path]
+}
+
+function receiveImports(): void {
+  for (
+    let next = receiveMessageOnPort(imports.port1);
+    next;
+    next = receiveMessageOnPort(imports.port1)
+  )
+    record(next.message)
+}
+
+function record({ query, parent, specifier, path, hash }: Import): void {
+  if (query !== loading?.query) return
+  if (!loading.hashes.has(path)) loading.hashes.set(path, hash)
+  if (specifier.startsWith('.') || isAbsolute(specifier)) {
+    dependOn(resolve(dirname(fileURLToPath(parent)), specifier), targetOf)
+    return
+  }
+  // A subpath import is defined in the importer's own package.
+  const [name = '..'] = specifier.match(/^(@[^/]+\/)?[^#/]+/) ?? []
+  const folders = createRequire(parent).resolve.paths(specifier) ?? []
+  const manifest = folders.map((folder) => join(folder, name, 'package.json')).find(existsSync)
+  if (manifest) dependOn(manifest, (one) => targetOf(one) + fileHash(one))
+}
+
+function targetOf(path: string): string {
+  return existsSync(path) ? realpathSync(path) : ''
+}
+
+function dependOn(path: string, read: (path: string) => string, key = path): void {
+  const first = read(path)
+  if (!cachedForGood.has(key)) cachedForGood.set(key, () => read(path) !== first)
+  loading?.fixed.add(key)
 }
 
 function addHooks(): void {
+  hookRequire()
   // Node.js 20 does not have `registerHooks`, and cannot run TypeScript.
   if (module.registerHooks === undefined) {
-    module.register('./older-node-hooks.js', import.meta.url)
+    const data = imports.port2
+    module.register('./older-node-hooks.js', import.meta.url, { data, transferList: [data] })
     return
   }
   module.registerHooks({
     resolve: (specifier, context, next) => {
       const own = libraryName(specifier)
-      return own === undefined
-        ? next(coveredSpecifier(specifier, context.parentURL), context)
-        : next(own, { ...context, parentURL: import.meta.url })
+      if (own !== undefined) return next(own, { ...context, parentURL: import.meta.url })
+      const resolved = next(specifier, context)
+      const isRequired = [...context.conditions].includes('require')
+      return isRequired ? resolved : copyOf(resolved, specifier, context.parentURL, record)
+    },
+  })
+}
+
+/** The loader's hooks do not see `require` on Node.js 20, and no copy's query reaches it on any version. */
+function hookRequire(): void {
+  module.prototype.require = new Proxy(Reflect.get(module.prototype, 'require'), {
+    apply(original, caller: NodeJS.Module, [specifier]: [string]) {
+      receiveImports()
+      const load = () => original.call(caller, specifier)
+      if (
+        !loading?.hashes.has(caller?.filename) ||
+        module.isBuiltin(specifier) ||
+        libraryName(specifier)
+      )
+        return load()
+      const parent = pathToFileURL(caller.filename).href
+      const path = createRequire(parent).resolve(specifier)
+      if (isLibraryFile(pathToFileURL(path))) return load()
+      if (!loading.hashes.has(path)) forget(path)
+      record({ query: loading.query, parent, specifier, path, hash: fileHash(path) })
+      const exported = load()
+      if (isModuleNamespaceObject(exported)) dependOn(path, fileHash, `the ES module ${path}`)
+      return exported
     },
   })
 }

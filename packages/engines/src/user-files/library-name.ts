@@ -12,3 +12,9 @@ export function libraryName(specifier: string): string | undefined {
   // The modules of a bundle lie in one folder, each under its name in the package.
   return new URL(part === '' ? 'index.js' : `.${part}.js`, import.meta.url).href
 }
+
+const libraryFolders = isCheckout ? ['../', '../../../core/', '../../../cluster/'] : ['./']
+
+export function isLibraryFile({ href }: URL): boolean {
+  return libraryFolders.some((folder) => href.startsWith(new URL(folder, import.meta.url).href))
+}

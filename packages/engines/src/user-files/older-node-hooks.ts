@@ -1,18 +1,25 @@
 import { readFile } from 'node:fs/promises'
-import type { LoadHook, ResolveHook } from 'node:module'
+import type { InitializeHook, LoadHook, ResolveHook } from 'node:module'
 import { fileURLToPath } from 'node:url'
-import { coveredSpecifier } from './covered-copy.ts'
+import type { MessagePort } from 'node:worker_threads'
 import { libraryName } from './library-name.ts'
+import { copyOf } from './module-copies.ts'
 import { withoutTypes } from './without-types.ts'
 
 // The hooks that let Node.js 20 import a user's file; they run in a separate thread. Later versions run
 // TypeScript themselves, and have simpler hooks.
 
-export const resolve: ResolveHook = (specifier, context, next) => {
+let imports: MessagePort
+
+export const initialize: InitializeHook<MessagePort> = (port) => {
+  imports = port
+}
+
+export const resolve: ResolveHook = async (specifier, context, next) => {
   const own = libraryName(specifier)
-  return own === undefined
-    ? next(coveredSpecifier(specifier, context.parentURL), context)
-    : next(own, { ...context, parentURL: import.meta.url })
+  if (own !== undefined) return next(own, { ...context, parentURL: import.meta.url })
+  const resolved = await next(specifier, context)
+  return copyOf(resolved, specifier, context.parentURL, (found) => imports.postMessage(found))
 }
 
 export const load: LoadHook = async (url, context, next) => {

@@ -1,42 +1,54 @@
 import { createHash } from 'node:crypto'
-import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
-import { basename, dirname, resolve } from 'node:path'
-import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
+import { closeSync, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs'
+import { basename } from 'node:path'
 import { thrownText } from '@quorate/core/model'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
 import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
+import { userProtocols } from '@quorate/core/user-protocols/registry'
+import { declarationWarnings } from '@quorate/core/user-protocols/unknown-keys'
+import { jobCode } from '../job-code.ts'
 import { oneLine, UsageError, withUsageErrors } from '../usage-error.ts'
-import { importFile } from './import-file.ts'
+import { type Exports, loadFile } from './import-file.ts'
 
-/** The key under which new threads find the list of protocol files that are loaded here. */
-const inherited = 'quorate: files of protocols'
+type Notify = (sentence: string) => void
 
-/** The files of the protocols that are loaded. */
+/** The files of the current job's protocols. */
 export function loadedFiles(): readonly string[] {
-  return (getEnvironmentData(inherited) ?? []) as readonly string[]
+  return [...jobCode().protocols]
 }
 
 /**
- * Registers the protocols that are in files, for this thread and those that it starts. The name of each
- * is its file, as it was typed.
- * @param names of protocols; names that are not files are skipped
+ * Resolves the protocols of the current job, also for the threads that it starts. Names and paths are resolved before the
+ * first `await`. The name of a protocol in a file is that file, as it was typed.
  * @throws UsageError if a file defines no protocol
  */
-export async function loadProtocols(names: readonly string[]): Promise<void> {
-  for (const name of names) {
-    const file = protocolFile(name)
-    if (file === undefined || loadedFiles().includes(file)) continue
-    await loadProtocol(file)
-    setEnvironmentData(inherited, [...loadedFiles(), file])
+export async function loadProtocols(names: readonly string[], notify?: Notify): Promise<void> {
+  const load = async (name: string) => {
+    if (protocolFile(name) !== undefined) {
+      jobCode().protocols.add(name)
+      // The line in the user's file can be far down the stack when a check of the schema fails.
+      Error.stackTraceLimit = Math.max(Error.stackTraceLimit, 50)
+      const exported = await exportsOf(name)
+      withUsageErrors(() => registerProtocolFile(name, exported))
+    }
+    pinProtocol(name, notify)
   }
+  const withoutBugs = names.map((name) => protocolFile(name) ?? name.replace(/\+.*/, ''))
+  await Promise.all([...new Set(withoutBugs)].map(load))
+}
+
+/** Gives the current job the protocol that has this name now, and warns of its unknown keys. */
+export function pinProtocol(name: string, notify?: Notify): void {
+  userProtocols.pin(name)
+  for (const warning of declarationWarnings(userProtocols.get(name) ?? { name })) notify?.(warning)
 }
 
 /**
  * Loads the protocols of a job that runs in threads.
  * @throws UsageError for a protocol that was only defined in this thread
  */
-export async function loadForThreads(names: readonly string[]): Promise<void> {
-  await loadProtocols(names)
+export async function loadForThreads(names: readonly string[], notify: Notify): Promise<void> {
+  await loadProtocols(names, notify)
   for (const name of names) {
     const { protocol } = withUsageErrors(() => variantNamed(name))
     if (protocolFile(name) !== undefined || catalogue.includes(protocol)) continue
@@ -70,26 +82,30 @@ function beginningOf(path: string): string {
   }
 }
 
-/** In a thread: registers the protocols that the thread's parent had loaded. */
-export async function loadInheritedProtocols(): Promise<void> {
-  for (const file of loadedFiles()) await loadProtocol(file)
+/** In a thread: loads the protocols of its job. */
+export function loadInheritedProtocols(): Promise<void> {
+  return loadProtocols(loadedFiles())
 }
 
-async function loadProtocol(file: string): Promise<void> {
-  // The line in the user's file can be far down the stack when a check of the schema fails.
-  Error.stackTraceLimit = Math.max(Error.stackTraceLimit, 50)
-  if (!existsSync(file)) throw new UsageError(`there is no file ${file}`)
-  const exported = await exportsOf(file)
-  withUsageErrors(() => registerProtocolFile(file, exported))
-}
-
-/** @throws UsageError if the file cannot be loaded */
-export async function exportsOf(file: string): Promise<{ readonly [name: string]: unknown }> {
+/**
+ * Loads a file for the current job.
+ * @param query appended to the file's URL, to load another copy of it
+ * @throws UsageError if the file cannot be loaded, or if the job began with another version of it
+ */
+export async function exportsOf(file: string, query = ''): Promise<Exports> {
+  const { files } = jobCode()
+  const first = files.get(file)
+  if (!first && !existsSync(file)) throw new UsageError(`there is no file ${file}`)
+  const realPath = first?.realPath ?? realpathSync(file)
   try {
-    return await importFile(file)
+    const copy = query && (await import((await loadFile(realPath)).url + query))
+    const { exports, version } = await loadFile(realPath)
+    if (!first) files.set(file, { realPath, version })
+    if (!first || first.version === version) return copy || exports
   } catch (error) {
     throw new UsageError(`${file} cannot be loaded: ${oneLine(loadErrorText(error))}`)
   }
+  throw new UsageError(`${file} or a file that it imports changed while it was in use: start again`)
 }
 
 function loadErrorText(error: unknown): string {
@@ -98,30 +114,13 @@ function loadErrorText(error: unknown): string {
   const [, location] = /^(\S+:\d+)\n/.exec(error.stack ?? '') ?? []
   if (!(error instanceof SyntaxError) || location === undefined)
     return `${error.name}: ${thrownText(error)}`
-  return `${error.name}: ${error.message}, at ${basename(location)}`
+  return `${error.name}: ${error.message}, at ${basename(location.replace(/\?.*:/, ':'))}`
 }
 
-/**
- * A hash of the loaded protocols: their names, their files, and the files that these import by a
- * relative path.
- */
+/** A hash of the current job's protocols: their names, their files, and all that these import. */
 export function loadedCodeHash(): string {
-  const files = loadedFiles()
-  if (files.length === 0) return ''
-  const hash = createHash('sha256')
-  const seen = new Set<string>()
-  const add = (path: string): void => {
-    if (seen.has(path) || !existsSync(path)) return
-    seen.add(path)
-    const text = readFileSync(path, 'utf8')
-    hash.update(`${text.length}\n`).update(text)
-    for (const [, beside = ''] of text.matchAll(/\bfrom\s*['"](\.[^'"]+)['"]/g))
-      add(resolve(dirname(path), beside))
-  }
-  for (const file of files) {
-    // A scenario calls its protocol so.
-    hash.update(`${file}\n`)
-    add(resolve(file))
-  }
-  return hash.digest('hex').slice(0, 12)
+  const code = loadedFiles().map((file) => `${file}\n${jobCode().files.get(file)?.version}\n`)
+  return code.length === 0
+    ? ''
+    : createHash('sha256').update(code.join('')).digest('hex').slice(0, 12)
 }

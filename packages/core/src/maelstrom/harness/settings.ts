@@ -1,3 +1,4 @@
+import { Registry } from '../../user-protocols/registry.ts'
 import type { Workload, WorkloadSettings } from '../protocol/workload.ts'
 import { workloads } from '../workloads/workloads.ts'
 
@@ -22,11 +23,11 @@ export interface TestSettings extends WorkloadSettings {
   readonly maxLatencyMs?: number | undefined
 }
 
-const userWorkloads = new Map<string, Workload>()
+const userWorkloads = new Registry<Workload>()
 
 /** Lets settings name a workload of the user's by its file. */
 export function registerWorkload(file: string, workload: Workload): void {
-  userWorkloads.set(file, workload)
+  userWorkloads.set(file, workload).pin(file)
 }
 
 /** @throws RangeError for an unknown name */
