@@ -185,9 +185,15 @@ describe.skipIf(!redisFound)(`a check over workers${unlessRedis}`, { timeout: ti
     const server = await RedisServer.started()
     const client = clientOf(server)
     const serving = worker(server.url)
-    const ended = await checkOn(server.url, ...deepSearch('paxos'), '--budget', '1s').result
-    expect(ended.exitCode).toBe(3)
-    expect(JSON.parse(ended.stdout).verdict).toBe('inconclusive')
+    let steps = 0
+    // On a busy machine, a short budget may end before the worker's first result.
+    for (let seconds = 1; steps === 0 && seconds <= 64; seconds *= 4) {
+      const budget = ['--budget', `${seconds}s`]
+      const ended = await checkOn(server.url, ...deepSearch('paxos'), ...budget).result
+      expect(ended.exitCode).toBe(3)
+      steps = JSON.parse(ended.stdout).deepSearch.steps
+    }
+    expect(steps).toBeGreaterThan(0)
     await until(() => isEmpty(client), serving)
     const check = checkOn(server.url, ...deepSearch('paxos'), '--budget', '1h')
     await until(() => isBusy(client), check)

@@ -92,13 +92,16 @@ test('a retried request is applied once, even across a leader change', async () 
   expect(await cluster.sendLine(leader, '@77:1 create k v')).toBe('@77:1 ok swapped')
   expect(await cluster.sendLine(leader, '@77:1 create k v')).toBe('@77:1 ok swapped')
   expect(await cluster.sendLine(leader, '@77:2 create k v')).toBe('@77:2 ok unchanged')
+  // If this request ran twice, its second reply would be `unchanged`.
+  const retried = '@77:3 create other v'
+  expect(await cluster.sendLine(leader, retried)).toBe('@77:3 ok swapped')
   await cluster.kill(leader)
   const next = await leaderOf(cluster)
   expect(next).not.toBe(leader)
   // The new leader refuses until it has committed an entry of its own term.
   let answer = ''
-  while (!answer.startsWith('@77:2 ok')) answer = await cluster.sendLine(next, '@77:2 create k v')
-  expect(answer).toBe('@77:2 ok unchanged')
+  while (!answer.startsWith('@77:3 ok')) answer = await cluster.sendLine(next, retried)
+  expect(answer).toBe('@77:3 ok swapped')
 })
 
 test('a partitioned leader acknowledges nothing, while the others continue without it', async () => {
