@@ -9,6 +9,19 @@ describe('leader election (§3.4)', () => {
     expect(cluster.nodes.map((id) => cluster.node(id).leader)).toEqual([0, 0, 0])
   })
 
+  test('a request of an earlier term gets no vote, even from a server that has not voted', () => {
+    const cluster = new ScriptedCluster({ nodes: 3 })
+    cluster.timeout(0, 'election')
+    cluster.deliverUntil(() => cluster.node(0).role === 'candidate')
+    cluster.drop(({ to, message }) => to !== 2 || message.kind !== 'requestVote')
+    cluster.step(2, (node) => node.stepDown(2))
+    cluster.deliver()
+    expect(cluster.node(2).votedFor).toBeUndefined()
+    expect(cluster.inFlight.map(({ message }) => message)).toEqual([
+      { kind: 'requestVoteReply', term: 2, granted: false },
+    ])
+  })
+
   test('a lone server elects itself once its own vote is on disk', () => {
     const cluster = new ScriptedCluster({ nodes: 1, autoSync: false })
     cluster.timeout(0, 'election')

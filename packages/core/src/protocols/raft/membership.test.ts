@@ -242,3 +242,26 @@ test('the first of two address books with the same version wins, and survives in
   cluster.restart(0)
   expect(cluster.node(0).addressBook?.content).toEqual(Uint8Array.of(1))
 })
+
+describe('one membership change at a time (§4.1)', () => {
+  test('a change is refused until the last configuration is committed, even if that is not joint', () => {
+    const on = cluster(3)
+    configure(on, [0, 1, 2], [3])
+    expect(on.node(0).configuration).toMatchObject({ learners: [3], oldVoters: [] })
+    configure(on, [0, 1, 4], [], 2)
+    expect(on.answer(5, 2)).toBe('change in progress')
+    on.deliverAll()
+    configure(on, [0, 1, 4], [], 3)
+    on.deliverAll()
+    expect(on.answer(5, 3)).toBe('')
+  })
+
+  test('a new leader completes the joint configuration that it inherits', () => {
+    const on = cluster(3)
+    configure(on, [1, 3, 4])
+    on.deliverUntil(() => on.node(1).configuration.oldVoters.length > 0)
+    on.crash(0)
+    on.elect(1, [1, 2, 3, 4])
+    expect(on.node(1).configuration).toMatchObject({ voters: [1, 3, 4], oldVoters: [] })
+  })
+})

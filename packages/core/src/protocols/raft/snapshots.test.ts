@@ -175,3 +175,40 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
     expect(cluster.journal(2)).toBe(`${journal} more`)
   })
 })
+
+describe('a snapshot that becomes obsolete while it is written is not installed', () => {
+  /** Server 2 is writing a snapshot with `a`. The AppendEntries with `a` and `b` are delayed. */
+  function writing(): { cluster: ScriptedCluster; delayed: InFlight[] } {
+    const parameters = { snapshotEntries: 2, trailingEntries: 0, snapshotMs: 1 }
+    const cluster = new ScriptedCluster({ nodes: 3, parameters })
+    cluster.elect(0)
+    for (const [i, body] of ['a', 'b'].entries()) {
+      cluster.write(0, body, 1, i + 1)
+      cluster.deliverAll(among([0, 1]))
+    }
+    cluster.heartbeat(0, [0, 1])
+    const delayed = cluster.drop()
+    cluster.timeout(0, 'snapshot')
+    cluster.heartbeat(0)
+    expect(cluster.node(2).pendingSnapshot).toMatchObject({
+      snapshot: { index: 2 },
+      receivedInTerm: 1,
+    })
+    return { cluster, delayed }
+  }
+
+  test('if delayed entries have been committed beyond it', () => {
+    const { cluster, delayed } = writing()
+    for (const sent of delayed) cluster.hand(sent)
+    cluster.timeout(2, 'snapshot')
+    expect(cluster.journal(2)).toBe('a b')
+    expect(cluster.node(2).commitIndex).toBe(3)
+  })
+
+  test('if a new term has begun', () => {
+    const { cluster } = writing()
+    cluster.step(2, (node) => node.startElection(false))
+    cluster.timeout(2, 'snapshot')
+    expect(cluster.node(2).snapshot).toBeUndefined()
+  })
+})
