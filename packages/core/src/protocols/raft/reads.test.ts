@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import type { RaftMessage } from './raft.messages.ts'
 import { among, type InFlight, ScriptedCluster } from './testing/scripted-cluster.ts'
 
 function cluster(): ScriptedCluster {
@@ -195,5 +196,68 @@ describe('lease reads (§6.4.1)', () => {
     on.timeout(0, 'transfer')
     on.read(0, 9, 1, 'lease')
     expect(on.answer(9, 1)).toBeUndefined()
+  })
+
+  test('a new leader applies the committed entries before it serves a lease read', () => {
+    const on = new ScriptedCluster({ nodes: 3, parameters: { maxAppliedAtOnce: 1 } })
+    on.elect(0)
+    on.write(0, 'a', 1, 1)
+    on.deliverAll()
+    expect(on.answer(1, 1)).toBe('1')
+    on.crash(1)
+    on.restart(1)
+    on.elect(1, [1, 2])
+    expect(on.node(1).holdsLease()).toBe(true)
+    on.read(1, 9, 1, 'lease')
+    on.letTimePass(1)
+    expect(on.answer(9, 1)).toBe('a')
+  })
+})
+
+describe('a follower on which a lease relies helps to elect no other leader (§4.2.3, §6.4.1)', () => {
+  /** Server 1 leads term 2 after a transfer. Its lease relies on server 2, which has only had a heartbeat. */
+  function afterTransfer(): ScriptedCluster {
+    const on = cluster()
+    on.propose(0, { kind: 'transfer', to: 1 }, { client: 5, sequence: 1 })
+    on.deliverAll(among([0, 1]))
+    on.drop()
+    on.now += 2_000_000
+    on.timeout(1, 'heartbeat')
+    on.deliverUntil(() => on.node(1).holdsLease(), among([1, 2]))
+    on.drop()
+    return on
+  }
+
+  const log = { lastLogIndex: 2, lastLogTerm: 1 }
+  const lateRequest = { kind: 'requestVote', term: 2, ...log, transfer: true } as const
+  const receives = (from: number, message: RaftMessage) => (on: ScriptedCluster) =>
+    on.step(2, (node) => node.receive(from, message))
+
+  test.for<[string, (on: ScriptedCluster) => void]>([
+    ['the delayed RequestVote of the transfer', receives(1, lateRequest)],
+    [
+      'a restart, and then that RequestVote',
+      (on) => {
+        on.crash(2)
+        on.restart(2)
+        receives(1, lateRequest)(on)
+      },
+    ],
+    ['a TimeoutNow of the previous leader', receives(0, { kind: 'timeoutNow', term: 1 })],
+    ['a RequestVote of a higher term', receives(0, { ...lateRequest, term: 3, transfer: false })],
+    ['a PreVote of a higher term', receives(0, { kind: 'requestPreVote', term: 3, ...log })],
+    [
+      'a reply of a higher term',
+      receives(0, { kind: 'requestVoteReply', term: 3, granted: false }),
+    ],
+    ['losing its connection to the leader', (on) => on.step(2, (node) => node.connectionLost(1))],
+  ])('after %s', ([, disturb]) => {
+    const on = afterTransfer()
+    disturb(on)
+    on.drop()
+    on.step(0, (node) => node.startElection(false))
+    on.deliverAll(among([0, 2]))
+    expect(on.node(1).holdsLease()).toBe(true)
+    expect(on.node(0).role).toBe('candidate')
   })
 })

@@ -106,7 +106,11 @@ const counts = [
   ],
   [
     'a lease read during a leadership transfer',
-    { uniqueStates: 116_972, generatedStates: 363_652, depth: 26 },
+    { uniqueStates: 116_459, generatedStates: 361_637, depth: 26 },
+  ],
+  [
+    'a lease read after a leadership transfer, while one of its vote requests is in flight',
+    { uniqueStates: 3_817, generatedStates: 6_777, depth: 19 },
   ],
   [
     'a write and a read while a learner is promoted',
@@ -142,11 +146,11 @@ const counts = [
   ],
   [
     'a leadership transfer and a write, which must be answered',
-    { uniqueStates: 384, generatedStates: 765, depth: 15 },
+    { uniqueStates: 370, generatedStates: 736, depth: 15 },
   ],
   [
     'a write during a leadership transfer, with a crash',
-    { uniqueStates: 20_320, generatedStates: 50_219, depth: 19 },
+    { uniqueStates: 19_665, generatedStates: 48_576, depth: 19 },
   ],
 ] satisfies [string, WorldCounts][]
 
@@ -211,6 +215,11 @@ describe('a planted bug of Raft is found by a shortest counterexample', () => {
     [
       'loyalty-forgotten',
       'a lease read while a candidate asks a voter that may restart',
+      'linearizability',
+    ],
+    [
+      'late-transfer-vote',
+      'a lease read after a leadership transfer, while one of its vote requests is in flight',
       'linearizability',
     ],
     ['learners-counted', 'a write and a read while a learner is promoted', 'quorum on disk'],

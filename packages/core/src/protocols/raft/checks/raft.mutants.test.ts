@@ -138,6 +138,7 @@ describe('random schedules find', () => {
     'transfer-without-end',
     'loyalty-forgotten',
     'lease-kept-in-transfer',
+    'late-transfer-vote',
   ]
   const rarelyFound = [
     'unwritten-entries-counted',

@@ -1,4 +1,5 @@
 import type { Mutant, NodeId } from '../../../model/index.ts'
+import type { Message } from '../raft.messages.ts'
 import { Raft } from '../raft.ts'
 
 class ReadsWithoutQuorum extends Raft {
@@ -62,6 +63,12 @@ class RestartsWithoutStickiness extends Raft {
   }
 }
 
+class EveryVoteEndsStickiness extends Raft {
+  override onRequestVote(from: NodeId, message: Message<'requestVote'>): void {
+    super.onRequestVote(from, message, true)
+  }
+}
+
 /** Two servers are partitioned from each other, and the third, which both need, restarts repeatedly. */
 const forgetfulVoter: readonly string[] = [
   'cut:0>1@500ms+3s',
@@ -113,5 +120,12 @@ export const raftReadMutants: readonly Mutant<Raft>[] = [
     node: RestartsWithoutStickiness,
     parameters: { electionTimeoutMs: 150, electionSpreadMs: 150, heartbeatMs: 30 },
     scenario: { network: 'lan', nodes: 3, for: '6s', faults: forgetfulVoter },
+  },
+  {
+    name: 'late-transfer-vote',
+    bug: 'a delayed RequestVote of a leadership transfer ends the stickiness that the new leader’s lease relies on (§4.2.3, §6.4.1)',
+    breaks: ['one lease', 'linearizability'],
+    node: EveryVoteEndsStickiness,
+    foundBy: 'check',
   },
 ]
