@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { defineConfig } from 'vitest/config'
-import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { defineConfig, type TestProjectConfiguration } from 'vitest/config'
+import { BaseSequencer, type ProjectConfig, type TestSpecification } from 'vitest/node'
 
 /** Packages import each other's TypeScript sources; see CONTRIBUTING.md, "No build step". */
 const conditions = ['quorate-source']
@@ -42,7 +42,7 @@ const slowFiles = [
   'packages/core/src/user-protocols/define-protocol',
 ].map((name) => `${name}.test.ts`)
 
-/** Files that search many states or seeds. They run in the campaign, and when they are named. */
+/** Files that search many states or seeds. */
 const searchFiles = [
   'conformance/declared-model',
   'experiments/{comparison/{comparison,throughput,*-figures},verdict/broken-assumptions,reproduction/nakamoto/mining-measurements}',
@@ -52,7 +52,7 @@ const searchFiles = [
 ].map((name) => `packages/core/src/${name}.test.ts`)
 
 /** They import the book's figures, whose JSX and style sheets Node.js cannot load itself. */
-const chapterFiles = ['packages/lab/src/book/{chapters,landing}/**/*.test.ts']
+export const chapterFiles = ['packages/lab/src/book/{chapters,landing}/**/*.test.ts']
 
 /** The slowest files, in descending order of duration. */
 const slowestFiles = [
@@ -103,6 +103,20 @@ export const testOptions = {
  */
 const slowOptions = { ...testOptions, maxWorkers: 3, sequence: { groupOrder: 1 } }
 
+/** The project for `chapterFiles`, which Vite loads. */
+export function bookProject(options: ProjectConfig): TestProjectConfiguration {
+  return {
+    extends: false,
+    ssr: { resolve: { conditions } },
+    test: {
+      ...options,
+      name: 'book',
+      experimental: { viteModuleRunner: true },
+      server: { deps: { external: [/packages.core/] } },
+    },
+  }
+}
+
 export default defineConfig({
   test: {
     globalSetup: ['vitest.bundle.ts'],
@@ -119,18 +133,7 @@ export default defineConfig({
           isolate: false,
         },
       },
-      {
-        extends: false,
-        ssr: { resolve: { conditions } },
-        test: {
-          ...testOptions,
-          name: 'book',
-          include: chapterFiles,
-          isolate: false,
-          experimental: { viteModuleRunner: true },
-          server: { deps: { external: [/packages.core/] } },
-        },
-      },
+      bookProject({ ...testOptions, include: chapterFiles, isolate: false }),
       { extends: false, test: { ...slowOptions, name: 'slow', include: slowFiles } },
       { extends: false, test: { ...slowOptions, name: 'searches', include: searchFiles } },
     ],

@@ -3,34 +3,29 @@ import { closingLine, skipLines } from './count-tests.ts'
 
 /** Builds a Vitest report from the test statuses of each file. */
 const report = (success: boolean, ...files: { status: string; tests: string[] }[]): string => {
-  const count = (status: string) =>
-    files.flatMap(({ tests }) => tests).filter((test) => test === status).length
   return JSON.stringify({
     success,
-    numPassedTests: count('passed'),
-    numFailedTests: count('failed'),
-    numPendingTests: count('pending'),
-    numTodoTests: count('todo'),
     testResults: files.map(({ status, tests }) => ({
+      name: import.meta.filename,
       status,
-      assertionResults: tests.map((test) => ({ status: test })),
+      assertionResults: tests.map((test) => ({ status: test, title: '', ancestorTitles: [] })),
     })),
   })
 }
 
 test('a run without failures passes', () => {
   const text = report(true, { status: 'passed', tests: ['passed', 'passed'] })
-  expect(closingLine(text)).toEqual({ line: '2 passed, 0 failed', sound: true })
+  expect(closingLine([text])).toEqual({ line: '2 passed, 0 failed', sound: true })
 })
 
 test('the count of skipped tests is shown only if it is not zero', () => {
   const text = report(true, { status: 'passed', tests: ['passed', 'pending', 'todo'] })
-  expect(closingLine(text)).toEqual({ line: '1 passed, 0 failed, 2 skipped', sound: true })
+  expect(closingLine([text])).toEqual({ line: '1 passed, 0 failed, 2 skipped', sound: true })
 })
 
 test('a failed test fails the run', () => {
   const text = report(false, { status: 'failed', tests: ['passed', 'failed'] })
-  expect(closingLine(text)).toEqual({ line: '1 passed, 1 failed', sound: false })
+  expect(closingLine([text])).toEqual({ line: '1 passed, 1 failed', sound: false })
 })
 
 test('a file that fails before its first test counts as a failure', () => {
@@ -39,20 +34,20 @@ test('a file that fails before its first test counts as a failure', () => {
     { status: 'passed', tests: ['passed'] },
     { status: 'failed', tests: [] },
   )
-  expect(closingLine(text)).toEqual({ line: '1 passed, 1 failed', sound: false })
+  expect(closingLine([text])).toEqual({ line: '1 passed, 1 failed', sound: false })
 })
 
 test('a run that failed outside its tests counts as a failure', () => {
   const text = report(false, { status: 'passed', tests: ['passed'] })
-  expect(closingLine(text)).toEqual({ line: '1 passed, 1 failed', sound: false })
+  expect(closingLine([text])).toEqual({ line: '1 passed, 1 failed', sound: false })
 })
 
 test('a run that never wrote its report counts as a failure', () => {
-  expect(closingLine('')).toEqual({ line: '0 passed, 1 failed', sound: false })
+  expect(closingLine([''])).toEqual({ line: '0 passed, 1 failed', sound: false })
 })
 
 test('a run without tests fails', () => {
-  expect(closingLine(report(true))).toEqual({ line: '0 passed, 0 failed', sound: false })
+  expect(closingLine([report(true)])).toEqual({ line: '0 passed, 0 failed', sound: false })
 })
 
 test('skipped tests are grouped by the reason in their title, or in that of a suite that was skipped', () => {
@@ -65,9 +60,46 @@ test('skipped tests are grouped by the reason in their title, or in that of a su
     ['skipped', 'e', 'members (needs etcdctl)'],
   ].map(([status, title, ...ancestorTitles]) => ({ status, title, ancestorTitles }))
   const text = JSON.stringify({ testResults: [{ name: import.meta.filename, assertionResults }] })
-  expect(skipLines(text)).toEqual([
+  expect(skipLines([text])).toEqual([
     'Skipped 2 in count-tests.test.ts (needs zsh)',
     'Skipped 1 in count-tests.test.ts (unless there is no openssl)',
     'Skipped 1 in count-tests.test.ts (long: npm run campaign:conformance)',
   ])
+})
+
+test('reports add up, and a failure in any of them fails the run', () => {
+  const text = report(true, { status: 'passed', tests: ['passed'] })
+  expect(closingLine([text, text, ''])).toEqual({ line: '2 passed, 1 failed', sound: false })
+})
+
+function reportWithSkip(title: string, meta = {}): string {
+  const assertionResults = [
+    { status: 'passed', title: 'a', ancestorTitles: [] },
+    { status: 'skipped', title, ancestorTitles: [], meta },
+  ]
+  return JSON.stringify({
+    success: true,
+    testResults: [{ name: import.meta.filename, assertionResults }],
+  })
+}
+
+test.for([
+  ['b (needs etcdctl and curl)', ['etcd', 'curl']],
+  ['b, unless there is no redis-server', ['redis-server']],
+  ['b (skipped without Wine and node.exe: see CONTRIBUTING.md)', ['wine', 'windows-node']],
+] as const)('skipping "%s" fails the run only if all its tools are installed', ([title, tools]) => {
+  const texts = [reportWithSkip(title)]
+  expect(closingLine(texts, [...tools])).toEqual({ line: '1 passed, 1 failed', sound: false })
+  expect(skipLines(texts, [...tools])[0]).toContain('FAILED')
+  expect(closingLine(texts, tools.slice(1)).sound).toBe(true)
+})
+
+test('a test that lacks its data may be skipped although Python is installed', () => {
+  const text = reportWithSkip('b (needs outside data, and bzip2 or python3 to unpack it)')
+  expect(closingLine([text], ['python3']).sound).toBe(true)
+})
+
+test('the tests of other slots are not counted', () => {
+  const text = reportWithSkip('b (needs go)', { isInOtherSlot: true })
+  expect(closingLine([text], ['go'])).toEqual({ line: '1 passed, 0 failed', sound: true })
 })

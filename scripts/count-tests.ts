@@ -1,38 +1,57 @@
 /**
  * Prints what a test run skipped and why, and then its last line, "N passed, N failed[, N skipped]", from
- * Vitest's JSON report.
- * A file that fails before its first test counts as one failure, and so does an empty report.
+ * Vitest's JSON reports. Usage: count-tests.ts 'INSTALLED TOOLS' REPORT...
+ * A file that fails before its first test counts as one failure, and so do an empty report and a test that
+ * was skipped although its tools are installed.
  * Exits 1 unless something passed and nothing failed.
  */
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
+import { toolsNamedIn } from './testing/tools.ts'
 
-type Test = { status: string; title: string; ancestorTitles: string[] }
+type Test = {
+  status: string
+  title: string
+  ancestorTitles: string[]
+  meta?: { isInOtherSlot?: boolean }
+}
 type TestFile = { name: string; status: string; assertionResults: Test[] }
 
-type Report = {
-  success: boolean
-  numPassedTests: number
-  numFailedTests: number
-  numPendingTests: number
-  numTodoTests: number
-  testResults: TestFile[]
+type Report = { success: boolean; testResults: TestFile[] }
+
+function reportOf(text: string): Report {
+  if (text.trim() === '') return { success: false, testResults: [] }
+  const report = JSON.parse(text) as Report
+  for (const file of report.testResults)
+    file.assertionResults = file.assertionResults.filter(({ meta }) => !meta?.isInOtherSlot)
+  return report
 }
 
-/** The closing line for a report, and whether the run was sound. */
-export function closingLine(text: string): { line: string; sound: boolean } {
-  if (text.trim() === '') return { line: '0 passed, 1 failed', sound: false }
-  const report = JSON.parse(text) as Report
-  const brokenFiles = report.testResults.filter(
-    ({ status, assertionResults }) =>
-      status === 'failed' && !assertionResults.some((test) => test.status === 'failed'),
-  ).length
-  const failures = report.numFailedTests + brokenFiles
-  const failed = failures === 0 && !report.success ? 1 : failures
-  const skipped = report.numPendingTests + report.numTodoTests
+function failuresIn({ success, testResults }: Report): number {
+  const failures = testResults.flatMap<Test | TestFile>((file) => {
+    const tests = file.assertionResults.filter(({ status }) => status === 'failed')
+    return tests.length === 0 && file.status === 'failed' ? [file] : tests
+  })
+  return Math.max(failures.length, success ? 0 : 1)
+}
+
+/** The closing line for the reports, and whether the run was sound. */
+export function closingLine(
+  texts: string[],
+  installed: string[] = [],
+): { line: string; sound: boolean } {
+  const reports = texts.map(reportOf)
+  const tests = reports.flatMap(({ testResults }) =>
+    testResults.flatMap((file) => file.assertionResults),
+  )
+  const passed = tests.filter(({ status }) => status === 'passed').length
+  const skips = skipsIn(reports)
+  const unexpected = skips.filter(({ reason }) => isUnexpected(reason, installed)).length
+  const failed = reports.reduce((sum, report) => sum + failuresIn(report), unexpected)
+  const skipped = skips.length - unexpected
   return {
-    line: `${report.numPassedTests} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`,
-    sound: failed === 0 && report.numPassedTests > 0,
+    line: `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`,
+    sound: failed === 0 && passed > 0,
   }
 }
 
@@ -54,28 +73,38 @@ function skipReason(test: Test, file: TestFile): string {
     : 'no reason in the title'
 }
 
-/** One line for each reason, with the number of skipped tests and their files. The most frequent is first. */
-export function skipLines(text: string): string[] {
-  if (text.trim() === '') return []
-  const skipped = (JSON.parse(text) as Report).testResults.flatMap((file) =>
+function skipsIn(reports: Report[]): { file: string; reason: string }[] {
+  const files = reports.flatMap(({ testResults }) => testResults)
+  return files.flatMap((file) =>
     file.assertionResults
       .filter((test) => !hasRun(test))
       .map((test) => ({ file: file.name, reason: skipReason(test, file) })),
   )
-  return [...Map.groupBy(skipped, ({ reason }) => reason)]
+}
+
+function isUnexpected(reason: string, installed: string[]): boolean {
+  const tools = toolsNamedIn(reason)
+  return tools.length > 0 && tools.every((tool) => installed.includes(tool))
+}
+
+/** One line for each reason, with the number of skipped tests and their files. The most frequent is first. */
+export function skipLines(texts: string[], installed: string[] = []): string[] {
+  return [...Map.groupBy(skipsIn(texts.map(reportOf)), ({ reason }) => reason)]
     .sort(([, a], [, b]) => b.length - a.length)
     .map(([reason, tests]) => {
       const files = [...new Set(tests.map(({ file }) => file))]
       const where =
         files.length > 2 ? `${files.length} files` : files.map((file) => basename(file)).join(', ')
-      return `Skipped ${tests.length} in ${where} (${reason})`
+      const failure = isUnexpected(reason, installed) ? ': FAILED, because that is installed' : ''
+      return `Skipped ${tests.length} in ${where} (${reason})${failure}`
     })
 }
 
 if (import.meta.main) {
-  const text = readFileSync(process.argv[2] ?? '', 'utf8')
-  const { line, sound } = closingLine(text)
-  for (const skipLine of skipLines(text)) process.stdout.write(`${skipLine}\n`)
+  const installed = (process.argv[2] ?? '').split(/\s+/)
+  const texts = process.argv.slice(3).map((file) => readFileSync(file, 'utf8'))
+  const { line, sound } = closingLine(texts, installed)
+  for (const skipLine of skipLines(texts, installed)) process.stdout.write(`${skipLine}\n`)
   process.stdout.write(`${line}\n`)
   if (!sound) process.exitCode = 1
 }

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -21,6 +21,15 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 test('a packed package installs, runs and is a library with types', async () => {
   await installAndUse(packed)
 })
+
+/** `.ci/run` puts it there. */
+const node20 = join(root, 'node_modules/.cache/node-20/node')
+
+test.runIf(existsSync(node20))(
+  'it does the same on the oldest supported release line (needs Node.js 20)',
+  { timeout: 600_000 },
+  async () => await installAndUse(packed, node20),
+)
 
 test.runIf(hasWindowsNode)(
   'it runs on Node.js for Windows (skipped without Wine and node.exe: see CONTRIBUTING.md)',

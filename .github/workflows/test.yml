@@ -6,6 +6,10 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_dispatch:
+    inputs:
+      slot:
+        description: The slot of the long tests (by default, the commit chooses it)
 
 permissions:
   contents: read
@@ -37,6 +41,8 @@ jobs:
         continue-on-error: true
       - if: runner.os == 'Linux'
         run: .ci/run
+        env:
+          QUORATE_TEST_SLOT: ${{ inputs.slot }}
       - if: runner.os != 'Linux'
         shell: bash
         run: npm ci && npm test

@@ -1,10 +1,11 @@
 import { execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { stripTypeScriptTypes } from 'node:module'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { delimiter, dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { expect, onTestFinished } from 'vitest'
+import { expect, onTestFinished, vi } from 'vitest'
 import { sourcesHash } from '../../packages/engines/src/program.ts'
 import { chromiumFound, launchChromium } from '../../packages/lab/src/testing/chromium.ts'
 
@@ -46,15 +47,29 @@ export function temporaryFolder(): string {
 
 /**
  * Installs the package in an empty folder, runs the main command and a program, and type-checks the program.
+ * @param node the Node.js executable that runs the package
  */
-export async function installAndUse(wanted: string): Promise<void> {
+export async function installAndUse(wanted: string, node = process.execPath): Promise<void> {
+  vi.stubEnv('PATH', `${dirname(node)}${delimiter}${process.env.PATH}`)
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+  })
   const project = temporaryFolder()
   const inProject = async (command: string, ...words: string[]) =>
     (await run(command, words, { cwd: project })).stdout
+  // Node.js 20 cannot run TypeScript.
+  const runProgram = (file: string, ...words: string[]) => {
+    const code = stripTypeScriptTypes(readFileSync(join(project, file), 'utf8'))
+    writeFileSync(join(project, `${file}.js`), code)
+    return inProject(node, `${file}.js`, ...words)
+  }
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }')
   writeFileSync(join(project, 'program.ts'), program)
   // The registry is asked only for what the cache lacks: after npm ci, nothing.
   await inProject('npm', 'install', '--silent', '--prefer-offline', wanted)
+  expect(await inProject('npx', '--call', 'node --version')).toBe(
+    await inProject(node, '--version'),
+  )
 
   const launcher = join(root, 'packages/cli/bin/quorate.js')
   const { traceHash } = JSON.parse((await run(process.execPath, [launcher, ...scenario])).stdout)
@@ -65,9 +80,7 @@ export async function installAndUse(wanted: string): Promise<void> {
   // Its worker threads start too, and it knows its code hash.
   await inProject('npx', 'quorate', 'sweep', 'paxos', '--runs', '1', '--results', 'results')
   expect(readFileSync(join(project, 'results'), 'utf8')).toContain(sourcesHash())
-  expect(await inProject(process.execPath, 'program.ts', report)).toBe(
-    `${traceHash} held\nhello\n3\n`,
-  )
+  expect(await runProgram('program.ts', report)).toBe(`${traceHash} held\nhello\n3\n`)
 
   const notices = readFileSync(join(project, 'node_modules/quorate/THIRD-PARTY-NOTICES'), 'utf8')
   for (const name of ['commander', 'bullmq', 'preact', '@noble/curves'])
@@ -87,8 +100,7 @@ export async function installAndUse(wanted: string): Promise<void> {
     return `example-${i}.ts`
   })
   await inProject(process.execPath, tsc, ...options, ...types, 'program.ts', ...examples)
-  for (const example of examples)
-    expect(await inProject(process.execPath, example)).toMatch(/held|pass 1/)
+  for (const example of examples) expect(await runProgram(example)).toMatch(/held|pass 1/)
 }
 
 /** Each adapter has files that the bundle must bring along. Python and Go are tried if they are installed. */

@@ -82,7 +82,7 @@ async function eventsBetween(url: string, first: number, last: number): Promise<
 }
 
 describe.skipIf(version === undefined)(
-  version ? `with etcd ${version}` : 'with etcd (skipped: it is not installed)',
+  version ? `with etcd ${version}` : 'with etcd (needs etcd)',
   () => {
     test('an imported snapshot has the same revisions, events and leases as etcd', async () => {
       const etcd = await realEtcd()

@@ -1,30 +1,24 @@
 import { type ChildProcess, fork } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { deferred } from '@quorate/engines/process/deferred'
 import { exitCodes } from '../exit-codes.ts'
 import type { Asked } from './many-commands.ts'
 import { expectedOf } from './printed-command-exceptions.ts'
-import { printedCommands } from './printed-commands.ts'
+import type { PrintedCommand } from './printed-commands.ts'
 
 /**
  * Runs what the pages print, all in one process.
- * @param long those that take long, or the others
  * @returns a line for each command that does not end as it should
  */
-export async function brokenCommands(long: boolean): Promise<string[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-pages-'))
+export async function brokenCommands(commands: readonly PrintedCommand[]): Promise<string[]> {
   const broken: string[] = []
   let runner: ChildProcess | undefined
   try {
-    for (const { page, folder: own, words } of printedCommands(folder)) {
+    for (const { page, folder, words } of commands) {
       const command = words.join(' ')
-      const { exitCode, isLong, isElsewhere } = expectedOf(command)
-      if (isElsewhere || isLong !== long) continue
+      const { exitCode } = expectedOf(command)
       runner ??= started()
-      const ended = await exitCodeFrom(runner, { folder: own, words: withShortDeepSearch(words) })
+      const ended = await exitCodeFrom(runner, { folder, words: withShortDeepSearch(words) })
       if (ended !== exitCode)
         broken.push(`${page}: quorate ${command}: exit code ${ended}, not ${exitCode}`)
       // A protocol loaded from a file stays registered until the process exits.
@@ -35,7 +29,6 @@ export async function brokenCommands(long: boolean): Promise<string[]> {
     }
   } finally {
     runner?.kill()
-    rmSync(folder, { recursive: true, force: true })
   }
   return broken
 }

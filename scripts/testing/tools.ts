@@ -1,0 +1,29 @@
+/** The tools that `.ci/run` installs or finds, and how the title of a skipped test names each. */
+const patterns = {
+  avalanchego: /snow --install/,
+  bash: /needs bash/,
+  'bitcoin-clients': /--prefix packages\/bitcoin\/clients/,
+  'bitcoin-python-clients': /clients\/\.venv/,
+  chromium: /Chromium/,
+  curl: /\bcurl\b/,
+  electrum: /install electrum/,
+  etcd: /\betcd/,
+  'ethereum-specification': /gasper --install/,
+  fish: /needs fish/,
+  go: /\bgo\b/,
+  h2spec: /h2spec/,
+  'kube-apiserver': /kube-apiserver/,
+  'node-20': /Node\.js 20/,
+  openssl: /no openssl/,
+  postgresql: /PostgreSQL/,
+  python3: /^(needs|without|if) python/,
+  'redis-server': /redis-server/,
+  rustc: /rustc/,
+  'windows-node': /node\.exe/,
+  wine: /Wine/,
+  zsh: /needs zsh/,
+}
+
+export function toolsNamedIn(reason: string): string[] {
+  return Object.entries(patterns).flatMap(([tool, pattern]) => (pattern.test(reason) ? [tool] : []))
+}
