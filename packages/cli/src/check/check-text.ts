@@ -100,12 +100,14 @@ function deepSearchLines({ deepSearch }: CheckReport, shown: Shown, columns: num
   ]
 }
 
-function evidenceLines({ evidence, linesNeverRun = {} }: CheckReport, columns: number): string[] {
+function evidenceLines(report: CheckReport, columns: number): string[] {
+  const { evidence, draws = [], linesNeverRun = {} } = report
   const namesOf = (reached: boolean) =>
     evidence.filter((one) => one.reached === reached).map(({ name }) => name)
   const rows = [
     ['reached', namesOf(true)],
     ['not reached', namesOf(false)],
+    ['random()', draws],
     ['never ran', linesNeverRunText(linesNeverRun).map((lines) => `${lines} (in the deep search)`)],
   ] as const
   const lines = rows

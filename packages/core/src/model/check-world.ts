@@ -133,6 +133,8 @@ export interface CheckWorld {
   readonly driftPpm?: readonly number[]
   /** The values that the random number generator may return. Each call is explored with each value. */
   readonly draws?: readonly number[]
+  /** For each node: which outcome its first start has, if that draws random numbers. Default: 0, the first. */
+  readonly startChoices?: readonly number[]
   /** The properties to check, such as `election safety` (default: all). */
   readonly properties?: readonly string[]
   /**

@@ -127,6 +127,7 @@ export const worldShape: JsonShape = {
     stakes: { type: 'array', items: { type: 'integer', minimum: 0 } },
     winners: { type: 'array', items: { type: 'array', items: { type: 'integer', minimum: 0 } } },
     draws: { type: 'array', items: { type: 'number', minimum: 0, maximum: 1 } },
+    startChoices: { type: 'array', items: count },
     properties: { type: 'array', items: text },
     liveness: { type: 'boolean' },
     answered: { type: 'boolean' },

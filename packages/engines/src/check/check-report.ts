@@ -8,7 +8,7 @@ import {
   linesNeverRunOf,
   searchedWorlds,
 } from './deep-report.ts'
-import { type ExploredWorld, notCoveredBy } from './not-covered.ts'
+import { drawsIn, type ExploredWorld, notCoveredBy } from './not-covered.ts'
 import type { DeepOutcome } from './run-trials.ts'
 import type { SearchedWorld } from './search-world.ts'
 import {
@@ -40,6 +40,8 @@ export interface CheckReport
   readonly skipped: readonly SkippedWorld[]
   /** What was reached: a decision, the situations that a protocol must survive, and its `sometimes` conditions. */
   readonly evidence: readonly Evidence[]
+  /** The values that `host.random()` returned in any search, in ascending order. */
+  readonly draws?: readonly number[]
   /** Absent if there was none. If it finds a violation, its world is the last of `worlds`. */
   readonly deepSearch?: DeepSearchReport
   /** For each file of the user's protocol, the lines that never ran in the deep search. */
@@ -120,6 +122,7 @@ export function checkReport(
     seconds,
     statesPerSecond: perSecond(uniqueStates, seconds),
     worlds,
+    draws: drawsIn([...exhaustive.map((one) => one.searched), ...(deep?.trials ?? [])]),
     skipped,
     evidence,
     ...(deep && { deepSearch: deepSearchReport(deep) }),
@@ -131,7 +134,7 @@ export function checkReport(
 function exploredWorlds(searched: CheckOutcome['searched']): ExploredWorld[] {
   return searched
     .filter((one) => one.searched.result.complete)
-    .map((one) => ({ world: one.world, messageKinds: one.searched.result.messageKinds }))
+    .map((one) => ({ world: one.world, result: one.searched.result }))
 }
 
 /** Each property once: it holds if it holds in every world, and is possible if any world shows it. */

@@ -1,13 +1,12 @@
 import { pluralize } from '@quorate/core/experiments'
 import type { Protocol, Type } from '@quorate/core/model'
-import type { CheckWorld } from '@quorate/core/model-checker'
+import type { CheckWorld, ExplorationResult } from '@quorate/core/model-checker'
 import type { CheckedWorld } from './check-subject.ts'
 
 /** A world whose every state was seen. */
 export interface ExploredWorld {
   readonly world: CheckedWorld
-  /** The kinds of messages that were sent in it; undefined if the search does not report them. */
-  readonly messageKinds: readonly string[] | undefined
+  readonly result: ExplorationResult
 }
 
 /**
@@ -35,6 +34,7 @@ export function notCoveredBy(
       timers.filter((timer) => none((world) => mayFire(world, timer))),
     ),
     ...listed('messages', unsentMessages(protocol, explored)),
+    ...untriedDraws(explored),
     noCrashes && 'crashes',
     !noCrashes &&
       hasDisk &&
@@ -54,6 +54,20 @@ export function notCoveredBy(
       'other orders of the events in an opening',
     worlds.length > 1 && 'combinations of what only different worlds contain',
   ].filter((item) => typeof item === 'string')
+}
+
+/** The values that `host.random()` returned in these searches, in ascending order. */
+export function drawsIn(searches: readonly Pick<ExploredWorld, 'result'>[]): number[] {
+  return [...new Set(searches.flatMap(({ result }) => result.draws ?? []))].sort((a, b) => a - b)
+}
+
+function untriedDraws(explored: readonly ExploredWorld[]): string[] {
+  const draws = drawsIn(explored)
+  const isCapped = explored.some((one) => !one.world.options.draws && drawsIn([one]).length > 1)
+  return [
+    `values of host.random() other than ${draws.join(' and ')}`,
+    `a second value of host.random() at start-up${isCapped ? ', or after three calls in one step' : ''}`,
+  ].slice(0, draws.length)
 }
 
 function hasTwinWithTwoRequests({ twins = [], commands = [] }: CheckWorld): boolean {
@@ -121,6 +135,6 @@ function hasLeases({ node, requests: { read } }: Protocol): boolean {
 
 function unsentMessages({ node }: Protocol, explored: readonly ExploredWorld[]): string[] {
   const mayBeSent = (kind: string) =>
-    explored.some(({ messageKinds }) => messageKinds?.includes(kind) ?? true)
+    explored.some(({ result }) => result.messageKinds?.includes(kind) ?? true)
   return kindsOf(node.schema.message).filter((kind) => !mayBeSent(kind))
 }

@@ -25,6 +25,7 @@ export function worldText(protocol: Protocol, world: CheckWorld): string {
     parts.push(`after ${pluralize(world.opening.length, 'event')}`)
   if (world.disk === 'asynchronous') parts.push('asynchronous disks')
   if (world.draws && world.draws.length > 1) parts.push(`draws of ${world.draws.join(' and ')}`)
+  if (world.startChoices) parts.push('a random start')
   const parameters = Object.entries(world.parameters ?? {})
   if (parameters.length > 0)
     parts.push(parameters.map(([name, value]) => `${name}=${value}`).join(', '))

@@ -1,4 +1,6 @@
 import { type AnyNode, Random } from '../../model/index.ts'
+import { userProtocolNamed } from '../../user-protocols/registry.ts'
+import { highestDraw } from '../node/draws.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { settingOf } from '../setup/setting.ts'
@@ -13,10 +15,22 @@ export interface HostUse {
   readonly draws: readonly number[] | undefined
 }
 
-const draws = [0, 0.4, 0.75]
+const builtInDraws = [0, 0.4, 0.75]
 /** Each draw in a step multiplies the times that it is run. */
 const maxDrawsPerStep = 3
 const runs = 15
+
+function isUsers({ protocol }: { readonly protocol?: { readonly name: string } }): boolean {
+  return protocol !== undefined && userProtocolNamed(protocol.name) !== undefined
+}
+
+/** Whether the initial state of a user's protocol depends on random draws. */
+export function startsAtRandom<N extends AnyNode>(options: ExploreOptions<N>): boolean {
+  return (
+    isUsers(options) &&
+    settingOf(options, true).nodes.some((node) => node.start(0) !== node.start(1))
+  )
+}
 
 /**
  * Finds out from a few runs. A clock that advances and several draws both make a search much slower.
@@ -25,6 +39,7 @@ const runs = 15
 export function hostUseOf<N extends AnyNode>(options: ExploreOptions<N>): HostUse {
   // These runs have all checks, so that the trials can do without them.
   const { hasReadClock, maxDraws } = afterRuns(options, false)
+  const draws = isUsers(options) ? [...builtInDraws, highestDraw] : builtInDraws
   const mayMatter = maxDraws > 0 && maxDraws <= maxDrawsPerStep
   const matters = mayMatter && afterRuns({ ...options, draws }, true).hasBranched
   return { readsClock: hasReadClock, draws: matters ? draws : undefined }

@@ -1,3 +1,9 @@
+/** Far enough below 1 that `Math.floor(a + n * random())` cannot round up to a + n. */
+export const highestDraw = 0.999999
+
+/** The draws of a user's protocol in a world that gives none. */
+export const bothEnds: readonly number[] = [0, highestDraw]
+
 /**
  * Enumerates every combination of results of a step's random draws. The step is run once per combination. At
  * first every draw returns the first value. `another` advances the last draw that has a value left, like an
@@ -22,6 +28,10 @@ export class Draws {
     this.#maxBranches = maxBranches
   }
 
+  get isDefault(): boolean {
+    return this.#values === bothEnds
+  }
+
   next(): number {
     if (this.#drawn === this.#choices.length) this.#choices.push(0)
     const choice = this.#choices[this.#drawn] as number
@@ -34,9 +44,16 @@ export class Draws {
     return this.#drawn
   }
 
+  /** Adds the values that the last step drew. */
+  addTo(values: Set<number>): void {
+    for (const choice of this.#choices) values.add(this.#values[choice] as number)
+  }
+
   /** The values that the step drew; empty if only one value is possible. */
   drawn(): readonly number[] {
     if (this.#values.length === 1) return []
+    // In a counterexample whose world gives no draws, a step without them has drawn 0.
+    if (this.isDefault && !this.#choices.includes(1)) return []
     return this.#choices.map((choice) => this.#values[choice] as number)
   }
 

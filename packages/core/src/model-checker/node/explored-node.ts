@@ -5,7 +5,7 @@ import { checkNoFieldForgotten, ForgottenPart } from '../../model/schema/forgott
 import type { Renaming } from '../../model/schema/rename.ts'
 import type { StateMachine } from '../../model/state-machine.ts'
 import { DeterminismCheck } from './determinism-check.ts'
-import { Draws } from './draws.ts'
+import { bothEnds, Draws } from './draws.ts'
 import { ExploredApplication } from './explored-application.ts'
 import { argumentOf, kindOf, type LocalEvent, localEvent, restart } from './local-event.ts'
 import { inOrderOfLeaving, type LocalState, localIdentity, none, unarmed } from './local-state.ts'
@@ -14,6 +14,7 @@ import { asFields, type LocalParts, NodeStates } from './node-states.ts'
 import { reverseContainers } from './reversed-containers.ts'
 import type { SharedWorld } from './shared-world.ts'
 import { outcomeOf, type StepOutcome, type StepWay, sameEffect } from './step-outcome.ts'
+import { waysOf } from './step-ways.ts'
 import { UnsoundProtocol } from './unsound-protocol.ts'
 
 export interface ExploredNodeOptions<N extends AnyNode> {
@@ -28,7 +29,7 @@ export interface ExploredNodeOptions<N extends AnyNode> {
   readonly slotsFor?: (to: NodeId) => readonly number[]
 }
 
-/** A node that catches up may toss a coin for each of many rounds in one step. The deep search need not try them all. */
+/** A node that catches up may toss a coin for each of many rounds in one step. Only an exhaustive search of given draws tries them all. */
 const maxSampledDraws = 3
 
 /**
@@ -65,7 +66,8 @@ export class ExploredNode<N extends AnyNode> {
     this.self = self
     this.#options = options
     this.#world = world
-    this.#draws = new Draws(options.draws, world.isTrusted ? maxSampledDraws : undefined)
+    const isSampled = world.isTrusted || options.draws === bothEnds
+    this.#draws = new Draws(options.draws, isSampled ? maxSampledDraws : undefined)
     this.#application = new ExploredApplication(options.application, options.undoable)
     this.#host = new ModelCheckerHost(self, world, this.#application, this.#draws)
     this.#readOnly = ModelCheckerHost.readOnly(self, world, this.#draws)
@@ -99,10 +101,10 @@ export class ExploredNode<N extends AnyNode> {
     return this.#states.count
   }
 
-  /** Starts the node for the first time. Random draws in this step return their first value. */
-  start(): StepOutcome {
+  /** Starts the node for the first time. Any natural number chooses among the outcomes of its random draws. */
+  start(choice = 0): StepOutcome {
     const outcomes = this.step(this.#states.intern(this.#unused), localEvent(restart, 0))
-    return outcomes[0] as StepOutcome
+    return outcomes[choice % outcomes.length] as StepOutcome
   }
 
   /** The id of the protocol's fields in a local state; `none` while the node is down. */
@@ -199,16 +201,9 @@ export class ExploredNode<N extends AnyNode> {
   }
 
   #ways(local: number, event: LocalEvent): StepWay[] {
-    const ways: StepWay[] = []
-    this.#draws.reset()
-    do {
-      const way = this.#attempt(local, event)
-      this.runs += 1
-      this.#world.maxDraws = Math.max(this.#world.maxDraws, this.#draws.count)
-      if (!ways.some((other) => sameEffect(other, way))) ways.push(way)
-    } while (this.#draws.another())
-    this.#world.hasBranched ||= ways.length > 1
-    return ways
+    const found = waysOf(this.#draws, this.#world, this.#states, () => this.#attempt(local, event))
+    this.runs += found.runs
+    return found.ways
   }
 
   /** @throws UnsoundProtocol if the step has a different outcome than before */

@@ -65,6 +65,15 @@ const equalNumbers = (left: readonly number[], right: readonly number[]): boolea
 const equalDepartures = (left: Departure, right: Departure): boolean =>
   left.kind === right.kind && left.place === right.place && left.behind === right.behind
 
+/** Whether two states differ at most in when their timers are due. */
+export function equalButForDelays(left: LocalState, right: LocalState): boolean {
+  const armed = ({ deadlines }: LocalState) => deadlines.map((one) => Number(one !== unarmed))
+  return (
+    equalNumbers(armed(left), armed(right)) &&
+    localIdentity.equal(left, { ...right, deadlines: left.deadlines })
+  )
+}
+
 export const localIdentity: Identity<LocalState> = {
   hash: (state) => {
     let hash = mix(mix(mix(0, state.fields), state.disk), state.application)

@@ -116,6 +116,8 @@ export class SharedWorld {
   maxDraws = 0
   /** Whether the outcome of a step has depended on its draws. */
   hasBranched = false
+  /** The values that `random` has returned. */
+  readonly draws = new Set<number>()
   readonly isTrusted: boolean
   #outcomes = 0
   readonly #record: Type<unknown>

@@ -20,6 +20,8 @@ export interface Tally {
   readonly exhausted: boolean
   readonly nodeStates: number
   readonly envelopes: number
+  /** The values that `host.random()` returned. */
+  readonly draws?: readonly number[]
   readonly runs: number
   readonly hasDecided?: boolean
   readonly exampleDepths: readonly (number | undefined)[]
@@ -48,6 +50,7 @@ export function tallied<N extends AnyNode>(
     complete,
     certainty,
     bounds,
+    draws: [...new Set(tallies.flatMap((one) => one.draws ?? []))],
     nodeStates: most((one) => one.nodeStates),
     envelopes: most((one) => one.envelopes),
     runs: sum((one) => one.runs),

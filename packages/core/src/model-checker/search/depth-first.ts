@@ -126,6 +126,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
       depth: this.#depth,
       atLimit: this.#atLimit,
       exhausted: this.exhausted,
+      draws: [...world.draws],
       nodeStates: nodes.reduce((sum, node) => sum + node.states, 0),
       envelopes: world.envelopes.count,
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),

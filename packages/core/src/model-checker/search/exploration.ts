@@ -56,6 +56,8 @@ export interface ExplorationResult {
   readonly nodeStates: number
   /** The number of distinct envelopes: messages with their sender and recipient. */
   readonly envelopes: number
+  /** The values that `host.random()` returned. */
+  readonly draws?: readonly number[]
   /** The kinds of messages that were sent. Only the breadth-first search reports them. */
   readonly messageKinds?: readonly string[]
   /** Whether any correct node decided a value, or committed a client's request. */
@@ -192,6 +194,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
       complete,
       certainty: { kind: 'exact' },
       bounds,
+      draws: [...world.draws],
       nodeStates: nodes.reduce((sum, node) => sum + node.states, 0),
       envelopes: world.envelopes.count,
       hasDecided: world.hasDecided,

@@ -4,6 +4,8 @@ import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
 import { parameterValues } from '../../model/parameters.ts'
 import type { Type } from '../../model/schema/type.ts'
 import { checkStakes } from '../../model/stake.ts'
+import { userProtocolNamed } from '../../user-protocols/registry.ts'
+import { bothEnds } from '../node/draws.ts'
 import { ExploredNode } from '../node/explored-node.ts'
 import { type ClockModel, type ExploredCommand, SharedWorld } from '../node/shared-world.ts'
 import type { SymmetricWorld } from '../symmetry/permutation.ts'
@@ -49,6 +51,7 @@ export interface Setting<N extends AnyNode> {
   readonly histories: Histories<unknown> | undefined
   readonly network: NetworkModel
   readonly opening: Opening
+  readonly startChoices?: readonly number[] | undefined
   readonly ignored: IgnoredMessages
   readonly memoryBytes: number
   readonly symmetry: Symmetry<N> | undefined
@@ -69,14 +72,13 @@ export function settingOf<N extends AnyNode>(
   options: ExploreOptions<N>,
   isTrusted = false,
 ): Setting<N> {
-  const { protocol, commands = [], bounds = {} } = options
+  const { protocol, commands = [], bounds = {}, timing = 'free', attackers = [] } = options
   const nodeClass = options.nodeClass ?? protocol?.node
   if (!nodeClass) throw new RangeError('give a protocol or a node class')
   const invariants = options.invariants ?? protocol?.invariants
   if (!invariants) throw new RangeError('give a protocol or invariants')
   checkCounts(options.nodes, commands)
   if (options.stakes) checkStakes(options.stakes, options.nodes)
-  const { timing = 'free', attackers = [] } = options
   const twins = new Twins(options.twins ?? [], options.nodes)
   checkSides(twins, options)
   const byzantine = new ByzantineNodes<N>(options.twins ?? [], attackers, options.nodes)
@@ -96,7 +98,7 @@ export function settingOf<N extends AnyNode>(
     parameters: parameterValues(nodeClass.schema.parameters, options.parameters),
     application: options.application ?? (() => new CommandList()),
     undoable: protocol === undefined || protocol.shape === 'chain',
-    draws: options.draws ?? [0],
+    draws: options.draws ?? (protocol && userProtocolNamed(protocol.name) ? bothEnds : [0]),
     reversed: options.containers === 'reversed',
   }
   const setting: Setting<N> = {
@@ -125,6 +127,7 @@ export function settingOf<N extends AnyNode>(
     constraint: options.constraint,
     sometimes: options.sometimes ?? [],
     histories: options.history && new Histories(options.history, world),
+    startChoices: options.startChoices,
     network: options.network ?? 'multiset',
     opening: options.opening ?? 'started',
     ignored: ignoredIn(options),

@@ -30,7 +30,7 @@ interface Thrown {
   readonly node: NodeId
 }
 
-/** Builds the initial state, or returns what a node threw on the way. Random draws return their first value. */
+/** Builds the initial state, or returns what a node threw on the way. Random draws in an opening return their first value. */
 export function initialStateOf<N extends AnyNode>(setting: Setting<N>): InitialState | Thrown {
   return new Beginning(setting).take()
 }
@@ -47,9 +47,9 @@ class Beginning<N extends AnyNode> {
   }
 
   take(): InitialState | Thrown {
-    const { nodes, opening, network } = this.#setting
+    const { nodes, opening, network, startChoices } = this.#setting
     for (const [slot, node] of nodes.entries()) {
-      const thrown = this.#recordStep(slot, node.self, absent, node.start())
+      const thrown = this.#recordStep(slot, node.self, absent, node.start(startChoices?.[slot]))
       if (thrown) return thrown
     }
     const thrown = this.#open(opening)

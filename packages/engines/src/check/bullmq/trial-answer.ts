@@ -39,6 +39,7 @@ const resultShape = record(
     isStall: flag,
   },
   {
+    draws: list({ type: 'number' }),
     messageKinds: list(text),
     hasDecided: flag,
     violation: record(
