@@ -164,6 +164,28 @@ test.each([
   ])
 })
 
+test('an edit behind a required ES module is refused', async () => {
+  const files = {
+    ...inPackage,
+    'p.cjs': "require('quorate'); module.exports = require('./p.mjs').default",
+  }
+  const program = `
+    await show(check('./p.cjs', quick))
+    edit('node_modules/rules/index.mjs')
+    await show(check('./p.cjs', quick))`
+  expect(await printedBy(files, program)).toEqual([
+    'held',
+    expect.stringContaining('index.mjs changed after Node.js read it'),
+  ])
+})
+
+test('a file may run a job while it loads', async () => {
+  const outer = protocolWith(`import { run } from 'quorate/engines'
+    const isBroken = (await run({ protocol: './p.mjs' })).verdict === 'held'`)
+  const files = { 'p.mjs': correct, 'outer.mjs': outer }
+  expect(await printedBy(files, "await show(check('./outer.mjs', quick))")).toEqual(['violated'])
+})
+
 test('the next test sees an edit of its workload', async () => {
   const folder = temporaryFolder()
   await quorateIn(folder, 'new', 'node', '--node', 'js')

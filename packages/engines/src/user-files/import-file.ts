@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { existsSync, realpathSync } from 'node:fs'
 import module, { createRequire } from 'node:module'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
@@ -23,6 +24,7 @@ interface Sources {
   readonly hashes: Map<string, string>
   /** The paths in `cachedForGood` that these files depend on. */
   readonly fixed: Set<string>
+  readonly requiredEsModules: string[]
 }
 
 const { cache: commonJsCache } = createRequire(import.meta.url)
@@ -30,9 +32,12 @@ const latest = new Map<string, LoadedFile & Sources>()
 /** Node.js reads a symlink, a package.json and a required ES module only once. Each has a test for a change. */
 const cachedForGood = new Map<string, () => boolean>()
 const imports = new MessageChannel()
+/** A file may await a job on another file while it loads, so such loads have a queue of their own. */
+const turns = new AsyncLocalStorage<{ path: string; query: string; queue: Promise<unknown> }>()
+const outermost = { queue: Promise.resolve<unknown>(undefined) }
 let copies = 0
-let loading: Sources | undefined
-let queue: Promise<unknown> = Promise.resolve()
+/** By query. */
+const loading = new Map<string, Sources>()
 
 /** The exports of a file of the user's, in JavaScript or TypeScript, which may import `quorate`. */
 export async function importFile(path: string): Promise<Exports> {
@@ -41,7 +46,9 @@ export async function importFile(path: string): Promise<Exports> {
 
 /** Loads the current version of a file. Loads take turns, because they share the cache of CommonJS. */
 export function loadFile(realPath: string): Promise<LoadedFile> {
-  const loaded = queue.then(async () => {
+  const inner = turns.getStore()
+  const turn = inner && inner.path !== realPath && loading.has(inner.query) ? inner : outermost
+  const loaded = turn.queue.then(async () => {
     const known = latest.get(realPath)
     const file = known && !changedIn(known) ? known : await loadCopy(realPath)
     const changed = file !== known && changedIn(file)
@@ -49,7 +56,7 @@ export function loadFile(realPath: string): Promise<LoadedFile> {
     latest.set(realPath, file)
     return file
   })
-  queue = loaded.catch(() => {})
+  turn.queue = loaded.catch(() => {})
   return loaded
 }
 
@@ -61,18 +68,28 @@ function changedIn({ hashes, fixed }: Sources): string | undefined {
 async function loadCopy(path: string): Promise<LoadedFile & Sources> {
   if (copies++ === 0) addHooks()
   const hashes = new Map([[path, fileHash(path)]])
-  const sources = { query: `quorate=${copies}`, hashes, fixed: new Set<string>() }
-  const url = `${pathToFileURL(path).href}?${sources.query}`
+  const query = `quorate=${copies}`
+  const sources: Sources = { query, hashes, fixed: new Set(), requiredEsModules: [] }
+  const url = `${pathToFileURL(path).href}?${query}`
   const cached = { ...commonJsCache }
-  loading = sources
-  const imported = import(url)
+  loading.set(query, sources)
+  const imported = turns.run({ path, query, queue: Promise.resolve() }, () => import(url))
   await imported.catch(() => {})
   receiveImports()
-  loading = undefined
+  loading.delete(query)
+  // While it is enabled, it slows down all promises on Node.js 20.
+  if (loading.size === 0) turns.disable()
   // CommonJS ignores the query, so a module that was in its cache may be out of date.
   const stale = [...hashes.keys()].filter((one) => cached[one] && !one.endsWith('.node'))
   for (const one of stale.length > 0 ? hashes.keys() : []) forget(one)
   if (stale.length > 0) return loadCopy(path)
+  // No hook sees what a required ES module imports, so a copy of it is loaded to find out.
+  for (const required of new Set(sources.requiredEsModules)) {
+    for (const [one, hash] of (await loadCopy(required)).hashes) {
+      hashes.set(one, hash)
+      dependOn(sources, one, fileHash, `the module ${one}`)
+    }
+  }
   const lines = [...hashes].map(([one, hash]) => `${relative(path, one)} ${hash}`)
   const version = lines
     .map((line) => line.replaceAll('\\', '/'))
@@ -87,36 +104,38 @@ function forget(path: string): void {
 }
 
 function receiveImports(): void {
-  for (
-    let next = receiveMessageOnPort(imports.port1);
-    next;
-    next = receiveMessageOnPort(imports.port1)
-  )
-    record(next.message)
+  const take = () => receiveMessageOnPort(imports.port1)
+  for (let next = take(); next; next = take()) record(next.message)
 }
 
 function record({ query, parent, specifier, path, hash }: Import): void {
-  if (query !== loading?.query) return
-  if (!loading.hashes.has(path)) loading.hashes.set(path, hash)
+  const sources = loading.get(query)
+  if (!sources) return
+  if (!sources.hashes.has(path)) sources.hashes.set(path, hash)
   if (specifier.startsWith('.') || isAbsolute(specifier)) {
-    dependOn(resolve(dirname(fileURLToPath(parent)), specifier), targetOf)
+    dependOn(sources, resolve(dirname(fileURLToPath(parent)), specifier), targetOf)
     return
   }
   // A subpath import is defined in the importer's own package.
   const [name = '..'] = specifier.match(/^(@[^/]+\/)?[^#/]+/) ?? []
   const folders = createRequire(parent).resolve.paths(specifier) ?? []
   const manifest = folders.map((folder) => join(folder, name, 'package.json')).find(existsSync)
-  if (manifest) dependOn(manifest, (one) => targetOf(one) + fileHash(one))
+  if (manifest) dependOn(sources, manifest, (one) => targetOf(one) + fileHash(one))
 }
 
 function targetOf(path: string): string {
   return existsSync(path) ? realpathSync(path) : ''
 }
 
-function dependOn(path: string, read: (path: string) => string, key = path): void {
+function dependOn(
+  sources: Sources,
+  path: string,
+  read: (path: string) => string,
+  key = path,
+): void {
   const first = read(path)
   if (!cachedForGood.has(key)) cachedForGood.set(key, () => read(path) !== first)
-  loading?.fixed.add(key)
+  sources.fixed.add(key)
 }
 
 function addHooks(): void {
@@ -130,6 +149,7 @@ function addHooks(): void {
   module.registerHooks({
     resolve: (specifier, context, next) => {
       const own = libraryName(specifier)
+      if (own?.startsWith('file:')) return { url: own, shortCircuit: true }
       if (own !== undefined) return next(own, { ...context, parentURL: import.meta.url })
       const resolved = next(specifier, context)
       const isRequired = [...context.conditions].includes('require')
@@ -143,20 +163,16 @@ function hookRequire(): void {
   module.prototype.require = new Proxy(Reflect.get(module.prototype, 'require'), {
     apply(original, caller: NodeJS.Module, [specifier]: [string]) {
       receiveImports()
+      const sources = [...loading.values()].findLast(({ hashes }) => hashes.has(caller?.filename))
       const load = () => original.call(caller, specifier)
-      if (
-        !loading?.hashes.has(caller?.filename) ||
-        module.isBuiltin(specifier) ||
-        libraryName(specifier)
-      )
-        return load()
+      if (!sources || module.isBuiltin(specifier) || libraryName(specifier)) return load()
       const parent = pathToFileURL(caller.filename).href
       const path = createRequire(parent).resolve(specifier)
       if (isLibraryFile(pathToFileURL(path))) return load()
-      if (!loading.hashes.has(path)) forget(path)
-      record({ query: loading.query, parent, specifier, path, hash: fileHash(path) })
+      if (!sources.hashes.has(path)) forget(path)
+      record({ query: sources.query, parent, specifier, path, hash: fileHash(path) })
       const exported = load()
-      if (isModuleNamespaceObject(exported)) dependOn(path, fileHash, `the ES module ${path}`)
+      if (isModuleNamespaceObject(exported)) sources.requiredEsModules.push(path)
       return exported
     },
   })
