@@ -92,11 +92,11 @@ test('the verdict on registers says whether it is complete, and a commit order a
   expect(plain.stdout).toContain('✓ strict-serializable\n  satisfies     every isolation level\n')
   const html = join(temporaryFolder(), 'report.html')
   const limited = await quorate('transactions', path, '--max-search-steps', '5', '--html', html)
-  expect(limited.exitCode).toBe(0)
+  expect(limited.exitCode).toBe(3)
   expect(limited.stdout).toMatch(
-    /✓ no violation of strict-serializable found: the check is incomplete.*raise --max-search-steps.*may satisfy/s,
+    /… inconclusive: the search for strict-serializable.*raise --max-search-steps.*undecided/s,
   )
-  expect(readFileSync(html, 'utf8')).toContain('nothing found (incomplete)')
+  expect(readFileSync(html, 'utf8')).toContain('… inconclusive</td>')
   const ordered = await quorate(
     'transactions',
     path,
@@ -152,7 +152,7 @@ test('several files get a line each, and the worst exit code', async () => {
   const both = await quorate('transactions', empty, violated)
   expect(both.exitCode).toBe(1)
   expect(both.stdout).toMatch(
-    /^.*inconclusive: no transaction committed\n.*× not strict-serializable.*\n$/,
+    /^.*inconclusive: no transaction committed; record.*\n.*× not strict-serializable.*\n$/,
   )
   expect((await quorate('transactions', empty)).exitCode).toBe(3)
   const withBad = await quorate('transactions', file('?'), violated, '--json')

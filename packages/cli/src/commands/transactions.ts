@@ -1,5 +1,6 @@
 import { decidedModels } from '@quorate/core/checkers/transactions/isolation-levels'
 import { maxOf } from '@quorate/core/model'
+import { findingOf, judge } from '@quorate/core/model/verdict'
 import {
   consistencyModelOf,
   type EventFormat,
@@ -46,7 +47,7 @@ export function addTransactions(program: Command): void {
     )
     .option(
       '--max-search-steps <n>',
-      'limit of the exact search for each level (default: 50 million, plus 200 per micro-operation)',
+      'limit of each exact search (default: 50 million, plus 200 per micro-operation)',
       maxSearchSteps,
     )
     .option(
@@ -68,8 +69,8 @@ consistent-view, repeatable-read, snapshot-isolation, serializable and
 strict-serializable, and Elle's strong-session-X and strong-X. Also read-atomic,
 causal, prefix, monotonic-atomic-view and parallel-snapshot-isolation.
 
-A verdict is complete unless it says otherwise. "No violation found" has exit
-code 0, but is no proof; a larger --max-search-steps may give one.
+A level holds only if it is proved. If the search gives up, the verdict is
+inconclusive; a larger --max-search-steps may decide it.
 
 Exit codes: 0 the levels hold, 1 one is violated, 2 not a valid history,
 3 inconclusive. With several files the worst code wins, in the order 2, 1, 3, 0.
@@ -123,30 +124,22 @@ async function several(
 ): Promise<number> {
   const width = maxOf(files.map((file) => file.length))
   const histories: ({ file: string } & (TransactionReport | { error: string }))[] = []
-  const codes = new Set<number>()
   for (const file of files) {
     try {
       const report = await withProgress((job) => checkTransactionsFile(file, options, job))
       histories.push({ file, ...report })
-      codes.add(exitCodes[report.verdict])
       if (!json) process.stdout.write(overviewLine(file, report, width))
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
       histories.push({ file, error: error.message })
-      codes.add(exitCodes.wrongUse)
       process.stderr.write(`quorate: ${oneLine(error.message)}\n`)
     }
   }
-  const worst =
-    (['wrongUse', 'violated', 'inconclusive'] as const).find((name) =>
-      codes.has(exitCodes[name]),
-    ) ?? 'held'
-  if (json) {
-    process.stdout.write(
-      jsonOf({ schema, verdict: worst === 'wrongUse' ? 'inconclusive' : worst, histories }),
-    )
-  }
-  return exitCodes[worst]
+  const reports = histories.filter((one) => 'verdict' in one)
+  const hasError = reports.length < files.length
+  const verdict = hasError ? 'inconclusive' : judge(reports.map(findingOf)).verdict
+  if (json) process.stdout.write(jsonOf({ schema, verdict, histories }))
+  return hasError ? exitCodes.wrongUse : exitCodes[verdict]
 }
 
 function jsonOf(document: object): string {

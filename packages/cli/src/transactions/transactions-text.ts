@@ -52,21 +52,16 @@ function verdictLine(report: TransactionReport): string {
 
 /** The verdicts of all isolation levels, and the notes. */
 function summaryLines(report: TransactionReport, columns: number): string[] {
-  const { incompleteLevels = [] } = report
   const row = (label: string, text: string) => labelled(`  ${label}`, labelWidth, text, columns)
-  const levelsRow = (label: string, verdict: TransactionVerdict, isIncomplete = false) => {
-    const levels = isolationLevels.filter(
-      (level) =>
-        report.levels[level] === verdict && incompleteLevels.includes(level) === isIncomplete,
-    )
+  const levelsRow = (label: string, verdict: TransactionVerdict) => {
+    const levels = isolationLevels.filter((level) => report.levels[level] === verdict)
     if (levels.length === 0) return []
     const text =
       levels.length === isolationLevels.length ? 'every isolation level' : levels.join(', ')
-    return row(label, isIncomplete ? `${text} (the check is incomplete)` : text)
+    return row(label, text)
   }
   return [
     levelsRow('satisfies', 'held'),
-    levelsRow('may satisfy', 'held', true),
     levelsRow('violates', 'violated'),
     levelsRow('undecided', 'inconclusive'),
     report.notes.map((note) => row('note', note)),

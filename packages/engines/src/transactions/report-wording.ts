@@ -20,15 +20,8 @@ export function verdictText(report: TransactionReport): { verdict: string; detai
   if (report.verdict === 'inconclusive') {
     return { verdict: `${mark} inconclusive`, detail: `: ${report.reason}${advice}` }
   }
-  if (report.verdict === 'held') {
-    const models = consistencyModels.join(', ')
-    return report.isComplete
-      ? { verdict: `${mark} ${models}`, detail: '' }
-      : {
-          verdict: `${mark} no violation of ${models} found`,
-          detail: `: the check is incomplete, because ${report.reason}${advice}`,
-        }
-  }
+  if (report.verdict === 'held')
+    return { verdict: `${mark} ${consistencyModels.join(', ')}`, detail: '' }
   const violated = consistencyModels.filter((model) =>
     anomalies.some(({ type }) => forbids(model, type)),
   )
@@ -36,7 +29,7 @@ export function verdictText(report: TransactionReport): { verdict: string; detai
   return { verdict: `${mark} not ${violated.join(', not ')}`, detail: `: ${types.join(', ')}` }
 }
 
-export function contentText({ counts, model }: TransactionReport): string {
+export function contentText({ counts, model, examined }: TransactionReport): string {
   const outcomes = (['ok', 'fail', 'info'] as const)
     .filter((outcome) => counts[outcome] > 0)
     .map((outcome) => `${formatInteger(counts[outcome])} ${outcome}`)
@@ -46,6 +39,7 @@ export function contentText({ counts, model }: TransactionReport): string {
     pluralize(counts.keys, 'key'),
     ...(counts.otherEvents === 0 ? [] : [pluralize(counts.otherEvents, 'other event')]),
     ...(model === null ? [] : [`model ${model}`]),
+    ...(examined ? [`${examined.text} examined`] : []),
   ].join(', ')
 }
 

@@ -96,10 +96,9 @@ function levelsSection(report: TransactionReport): Section {
   )
   return {
     title: 'Isolation levels',
-    text: [
-      'A violated level names the most severe anomaly that it forbids. A verdict is complete unless it says otherwise.',
-      ...report.notes,
-    ].join(' '),
+    text: ['A violated level names the most severe anomaly that it forbids.', ...report.notes].join(
+      ' ',
+    ),
     content:
       element('style', {}, style) +
       element(
@@ -123,9 +122,7 @@ function levelCell(report: TransactionReport, level: IsolationLevel | undefined)
   if (level === undefined) return element('td', {})
   const verdict = report.levels[level]
   const type = report.anomalies.find((anomaly) => forbids(level, anomaly.type))?.type
-  const held = report.incompleteLevels?.includes(level) ? 'nothing found (incomplete)' : 'held'
-  const word = verdict === 'held' ? held : verdict
-  const text = type === undefined ? word : element('a', { href: `#anomaly-${type}` }, type)
+  const text = type === undefined ? verdict : element('a', { href: `#anomaly-${type}` }, type)
   return element(
     'td',
     { class: `short txn-${verdict}`, title: level },

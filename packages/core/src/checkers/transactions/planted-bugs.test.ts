@@ -35,7 +35,9 @@ describe.each(transactionModels)('a simulated database with %s', (model) => {
   ] as const)('and %s is %s, but has %j', (behaviour, level, types) => {
     const report = check(behaviour, model)
     expect(report.verdict).toBe('violated')
-    expect(report.levels[level]).toBe('held')
+    // If reads of a list disagree, its version order is unknown, so no level can be proved.
+    const isUnknown = behaviour === 'dirty-reads' && model === 'list-append'
+    expect(report.levels[level]).toBe(isUnknown ? 'inconclusive' : 'held')
     expect(report.types).toEqual(expect.arrayContaining([...types]))
   })
 

@@ -113,7 +113,8 @@ describe('our own recordings', () => {
   ] as const)('%s is %s, and has %j', (name, level, present) => {
     const bytes = readFileSync(new URL(`testing/recorded/${name}.jsonl.gz`, import.meta.url))
     const { levels, types } = check(gunzipSync(bytes).toString())
-    expect(levels[level]).toBe('held')
+    // If reads of a list disagree, its version order is unknown, so no level can be proved.
+    expect(levels[level]).toBe(name === 'mariadb-read-uncommitted' ? 'inconclusive' : 'held')
     expect(types).toEqual(expect.arrayContaining([...present]))
   })
 })

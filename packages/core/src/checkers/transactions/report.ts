@@ -1,3 +1,4 @@
+import type { Examined } from '../../model/verdict.ts'
 import type { AnomalyType } from './anomalies.ts'
 import type { ConsistencyModel, IsolationLevel } from './isolation-levels.ts'
 
@@ -78,15 +79,17 @@ export interface Anomaly {
   readonly examples: readonly AnomalyExample[]
 }
 
-/** `held` means that no forbidden anomaly was found. The report says whether that is a proof. */
+/** `held` means that the level is proved for this history. A search that gave up is `inconclusive`. */
 export type TransactionVerdict = 'held' | 'violated' | 'inconclusive'
 
 /** The result of a check. It is plain data, which `JSON.stringify` keeps whole. */
 export interface TransactionReport {
   /** The worst verdict of the requested consistency models. */
   readonly verdict: TransactionVerdict
-  /** Why the verdict is inconclusive, or why it is `held` but not complete. */
+  /** Why the verdict is inconclusive. */
   readonly reason?: string
+  /** The reads of committed transactions. Without any, no level is `held`. */
+  readonly examined?: Examined
   /** Null if it was not given, and the history has neither a write nor a read of a value. */
   readonly model: TransactionModel | null
   /** Whether the verdict is proved: a violation was found, or every requested model certainly holds. */
@@ -95,7 +98,7 @@ export interface TransactionReport {
   readonly consistencyModels: readonly ConsistencyModel[]
   /** The verdict for every isolation level, whether it was requested or not. */
   readonly levels: Readonly<Record<IsolationLevel, TransactionVerdict>>
-  /** The levels that are `held` without a proof, so that a violation may have gone unseen. */
+  /** The levels that are `inconclusive`, so that a violation may have gone unseen. */
   readonly incompleteLevels?: readonly IsolationLevel[]
   /** All that were found, forbidden or not, with the most severe first. */
   readonly anomalies: readonly Anomaly[]

@@ -181,6 +181,15 @@ describe('verdicts', () => {
     })
   })
 
+  test('cursor stability is inconclusive if only a violated level could prove it', () => {
+    const options = { consistencyModels: ['cursor-stability'] }
+    expect(checkTransactions(concurrent('wx1 wy1', 'rx1 ry'), options)).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining('check read-committed'),
+      examined: { count: 2, text: '2 reads' },
+    })
+  })
+
   test('an unknown consistency model is refused', () => {
     expect(() => new TransactionChecker({ consistencyModels: ['constructor'] })).toThrow(RangeError)
   })

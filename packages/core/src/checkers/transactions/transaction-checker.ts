@@ -26,7 +26,7 @@ export interface TransactionOptions extends VersionOrderOptions {
    */
   readonly maxStepsPerTransaction?: number
   /**
-   * The steps that the exact search may take for one level. If they run out, the verdict is incomplete.
+   * The steps that each exact search may take. If no search decides a level, it is `inconclusive`.
    * Default: 50 million, and 200 per micro-operation on top. 0 turns the search off.
    */
   readonly maxSearchSteps?: number

@@ -1,3 +1,4 @@
+import { examined, type Finding, judge } from '../../model/verdict.ts'
 import { type AnomalyType, anomalyTypes, definitionOf } from './anomalies.ts'
 import type { EventRecorder } from './event-recorder.ts'
 import type { Findings } from './findings.ts'
@@ -7,9 +8,10 @@ import {
   forbids,
   implies,
   isolationLevels,
+  necessaryModel,
   sufficientModel,
 } from './isolation-levels.ts'
-import type { TransactionReport, TransactionVerdict } from './report.ts'
+import type { TransactionReport } from './report.ts'
 import { operationKinds, outcomes, type TransactionTable } from './storage/transaction-table.ts'
 import { nil } from './storage/value-codes.ts'
 
@@ -24,12 +26,6 @@ export interface Evidence {
   readonly proved: readonly ConsistencyModel[]
 }
 
-interface Judgement {
-  readonly verdict: TransactionVerdict
-  /** Why the verdict is not proved. */
-  readonly reason?: string
-}
-
 export function reportOf(
   evidence: Evidence,
   models: readonly ConsistencyModel[],
@@ -37,26 +33,27 @@ export function reportOf(
   const { table, findings } = evidence
   const counts = countsOf(evidence)
   const reads = readsOf(table)
-  let emptiness: string | undefined
-  if (counts.ok === 0) emptiness = 'no transaction committed'
-  else if (reads.all === 0) emptiness = 'no committed transaction read anything'
-  const judged = (model: ConsistencyModel) => judge(model, evidence, emptiness)
-  const requested = models.map(judged)
-  const worst =
-    requested.find(({ verdict }) => verdict === 'violated') ??
-    requested.find(({ verdict }) => verdict === 'inconclusive')
-  const overall = worst ?? requested.find(({ reason }) => reason !== undefined)
-  const levels = isolationLevels.map((level) => ({ level, ...judged(level) }))
+  const checked = examined(reads.all, 'read')
+  const emptiness = `${counts.ok === 0 ? 'no transaction committed' : 'no committed transaction read anything'}; record a history in which reads commit`
+  const findingFor = (model: ConsistencyModel): Finding => ({
+    violation: [...findings.found.keys()].find((type) => forbids(model, type)),
+    undecided: reads.all === 0 ? undefined : whyUnproved(model, evidence),
+    examined: checked,
+  })
+  const { verdict, because = '' } = judge(models.map(findingFor), emptiness)
+  const levels = isolationLevels.map((level) => ({ level, ...judge([findingFor(level)]) }))
   return {
-    ...(overall ?? { verdict: 'held' }),
+    verdict,
+    ...(verdict === 'inconclusive' && { reason: because }),
+    examined: checked,
     model: table.model ?? null,
-    isComplete: overall?.reason === undefined,
+    isComplete: verdict !== 'inconclusive',
     consistencyModels: models,
     levels: Object.fromEntries(
       levels.map(({ level, verdict }) => [level, verdict]),
     ) as TransactionReport['levels'],
     incompleteLevels: levels
-      .filter(({ verdict, reason }) => verdict === 'held' && reason !== undefined)
+      .filter(({ verdict }) => verdict === 'inconclusive')
       .map(({ level }) => level),
     anomalies: anomalyTypes.flatMap((type) => {
       const found = findings.found.get(type)
@@ -66,43 +63,22 @@ export function reportOf(
     }),
     counts,
     notes: [
-      ...(worst === undefined ? sessionNotes(models, evidence) : []),
-      ...notesOf(evidence, worst === undefined && reads.empty === reads.all),
+      ...(verdict === 'held' ? sessionNotes(models, evidence) : []),
+      ...notesOf(evidence, verdict === 'held' && reads.empty === reads.all),
     ],
   }
 }
 
-function judge(
-  model: ConsistencyModel,
-  evidence: Evidence,
-  emptiness: string | undefined,
-): Judgement {
-  const found = [...evidence.findings.found.keys()]
-  if (found.some((type) => forbids(model, type))) return { verdict: 'violated' }
-  const inconclusive = (reason: string): Judgement => ({ verdict: 'inconclusive', reason })
-  if (emptiness !== undefined) return inconclusive(emptiness)
-  if (!evidence.table.hasInvocations && forbids(model, 'G0-realtime')) {
-    return inconclusive(
-      `${model} depends on real time, but the history has no invocations; record them, or check a level such as serializable`,
-    )
-  }
-  if (evidence.proved.some((other) => implies(other, model))) return { verdict: 'held' }
+function whyUnproved(model: ConsistencyModel, evidence: Evidence): string | undefined {
+  if (!evidence.table.hasInvocations && forbids(model, 'G0-realtime'))
+    return `${model} depends on real time, but the history has no invocations; record them, or check a level such as serializable`
+  if (evidence.proved.some((other) => implies(other, model))) return undefined
   const sufficient = sufficientModel(model)
-  if (found.some((type) => forbids(sufficient, type))) {
-    const reason = `nothing that ${model} is known to forbid was found, but only ${sufficient} would prove it, and that is violated`
-    return model === 'cursor-stability' ? { verdict: 'held', reason } : inconclusive(reason)
-  }
-  if (criterionOf(sufficient) === undefined) {
-    return { verdict: 'held', reason: 'reads of a list disagree, so its version order is unknown' }
-  }
-  if (model === 'consistent-view' && evidence.cutShort.has('G-single')) {
-    return inconclusive('the search for G-single reached its limit')
-  }
-  // Inference knows only Adya's anomalies. Where those decide nothing, finding none says nothing.
-  const isUnchecked =
-    !forbids(sufficient, 'G-single') && found.some((type) => forbids('snapshot-isolation', type))
-  const reason = `the search for ${sufficient} reached its limit of steps`
-  return isUnchecked ? inconclusive(reason) : { verdict: 'held', reason }
+  if ([...evidence.findings.found.keys()].some((type) => forbids(sufficient, type)))
+    return `nothing that ${model} is known to forbid was found, but only ${sufficient} would prove it, and that is violated; check ${necessaryModel(model)} instead`
+  if (criterionOf(sufficient) === undefined)
+    return 'reads of a list disagree, so its version order is unknown; check read-committed, which forbids that'
+  return `the search for ${sufficient} reached its limit of steps`
 }
 
 /** The literature defines these models both with and without sessions, so a user may have meant the other. */

@@ -150,9 +150,9 @@ describe('two concurrent writes', () => {
     )
   })
 
-  test('get an incomplete verdict if the search runs out of steps', () => {
+  test('are inconclusive if the search runs out of steps', () => {
     expect(checkTransactions(flipFlop, { maxSearchSteps: 10 })).toMatchObject({
-      verdict: 'held',
+      verdict: 'inconclusive',
       isComplete: false,
       reason: expect.stringContaining('reached its limit'),
       incompleteLevels: expect.arrayContaining(['serializable', 'strict-serializable']),

@@ -3,6 +3,7 @@ import type { Analysis } from '../inference/analysis.ts'
 import { needs } from '../inference/dependencies.ts'
 import {
   type ConsistencyModel,
+  type Criterion,
   criterionOf,
   forbids,
   implies,
@@ -13,6 +14,7 @@ import {
 } from '../isolation-levels.ts'
 import { outcomes } from '../storage/transaction-table.ts'
 import { counterexampleOf } from './counterexample.ts'
+import { disjointParts } from './disjoint-parts.ts'
 import type { Question } from './execution-graph.ts'
 import { type RefutedCase, searchExecution } from './execution-search.ts'
 import { explainCounterexample } from './explain-counterexample.ts'
@@ -60,6 +62,9 @@ export function searchLevels(
     for (const one of [stronger, necessaryModel(model), sufficientModel(model)] as const) {
       if (search.isOpen(model)) search.decide(one, maxSteps)
     }
+    for (const one of new Set([necessaryModel(model), sufficientModel(model)])) {
+      if (search.isOpen(model)) search.retry(one, maxSteps)
+    }
   }
   if (inferred.analysis.table.operationCount <= maxOperationsIfNotRequested) {
     for (const level of isolationLevels.toReversed()) {
@@ -88,17 +93,35 @@ class LevelSearch {
   }
 
   decide(model: ConsistencyModel, maxSteps: number): void {
-    const { analysis, assumed } = this.inferred
-    const criterion = criterionOf(model)
-    if (criterion === undefined || this.searched.has(model) || !this.isOpen(model)) return
-    if (maxSteps === 0 || !this.isCheckable(model)) return
+    if (maxSteps === 0 || criterionOf(model) === undefined || !this.isUntried(model)) return
     this.searched.add(model)
-    const question = { analysis, criterion, order: maxOrderOf(model), assumed }
-    const result = searchExecution(question, this.candidates(), new StepBudget(maxSteps))
+    const result = this.search(model, this.candidates(), maxSteps)
     if (result.kind === 'found') this.proved.push(model)
-    if (result.kind !== 'refuted') return
-    const type = `${criterion}${orders[question.order]}` as AnomalyType
-    this.refutations.push({ model, type, question, cases: result.cases })
+    if (result.kind === 'refuted') this.refutations.push(result)
+  }
+
+  /** After a search has given up, searches the parts that share no key, and then stronger levels as a proof. */
+  retry(model: ConsistencyModel, maxSteps: number): void {
+    if (!this.searched.has(model) || !this.isOpen(model)) return
+    const whole = this.candidates()
+    const parts = disjointParts(this.inferred.analysis.table, whole)
+    const open: number[][] = []
+    for (const part of parts.length > 1 ? parts : []) {
+      const result = this.search(model, part, maxSteps)
+      if (result.kind === 'exhausted') open.push(part)
+      if (result.kind !== 'refuted') continue
+      this.refutations.push(result)
+      return
+    }
+    // Processes and real time join the parts, so a level that respects them is proved only as a whole.
+    const isSplit = parts.length > 1 && maxOrderOf(model) === 0
+    const stronger = isolationLevels
+      .filter((level) => maxOrderOf(level) > 0 && implies(level, model))
+      .filter((level) => (isSplit ? this.isCheckable(level) : this.isUntried(level)))
+      .reverse()
+    const isProved = (part: readonly number[]) =>
+      stronger.some((level) => this.search(level, part, maxSteps).kind === 'found')
+    if ((isSplit ? open : [whole]).every(isProved)) this.proved.push(model)
   }
 
   /** A weaker level's violation says more. A stronger one is shown too if it was requested, and is smaller. */
@@ -115,6 +138,18 @@ class LevelSearch {
       sizes.set(type, length)
       analysis.findings.add(type, () => explainCounterexample(analysis, counterexample))
     }
+  }
+
+  private search(model: ConsistencyModel, part: readonly number[], maxSteps: number) {
+    const { analysis, assumed } = this.inferred
+    const criterion = criterionOf(model) as Criterion
+    const question = { analysis, criterion, order: maxOrderOf(model), assumed }
+    const type = `${criterion}${orders[question.order]}` as AnomalyType
+    return { model, type, question, ...searchExecution(question, part, new StepBudget(maxSteps)) }
+  }
+
+  private isUntried(model: ConsistencyModel): boolean {
+    return this.isCheckable(model) && !this.searched.has(model) && this.isOpen(model)
   }
 
   private isViolated(model: ConsistencyModel): boolean {

@@ -1,0 +1,36 @@
+import { addAll } from '../../../model/long-lists.ts'
+import type { TransactionTable } from '../storage/transaction-table.ts'
+
+/** Each part gets a whole budget, so small parts are merged up to this share. That leaves at most 16. */
+const maxMergedShare = 1 / 8
+
+/** Splits non-empty transactions into parts that share no key, by union-find. Small parts come first. */
+export function disjointParts(
+  table: TransactionTable,
+  transactions: readonly number[],
+): number[][] {
+  const parents = Int32Array.from({ length: table.keyCodes.length }, (_, key) => key)
+  const rootOf = (operation: number) => {
+    let key = table.key.get(operation)
+    for (; parents[key] !== key; key = parents[key] as number)
+      parents[key] = parents[parents[key] as number] as number
+    return key
+  }
+  for (const transaction of transactions) {
+    const first = table.firstOperation.get(transaction)
+    for (let other = first + 1; other < table.endOperation(transaction); other++)
+      parents[rootOf(other)] = rootOf(first)
+  }
+  const byRoot = Array.from(parents, (): number[] => [])
+  for (const one of transactions) byRoot[rootOf(table.firstOperation.get(one))]?.push(one)
+  const parts: number[][] = []
+  for (const part of byRoot
+    .filter(({ length }) => length > 0)
+    .sort((a, b) => a.length - b.length)) {
+    const last = parts.at(-1)
+    if (last && last.length + part.length <= maxMergedShare * transactions.length)
+      addAll(last, part)
+    else parts.push(part)
+  }
+  return parts.map((part) => part.sort((a, b) => a - b))
+}
