@@ -102,9 +102,9 @@ function sweepLines(report: SweepReport): string[] {
 
 function testLines(result: TestResult): string[] {
   const { workload, seed, verdict, properties, shrunk, replay, store } = result
-  if (verdict === 'held')
-    return result.interrupted ? [`${workload}: aborted before all seeds had run`] : []
-  const property = firstViolation(result) ?? properties.find((one) => one.verdict !== 'held')
+  if (verdict === 'held') return []
+  const property =
+    firstViolation(result) ?? properties.find((one) => one.verdict !== 'held' && one.detail)
   const name = property && displayName(undefined, property.name)
   const requests = (shrunk?.requests ?? []).map(
     ({ atMicros, client, f, value }) =>

@@ -2,6 +2,7 @@ import { styleText } from 'node:util'
 import type { BrokenRule, ChainReport } from '@quorate/bitcoin/verify'
 import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
 import { formatInteger, formatNumber, pluralize } from '@quorate/core/experiments'
+import { examined, judge } from '@quorate/core/model/verdict'
 import type { Ended } from '@quorate/engines/job'
 import { labelled } from '@quorate/engines/output/text-layout'
 import { styledAs } from '@quorate/engines/output/verdict-style'
@@ -75,11 +76,14 @@ function othersOf({ others }: ChainReport): string {
 /** The `--json` output. Work is a string, because it exceeds the numbers of most JSON parsers. */
 export function verifyDocument({ file, report, wallSeconds, interrupted }: Verified) {
   const { chain, kind, from, total, verified, tip, work, money, broken } = report
+  const checked = examined(verified, kind === 'headers' ? 'header' : 'block')
+  const undecided = interrupted ? 'interrupted' : undefined
   return {
     schema: 'quorate.bitcoin-verify/1',
     file,
     network: chain.name,
-    verdict: broken !== undefined ? 'violated' : interrupted ? 'inconclusive' : 'held',
+    verdict: judge([{ violation: broken?.message, undecided, examined: checked }]).verdict,
+    examined: checked,
     kind,
     from,
     total,

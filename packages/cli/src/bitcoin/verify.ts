@@ -38,13 +38,13 @@ export async function verify(file: string, flags: VerifyFlags): Promise<number> 
     ),
   )
   const verified = { ...ended, file, report: check.report }
+  const document = verifyDocument(verified)
   process.stdout.write(
     flags.json
-      ? `${JSON.stringify(verifyDocument(verified), null, 2)}\n`
+      ? `${JSON.stringify(document, null, 2)}\n`
       : verifyText(verified, columnsOf(process.stdout)),
   )
-  if (ended.interrupted) return exitCodes.interrupted
-  return verified.report.broken === undefined ? exitCodes.held : exitCodes.violated
+  return exitCodes[ended.interrupted ? 'interrupted' : document.verdict]
 }
 
 async function startedCheck(

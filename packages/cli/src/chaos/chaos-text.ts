@@ -16,8 +16,11 @@ export function chaosText(report: ChaosReport, history: HistoryReport, columns: 
   return [
     `${displayNameIn(protocol, protocol)}  ${nodes} ${nodes === 1 ? 'process' : 'processes'}, seed ${seed}`,
     styledAs(verdict, verdictWords[verdict]),
-    ...properties.map(({ name, verdict, evidence }) =>
-      row(`${verdictWords[verdict][0]} ${displayNameIn(protocol, name)}`, evidence),
+    ...properties.map(({ name, status, evidence }) =>
+      row(
+        `${status === 'not exercised' ? '–' : verdictWords[status][0]} ${displayNameIn(protocol, name)}`,
+        evidence,
+      ),
     ),
     row('faults', kinds.join(', ') || 'none'),
     row('to any node', countsText(requests)),

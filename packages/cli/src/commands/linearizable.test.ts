@@ -61,6 +61,20 @@ describe('quorate linearizable', () => {
     )
   })
 
+  test.each([
+    ['writes', log('0 :invoke :write 3', '0 :ok :write 3')],
+    ['failed reads', log('0 :invoke :read nil', '0 :fail :read nil')],
+    ['pending reads', log('0 :invoke :read nil')],
+  ])('is inconclusive for a history of only %s', async (_, history) => {
+    const { exitCode, stdout } = await quorate('linearizable', file(history), '--json')
+    expect(exitCode).toBe(3)
+    expect(JSON.parse(stdout)).toMatchObject({
+      verdict: 'inconclusive',
+      examined: { count: 0, text: 'no results' },
+      reason: expect.stringContaining('record a history in which reads complete'),
+    })
+  })
+
   test('reports where a history stops being linearizable, and why', async () => {
     const { exitCode, stdout } = await quorate('linearizable', file(stale), '--model', 'register')
     expect(exitCode).toBe(1)
@@ -158,7 +172,7 @@ describe('quorate linearizable', () => {
       /^quorate: .*line 1: the write has the field "ttl".*--model.*\n$/,
     )
     const flags = ['--ignore-field', 'shard', '--ignore-field', 'ttl']
-    expect((await quorate('linearizable', path, ...flags)).exitCode).toBe(0)
+    expect((await quorate('linearizable', path, ...flags)).stdout).toContain('no result could')
   })
 
   test('shows the versions of a store that has them', async () => {
@@ -211,7 +225,7 @@ describe('quorate linearizable', () => {
       'it rests on reads of nil, as if each found nothing; if nil means that it is not known what was read, as Knossos takes it, say --nil-reads unknown: then there is an order',
     )
     const told = await quorate('linearizable', path, '--nil-reads', 'unknown')
-    expect(told.exitCode).toBe(0)
+    expect(told.exitCode).toBe(3)
     expect(told.stdout).toContain('1 read of nil left out')
     const both = history(
       '1 :invoke :read nil',

@@ -90,8 +90,8 @@ operations as Go writes them:
   {"ClientId":0,"Input":{"Op":"get","Key":"a"},"Call":1,"Output":"x","Return":2}
 
 Exit codes: 0 linearizable, 1 not linearizable, 2 not a valid history,
-3 inconclusive (a limit was reached). With several files the worst code wins,
-in the order 2, 1, 3, 0.
+3 inconclusive (a limit was reached, or no result could have been wrong). With
+several files the worst code wins, in the order 2, 1, 3, 0.
 
 Examples:
   quorate linearizable history.edn

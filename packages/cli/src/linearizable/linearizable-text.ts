@@ -22,7 +22,8 @@ import { oneLine } from '@quorate/engines/usage-error'
 const labelWidth = 19
 
 function styled(verdict: Verdict): string {
-  return styledAs(verdict === 'linearizable' ? 'held' : verdict, verdictNames[verdict])
+  const name = verdictNames[verdict]
+  return verdict === 'linearizable' ? styledAs('held', name) : styledAs(verdict, name)
 }
 
 /** One history, for a person to read: the verdict first, then the evidence. */
@@ -37,6 +38,7 @@ export function linearizableText(report: HistoryReport, columns: number): string
       ? evidence(report, outcome).map(([label, text]) => row(label, text))
       : []),
     ...doubtsOf(report).map((doubt) => row('unless', oneLine(doubt))),
+    row('examined', report.examined.text),
     row('searched', searchedText(report)),
     row('certainty', certaintyText(report)),
   ]

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { textDiagram } from '@quorate/core/diagram'
 import { pluralize } from '@quorate/core/experiments'
 import { type CheckedRun, diagramOfTest, firstViolation } from '@quorate/core/maelstrom'
-import { addAll, displayName } from '@quorate/core/model'
+import { addAll } from '@quorate/core/model'
 import {
   evidenceRows,
   type Finding,
@@ -10,6 +10,7 @@ import {
   headline,
   lastLines,
   planRows,
+  propertyRow,
   sizeText,
   warnings,
 } from '@quorate/engines/node-programs/test-summary'
@@ -40,15 +41,11 @@ export function testText(finding: Finding): string {
   const { shown, shrunk } = finding
   const { report } = shown
   const lines = [styledAs(report.verdict, `${verdictWords[report.verdict]}: ${headline(finding)}`)]
-  for (const { name, verdict, detail } of report.properties)
-    lines.push(
-      labelled(
-        `  ${verdictWords[verdict][0]}`,
-        4,
-        displayName(undefined, name) + (detail === undefined ? '' : `: ${detail}`),
-        columns,
-      ),
-    )
+  for (const property of report.properties) {
+    const [name, status, why] = propertyRow(property)
+    const gap = status.startsWith('–') ? '  not exercised: ' : property.detail ? ': ' : '  '
+    lines.push(labelled(`  ${status[0]}`, 4, name + gap + why, columns))
+  }
   addAll(lines, [
     ...timed(evidenceRows(shown)),
     ...warnings(shown).map((sentence) => labelled('  !', 4, sentence, columns)),

@@ -6,6 +6,7 @@ import {
   type RecordedOperation,
   unplacedText,
 } from '../checkers/index.ts'
+import { judgeHistory } from '../checkers/linearizability/history-verdict.ts'
 import { pluralize } from '../experiments/index.ts'
 import { type Caption, type Micros, microsPerSecond } from '../model/index.ts'
 import type { RecordedVerdict, Recording, RecordingStep } from './recording.ts'
@@ -82,9 +83,11 @@ interface CheckSummary {
 function summarize(checked: CheckedHistory): CheckSummary {
   const { outcome, parts, origins } = checked
   const [first] = parts
-  if (outcome.verdict === 'inconclusive') {
-    const caption = { title: 'No verdict.', reason: `The check gave up: ${outcome.reason}.` }
-    return { part: first, order: [], status: 'inconclusive', caption }
+  const history = parts.flatMap(({ operations }) => operations)
+  const { verdict: status, because } = judgeHistory(history, outcome)
+  if (status === 'inconclusive' || outcome.verdict === 'inconclusive') {
+    const caption = { title: 'No verdict.', reason: `The check is inconclusive: ${because}.` }
+    return { part: first, order: [], status, caption }
   }
   if (outcome.verdict === 'linearizable') {
     const order = outcome.orders.find(({ name }) => name === first?.name)?.order ?? []
@@ -92,7 +95,7 @@ function summarize(checked: CheckedHistory): CheckSummary {
       title: 'Linearizable.',
       reason: 'One order of the operations explains every answer.',
     }
-    return { part: first, order: toRecordedOperations(checked, order), status: 'held', caption }
+    return { part: first, order: toRecordedOperations(checked, order), status, caption }
   }
   const part = parts.find(({ name }) => name === outcome.part)
   const title = 'Not linearizable:'
@@ -172,6 +175,7 @@ function verdictsOf(
   }
   if (!unplaced) return [first]
   return [
+    // oxlint-disable-next-line verdicts/no-held -- the timeline before the violation, not a verdict
     { ...first, status: 'held' },
     {
       ...first,

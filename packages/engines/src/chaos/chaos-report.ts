@@ -1,11 +1,13 @@
-import { formatInteger, type Verdict } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/core/experiments'
+import { type Examined, examined, type Finding, judge, statusOf } from '@quorate/core/model/verdict'
 import type { HistoryReport } from '../linearizable/history-report.ts'
 import { linearizableDocument } from '../linearizable/linearizable-document.ts'
 import type { ChaosOptions, ChaosResult } from './chaos-run.ts'
 
-interface Property {
+interface Property extends Finding {
   readonly name: string
-  readonly verdict: Verdict
+  readonly examined: Examined
+  /** What the report says if the property holds. */
   readonly evidence: string
 }
 
@@ -17,30 +19,23 @@ export function chaosReport(
   result: ChaosResult,
   history: HistoryReport,
 ) {
-  const { faults, requests, pinnedRequests, nodeFailure } = result
-  const properties: Property[] = [
-    {
-      name: 'linearizable',
-      verdict: history.outcome.verdict === 'linearizable' ? 'held' : history.outcome.verdict,
-      evidence: `${formatInteger(history.recorded.operations.length)} operations`,
-    },
+  const { faults, requests, pinnedRequests } = result
+  const findings = [
+    linearizability(history),
     durability(result),
-    {
-      name: 'recovery',
-      verdict: nodeFailure === undefined ? 'held' : 'violated',
-      evidence: nodeFailure ?? 'no node ended by itself, and the cluster served again',
-    },
+    recovery(result),
     ...(result.bursts ? [exactlyOnce(result.bursts)] : []),
   ]
-  const verdict: Verdict =
-    (['violated', 'inconclusive'] as const).find((bad) =>
-      properties.some((property) => property.verdict === bad),
-    ) ?? 'held'
+  const properties = findings.map((one) => {
+    const { verdict, because } = judge([one], `not exercised: ${one.examined.text}`)
+    const { name, evidence, examined } = one
+    return { name, verdict, status: statusOf(one), evidence: because ?? evidence, examined }
+  })
   return {
     protocol: variant,
     nodes,
     seed,
-    verdict,
+    verdict: judge(findings).verdict,
     properties,
     faults,
     requests,
@@ -49,17 +44,30 @@ export function chaosReport(
   }
 }
 
+function linearizability({ outcome, recorded, examined }: HistoryReport): Property {
+  const evidence = `${formatInteger(recorded.operations.length)} operations, ${examined.text} examined`
+  const violation = outcome.verdict === 'violated' ? evidence : undefined
+  const undecided =
+    outcome.verdict === 'inconclusive' && examined.count > 0 ? outcome.reason : undefined
+  return { name: 'linearizable', examined, evidence, violation, undecided }
+}
+
 function durability({ acknowledged, lost }: ChaosResult): Property {
-  const name = 'nothing lost'
-  const writes = `${formatInteger(acknowledged.length)} acknowledged keys`
-  if (lost === undefined)
-    return { name, verdict: 'inconclusive', evidence: `${writes} were not read back` }
-  if (lost.length === 0) return { name, verdict: 'held', evidence: `all ${writes} were read back` }
-  return {
-    name,
-    verdict: 'violated',
-    evidence: `${formatInteger(lost.length)} of ${writes} are gone, such as ${lost[0]}`,
-  }
+  const keys = examined(acknowledged.length, 'acknowledged key')
+  const base = { name: 'nothing lost', examined: keys, evidence: `all ${keys.text} were read back` }
+  // A cluster that accepts no write satisfies every other property.
+  if (keys.count === 0)
+    return { ...base, undecided: 'no write was acknowledged; run longer, or with fewer --faults' }
+  if (lost === undefined) return { ...base, undecided: `${keys.text} were not read back` }
+  const violation = `${formatInteger(lost.length)} of ${keys.text} are gone, such as ${lost[0]}`
+  return lost.length === 0 ? base : { ...base, violation }
+}
+
+function recovery({ faults, lost, nodeFailure: violation }: ChaosResult): Property {
+  const struck = examined(faults.length, 'fault')
+  const evidence = `no node ended by itself, and the cluster served again after ${struck.text}`
+  const undecided = lost === undefined ? 'the run ended before the cluster served again' : undefined
+  return { name: 'recovery', examined: struck, evidence, violation, undecided }
 }
 
 function exactlyOnce({
@@ -67,19 +75,11 @@ function exactlyOnce({
   applied = 0,
   repeated,
 }: NonNullable<ChaosResult['bursts']>): Property {
-  const name = 'exactly once'
   const sent = `${formatInteger(writes)} writes in bursts`
-  if (repeated === undefined)
-    return { name, verdict: 'inconclusive', evidence: `${sent} were not read back` }
-  if (applied === 0)
-    return { name, verdict: 'inconclusive', evidence: `none of ${sent} was applied` }
-  if (repeated.length === 0) {
-    const evidence = `${formatInteger(applied)} of ${sent} were applied, and none twice`
-    return { name, verdict: 'held', evidence }
-  }
-  return {
-    name,
-    verdict: 'violated',
-    evidence: `${formatInteger(repeated.length)} of ${sent} were applied twice, such as ${repeated[0]}`,
-  }
+  const evidence = `${formatInteger(applied)} of ${sent} were applied, and none twice`
+  const base = { name: 'exactly once', examined: examined(applied, 'applied write'), evidence }
+  if (repeated === undefined) return { ...base, undecided: `${sent} were not read back` }
+  if (applied === 0) return { ...base, undecided: `none of ${sent} was applied` }
+  const violation = `${formatInteger(repeated.length)} of ${sent} were applied twice, such as ${repeated[0]}`
+  return repeated.length === 0 ? base : { ...base, violation }
 }

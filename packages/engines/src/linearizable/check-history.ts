@@ -16,6 +16,7 @@ import {
   readHistory,
   sequentialModel,
 } from '@quorate/core/checkers'
+import { judgeHistory } from '@quorate/core/checkers/linearizability/history-verdict'
 import type { Job } from '../job.ts'
 import { UsageError } from '../usage-error.ts'
 import { decidedInProcess } from './custom-model-process.ts'
@@ -89,6 +90,7 @@ export async function checkHistoryFile(
             job,
           ),
     )
+    const { verdict, because: reason = '', examined } = judgeHistory(modelled.history, outcome)
     return {
       file,
       model: typeof model === 'string' ? model : model.path,
@@ -112,7 +114,8 @@ export async function checkHistoryFile(
       parts,
       seconds: (performance.now() - started) / 1000,
       interrupted,
-      outcome,
+      examined,
+      outcome: verdict === 'inconclusive' ? { verdict, reason, states: outcome.states } : outcome,
     }
   } catch (error) {
     if (error instanceof HistoryError) {

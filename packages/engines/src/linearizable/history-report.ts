@@ -7,6 +7,7 @@ import type {
   RecordedOperation,
 } from '@quorate/core/checkers'
 import { datumText, isRead, oddsOfCollision, pairOf, unplacedText } from '@quorate/core/checkers'
+import type { Examined } from '@quorate/core/model/verdict'
 
 /** Other readings of a file, under which fewer histories are violated. They are not the default. */
 export type LaxReading = 'failed swaps tell nothing' | 'nil reads are unknown'
@@ -40,6 +41,8 @@ export interface HistoryReport {
   readonly seconds: number
   /** Whether Ctrl-C ended the check before its verdict. */
   readonly interrupted: boolean
+  /** The results that could have been wrong. */
+  readonly examined: Examined
   readonly outcome: Outcome
 }
 

@@ -37,6 +37,7 @@ function contentOf(report: HistoryReport) {
     guessed,
     initial,
     verdict: outcome.verdict,
+    examined: report.examined,
     operations: operations.length,
     openOperations: operations.filter((operation) => operation.outcome === 'info').length,
     clients: clients.length,

@@ -26,7 +26,7 @@ export function linearizablePage(report: HistoryReport): string {
       ...drawn.flatMap((part) => partSections(report, part)),
       {
         title: 'The check',
-        text: `${sentence(contentText(report))}. ${pluralize(outcome.states, 'state')} searched in ${report.seconds.toFixed(2)} s.`,
+        text: `${sentence(contentText(report))}. ${sentence(report.examined.text)} examined. ${pluralize(outcome.states, 'state')} searched in ${report.seconds.toFixed(2)} s.`,
         content: [`Certainty: ${certaintyText(report)}.`, ...doubtsOf(report).map(doubtSentence)]
           .map((text) => element('p', {}, escaped(text)))
           .join(''),

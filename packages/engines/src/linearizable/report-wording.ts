@@ -56,6 +56,7 @@ export function certaintyText(report: HistoryReport): string {
   const { certainty, oddsOfCollision = 0 } = certaintyOf(report)
   switch (certainty) {
     case undefined:
+      if (report.examined.count === 0) return 'none: this history tests nothing'
       return 'none: it may be linearizable or not'
     case 'exact':
       if (report.outcome.verdict === 'linearizable') {

@@ -12,7 +12,7 @@ export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'somet
 export function seedResultOf(report: TestReport, traceHash: string, startMs: number): SeedResult {
   const { seed, verdict, sometimes, properties } = report
   const { name: property, detail } =
-    firstViolation(report) ?? properties.find((one) => one.verdict !== 'held') ?? {}
+    firstViolation(report) ?? properties.find((one) => one.verdict !== 'held' && one.detail) ?? {}
   const wallSeconds = (performance.now() - startMs) / 1000
   return { seed, verdict, sometimes, property, detail, traceHash, wallSeconds }
 }

@@ -6,7 +6,6 @@ import {
   type HistoryEvent,
   parseTestFault,
 } from '@quorate/core/maelstrom'
-import { displayName } from '@quorate/core/model'
 import type { TransactionReport } from '@quorate/core/transactions'
 import { verdictWords } from '../output/verdict-style.ts'
 import { diagramSection } from '../pictures/diagram-page.ts'
@@ -20,6 +19,7 @@ import {
   headline,
   lastLines,
   planRows,
+  propertyRow,
   sizeText,
   warnings,
 } from './test-summary.ts'
@@ -42,15 +42,7 @@ export function testPage(finding: Finding): string {
         .map((sentence) => `${sentence}.`)
         .join(' '),
       content:
-        table(
-          'Properties',
-          ['property', 'verdict', 'why'],
-          report.properties.map(({ name, verdict, detail = '' }) => [
-            displayName(undefined, name),
-            verdictWords[verdict],
-            detail,
-          ]),
-        ) +
+        table('Properties', ['property', 'verdict', 'why'], report.properties.map(propertyRow)) +
         (evidence.length > 0
           ? table(
               'The operations that show the violation',
@@ -83,7 +75,7 @@ export function testPage(finding: Finding): string {
   const lead =
     firstViolation(report)?.detail ??
     report.properties.find(({ detail }) => detail)?.detail ??
-    'Every property held'
+    'Every property that was exercised held'
   return page(
     `${verdictWords[report.verdict]}: ${headline(finding)}`,
     `${lead}.`,

@@ -12,7 +12,9 @@ import {
   testReportOf,
 } from '@quorate/core/maelstrom'
 import { worstVerdict } from '@quorate/core/maelstrom/results/report'
+import { propertyResult } from '@quorate/core/maelstrom/workloads/properties'
 import { addAll } from '@quorate/core/model'
+import { examined } from '@quorate/core/model/verdict'
 import type { Job } from '../job.ts'
 import type { ProgramRunner } from './program-runner.ts'
 import { type SeedResult, seedResultOf } from './seed-result.ts'
@@ -129,6 +131,10 @@ async function runSeeds(
     if (worst !== undefined && isWorse(seeds[worst] as SeedResult)) await runHere(worst)
     if (seeds.at(-1)?.verdict === 'violated') break
   }
+  if (shown?.report.verdict === 'held' && job.signal.aborted) {
+    const detail = 'aborted before all seeds had run'
+    shown = withProperties(shown, [{ name: 'the test finishes', verdict: 'inconclusive', detail }])
+  }
   return { seeds, shown: shown && withUnrepeated(shown, seeds) }
 }
 
@@ -144,12 +150,11 @@ function withUnrepeated(shown: CheckedRun, seeds: readonly SeedResult[]): Checke
 /** An assertion that must sometimes hold needs only one seed in which it does. */
 function withSometimes(shown: CheckedRun, seeds: readonly SeedResult[]): CheckedRun {
   const names = new Set(seeds.flatMap(({ sometimes }) => Object.keys(sometimes)))
-  const properties = [...names].map(
-    (name): TestProperty =>
-      seeds.some(({ sometimes }) => sometimes[name] === true)
-        ? { name: `sometimes: ${name}`, verdict: 'held' }
-        : { name: `sometimes: ${name}`, verdict: 'inconclusive', detail: 'no run has reached it' },
-  )
+  const properties = [...names].map((name) => {
+    const { length } = seeds.filter(({ sometimes }) => sometimes[name] === true)
+    const undecided = length === 0 ? 'no run has reached it' : undefined
+    return propertyResult(`sometimes: ${name}`, examined(length, 'run'), undefined, undecided)
+  })
   return withProperties(shown, properties)
 }
 

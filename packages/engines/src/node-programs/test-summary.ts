@@ -4,10 +4,15 @@ import {
   faultWords,
   historyWords,
   type PlannedRequest,
+  type TestProperty,
   type TestRun,
 } from '@quorate/core/maelstrom'
 import type { TestFault } from '@quorate/core/maelstrom/harness/test-fault'
 import { evidenceOf } from '@quorate/core/maelstrom/results/shrink'
+import { propertyFinding } from '@quorate/core/maelstrom/workloads/properties'
+import { displayName } from '@quorate/core/model'
+import { statusOf } from '@quorate/core/model/verdict'
+import { verdictWords } from '../output/verdict-style.ts'
 import type { TestOutcome } from './test-session.ts'
 
 /** An outcome with at least one finished run, and what the command knows about it. */
@@ -33,6 +38,14 @@ export function headline({ shown: { run }, isVirtual, seeds }: Finding): string 
   const range =
     seeds.length > 1 ? `seeds ${seeds[0]?.seed} to ${seeds.at(-1)?.seed}` : `seed ${run.plan.seed}`
   return `${workload}, ${pluralize(nodeIds.length, 'node')}, ${range}, in ${isVirtual ? 'virtual' : 'real'} time`
+}
+
+/** A property's name, its marked status, and why it has that status. */
+export function propertyRow(property: TestProperty): [name: string, status: string, why: string] {
+  const { name, detail, examined } = property
+  const status = statusOf(propertyFinding(property))
+  const words = status === 'not exercised' ? `– ${status}` : verdictWords[status]
+  return [displayName(undefined, name), words, detail ?? examined?.text ?? '']
 }
 
 /** The measurements of the shown run, as labels and texts. */

@@ -9,6 +9,7 @@ import type {
 import { isOk, type Operation, operationsOf } from '@quorate/core/maelstrom/workloads/operations'
 import { propertyResult } from '@quorate/core/maelstrom/workloads/properties'
 import { type Random, thrownText } from '@quorate/core/model'
+import { examined } from '@quorate/core/model/verdict'
 import { oneLine, UsageError } from '../usage-error.ts'
 import { exportsOf } from '../user-files/user-protocol.ts'
 
@@ -134,11 +135,12 @@ function resultOf(
   violation: WorkloadViolation | undefined,
   originals: ReadonlyMap<WorkloadOperation, Operation>,
 ): PropertyResult {
-  if (violation === undefined) return propertyResult(name, undefined)
+  const replies = examined([...originals.values()].filter(isOk).length, 'successful operation')
+  if (violation === undefined) return propertyResult(name, replies)
   if (typeof violation?.message !== 'string')
     throw new Error(
       'a property must return undefined if it holds, and else { message, operations }',
     )
   const operations = (violation.operations ?? []).flatMap((one) => originals.get(one) ?? [])
-  return propertyResult(name, { detail: violation.message, operations })
+  return propertyResult(name, replies, { detail: violation.message, operations })
 }

@@ -15,6 +15,8 @@ export type FactEffect =
 export class Facts {
   /** The names of the assertions that must always hold. */
   readonly always = new Set<string>()
+  /** For each of those, and for `oneLeaderPerTerm`, how many reports have confirmed it. */
+  readonly confirmations = new Map<string, number>()
   /** For each assertion that must sometimes hold, whether it has. */
   readonly sometimes = new Map<string, boolean>()
   /** The node that has reported the highest term. */
@@ -33,8 +35,10 @@ export class Facts {
     const holds = truth?.toLowerCase() === 'true'
     const name = shortened(rest)
     if (kind === 'sometimes') this.sometimes.set(name, holds || this.sometimes.get(name) === true)
-    else if (kind === 'always' && holds) this.always.add(name)
-    else if (kind === 'always') return { property: name, why: 'reported that this is false' }
+    else if (kind === 'always' && holds) {
+      this.always.add(name)
+      this.confirmations.set(name, (this.confirmations.get(name) ?? 0) + 1)
+    } else if (kind === 'always') return { property: name, why: 'reported that this is false' }
     else
       return {
         why: `reported a malformed fact: ${shortened(text)}. The forms are "leader 7", "event snapshot-taken", "always true NAME" and "sometimes false NAME"`,
@@ -48,6 +52,7 @@ export class Facts {
     if (other !== undefined)
       return { property: oneLeaderPerTerm, why: `leads term ${term}, and so did ${other}` }
     this.#leaders.set(term, node)
+    this.confirmations.set(oneLeaderPerTerm, this.#leaders.size)
     if (term > this.#highestTerm) [this.#highestTerm, this.leader] = [term, node]
     return { triggers: ['elected', 'fact'] }
   }

@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../model/random.ts'
+import { examined } from '../../model/verdict.ts'
 import type { JsonObject } from '../protocol/json.ts'
 import type { LockstepProgram } from '../protocol/lockstep.ts'
 import { firstViolation, testReportOf } from '../results/report.ts'
 import { shrinkTest } from '../results/shrink.ts'
+import { propertyResult } from '../workloads/properties.ts'
 import type { Message } from './message.ts'
 import { drawPlan } from './plan.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
@@ -251,4 +253,33 @@ test('all nemeses together leave about half of the time calm, and so does a swar
   }
   expect(new Set(swarm.map(({ settings: own }) => own.latencyMs)).size).toBeGreaterThan(3)
   expect(new Set(swarm.map(({ settings: own }) => own.nemeses.length)).size).toBe(4)
+})
+
+describe('evidence', () => {
+  test.each(['txn-rw-register', 'txn-list-append'])(
+    'nodes that store nothing are inconclusive for %s, although they are read committed',
+    async (workload) => {
+      const settings = { workload, consistencyModels: ['read-committed'] }
+      const { report } = await checked(
+        settings,
+        programOf(({ body }) => ({ txn: body.txn })),
+      )
+      expect(report.verdict).toBe('inconclusive')
+      expect(report.properties.find(({ detail }) => detail)?.name).toBe('the workload is exercised')
+    },
+  )
+
+  test.each([
+    [[], 'inconclusive'],
+    [[0], 'inconclusive'],
+    [[0, 1], 'held'],
+  ])('a workload whose properties examined %j cases is %s', async (counts, verdict) => {
+    const { run } = await checked(
+      {},
+      logging(() => '[quorate] always true the node is up'),
+    )
+    const properties = counts.map((count) => propertyResult('fresh', examined(count, 'read')))
+    Object.assign(run, { workload: { ...run.workload, check: () => ({ properties }) } })
+    expect(testReportOf(run).verdict).toBe(verdict)
+  })
 })

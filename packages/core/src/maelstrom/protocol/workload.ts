@@ -1,5 +1,6 @@
 import type { Micros } from '../../model/index.ts'
 import type { Random } from '../../model/random.ts'
+import type { Examined } from '../../model/verdict.ts'
 import type { Json, JsonObject } from './json.ts'
 
 /** What a client is asked to do, in Jepsen's terms: a function and its argument. */
@@ -53,6 +54,8 @@ export interface PropertyResult {
   /** A short statement of what must hold, such as `no message is lost`. Shrinking keeps it violated. */
   readonly name: string
   readonly verdict: 'held' | 'violated' | 'inconclusive'
+  /** If the count is 0 and there is no `detail`, nothing exercised the property, and the run can still hold. */
+  readonly examined?: Examined
   /** One sentence: the violation with its values and nodes, or why there is no verdict. */
   readonly detail?: string
   /** The indexes of the few events of the history that show the violation. */

@@ -1,8 +1,10 @@
 import { microsPerSecond } from '../../model/index.ts'
+import { examined, judge } from '../../model/verdict.ts'
 import type { LostWrite } from '../harness/nemesis.ts'
 import type { TestSettings } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
+import { propertyFinding, propertyResult } from '../workloads/properties.ts'
 import { exceptionsIn, type LoggedException } from './exceptions.ts'
 import { followsProtocol, runProperties, type TestProperty } from './run-properties.ts'
 
@@ -79,8 +81,9 @@ export function testReportOf(run: TestRun): TestReport {
   const properties: readonly TestProperty[] = failure
     ? result.properties
     : [
-        { name: followsProtocol, verdict: 'held' },
+        propertyResult(followsProtocol, examined(messages.clients + messages.servers, 'message')),
         ...result.properties,
+        ...missingEvidence(result),
         ...availability(history, plan.settings),
         eachFunctionSucceeds(byFunction),
         ...runProperties(run),
@@ -112,10 +115,15 @@ function silentNodesOf({ nodes }: TestRun): TestReport['silentNodes'] {
 }
 
 export function worstVerdict(properties: readonly PropertyResult[]): PropertyResult['verdict'] {
-  const worst = (['violated', 'inconclusive'] as const).find((verdict) =>
-    properties.some((one) => one.verdict === verdict),
-  )
-  return worst ?? 'held'
+  return judge(properties.map(propertyFinding)).verdict
+}
+
+/** Only the workload's properties are evidence: a node that merely acknowledges requests has all the others. */
+function missingEvidence({ properties }: WorkloadResult): TestProperty[] {
+  const detail =
+    'no reply put a property of the workload to the test; check that the nodes store what they acknowledge, or raise --time-limit or --rate'
+  const { verdict, because } = judge(properties.map(propertyFinding), detail)
+  return because === detail ? [{ name: 'the workload is exercised', verdict, detail }] : []
 }
 
 export function firstViolation({ properties }: TestReport): TestProperty | undefined {
@@ -135,7 +143,7 @@ function eachFunctionSucceeds(
 ): TestProperty {
   const name = 'each kind of operation succeeds at least once'
   if (byFunction.size === 0)
-    return { name, verdict: 'inconclusive', detail: 'no operation was invoked' }
+    return { name, verdict: 'inconclusive', detail: 'no operation was invoked; raise --time-limit' }
   for (const [f, events] of byFunction) {
     const { ok, invoked } = countsOf(events)
     const last = events.at(-1)
@@ -150,7 +158,7 @@ function eachFunctionSucceeds(
       isNotShrinkable: true,
     }
   }
-  return { name, verdict: 'held' }
+  return propertyResult(name, examined(byFunction.size, 'kind'))
 }
 
 function availability(
@@ -164,7 +172,7 @@ function availability(
       : `${Number((100 * share).toFixed(4))}% of the operations succeed`
   const { ok, invoked } = countsOf(history)
   const first = history.find(({ error }) => error !== undefined)
-  if (!first || ok >= share * invoked) return [{ name, verdict: 'held' }]
+  if (!first || ok >= share * invoked) return [propertyResult(name, examined(invoked, 'operation'))]
   const detail = `${invoked - ok} of ${invoked} did not; the first was ${first.f} on ${first.node}, which ended with ${first.error}`
   return [
     {
@@ -192,7 +200,7 @@ function passMarks(
     const name = `${what}: at most ${mark}${unit}`
     if (measured === undefined)
       return [{ name, verdict: 'inconclusive', detail: 'this run has no stable latencies' }]
-    if (measured <= mark) return [{ name, verdict: 'held' }]
+    if (measured <= mark) return [propertyResult(name, examined(1, 'measurement'))]
     return [
       {
         name,

@@ -1,8 +1,10 @@
 import { microsPerSecond } from '../../model/index.ts'
+import { examined } from '../../model/verdict.ts'
 import { oneLeaderPerTerm } from '../harness/facts.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { maxProbingMicros } from '../harness/workload-clients.ts'
 import type { PropertyResult } from '../protocol/workload.ts'
+import { propertyResult } from '../workloads/properties.ts'
 
 export interface TestProperty extends PropertyResult {
   /** The node whose log may explain the violation. */
@@ -15,10 +17,12 @@ export const followsProtocol = 'nodes follow the protocol'
 
 /** The properties that a run has with any workload, if no node has ended it. */
 export function runProperties(run: TestRun): TestProperty[] {
-  const { always, leader } = run.facts
+  const { always, leader, confirmations } = run.facts
   const reported = [...(leader === undefined ? [] : [oneLeaderPerTerm]), ...always]
   return [
-    ...reported.map((name) => ({ name, verdict: 'held' }) as const),
+    ...reported.map((name) =>
+      propertyResult(name, examined(confirmations.get(name) ?? 0, 'report')),
+    ),
     ...progress(run),
     ...diskCoverage(run),
   ]
@@ -29,7 +33,8 @@ function progress({ clients, workload }: TestRun): TestProperty[] {
   const completions = clients.history.filter(({ isFinal, type }) => isFinal && type !== 'invoke')
   const last = completions.at(-1)
   if (!last) return []
-  if (completions.some(({ type }) => type === 'ok')) return [{ name, verdict: 'held' }]
+  if (completions.some(({ type }) => type === 'ok'))
+    return [propertyResult(name, examined(completions.length, 'final operation'))]
   const what = workload.probes
     ? `no operation succeeded on any node in ${maxProbingMicros / microsPerSecond} s`
     : 'no final operation succeeded on any node'

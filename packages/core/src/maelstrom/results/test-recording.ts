@@ -77,7 +77,7 @@ export function recordingOfTest({ run, report }: CheckedRun): Recording {
 
 function verdictsOf({ run, report }: CheckedRun, events: readonly TraceEvent[], endMicros: Micros) {
   return report.properties.flatMap(
-    ({ name, verdict, detail = '', events: evidence = [] }): RecordedVerdict[] => {
+    ({ name, verdict, detail, examined, events: evidence = [] }): RecordedVerdict[] => {
       const numbers = evidence
         .map((index) => run.clients.traceEvents[index] ?? 0)
         .filter((number) => number < events.length)
@@ -86,10 +86,12 @@ function verdictsOf({ run, report }: CheckedRun, events: readonly TraceEvent[], 
         property: displayName(undefined, name),
         atMicros: endMicros,
         status: verdict,
-        detail,
+        detail: detail ?? (examined?.count === 0 ? `not exercised: ${examined.text}` : ''),
         events: numbers,
         moments,
       }
+      if (verdict !== 'violated') return [{ ...last, atMicros: 0 }]
+      // oxlint-disable-next-line verdicts/no-held -- the timeline before the violation, not a verdict
       return [{ ...last, atMicros: 0, status: 'held', detail: '', events: [], moments: [] }, last]
     },
   )

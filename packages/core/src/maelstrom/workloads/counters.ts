@@ -1,4 +1,5 @@
 import { pluralize } from '../../model/quantity.ts'
+import { examined } from '../../model/verdict.ts'
 import type { HistoryEvent, Invocation, Workload, WorkloadResult } from '../protocol/workload.ts'
 import { isOk, type Operation, operationsOf } from './operations.ts'
 import { missingFinalRead, propertyResult, type Violation } from './properties.ts'
@@ -58,8 +59,13 @@ function checkCounter(history: readonly HistoryEvent[]): WorkloadResult {
     }
   }
   const name = 'final reads return the sum of the adds'
+  // Until an add changes the counter, a node that always answers 0 is right.
+  const hasChanged = adds.some((add) => isOk(add) && deltaOf(add) !== 0)
+  const checked = hasChanged
+    ? examined(finalReads.length, 'final read')
+    : examined(0, 'acknowledged change')
   return {
-    properties: [propertyResult(name, violation, missingFinalRead(operations))],
+    properties: [propertyResult(name, checked, violation, missingFinalRead(operations))],
     details: {
       acknowledgedSum: sum,
       unknownAdds: unknown.length,

@@ -1,3 +1,4 @@
+import { examined } from '../../model/verdict.ts'
 import { canonicalText } from '../protocol/json.ts'
 import type { Workload } from '../protocol/workload.ts'
 import { isOk, type Operation, operationsOf } from './operations.ts'
@@ -15,7 +16,9 @@ export const echo: Workload = {
     },
   check(history) {
     const operations = operationsOf(history)
-    return { properties: [propertyResult('replies echo their requests', wrongEcho(operations))] }
+    const name = 'replies echo their requests'
+    const requests = examined(operations.length, 'request')
+    return { properties: [propertyResult(name, requests, wrongEcho(operations))] }
   },
 }
 

@@ -1,6 +1,7 @@
+import { type Examined, examined } from '../../model/verdict.ts'
 import type { Json } from '../protocol/json.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
-import { nextOffset, type Offset, type Offsets, type Sent } from './kafka-client.ts'
+import { type Assigned, nextOffset, type Offset, type Offsets, type Sent } from './kafka-client.ts'
 import { earlyCommit, forgottenCommit } from './kafka-commits.ts'
 import { inLog, type Log, logsOf, type Observation, observationFrom } from './kafka-logs.ts'
 import { isOk, type Operation, operationsOf } from './operations.ts'
@@ -18,17 +19,33 @@ export function checkKafka(history: readonly HistoryEvent[]): WorkloadResult {
     }
     return undefined
   }
+  const total = (noun: string, countIn: (log: Log) => number) =>
+    examined(
+      [...logs.values()].reduce((sum, log) => sum + countIn(log), 0),
+      noun,
+    )
+  const offsets = total('returned offset', (log) => log.observations.length)
+  const polled = total('polled message', (log) => log.reads.flatMap((one) => one.entries).length)
+  const sends = total('acknowledged send', (log) => [...log.sends.values()].filter(isOk).length)
+  const listed = operations
+    .filter((one) => one.invocation.f === 'assign' && isOk(one))
+    .flatMap(({ completion }) => Object.keys((completion.value as Assigned).committed))
+  const commits = examined(listed.length, 'listed commit')
   return {
     properties: [
-      propertyResult('each offset has one message', inAnyLog(sharedOffset)),
-      propertyResult('each message has one offset', inAnyLog(duplicateMessage)),
-      propertyResult('polls return only messages that were sent', inAnyLog(unexpectedMessage)),
-      propertyResult('polls never go back', inAnyLog(nonmonotonicPoll)),
-      propertyResult('polls skip no message', inAnyLog(skippedMessage)),
-      propertyResult("a client's sends get increasing offsets", inAnyLog(nonmonotonicSend)),
-      noMessageIsLost(logs.values(), operations),
-      propertyResult('committed offsets skip no message', earlyCommit(operations, logs)),
-      propertyResult('no committed offset is forgotten', forgottenCommit(operations)),
+      propertyResult('each offset has one message', offsets, inAnyLog(sharedOffset)),
+      propertyResult('each message has one offset', offsets, inAnyLog(duplicateMessage)),
+      propertyResult(
+        'polls return only messages that were sent',
+        polled,
+        inAnyLog(unexpectedMessage),
+      ),
+      propertyResult('polls never go back', polled, inAnyLog(nonmonotonicPoll)),
+      propertyResult('polls skip no message', polled, inAnyLog(skippedMessage)),
+      propertyResult("a client's sends get increasing offsets", sends, inAnyLog(nonmonotonicSend)),
+      noMessageIsLost(logs.values(), operations, sends),
+      propertyResult('committed offsets skip no message', commits, earlyCommit(operations, logs)),
+      propertyResult('no committed offset is forgotten', commits, forgottenCommit(operations)),
     ],
     details: { keys: logs.size },
   }
@@ -126,7 +143,11 @@ function nonmonotonicSend(log: Log): Violation | undefined {
 }
 
 /** A message that nobody polled counts as lost only if a final poll of its key succeeded. */
-function noMessageIsLost(logs: Iterable<Log>, operations: readonly Operation[]): PropertyResult {
+function noMessageIsLost(
+  logs: Iterable<Log>,
+  operations: readonly Operation[],
+  sends: Examined,
+): PropertyResult {
   const finalPolls = new Map<string, Operation>()
   for (const operation of operations.filter(({ invocation }) => invocation.isFinal)) {
     for (const key of Object.keys(operation.invocation.value as Offsets))
@@ -141,11 +162,11 @@ function noMessageIsLost(logs: Iterable<Log>, operations: readonly Operation[]):
     const finalPoll = finalPolls.get(log.key)
     if (finalPoll && isOk(finalPoll)) {
       const sentence = `${claimText(unseen)}, but no poll returned it, not even the final ones`
-      return propertyResult(name, inLog(log, sentence, [unseen.operation, finalPoll]))
+      return propertyResult(name, sends, inLog(log, sentence, [unseen.operation, finalPoll]))
     }
     whyInconclusive ??= finalPoll
       ? `a final poll of ${finalPoll.completion.node} ended with ${finalPoll.completion.error}`
       : 'the run ended before the final polls'
   }
-  return propertyResult(name, undefined, whyInconclusive)
+  return propertyResult(name, sends, undefined, whyInconclusive)
 }

@@ -1,4 +1,5 @@
 import type { Operation as TimedOperation } from '../../checkers/history.ts'
+import { judgeHistory } from '../../checkers/linearizability/history-verdict.ts'
 import { checkLinearizability } from '../../checkers/linearizability/linearizability.ts'
 import type { PossibleStates } from '../../checkers/linearizability/possible-states.ts'
 import {
@@ -38,10 +39,14 @@ export const linKv: Workload = {
     const relevant = operations.filter(
       ({ completion }) => completion.type !== 'fail' || claimOf(completion),
     )
-    const result = checkLinearizability(relevant.map(registerOperation), registerModel)
+    const timed = relevant.map(registerOperation)
+    const result = checkLinearizability(timed, registerModel)
+    const { examined } = judgeHistory(timed, result)
     const violation = result.verdict === 'violated' ? explain(result, operations) : undefined
-    const whyInconclusive = result.verdict === 'inconclusive' ? result.reason : undefined
-    return { properties: [propertyResult('every key is linearizable', violation, whyInconclusive)] }
+    const reason = result.verdict === 'inconclusive' ? result.reason : undefined
+    return {
+      properties: [propertyResult('every key is linearizable', examined, violation, reason)],
+    }
   },
 }
 

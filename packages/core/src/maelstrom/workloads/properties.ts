@@ -1,3 +1,4 @@
+import { type Examined, type Finding, findingOf, judge } from '../../model/verdict.ts'
 import type { PropertyResult } from '../protocol/workload.ts'
 import { isOk, type Operation } from './operations.ts'
 
@@ -7,22 +8,27 @@ export interface Violation {
   readonly operations: readonly Operation[]
 }
 
-/** @param whyInconclusive why finding no violation proves nothing */
+/** @param undecided why finding no violation proves nothing */
 export function propertyResult(
   name: string,
-  violation: Violation | undefined,
-  whyInconclusive?: string,
+  examined: Examined,
+  violation?: Violation,
+  undecided?: string,
 ): PropertyResult {
-  if (violation) {
-    const indexes = violation.operations.flatMap(({ invocation, completion }) => [
-      invocation.index,
-      completion.index,
-    ])
-    const events = [...new Set(indexes)].sort((a, b) => a - b)
-    return { name, verdict: 'violated', detail: violation.detail, events }
-  }
-  if (whyInconclusive === undefined) return { name, verdict: 'held' }
-  return { name, verdict: 'inconclusive', detail: whyInconclusive }
+  const { verdict } = judge([{ violation: violation?.detail, undecided, examined }])
+  if (!violation) return { name, verdict, examined, ...(undecided && { detail: undecided }) }
+  const indexes = violation.operations.flatMap((one) => [
+    one.invocation.index,
+    one.completion.index,
+  ])
+  const events = [...new Set(indexes)].sort((a, b) => a - b)
+  return { name, verdict, examined, detail: violation.detail, events }
+}
+
+/** A property's result, as evidence for the verdict on the run. */
+export function propertyFinding({ verdict, detail, examined }: PropertyResult): Finding {
+  const isUnexercised = verdict !== 'violated' && detail === undefined && examined?.count === 0
+  return isUnexercised ? { examined } : findingOf({ verdict })
 }
 
 /** Says which node's final state is unknown, if there is one. */

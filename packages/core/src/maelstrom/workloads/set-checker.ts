@@ -1,4 +1,5 @@
 import { pluralize } from '../../model/quantity.ts'
+import { examined } from '../../model/verdict.ts'
 import type { Json } from '../protocol/json.ts'
 import type { HistoryEvent, WorkloadResult } from '../protocol/workload.ts'
 import { isOk, type Operation, operationsOf } from './operations.ts'
@@ -42,10 +43,21 @@ export function checkSet(history: readonly HistoryEvent[], words: SetWords): Wor
   const whyInconclusive =
     missingFinalRead(operations) ??
     (latenciesMs.length === 0 ? `no ${words.element} was ever read` : undefined)
+  const known = examined([...elements.values()].filter((one) => one.known).length, words.element)
+  const filled = reads.filter(({ completion }) => (completion.value as readonly Json[]).length > 0)
   return {
     properties: [
-      propertyResult(`no ${words.element} is lost`, firstLoss(losses, words), whyInconclusive),
-      propertyResult(`reads return only ${words.element}s that were ${words.added}`, unexpected),
+      propertyResult(
+        `no ${words.element} is lost`,
+        known,
+        firstLoss(losses, words),
+        whyInconclusive,
+      ),
+      propertyResult(
+        `reads return only ${words.element}s that were ${words.added}`,
+        examined(filled.length, 'non-empty read'),
+        unexpected,
+      ),
     ],
     ...(latenciesMs.length > 0 && { stableLatenciesMs: quantilesOf(latenciesMs) }),
     details: {

@@ -20,6 +20,7 @@ test('a message is lost if any final read lacks it, not only the last one', () =
   expect(broadcast.check(history, settings).properties[0]).toEqual({
     name: 'no message is lost',
     verdict: 'violated',
+    examined: { count: 1, text: '1 message' },
     detail: 'n1 acknowledged message 7, but the final read of n0 lacks it',
     events: [0, 1, 2, 3],
   })

@@ -8,9 +8,11 @@ import {
 import { decidedModels } from '../../checkers/transactions/isolation-levels.ts'
 import { listText } from '../../model/caption-text.ts'
 import { maxOf, microsPerSecond } from '../../model/index.ts'
+import { examined } from '../../model/verdict.ts'
 import type { Json } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation, PropertyResult, Workload } from '../protocol/workload.ts'
 import { KeyPool } from './key-pool.ts'
+import { propertyResult } from './properties.ts'
 import { anyValue, call, list, listOf, type Reader, tuple } from './replies.ts'
 
 export const txnListAppend = transactions('list-append', 'append', list)
@@ -77,10 +79,16 @@ function isolation(report: TransactionReport, history: readonly HistoryEvent[]):
   const name = `transactions satisfy ${listText(report.consistencyModels)}`
   const anomaly = report.anomalies.find(({ isForbidden }) => isForbidden)
   const example = anomaly?.examples[0]
+  // At most levels, a node that stores nothing may answer every read with null.
+  const reads = history
+    .flatMap(({ type, value }) => (type === 'ok' ? (value as Json[][]) : []))
+    .filter(
+      ([f, , result]) => f === 'r' && (Array.isArray(result) ? result.length > 0 : result !== null),
+    )
+  const checked = examined(reads.length, 'non-empty read')
   if (!anomaly || !example) {
-    const { verdict, reason } = report
-    const prefix = verdict === 'held' ? 'no violation was found, but the check is incomplete: ' : ''
-    return { name, verdict, ...(reason && { detail: prefix + reason }) }
+    const reason = report.reason?.replace(/limit of steps$/, '$&; lower --time-limit or --rate')
+    return propertyResult(name, checked, undefined, reason)
   }
   const hint = anomaly.type === 'garbage-read' ? ' (a key without writes must read as null)' : ''
   const detail = `${anomaly.type}: ${sentenceOf(example, history)}${hint}`
@@ -89,7 +97,7 @@ function isolation(report: TransactionReport, history: readonly HistoryEvent[]):
     .flatMap(({ invocationLine, completionLine }) => [invocationLine, completionLine])
     .flatMap((line) => (line === null ? [] : [line - 1]))
     .sort((a, b) => a - b)
-  return { name, verdict: 'violated', detail, events }
+  return { name, verdict: 'violated', examined: checked, detail, events }
 }
 
 /** The checker refers to lines of a file, but a test's report shows events with their nodes and times. */

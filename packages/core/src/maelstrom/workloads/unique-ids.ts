@@ -1,3 +1,4 @@
+import { examined } from '../../model/verdict.ts'
 import { canonicalText } from '../protocol/json.ts'
 import type { Workload } from '../protocol/workload.ts'
 import { isOk, type Operation, operationsOf } from './operations.ts'
@@ -26,8 +27,10 @@ export const uniqueIds: Workload = {
         violation ??= duplicate(first, operation)
       } else firstById.set(id, operation)
     }
+    const ids = firstById.size + duplicates
+    const compared = ids > 1 ? examined(ids, 'id') : { count: 0, text: 'fewer than two ids' }
     return {
-      properties: [propertyResult('ids are unique', violation)],
+      properties: [propertyResult('ids are unique', compared, violation)],
       details: { ids: firstById.size, duplicates },
     }
   },

@@ -37,11 +37,11 @@ export function historyOf(steps: readonly Step[]): HistoryEvent[] {
   })
 }
 
-/** The details of the properties that did not hold, each after its verdict. */
+/** The details of the properties that are violated or undecided, each after its verdict. */
 export function findings(workload: Workload, steps: readonly Step[]): string[] {
   return workload
     .check(historyOf(steps), settings)
-    .properties.filter(({ verdict }) => verdict !== 'held')
+    .properties.filter(({ detail }) => detail !== undefined)
     .map(({ verdict, detail }) => `${verdict}: ${detail}`)
 }
 
