@@ -154,6 +154,23 @@ plant(inCore, 'text of many units', withList('String.fromCharCode(...list)'), lo
 plant(inCore, 'a new list may hold a list', withList('[Math.max(1, 2), ...list]'))
 plant('packages/cli/src/testing', 'tests know their lists', withList('Math.max(...list)'))
 
+const withVerdict = (source: string) => `export const f = (v?: string) => ${source}`
+for (const source of [
+  "'held'",
+  "({ verdict: 'held' as const })",
+  "{ return 'held' }",
+  "v ? v : ('held')",
+  "v ?? 'held'",
+  "{ const w = 'held'; return w }",
+  "{ v = 'held'; return v }",
+  "(w = 'held') => w",
+  "class { verdict = 'held' }",
+])
+  plant(inCore, `${source} produces a verdict`, withVerdict(source), 'verdicts(no-held)')
+for (const source of ["v === 'held'", "v as 'held'", "['held'].indexOf('held')", "({ 'held': v })"])
+  plant(inCore, `${source} produces no verdict`, withVerdict(source))
+plant('packages/cli/src/testing', 'a test may expect held', withVerdict("'held'"))
+
 describe('the linter', () => {
   /** The rules that each planted file breaks, found with this repository's own configuration. */
   const findings = lintPlanted()
