@@ -70,6 +70,8 @@ const violated = [
   'run praos --nodes 4 --param k=5 --byzantine 0=long-range@20min --fault crash:3@0s+21min',
   'run lamport-clocks --fault disk-lies',
   'run paxos --nodes 3 --network wan --byzantine 0=twins',
+  'run pbft --nodes 3 --byzantine 0=equivocates',
+  'run pbft --byzantine 0=equivocates --byzantine 3=equivocates',
   'run perfect-failure-detector --fault delay',
   'run perfect-failure-detector --fault partition',
   'run perfect-failure-detector --synchrony async',

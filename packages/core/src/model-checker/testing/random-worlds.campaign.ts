@@ -11,6 +11,7 @@ import {
   explore,
   replay,
 } from '../index.ts'
+import { argumentOf, kindOf } from '../node/local-event.ts'
 import { endsAndHistories } from './ends-and-histories.ts'
 import { countOrbits } from './orbits.ts'
 import { isCalm, randomWorld } from './random-world.ts'
@@ -191,14 +192,26 @@ function factorial(count: number): number {
 
 /**
  * Finds the states from which no state that satisfies `isCalm` is reachable, by a backward fixed-point
- * search.
+ * search. A Byzantine node may fall silent, so its steps and its messages do not count.
  */
 function statesWithout(exploration: Exploration<AnyNode>): number {
   const { setting, space } = exploration.graph()
   const states = Array.from({ length: space.states.count }, (_, state) => state)
+  const needsTwin = () => {
+    const [slot, event] = space.localStep()
+    if (typeof event === 'string') return false
+    const sender =
+      kindOf(event) === 'deliver' ? setting.world.envelopes.from(argumentOf(event)) : undefined
+    return [setting.nodes[slot]?.self, sender].some(
+      (node) => node !== undefined && setting.twins.isTwin(node),
+    )
+  }
   const successors = states.map((state) => {
     const found: number[] = []
-    space.expand(state, { reached: (next) => found.push(next), threw: () => {} })
+    const reached = (next: number) => {
+      if (!needsTwin()) found.push(next)
+    }
+    space.expand(state, { reached, threw: () => {} })
     return found
   })
   const hopeful = states.map((state) => {
