@@ -23,7 +23,7 @@ const groups: readonly (readonly [pattern: RegExp, slots: number])[] = [
   [/commands\/chaos/, 3],
   [/node-programs\/examples/, 3],
   [/lab\/src\/page/, 3],
-  [/all-chapters/, 2],
+  [/lab\/src\/book/, 7],
   [/\.exploration\./, 5],
   [/^packages\/core/, 6],
   [/^packages\/cluster/, 3],
