@@ -1,7 +1,7 @@
 import { createHash, createPrivateKey } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createConnection } from 'node:net'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { startRegtest } from '@quorate/bitcoin'
 import {
@@ -273,6 +273,6 @@ test.for(released('bitcoind'))('%s opens with bitcoind’s flags', async (file) 
     tip: await cli('getbestblockhash'),
     balance: await cli('getbalance'),
     labels: JSON.parse(await cli('listlabels')),
-  }).toEqual(expected.bitcoind)
+  }).toEqual({ ...expected.bitcoind, tip: expected.bitcoind.tip[dirname(file)] })
   expect(await cli('sendtoaddress', await cli('getnewaddress'), '60')).toMatch(/^[\da-f]{64}$/)
 })
