@@ -1,4 +1,9 @@
 import { join } from 'node:path'
+import {
+  type StandardProperty,
+  standardProperties,
+} from '@quorate/core/checkers/standard-properties'
+import { displayName } from '@quorate/core/model'
 import type { JsonShape } from '@quorate/core/model/json-shape'
 import { worldShape } from '@quorate/core/model/world-shape'
 import { declarationTable } from '@quorate/core/user-protocols/declaration-table'
@@ -6,12 +11,28 @@ import { table, withTable } from './markdown-table.ts'
 
 export const protocolPage = join(import.meta.dirname, '../../docs/protocol-reference.md')
 
-/** The text of docs/protocol-reference.md, with its table of `defineProtocol` rewritten. */
+/** The text of docs/protocol-reference.md, with its tables of properties and of `defineProtocol` rewritten. */
 export function withMemberTable(page: string): string {
   const rows = Object.entries(declarationTable).map(([member, [shape, meaning, byDefault]]) => {
     return [`\`${member}\``, valueText(shape), meaning, byDefault ?? '']
   })
-  return withTable(page, table(['member', 'value', 'meaning', 'default'], rows))
+  return withTable(withPropertyTable(page), table(['member', 'value', 'meaning', 'default'], rows))
+}
+
+function withPropertyTable(page: string): string {
+  const rows = standardProperties.map(
+    ({ shape, name, kind, what, family, request }: StandardProperty) => {
+      const needs = [family && `the family \`${family}\``, request && `\`requests.${request}\``]
+      return [
+        `\`${shape}\``,
+        displayName(undefined, name),
+        kind,
+        what,
+        needs.filter(Boolean).join(' and '),
+      ]
+    },
+  )
+  return withTable(page, table(['`shape`', 'property', 'kind', 'meaning', 'only with'], rows))
 }
 
 function valueText({ enum: values, items, properties, type }: JsonShape): string {

@@ -2,6 +2,7 @@ import { styleText } from 'node:util'
 import { textDiagram } from '@quorate/core/diagram'
 import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
+import { statusOf } from '@quorate/core/model/verdict'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import { canProve, certaintyText } from '@quorate/engines/check/certainty-text'
 import type { FoundCounterexample } from '@quorate/engines/check/check-counterexample'
@@ -150,6 +151,9 @@ function worldLines(world: CheckedWorldReport, subject: CheckSubject, columns: n
     `${mark} ${styleText('bold', displayName(subject.protocol, world.name))}`,
     labelled('', 2, what, columns),
     labelled('', 2, figures, columns),
+    ...(world.complete && world.verdict === 'inconclusive'
+      ? [labelled('', 2, world.because ?? '', columns)]
+      : []),
     ...(sure === undefined ? [] : [labelled('', 2, sure, columns)]),
     ...(isSample
       ? [
@@ -208,20 +212,34 @@ function livenessLines({ liveness }: CheckedWorldReport, columns: number): strin
 const nameColumns = 34
 
 function propertyLine(
-  { name, kind, held, undecided, searched, steps }: CheckedProperty,
+  { name, kind, held, undecided, searched, steps, examined }: CheckedProperty,
   complete: boolean,
   columns: number,
 ): string {
-  const verdict = held ? 'held' : undecided ? 'inconclusive' : 'violated'
-  const mark = styledAs(verdict, verdictWords[verdict].slice(0, 1))
+  const status = statusOf({
+    violation: held || undecided ? undefined : name,
+    undecided: undecided && name,
+    examined: examined ?? { count: 1 },
+  })
+  const mark = status === 'not exercised' ? '–' : styledAs(status, verdictWords[status].slice(0, 1))
   const after = steps === undefined ? '' : ` after ${pluralize(steps, 'event')}`
-  const said = searched
-    ? 'in the deep search'
-    : {
-        safety: held ? (complete ? 'always' : 'in all visited states') : `broken${after}`,
-        liveness: held ? 'from every state' : undecided ? 'not decided' : 'never, from some state',
-        sometimes: held ? `possible${after}` : undecided ? 'not seen so far' : 'never seen',
-      }[kind]
+  const result = {
+    safety: held ? (complete && !searched ? 'always' : 'in all visited states') : `broken${after}`,
+    liveness: held
+      ? searched
+        ? 'in the deep search'
+        : 'from every state'
+      : undecided
+        ? 'not decided'
+        : 'never, from some state',
+    sometimes: held ? `possible${after}` : undecided ? 'not seen so far' : 'never seen',
+  }[kind]
+  const said =
+    status === 'not exercised'
+      ? `${status}: ${examined?.text}`
+      : held && examined
+        ? `${result} (${examined.text})`
+        : result
   const [first = '', ...more] = wrapped(name, columns - 2)
   if (name.length < nameColumns) return `${mark} ${labelled(name, nameColumns, said, columns - 2)}`
   return [`${mark} ${first}`, ...more.map((line) => `  ${line}`), `  ${said}`].join('\n')

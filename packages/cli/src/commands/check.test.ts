@@ -21,7 +21,12 @@ describe('quorate check', () => {
     )
     expect(document.uniqueStates).toBe(sum)
     expect(document.generatedStates).toBeGreaterThan(sum)
-    expect(document.properties).toContainEqual({ name: 'agreement', kind: 'safety', held: true })
+    expect(document.properties).toContainEqual({
+      name: 'agreement',
+      kind: 'safety',
+      held: true,
+      examined: { count: expect.any(Number), text: expect.stringMatching(/\d states$/) },
+    })
     for (const name of ['depth', 'seconds', 'statesPerSecond']) {
       expect(document[name]).toBeGreaterThan(0)
     }

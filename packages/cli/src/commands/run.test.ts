@@ -18,8 +18,9 @@ describe('quorate run', () => {
     expect(exitCode).toBe(0)
     expect(stderr).toMatch(/^See it in the lab: quorate lab raft .* --think-time 5ms\n$/)
     expect(stdout).toMatch(/^raft {2}3 nodes on lan, seed 1\n✓ held\n\n/)
-    expect(stdout).toContain('\n  ✓ safety     linearizability\n')
-    expect(stdout).toContain('\n  ✓ liveness   progress\n')
+    expect(stdout).toMatch(/\n {2}✓ safety {5}linearizability: \d+ reads and \d+ writes\n/)
+    expect(stdout).toMatch(/\n {2}✓ liveness {3}progress: \d+ answers\n/)
+    expect(stdout).toContain('– safety     snapshots match the log: not exercised: no snapshots\n')
     expect(stdout).toMatch(/\n {2}decisions {4}[\d,]+ in 2 s of virtual time\n/)
     expect(stdout).toMatch(/\n {2}trace hash {3}[0-9a-f]{16}\n/)
     expect(stdout).toMatch(/\n {2}replay {7}quorate run raft .* --think-time 5ms\n$/)
@@ -88,7 +89,12 @@ describe('quorate run', () => {
       verdict: 'held',
       traceHash: expect.stringMatching(/^[0-9a-f]{16}$/),
     })
-    expect(report.properties).toContainEqual({ name: 'progress', kind: 'liveness', held: true })
+    expect(report.properties).toContainEqual({
+      name: 'progress',
+      kind: 'liveness',
+      held: true,
+      examined: { count: expect.any(Number), text: expect.stringMatching(/\d answers$/) },
+    })
     const figure = expect.any(Number)
     expect(report.metrics).toMatchObject({
       decisions: figure,

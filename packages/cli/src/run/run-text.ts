@@ -8,6 +8,7 @@ import {
   timeSpan,
   wallTime,
 } from '@quorate/core/experiments'
+import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
 import { addAll, displayName } from '@quorate/core/model'
 import { displayedCommand } from '@quorate/engines/output/display-names'
 import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
@@ -90,16 +91,17 @@ function becauseOf(
 }
 
 function propertyText(property: PropertyReport, columns: number): string {
-  const { name, kind, held, undecided, witness } = property
-  const mark = held ? '✓' : undecided === undefined ? '×' : '…'
+  const { name, kind, witness } = property
+  const { status, detail } = outcomeOf(property)
+  const mark = status === 'not exercised' ? '–' : verdictWords[status].slice(0, 1)
   const label = `  ${mark} ${kind}`
   const { nodes = [], events = [] } = witness ?? {}
   const where = [
     ...(nodes.length > 0 ? [`${named(nodes, 'node')}`] : []),
     ...(events.length > 0 ? [`${named(events, 'event')}`] : []),
   ].join('; ')
-  const why = undecided ?? witness?.message
-  const text = `${name}${why === undefined ? '' : `: ${why}`}${where === '' ? '' : ` [${where}]`}`
+  const why = status === 'not exercised' ? `${status}: ${detail}` : detail
+  const text = `${name}${why && `: ${why}`}${where === '' ? '' : ` [${where}]`}`
   const lines = labelled(label, labelWidth, text, columns)
   return witness ? styleText('red', label) + lines.slice(label.length) : lines
 }

@@ -78,9 +78,9 @@ function verdictLines({ verdicts, failed, doneRuns, sweep }: SweepReport): strin
   return lines
 }
 
-/** Says why the sweep is inconclusive, unless the counts of its runs show that. */
-function doubtLines({ because, complete, verdicts }: SweepReport, width: number): string[] {
-  if (because === undefined || !complete || verdicts.inconclusive > 0) return []
+/** Says why a complete sweep is inconclusive. */
+function doubtLines({ because, complete }: SweepReport, width: number): string[] {
+  if (because === undefined || !complete) return []
   return [
     labelled(
       `  ${styledAs('inconclusive', verdictWords.inconclusive)}  `,

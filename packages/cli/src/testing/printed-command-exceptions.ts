@@ -86,6 +86,7 @@ const violated = [
 const inconclusive = [
   'run ben-or --nodes 4 --fault crash:0,1@0s',
   'run failure-detector --synchrony async',
+  'run gasper --nodes 7 --byzantine 0=balancing --param validators=512 --param proposerScoreBoost=0',
   'run hotstuff --nodes 3 --byzantine 2=silent',
   'run hotstuff --synchrony partial:1h',
   'run multi-paxos --fault crash:0,1,2',

@@ -1,5 +1,7 @@
 import type { Checker, Moment, NodeId, Output, Violation } from '../model/index.ts'
 import { equalBytes } from '../model/index.ts'
+import type { Examined } from '../model/verdict.ts'
+import { compared } from './compared.ts'
 import { valueText } from './value-text.ts'
 
 /**
@@ -10,10 +12,25 @@ export class Agreement implements Checker {
   readonly property = 'agreement'
   readonly kind = 'safety'
   violation: Violation | undefined
+  private readonly proposals = new Set<string>()
+  private readonly decided: number[] = []
   private first: { readonly node: NodeId; readonly value: Uint8Array; event: number } | undefined
+
+  get examined(): Examined {
+    const { count, text } = compared(this.decided, 'decision')
+    return { count, text: this.proposals.size === 1 ? `${text}; all proposals were equal` : text }
+  }
+
+  proposed(_node: NodeId, command: unknown): void {
+    if (this.proposals.size < 2)
+      this.proposals.add(
+        JSON.stringify(command, (_, part) => (typeof part === 'bigint' ? `${part}` : part)),
+      )
+  }
 
   output(node: NodeId, output: Output, moment: Moment): void {
     if (output.kind !== 'decided' || this.violation) return
+    this.decided[node] = 1
     const { first } = this
     if (!first) this.first = { node, value: output.value, event: moment.event }
     // One node that decides twice breaks another promise: integrity.

@@ -99,6 +99,11 @@ export class HistoryRecorder<Command, Result> {
     this.refused.add(operation)
   }
 
+  /** @internal The commands that have returned. */
+  returned(): Command[] {
+    return this.commands.filter((_, number) => this.results[number] !== undefined)
+  }
+
   /** The history so far, in the order of calls. */
   history(): History<Command, Result> {
     return this.byNumber().filter((operation) => operation !== undefined)

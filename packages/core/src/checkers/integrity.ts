@@ -1,5 +1,6 @@
 import type { Checker, Moment, NodeId, Output, Violation } from '../model/index.ts'
 import { equalBytes } from '../model/index.ts'
+import { type Examined, examined } from '../model/verdict.ts'
 import { valueText } from './value-text.ts'
 
 /** Integrity: a node decides once. After a crash it may repeat that decision, but not change it. */
@@ -12,6 +13,10 @@ export class Integrity implements Checker {
     { readonly value: Uint8Array; readonly event: number; lives: number }
   >()
   private readonly lives = new Map<NodeId, number>()
+
+  get examined(): Examined {
+    return examined(this.decided.size, 'decision')
+  }
 
   crashed(node: NodeId): void {
     this.lives.set(node, (this.lives.get(node) ?? 0) + 1)

@@ -1,5 +1,6 @@
 import type { Checker, Moment, NodeId, Violation } from '../model/index.ts'
 import { mixBytes } from '../model/schema/hash.ts'
+import { type Examined, examined } from '../model/verdict.ts'
 
 /** A state that a node stores instead of the entries that led to it. */
 export interface Snapshot {
@@ -22,6 +23,7 @@ export class SnapshotsAgree implements Checker {
   readonly property = 'snapshots agree'
   readonly kind = 'safety'
   violation: Violation | undefined
+  private comparisons = 0
   private readonly snapshotIn: (record: never) => Snapshot | undefined
   private readonly firsts = new Map<number, First>()
 
@@ -30,12 +32,17 @@ export class SnapshotsAgree implements Checker {
     this.snapshotIn = snapshotIn
   }
 
+  get examined(): Examined {
+    return examined(this.comparisons, 'pair of snapshots', 'pairs of snapshots')
+  }
+
   recorded(node: NodeId, record: unknown, { event }: Moment): void {
     const snapshot = this.snapshotIn(record as never)
     if (snapshot === undefined) return
     const { after, content } = snapshot
     const fingerprint = `${mixBytes(1, content)} ${mixBytes(2, content)}`
     const first = this.firsts.get(after)
+    if (first) this.comparisons++
     if (first === undefined) this.firsts.set(after, { fingerprint, node, event })
     else if (first.fingerprint !== fingerprint) {
       this.violation ??= {

@@ -1,5 +1,6 @@
 import type { Checker, Moment, NodeId, Output, RequestId, Violation } from '../model/index.ts'
 import { equalBytes } from '../model/index.ts'
+import { type Examined, examined } from '../model/verdict.ts'
 import { valueText } from './value-text.ts'
 
 interface RecordedValue {
@@ -25,6 +26,14 @@ export class Unanimity implements Checker {
 
   constructor(proposalOf: (command: unknown) => Uint8Array | undefined) {
     this.proposalOf = proposalOf
+  }
+
+  get examined(): Examined {
+    return examined(
+      this.divided ? 0 : this.decisions.length,
+      'decision',
+      'decisions on equal proposals',
+    )
   }
 
   proposed(node: NodeId, command: unknown, _request: RequestId, moment: Moment): void {

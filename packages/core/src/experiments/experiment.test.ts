@@ -247,13 +247,13 @@ describe('a verdict is inconclusive', () => {
 
   test('if the run ended before its last disruption, or too soon after it', () => {
     expect(because({ faults: ['crash:majority@1s+1990ms'] })).toBe(
-      'progress: the run ended too soon after the last fault: 2 of 2 clients had no answer',
+      'progress: the run ended too soon after the last fault: 2 of 2 clients had no answer; run it with --for 63s to decide',
     )
     expect(because({ faults: ['crash:0@1s+5s'] })).toBe(
       'progress: the run ended before the last fault',
     )
     expect(because({ for: '10ms' })).toBe(
-      'progress: the run ended too soon after the start: 2 of 2 clients had no answer',
+      'progress: the run ended too soon after the start: 2 of 2 clients had no answer; run it with --for 60s to decide',
     )
     for (const chaos of [false, true]) {
       const last = 'progress: the run ended before the network became timely'

@@ -9,7 +9,7 @@ import { ClientHistoryCheck } from './clients/client-history-check.ts'
 import { Clients } from './clients/clients.ts'
 import type { ScriptedRequests } from './clients/scripted-requests.ts'
 import { lateProperty } from './late-property.ts'
-import { ChainMetrics, longestChainOf } from './metrics/chain-metrics.ts'
+import type { ChainMetrics } from './metrics/chain-metrics.ts'
 import { latencyMetrics, withWaiting } from './metrics/client-latency.ts'
 import { Decisions } from './metrics/decisions.ts'
 import { Outages } from './metrics/outages.ts'
@@ -32,24 +32,24 @@ import { replayCommand } from './scenario/replay-command.ts'
 import { RememberedForms } from './scenario/request-text.ts'
 import { brokenAssumptionsOf } from './verdict/broken-assumptions.ts'
 import { withLemmas } from './verdict/lemma-checker.ts'
-import { livenessOf, obstacleOf } from './verdict/liveness-premise.ts'
+import { obstacleOf } from './verdict/liveness-premise.ts'
 import { missedFaults } from './verdict/missed-faults.ts'
 import { Progress } from './verdict/progress.ts'
-import { isSelected, propertiesOf } from './verdict/properties.ts'
-import { RunEvidence } from './verdict/run-evidence.ts'
+import { chainsOf, isSelected, propertiesOf } from './verdict/properties.ts'
+import type { RunEvidence } from './verdict/run-evidence.ts'
+import { demandProgress, extensionMicros, livenessOf, type Run } from './verdict/stalls.ts'
 import {
   assertionReportOf,
   type Ending,
   endingOf,
   isAsExpected,
+  merged,
   reportOf,
   verdictOf,
 } from './verdict/verdict.ts'
 
 export type { ExperimentOptions }
 
-/** A run is extended in steps of this length while it still waits for progress. */
-const graceMicros = 100_000
 /** Why liveness cannot be demanded of such a run. */
 const endedByViolation = 'the run ended with a violation'
 const withReplay = lateProperty('replay')
@@ -81,6 +81,7 @@ export class Experiment {
   /** @internal Undefined if the scenario scripts no request. */
   readonly requests: ScriptedRequests | undefined
   private readonly progress: Progress
+  private readonly chains: Run['chains']
   /** The greatest index that any node has committed. */
   private committedIndex = 0
   /** The decisions of the correct nodes, in any incarnation. */
@@ -105,7 +106,8 @@ export class Experiment {
     const plan = completePlan(given)
     this.plan = plan
     this.limitMicros = plan.endMicros
-    this.chain = plan.protocol.shape === 'chain' ? new ChainMetrics(plan.nodes) : undefined
+    this.chains = chainsOf(plan)
+    this.chain = this.chains && new (optionalParts().ChainMetrics)(plan.nodes)
     this.progress = new Progress(faultsEndOf(plan), lastDisruptionOf(plan), progressBoundOf(plan))
     this.asked = options.recordSendings ? new RememberedForms(plan.protocol.requests) : undefined
     // `bind`, here and below: V8 allocates an arrow that is assigned to a property in the old generation.
@@ -114,16 +116,18 @@ export class Experiment {
     const maxOperations = options.maxOperations ?? options.mostOperations
     this.clients = new Clients(plan, onLatency, this.asked?.forms, maxOperations)
     if (this.clients.proposals) this.clients.proposals.onAnswer = this.stopOnceAllDecided.bind(this)
-    const all = propertiesOf(plan, () => this.progress.sinceMicros, this.clients.store?.checkers)
+    if (this.clients.keyValue) this.clients.keyValue.mustRetry = this.hasServedSince.bind(this)
+    const all = propertiesOf(plan, () => this.progress.sinceMicros, this.clients, this.chains)
     this.checkers = withLemmas(
       all.filter(({ property }) => isSelected(plan, property)),
       plan,
       () => this.outside().length > 0,
     )
     const triggers = triggerWatcherOf(plan)
-    this.evidence = options.collectEvidence ? new RunEvidence(plan) : undefined
+    this.evidence = options.collectEvidence ? new (optionalParts().RunEvidence)(plan) : undefined
     const conditions = this.evidence?.conditions ?? []
     const observers = [...this.checkers, ...conditions, ...(triggers ? [triggers] : [])]
+    if (this.chains) observers.unshift(this.chains)
     if (this.clients.store) this.clients.store.triggers = triggers
     this.world = new World(worldOptionsOf(plan, observers, options), this.clients.all)
     this.world.onOutput = this.output.bind(this)
@@ -160,8 +164,7 @@ export class Experiment {
     const { sinceMicros } = progress
     world.at(sinceMicros, () => {
       if (progress.sinceMicros !== sinceMicros) return
-      this.clients.progressing?.markProgress()
-      progress.mark(world.nowMicros)
+      demandProgress(this.parts())
       this.stopOnceAllDecided()
     })
   }
@@ -262,22 +265,22 @@ export class Experiment {
 
   /** At the time limit, extends the run a little if it is still waiting for progress. */
   private atLimit(): void {
-    const { plan, progress } = this
-    const demanded = plan.chaos && progress.marked && this.obstacle() === undefined
-    const due = demanded && this.waiting() > 0
-    if (due && this.limitMicros < progress.deadlineMicros) this.limitMicros += graceMicros
+    const isDemanded = this.plan.chaos && this.obstacle() === undefined
+    const micros = isDemanded ? extensionMicros(this.parts(), this.limitMicros) : 0
+    if (micros > 0) this.limitMicros += micros
     else this.end()
   }
 
-  /** How many correct nodes are undecided, or how many clients have had no reply since the faults ended. */
-  private waiting(): number {
-    if (this.plan.protocol.shape === 'decision')
-      return [...this.world.correct().keys()].filter((id) => !this.decided.has(id)).length
-    if (!this.progress.marked) return this.plan.clients
-    return (
-      this.clients.progressing?.completedSinceMark.filter((completed) => completed === 0).length ??
-      0
-    )
+  private parts(): Run {
+    const { plan, world, clients, chains, decided, progress } = this
+    const isComplete = plan.until !== undefined && this.decisions >= plan.until
+    return { plan, world, clients, chains, decided, progress, isComplete }
+  }
+
+  /** Whether the faults were over by this time, and the cluster had answered again. It owes an answer to a later retry. */
+  private hasServedSince(micros: Micros): boolean {
+    const firstMicros = this.clients.progressing?.unanswered.firstEndMicros ?? micros
+    return this.progress.marked && firstMicros < micros && this.obstacle() === undefined
   }
 
   /** Why progress cannot be required; undefined if it can. */
@@ -321,13 +324,14 @@ export class Experiment {
    * @param wallSeconds the wall-clock time that the run took, for the metrics
    */
   report(wallSeconds: number): RunReport {
-    const { plan, world, clients } = this
+    const { plan, world, clients, decisions } = this
     const { latency, stillWaiting } = withWaiting(this.waited, clients.waits(world))
     const outageMicros = this.outages.longestOutageMicros(world.nowMicros)
     const properties = this.properties()
     const outside = this.outside()
     const missed = missedFaults(plan, this.faults)
-    const verdict = verdictOf(properties, outside, plan.protocol, this.ending())
+    const verdict = verdictOf(properties, outside, plan, this.ending())
+    const chain = this.chain?.report(optionalParts().longestChainOf(world, this.chains))
     const { expect } = plan.scenario
     const events = world.trace.length
     const report: Omit<RunReport, 'replay'> = {
@@ -348,10 +352,9 @@ export class Experiment {
       ...(expect && { asExpected: isAsExpected(plan, expect, verdict.verdict, properties) }),
       properties,
       metrics: {
-        decisions: this.decisions,
+        decisions,
         messages: world.transmission.messages,
-        messagesPerDecision:
-          this.decisions === 0 ? null : world.transmission.messages / this.decisions,
+        messagesPerDecision: decisions === 0 ? null : world.transmission.messages / decisions,
         bytes: world.transmission.bytes,
         latencyMs: latencyMetrics(latency),
         givenUp: clients.served?.givenUp ?? 0,
@@ -363,7 +366,7 @@ export class Experiment {
         eventsPerSecond: wallSeconds > 0 ? Math.round(events / wallSeconds) : 0,
       },
       ...(plan.protocol.shape === 'decision' ? { decided: this.decided.report() } : {}),
-      ...(this.chain ? { chain: this.chain.report(longestChainOf(world, plan.protocol)) } : {}),
+      ...(chain && { chain }),
       traceHash: world.trace.hash,
     }
     // Computed lazily: it takes longer than a short run, and sweeps rarely need it.
@@ -372,15 +375,13 @@ export class Experiment {
 
   private ending(): Ending {
     const { plan, decisions, halted, isOver } = this
+    const reached = `${decisions} of ${plan.until} ${this.chain ? 'blocks' : 'decisions'}`
     return endingOf({
       nowMicros: this.world.nowMicros,
       isOver,
       halted,
       maxOperations: this.clients.served?.reachedLimit,
-      missed:
-        plan.until !== undefined && decisions < plan.until
-          ? `${decisions} of ${plan.until} ${this.chain ? 'blocks' : 'decisions'}`
-          : undefined,
+      missed: decisions < (plan.until ?? 0) ? reached : undefined,
     })
   }
 
@@ -394,11 +395,13 @@ export class Experiment {
    * @param withLinearizability false skips the slow linearizability check
    */
   properties(withLinearizability = true): PropertyReport[] {
-    const { world } = this
+    const { world, plan } = this
     const obstacle = this.isOver ? this.obstacle() : undefined
-    const reports = this.checkers.map((checker) => {
-      const wasCutShort = this.stoppedBy !== undefined && this.stoppedBy !== checker.violation
-      return reportOf(checker, obstacle ?? (wasCutShort ? endedByViolation : undefined))
+    const reports = this.checkers.map((checker): PropertyReport => {
+      const wasCutShort = this.stoppedBy && this.stoppedBy !== checker.violation
+      const report = reportOf(checker, obstacle ?? (wasCutShort ? endedByViolation : undefined))
+      const examined = checker.examined ?? world.observers.seenBy(checker, plan.nodes)
+      return { ...report, examined }
     })
     const assertion = world.violation
     if (assertion && !reports.some((report) => report.name === assertion.property))
@@ -406,15 +409,9 @@ export class Experiment {
     if (withLinearizability) while (!this.decide());
     const linearizability = withLinearizability && this.clientCheck?.report
     if (linearizability) reports.push(linearizability)
-    const progress = (this.clients.progressing ?? this.clients.proposals) && this.progressReport()
-    return progress && isSelected(this.plan, progress.name) ? [...reports, progress] : reports
-  }
-
-  private progressReport(): PropertyReport {
-    const { plan, world } = this
-    const reached = plan.until !== undefined && this.decisions >= plan.until
-    const obstacle = world.violation ? endedByViolation : this.obstacle()
-    const waiting = reached ? 0 : this.waiting()
-    return this.progress.report(waiting, livenessOf(plan, world), world.nowMicros, obstacle)
+    const whyNot = this.stoppedBy ? endedByViolation : this.obstacle()
+    for (const [name, liveness] of livenessOf(this.parts()))
+      if (isSelected(plan, name)) reports.push(this.progress.report(name, liveness, whyNot))
+    return merged(reports)
   }
 }

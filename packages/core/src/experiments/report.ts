@@ -1,5 +1,5 @@
 import type { NodeId, Violation } from '../model/index.ts'
-import type { Verdict } from '../model/verdict.ts'
+import type { Examined, Verdict } from '../model/verdict.ts'
 import type { Scenario } from './scenario/scenario.ts'
 
 export type { Verdict }
@@ -11,6 +11,8 @@ export interface PropertyReport {
   readonly kind: 'safety' | 'liveness'
   /** False if the property was violated or is inconclusive. */
   readonly held: boolean
+  /** What was examined. If its `count` is 0, the property was not exercised, and `held` is no evidence. */
+  readonly examined?: Examined
   /** The violation, if there is one: a message, and the nodes and events involved. */
   readonly witness?: Pick<Violation, 'message' | 'nodes' | 'events'>
   /** Why the property is inconclusive: a limit was reached, or the premise of a liveness property was not met. */

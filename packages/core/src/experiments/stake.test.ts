@@ -86,8 +86,9 @@ describe('a user’s proof-of-stake protocol', () => {
       onOutput?.(node, output)
       if (output.kind === 'finalised') blocks.add(output.block)
     }
-    const { verdict, chain } = experiment.complete().report(0)
-    expect([verdict, chain?.finalised?.height, [...blocks]]).toEqual(['held', 1, ['block 2']])
+    const { because, chain } = experiment.complete().report(0)
+    expect(because).toMatch(/^chain growth: the chain of height 1 /)
+    expect([chain?.finalised?.height, [...blocks]]).toEqual([1, ['block 2']])
   })
 
   test('is judged by its rate in a sweep', () => {

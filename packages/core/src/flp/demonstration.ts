@@ -4,6 +4,7 @@ import type { Verdict } from '../experiments/report.ts'
 import { ScenarioError } from '../experiments/scenario/scenario.ts'
 import { maxOf, minOf } from '../model/index.ts'
 import { Random } from '../model/random.ts'
+import { doubt, findingOf, judge } from '../model/verdict.ts'
 import type { Step } from '../model-checker/world/step.ts'
 import { Adversary, type Stage } from './adversary.ts'
 import {
@@ -132,16 +133,14 @@ export class FlpDemonstration {
   }
 
   #conclude(bounded: BoundedReport): Ending {
-    if (bounded.verdict !== 'held') {
-      const { verdict, because } = bounded
-      return { verdict, because: `where delays are bounded: ${because}` }
-    }
-    const coins = this.#coins?.report()
-    if (coins && coins.decided < coins.runs) {
-      const because = `${coins.runs - coins.decided} runs with coins ended undecided`
-      return { verdict: 'inconclusive', because }
-    }
-    return { verdict: 'held' }
+    const { runs = 0, decided = 0 } = this.#coins?.report() ?? {}
+    return judge([
+      findingOf({
+        verdict: bounded.verdict,
+        because: `where delays are bounded: ${bounded.because}`,
+      }),
+      doubt(decided < runs ? `${runs - decided} runs with coins ended undecided` : undefined),
+    ])
   }
 
   #broken(error: SafetyViolation): Ending {

@@ -2,6 +2,7 @@ import type { Micros, NodeId, RequestId } from './identity.ts'
 import type { AnyNode } from './machine.ts'
 import type { Outcome, Output } from './output.ts'
 import type { ParameterValues } from './parameters.ts'
+import type { Examined } from './verdict.ts'
 
 /**
  * A point in a run: an event number and the virtual (or real) time. The host may reuse the object, so
@@ -55,6 +56,8 @@ export interface Checker<N extends AnyNode = AnyNode> {
   readonly violation: Violation | undefined
   /** Once the run is over: why a liveness property is inconclusive, for example because the run was too short. */
   readonly undecided?: string | undefined
+  /** What it has examined so far, such as `{ count: 2, text: '2 elections' }` (default: the events that it observes). */
+  readonly examined?: Examined | undefined
   /** Called after a node has taken a step. */
   stepped?(id: NodeId, node: N, moment: Moment): void
   /** A node has persisted a record (not yet durable). */
@@ -73,7 +76,10 @@ export interface Checker<N extends AnyNode = AnyNode> {
 
 /** The type makes sure that no method is missing. */
 const observations: {
-  readonly [name in Exclude<keyof Checker, 'property' | 'kind' | 'violation' | 'undecided'>]-?: true
+  readonly [name in Exclude<
+    keyof Checker,
+    'property' | 'kind' | 'violation' | 'undecided' | 'examined'
+  >]-?: true
 } = {
   stepped: true,
   recorded: true,

@@ -8,6 +8,7 @@ const commonNames = new Map([
   ['decisions last', 'agreement'],
   ['committed entries last', 'state-machine safety'],
   ['durable fields equal the fold of the records', 'durable fields match the records'],
+  ['receipts are true', 'receipts are valid'],
   ['leases last their time', 'no early lease expiry'],
   ['revisions never go back', 'monotonic revisions'],
   ['a lock has one holder', 'mutual exclusion'],

@@ -69,3 +69,18 @@ export function statusOf(finding: Finding): Verdict | 'not exercised' {
   const { verdict } = judge([finding])
   return verdict === 'inconclusive' && finding.undecided === undefined ? 'not exercised' : verdict
 }
+
+/** The verdict of a search through `states` states, which proves something only if it is complete. */
+export function verdictOfSearch(
+  violation: { readonly message: string } | undefined,
+  isComplete: boolean,
+  states: number,
+): Verdict {
+  const undecided = isComplete ? undefined : 'the search is incomplete'
+  return judge([
+    { violation: violation && (violation.message ?? ''), undecided, examined: { count: states } },
+  ]).verdict
+}
+
+/** What a player shows for a safety property until the moment at which a recorded run violates it. */
+export const beforeViolation: Verdict = 'held'

@@ -7,6 +7,7 @@ import {
   type NodeId,
   type Presentation,
 } from '../model/index.ts'
+import { beforeViolation } from '../model/verdict.ts'
 import { stepsWithLoop } from '../model-checker/counterexample/counterexample-replay.ts'
 import type {
   Counterexample,
@@ -66,7 +67,7 @@ export function recordCounterexample(
     toMicros: endMicros,
     endMicros,
     verdicts: [
-      { property, atMicros: 0, status: 'held', detail: '', events: [], moments: [] },
+      { property, atMicros: 0, status: beforeViolation, detail: '', events: [], moments: [] },
       {
         property,
         atMicros: endMicros,

@@ -9,6 +9,7 @@ import {
 import { judgeHistory } from '../checkers/linearizability/history-verdict.ts'
 import { pluralize } from '../experiments/index.ts'
 import { type Caption, type Micros, microsPerSecond } from '../model/index.ts'
+import { beforeViolation } from '../model/verdict.ts'
 import type { RecordedVerdict, Recording, RecordingStep } from './recording.ts'
 import { emptyRecording } from './recording.ts'
 
@@ -175,8 +176,7 @@ function verdictsOf(
   }
   if (!unplaced) return [first]
   return [
-    // oxlint-disable-next-line verdicts/no-held -- the timeline before the violation, not a verdict
-    { ...first, status: 'held' },
+    { ...first, status: beforeViolation },
     {
       ...first,
       atMicros: moments.at(-1) ?? 0,

@@ -10,6 +10,7 @@ import type {
   RequestId,
   Violation,
 } from '../model/index.ts'
+import { type Examined, examined } from '../model/verdict.ts'
 import type { Disk } from './node/disk.ts'
 import type { Trace } from './trace.ts'
 
@@ -33,6 +34,8 @@ export class Observers {
   hasTimedOut = false
   /** @internal Whether an observed node has restarted. */
   hasRestarted = false
+  /** How many events of each kind the checkers have seen. */
+  readonly #seen = { steps: 0, records: 0, outputs: 0, requests: 0, replies: 0 }
   readonly #checkers: readonly Checker[]
   readonly #stepped: readonly Checker[]
   readonly #recorded: readonly Checker[]
@@ -61,6 +64,28 @@ export class Observers {
     return this.#clock.nowMicros
   }
 
+  /**
+   * @internal What a checker has examined, if it does not say: the events that it observes. Starts and restarts do
+   * not count, since a node that does nothing has them too.
+   */
+  seenBy(
+    { stepped, recorded, written, output, replied, proposed, finished }: Partial<Checker>,
+    nodes: number,
+  ): Examined {
+    const seen = this.#seen
+    const steps = examined(Math.max(0, seen.steps - nodes), 'step')
+    const observed = [
+      stepped && steps,
+      (recorded || written) && examined(seen.records, 'record'),
+      output && examined(seen.outputs, 'output'),
+      replied && examined(seen.replies, 'reply', 'replies'),
+      proposed && examined(seen.requests, 'request'),
+    ].filter((one) => one !== undefined)
+    const ends = finished && steps.count > 0 ? 1 : 0
+    const atEnd = examined(ends, 'final state', 'calls of a method such as stepped or output')
+    return observed.find(({ count }) => count > 0) ?? observed[0] ?? atEnd
+  }
+
   /** The current event and time. */
   moment(): Moment {
     this.#moment.event = this.#trace.current
@@ -74,6 +99,7 @@ export class Observers {
    * checks. Only short methods are inlined, so checkers do their rare work in other methods.
    */
   stepped(id: NodeId, node: AnyNode): void {
+    this.#seen.steps++
     if (this.#stepped.length === 0) return
     const moment = this.moment()
     const checkers = this.#stepped
@@ -90,6 +116,7 @@ export class Observers {
   }
 
   recorded(id: NodeId, record: unknown): void {
+    this.#seen.records++
     if (this.#recorded.length === 0) return
     const moment = this.moment()
     const checkers = this.#recorded
@@ -112,12 +139,14 @@ export class Observers {
   }
 
   proposed(id: NodeId, command: unknown, request: RequestId): void {
+    this.#seen.requests++
     if (this.#proposed.length === 0) return
     const moment = this.moment()
     for (const checker of this.#proposed) checker.proposed?.(id, command, request, moment)
   }
 
   output(id: NodeId, output: Output): void {
+    this.#seen.outputs++
     if (this.#output.length === 0) return
     const moment = this.moment()
     const checkers = this.#output
@@ -131,6 +160,7 @@ export class Observers {
   }
 
   replied(id: NodeId, request: RequestId, outcome: Outcome): void {
+    this.#seen.replies++
     if (this.#replied.length === 0) return
     const moment = this.moment()
     for (const checker of this.#replied) checker.replied?.(id, request, outcome, moment)
@@ -143,6 +173,7 @@ export class Observers {
 
   restarted(id: NodeId, node: AnyNode): void {
     this.hasRestarted = true
+    this.#seen.steps--
     const moment = this.moment()
     for (const checker of this.#checkers) checker.restarted?.(id, node, moment)
   }

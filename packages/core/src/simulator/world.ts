@@ -1,4 +1,4 @@
-import { lyingNodesOf } from '#lying-nodes'
+import { fastPathDriverOf, lyingNodesOf } from '#simulator-parts'
 import type {
   AnyNode,
   Micros,
@@ -17,7 +17,7 @@ import { Causes, noEvent } from './causes.ts'
 import { queuedKind } from './event-queue/queued-kind.ts'
 import type { ScheduledEvent } from './event-queue/scheduled-event.ts'
 import { type Timer, TimingWheel } from './event-queue/timing-wheel.ts'
-import { type FastPathDriver, fastPathDriverOf } from './fast-path/fast-path-driver.ts'
+import type { FastPathDriver } from './fast-path/fast-path-driver.ts'
 import { InFlight, type MessageInFlight } from './in-flight/in-flight.ts'
 import type { MessageName } from './in-flight/message-name.ts'
 import { Lottery } from './mining/lottery.ts'

@@ -2,7 +2,15 @@ import type { Protocol, Random } from '../model/index.ts'
 
 type Assumptions = Pick<
   Protocol,
-  'family' | 'shape' | 'synchrony' | 'channels' | 'crashes' | 'resilience' | 'longestOutageMicros'
+  | 'family'
+  | 'shape'
+  | 'synchrony'
+  | 'channels'
+  | 'crashes'
+  | 'resilience'
+  | 'longestOutageMicros'
+  | 'blockIntervalMicros'
+  | 'requests'
 > & {
   readonly node: Pick<Protocol['node'], 'schema'>
 }
@@ -31,9 +39,17 @@ export function defaultSwarmSettings(
   return {
     nodes,
     network,
-    for: '10s',
+    ...(protocol.shape === 'chain' ? chainSettings(random, protocol) : { for: '10s' }),
     disk: needsTimelyMessages ? 'default' : disk,
     faults: [...(mayRestart(protocol) ? restarts : []), ...firstRoundFaults(random, protocol)],
+  }
+}
+
+/** A run of a chain has 100 block intervals by default, whatever its parameters. Chaos scales with that. */
+function chainSettings(random: Random, { blockIntervalMicros, requests }: Assumptions) {
+  return {
+    ...(!blockIntervalMicros && { for: '100s' }),
+    ...(requests.submit && { awaits: random.pick(['included', 'final']) }),
   }
 }
 

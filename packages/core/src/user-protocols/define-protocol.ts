@@ -1,12 +1,13 @@
-import { ProposedValue } from '../checkers/proposed-value.ts'
+import { longestOutageSpacings } from '../checkers/chain/longest-outage.ts'
+import { finality } from '../checkers/standard-properties.ts'
 import { completeProtocol } from '../model/complete-protocol.ts'
 import { type DeprecatedMember, withCurrentMembers } from '../model/deprecated-members.ts'
 import { witnesses } from '../model/evidence.ts'
 import {
   type AnyNode,
-  type Checker,
   type DefinedProtocol,
   encode,
+  microsPerSecond,
   type ParameterDeclaration,
   type Protocol,
   type RequestForms,
@@ -64,12 +65,13 @@ export function defineProtocol<N extends AnyNode>(
     clocks: { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 },
     roleOf: () => 'node',
     leader: undefined,
-    checkers: () => (family === 'crash' && requests.propose ? [validity()] : []),
+    checkers: () => [],
     invariants: [],
     mutants: [],
     attacks: [],
     brokenAssumptions: [],
     swarmSettings: (random) => defaultSwarmSettings(random, defined),
+    ...(family === 'proof-of-work' && shape === 'chain' && miningDefaults(members)),
   }
   const defined = { ...defaults, ...members, requests, ...guardedCallbacks(declaration) }
   const worlds = defined.worlds ?? defaultWorlds(defined)
@@ -187,8 +189,21 @@ const resilienceOf = {
   },
 } as const
 
-function validity(): Checker {
-  return new ProposedValue((command) => (command as { readonly value?: Uint8Array }).value)
+/**
+ * Work makes a block only probably final, and only while messages are fast. These defaults suit the customary six
+ * confirmations.
+ */
+function miningDefaults(
+  declaration: Pick<Protocol, 'blockIntervalMicros'>,
+): Pick<Protocol, 'longestOutageMicros' | 'rateBounds'> {
+  return {
+    longestOutageMicros: (parameters) =>
+      Math.round(
+        longestOutageSpacings(6) *
+          (declaration.blockIntervalMicros?.(parameters) ?? microsPerSecond),
+      ),
+    rateBounds: finality.map((property) => ({ property, maxRate: 0.001 })),
+  }
 }
 
 function checkTriggers({ name, triggers = [] }: Partial<ProtocolDeclaration>): void {

@@ -30,6 +30,10 @@ const resultTypes = {
   tuning: 'object',
   executedBatches: 'object',
   recoveryMicros: 'number',
+  blockIntervalMicros: 'number',
+  expectedHashes: 'number',
+  initialHashesPerSecond: 'number',
+  transactionsIn: 'object',
 } as const
 
 /**
@@ -114,7 +118,7 @@ function wrongResult(result: unknown, expected: string): RangeError {
 
 function isOfType(type: 'string' | 'number' | 'boolean' | 'object'): ResultCheck {
   return (result) => {
-    if (typeof result !== type || result === null)
+    if (typeof result !== type || result === null || Number.isNaN(result))
       throw wrongResult(result, type === 'object' ? 'an object' : `a ${type}`)
   }
 }
@@ -189,9 +193,15 @@ class GuardedChecker implements Checker {
     this.kind = checker.kind
     this.#checker = checker
     this.#guard = guard
+    const check: ResultCheck = (result) => {
+      if ((result as Partial<Violation> | undefined)?.message && !checker.violation)
+        throw new RangeError(
+          'it returned a violation, but a checker must store one in its field violation',
+        )
+    }
     for (const name of checkerObservations) {
       const what = `${name}() of the checker '${checker.property}'`
-      if (checker[name]) Object.assign(this, { [name]: guard.method(checker, name, what) })
+      if (checker[name]) Object.assign(this, { [name]: guard.method(checker, name, what, check) })
     }
   }
 
@@ -205,6 +215,12 @@ class GuardedChecker implements Checker {
       `the checker '${this.property}'`,
       `its violation is ${describeValue(violation)}, but must be { property, message, nodes, events }`,
     )
+  }
+
+  get examined(): Checker['examined'] {
+    // A checker of an earlier release may have a field of this name that means something else.
+    const { count, text } = this.#checker.examined ?? {}
+    return typeof count === 'number' && typeof text === 'string' ? { count, text } : undefined
   }
 
   get undecided(): Checker['undecided'] {

@@ -49,6 +49,12 @@ export class InvariantChecker<N extends AnyNode> implements Checker<N> {
     this.stepped(id, node, moment)
   }
 
+  finished(nodes: ReadonlyMap<NodeId, N>, moment: Moment): void {
+    this.#nextCheck = 0
+    const [first] = nodes
+    if (first) this.stepped(...first, moment)
+  }
+
   crashed(id: NodeId): void {
     this.#up.delete(id)
     this.#unstarted.delete(id)

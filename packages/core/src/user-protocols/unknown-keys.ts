@@ -14,8 +14,13 @@ export function declarationWarnings(protocol: Declared): string[] {
   )
 }
 
-/** Why a protocol cannot hold, and what to do, if it seems to declare a property under an unknown key. */
+/** Why a protocol cannot hold, and what to do, if it seems to declare a property or a request under an unknown key. */
 export function droppedProperties(protocol: Declared): string | undefined {
+  const request = protocol[unknownKeys]?.find(
+    ({ path, name, known }) => path.startsWith('requests.') && didYouMean(name, known),
+  )
+  if (request)
+    return `no client uses the unknown key '${request.path}'${didYouMean(request.name, request.known)}`
   const dropped = protocol[unknownKeys]?.find(looksLikeProperty)
   if (!dropped) return undefined
   return `the unknown key '${dropped.path}' looks like a property, and was not checked: move it to the protocol's invariants, sometimes, eventually or checkers, or remove it`

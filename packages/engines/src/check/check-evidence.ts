@@ -1,39 +1,86 @@
+import { ifUnexercised, standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import type { Evidence } from '@quorate/core/model'
 import { witnesses } from '@quorate/core/model/evidence'
+import { examined } from '@quorate/core/model/verdict'
 import type { CheckWorld } from '@quorate/core/model-checker'
-import { livenessPropertyOf } from '@quorate/core/model-checker/liveness/progress'
+import { livenessPropertiesOf } from '@quorate/core/model-checker/liveness/progress'
+import { maxExamined } from '@quorate/core/model-checker/world/history'
 import type { CheckSubject } from './check-subject.ts'
 import { witnessesOf } from './deep-report.ts'
 import type { DeepOutcome } from './run-trials.ts'
 import type { SearchedWorld } from './search-world.ts'
-import type { CheckedProperty } from './world-report.ts'
+import type { CheckedProperty, CheckedWorldReport } from './world-report.ts'
 
-/** Adds what only the deep search has checked, and the `sometimes` conditions that only it has reached. */
-export function withDeepProperties(
-  properties: readonly CheckedProperty[],
-  { protocol }: CheckSubject,
+/**
+ * Each property once, with the finding that tells the most. The protocol's standard properties are all there, even
+ * those that no world has checked.
+ * @param worlds those of the deep search too
+ */
+export function mergedProperties(
+  { protocol, worlds: planned, deep: search }: CheckSubject,
+  worlds: readonly CheckedWorldReport[],
   deep: DeepOutcome | undefined,
 ): CheckedProperty[] {
   const results = deep?.trials.map(({ result }) => result) ?? []
-  const examples = results.flatMap(({ sometimes }) => sometimes)
-  const known = properties.map((property): CheckedProperty => {
-    const { name, kind, held } = property
-    const steps = examples.find((one) => one.property === name && one.depth !== undefined)?.depth
-    return kind === 'sometimes' && !held && steps !== undefined
-      ? { name, kind, held: true, steps }
-      : property
-  })
-  const has = (name: string) => known.some((property) => property.name === name)
-  const goal = protocol && livenessPropertyOf(protocol)
-  const checksIntegrity = deep !== undefined && has('decisions last') && !has('integrity')
-  const checksGoal = goal && !has(goal) && results.some(({ healedStates }) => healedStates > 0)
-  return [
-    ...known,
-    ...(checksIntegrity
-      ? [{ name: 'integrity', kind: 'safety', held: true, searched: true } as const]
-      : []),
-    ...(checksGoal ? [{ name: goal, kind: 'liveness', held: true, searched: true } as const] : []),
+  const goals = protocol ? livenessPropertiesOf(protocol) : []
+  const ofTrials = maxExamined(results.flatMap((result) => Object.entries(result.examined ?? {})))
+  const isSelection = planned.every(({ data }) => (data as CheckWorld).properties)
+  // A declared goal is decided in the worlds themselves.
+  const isAsked = search?.plan.liveness && !protocol?.eventually
+  const safety = (protocol ? standardPropertiesOf(protocol) : []).flatMap((row) =>
+    row.kind === 'safety' ? (row.checkedAs ?? row.name) : [],
+  )
+  const all = [
+    ...worlds.flatMap(({ properties, complete }) =>
+      properties.map((one) =>
+        complete || !one.held || one.kind === 'sometimes'
+          ? one
+          : { ...one, searched: true as const },
+      ),
+    ),
+    ...results
+      .flatMap(({ sometimes }) => sometimes)
+      .flatMap(({ property: name, depth: steps }) =>
+        steps === undefined ? [] : ({ name, kind: 'sometimes', held: true, steps } as const),
+      ),
+    ...[...safety, ...goals]
+      .filter((name) => !isSelection || ofTrials[name])
+      .map((name): CheckedProperty => {
+        const kind = goals.includes(name) ? 'liveness' : 'safety'
+        const none =
+          kind === 'safety'
+            ? 'world that checks it'
+            : `fair run with progress${isAsked ? '' : ' (see --liveness)'}`
+        const isOpen = isAsked && kind === 'liveness' && !ofTrials[name]
+        const found = ofTrials[name] ?? examined(0, '', none)
+        return {
+          name,
+          kind,
+          held: !isOpen,
+          searched: true,
+          examined: found,
+          ...(isOpen && { undecided: true }),
+        }
+      }),
   ]
+  const byName = new Map<string, CheckedProperty>()
+  for (const one of all) {
+    const known = byName.get(one.name)
+    const lead = known ? rankOf(one) - rankOf(known) || countOf(one) - countOf(known) : 1
+    if (lead > 0) byName.set(one.name, one)
+  }
+  return [...byName.values()]
+}
+
+const countOf = ({ examined }: CheckedProperty) => examined?.count ?? 0
+
+/** A property holds if it holds in every world, and is possible if any world shows it. A proof beats a sample. */
+function rankOf(property: CheckedProperty): number {
+  const { kind, held, undecided, searched } = property
+  if (undecided) return 3
+  if (kind === 'sometimes') return held ? 4 : 0
+  if (!held) return 4
+  return countOf(property) === 0 ? 0 : searched ? 1 : 2
 }
 
 export function evidenceOf(
@@ -47,7 +94,7 @@ export function evidenceOf(
   const hasWrites = searched.some(({ world }) =>
     (world.data as CheckWorld).commands?.some(({ write }) => write !== undefined),
   )
-  const mustDecide = protocol.shape === 'decision' || (protocol.shape === 'log' && hasWrites)
+  const mustDecide = protocol.shape === 'log' ? hasWrites : protocol.shape !== 'none'
   const results = [...searched.map((one) => one.searched), ...(deep?.trials ?? [])]
   const reached = results.some(({ result }) => result.hasDecided)
   return [
@@ -71,6 +118,5 @@ export function vacuity(
       unreached &&
       `no state satisfies '${unreached.property}', which the protocol declares in sometimes`
     )
-  const what = protocol?.shape === 'log' ? 'commits a request' : 'decides'
-  return `no correct node ever ${what}, so agreement was not tested: check that the protocol outputs its result, or allow more timeouts`
+  return `${ifUnexercised[protocol?.shape ?? 'none']}, or allow more ${protocol?.family === 'proof-of-work' ? '--blocks' : '--timeouts'}`
 }

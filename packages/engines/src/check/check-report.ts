@@ -1,6 +1,9 @@
+import { ifUnexercised } from '@quorate/core/checkers/standard-properties'
 import { displayName, type Evidence, maxOf } from '@quorate/core/model'
+import { doubt, findingOf, judge } from '@quorate/core/model/verdict'
+import { droppedProperties } from '@quorate/core/user-protocols/unknown-keys'
 import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
-import { evidenceOf, vacuity, withDeepProperties } from './check-evidence.ts'
+import { evidenceOf, mergedProperties, vacuity } from './check-evidence.ts'
 import type { CheckSubject } from './check-subject.ts'
 import {
   type DeepSearchReport,
@@ -12,8 +15,9 @@ import { drawsIn, type ExploredWorld, notCoveredBy } from './not-covered.ts'
 import type { DeepOutcome } from './run-trials.ts'
 import type { SearchedWorld } from './search-world.ts'
 import {
-  type CheckedProperty,
   type CheckedWorldReport,
+  evidenceFor,
+  nothingExercised,
   perSecond,
   worldReport,
 } from './world-report.ts'
@@ -73,51 +77,32 @@ export function checkReport(
   const isShown = (one: SearchedWorld) => exhaustive.length === 0 || one.searched.result.violation
   const searched = [...exhaustive, ...deepWorlds.filter(isShown)]
   const worlds = searched.map((one) => worldReport(one.world, one.searched))
-  const properties = withDeepProperties(merged(worlds), subject, deep)
+  const ofDeep = deepWorlds.map((one) => worldReport(one.world, one.searched))
+  const properties = mergedProperties(subject, [...worlds, ...ofDeep], deep)
   const evidence = evidenceOf(subject, [...exhaustive, ...deepWorlds], properties, deep)
   const linesNeverRun = deep && linesNeverRunOf(deep)
   const sum = (of: (world: CheckedWorldReport) => number) =>
     worlds.reduce((total, world) => total + of(world), 0)
-  // Samples prove nothing, so `held` needs a world that is explored in full.
   const ignoresSamples = !interrupted && worlds.some(({ sampled }) => !sampled)
-  const inconclusive = worlds.filter(
-    ({ verdict, sampled }) => verdict === 'inconclusive' && !(sampled && ignoresSamples),
+  const verdict = verdictOf(subject, { worlds, properties, evidence }, interrupted)
+  const isExplored = worlds.every(
+    ({ complete, sampled, verdict }) =>
+      complete || (sampled && verdict !== 'violated' && ignoresSamples),
   )
-  const decisive =
-    worlds.find(({ verdict }) => verdict === 'violated') ?? inconclusive.at(interrupted ? -1 : 0)
   const seconds = sum((world) => world.seconds)
   const uniqueStates = sum((world) => world.uniqueStates)
-  const isUnproved =
-    !interrupted &&
-    worlds.length > 0 &&
-    worlds.every(({ sampled, verdict }) => sampled && verdict !== 'violated')
-  const doubt = interrupted
-    ? 'interrupted during the deep search; no violation so far'
-    : vacuity(subject, evidence)
-  const because = isUnproved
-    ? (doubt ??
-      'no violation was found, but every world is too large to explore in full: declare a smaller one in worlds')
-    : decisive
-      ? `${displayName(subject.protocol, decisive.name)}: ${decisive.because}`
-      : doubt
   return {
     schema: 'quorate.check/1',
     subject: subject.name,
     search,
-    verdict: decisive?.verdict ?? (because === undefined ? 'held' : 'inconclusive'),
-    ...(because === undefined ? {} : { because }),
+    ...verdict,
     uniqueStates,
     generatedStates: sum((world) => world.generatedStates),
     depth: maxOf(
       worlds.map((world) => world.depth),
       0,
     ),
-    complete:
-      exhaustive.length === subject.worlds.length &&
-      worlds.every(
-        ({ complete, sampled, verdict }) =>
-          complete || (sampled && verdict !== 'violated' && ignoresSamples),
-      ),
+    complete: isExplored && exhaustive.length === subject.worlds.length,
     properties,
     seconds,
     statesPerSecond: perSecond(uniqueStates, seconds),
@@ -127,7 +112,10 @@ export function checkReport(
     evidence,
     ...(deep && { deepSearch: deepSearchReport(deep) }),
     ...(linesNeverRun && { linesNeverRun }),
-    ...(decisive ? {} : { leftOut: notCoveredBy(subject.protocol, exploredWorlds(searched)) }),
+    ...(isExplored &&
+      verdict.verdict !== 'violated' && {
+        leftOut: notCoveredBy(subject.protocol, exploredWorlds(searched)),
+      }),
   }
 }
 
@@ -137,22 +125,38 @@ function exploredWorlds(searched: CheckOutcome['searched']): ExploredWorld[] {
     .map((one) => ({ world: one.world, result: one.searched.result }))
 }
 
-/** Each property once: it holds if it holds in every world, and is possible if any world shows it. */
-function merged(worlds: readonly CheckedWorldReport[]): CheckedProperty[] {
-  const byName = new Map<string, CheckedProperty>()
-  for (const property of worlds.flatMap((world) => world.properties)) {
-    const known = byName.get(property.name)
-    if (!known || tellsMore(property, known)) byName.set(property.name, property)
-  }
-  return [...byName.values()]
+function verdictOf(
+  subject: CheckSubject,
+  { worlds, properties, evidence }: Pick<CheckReport, 'worlds' | 'properties' | 'evidence'>,
+  interrupted: boolean,
+) {
+  const { protocol } = subject
+  const findings = worlds
+    .filter(
+      ({ verdict, sampled, because }) =>
+        verdict === 'violated' || (because !== nothingExercised && (interrupted || !sampled)),
+    )
+    .map(({ name, verdict, because }) =>
+      findingOf({ verdict, because: `${displayName(protocol, name)}: ${because}` }),
+    )
+  // Samples prove nothing, so `held` needs a world that is explored in full.
+  const unproved = worlds.every(({ sampled }) => sampled)
+    ? 'no violation was found, but every world is too large to explore in full: declare a smaller one in worlds'
+    : undefined
+  const open = properties.find(({ undecided, searched }) => undecided && searched)
+  return judge(
+    [
+      ...(interrupted ? findings.reverse() : findings),
+      doubt(interrupted ? 'interrupted during the deep search; no violation so far' : undefined),
+      doubt((protocol && droppedProperties(protocol)) ?? vacuity(subject, evidence) ?? unproved),
+      doubt(
+        open &&
+          `${open.name} was not checked: it needs the deep search, in a world that makes progress from its initial state; try quorate run`,
+      ),
+      ...properties.map(evidenceFor),
+    ],
+    protocol?.shape === 'none'
+      ? ifUnexercised.none
+      : `${nothingExercised}: give the world more requests, --timeouts or --blocks`,
+  )
 }
-
-/** Whether the finding of one world overrides that of another. */
-function tellsMore(one: CheckedProperty, other: CheckedProperty): boolean {
-  if (one.kind === 'sometimes') {
-    return one.held ? !other.held : !other.held && isUndecided(one) && !isUndecided(other)
-  }
-  return !one.held && (other.held || (isUndecided(other) && !isUndecided(one)))
-}
-
-const isUndecided = ({ undecided }: CheckedProperty): boolean => undecided === true

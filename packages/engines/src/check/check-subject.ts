@@ -7,7 +7,7 @@ import {
   worldFrom,
   worldOptions,
 } from '@quorate/core/model-checker'
-import { hasDefaultGoal, hasDerivedWorlds } from '@quorate/core/model-checker/deep/deep-worlds'
+import { hasDerivedWorlds } from '@quorate/core/model-checker/deep/deep-worlds'
 import type { TrialPlan } from '@quorate/core/model-checker/deep/trials'
 import { type Variant, variantNamed } from '@quorate/core/protocols'
 import { didYouMean } from '@quorate/core/settings'
@@ -193,7 +193,10 @@ function goalOf(
   liveness: boolean,
 ): Pick<CheckedWorld, 'goal' | 'asked'> {
   if (!liveness && !world.liveness) return {}
-  if (!protocol.eventually && !world.liveness && hasDefaultGoal(protocol)) return {}
+  const hasGoal =
+    protocol.shape === 'chain' ||
+    (protocol.shape !== 'none' && protocol.synchrony !== 'synchronous')
+  if (!protocol.eventually && !world.liveness && hasGoal) return {}
   if (!protocol.eventually) {
     throw new UsageError(`${protocol.title} declares no liveness goal`)
   }

@@ -147,6 +147,8 @@ export async function checkWorlds(
 
 /** A world that the user has chosen gets only a short deep search, which collects the evidence. */
 const evidenceSteps = 50_000
+/** It gets a longer one if that is the only check of the liveness that the user asks for. */
+const livenessSteps = 500_000
 
 function deepStepsAfter(
   { deep }: CheckSubject,
@@ -158,7 +160,9 @@ function deepStepsAfter(
   // Whoever limits the search wants a quick answer.
   if (searched.some(({ world }) => hasLimit(world))) return 0
   const isSmall = searched.every(({ world }) => world.options.nodes <= maxSlots / 2)
-  return !deep?.plan.onlyOwnWorlds ? defaultDeepSteps : isSmall ? evidenceSteps : 0
+  if (!deep?.plan.onlyOwnWorlds) return defaultDeepSteps
+  const { liveness, protocol } = deep.plan
+  return !isSmall ? 0 : liveness && !protocol.eventually ? livenessSteps : evidenceSteps
 }
 
 function hasLimit({ options: { bounds } }: CheckedWorld): boolean {

@@ -1,5 +1,6 @@
 import { pluralize } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
+import { doubt, type Examined, examined, type Finding, judge } from '@quorate/core/model/verdict'
 import type {
   Certainty,
   ExplorationResult,
@@ -22,7 +23,9 @@ export interface CheckedProperty {
   readonly held: boolean
   /** Too few states were seen to decide it: it may hold after all. */
   readonly undecided?: true
-  /** Only the deep search has checked it, which proves nothing. */
+  /** What was examined. If its `count` is 0, the property was not exercised, and `held` is no evidence. */
+  readonly examined?: Examined
+  /** No world that was explored in full has exercised it, so it is not proved. */
   readonly searched?: true
   /** Events up to the first state that breaks it; for `sometimes`, up to the first that shows it. */
   readonly steps?: number
@@ -80,13 +83,18 @@ export function worldReport(world: CheckedWorld, searched: Searched): CheckedWor
   const { result, liveness, wallSeconds: seconds } = searched
   const properties = [...propertiesOf(world.options, result), ...livenessOf(world, liveness)]
   const counterexample = counterexampleOf(result, liveness)
-  const reasons = [...faultsOf(world, result, properties), ...reservations(searched)]
-  const [fault] = reasons
+  const findings = [
+    {
+      violation: faultOf(world, result, properties),
+      examined: { count: world.expectedStates ?? 0 },
+    },
+    doubt(reservation(searched)),
+    ...properties.map(evidenceFor),
+  ]
   return {
     name: world.name,
     world: world.data,
-    verdict: fault?.verdict ?? 'held',
-    ...(fault ? { because: fault.because } : {}),
+    ...judge(findings, nothingExercised),
     uniqueStates: result.uniqueStates,
     generatedStates: result.generatedStates,
     depth: result.depth,
@@ -104,54 +112,40 @@ export function worldReport(world: CheckedWorld, searched: Searched): CheckedWor
   }
 }
 
-interface Reason {
-  readonly verdict: CheckVerdict
-  readonly because: string
-}
+export const nothingExercised = 'no property was exercised'
 
-/** Why the world is violated; empty if it is not. */
-function faultsOf(
+export const evidenceFor = ({ examined }: CheckedProperty): Finding => ({
+  examined: examined ?? { count: 0 },
+})
+
+/** Why the world is violated, if it is. */
+function faultOf(
   { expectedStates, options }: CheckedWorld,
   result: ExplorationResult,
   properties: readonly CheckedProperty[],
-): Reason[] {
+): string | undefined {
   const broken = properties.find(
-    ({ kind, held, message }) => kind !== 'sometimes' && !held && message,
+    ({ kind, held, undecided }) => kind !== 'sometimes' && !held && !undecided,
   )
-  if (broken)
-    return [
-      {
-        verdict: 'violated',
-        because: `${displayName(options.protocol, broken.name)}: ${broken.message}`,
-      },
-    ]
-  if (!result.complete) return []
+  if (broken) return `${displayName(options.protocol, broken.name)}: ${broken.message}`
+  if (!result.complete) return undefined
   // That no state shows a possibility means something only if all states were seen.
   const unseen = properties.find(({ kind, held }) => kind === 'sometimes' && !held)
   // A protocol's conditions need only be reached in one of its worlds.
-  if (unseen && !options.protocol)
-    return [{ verdict: 'violated', because: `${unseen.name}: no state satisfies it` }]
+  if (unseen && !options.protocol) return `${unseen.name}: no state satisfies it`
   // With symmetry, many states count as one, so the number is smaller than the published one.
   const comparable = expectedStates !== undefined && result.symmetry === undefined
-  if (comparable && expectedStates !== result.uniqueStates) {
-    const because = `${result.uniqueStates} states, but the published count is ${expectedStates}`
-    return [{ verdict: 'violated', because }]
-  }
-  return []
+  if (!comparable || expectedStates === result.uniqueStates) return undefined
+  return `${result.uniqueStates} states, but the published count is ${expectedStates}`
 }
 
-/** The reasons why the search does not prove that the world holds. */
-function reservations({ result, liveness, interrupted }: Searched): Reason[] {
+/** Why the search does not prove that the world holds, if it does not. */
+function reservation({ result, liveness, interrupted }: Searched): string | undefined {
   const { verdict, bounds, certainty, uniqueStates, endedBy } = result
-  if (interrupted) {
-    const because = 'interrupted before the search was complete; no violation so far'
-    return [{ verdict: 'inconclusive', because }]
-  }
-  if (verdict === 'held' && liveness?.verdict !== 'inconclusive') return []
-  if (liveness?.stepLimit !== undefined) {
-    const because = `${liveness.property}: a fair run beyond the bounds neither reached it nor repeated itself in ${pluralize(liveness.stepLimit, 'step')}`
-    return [{ verdict: 'inconclusive', because }]
-  }
+  if (interrupted) return 'interrupted before the search was complete; no violation so far'
+  if (verdict === 'held' && liveness?.verdict !== 'inconclusive') return undefined
+  if (liveness?.stepLimit !== undefined)
+    return `${liveness.property}: a fair run beyond the bounds neither reached it nor repeated itself in ${pluralize(liveness.stepLimit, 'step')}`
   const seen = `no violation in ${pluralize(uniqueStates, 'state')}`
   const limits = [
     ...(bounds.depth === undefined ? [] : [`${pluralize(bounds.depth, 'event')} in a row`]),
@@ -161,7 +155,7 @@ function reservations({ result, liveness, interrupted }: Searched): Reason[] {
   const rest = canProve(certainty)
     ? `and the search is incomplete${endedBy === 'memory' ? ', because it reached the limit of --memory' : ': raise the limit, or make the world smaller'}`
     : `which proves nothing: ${certaintyText(certainty)}`
-  return [{ verdict: 'inconclusive', because: `${seen}${within}, ${rest}` }]
+  return `${seen}${within}, ${rest}`
 }
 
 function livenessOf(
@@ -177,7 +171,16 @@ function livenessOf(
   const said = violation ? { steps: violation.path.length, message: violation.message } : {}
   const held = verdict === 'held'
   const undecided = verdict === 'inconclusive' ? { undecided: true as const } : {}
-  return [{ name, kind: 'liveness', held, ...undecided, ...said }]
+  return [
+    {
+      name,
+      kind: 'liveness',
+      held,
+      examined: examined(liveness.states, 'state'),
+      ...undecided,
+      ...said,
+    },
+  ]
 }
 
 function counterexampleOf(
@@ -213,9 +216,13 @@ function propertiesOf(options: ExploreOptions, result: ExplorationResult): Check
     ...(options.settled ?? []).map(({ property }) => property),
     ...(violation ? [violation.property] : []),
   ])
+  const states = result.hasChangedState
+    ? examined(result.uniqueStates, 'state')
+    : examined(0, '', 'change of state')
   const safety = [...names].map((name): CheckedProperty => {
     const found = broken(name)
-    if (!found) return { name, kind: 'safety', held: true }
+    if (!found)
+      return { name, kind: 'safety', held: true, examined: result.examined?.[name] ?? states }
     const kind = 'isStall' in result && result.isStall ? 'liveness' : 'safety'
     return { name, kind, held: false, steps: found.path.length, message: found.message }
   })

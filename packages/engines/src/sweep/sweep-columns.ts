@@ -71,12 +71,15 @@ export function rateSentences({ points, sweep }: SweepReport): string[] {
   )
 }
 
-/** For each witness and `sometimes` condition, its name and how often it was reached. */
-export function evidenceRows({ evidence = [], doneRuns, sweep }: SweepReport): [string, string][] {
-  return evidence.map(({ name, runs = 0 }) => [
-    displayNameIn(sweep.scenario.protocol, name),
-    runs === 0 ? 'never' : `in ${pluralize(runs, 'run')} (${percent(runs / doneRuns)}%)`,
-  ])
+/** How often each witness and `sometimes` condition was reached, and each property was exercised. */
+export function evidenceRows(report: SweepReport): [string, string][] {
+  const { evidence = [], exercised = [], doneRuns, sweep } = report
+  const rows = (all: typeof evidence, some: string, none: string) =>
+    all.map(({ name, runs = 0 }): [string, string] => [
+      displayNameIn(sweep.scenario.protocol, name),
+      runs === 0 ? none : `${some} ${pluralize(runs, 'run')} (${percent(runs / doneRuns)}%)`,
+    ])
+  return [...rows(evidence, 'in', 'never'), ...rows(exercised, 'exercised in', 'not exercised')]
 }
 
 /** The title of the lines that never ran, which says if only some runs were covered. */

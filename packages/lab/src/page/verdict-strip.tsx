@@ -61,6 +61,8 @@ export function VerdictStrip({
           ) : (
             'Violated later'
           )
+        ) : run.outcome.value?.report.verdict === 'inconclusive' ? (
+          'Inconclusive'
         ) : (
           'Held so far'
         )}

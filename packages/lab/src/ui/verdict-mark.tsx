@@ -1,7 +1,11 @@
 import type { RecordedVerdict } from '@quorate/core/recording'
 
 /** A tick means held, a dotted ring means undecided, and a boxed cross means violated. */
-export function VerdictMark({ status }: { readonly status: RecordedVerdict['status'] }) {
+export function VerdictMark({
+  status,
+}: {
+  readonly status: RecordedVerdict['status'] | 'not exercised'
+}) {
   if (status === 'held')
     return (
       <svg aria-hidden="true" class="verdict" viewBox="0 0 16 16">

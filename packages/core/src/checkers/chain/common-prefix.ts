@@ -1,4 +1,5 @@
 import type { AnyNode, Checker, Moment, NodeId, Output, Violation } from '../../model/index.ts'
+import { type Examined, examined } from '../../model/verdict.ts'
 import { blockText } from './block-text.ts'
 
 /** A block that some node counted as final, and when. */
@@ -42,6 +43,10 @@ export class CommonPrefix<N extends AnyNode & { readonly activeChain: readonly s
     this.known = new Map([[genesis, root]])
     this.last = root
     this.ends = new Array<ChainEnd>(nodes).fill(root)
+  }
+
+  get examined(): Examined {
+    return examined(Math.max(0, this.final.length - 1), 'confirmed block')
   }
 
   output(node: NodeId, output: Output, moment: Moment): void {

@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest'
 import type { Checker, NodeId } from '../../model/index.ts'
-import { FinalisedBlocksAgree, HeadExtendsFinalised } from './finalised-blocks.ts'
+import { Chains, FinalisedBlocksAgree, HeadExtendsFinalised } from './finalised-blocks.ts'
 
 /**
  * The properties that these events break.
  * @param events `0 ab`: node 0 adopts the chain a, b. `0 !b2`: it finalises b at height 2. `0 x`: it crashes.
  */
 function brokenBy(...events: string[]): string[] {
-  const checkers: Checker[] = [new FinalisedBlocksAgree(), new HeadExtendsFinalised()]
+  const all = new Chains()
+  const checkers: Checker[] = [all, new FinalisedBlocksAgree(all), new HeadExtendsFinalised(all)]
   const chains = new Map<NodeId, string>()
   for (const [event, text] of events.entries()) {
     const [node, what] = [Number(text[0]), text.slice(2)]

@@ -1,4 +1,5 @@
 import type { AnyNode, Checker, Moment, NodeId, Output, Violation } from '../../model/index.ts'
+import { examined } from '../../model/verdict.ts'
 
 /** A shorter chain is not checked, because the sample is too small. */
 const minChainLength = 100
@@ -15,6 +16,7 @@ export class StakeChainQuality<N extends AnyNode & { readonly activeChain: reado
   readonly property = 'chain quality'
   readonly kind = 'safety'
   violation: Violation | undefined
+  examined = examined(0, '', `chain of ${minChainLength} blocks`)
   readonly #byzantine: ReadonlySet<NodeId>
   readonly #attackerShare: number
   /** Checkers see only the outputs of correct nodes, so these are their blocks. */
@@ -34,7 +36,9 @@ export class StakeChainQuality<N extends AnyNode & { readonly activeChain: reado
     for (const [id, { activeChain }] of nodes) {
       const height = activeChain.length - 1
       const others = height - activeChain.filter((block) => this.#honestBlocks.has(block)).length
-      if (height < minChainLength || others <= maxShare * height) continue
+      if (height < minChainLength) continue
+      this.examined = examined(height, 'block')
+      if (others <= maxShare * height) continue
       const message = `Byzantine nodes with ${Math.round(100 * this.#attackerShare)}% of the stake made ${others} of the ${height} blocks of node ${id}’s chain`
       this.violation = {
         property: this.property,

@@ -23,7 +23,9 @@ export class LeasesLast extends StoreChecker {
   private check(lease: bigint): void {
     const promise = this.promises.get(lease)
     const expiry = this.expiries.get(lease)
-    if (!promise || !expiry || expiry.timeMicros >= promise.untilMicros) return
+    if (!promise || !expiry) return
+    this.checks++
+    if (expiry.timeMicros >= promise.untilMicros) return
     const earlyMs = Math.ceil((promise.untilMicros - expiry.timeMicros) / 1_000)
     const message = `lease ${lease} expired ${earlyMs} ms earlier than client ${promise.client} was promised`
     this.fail(

@@ -40,6 +40,7 @@ export class ReplicasMatchLog extends StoreChecker {
     this.lastIndex = output.index
     const store = this.nodes[id]?.host.application as EtcdStore | undefined
     if (!store || !(this.restored.delete(id) || output.index % auditInterval === 0)) return
+    this.checks++
     const [actual, due] = [factsOfStore(store), factsOfModel(this.model)]
     const extra = actual.find((fact) => !due.includes(fact))
     const missing = due.find((fact) => !actual.includes(fact))

@@ -1,4 +1,5 @@
 import type { Checker, Moment, NodeId, Violation } from '../../model/index.ts'
+import { type Examined, examined } from '../../model/verdict.ts'
 
 /** The client that received a response, the node that sent it, and the time. */
 export interface Hearing extends Moment {
@@ -11,6 +12,12 @@ export abstract class StoreChecker implements Checker {
   abstract readonly property: string
   readonly kind = 'safety'
   violation: Violation | undefined
+  /** The number of responses or replicas that it has checked. */
+  protected checks = 0
+
+  get examined(): Examined {
+    return examined(this.checks, 'check')
+  }
 
   protected fail(message: string, sources: readonly Pick<Hearing, 'node' | 'event'>[]): void {
     const nodes = [...new Set(sources.map(({ node }) => node))]

@@ -93,6 +93,7 @@ class ReadsMatchLog extends StoreChecker {
     got: string,
     wanted: string,
   ): void {
+    this.checks++
     if (got === wanted) return
     this.fail(
       `client ${hearing.client} read ${keys} at revision ${revision} and got ${got}, but the log has ${wanted}`,
@@ -158,6 +159,7 @@ class WatchesComplete extends StoreChecker {
     if (next > Math.max(watch.next, this.model.revision + 1))
       this.failWatch(hearing, `skipped revision ${next - 1}, which does not exist yet`)
     const due = this.model.between(watch.next, next).flatMap((change) => dueEvent(watch, change))
+    this.checks += due.length
     watch.next = Math.max(watch.next, next)
     return due
   }
@@ -210,6 +212,7 @@ class RevisionsNeverGoBack extends StoreChecker {
 
   answered(hearing: Hearing, revision: number): void {
     const floor = this.floors.get(hearing.client)
+    this.checks++
     if (floor && revision < floor.revision) {
       this.fail(
         `client ${hearing.client} got revision ${revision} from node ${hearing.node}, though it asked after client ${floor.client} had got revision ${floor.revision}`,
@@ -234,6 +237,7 @@ class OneLockHolder extends StoreChecker {
     if (last?.client === hearing.client && last.token === token) return
     this.holders += 1
     if (last === undefined) return
+    this.checks++
     const taken = `client ${hearing.client} took the lock with token ${token}`
     if (last.client !== hearing.client && hearing.timeMicros < last.untilMicros) {
       this.fail(`${taken} while client ${last.client} held it with a valid lease`, [last, hearing])
@@ -261,6 +265,7 @@ class WritesMatchLog extends StoreChecker {
     const due = this.due.get(request.client)
     if (due?.sequence !== request.sequence) return
     const text = `${writeAnswerText(call, answer)} at revision ${answer.revision}`
+    this.checks++
     if (text !== due.text)
       this.fail(`client ${hearing.client} got '${text}', but the log has '${due.text}'`, [hearing])
   }

@@ -144,7 +144,10 @@ function checksFreshly(under: ProtocolUnderTest): void {
     byzantine: new Set<number>(),
   }
   const [first, second] = [protocol.checkers(context), protocol.checkers(context)]
-  mustBeDistinct('properties', propertiesKnown(under.plan(1, 'reference')))
+  mustBeDistinct(
+    'properties',
+    first.map(({ property }) => property),
+  )
   for (const checker of first) {
     mustHold(!second.includes(checker), `${checker.property}: two runs share a checker`)
     mustHold(checker.violation === undefined, `${checker.property} is violated before any run`)

@@ -47,6 +47,10 @@ describe('the check of the client history', () => {
         name: 'linearizability',
         kind: 'safety',
         held: true,
+        examined: {
+          count: experiment.clients.keyValue?.completed,
+          text: expect.stringMatching(/reads and .* writes$/),
+        },
       })
     },
   )

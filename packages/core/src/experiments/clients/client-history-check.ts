@@ -1,5 +1,6 @@
 import { optionalParts } from '#optional-parts'
 import type { ExactlyOnce } from '../../checkers/exactly-once.ts'
+import { type Examined, examined } from '../../model/verdict.ts'
 import type { PropertyReport } from '../report.ts'
 import type { ClientObservations, SearchLimits } from './client-history-search.ts'
 import { linearizability, undecided } from './linearizability-report.ts'
@@ -53,6 +54,18 @@ function* decide(
   log: ExactlyOnce | undefined,
   limits: SearchLimits,
 ): Generator<string, PropertyReport, void> {
-  if (clients.points?.holds) return { ...linearizability, held: true }
-  return yield* optionalParts().searchHistory(clients, log, limits)
+  const report = clients.points?.holds
+    ? { ...linearizability, held: true }
+    : yield* optionalParts().searchHistory(clients, log, limits)
+  return { ...report, examined: examinedIn(clients) }
+}
+
+/** A write returns a result too. Without any write, every order gives the same results. */
+function examinedIn({ history }: ClientObservations): Examined {
+  const commands = history.returned()
+  const reads = examined(commands.filter(({ kind }) => kind === 'get').length, 'read')
+  const writes = examined(commands.length - reads.count, 'write')
+  return writes.count === 0
+    ? writes
+    : { count: commands.length, text: `${reads.text} and ${writes.text}` }
 }

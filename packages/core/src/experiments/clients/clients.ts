@@ -6,10 +6,10 @@ import {
   defaultKeyValueSettings,
   defaultMaxOperations,
 } from '../../simulator/workload/key-value-settings.ts'
-import { PaymentWorkload } from '../../simulator/workload/payments.ts'
+import type { PaymentWorkload } from '../../simulator/workload/payments.ts'
 import { ProposalWorkload } from '../../simulator/workload/proposals.ts'
 import { ScriptedCommands } from '../../simulator/workload/scripted-commands.ts'
-import { TransactionWorkload } from '../../simulator/workload/transactions.ts'
+import type { TransactionWorkload } from '../../simulator/workload/transactions.ts'
 import type { Workload, World } from '../../simulator/world.ts'
 import { blockIntervalOf } from '../plan/chain-timing.ts'
 import { faultyShare } from '../plan/derived-settings.ts'
@@ -127,11 +127,11 @@ export class Clients {
     }
     if (plan.workload === 'payments' && pay) {
       const settings = { ...chainClientsOf(plan), maximumAmount: 1_000_000, fee: 1_000 }
-      this.payments = new PaymentWorkload(settings, pay)
+      this.payments = new (optionalParts().PaymentWorkload)(settings, pay)
     }
     if (plan.workload === 'transactions' && submit) {
       const settings = { ...chainClientsOf(plan), awaits: plan.awaits ?? 'included' }
-      this.transactions = new TransactionWorkload(settings, submit)
+      this.transactions = new (optionalParts().TransactionWorkload)(settings, submit)
     }
     if (plan.workload === 'store')
       this.store = new (optionalParts().StoreWorkload)(plan, maxOperations)

@@ -12,8 +12,8 @@ import {
 } from '../../model/index.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { Answers } from '../../simulator/workload/answers.ts'
-import { crashFaultClients, resultOf } from '../../simulator/workload/key-value.ts'
-import { MatchingAnswers } from '../../simulator/workload/matching-answers.ts'
+import { crashFaultClients } from '../../simulator/workload/key-value.ts'
+import { MatchingAnswers, resultOf } from '../../simulator/workload/matching-answers.ts'
 import type { Workload, World } from '../../simulator/world.ts'
 import { commandOf, type ParsedRequest, parseRequest } from '../scenario/request-text.ts'
 

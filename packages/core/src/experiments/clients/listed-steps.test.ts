@@ -110,7 +110,7 @@ test('only the listed steps happen', () => {
     'reply 2 1003000',
     'timeout 0 2000000',
   ])
-  expect(experiment.report(0).verdict).toBe('held')
+  expect(experiment.report(0).because).toMatch(/^no correct node ever commits/)
 })
 
 test('an operation that was always rejected had no effect, and an unanswered one may have', () => {

@@ -1,5 +1,6 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import { byteCount, formatInteger } from '../../model/quantity.ts'
+import type { Judgement } from '../../model/verdict.ts'
 import type { Experiment } from '../experiment.ts'
 import type { Plan } from '../plan/plan.ts'
 import { chainPlan, durationText, intervalMicrosOf, startChainRun } from './chain-run.ts'
@@ -7,7 +8,7 @@ import type { Throughput } from './compared.ts'
 import type { Deployment } from './deployment.ts'
 import { realChainOf } from './real-chains.ts'
 import { watchBusiestNode } from './resource-use.ts'
-import { type Judged, safetyOf } from './run-verdict.ts'
+import { safetyOf } from './run-verdict.ts'
 
 /** A run with clients measures about this many transactions, but stays within these numbers of blocks. */
 const measuredTransactions = 12_000
@@ -27,7 +28,7 @@ const simultaneousBlocks = 0.01
 const defaultClients = 8192
 
 /** A chain's throughput, and the bytes per transaction that its busiest node then sends. */
-export interface ChainThroughput extends Judged {
+export interface ChainThroughput extends Judgement {
   readonly throughput: Throughput
   readonly busiestNodeBytes: number
 }
@@ -110,7 +111,7 @@ function runWithFullBlocks(
   return {
     perSecond: (filled * onEveryChain(experiment, mined)) / seconds,
     busiestNodeBytes: busiestBytes() / transactions,
-    ...safetyOf(experiment.world),
+    ...safetyOf(experiment),
   }
 }
 

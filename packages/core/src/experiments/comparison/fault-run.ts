@@ -1,12 +1,14 @@
-import type { CheckerContext, Micros, NodeId } from '../../model/index.ts'
+import { finality } from '../../checkers/standard-properties.ts'
+import type { Micros, NodeId } from '../../model/index.ts'
+import { type Judgement, judge } from '../../model/verdict.ts'
 import type { Experiment } from '../experiment.ts'
 import { Outages } from '../metrics/outages.ts'
 import type { Plan } from '../plan/plan.ts'
+import { propertiesKnown } from '../verdict/properties.ts'
 import { durationText, startChainRun } from './chain-run.ts'
 import { nodesByRegion } from './fault-targets.ts'
 import type { Trial } from './fault-trial.ts'
 import { startRun } from './placed-leader.ts'
-import type { Judged } from './run-verdict.ts'
 
 /** A reply that a client accepted. */
 export interface ClientReply {
@@ -19,7 +21,7 @@ export interface ClientReply {
 }
 
 /** What the clients saw in one run of a trial. */
-export interface FaultRun extends Judged {
+export interface FaultRun extends Judgement {
   /** In order of arrival. */
   readonly replies: readonly ClientReply[]
   /** From the start of the fault: the longest time in which clients waited and none got a final reply. */
@@ -56,13 +58,13 @@ export function runTrial(trial: Trial, fault?: string): FaultRun {
   })
   const report = experiment.complete().report(0)
   const isCutShort = world.nowMicros < plan.endMicros
-  const hasStarted = replies.some(({ atMicros, isFinal }) => isFinal && atMicros < struckMicros)
+  const early = replies.filter(({ atMicros, isFinal }) => isFinal && atMicros < struckMicros)
   return {
     replies,
     outageMicros: outages.longestOutageMicros(Math.max(0, world.nowMicros - struckMicros)),
     leader,
     undoneBlocks: report.chain?.maxReorgDepth ?? 0,
-    ...verdictOf(report, isCutShort, hasStarted),
+    ...verdictOf(report, isCutShort, early.length),
   }
 }
 
@@ -70,12 +72,15 @@ export function runTrial(trial: Trial, fault?: string): FaultRun {
 function verdictOf(
   { verdict, because = '', outside }: ReturnType<Experiment['report']>,
   isCutShort: boolean,
-  hasStarted: boolean,
-): Judged {
-  if (verdict === 'violated' && !outside) return { verdict, because }
-  if (isCutShort) return { verdict: 'inconclusive', because }
-  if (hasStarted) return { verdict: 'held' }
-  return { verdict: 'inconclusive', because: 'no client got a final reply before the fault' }
+  earlyReplies: number,
+): Judgement {
+  const violation = verdict === 'violated' && !outside ? because : undefined
+  const finding = {
+    violation,
+    undecided: isCutShort ? because : undefined,
+    examined: { count: earlyReplies },
+  }
+  return judge([finding], 'no client got a final reply before the fault')
 }
 
 function planWith(trial: Trial, fault: string | undefined): Plan {
@@ -85,10 +90,10 @@ function planWith(trial: Trial, fault: string | undefined): Plan {
     for: durationText(endMicrosOf(trial)),
   })
   if (!fault?.startsWith('partition')) return plan
-  // This checker would end the run as soon as a long fork is undone.
-  const checkers = (context: CheckerContext) =>
-    plan.protocol.checkers(context).filter(({ property }) => property !== 'common prefix')
-  return { ...plan, protocol: { ...plan.protocol, checkers } }
+  // These properties would end the run as soon as a long fork is undone, and that reorg is the row's figure.
+  const undone = ['common prefix', ...(plan.protocol.family === 'proof-of-work' ? finality : [])]
+  const properties = propertiesKnown(plan).filter((name) => !undone.includes(name))
+  return { ...plan, scenario: { ...plan.scenario, properties } }
 }
 
 /** Reports the replies to the clients of any workload in one form. */

@@ -1,3 +1,4 @@
+import type { Judgement } from '../../model/verdict.ts'
 import { maxDurationMicros } from '../../simulator/faults/units.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
@@ -5,10 +6,10 @@ import type { PlacedLeader, Quantiles } from './compared.ts'
 import { busyMicros, deployedPlan } from './deployed-plan.ts'
 import { type Deployment, withLeaderIn } from './deployment.ts'
 import { hasStableLeader, leads, startRun } from './placed-leader.ts'
-import { type Judged, safetyOf } from './run-verdict.ts'
+import { safetyOf } from './run-verdict.ts'
 
 /** The latency that clients see when requests hardly ever wait for each other. */
-export interface LightLoad extends Judged {
+export interface LightLoad extends Judgement {
   readonly latencyMs: Quantiles
   readonly latencyByRegionMs: { readonly [region: string]: Quantiles }
 }
@@ -88,12 +89,12 @@ function lightLoad(deployment: Deployment, perRegion: number): LightLoad {
   return {
     latencyMs: quantilesMs(latencies.flat()),
     latencyByRegionMs: Object.fromEntries(byRegion),
-    ...safetyOf(world),
+    ...safetyOf(experiment),
     ...(!world.violation && doubtOf(lacking > 0, hasStableLeader(plan.protocol) && !leads(world))),
   }
 }
 
-function doubtOf(isStalled: boolean, hasOtherLeader: boolean): Judged | undefined {
+function doubtOf(isStalled: boolean, hasOtherLeader: boolean): Judgement | undefined {
   if (isStalled)
     return { verdict: 'inconclusive', because: 'clients got no replies under light load' }
   if (hasOtherLeader)

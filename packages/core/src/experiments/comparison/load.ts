@@ -1,4 +1,5 @@
 import type { Micros } from '../../model/index.ts'
+import type { Judgement } from '../../model/verdict.ts'
 import { LatencyHistogram } from '../../simulator/latency-histogram.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
@@ -9,11 +10,11 @@ import type { Deployment } from './deployment.ts'
 import { startRun } from './placed-leader.ts'
 import { ReplicaPace } from './replica-pace.ts'
 import { type Utilisation, watchBusiestNode, watchUtilisation } from './resource-use.ts'
-import { type Judged, safetyOf } from './run-verdict.ts'
+import { safetyOf } from './run-verdict.ts'
 import { withFewerClients, withSmallerRequests } from './scaled-plan.ts'
 
 /** The throughput and latency with this many closed-loop clients without think time. */
-export interface LoadPoint extends Judged {
+export interface LoadPoint extends Judgement {
   readonly clients: number
   /** The number of clients that each simulated one stood for. */
   readonly scale: number
@@ -108,7 +109,7 @@ export function measureLoad(deployment: Deployment, load: Load, isScaled = true)
     ...used,
     parameters,
     // Checking this many concurrent operations for linearizability would take too long. Other runs check it.
-    ...safetyOf(world),
+    ...safetyOf(experiment),
   }
 }
 

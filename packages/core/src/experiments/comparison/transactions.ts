@@ -1,8 +1,9 @@
+import type { Judgement } from '../../model/verdict.ts'
 import { LatencyHistogram } from '../../simulator/latency-histogram.ts'
 import { chainPlan, durationText, intervalMicrosOf, startChainRun } from './chain-run.ts'
 import type { Quantiles } from './compared.ts'
 import type { Deployment } from './deployment.ts'
-import { type Judged, safetyOf } from './run-verdict.ts'
+import { safetyOf } from './run-verdict.ts'
 
 /** Long enough for several rounds of finality, which takes Gasper two or three epochs. */
 const blocks = 320
@@ -15,7 +16,7 @@ const clientsPerRegion = 12
 const meanPauseBlocks = 16
 
 /** How long the clients of a chain wait under light load. A figure without any reply is NaN. */
-export interface TransactionLatency extends Judged {
+export interface TransactionLatency extends Judgement {
   readonly includedMs: Quantiles
   readonly finalMs: Quantiles
   readonly finalByRegionMs: { readonly [region: string]: Quantiles }
@@ -54,7 +55,7 @@ export function transactionLatency(
     }
   }
   experiment.complete()
-  const safety = safetyOf(world)
+  const safety = safetyOf(experiment)
   const isMeasured = (awaitsFinality ? final : included).count > 0
   const because = `no transaction was ${awaitsFinality ? 'final' : 'included'} within ${blocks} block intervals`
   return {

@@ -1,4 +1,5 @@
-import type { Micros, NodeId, Output, Protocol } from '../../model/index.ts'
+import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
+import type { Micros, NodeId, Output } from '../../model/index.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import type { World } from '../../simulator/world.ts'
 import type { ChainReport, ForkReport } from '../report.ts'
@@ -130,10 +131,10 @@ export class ChainMetrics {
 }
 
 /** The ids of the longest chain that any live node follows, first block first. */
-export function longestChainOf(world: World, protocol: Protocol): readonly string[] {
+export function longestChainOf(world: World, chains: Chains | undefined): readonly string[] {
   let longest: readonly string[] = []
-  for (const node of world.alive().values()) {
-    const chain = protocol.chainOf?.(node) ?? []
+  for (const [id, node] of world.alive()) {
+    const chain = world.options.protocol.chainOf?.(node) ?? chains?.of(id).ids ?? []
     if (chain.length > longest.length) longest = chain
   }
   return longest

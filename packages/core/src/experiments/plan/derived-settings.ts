@@ -5,6 +5,7 @@ import type { Fault, FaultAction } from '../../simulator/faults/fault.ts'
 import type { World } from '../../simulator/world.ts'
 import { formatStrategy } from '../scenario/format-strategy.ts'
 import { type Disruption, defaultProgressBoundMicros } from '../verdict/progress.ts'
+import { blockIntervalOf } from './chain-timing.ts'
 import type { Plan } from './plan.ts'
 
 /** The share of a chaos run in which faults are injected. The rest is healed, and must make progress. */
@@ -29,11 +30,15 @@ export function healingMicrosOf(plan: Plan): Micros {
   return maxOf([0, gst, chaos, ...ends])
 }
 
-/** The time after `faultsEndOf` within which every client must get a reply. */
+/** A gap of this many block intervals has probability e^-60, and only 0.2% with a tenth of the hash power or stake. */
+const progressBoundIntervals = 60
+
+/** After `faultsEndOf`, no wait for a reply, a decision or a block may be this long. */
 export function progressBoundOf(plan: Plan): Micros {
   const { protocol, parameters, nodes } = plan
   const neededMicros = protocol.recoveryMicros?.(parameters, nodes, faultsEndOf(plan)) ?? 0
-  return Math.max(defaultProgressBoundMicros, neededMicros)
+  const blocksMicros = Math.round(progressBoundIntervals * (blockIntervalOf(plan) ?? 0))
+  return Math.max(defaultProgressBoundMicros, neededMicros, blocksMicros)
 }
 
 /** Names the disruption that ends at `faultsEndOf`, for messages. */

@@ -1,4 +1,5 @@
 import { StoreCheckers } from '../../checkers/store/store-checkers.ts'
+import { Waits } from '../../checkers/waits.ts'
 import type { Micros, NodeId, Outcome, Reply } from '../../model/index.ts'
 import type { TriggerWatcher } from '../../simulator/triggers/trigger-watcher.ts'
 import type { Workload, World } from '../../simulator/world.ts'
@@ -23,6 +24,8 @@ export class StoreWorkload implements Workload {
   readonly checkers: StoreCheckers
   /** For each client, the operations completed since `markProgress`. */
   readonly completedSinceMark: number[]
+  /** @internal How long each client goes without an answer. */
+  readonly unanswered: Waits
   givenUp = 0
   /** The operation limit, if it ended the run. */
   reachedLimit: number | undefined
@@ -40,6 +43,7 @@ export class StoreWorkload implements Workload {
     this.plan = plan
     this.checkers = new StoreCheckers(plan.variedRequests)
     this.maxOperations = maxOperations
+    this.unanswered = new Waits(plan.clients)
     this.completedSinceMark = new Array<number>(plan.clients).fill(0)
   }
 
@@ -104,11 +108,14 @@ export class StoreWorkload implements Workload {
   private proceed(world: World, client: number, outcome: Outcome | undefined): void {
     const wait = (this.scripts[client] as Script).next(outcome).value as Wait
     this.waiting.set(client, wait)
+    const askedMicros = this.clients[client]?.askedMicros
+    if (askedMicros !== undefined) this.unanswered.begin(client, askedMicros)
     world.wakeAt(world.nowMicros + wait.micros, client)
   }
 
   private ended(world: World, client: number, waitedMicros: Micros, isAnswered: boolean): void {
     this.onLatency?.(waitedMicros, !isAnswered)
+    if (isAnswered) this.unanswered.end(client, world.nowMicros)
     if (isAnswered) this.completedSinceMark[client] = (this.completedSinceMark[client] ?? 0) + 1
     else this.givenUp += 1
     this.operations += 1

@@ -26,6 +26,8 @@ export interface RunRow {
   readonly violated?: readonly string[]
   /** The properties that were inconclusive. */
   readonly undecided?: readonly string[]
+  /** How many cases each property examined; absent in older rows. */
+  readonly examined?: { readonly [property: string]: number }
   readonly virtualSeconds: number
   readonly decisions: number
   readonly messages: number
@@ -84,6 +86,9 @@ function rowOf(run: number, report: RunReport): RunRow {
     ...(report.asExpected === undefined ? {} : { asExpected: report.asExpected }),
     ...(violated.length > 0 ? { violated } : {}),
     ...(undecided.length > 0 ? { undecided } : {}),
+    examined: Object.fromEntries(
+      properties.flatMap(({ name, examined }) => (examined ? [[name, examined.count]] : [])),
+    ),
     virtualSeconds: report.virtualSeconds,
     decisions: metrics.decisions,
     messages: metrics.messages,
@@ -129,6 +134,7 @@ const rowShape: JsonShape = record(
     asExpected: { type: 'boolean' },
     violated: names,
     undecided: names,
+    examined: { type: 'object', additionalProperties: count },
     latencyMs: record({ p50: measure, p99: measure, max: measure }),
     givenUp: count,
     evidence: { type: 'object', additionalProperties: { type: 'boolean' } },

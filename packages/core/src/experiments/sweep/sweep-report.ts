@@ -86,6 +86,8 @@ export interface SweepReport {
   readonly because?: string
   /** In how many runs each witness and `sometimes` condition was reached. Absent in the reports of older versions. */
   readonly evidence?: readonly Evidence[]
+  /** For each property, the number of runs that exercised it. */
+  readonly exercised?: readonly Evidence[]
   readonly verdicts: { readonly [verdict in Verdict]: number }
   /**
    * The runs that failed: they have a violation, or not the verdict that the scenario expects. A violation
@@ -194,7 +196,7 @@ export function sweepReport(
   const points = byPoint.map((ofPoint, point) => pointReport(plan, point, ofPoint))
   const placement = commonPlacement(points.map((point) => point.placement))
   const failed = failuresOf(plan, rows).length
-  const evidence = evidenceOf(done)
+  const evidence = evidenceOf(done, 'evidence')
   return {
     schema: 'quorate.sweep/1',
     sweep: plan.sweep,
@@ -205,6 +207,7 @@ export function sweepReport(
     confidence,
     ...sweepVerdictOf(plan, done, failed, evidence),
     evidence,
+    exercised: evidenceOf(done, 'examined'),
     verdicts: {
       held: countOf(done, 'held'),
       violated: countOf(done, 'violated'),

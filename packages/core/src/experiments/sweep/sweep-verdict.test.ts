@@ -87,7 +87,9 @@ describe('a sweep whose runs all held', () => {
       because: "no run reached 'a decision'",
       verdicts: { held: 3 },
     })
-    expect(swept({ ...safety, workload: 'none' }).verdict).toBe('held')
+    // No timer fires in the first second.
+    expect(swept({ ...safety, workload: 'none' }).because).toMatch(/exercised none of the chosen/)
+    expect(swept({ ...safety, workload: 'none', for: '5s' }).verdict).toBe('held')
     expect(swept({ ...safety, reads: 1 }).verdict).toBe('held')
   })
 })

@@ -1,17 +1,18 @@
 import { type Evidence, witnesses } from '../../model/evidence.ts'
 import { pluralize } from '../../model/quantity.ts'
+import { judge } from '../../model/verdict.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import type { Verdict } from '../report.ts'
 import { isSelected } from '../verdict/properties.ts'
 import type { RunRow } from './run-row.ts'
 import type { SweepPlan } from './sweep.ts'
 
-/** For each witness and `sometimes` condition of these runs, the number of runs that reached it. */
-export function evidenceOf(rows: readonly RunRow[]): Evidence[] {
+/** The number of runs that reached each witness and `sometimes` condition, or that exercised each property. */
+export function evidenceOf(rows: readonly RunRow[], of: 'evidence' | 'examined'): Evidence[] {
   const counts = new Map<string, number>()
-  for (const { evidence = {} } of rows) {
-    for (const [name, reached] of Object.entries(evidence))
-      counts.set(name, (counts.get(name) ?? 0) + Number(reached))
+  for (const row of rows) {
+    for (const [name, reached] of Object.entries(row[of] ?? {}))
+      counts.set(name, (counts.get(name) ?? 0) + (reached ? 1 : 0))
   }
   return [...counts].map(([name, runs]) => ({ name, reached: runs > 0, runs }))
 }
@@ -28,8 +29,8 @@ export function sweepVerdictOf(
   evidence: readonly Evidence[],
 ): { readonly verdict: Verdict; readonly because?: string } {
   if (failed > 0) return { verdict: 'violated' }
-  const because = doubtOf(plan, rows, evidence)
-  return because === undefined ? { verdict: 'held' } : { verdict: 'inconclusive', because }
+  const count = rows.filter(({ verdict, asExpected }) => asExpected ?? verdict === 'held').length
+  return judge([{ undecided: doubtOf(plan, rows, evidence), examined: { count } }], 'no run held')
 }
 
 function doubtOf(
@@ -51,8 +52,10 @@ function doubtOf(
   const missing = evidence.filter(({ name, reached }) => !reached && isRequired(name))
   if (missing.length > 0)
     return `no run reached ${missing.map(({ name }) => `'${name}'`).join(' or ')}`
-  const open = rows.filter(({ verdict }) => verdict === 'inconclusive').length
-  return open > 0
-    ? `${pluralize(open, 'run')} ${open === 1 ? 'was' : 'were'} inconclusive`
-    : undefined
+  const open = rows.filter(({ verdict }) => verdict === 'inconclusive')
+  const [first] = open
+  return (
+    first &&
+    `${pluralize(open.length, 'run')} ${open.length === 1 ? 'was' : 'were'} inconclusive (seed ${first.seed}: ${first.because})`
+  )
 }

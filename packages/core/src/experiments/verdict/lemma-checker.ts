@@ -62,6 +62,10 @@ class Lemma implements LemmaChecker {
     return this.wasOutside ? undefined : this.checker.violation
   }
 
+  get examined(): Checker['examined'] {
+    return this.checker.examined
+  }
+
   get undecided(): Checker['undecided'] {
     return this.checker.undecided
   }

@@ -4,15 +4,6 @@ import type { Step } from '../../simulator/steps/step.ts'
 import type { World } from '../../simulator/world.ts'
 import { excessStakeOf } from '../plan/faulty-stake.ts'
 import type { Plan } from '../plan/plan.ts'
-import type { Liveness } from './progress.ts'
-
-/** The liveness property of a run, and who must make progress for it. */
-export function livenessOf({ protocol, clients }: Plan, world: World): Liveness {
-  if (protocol.shape !== 'decision')
-    return { property: 'progress', all: clients, some: 'clients', symptom: 'had no answer' }
-  const all = world.correct().size
-  return { property: 'termination', all, some: 'correct nodes', symptom: 'had not decided' }
-}
 
 /** Checks the premise of liveness. Returns why progress cannot be required now, or undefined if it can. */
 export function obstacleOf(plan: Plan, world: World, faults: FaultDriver): string | undefined {
@@ -28,7 +19,18 @@ export function obstacleOf(plan: Plan, world: World, faults: FaultDriver): strin
   if (stake) {
     return `nodes with ${stake} are down or faulty, and ${plan.protocol.title} guarantees progress only with ${plan.protocol.resilience.bound}`
   }
-  if (!plan.stakes && faulty.length > maximum) {
+  const mines =
+    plan.protocol.initialHashesPerSecond !== undefined || world.mining.hasMined.length > 0
+  const powerOf = (hosts: World['hosts']) =>
+    hosts.reduce(
+      (sum, { self }) => sum + (world.mining.hasMined[self] ? (plan.hashShares[self] ?? 0) : 0),
+      0,
+    )
+  if (mines && (powerOf(world.hosts) === 0 || !plan.protocol.initialHashesPerSecond))
+    return 'no node mines: that needs host.mine(), and expectedHashes and initialHashesPerSecond in the declaration'
+  if (mines && 2 * powerOf(faulty) >= powerOf(world.hosts))
+    return 'half of the hash power or more is down or faulty'
+  if (!plan.stakes && !mines && faulty.length > maximum) {
     return `${faulty.length} of ${plan.nodes} nodes are down or faulty, and ${plan.protocol.title} guarantees progress with at most ${maximum}`
   }
   if (plan.synchrony.kind === 'asynchronous' && plan.protocol.synchrony !== 'asynchronous') {

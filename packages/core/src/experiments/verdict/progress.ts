@@ -1,4 +1,6 @@
 import type { Micros } from '../../model/index.ts'
+import { timeSpan } from '../../model/quantity.ts'
+import type { Examined } from '../../model/verdict.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { PropertyReport } from '../report.ts'
 
@@ -8,18 +10,24 @@ export type Disruption = 'the start' | 'the last fault' | 'the network became ti
 /** The time within which a protocol must serve every client again, unless its timeouts need longer. */
 export const defaultProgressBoundMicros = 60_000_000
 
-/** A liveness property, and who must make progress. */
-export interface Liveness {
-  readonly property: 'progress' | 'termination'
-  readonly all: number
-  /** Their name in messages: `clients`. */
-  readonly some: string
-  /** The symptom, as messages describe it: `had no answer`. */
+/** The longest wait for what a liveness property demands, if it is long enough to be in doubt. */
+export interface Stall {
+  /** What did not happen: `2 of 3 clients had no answer`. */
   readonly symptom: string
+  /** How long it has lasted after the faults, or lasted until it ended. */
+  readonly micros: Micros
+  /** When it began, if it still lasts. */
+  readonly sinceMicros?: Micros
+}
+
+/** The state of a liveness property in a run. */
+export interface Liveness {
+  readonly examined: Examined
+  readonly stall?: Stall | undefined
 }
 
 /**
- * The liveness check of a run: once the faults are over, every client gets a reply within a bound. It applies
+ * The liveness check of a run: from the end of the faults until the run ends, no wait reaches a bound. It applies
  * only if enough nodes are up and the network is timely.
  */
 export class Progress {
@@ -27,7 +35,7 @@ export class Progress {
   sinceMicros: Micros
   private markedAtMicros: Micros | undefined
   private disruption: Disruption
-  private readonly boundMicros: Micros
+  readonly boundMicros: Micros
 
   constructor(
     sinceMicros: Micros,
@@ -56,32 +64,39 @@ export class Progress {
     this.markedAtMicros = nowMicros
   }
 
-  get deadlineMicros(): Micros {
-    return (this.markedAtMicros ?? this.sinceMicros) + this.boundMicros
+  /** A stall that has lasted from this time until now. The time before the end of the faults does not count. */
+  stall(symptom: string, sinceMicros: Micros, nowMicros: Micros): Stall {
+    const micros = nowMicros - Math.max(sinceMicros, this.markedAtMicros ?? nowMicros)
+    return { symptom, micros, sinceMicros }
   }
 
-  /**
-   * @param waiting how many have made no progress since the mark
-   * @param who clients that wait for a reply, or nodes that wait for a decision
-   * @param obstacle why progress cannot be required, if it cannot
-   */
+  /** @param obstacle why progress cannot be required, if it cannot */
   report(
-    waiting: number,
-    who: Liveness,
-    nowMicros: Micros,
+    name: string,
+    { examined, stall }: Liveness,
     obstacle: string | undefined,
   ): PropertyReport {
-    const { all, some, symptom } = who
-    const property = { name: who.property, kind: 'liveness' } as const
-    if (waiting === 0) return { ...property, held: true }
-    if (obstacle !== undefined) return { ...property, held: false, undecided: obstacle }
-    if (!this.marked || nowMicros < this.deadlineMicros) {
-      const undecided = this.marked
-        ? `the run ended too soon after ${this.disruption}: ${waiting} of ${all} ${some} ${symptom}`
-        : `the run ended before ${this.disruption}`
-      return { ...property, held: false, undecided }
+    const property = { name, kind: 'liveness', held: stall === undefined, examined } as const
+    if (!stall) return property
+    if (obstacle !== undefined) return { ...property, undecided: obstacle }
+    if (!this.marked) return { ...property, undecided: `the run ended before ${this.disruption}` }
+    const { symptom, micros, sinceMicros } = stall
+    const isLate = sinceMicros === undefined || sinceMicros > this.sinceMicros
+    const bound = formatDuration(this.boundMicros)
+    const since = sinceMicros === undefined ? '' : ` from ${timeSpan(sinceMicros)} on`
+    const late = `${symptom} for ${timeSpan(micros)}${since}`
+    if (micros >= this.boundMicros) {
+      const message = isLate
+        ? `${late}, and the bound is ${bound}`
+        : `${symptom} within ${bound} after ${this.disruption}`
+      return { ...property, witness: { message, nodes: [], events: [] } }
     }
-    const message = `${waiting} of ${all} ${some} ${symptom} within ${formatDuration(this.boundMicros)} after ${this.disruption}`
-    return { ...property, held: false, witness: { message, nodes: [], events: [] } }
+    const seconds = Math.ceil(
+      (Math.max(sinceMicros ?? 0, this.sinceMicros) + this.boundMicros) / 1_000_000,
+    )
+    const what = isLate
+      ? `${late}, when the run ended`
+      : `the run ended too soon after ${this.disruption}: ${symptom}`
+    return { ...property, undecided: `${what}; run it with --for ${seconds}s to decide` }
   }
 }

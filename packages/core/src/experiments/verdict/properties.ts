@@ -1,36 +1,62 @@
 import { optionalParts } from '#optional-parts'
 import { Agreement } from '../../checkers/agreement.ts'
 import { BatchedStateMachineSafety } from '../../checkers/batched-state-machine-safety.ts'
-import {
-  FinalisedBlocksAgree,
-  HeadExtendsFinalised,
-} from '../../checkers/chain/finalised-blocks.ts'
+import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
 import { ExactlyOnce } from '../../checkers/exactly-once.ts'
 import { Integrity } from '../../checkers/integrity.ts'
 import { PrefixOrder } from '../../checkers/prefix-order.ts'
+import { ProposedValue } from '../../checkers/proposed-value.ts'
+import { meaningOf } from '../../checkers/request-meaning.ts'
+import { SentRequests } from '../../checkers/sent-requests.ts'
+import {
+  type PropertyName,
+  type StandardProperty,
+  standardProperties,
+  standardPropertiesOf,
+} from '../../checkers/standard-properties.ts'
 import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
-import type { StoreCheckers } from '../../checkers/store/store-checkers.ts'
 import { isNameOf } from '../../model/display-name.ts'
 import type { Checker, Protocol } from '../../model/index.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import { hostProperties } from '../../simulator/observers.ts'
+import { type Clients, clientsOf } from '../clients/clients.ts'
 import { lateProperty } from '../late-property.ts'
 import { faultsEndOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 
 const withSettledMicros = lateProperty('settledMicros')
 
+/** The properties that only the clients of some workloads can test. */
+const workloadsOf: { readonly [name in StandardProperty['name']]?: readonly Plan['workload'][] } = {
+  termination: ['proposals'],
+  linearizability: ['key-value'],
+  progress: ['key-value', 'store', 'transactions'],
+}
+
+/** The standard properties of a run. Clients demand their answers from a protocol of any shape. */
+export function standardPropertiesIn({ protocol, workload }: Plan): StandardProperty[] {
+  const declared = standardPropertiesOf(protocol)
+  const ofClients = standardProperties.filter(
+    ({ name, shape }) =>
+      shape === 'log' && workloadsOf[name] && !declared.some((one) => one.name === name),
+  )
+  const needsNoProposal = protocol.node.schema.command.kinds.length === 0
+  return [...declared, ...ofClients].filter(
+    ({ name }) =>
+      (name === 'termination' && needsNoProposal) ||
+      (workloadsOf[name]?.includes(workload) ?? true),
+  )
+}
+
 /**
- * The checkers of a run: the properties of every protocol of its shape, and those of its own paper.
+ * The checkers of a run: the protocol's own, those of its standard safety properties, and those of the store.
  * @param settled returns the time at which the faults are over, which is certain only when the run ends
- * @param store the checkers to which the clients of the workload `store` report
  */
 export function propertiesOf(
   plan: Plan,
   settled = () => faultsEndOf(plan),
-  store: StoreCheckers | undefined = plan.workload === 'store'
-    ? new (optionalParts().StoreCheckers)(plan.variedRequests)
-    : undefined,
+  clients?: Clients,
+  chains = chainsOf(plan),
 ): Checker[] {
   const nodes = Array.from({ length: plan.nodes }, (_, node) => node)
   const context = {
@@ -42,24 +68,62 @@ export function propertiesOf(
     hasLastingFaults: hasLastingFaults(plan),
   }
   const own = plan.protocol.checkers(withSettledMicros(context, settled))
-  switch (plan.protocol.shape) {
-    case 'decision':
-      return [...own, new Agreement(), new Integrity()]
-    case 'log':
-      return [
-        ...own,
-        stateMachineSafetyOf(plan.protocol),
-        new PrefixOrder(),
-        new ExactlyOnce(),
-        ...(store?.all ?? []),
-      ]
-    case 'chain':
-      // With proof of work, no block is ever finalised.
-      if (plan.protocol.family === 'proof-of-work') return own
-      return [...own, new FinalisedBlocksAgree(), new HeadExtendsFinalised()]
-    case 'none':
-      return own
+  const standard = standardPropertiesIn(plan).flatMap((row) =>
+    row.kind === 'safety' ? checkerOf(row.name, plan, clients, chains as Chains) : [],
+  )
+  if (plan.workload !== 'store') return [...own, ...standard]
+  const store = clients?.store?.checkers ?? new (optionalParts().StoreCheckers)(plan.variedRequests)
+  return [...own, ...standard, ...store.all]
+}
+
+function checkerOf(
+  name: PropertyName<'safety'>,
+  plan: Plan,
+  clients: Clients | undefined,
+  chains: Chains,
+): Checker | [] {
+  const { protocol } = plan
+  switch (name) {
+    case 'validity':
+      return validityOf(plan, clients)
+    case 'agreement':
+      return new Agreement()
+    case 'integrity':
+      return new Integrity()
+    case 'state-machine safety':
+      return stateMachineSafetyOf(protocol)
+    case 'prefix order':
+      return new PrefixOrder()
+    case 'exactly once':
+      return new ExactlyOnce()
+    case 'linearizability':
+      // `ClientHistoryCheck` decides it from what the clients saw.
+      return []
+    case 'finalised blocks agree':
+      return new (optionalParts().FinalisedBlocksAgree)(chains)
+    case 'the head extends the finalised block':
+      return new (optionalParts().HeadExtendsFinalised)(chains)
+    case 'receipts are true':
+      return new (optionalParts().TrueReceipts)(protocol, chains)
   }
+}
+
+function validityOf(plan: Plan, clients: Clients | undefined): Checker {
+  const { protocol, byzantine } = plan
+  if (protocol.shape === 'log') {
+    const senders = byzantine.size === 0 || protocol.clients?.signs ? clients?.keyValue : undefined
+    const endpoints = clientsOf(plan)
+    return new SentRequests((request) => senders?.wasSent(request, endpoints))
+  }
+  return new ProposedValue((command) => {
+    const { kind, body } = meaningOf(protocol, command)
+    return kind === 'propose' ? body : undefined
+  })
+}
+
+/** The observer that the properties of a chain read. Undefined for other shapes. */
+export function chainsOf({ protocol }: Plan): Chains | undefined {
+  return protocol.shape === 'chain' ? new (optionalParts().Chains)() : undefined
 }
 
 /** Chaos heals every fault. Without chaos, a fault that has no duration may never end. */
@@ -80,13 +144,9 @@ function stateMachineSafetyOf(protocol: Protocol): Checker {
 
 /** The names of all the properties that a run of this plan may report. */
 export function propertiesKnown(plan: Plan): string[] {
-  return [
-    ...propertiesOf(plan).map(({ property }) => property),
-    ...(plan.workload === 'key-value' ? ['linearizability', 'progress'] : []),
-    ...(plan.workload === 'store' || plan.workload === 'transactions' ? ['progress'] : []),
-    ...(plan.workload === 'proposals' ? ['termination'] : []),
-    ...Object.values(hostProperties),
-  ]
+  const checked = propertiesOf(plan).map(({ property }) => property)
+  const standard = standardPropertiesIn(plan).map(({ name }) => name)
+  return [...new Set([...checked, ...standard, ...Object.values(hostProperties)])]
 }
 
 /** Whether a scenario checks this property. One that names no properties checks all. */

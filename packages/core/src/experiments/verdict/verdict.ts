@@ -1,7 +1,10 @@
+import { ifUnexercised, standardPropertiesOf } from '../../checkers/standard-properties.ts'
 import { displayName, isNameOf } from '../../model/display-name.ts'
 import type { Checker, Micros, Protocol, Violation } from '../../model/index.ts'
 import { formatInteger } from '../../model/quantity.ts'
+import { doubt, type Finding, type Judgement, judge, statusOf } from '../../model/verdict.ts'
 import { formatDuration, formatShare } from '../../simulator/faults/units.ts'
+import { droppedProperties } from '../../user-protocols/unknown-keys.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { PropertyReport, Verdict } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -61,30 +64,69 @@ export function mainViolation(properties: readonly PropertyReport[]): PropertyRe
 export function verdictOf(
   properties: readonly PropertyReport[],
   outside: readonly string[],
-  protocol: Protocol,
-  { interrupted, shortfall }: Ending,
-): { readonly verdict: Verdict; readonly because?: string } {
-  const { title, rateBounds } = protocol
+  { protocol, scenario }: Pick<Plan, 'protocol' | 'scenario'>,
+  { interrupted, shortfall }: Partial<Ending> = {},
+): Judgement {
   const violated = mainViolation(properties)
-  if (violated) {
-    const because = `${displayName(protocol, violated.name)}: ${violated.witness?.message}`
-    const [first] = outside
-    if (first === undefined) {
-      const bound = rateBounds?.find(({ property }) => property === violated.name)
-      const odds =
-        bound &&
-        `; ${title} allows this in ${formatShare(bound.maxRate)} of runs, which quorate sweep tests`
-      return { verdict: 'violated', because: because + (odds ?? '') }
-    }
+  const standard: string[] = standardPropertiesOf(protocol).flatMap(({ name, request }) =>
+    request ? [] : name,
+  )
+  // Replies and a protocol's own properties can be right without any output, so they do not suffice.
+  const isSelection = Boolean(scenario.properties?.length)
+  const isEvidence = (name: string) =>
+    isSelection || standard.length === 0 || standard.includes(name)
+  const findings = properties.map((property): Finding => {
+    const { name, witness, undecided, examined } = property
+    const shown = displayName(protocol, name)
     return {
-      verdict: 'violated',
-      because: `${because}; outside the assumptions of ${title} (${first})`,
+      violation:
+        property === violated
+          ? `${shown}: ${witness?.message}${excuseOf(name, outside, protocol)}`
+          : undefined,
+      undecided: undecided && `${shown}: ${undecided}`,
+      examined: (isEvidence(name) && examined) || { count: 0 },
     }
+  })
+  return judge(
+    [doubt(interrupted), ...findings, doubt(shortfall), doubt(droppedProperties(protocol))],
+    isSelection
+      ? 'the run exercised none of the chosen properties: make it longer, or choose others'
+      : ifUnexercised[protocol.shape],
+  )
+}
+
+/** Why a violation need not show a bug, as the end of a sentence. */
+function excuseOf(
+  name: string,
+  [outside]: readonly string[],
+  { title, rateBounds }: Protocol,
+): string {
+  if (outside !== undefined) return `; outside the assumptions of ${title} (${outside})`
+  const bound = rateBounds?.find(({ property }) => property === name)
+  return bound
+    ? `; ${title} allows this in ${formatShare(bound.maxRate)} of runs, which quorate sweep tests`
+    : ''
+}
+
+/** How a property of a run is shown, and the words that go with that. */
+export function outcomeOf({ witness, undecided, examined }: PropertyReport) {
+  // The reports that earlier releases stored do not say what was examined.
+  const status = statusOf({
+    violation: witness?.message,
+    undecided,
+    examined: examined ?? { count: 1 },
+  })
+  return { status, detail: witness?.message ?? undecided ?? examined?.text ?? '' }
+}
+
+/** One report for each name. If a protocol's own property has the name of a standard one, both must hold. */
+export function merged(reports: readonly PropertyReport[]): PropertyReport[] {
+  const byName = new Map<string, PropertyReport>()
+  for (const report of reports) {
+    const known = byName.get(report.name)
+    if (!known || known.held || (report.witness && !known.witness)) byName.set(report.name, report)
   }
-  const open = properties.find((property) => property.undecided)
-  const undecided = open && `${displayName(protocol, open.name)}: ${open.undecided}`
-  const because = interrupted ?? undecided ?? shortfall
-  return because === undefined ? { verdict: 'held' } : { verdict: 'inconclusive', because }
+  return [...byName.values()]
 }
 
 /**
@@ -136,5 +178,5 @@ export function isAsExpected(
   const [property] = named
   // Some properties, such as assertions, are reported only if they are broken. Without a report
   // they hold.
-  return verdict === 'held' ? (property?.held ?? true) : property?.undecided !== undefined
+  return property ? outcomeOf(property).status === verdict : verdict === 'held'
 }

@@ -1,5 +1,6 @@
 import { displayName } from '../../model/display-name.ts'
 import type { Micros } from '../../model/index.ts'
+import { beforeViolation } from '../../model/verdict.ts'
 import {
   emptyRecording,
   type FaultInterval,
@@ -91,8 +92,10 @@ function verdictsOf({ run, report }: CheckedRun, events: readonly TraceEvent[], 
         moments,
       }
       if (verdict !== 'violated') return [{ ...last, atMicros: 0 }]
-      // oxlint-disable-next-line verdicts/no-held -- the timeline before the violation, not a verdict
-      return [{ ...last, atMicros: 0, status: 'held', detail: '', events: [], moments: [] }, last]
+      return [
+        { ...last, atMicros: 0, status: beforeViolation, detail: '', events: [], moments: [] },
+        last,
+      ]
     },
   )
 }

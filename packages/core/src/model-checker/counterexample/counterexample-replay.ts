@@ -1,4 +1,3 @@
-import { Integrity } from '../../checkers/integrity.ts'
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
 import type { Protocol } from '../../model/protocol.ts'
@@ -10,7 +9,7 @@ import {
   type LoopingSteps,
 } from '../liveness/fair-continuation.ts'
 import { situationOf } from '../liveness/fair-run.ts'
-import { livenessPropertyOf, progressOf } from '../liveness/progress.ts'
+import { livenessPropertiesOf, progressOf } from '../liveness/progress.ts'
 import { Stalls } from '../liveness/stalls.ts'
 import { referenceModels } from '../models/reference-models.ts'
 import { none } from '../node/local-state.ts'
@@ -83,7 +82,7 @@ export function replayViolation(
   const { protocol } = options
   const isLiveness =
     protocol &&
-    livenessPropertyOf(protocol) === found.property &&
+    livenessPropertiesOf(protocol).includes(found.property) &&
     !protocol.invariants.some(({ property }) => property === found.property) &&
     steps.at(-1)?.thrown === undefined
   const verdict = isLiveness
@@ -127,40 +126,25 @@ function brokenBy(
     const broken = invariant.property === property ? invariant.broken(history) : undefined
     if (broken) return broken
   }
-  return property === 'integrity' ? secondDecision(taken) : undefined
-}
-
-function secondDecision({ replay, setting }: TakenSteps): Conflict | undefined {
-  const integrity = new Integrity()
-  for (const [event, { step, outputs }] of replay.steps.entries()) {
-    const node = nodeOf(step)
-    if (step.kind === 'crash') integrity.crashed(node)
-    if (setting.byzantine.includes(node)) continue
-    for (const output of outputs) integrity.output(node, output, { event })
-  }
-  return integrity.violation
+  return undefined
 }
 
 /** Reports a violation if there is progress neither at the end, nor on the cycle, nor in a fair continuation. */
 function unreached(
   protocol: Protocol,
-  { lasso }: ClaimedViolation,
+  { property, lasso }: ClaimedViolation,
   taken: TakenSteps,
 ): Pick<CounterexampleReplay, 'broken' | 'continuation'> {
   const { replay, setting, space, state } = taken
   const { steps } = replay
   const ofCorrect = steps.filter(({ step }) => !setting.byzantine.includes(nodeOf(step)))
-  const progress = progressOf(
-    protocol,
-    setting,
-    ofCorrect.flatMap(({ outputs }) => outputs),
-  )
+  const progress = progressOf(protocol, property, setting, ofCorrect)
   if (!progress) return { broken: undefined }
   const start = situationOf(setting, space, state)
   const { kind } = protocol.eventually
     ? new FairContinuation(setting, progress.isState, defaultMaxSteps).from(start)
     : { kind: 'long' }
-  const broken = { nodes: [], message: stallText(protocol, setting.byzantine.nodes.length > 0) }
+  const broken = { nodes: [], message: progress.missed }
   if (lasso !== undefined) {
     const isGoal = (step: ReplayedStep<AnyNode>) =>
       progress.isState(
@@ -175,14 +159,6 @@ function unreached(
       ? new Stalls(setting).from(start, progress)
       : new FairContinuation(setting, progress.isState, defaultMaxSteps).stepsFrom(start)
   return loop ? { broken, continuation: continuedRun(setting, loop) } : { broken: undefined }
-}
-
-function stallText({ eventually, shape }: Protocol, hasByzantineNodes: boolean): string {
-  const run = `a fair run from there${hasByzantineNodes ? ', in which the Byzantine nodes are silent,' : ''}`
-  if (eventually) return `the goal has not been reached, and ${run} does not reach it`
-  return shape === 'decision'
-    ? `no correct node has decided, and in ${run} none does`
-    : `a client waits for its write, and ${run} commits nothing more`
 }
 
 function continuedRun(

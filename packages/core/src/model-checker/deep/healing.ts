@@ -15,11 +15,13 @@ const stepsPerFairStep = 5
 export class Healing<N extends AnyNode> {
   /** The number of states from which progress was demanded. */
   states = 0
+  readonly property: string
   readonly #runner: Runner<N>
   readonly #protocol: Protocol<N>
   readonly #stalls: Stalls<N>
 
-  constructor(runner: Runner<N>, protocol: Protocol<N>) {
+  constructor(runner: Runner<N>, protocol: Protocol<N>, property: string) {
+    this.property = property
     this.#runner = runner
     this.#protocol = protocol
     this.#stalls = new Stalls(runner.setting)
@@ -43,7 +45,8 @@ export class Healing<N extends AnyNode> {
     if (this.#dependsOnStoppedNodes(run)) return false
     return this.#test(run, (start, progress) => {
       const stall = this.#stalls.from(start, progress)
-      return stall !== undefined && (stall.isExact || run !== this.#runner.initial)
+      const hasStarted = run !== this.#runner.initial || this.property === 'convergence'
+      return stall !== undefined && (stall.isExact || hasStarted)
     })
   }
 
@@ -68,10 +71,8 @@ export class Healing<N extends AnyNode> {
     )
     if (faulty.length > this.#protocol.resilience.maximumFaulty(world.nodes.length)) return false
     const moves = run.moves()
-    const outputs = moves.flatMap(({ slot, outcome }) =>
-      runner.isCorrect(slot) ? outcome.outputs : [],
-    )
-    const progress = progressOf(this.#protocol, runner.setting, outputs)
+    const past = moves.flatMap(({ slot, outcome }) => (runner.isCorrect(slot) ? outcome : []))
+    const progress = progressOf(this.#protocol, this.property, runner.setting, past)
     if (!progress) return false
     // The run has forgotten some messages, but none of them is lost.
     const inFlight = runner.initial.pending.map(envelopeOf)

@@ -46,7 +46,7 @@ export function hostUseOf<N extends AnyNode>(options: ExploreOptions<N>): HostUs
 }
 
 function afterRuns<N extends AnyNode>(options: ExploreOptions<N>, isTrusted: boolean): SharedWorld {
-  const runner = new Runner(settingOf(options, isTrusted), false)
+  const runner = new Runner(settingOf(options, isTrusted))
   const rounds = new Rounds(runner, new Random(1), 1, () => {})
   for (let run = 0; run < runs && !runner.broken; run += 1)
     rounds.continue(runner.initial.copy(), 10, calmGroup, () => {})

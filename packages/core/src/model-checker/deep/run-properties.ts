@@ -1,5 +1,4 @@
-import { valueText } from '../../checkers/value-text.ts'
-import type { AnyNode, NodeId, Output } from '../../model/index.ts'
+import type { AnyNode, NodeId } from '../../model/index.ts'
 import type { Setting } from '../setup/setting.ts'
 import { BitSet } from '../tables/bit-set.ts'
 import { VectorTable } from '../tables/vector-table.ts'
@@ -10,14 +9,6 @@ export interface Broken {
   readonly property: string
   readonly message: string
   readonly nodes: readonly NodeId[]
-}
-
-export function decidedTwice(
-  node: NodeId,
-  { value }: Extract<Output, { kind: 'decided' }>,
-): Broken {
-  const message = `node ${node} decided ${valueText(value)} twice`
-  return { property: 'integrity', message, nodes: [node] }
 }
 
 /** Checks the states of runs against the invariants, the history's invariants and the state constraint. */

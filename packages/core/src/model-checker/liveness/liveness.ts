@@ -1,6 +1,7 @@
 import type { Goal } from '../../model/goal.ts'
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
+import { verdictOfSearch } from '../../model/verdict.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { argumentOf, kindOf } from '../node/local-event.ts'
 import type { Exploration } from '../search/exploration.ts'
@@ -161,7 +162,7 @@ export class LivenessCheck<N extends AnyNode> {
     const violation = this.#violation()
     return {
       property: this.#goal.property,
-      verdict: violation ? 'violated' : isDone ? 'held' : 'inconclusive',
+      verdict: verdictOfSearch(violation, isDone, this.#graph.space.states.count),
       ...(this.#failed && !violation && { stepLimit: this.#failed.end.steps }),
       assumption: fairness,
       states: this.#graph.space.states.count,

@@ -1,4 +1,4 @@
-import { type AnyNode, mix, mixText, type Output, Random } from '../../model/index.ts'
+import { type AnyNode, mix, mixText, Random } from '../../model/index.ts'
 import { argumentOf, kindOf } from '../node/local-event.ts'
 import type { Setting } from '../setup/setting.ts'
 import { FairContinuation, type LoopingSteps } from './fair-continuation.ts'
@@ -8,7 +8,12 @@ import { type ContinuedStep, FairRun, type Situation, type Turn, turnsOf } from 
 export interface Progress {
   /** @param fields gives the id of the protocol's fields in a slot */
   isState(fields: (slot: number) => number): boolean
-  isOutput(output: Output): boolean
+  /** Returns the test for the steps of one fair run, in order. */
+  watch(): (step: ContinuedStep) => boolean
+  /** The message if it is not achieved. */
+  readonly missed: string
+  /** A limit on the length of each fair run. */
+  readonly maxSteps?: number
 }
 
 interface Stall extends LoopingSteps {
@@ -60,16 +65,22 @@ export class Stalls<N extends AnyNode> {
   /** A fair run that never makes progress, up to the end of its first loop. Undefined if there is no stall. */
   from(start: Situation, progress: Progress): Stall | undefined {
     if (this.mayProgress(start, progress, fullEffort)) return undefined
-    const fair = new FairContinuation(this.#setting, progress.isState, roundRobinSteps)
+    const fair = new FairContinuation(
+      this.#setting,
+      progress.isState,
+      progress.maxSteps ?? roundRobinSteps,
+    )
     const { kind, steps, lasso } = fair.stepsFrom(start)
     this.steps += steps.length
-    if (steps.some(({ outcome }) => outcome.outputs.some(progress.isOutput))) return undefined
+    if (steps.some(progress.watch())) return undefined
     if (kind === 'endless') return { steps, lasso, isExact: true }
     return kind === 'long' ? this.#firstLoop(steps) : undefined
   }
 
   /** @param seed 0 for timers that fire by their deadlines */
-  #tries(start: Situation, progress: Progress, maxSteps: number, seed: number): boolean {
+  #tries(start: Situation, progress: Progress, effort: number, seed: number): boolean {
+    const maxSteps = Math.min(effort, progress.maxSteps ?? effort)
+    const isProgress = progress.watch()
     const random = new Random(seed)
     const run = new FairRun(this.#setting, start)
     const deadlines = new Deadlines(this.#setting.world.timers.length)
@@ -77,10 +88,11 @@ export class Stalls<N extends AnyNode> {
     run.choose = (outcomes) => random.below(outcomes)
     run.onStep = (step) => {
       deadlines.note(step)
-      hasProgress ||= step.outcome.outputs.some(progress.isOutput) || progress.isState(run.fieldsOf)
+      hasProgress ||= isProgress(step) || progress.isState(run.fieldsOf)
     }
     let retries = [...this.#retries]
     let timeouts = 0
+    let idleLocals = ''
     for (let steps = 0; steps < maxSteps && !hasProgress && run.thrown === undefined; steps += 1) {
       this.steps += 1
       if (run.bringAbout()) continue
@@ -91,6 +103,11 @@ export class Stalls<N extends AnyNode> {
         const [retry] = retries.splice(seed === 0 ? 0 : random.below(retries.length), 1) as [Turn]
         if (run.isEnabled(retry)) run.take(retry)
         continue
+      }
+      // Without timers only retries can help, so the run is over once they change nothing.
+      if (armed.length === 0 && timeouts % timeoutsPerRetry === 0) {
+        if (idleLocals === run.locals.join()) break
+        idleLocals = run.locals.join()
       }
       if (armed.length > 0) run.take(seed === 0 ? deadlines.next(armed) : random.pick(armed))
       timeouts += 1

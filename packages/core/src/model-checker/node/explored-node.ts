@@ -13,7 +13,7 @@ import { ModelCheckerHost } from './model-checker-host.ts'
 import { asFields, type LocalParts, NodeStates } from './node-states.ts'
 import { reverseContainers } from './reversed-containers.ts'
 import type { SharedWorld } from './shared-world.ts'
-import { outcomeOf, type StepOutcome, type StepWay, sameEffect } from './step-outcome.ts'
+import { decides, outcomeOf, type StepOutcome, type StepWay, sameEffect } from './step-outcome.ts'
 import { waysOf } from './step-ways.ts'
 import { UnsoundProtocol } from './unsound-protocol.ts'
 
@@ -154,12 +154,18 @@ export class ExploredNode<N extends AnyNode> {
 
   #learn(local: number, event: LocalEvent): readonly StepOutcome[] {
     const ways = this.#ways(local, event)
-    const invoked =
-      kindOf(event) === 'propose' ? this.#world.asked(argumentOf(event)).request : undefined
-    const outcomes = ways.map((way) => outcomeOf(way, this.#world.nextOutcome(), invoked))
+    const kind = kindOf(event)
+    const invoked = kind === 'propose' ? this.#world.asked(argumentOf(event)).request : undefined
+    const outcomes = ways.map((way) =>
+      outcomeOf(way, this.#world.nextOutcome(), invoked, kind === 'crash'),
+    )
     this.#outcomes[local] ??= new Map()
     this.#outcomes[local].set(event, outcomes)
     this.#world.hasDecided ||= !this.#world.byzantine.includes(this.self) && ways.some(decides)
+    if (kind !== 'crash' && kind !== 'restart')
+      this.#world.hasChangedState ||= ways.some(
+        ({ next }) => this.fieldsOf(next) !== this.fieldsOf(local),
+      )
     this.onNewStep?.(local, event, outcomes)
     if (!this.#world.isTrusted)
       this.#again.add(local, event, (earlier, what) => this.#rerun(earlier, what))
@@ -395,8 +401,4 @@ export class ExploredNode<N extends AnyNode> {
   #make(host: ModelCheckerHost): N {
     return new this.#options.nodeClass(host, this.#options.parameters as never)
   }
-}
-
-function decides({ outputs }: StepWay): boolean {
-  return outputs.some((one) => one.kind === 'decided' || (one.kind === 'committed' && one.request))
 }

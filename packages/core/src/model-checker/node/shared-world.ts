@@ -108,8 +108,10 @@ export class SharedWorld {
   readonly work = new WorkOracle()
   readonly timers: readonly string[]
   readonly schema: AnyNodeClass['schema']
-  /** Whether a step of a correct node has decided a value, or committed a client's request. */
+  /** Whether a step of a correct node has decided a value, committed a client's request or adopted a block. */
   hasDecided = false
+  /** @internal Whether a step other than a start or a crash has changed a node's fields. */
+  hasChangedState = false
   /** Whether a node has called `now`. */
   hasReadClock = false
   /** The most calls of `random` in one step. */

@@ -22,6 +22,7 @@ export interface StepOutcome extends StepWay {
   readonly number: number
   /** The client's request that the step handed to the node, if any. */
   readonly invoked: RequestId | undefined
+  readonly isCrash?: boolean
 }
 
 /** Outcomes are never freed and most of their lists are empty, so they share one empty list. */
@@ -32,10 +33,12 @@ export function outcomeOf(
   way: StepWay,
   number: number,
   invoked: RequestId | undefined,
+  isCrash = false,
 ): StepOutcome {
   return {
     number,
     invoked,
+    isCrash,
     next: way.next,
     sent: compact(way.sent),
     outputs: compact(way.outputs),
@@ -60,4 +63,14 @@ export function sameEffect(left: StepWay, right: StepWay): boolean {
 /** A step's outputs and replies, as text for comparison. */
 function outputText({ outputs, replies }: StepWay): string {
   return JSON.stringify([outputs, replies])
+}
+
+/** Whether a step decides a value, commits a client's request or adopts a block. */
+export function decides({ outputs }: StepWay): boolean {
+  return outputs.some(
+    (one) =>
+      one.kind === 'decided' ||
+      (one.kind === 'committed' && one.request) ||
+      (one.kind === 'adopted' && one.height > 0),
+  )
 }

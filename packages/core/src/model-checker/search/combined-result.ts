@@ -1,7 +1,9 @@
 import { maxOf, minOf } from '../../model/index.ts'
 import type { AnyNode } from '../../model/machine.ts'
+import { verdictOfSearch } from '../../model/verdict.ts'
 import type { Certainty } from '../fingerprints/certainty.ts'
 import type { ExploreOptions } from '../setup/options.ts'
+import { maxExamined } from '../world/history.ts'
 import type { ExplorationResult, ExploredViolation } from './exploration.ts'
 
 /** The counters of one search, as plain data. Several searches may share a visited set. */
@@ -24,6 +26,8 @@ export interface Tally {
   readonly draws?: readonly number[]
   readonly runs: number
   readonly hasDecided?: boolean
+  readonly hasChangedState?: boolean
+  readonly examined?: ExplorationResult['examined']
   readonly exampleDepths: readonly (number | undefined)[]
   readonly violation: ExploredViolation | undefined
 }
@@ -39,12 +43,13 @@ export function tallied<N extends AnyNode>(
 ): ExplorationResult {
   const sum = (of: (tally: Tally) => number) => tallies.reduce((all, one) => all + of(one), 0)
   const most = (of: (tally: Tally) => number) => maxOf(tallies.map(of))
+  const uniqueStates = sum((one) => one.uniqueStates)
   const violation = shortest(tallies)
   const exhausted = tallies.every((tally) => tally.exhausted) && sum((one) => one.atLimit) === 0
   const complete = !violation && exhausted && certainty.kind === 'hashed'
   return {
-    verdict: violation ? 'violated' : complete ? 'held' : 'inconclusive',
-    uniqueStates: sum((one) => one.uniqueStates),
+    verdict: verdictOfSearch(violation, complete, uniqueStates),
+    uniqueStates,
     generatedStates: sum((one) => one.generatedStates),
     depth: most((one) => one.depth),
     complete,
@@ -55,6 +60,8 @@ export function tallied<N extends AnyNode>(
     envelopes: most((one) => one.envelopes),
     runs: sum((one) => one.runs),
     hasDecided: tallies.some((one) => one.hasDecided),
+    hasChangedState: tallies.some((one) => one.hasChangedState),
+    examined: maxExamined(tallies.flatMap(({ examined = {} }) => Object.entries(examined))),
     sometimes: sometimes.map(({ property }, i) => ({
       property,
       depth: leastKnown(tallies.map(({ exampleDepths }) => exampleDepths[i])),

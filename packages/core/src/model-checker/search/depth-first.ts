@@ -6,6 +6,7 @@ import type { Visited } from '../fingerprints/visited-set.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { plainSettingOf } from '../setup/plain-setting.ts'
 import type { Setting } from '../setup/setting.ts'
+import { evidenceIn } from '../setup/setting.ts'
 import { CommutingDeliveries } from '../states/commuting-deliveries.ts'
 import { StateSpace } from '../states/state-space.ts'
 import type { Visitor } from '../states/visitor.ts'
@@ -126,11 +127,10 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
       depth: this.#depth,
       atLimit: this.#atLimit,
       exhausted: this.exhausted,
-      draws: [...world.draws],
       nodeStates: nodes.reduce((sum, node) => sum + node.states, 0),
       envelopes: world.envelopes.count,
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),
-      hasDecided: this.#setting.world.hasDecided,
+      ...evidenceIn(this.#setting),
       exampleDepths: this.#checker.exampleDepths,
       violation: this.#violationFound(),
     }

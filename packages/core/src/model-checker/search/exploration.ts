@@ -1,9 +1,10 @@
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
+import { verdictOfSearch } from '../../model/verdict.ts'
 import type { Certainty } from '../fingerprints/certainty.ts'
 import { ReducedExpansion } from '../partial-order/reduced-expansion.ts'
 import type { ExploreOptions } from '../setup/options.ts'
-import { type Setting, settingOf } from '../setup/setting.ts'
+import { evidenceIn, type Setting, settingOf } from '../setup/setting.ts'
 import { CommutingDeliveries } from '../states/commuting-deliveries.ts'
 import type { StateGraph } from '../states/state-graph.ts'
 import { StateSpace } from '../states/state-space.ts'
@@ -12,6 +13,7 @@ import { BitSet } from '../tables/bit-set.ts'
 import { IntList } from '../tables/int-list.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import type { Bounds } from '../world/bounds.ts'
+import type { ExaminedProperties } from '../world/history.ts'
 import type { Step } from '../world/step.ts'
 import { PropertyChecker } from './property-checker.ts'
 import { pathThroughOrbits } from './symmetric-path.ts'
@@ -60,8 +62,12 @@ export interface ExplorationResult {
   readonly draws?: readonly number[]
   /** The kinds of messages that were sent. Only the breadth-first search reports them. */
   readonly messageKinds?: readonly string[]
-  /** Whether any correct node decided a value, or committed a client's request. */
+  /** Whether any correct node decided a value, committed a client's request or adopted a block. */
   readonly hasDecided?: boolean
+  /** Whether a node's fields ever changed, other than in a start or a crash. If not, no invariant was exercised. */
+  readonly hasChangedState?: boolean
+  /** For each property of outputs and replies: the most that it examined in any one run. */
+  readonly examined?: ExaminedProperties
   /** The number of times that the protocol's code was run. All other steps came from the cache. */
   readonly runs: number
   /** For each `sometimes` property: the depth of the first state that satisfies it, or undefined if none does. */
@@ -187,17 +193,16 @@ export class Exploration<N extends AnyNode> implements Visitor {
     const complete = !this.#checker.finding && seen
     const { nodes, world, bounds, symmetry, reduction } = this.#setting
     return {
-      verdict: this.#checker.finding ? 'violated' : complete ? 'held' : 'inconclusive',
+      verdict: verdictOfSearch(this.#checker.finding, complete, this.#space.states.count),
       uniqueStates: this.#space.states.count,
       generatedStates: this.#generated,
       depth: this.#levelEnd < this.#space.states.count ? this.#depth + 1 : this.#depth,
       complete,
       certainty: { kind: 'exact' },
       bounds,
-      draws: [...world.draws],
       nodeStates: nodes.reduce((sum, node) => sum + node.states, 0),
       envelopes: world.envelopes.count,
-      hasDecided: world.hasDecided,
+      ...evidenceIn(this.#setting),
       messageKinds: world.envelopes.kinds(),
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),
       sometimes: this.#setting.sometimes.map(({ property }, i) => ({

@@ -72,7 +72,7 @@ export function settingOf<N extends AnyNode>(
   options: ExploreOptions<N>,
   isTrusted = false,
 ): Setting<N> {
-  const { protocol, commands = [], bounds = {}, timing = 'free', attackers = [] } = options
+  const { protocol, commands = [], bounds = {}, symmetry = 'none', attackers = [] } = options
   const nodeClass = options.nodeClass ?? protocol?.node
   if (!nodeClass) throw new RangeError('give a protocol or a node class')
   const invariants = options.invariants ?? protocol?.invariants
@@ -101,6 +101,7 @@ export function settingOf<N extends AnyNode>(
     draws: options.draws ?? (protocol && userProtocolNamed(protocol.name) ? bothEnds : [0]),
     reversed: options.containers === 'reversed',
   }
+  const hasOwnApplication = !(parts.application() instanceof CommandList)
   const setting: Setting<N> = {
     nodeClass,
     world,
@@ -117,7 +118,7 @@ export function settingOf<N extends AnyNode>(
     byzantine,
     /** @deprecated */
     liars: byzantine,
-    timing,
+    timing: options.timing ?? 'free',
     globalClock: globalClockOf(options),
     commands,
     bounds,
@@ -126,7 +127,7 @@ export function settingOf<N extends AnyNode>(
     settled: options.settled ?? [],
     constraint: options.constraint,
     sometimes: options.sometimes ?? [],
-    histories: options.history && new Histories(options.history, world),
+    histories: options.history && new Histories(options.history, world, hasOwnApplication),
     startChoices: options.startChoices,
     network: options.network ?? 'multiset',
     opening: options.opening ?? 'started',
@@ -135,8 +136,18 @@ export function settingOf<N extends AnyNode>(
     symmetry: undefined,
     reduction: options.reduction ?? 'none',
   }
-  const { symmetry = 'none' } = options
   return symmetry === 'none' ? setting : { ...setting, symmetry: symmetryOf(setting, symmetry) }
+}
+
+/** What a search of this setting has exercised so far. */
+export function evidenceIn<N extends AnyNode>({ world, histories }: Setting<N>) {
+  const { hasDecided, hasChangedState } = world
+  return {
+    hasDecided,
+    hasChangedState,
+    draws: [...world.draws],
+    examined: histories?.examined ?? {},
+  }
 }
 
 /** To whom a message from this slot is addressed, by its receiver: nobody, the receiver, or both copies of a twin. */

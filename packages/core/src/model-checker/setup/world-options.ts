@@ -1,3 +1,4 @@
+import { standardPropertiesOf } from '../../checkers/standard-properties.ts'
 import type { CheckWorld, WorldBound, WorldBounds } from '../../model/check-world.ts'
 import type { Invariant } from '../../model/checker.ts'
 import { displayName, isNameOf } from '../../model/display-name.ts'
@@ -7,17 +8,18 @@ import { didYouMean } from '../../model/nearest-name.ts'
 import type { Protocol } from '../../model/protocol.ts'
 import type { Bounds } from '../world/bounds.ts'
 import type { Attacker } from '../world/byzantine-nodes.ts'
+import { chainOutputsHistory } from '../world/chain-outputs.ts'
 import { CommandList } from '../world/command-list.ts'
 import { type FinalOutputOptions, finalOutputsHistory, requestKey } from '../world/final-outputs.ts'
 import { bothHistories, type HistoryVariable } from '../world/history.ts'
-import { linearizabilityHistory } from '../world/linearizability.ts'
+import { linearizabilityHistory, wrongWriteResult } from '../world/linearizability.ts'
 import { pendingRequestsHistory } from '../world/pending-requests.ts'
 import type { ExploreOptions } from './options.ts'
 import { requestsOf, type WorldRequest } from './world-requests.ts'
 
 /**
- * Builds the options for checking a world. They include the protocol's invariants, and the property that
- * decisions and committed entries are never revoked. A world with reads is also checked for linearizability.
+ * Builds the options for checking a world. They include the protocol's invariants, and its standard safety
+ * properties.
  * @param nodeClass the class that the nodes run, such as a planted bug. Default: the protocol's class
  * @throws RangeError if the world names something that the protocol does not have
  */
@@ -72,7 +74,7 @@ function propertiesOf<N extends AnyNode>(
   protocol: Protocol<N>,
 ): Demands<N> {
   const all = [...invariants, ...(history?.always ?? []), ...(history?.settled ?? [])]
-  const known = all.map(({ property }) => displayName(protocol, property))
+  const known = [...new Set(all.map(({ property }) => displayName(protocol, property)))]
   const unknownName = names.find(
     (name) => !all.some(({ property }) => isNameOf(protocol, property, name)),
   )
@@ -121,22 +123,36 @@ function silent<N extends AnyNode>(nodeClass: AnyNodeClass<N>): AnyNodeClass<N> 
 
 /** The history that a world keeps, and the state machine that its reads need. */
 function watched(
-  { shape, family, clients }: Protocol,
-  { twins = [], attackers = [], answered, bounds }: CheckWorld,
+  protocol: Protocol,
+  { twins = [], attackers = [], answered, bounds, properties }: CheckWorld,
   requests: readonly WorldRequest[],
 ): Pick<ExploreOptions, 'history' | 'application'> {
-  if (shape !== 'decision' && shape !== 'log') {
+  const { shape, clients } = protocol
+  if (shape === 'none')
     return answered ? { history: pendingRequestsHistory as HistoryVariable<unknown> } : {}
-  }
   const byzantine = new Set([...twins, ...attackers].map(({ node }) => node))
-  // With Byzantine nodes, a value can be decided that no correct node proposed.
-  // A node that lies can also make up a request, unless clients sign theirs.
-  const mayBeMadeUp = shape === 'decision' ? family !== 'crash' : bounds?.lies && !clients?.signs
-  const asked = mayBeMadeUp ? undefined : validValues(shape, requests)
+  const standard: string[] = standardPropertiesOf(protocol).map(
+    ({ name, checkedAs }) => checkedAs ?? name,
+  )
+  // A node that lies can make up a request, unless clients sign theirs.
+  const hasValidity = standard.includes('validity') && !(bounds?.lies && !clients?.signs)
+  const outputs = (
+    shape === 'chain'
+      ? chainOutputsHistory(protocol, requests, byzantine)
+      : finalOutputsHistory({
+          shape,
+          byzantine,
+          asked: hasValidity ? validValues(shape, requests) : undefined,
+          replyFlaw: (reply) => wrongWriteResult(requests, reply),
+        })
+  ) as HistoryVariable<unknown>
   const readBodies = requests.filter(({ kind }) => kind === 'read').map(({ body }) => body)
-  const hasReads = readBodies.length > 0
+  const hasReads = shape === 'log' && readBodies.length > 0
+  // Whoever asks for linearizability by name expects reads to be checked.
+  const isChecked = (name: string) =>
+    standard.includes(name) && (name !== 'linearizability' || hasReads || !properties)
   const histories = [
-    finalOutputsHistory({ shape, byzantine, asked }),
+    { ...outputs, always: outputs.always.filter(({ property }) => isChecked(property)) },
     ...(hasReads ? [linearizabilityHistory(requests, byzantine)] : []),
     ...(answered ? [pendingRequestsHistory] : []),
   ] as HistoryVariable<unknown>[]

@@ -1,3 +1,4 @@
+import { meaningOf } from '../../checkers/request-meaning.ts'
 import type { CheckWorld, WorldCommand } from '../../model/check-world.ts'
 import { clientSigner, signedRequest } from '../../model/client-signature.ts'
 import type { RequestId } from '../../model/identity.ts'
@@ -12,8 +13,6 @@ import { parseValue } from './parse-value.ts'
 
 /** A command of a world in the protocol's own form, and what it means to the checkers. */
 export type WorldRequest = ExploredCommand & Operation
-
-type Meaning = Pick<WorldRequest, 'kind' | 'body' | 'command'>
 
 /** All checked worlds use the same signing secret, and their clients sign with it. */
 const signatures = new IdealSignatures(new Random(0))
@@ -31,7 +30,7 @@ export function requestsOf(
   const requests = commands.flatMap((given, index): WorldRequest[] => {
     const { node = 'any', copy, client = index, sequence = 1 } = given
     const request = { client, sequence }
-    const common = { request, ...meaningOf(protocol, given, request, `commands[${index}]`) }
+    const common = { request, ...commandOf(protocol, given, request, `commands[${index}]`) }
     if (node === 'any') return [common]
     if (node === 'all')
       return Array.from({ length: nodes }, (_, each) => ({ ...common, node: each }))
@@ -47,12 +46,12 @@ export function requestsOf(
   return requests
 }
 
-function meaningOf(
+function commandOf(
   protocol: Protocol,
   given: WorldCommand,
   request: RequestId,
   path: string,
-): Meaning {
+): Pick<WorldRequest, 'kind' | 'body' | 'command'> {
   const { requests, clients, title, shape } = protocol
   const { write, propose, read, command } = given
   if ([write, propose, read, command].filter((one) => one !== undefined).length !== 1) {
@@ -68,7 +67,10 @@ function meaningOf(
     return { kind: 'propose', body, command: requests.propose(body) }
   }
   if (write !== undefined) {
-    if (!requests.write) throw new RangeError(`${title} has no log to write to`)
+    if (!requests.write)
+      throw new RangeError(
+        `${title} has no log to write to${requests.submit ? ': give a transaction as a command' : ''}`,
+      )
     const body = utf8Bytes(write)
     return { kind: 'write', body, command: requests.write(body, sign(body)) }
   }
@@ -82,21 +84,7 @@ function meaningOf(
     }
   }
   const type = protocol.node.schema.command as Type<unknown>
-  return recognised(protocol, parseValue(type, command, `${path}.command`))
-}
-
-/** A write, a read or a proposal is checked in the same way when it is spelled out as a command. */
-function recognised({ requests, clients, node }: Protocol, command: unknown): Meaning {
-  const type = node.schema.command as Type<unknown>
-  const is = (other: unknown) => other !== undefined && type.equal(command, other)
-  const bodies = clients?.signs
-    ? []
-    : Object.values(command as object).filter((field) => field instanceof Uint8Array)
-  for (const body of bodies) {
-    if (is(requests.propose?.(body))) return { kind: 'propose', body, command }
-    if (is(requests.write?.(body))) return { kind: 'write', body, command }
-    if (is(requests.read?.(body, false)) || is(requests.read?.(body, true)))
-      return { kind: 'read', body, command }
-  }
-  return { kind: 'other', body: new Uint8Array(0), command }
+  const parsed = parseValue(type, command, `${path}.command`)
+  // A standard request is checked in the same way when it is spelled out as a command.
+  return { ...meaningOf(protocol, parsed), command: parsed }
 }

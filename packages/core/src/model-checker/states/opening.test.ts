@@ -22,7 +22,7 @@ describe('a world may begin after an opening', () => {
     const roles = [...nodes.values()].map(({ role }) => role)
     expect(roles).toEqual(['leader', 'follower', 'follower'])
     expect([...nodes.values()].map(({ lastIndex }) => lastIndex)).toEqual([2, 2, 0])
-    expect(history).toMatchObject({ fault: undefined })
+    expect(history).toMatchObject({ faults: [] })
     const { uniqueStates } = explore(worldOptions(raft, { ...three, opening }))
     expect(uniqueStates).toBe(1)
   })

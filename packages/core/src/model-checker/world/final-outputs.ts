@@ -1,16 +1,14 @@
+import { compared } from '../../checkers/compared.ts'
+import { isInOrder } from '../../checkers/prefix-order.ts'
 import { valueText } from '../../checkers/value-text.ts'
 import { toHex } from '../../model/hex.ts'
 import type { NodeId, RequestId } from '../../model/identity.ts'
-import type { Output } from '../../model/output.ts'
-import { mix, mixText } from '../../model/schema/index.ts'
-import type { HistoryVariable } from './history.ts'
+import type { Output, Reply } from '../../model/output.ts'
+import { examined } from '../../model/verdict.ts'
+import { type Fail, type Outputs, outputHistory } from './output-history.ts'
 
-/** The first final output at each index. A decision has index 0, and a log entry has its log index. */
-interface FinalOutputs {
-  readonly first: readonly (FinalOutput | undefined)[]
-  /** The first violation among the outputs. */
-  readonly fault: Fault | undefined
-}
+/** A decision has index 0. Each node's part is the last index that it has output since it started. */
+type FinalOutputs = Outputs<FinalOutput, number>
 
 /** The output at one index. */
 interface FinalOutput {
@@ -24,12 +22,6 @@ interface FinalOutput {
   readonly ran: string | undefined
 }
 
-interface Fault {
-  readonly property: string
-  readonly node: NodeId
-  readonly message: string
-}
-
 /** Which outputs to check, and what they may contain. */
 export interface FinalOutputOptions {
   readonly shape: 'decision' | 'log'
@@ -37,6 +29,8 @@ export interface FinalOutputOptions {
   readonly byzantine: ReadonlySet<NodeId>
   /** The keys of what clients submitted (see `requestKey`). Undefined if other values may become final too. */
   readonly asked: Pick<ReadonlySet<string>, 'has'> | undefined
+  /** Returns what is wrong with the result in a reply, if anything. */
+  readonly replyFlaw?: (reply: Reply) => string | undefined
 }
 
 /**
@@ -48,79 +42,77 @@ export function requestKey(value: Uint8Array, request?: RequestId): string {
   return request ? `${digits} of ${request.client}, ${request.sequence}` : digits
 }
 
-/**
- * A history variable of everything that nodes have ever decided or committed, including nodes that have since
- * crashed. It checks that no two outputs differ at one index, that every value was submitted by a client, and
- * that no request runs twice. It does not record which node was first, so that fewer states differ.
- */
-export function finalOutputsHistory(options: FinalOutputOptions): HistoryVariable<FinalOutputs> {
-  const { shape, byzantine, asked } = options
+/** The safety properties of decisions and of logs. Linearizability of reads has a history of its own. */
+export function finalOutputsHistory({ shape, byzantine, asked, replyFlaw }: FinalOutputOptions) {
   const lasting = shape === 'decision' ? 'decisions last' : 'committed entries last'
-  const properties = [
-    lasting,
-    ...(asked ? ['validity'] : []),
-    ...(shape === 'log' ? ['exactly once'] : []),
-  ]
-  return {
-    initial: { first: [], fault: undefined },
-    observes: ({ node, outputs }) => !byzantine.has(node) && outputs.some(isFinal),
-    after: (history, { node, outputs }) =>
-      outputs.filter(isFinal).reduce((soFar, output) => {
-        const { index, entry } = finalOutputOf(output)
-        return withOutput(soFar, asked, lasting, node, index, entry)
-      }, history),
-    identity: {
-      hash: ({ first, fault }) =>
-        first.reduce((hash, entry) => mixText(hash, entry?.key ?? ''), mix(0, fault ? 1 : 0)),
-      equal: (left, right) =>
-        left.fault?.property === right.fault?.property &&
-        left.first.length === right.first.length &&
-        left.first.every((entry, index) => entry?.key === right.first[index]?.key),
+  const isFinal = (output: Output): output is Final | Extract<Output, { kind: 'restored' }> =>
+    shape === 'decision'
+      ? output.kind === 'decided'
+      : output.kind === 'committed' || output.kind === 'restored'
+  const reached = ({ byNode }: FinalOutputs) =>
+    byNode.flatMap((index) => (index === undefined ? [] : index || 1))
+  const requests = ({ first }: FinalOutputs) =>
+    examined(first.filter((one) => one?.value !== undefined).length, 'request')
+  const decisions = (outputs: FinalOutputs) => examined(reached(outputs).length, 'decision')
+  return outputHistory<FinalOutput, number>(byzantine, {
+    properties:
+      shape === 'decision'
+        ? {
+            [lasting]: (outputs) => compared(reached(outputs), 'decision'),
+            ...(asked && { validity: decisions }),
+            integrity: decisions,
+          }
+        : {
+            [lasting]: (outputs) => compared(reached(outputs), 'entry', 'entries'),
+            ...(asked && { validity: requests }),
+            'exactly once': requests,
+            'prefix order': ({ first }) =>
+              examined(
+                first.filter(Boolean).slice(1).length,
+                'pair of entries',
+                'pairs of entries',
+              ),
+            linearizability: () => examined(0, 'read'),
+          },
+    observes: ({ outputs, replies }) =>
+      outputs.some(isFinal) || replies.some((one) => replyFlaw?.(one)),
+    update({ first, byNode }, { node, isCrash, outputs, replies, hasOwnApplication }, fail) {
+      if (isCrash) byNode[node] = undefined
+      for (const output of outputs.filter(isFinal)) {
+        const last = byNode[node]
+        byNode[node] = output.kind === 'decided' ? 0 : output.index
+        if (output.kind !== 'restored') addOutput(first, output, asked, lasting, fail)
+        if (last === undefined) continue
+        if (output.kind === 'decided') fail('integrity', `decided ${valueText(output.value)} twice`)
+        else if (!isInOrder(last, output))
+          fail('prefix order', `went from index ${last} to index ${output.index}`)
+      }
+      if (hasOwnApplication) return
+      for (const flaw of replies.flatMap((one) => replyFlaw?.(one) ?? []))
+        fail('linearizability', flaw)
     },
-    unordered: true,
-    // Only a violation names a node.
-    rename: ({ first, fault }, renaming) => ({
-      first,
-      fault: fault && { ...fault, node: renaming[fault.node] as NodeId },
-    }),
-    always: properties.map((property) => ({
-      property,
-      broken: ({ fault }) =>
-        fault?.property === property ? { nodes: [fault.node], message: fault.message } : undefined,
-    })),
-  }
+  })
 }
 
 type Final = Extract<Output, { readonly kind: 'decided' | 'committed' }>
 
-const isFinal = (output: Output): output is Final =>
-  output.kind === 'decided' || output.kind === 'committed'
-
-function withOutput(
-  history: FinalOutputs,
+function addOutput(
+  first: FinalOutputs['first'],
+  output: Final,
   asked: FinalOutputOptions['asked'],
   lasting: string,
-  node: NodeId,
-  index: number,
-  entry: FinalOutput,
-): FinalOutputs {
-  if (history.fault) return history
-  const { text, value, ran } = entry
-  const known = history.first[index]
-  if (known?.key === entry.key) return history
-  const fault = (property: string, why: string): FinalOutputs => ({
-    ...history,
-    fault: { property, node, message: `node ${node} has ${text}, ${why}` },
-  })
-  if (asked && value !== undefined && !asked.has(value)) {
-    return fault('validity', 'which no client submitted')
-  }
-  if (known) return fault(lasting, `but an earlier output was: ${known.text}`)
-  const earlier = history.first.find((other) => other?.ran !== undefined && other.ran === ran)
-  if (earlier) return fault('exactly once', `but an earlier output was: ${earlier.text}`)
-  const length = Math.max(history.first.length, index + 1)
-  const first = Array.from({ length }, (_, at) => (at === index ? entry : history.first[at]))
-  return { ...history, first }
+  fail: Fail,
+): void {
+  const { index, entry } = finalOutputOf(output)
+  const { key, text, value, ran } = entry
+  const known = first[index]
+  if (known?.key === key) return
+  const earlier = first.find((other) => other !== known && ran !== undefined && other?.ran === ran)
+  if (asked && value !== undefined && !asked.has(value))
+    fail('validity', `has ${text}, which no client submitted`)
+  if (known) fail(lasting, `has ${text}, but an earlier output was: ${known.text}`)
+  if (earlier) fail('exactly once', `has ${text}, but an earlier output was: ${earlier.text}`)
+  first[index] ??= entry
 }
 
 function finalOutputOf(output: Final): { readonly index: number; readonly entry: FinalOutput } {
@@ -130,10 +122,13 @@ function finalOutputOf(output: Final): { readonly index: number; readonly entry:
     return { index: 0, entry: { key: `decided ${value}`, text, value, ran: undefined } }
   }
   const { index, term, command, request, applied } = output
-  const where = `at index ${index} in term ${term}`
+  const where = `at index ${index} in term ${term ?? 0}`
   if (!request) {
-    const text = `committed an internal entry ${where}`
-    return { index, entry: { key: text, text, value: undefined, ran: undefined } }
+    const text = `committed an internal entry${command.length > 0 ? ` ${valueText(command)}` : ''} ${where}`
+    return {
+      index,
+      entry: { key: `${toHex(command)} ${where}`, text, value: undefined, ran: undefined },
+    }
   }
   const name = `request ${request.sequence} of client ${request.client}`
   const what = `${applied ? 'run' : 'skipped'} ${name}`

@@ -2,6 +2,7 @@ import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import { mix } from '../../model/schema/hash.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
+import type { Examined } from '../../model/verdict.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import { type Identity, ValueTable } from '../node/value-table.ts'
@@ -21,6 +22,10 @@ export interface Observation {
   readonly received: Envelope | undefined
   /** The client's request that the step handed to the node, if any. */
   readonly invoked?: RequestId | undefined
+  /** Whether the step is a crash. */
+  readonly isCrash?: boolean
+  /** @internal Set unless the nodes run a `CommandList`, whose results are known. */
+  readonly hasOwnApplication?: boolean
   /** The messages that the node sent, in no particular order. */
   readonly sent: readonly Envelope[]
   readonly outputs: readonly Output[]
@@ -56,6 +61,21 @@ export interface HistoryInvariant<H> {
   readonly property: string
   /** Returns the nodes involved and a one-sentence message, or undefined if the invariant holds. */
   broken(history: H): { readonly nodes: readonly NodeId[]; readonly message: string } | undefined
+  /** What the invariant has examined in this history. */
+  examined?(history: H): Examined
+}
+
+/** By property: the most that it has examined in any one run. */
+export interface ExaminedProperties {
+  readonly [property: string]: Examined
+}
+
+/** The result does not depend on the order of the entries. */
+export function maxExamined(entries: readonly (readonly [string, Examined])[]): ExaminedProperties {
+  const ascending = entries.toSorted(
+    ([, left], [, right]) => left.count - right.count || (left.text < right.text ? -1 : 1),
+  )
+  return Object.fromEntries(ascending)
 }
 
 /** Combines two history variables. */
@@ -89,11 +109,14 @@ function ofBoth<A, B>(
   first: readonly HistoryInvariant<A>[] = [],
   second: readonly HistoryInvariant<B>[] = [],
 ): HistoryInvariant<readonly [A, B]>[] {
-  type Both = readonly [A, B]
-  return [
-    ...first.map(({ property, broken }) => ({ property, broken: ([a]: Both) => broken(a) })),
-    ...second.map(({ property, broken }) => ({ property, broken: ([, b]: Both) => broken(b) })),
-  ]
+  const on =
+    <H>(part: (both: readonly [A, B]) => H) =>
+    ({ property, broken, examined }: HistoryInvariant<H>): HistoryInvariant<readonly [A, B]> => ({
+      property,
+      broken: (both) => broken(part(both)),
+      ...(examined && { examined: (both) => examined(part(both)) }),
+    })
+  return [...first.map(on(([a]) => a)), ...second.map(on(([, b]) => b))]
 }
 
 /** Interns histories, and caches the transitions between them. */
@@ -103,14 +126,18 @@ export class Histories<H> {
     undefined
   readonly #variable: HistoryVariable<H>
   readonly #world: SharedWorld
+  readonly #hasOwnApplication: boolean
   readonly #table: ValueTable<H>
   /**
    * By outcome id: maps the id of a history to the id of the next one. Null if the outcome changes no
    * history.
    */
   readonly #steps: (Map<number, number> | null | undefined)[] = []
+  #examined: ExaminedProperties = {}
+  #examinedCount = 0
 
-  constructor(variable: HistoryVariable<H>, world: SharedWorld) {
+  constructor(variable: HistoryVariable<H>, world: SharedWorld, hasOwnApplication = false) {
+    this.#hasOwnApplication = hasOwnApplication
     this.#variable = variable
     this.#world = world
     this.#table = new ValueTable(variable.identity)
@@ -131,6 +158,17 @@ export class Histories<H> {
 
   get count(): number {
     return this.#table.count
+  }
+
+  /** @internal */
+  get examined(): ExaminedProperties {
+    const entries = Object.entries(this.#examined)
+    for (; this.#examinedCount < this.count; this.#examinedCount += 1) {
+      for (const { property, examined } of [...this.always, ...this.settled])
+        if (examined) entries.push([property, examined(this.at(this.#examinedCount))])
+    }
+    this.#examined = maxExamined(entries)
+    return this.#examined
   }
 
   at(id: number): H {
@@ -187,11 +225,13 @@ export class Histories<H> {
   }
 
   #observation(node: NodeId, envelope: number, outcome: StepOutcome): Observation {
-    const { invoked, sent, outputs, replies } = outcome
+    const { invoked, isCrash = false, sent, outputs, replies } = outcome
     return {
       node,
       received: envelope < 0 ? undefined : this.#envelope(envelope),
       invoked,
+      isCrash,
+      hasOwnApplication: this.#hasOwnApplication,
       sent: sent.map((id) => this.#envelope(id)),
       outputs,
       replies,

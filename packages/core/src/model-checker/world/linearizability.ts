@@ -1,16 +1,16 @@
+import type { Meaning } from '../../checkers/request-meaning.ts'
 import { valueText } from '../../checkers/value-text.ts'
 import { fromHex, toHex } from '../../model/hex.ts'
 import type { NodeId, RequestId } from '../../model/identity.ts'
-import type { Outcome } from '../../model/output.ts'
-import { DecodeError, decode, mixText } from '../../model/schema/index.ts'
+import type { Outcome, Reply } from '../../model/output.ts'
+import { DecodeError, decode, equalBytes, mixText } from '../../model/schema/index.ts'
+import { type Examined, examined } from '../../model/verdict.ts'
 import { Commands } from './command-list.ts'
 import type { HistoryVariable, Observation } from './history.ts'
 
-/** A client's request, as the checkers see it. `other`: a command whose effect they do not know. */
-export interface Operation {
+/** A client's request, as the checkers see it. */
+export interface Operation extends Meaning {
   readonly request: RequestId
-  readonly kind: 'write' | 'read' | 'propose' | 'other'
-  readonly body: Uint8Array
 }
 
 /** The progress of one write or read. */
@@ -58,6 +58,7 @@ export function linearizabilityHistory(
     always: [
       {
         property: 'linearizability',
+        examined: (history) => checker.examined(history),
         broken: ({ violation }) =>
           violation
             ? { nodes: [violation.node], message: `node ${violation.node} ${violation.message}` }
@@ -67,9 +68,21 @@ export function linearizabilityHistory(
   }
 }
 
+/** A `CommandList` answers a write with the write itself, so the check of its result needs no history. */
+export function wrongWriteResult(
+  attempts: readonly Operation[],
+  { request, outcome }: Reply,
+): string | undefined {
+  if (outcome.kind !== 'done') return undefined
+  const own = attempts.filter((one) => sameRequest(one.request, request))
+  if (!own[0] || own.some(({ kind, body }) => kind !== 'write' || equalBytes(body, outcome.result)))
+    return undefined
+  return `answers the write ${valueText(own[0].body)} of client ${request.client} with ${valueText(outcome.result)}, which its state machine does not return for it`
+}
+
 const shown = (hex: string) => valueText(fromHex(hex))
 
-const sameRequest = (left: RequestId, right: RequestId) =>
+export const sameRequest = (left: RequestId, right: RequestId) =>
   left.client === right.client && left.sequence === right.sequence
 
 class LinearizabilityChecker {
@@ -93,6 +106,16 @@ class LinearizabilityChecker {
       ? new Set(this.#operations.map(({ body }) => toHex(body)))
       : undefined
     this.initial = { operations: this.#operations.map(() => null), violation: null }
+  }
+
+  /** Without a write, a read has only one possible result. */
+  examined({ operations }: ClientHistory): Examined {
+    const ofKind = (kind: string) =>
+      operations.filter((one, i) => one && this.#operations[i]?.kind === kind)
+    const reads = ofKind('read').filter((one) => one?.returned).length
+    return ofKind('write').length > 0 || reads === 0
+      ? examined(reads, 'read')
+      : examined(0, 'write')
   }
 
   observes(step: Observation): boolean {

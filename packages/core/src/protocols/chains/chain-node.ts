@@ -92,4 +92,8 @@ export const chainDeclaration = {
     }),
   },
   chainOf: (node: ChainNode) => node.activeChain,
-} as const satisfies Pick<Protocol, 'shape' | 'requests'> & { chainOf: unknown }
+  transactionsIn: (node: ChainNode, block: string) => node.blockOf(block)?.transactions ?? [],
+} as const satisfies Pick<Protocol, 'shape' | 'requests'> & {
+  chainOf: unknown
+  transactionsIn: unknown
+}

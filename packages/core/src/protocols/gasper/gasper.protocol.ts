@@ -73,7 +73,6 @@ export const gasper = completeProtocol<Gasper>({
   worlds: gasperWorlds,
   mutants: gasperMutants,
   attacks: gasperAttacks,
-  displayNames: { 'receipts are true': 'receipts are valid' },
   brokenAssumptions: gasperBrokenAssumptions,
   swarmSettings: gasperSwarmSettings,
   presentation: gasperPresentation,

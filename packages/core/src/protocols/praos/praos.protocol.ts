@@ -74,7 +74,6 @@ export const praos = completeProtocol<Praos>({
   worlds: praosWorlds,
   mutants: praosMutants,
   attacks: praosAttacks,
-  displayNames: { 'receipts are true': 'receipts are valid' },
   brokenAssumptions: praosBrokenAssumptions,
   swarmSettings: praosSwarmSettings,
   presentation: praosPresentation,

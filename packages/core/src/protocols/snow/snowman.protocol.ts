@@ -46,10 +46,7 @@ export const snowman = completeProtocol<Snowman>({
   worlds: snowmanWorlds,
   mutants: snowmanMutants,
   attacks: snowmanAttacks,
-  displayNames: {
-    'polls are fair': 'polls are valid',
-    'receipts are true': 'receipts are valid',
-  },
+  displayNames: { 'polls are fair': 'polls are valid' },
   brokenAssumptions: snowmanBrokenAssumptions,
   swarmSettings: snowmanSwarmSettings,
   presentation: snowmanPresentation,

@@ -9,6 +9,8 @@ import type { Lottery } from './lottery.ts'
  * change.
  */
 export class Mining {
+  /** @internal By node: whether it has ever started to mine. */
+  readonly hasMined: boolean[] = []
   readonly #lottery: Lottery
   readonly #wheel: TimingWheel
   #nextBlock: ScheduledEvent | undefined = undefined
@@ -20,6 +22,7 @@ export class Mining {
   }
 
   mine(node: NodeId, nBits: number): void {
+    this.hasMined[node] = true
     if (this.#lottery.mine(node, nBits)) this.#stale = true
   }
 

@@ -3,13 +3,12 @@ import {
   LinearizationPoints,
   type OpenOperation,
 } from '../../checkers/linearizability/linearization-points.ts'
+import { Waits } from '../../checkers/waits.ts'
 import {
-  decodeResult,
   encodeCommand,
   type KeyValueCommand,
   type KeyValueResult,
 } from '../../machines/key-value-command.ts'
-import { KeyValueFormatError } from '../../machines/key-value-encoding.ts'
 import {
   type ClientRule,
   clientSigner,
@@ -26,7 +25,7 @@ import type { Workload, World } from '../world.ts'
 import { Answers } from './answers.ts'
 import { DrawnCommands } from './drawn-commands.ts'
 import { defaultMaxOperations, type KeyValueSettings } from './key-value-settings.ts'
-import { MatchingAnswers } from './matching-answers.ts'
+import { MatchingAnswers, resultOf } from './matching-answers.ts'
 
 /** An operation that a scenario scripts. */
 export interface Submission {
@@ -102,6 +101,10 @@ export class KeyValueWorkload implements Workload {
   givenUp = 0
   /** For each client, the operations completed since `markProgress`. */
   readonly completedSinceMark: number[]
+  /** @internal How long each client goes without an answer. */
+  readonly unanswered: Waits
+  /** @internal Whether a client must go on with a request that it has been retrying since this time. */
+  mustRetry: (sinceMicros: Micros) => boolean = () => false
   /** The node and event of each reply, so that a violation can name them. */
   readonly answers = new Answers()
   /** Called with each operation's latency, when it completes or is given up. */
@@ -129,6 +132,7 @@ export class KeyValueWorkload implements Workload {
     this.rule = rule
     this.commands = new DrawnCommands(settings)
     this.completedSinceMark = new Array<number>(settings.clients).fill(0)
+    this.unanswered = new Waits(settings.clients)
     const length = settings.clients + (settings.scriptedClients ?? 0)
     this.clients = Array.from({ length }, (_, client) => ({
       client,
@@ -181,6 +185,14 @@ export class KeyValueWorkload implements Workload {
 
   markProgress(): void {
     this.completedSinceMark.fill(0)
+  }
+
+  /** @internal Whether a client has sent this request. Undefined if it belongs to another workload of the run. */
+  wasSent({ client, sequence }: RequestId, endpoints: number): boolean | undefined {
+    const state = this.clients[client % endpoints]
+    const sent =
+      Math.floor(client / endpoints) === 1 ? state?.reads : this.writes.get(client)?.length
+    return state && sequence <= (sent ?? 0)
   }
 
   /** Called when a node has applied this request. */
@@ -254,6 +266,7 @@ export class KeyValueWorkload implements Workload {
       : { client: state.session, sequence: state.writes }
     const signature = this.rule.signs ? signatureOf(world, request, body) : undefined
     const operation = this.history.call(state.client, world.nowMicros, command)
+    if (!submission) this.unanswered.begin(state.client, world.nowMicros)
     if (!reading) this.recordWrite(state.session, operation)
     state.pending = {
       operation,
@@ -296,7 +309,11 @@ export class KeyValueWorkload implements Workload {
   }
 
   private again(world: World, state: ClientState, pending: Pending): void {
-    if (pending.attempt >= this.settings.attempts || pending.submission?.to !== undefined) {
+    const halfwayMicros = (pending.calledMicros + world.nowMicros) / 2
+    const givesUp =
+      pending.attempt >= this.settings.attempts &&
+      (pending.submission !== undefined || !this.mustRetry(halfwayMicros))
+    if (givesUp || pending.submission?.to !== undefined) {
       this.abandon(world, state, pending)
       return
     }
@@ -318,8 +335,10 @@ export class KeyValueWorkload implements Workload {
     this.points.return(pending.open, decoded)
     this.answers.note(state.client, pending.calledMicros, from, world.moment().event)
     this.completed++
-    if (!state.submitted)
+    if (!state.submitted) {
       this.completedSinceMark[state.client] = (this.completedSinceMark[state.client] as number) + 1
+      this.unanswered.end(state.client, world.nowMicros)
+    }
     this.onLatency?.(world.nowMicros - pending.dueMicros)
     this.onCompleted?.(state.client, world.nowMicros - pending.calledMicros)
     state.pending = undefined
@@ -386,15 +405,4 @@ export class KeyValueWorkload implements Workload {
 
 function signatureOf(world: World, request: RequestId, body: Uint8Array): Signature {
   return world.signatures.sign(clientSigner(request.client), signedRequest(request, body))
-}
-
-/** Decodes the result of a command; undefined for malformed bytes. */
-export function resultOf(command: KeyValueCommand, bytes: Uint8Array): KeyValueResult | undefined {
-  try {
-    const result = decodeResult(bytes)
-    return result.kind === command.kind || result.kind === 'error' ? result : undefined
-  } catch (error) {
-    if (error instanceof KeyValueFormatError) return undefined
-    throw error
-  }
 }

@@ -1,3 +1,9 @@
+import {
+  decodeResult,
+  type KeyValueCommand,
+  type KeyValueResult,
+} from '../../machines/key-value-command.ts'
+import { KeyValueFormatError } from '../../machines/key-value-encoding.ts'
 import type { NodeId, Outcome } from '../../model/index.ts'
 import { toHex } from '../../model/index.ts'
 
@@ -38,5 +44,16 @@ function keyOf(outcome: Outcome): string {
       return `done ${toHex(outcome.result)}`
     case 'refused':
       return `refused ${outcome.reason}`
+  }
+}
+
+/** Decodes the result of a command; undefined for malformed bytes. */
+export function resultOf(command: KeyValueCommand, bytes: Uint8Array): KeyValueResult | undefined {
+  try {
+    const result = decodeResult(bytes)
+    return result.kind === command.kind || result.kind === 'error' ? result : undefined
+  } catch (error) {
+    if (error instanceof KeyValueFormatError) return undefined
+    throw error
   }
 }

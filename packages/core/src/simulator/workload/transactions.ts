@@ -1,3 +1,4 @@
+import { Waits } from '../../checkers/waits.ts'
 import type { Awaited, Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
 import { utf8Bytes } from '../../model/utf8.ts'
 import type { Workload, World } from '../world.ts'
@@ -31,6 +32,8 @@ export class TransactionWorkload implements Workload {
   minTransactionBytes = 0
   /** For each client, the transactions completed since `markProgress`. */
   readonly completedSinceMark: number[]
+  /** @internal How long each client goes without an answer. */
+  readonly unanswered: Waits
   readonly #settings: TransactionSettings
   readonly #submit: NonNullable<RequestForms['submit']>
   readonly #clients: ClientState[]
@@ -41,6 +44,7 @@ export class TransactionWorkload implements Workload {
     this.#submit = submit
     const { clients: length } = settings
     this.#clients = Array.from({ length }, () => ({ sequence: 0, calledMicros: undefined }))
+    this.unanswered = new Waits(length)
     this.completedSinceMark = this.#clients.map(() => 0)
   }
 
@@ -55,6 +59,7 @@ export class TransactionWorkload implements Workload {
     const state = this.#clients[client] as ClientState
     if (state.calledMicros === undefined) {
       state.sequence++
+      this.unanswered.begin(client, world.nowMicros)
       state.calledMicros = world.nowMicros
     }
     const { sequence } = state
@@ -72,6 +77,7 @@ export class TransactionWorkload implements Workload {
     this.onLatency?.(world.nowMicros - calledMicros)
     this.onReply?.(client, from, world.nowMicros - calledMicros)
     this.completedSinceMark[client] = (this.completedSinceMark[client] as number) + 1
+    this.unanswered.end(client, world.nowMicros)
     state.calledMicros = undefined
     this.#think(world, client)
   }

@@ -42,6 +42,8 @@ const resultShape = record(
     draws: list({ type: 'number' }),
     messageKinds: list(text),
     hasDecided: flag,
+    hasChangedState: flag,
+    examined: { type: 'object', additionalProperties: record({ count, text }) },
     violation: record(
       { property: text, message: text, nodes: list(count), path: list({ type: 'object' }) },
       { foundAfter: count },

@@ -5,6 +5,7 @@ import {
   type RunReport,
   timeSpan,
 } from '@quorate/core/experiments'
+import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
 import { displayName, maxOf } from '@quorate/core/model'
 import type { LatencyRange } from '@quorate/core/simulator'
 import { listedProtocol } from '../../state/catalogue.ts'
@@ -43,13 +44,12 @@ export default function Report({ run }: { readonly run: Run }) {
 }
 
 function Property({ property }: { readonly property: PropertyReport }) {
-  const { name, held, witness, undecided = '' } = property
-  const status = held ? 'held' : witness ? 'violated' : 'inconclusive'
+  const { status, detail } = outcomeOf(property)
   return (
     <li>
       <VerdictMark status={status} />
       <span>
-        {name} <small>{held ? status : `${status}: ${witness?.message ?? undecided}`}</small>
+        {property.name} <small>{`${status}: ${detail}`}</small>
       </span>
     </li>
   )

@@ -1,4 +1,3 @@
-import { ProposedValue } from '../../../checkers/proposed-value.ts'
 import { Unanimity } from '../../../checkers/unanimity.ts'
 import type { Checker, CheckerContext, Goal, Invariant, NodeId } from '../../../model/index.ts'
 import type { BenOr, BenOrCommand } from '../ben-or.ts'
@@ -8,7 +7,7 @@ import { OneValuePerRound } from './one-value-per-round.ts'
 const proposalOf = (command: unknown): Uint8Array => (command as BenOrCommand).value
 
 export function benOrCheckers(_context: CheckerContext): Checker<BenOr>[] {
-  return [new ProposedValue(proposalOf), new OneValuePerRound(), new DecisionBinds()]
+  return [new OneValuePerRound(), new DecisionBinds()]
 }
 
 export function byzantineBenOrCheckers(_context: CheckerContext): Checker<BenOr>[] {

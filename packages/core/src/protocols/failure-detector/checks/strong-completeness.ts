@@ -1,4 +1,5 @@
 import type { Micros, Moment, NodeId } from '../../../model/index.ts'
+import { examined } from '../../../model/verdict.ts'
 import { type DetectorParameters, type FailureDetector, tickMicros } from '../failure-detector.ts'
 import { SuspicionWatcher } from './suspicion-watcher.ts'
 import { graceMicros, mistakesOf, secondsText, suspectedSince } from './suspicions.ts'
@@ -10,6 +11,7 @@ import { graceMicros, mistakesOf, secondsText, suspectedSince } from './suspicio
 export class StrongCompleteness extends SuspicionWatcher {
   readonly property = 'strong completeness'
   readonly kind = 'liveness'
+  examined = examined(0, 'detection')
 
   finished(nodes: ReadonlyMap<NodeId, FailureDetector>, { timeMicros }: Moment): void {
     for (const p of nodes.keys()) {
@@ -18,6 +20,7 @@ export class StrongCompleteness extends SuspicionWatcher {
   }
 
   private check(p: NodeId, q: NodeId, crash: Moment, nowMicros: Micros): void {
+    this.examined = examined(this.examined.count + 1, 'detection')
     const since = suspectedSince(this.suspicions.of(p, q))
     const due = this.dueMicros(p, q, crash)
     if (this.violation || (since ?? nowMicros) <= due) {

@@ -1,6 +1,8 @@
 /** The properties that are judged from the signed blocks and votes, above all those of Casper FFG. */
+
 import { blockText } from '../../../checkers/chain/block-text.ts'
 import type { Checker, CheckerContext, Moment, NodeId, Violation } from '../../../model/index.ts'
+import { examined } from '../../../model/verdict.ts'
 import { maxEffectiveBalance } from '../beacon-state.ts'
 import { type Attestation, Block, type Checkpoint, type GasperRecord } from '../gasper.messages.ts'
 import type { Gasper } from '../gasper.ts'
@@ -108,6 +110,7 @@ export class NoCorrectValidatorIsSlashable extends LedgerChecker {
  */
 export class FinalisedCheckpointsAgree extends LedgerChecker {
   readonly property = 'finalised checkpoints agree'
+  examined = examined(0, 'checkpoint')
   /** By epoch: the checkpoint on the chain that was finalised first. */
   private readonly first: {
     readonly root: string
@@ -128,6 +131,7 @@ export class FinalisedCheckpointsAgree extends LedgerChecker {
         this.first[epoch] = { root, node: id, event }
         continue
       }
+      this.examined = examined(this.examined.count + 1, 'checkpoint')
       if (first.root === root) return
       const conflict = `node ${id} finalised checkpoint ${blockText(root)} of epoch ${epoch}, but node ${first.node} finalised ${blockText(first.root)}`
       return this.report(

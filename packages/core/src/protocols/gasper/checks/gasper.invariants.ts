@@ -1,8 +1,4 @@
-import { ChainGrowth } from '../../../checkers/chain/chain-growth.ts'
-import { finalisedBlocksAgree } from '../../../checkers/chain/final-blocks-invariant.ts'
 import type { Checker, CheckerContext, Invariant } from '../../../model/index.ts'
-import { TrueReceipts } from '../../chains/true-receipts.ts'
-import { slotMicrosOf } from '../gasper.parameters.ts'
 import type { Gasper } from '../gasper.ts'
 import {
   BlocksAreAuthentic,
@@ -22,20 +18,11 @@ export function gasperCheckers(context: CheckerContext): Checker<Gasper>[] {
     new FinalisedCheckpointsAgree(context, ledger),
     new SupermajorityLinks(context, ledger),
     new FollowsForkChoice(),
-    new TrueReceipts(),
     new FinalityResumes(context),
-    new ChainGrowth<Gasper>(slotMicrosOf(context.parameters), holdsStake),
   ]
 }
 
-/** With less than a tenth of the stake, long gaps between a node's blocks are normal. */
-function holdsStake({ duties: { firstValidators }, host, parameters }: Gasper): boolean {
-  const held = (firstValidators[host.self + 1] as number) - (firstValidators[host.self] as number)
-  return 10 * held >= parameters.validators
-}
-
 export const gasperInvariants: readonly Invariant<Gasper>[] = [
-  finalisedBlocksAgree,
   {
     property: 'no correct validator is slashable',
     broken(nodes) {

@@ -51,7 +51,7 @@ const counts = [
   ],
   [
     'a leader restarts from its snapshot and is asked for a read',
-    { uniqueStates: 2_657, generatedStates: 4_047, depth: 21 },
+    { uniqueStates: 2_659, generatedStates: 4_048, depth: 21 },
   ],
   [
     'a candidate lacks slots that are only in a snapshot',

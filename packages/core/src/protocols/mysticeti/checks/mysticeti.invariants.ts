@@ -55,13 +55,13 @@ abstract class SlotChecker implements Checker<Mysticeti> {
   abstract readonly property: string
   readonly kind = 'safety'
   violation: Violation | undefined
-  private readonly examined: number[] = []
+  private readonly checked: number[] = []
 
   protected abstract examine(node: Mysticeti, round: number, event: number): Found | undefined
 
   stepped(id: NodeId, node: Mysticeti, { event }: Moment): void {
-    const examined = this.examined[id] ?? 0
-    this.examined[id] = node.decidedRound
+    const examined = this.checked[id] ?? 0
+    this.checked[id] = node.decidedRound
     for (let round = node.decidedRound; round > examined && node.decisions.has(round); round -= 1) {
       const found = this.examine(node, round, event)
       if (found) this.violation ??= { property: this.property, ...found }
@@ -69,7 +69,7 @@ abstract class SlotChecker implements Checker<Mysticeti> {
   }
 
   crashed(id: NodeId): void {
-    this.examined[id] = 0
+    this.checked[id] = 0
   }
 }
 

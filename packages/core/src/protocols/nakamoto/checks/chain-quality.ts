@@ -1,5 +1,6 @@
 import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
 import type { Checker, Moment, NodeId, Output, Violation } from '../../../model/index.ts'
+import { examined } from '../../../model/verdict.ts'
 import type { NakamotoRecord } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { ownerNode } from '../node-owner.ts'
@@ -27,6 +28,7 @@ export class ChainQuality implements Checker<Nakamoto> {
   readonly property = 'chain quality'
   readonly kind = 'safety'
   violation: Violation | undefined
+  examined = examined(0, 'block')
   private readonly byzantine: ReadonlySet<NodeId>
   /** Cached, because every record needs it and reading a set's size costs a call. */
   private readonly hasAttackers: boolean
@@ -64,6 +66,7 @@ export class ChainQuality implements Checker<Nakamoto> {
       if (best === undefined || node.tip.chainWork > best.tip.chainWork) best = node
     }
     const chain = best?.activeChain ?? []
+    this.examined = examined(Math.max(0, chain.length - 1), 'block')
     this.countAttackers(chain, moment)
     if (this.deepestReorg <= maxReorgDepth) this.compareMiners(new Set(chain), moment)
   }

@@ -11,6 +11,7 @@ import {
   type RequestId,
   type Violation,
 } from '../../../model/index.ts'
+import { examined } from '../../../model/verdict.ts'
 import { type NakamotoRecord, Receipt } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { requestKey } from '../wallet.ts'
@@ -33,6 +34,7 @@ export class FinalPayments implements Checker<Nakamoto> {
   readonly property = 'no double spend among final payments'
   readonly kind = 'safety'
   violation: Violation | undefined
+  examined = examined(0, 'final payment')
   private readonly auditor: ChainAuditor
   private readonly confirmations: number
   /** The transactions that each node made for its clients, by request. */
@@ -72,6 +74,7 @@ export class FinalPayments implements Checker<Nakamoto> {
       }
       this.spenders.set(outpoint, payment)
     }
+    this.examined = examined(this.examined.count + 1, 'final payment')
     this.final.set(transaction.id, payment)
   }
 

@@ -379,35 +379,6 @@ describe('final payments', () => {
 })
 
 describe('liveness', () => {
-  test('a chain that stopped growing is reported, if there are miners', () => {
-    const spacings = 10_000_000
-    for (const [miners, gap, expected] of [
-      [2, 59, []],
-      [2, 70, ['chain growth']],
-      [0, 70, []],
-    ] as const) {
-      const network = new ScriptedNetwork({ nodes: 2, parameters: { miners } })
-      const watch = watching(network)
-      watch.finished(gap * spacings)
-      expect(watch.broken().map(([property]) => property)).toEqual(expected)
-    }
-  })
-
-  test('a node that ends on another chain is reported, unless it has just restarted', () => {
-    const { network, watch } = withChain(3, 3)
-    network.pass = ({ from, to, message }) =>
-      from === 2 || to === 2 ? undefined : { from, to, message }
-    network.mineChain(0, 8)
-    replayToCheckers(network, watch)
-    watch.restarted(2)
-    watch.finished(100_000_000)
-    expect(watch.broken()).toEqual([])
-    watch.finished(200_000_000)
-    expect(watch.broken().find(([property]) => property === 'convergence')?.[1]).toMatch(
-      /^node 2 ends on block …\w+ of height 3, off the chain on which node [01] has reached height 11$/,
-    )
-  })
-
   test('a miner that is shut out is reported', () => {
     const { network, watch } = withChain(2, 1)
     const { activeChain } = network.node(0)

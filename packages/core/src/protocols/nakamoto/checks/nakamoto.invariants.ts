@@ -1,15 +1,7 @@
 import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
 import { blockText } from '../../../checkers/chain/block-text.ts'
-import { ChainGrowth } from '../../../checkers/chain/chain-growth.ts'
 import { CommonPrefix } from '../../../checkers/chain/common-prefix.ts'
-import { Convergence } from '../../../checkers/chain/convergence.ts'
-import {
-  type Checker,
-  type CheckerContext,
-  type Invariant,
-  microsPerSecond,
-  type NodeId,
-} from '../../../model/index.ts'
+import type { Checker, CheckerContext, Invariant, NodeId } from '../../../model/index.ts'
 import type { NakamotoParameters } from '../nakamoto.parameters.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { BlockValidity } from './block-validity.ts'
@@ -29,10 +21,9 @@ export function nakamotoCheckers({
   parameters,
   byzantine,
 }: CheckerContext): Checker<Nakamoto>[] {
-  const { confirmations, targetSpacingSeconds } = parameters as NakamotoParameters
+  const { confirmations } = parameters as NakamotoParameters
   const auditor = new ChainAuditor(parameters)
   const count = nodes.length
-  const intervalMicros = targetSpacingSeconds * microsPerSecond
   return [
     new BlockValidity(auditor),
     new MostWork(count, auditor),
@@ -41,8 +32,6 @@ export function nakamotoCheckers({
     new MoneyConservation(auditor),
     new HonestPeers(byzantine),
     new ChainQuality(byzantine),
-    new ChainGrowth(intervalMicros, (node) => node.mines()),
-    new Convergence(confirmations, intervalMicros, (node) => node.tip.chainWork),
   ]
 }
 

@@ -1,5 +1,4 @@
 import { type Acceptances, ChosenOnDisk } from '../../../checkers/chosen-on-disk.ts'
-import { ProposedValue } from '../../../checkers/proposed-value.ts'
 import {
   type Checker,
   type CheckerContext,
@@ -8,7 +7,7 @@ import {
   type Invariant,
   type NodeId,
 } from '../../../model/index.ts'
-import type { Paxos, PaxosCommand, PaxosRecord, Proposal } from '../paxos.ts'
+import type { Paxos, PaxosRecord, Proposal } from '../paxos.ts'
 import { AcceptanceKept } from './acceptance-kept.ts'
 import { OneValuePerBallot } from './one-value-per-ballot.ts'
 import { PromiseKept } from './promise-kept.ts'
@@ -16,7 +15,6 @@ import { PromiseKept } from './promise-kept.ts'
 /** The safety properties of Paxos, besides the agreement and integrity that every decision protocol has. */
 export function paxosCheckers(context: CheckerContext): Checker<Paxos>[] {
   return [
-    new ProposedValue((command) => (command as PaxosCommand).value),
     new PromiseKept(),
     new AcceptanceKept(),
     new OneValuePerBallot(),

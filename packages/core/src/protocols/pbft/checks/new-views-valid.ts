@@ -6,6 +6,7 @@ import {
   type Moment,
   type NodeId,
 } from '../../../model/index.ts'
+import { examined } from '../../../model/verdict.ts'
 import { type NewView, nullDigest, type PbftRecord, type PrePrepare } from '../pbft.messages.ts'
 import type { Pbft } from '../pbft.ts'
 
@@ -17,9 +18,12 @@ const property = 'new views are valid'
  */
 export class NewViewsValid extends DeferredChecker implements Checker<Pbft> {
   readonly property = property
+  examined = examined(0, 'new view')
 
   recorded(id: NodeId, record: PbftRecord, { event }: Moment): void {
-    const message = record.kind === 'newView' && violationAt(id, record.newView)
+    if (record.kind !== 'newView') return
+    this.examined = examined(this.examined.count + 1, 'new view')
+    const message = violationAt(id, record.newView)
     if (message) this.report(message, [id], event)
   }
 }

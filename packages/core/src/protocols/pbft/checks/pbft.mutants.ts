@@ -259,7 +259,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   {
     name: 'client-signature-unchecked',
     bug: 'a backup accepts requests that their clients have not signed (§4.1)',
-    breaks: ['linearizability', 'exactly once'],
+    breaks: ['validity', 'linearizability', 'exactly once'],
     node: IgnoresClientSignatures,
     world: forgedRequests,
     scenario: byzantinePrimary('forges-requests'),

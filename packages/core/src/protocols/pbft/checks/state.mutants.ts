@@ -39,7 +39,7 @@ export const pbftStateMutants: readonly Mutant<Pbft>[] = [
   {
     name: 'checkpoint-without-sessions',
     bug: 'a checkpoint omits the client sessions, so that requests are executed again (§4.3)',
-    breaks: ['exactly once', 'state-machine safety'],
+    breaks: ['exactly once', 'state-machine safety', 'progress'],
     node: LeavesOutSessions,
     parameters: { checkpointInterval: 2, logWindow: 4 },
   },

@@ -6,6 +6,7 @@ import {
   type Moment,
   type NodeId,
 } from '../../../model/index.ts'
+import { examined } from '../../../model/verdict.ts'
 import type { NewView, PbftRecord, PrePrepare, ViewChange } from '../pbft.messages.ts'
 import type { Pbft } from '../pbft.ts'
 
@@ -17,6 +18,7 @@ import type { Pbft } from '../pbft.ts'
  */
 export class ViewChangesComplete extends DeferredChecker implements Checker<Pbft> {
   readonly property = 'view changes are complete'
+  examined = examined(0, 'new view')
   private readonly byzantine: ReadonlySet<NodeId>
   /** The replicas that are up. */
   private readonly replicas: (Pbft | undefined)[] = []
@@ -39,6 +41,7 @@ export class ViewChangesComplete extends DeferredChecker implements Checker<Pbft
 
   recorded(id: NodeId, record: PbftRecord, moment: Moment): void {
     if (record.kind !== 'newView') return
+    this.examined = examined(this.examined.count + 1, 'new view')
     const dropped = droppedBy(record.newView)
     if (dropped) {
       const message = `node ${id} entered view ${record.newView.view}, which does not keep the batch that view ${dropped.view} prepared for sequence number ${dropped.sequence}`

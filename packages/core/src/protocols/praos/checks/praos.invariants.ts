@@ -1,7 +1,4 @@
 import { blockText } from '../../../checkers/chain/block-text.ts'
-import { ChainGrowth } from '../../../checkers/chain/chain-growth.ts'
-import { Convergence } from '../../../checkers/chain/convergence.ts'
-import { finalisedBlocksAgree } from '../../../checkers/chain/final-blocks-invariant.ts'
 import { StakeChainQuality } from '../../../checkers/chain/stake-chain-quality.ts'
 import { exp, ln } from '../../../model/exact-math.ts'
 import {
@@ -19,26 +16,16 @@ import {
   type Violation,
 } from '../../../model/index.ts'
 import { utf8Bytes } from '../../../model/utf8.ts'
-import { TrueReceipts } from '../../chains/true-receipts.ts'
 import { idOf, type ValidBlock } from '../praos.messages.ts'
-import { blockIntervalMicrosOf, type PraosParameters, slotMicrosOf } from '../praos.parameters.ts'
+import { slotMicrosOf } from '../praos.parameters.ts'
 import type { Praos } from '../praos.ts'
 
-/** At the end of a run, chains may differ in this many blocks, or in k if that is less. */
-const unsettledBlocks = 20
-
 export function praosCheckers(context: CheckerContext): Checker<Praos>[] {
-  const parameters = context.parameters as PraosParameters
-  const intervalMicros = blockIntervalMicrosOf(parameters)
   const stakes = stakesOf(context)
   return [
     new BlocksAreValid(),
     new LongerChainsOnly(),
-    new TrueReceipts(),
     new StakeChainQuality(context.byzantine, stakeShare(stakes, context.byzantine)),
-    // A node with a sliver of the stake may wait long for a slot.
-    new ChainGrowth(intervalMicros, (node) => stakeShare(stakes, [node.host.self]) >= 0.1),
-    new Convergence(Math.min(parameters.k, unsettledBlocks), intervalMicros),
   ]
 }
 
@@ -55,7 +42,6 @@ export const praosInvariants: readonly Invariant<Praos>[] = [
       return undefined
     },
   },
-  finalisedBlocksAgree,
 ]
 
 /** Every block on a correct node's chain was made by a leader of its slot. */

@@ -1,4 +1,5 @@
 import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import { examined } from '../../../model/verdict.ts'
 import type { Raft } from '../raft.ts'
 
 const noTerm = -1
@@ -12,6 +13,7 @@ export class OneLease implements Checker<Raft> {
   readonly property = 'one lease'
   readonly kind = 'safety'
   violation: Violation | undefined
+  examined = examined(0, 'election')
   /** The nodes last seen as leaders, with their terms. */
   private readonly leaders = new Map<NodeId, { readonly node: Raft; readonly term: number }>()
   /** The same terms by node, since every step looks one up. */
@@ -25,6 +27,7 @@ export class OneLease implements Checker<Raft> {
   }
 
   private elected(id: NodeId, node: Raft, moment: Moment): void {
+    this.examined = examined(this.examined.count + 1, 'election')
     this.terms[id] = node.currentTerm
     this.leaders.set(id, { node, term: node.currentTerm })
     for (const [other, { node: leader, term }] of this.leaders) {

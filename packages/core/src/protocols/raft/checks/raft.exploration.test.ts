@@ -53,7 +53,7 @@ const counts = [
   ],
   [
     'a snapshot is sent and written, with a crash at any moment',
-    { uniqueStates: 5_257, generatedStates: 16_890, depth: 16 },
+    { uniqueStates: 5_409, generatedStates: 17_220, depth: 16 },
   ],
   [
     'figure 3.7: a leader replicates an entry of an earlier term',
@@ -65,7 +65,7 @@ const counts = [
   ],
   [
     'two servers, batched writes and an address book, one entry applied at a time, a crash',
-    { uniqueStates: 9_699, generatedStates: 20_654, depth: 16 },
+    { uniqueStates: 10_712, generatedStates: 22_368, depth: 16 },
   ],
   [
     'a write, and two reads at a follower',
@@ -109,10 +109,6 @@ const counts = [
     { uniqueStates: 116_459, generatedStates: 361_637, depth: 26 },
   ],
   [
-    'a lease read after a leadership transfer, while one of its vote requests is in flight',
-    { uniqueStates: 3_817, generatedStates: 6_777, depth: 19 },
-  ],
-  [
     'a write and a read while a learner is promoted',
     { uniqueStates: 95_865, generatedStates: 284_523, depth: 22 },
   ],
@@ -130,7 +126,7 @@ const counts = [
   ],
   [
     'a write and a membership change, a snapshot after each entry, a crash',
-    { uniqueStates: 1_885, generatedStates: 3_943, depth: 16 },
+    { uniqueStates: 1_933, generatedStates: 4_010, depth: 16 },
   ],
   [
     'four servers, a membership change at an old and at a new leader',
@@ -151,6 +147,10 @@ const counts = [
   [
     'a write during a leadership transfer, with a crash',
     { uniqueStates: 19_665, generatedStates: 48_576, depth: 19 },
+  ],
+  [
+    'a lease read after a leadership transfer, while one of its vote requests is in flight',
+    { uniqueStates: 3_817, generatedStates: 6_777, depth: 19 },
   ],
 ] satisfies [string, WorldCounts][]
 

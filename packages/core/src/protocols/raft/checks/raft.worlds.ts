@@ -2,7 +2,7 @@ import type { CheckWorld } from '../../../model/index.ts'
 import { conflictingLogs, figure37, leaderAgain, longerLog } from './leader-change.worlds.ts'
 import { membershipWorlds } from './membership.worlds.ts'
 import { elected, firstLeader } from './raft.openings.ts'
-import { readWorlds } from './reads.worlds.ts'
+import { lateTransferVote, readWorlds } from './reads.worlds.ts'
 
 const three = { nodes: 3, commands: [] } as const
 const write = [{ write: 'a' }] as const
@@ -132,4 +132,6 @@ export const raftWorlds: readonly CheckWorld[] = [
   ...readWorlds,
   ...membershipWorlds,
   everything,
+  // `--world` takes a number, so new worlds come last.
+  lateTransferVote,
 ]

@@ -130,29 +130,30 @@ export const readWorlds: readonly CheckWorld[] = [
     opening: firstLeader,
     bounds: { timeouts: { transfer: 1 } },
   },
-  {
-    name: 'a lease read after a leadership transfer, while one of its vote requests is in flight',
-    nodes: 3,
-    ...leaseClocks,
-    commands: [
-      { command: { kind: 'transfer', to: 0 }, node: 1 },
-      { write: 'a', node: 1 },
-      { read: 'lease', node: 0 },
-    ],
-    opening: [
-      { timeout: 'election', node: 1 },
-      { settle: 'all' },
-      { put: 0 },
-      { settle: [0, 1], others: 'late' },
-      { timeout: 'election', node: 1 },
-      { timeout: 'heartbeat', node: 0 },
-      { timeout: 'election', node: 1 },
-      { deliver: [1, 0] },
-    ],
-    only: [
-      { field: 'role', is: ['leader'], nodes: [0] },
-      { field: 'leaderAlive', is: [false], nodes: [1] },
-    ],
-    parameters: { maxAppendsInFlight: 1 },
-  },
 ]
+
+export const lateTransferVote: CheckWorld = {
+  name: 'a lease read after a leadership transfer, while one of its vote requests is in flight',
+  nodes: 3,
+  ...leaseClocks,
+  commands: [
+    { command: { kind: 'transfer', to: 0 }, node: 1 },
+    { write: 'a', node: 1 },
+    { read: 'lease', node: 0 },
+  ],
+  opening: [
+    { timeout: 'election', node: 1 },
+    { settle: 'all' },
+    { put: 0 },
+    { settle: [0, 1], others: 'late' },
+    { timeout: 'election', node: 1 },
+    { timeout: 'heartbeat', node: 0 },
+    { timeout: 'election', node: 1 },
+    { deliver: [1, 0] },
+  ],
+  only: [
+    { field: 'role', is: ['leader'], nodes: [0] },
+    { field: 'leaderAlive', is: [false], nodes: [1] },
+  ],
+  parameters: { maxAppendsInFlight: 1 },
+}

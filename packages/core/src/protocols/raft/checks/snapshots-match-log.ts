@@ -1,5 +1,6 @@
 import { DeferredChecker } from '../../../checkers/deferred-checker.ts'
 import type { Checker, CheckerContext, Moment, NodeId, Output } from '../../../model/index.ts'
+import { examined } from '../../../model/verdict.ts'
 import { Configuration, type RaftRecord, type Snapshot } from '../raft.messages.ts'
 import { membersText } from './configuration-invariants.ts'
 
@@ -10,6 +11,7 @@ import { membersText } from './configuration-invariants.ts'
  */
 export class SnapshotsMatchLog extends DeferredChecker implements Checker {
   readonly property = 'snapshots match the log'
+  examined = examined(0, 'snapshot')
   /** Configurations in any log that are not committed yet, by index and then by term. */
   private readonly appended = new Map<number, Map<number, Configuration>>()
   private readonly committed: { readonly index: number; readonly value: Configuration }[] = []
@@ -59,7 +61,9 @@ export class SnapshotsMatchLog extends DeferredChecker implements Checker {
   }
 
   private check(id: NodeId, snapshot: Snapshot, { event }: Moment): void {
-    const wrong = this.isComplete && snapshot.index <= this.commitIndex && this.defectOf(snapshot)
+    if (!this.isComplete || snapshot.index > this.commitIndex) return
+    this.examined = examined(this.examined.count + 1, 'snapshot')
+    const wrong = this.defectOf(snapshot)
     if (!wrong) return
     const message = `node ${id} saved a snapshot at index ${snapshot.index} with ${wrong}`
     this.report(message, [id], event)

@@ -1,7 +1,5 @@
 import { blockText } from '../../../checkers/chain/block-text.ts'
-import { finalisedBlocksAgree } from '../../../checkers/chain/final-blocks-invariant.ts'
 import type { Checker, Invariant, Moment, NodeId, Violation } from '../../../model/index.ts'
-import { TrueReceipts } from '../../chains/true-receipts.ts'
 import type { Poll } from '../polls.ts'
 import { maxClockOffsetMicros } from '../snow.parameters.ts'
 import { confidenceOf } from '../snowflake-tree.ts'
@@ -9,16 +7,11 @@ import { type Block, idOf } from '../snowman.messages.ts'
 import { Snowman } from '../snowman.ts'
 import { fairPollsChecker, followsPolls, PollChecker, pollsAreFair } from './poll-checker.ts'
 
-export const snowmanInvariants: readonly Invariant<Snowman>[] = [pollsAreFair, finalisedBlocksAgree]
+export const snowmanInvariants: readonly Invariant<Snowman>[] = [pollsAreFair]
 
 export function snowmanCheckers(): Checker<Snowman>[] {
   const begin = ({ accepted }: Snowman): Runs => ({ accepted, polls: new Map() })
-  return [
-    fairPollsChecker(),
-    new PollChecker(followsPolls, begin, flawAfter),
-    new BlocksAreValid(),
-    new TrueReceipts(),
-  ]
+  return [fairPollsChecker(), new PollChecker(followsPolls, begin, flawAfter), new BlocksAreValid()]
 }
 
 /** What the checker remembers about a node: its accepted block, and how many polls in a row each block has won. */

@@ -1,4 +1,5 @@
 import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import { examined } from '../../../model/verdict.ts'
 import type { TendermintRecord } from '../tendermint.messages.ts'
 import type { Tendermint } from '../tendermint.ts'
 
@@ -11,6 +12,7 @@ export class Accountability implements Checker<Tendermint> {
   readonly property = 'accountability'
   readonly kind = 'safety'
   violation: Violation | undefined
+  examined = examined(0, 'accusation')
   private readonly byzantine: ReadonlySet<NodeId>
 
   constructor(byzantine: ReadonlySet<NodeId>) {
@@ -19,7 +21,9 @@ export class Accountability implements Checker<Tendermint> {
 
   recorded(node: NodeId, record: unknown, moment: Moment): void {
     const recorded = record as TendermintRecord
-    if (recorded.kind !== 'evidence' || this.byzantine.has(recorded.culprit)) return
+    if (recorded.kind !== 'evidence') return
+    this.examined = examined(this.examined.count + 1, 'accusation')
+    if (this.byzantine.has(recorded.culprit)) return
     const { culprit, evidence } = recorded
     const { height, round } = evidence.first
     const what = evidence.kind === 'votes' ? `two ${evidence.first.type}s` : 'two proposals'

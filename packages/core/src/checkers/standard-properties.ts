@@ -1,0 +1,98 @@
+import type { Protocol } from '../model/index.ts'
+
+type Declaration = Pick<Protocol, 'shape' | 'family' | 'requests'>
+
+interface Row {
+  readonly shape: Protocol['shape']
+  /** Only this family has the property (default: all). */
+  readonly family?: Protocol['family']
+  /** Only a protocol that takes this request has the property. */
+  readonly request?: keyof Protocol['requests']
+  readonly kind: 'safety' | 'liveness'
+  readonly name: string
+  /** Its identifier in the model checker's files and JSON, where that differs. */
+  readonly checkedAs?: string
+  /** The definition in the manual. */
+  readonly what: string
+}
+
+/**
+ * The properties that a protocol has by its declaration. Every engine takes its list from here, and the manual's
+ * table is generated from it. A protocol's own `checkers` and `invariants` add to them, and replace none.
+ */
+// biome-ignore format: a table is easier to read with one row for each property
+export const standardProperties = [
+  { shape: 'decision', kind: 'safety', name: 'validity', family: 'crash', request: 'propose',
+    what: 'A client proposed the decided value.' },
+  { shape: 'decision', kind: 'safety', name: 'agreement', checkedAs: 'decisions last',
+    what: 'No two nodes decide different values, even if one of them has crashed since.' },
+  { shape: 'decision', kind: 'safety', name: 'integrity',
+    what: 'A node decides once. After a restart it may repeat its decision.' },
+  { shape: 'decision', kind: 'liveness', name: 'termination',
+    what: 'Every correct node decides.' },
+  { shape: 'log', kind: 'safety', name: 'validity',
+    what: 'A client sent each committed request. Where a Byzantine node could make one up, clients must sign.' },
+  { shape: 'log', kind: 'safety', name: 'state-machine safety', checkedAs: 'committed entries last',
+    what: 'No two nodes commit different entries at one index.' },
+  { shape: 'log', kind: 'safety', name: 'prefix order',
+    what: 'A node commits in order and without gaps, and a snapshot never takes it back.' },
+  { shape: 'log', kind: 'safety', name: 'exactly once',
+    what: 'A request runs at one index only, however often it is retried.' },
+  { shape: 'log', kind: 'safety', name: 'linearizability', request: 'write',
+    what: 'Each request seems to take effect at one moment between its call and its reply.' },
+  { shape: 'log', kind: 'liveness', name: 'progress', request: 'write',
+    what: 'Every request is answered.' },
+  { shape: 'chain', kind: 'safety', name: 'finalised blocks agree',
+    what: 'No two nodes finalise different blocks at one height.' },
+  { shape: 'chain', kind: 'safety', name: 'the head extends the finalised block',
+    what: 'A node finalises only blocks of its own chain, in order, and never disconnects one.' },
+  { shape: 'chain', kind: 'safety', name: 'receipts are true', request: 'submit',
+    what: 'A reply names a block on the node’s chain that has the transaction, and is final if the client awaited that.' },
+  { shape: 'chain', kind: 'liveness', name: 'chain growth',
+    what: 'The highest chain keeps growing.' },
+  { shape: 'chain', kind: 'liveness', name: 'convergence',
+    what: 'Every block ends up on the chains of all nodes, or of none.' },
+  { shape: 'chain', kind: 'liveness', name: 'progress', request: 'submit',
+    what: 'Every transaction gets its receipt.' },
+] as const satisfies readonly Row[]
+
+export type StandardProperty = Row & (typeof standardProperties)[number]
+
+/** The names of one kind. An engine switches on them, so a new row does not compile until the engine checks it. */
+export type PropertyName<Kind extends Row['kind']> = Extract<
+  StandardProperty,
+  { kind: Kind }
+>['name']
+
+/** The properties that a deep reorg breaks. */
+export const finality: readonly PropertyName<'safety'>[] = [
+  'finalised blocks agree',
+  'the head extends the finalised block',
+]
+
+export function standardPropertiesOf({ shape, family, requests }: Declaration): StandardProperty[] {
+  return standardProperties.filter(
+    (row: Row) =>
+      row.shape === shape &&
+      (row.family ?? family) === family &&
+      (!row.request || requests[row.request]),
+  )
+}
+
+/** A chain that takes transactions and promises no block interval need only grow while a transaction waits. */
+export function mayGrowOnDemand({
+  requests,
+  blockIntervalMicros,
+}: Pick<Protocol, 'requests' | 'blockIntervalMicros'>): boolean {
+  return requests.submit !== undefined && !blockIntervalMicros
+}
+
+/** Why a job that exercised no standard property proves nothing, and the way forward. */
+export const ifUnexercised = {
+  decision:
+    "no correct node ever decides: check that the protocol gets proposals and outputs 'decided'",
+  log: "no correct node ever commits a request: check that the protocol gets writes and outputs 'committed'",
+  chain:
+    "no correct node ever adopts a block: check that the protocol makes blocks and outputs 'adopted'",
+  none: "no property was exercised: a protocol of the shape 'none' needs invariants, and nodes that change their state",
+} as const

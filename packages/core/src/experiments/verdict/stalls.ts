@@ -1,0 +1,158 @@
+import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
+import { compared } from '../../checkers/compared.ts'
+import type { PropertyName } from '../../checkers/standard-properties.ts'
+import { mayGrowOnDemand } from '../../checkers/standard-properties.ts'
+import type { Waits } from '../../checkers/waits.ts'
+import { nodesText } from '../../model/caption-text.ts'
+import { type Micros, microsPerSecond, minOf } from '../../model/index.ts'
+import { examined } from '../../model/verdict.ts'
+import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
+import type { World } from '../../simulator/world.ts'
+import type { Clients } from '../clients/clients.ts'
+import type { Decisions } from '../metrics/decisions.ts'
+import { blockIntervalOf } from '../plan/chain-timing.ts'
+import type { Plan } from '../plan/plan.ts'
+import type { Liveness, Progress, Stall } from './progress.ts'
+import { standardPropertiesIn } from './properties.ts'
+
+/** The parts of a run that show whether it has stalled. */
+export interface Run {
+  readonly plan: Plan
+  readonly world: World
+  readonly clients: Clients
+  readonly chains: Chains | undefined
+  readonly decided: Decisions
+  readonly progress: Progress
+  /** Whether the run has reached the scenario's `until`. */
+  readonly isComplete: boolean
+}
+
+// Somebody is always waiting when a run ends. That is a stall only if the wait is much longer than the others
+// were, and longer than two timeouts of a client or than chance allows between two blocks.
+const stallFactor = 3
+const minStallMicros = 4_000_000
+const minStallIntervals = 12
+
+const minExtensionMicros = 100_000
+const extensionsPerInterval = 300
+
+/** The state of each standard liveness property. A run that lists its steps has none. */
+export function livenessOf(run: Run): [name: string, Liveness][] {
+  const rows = run.plan.steps ? [] : standardPropertiesIn(run.plan)
+  return rows.flatMap(({ kind, name }) =>
+    kind === 'liveness' ? [[name, livenessIn[name](run)]] : [],
+  )
+}
+
+/** How much longer a run must go on, while a stall is undecided. One stall may follow another, so there is a limit. */
+export function extensionMicros(run: Run, limitMicros: Micros): Micros {
+  const { sinceMicros, boundMicros, marked } = run.progress
+  if (!marked || limitMicros >= Math.max(run.plan.endMicros, sinceMicros) + 2 * boundMicros)
+    return 0
+  const stalls = livenessOf(run).flatMap(([, { stall }]) => stall ?? [])
+  if (stalls.length === 0 || stalls.some(({ micros }) => micros >= boundMicros)) return 0
+  return Math.max(
+    minExtensionMicros,
+    Math.round((blockIntervalOf(run.plan) ?? 0) / extensionsPerInterval),
+  )
+}
+
+/** Starts to measure all waits, now that the faults are over. */
+export function demandProgress({ clients, chains, progress, world }: Run): void {
+  clients.progressing?.markProgress()
+  clients.progressing?.unanswered.restart(world.nowMicros)
+  chains?.growth.restart(world.nowMicros)
+  progress.mark(world.nowMicros)
+}
+
+/** Finds the stall that a liveness property forbids, if the run has one. */
+const livenessIn: { readonly [name in PropertyName<'liveness'>]: (run: Run) => Liveness } = {
+  termination({ world, decided, progress, isComplete }) {
+    const correct = [...world.correct().keys()]
+    const waiting = isComplete ? 0 : correct.filter((id) => !decided.has(id)).length
+    const symptom = `${waiting} of ${correct.length} correct nodes had not decided`
+    const stall = waiting > 0 ? progress.stall(symptom, 0, world.nowMicros) : undefined
+    return { examined: examined(decided.count, 'decision'), stall }
+  },
+
+  progress(run) {
+    const { plan, world, clients, progress, isComplete } = run
+    const { unanswered, completedSinceMark } = clients.progressing as NonNullable<
+      Clients['progressing']
+    >
+    const symptom = (count: number) => `${count} of ${plan.clients} clients had no answer`
+    const unserved = completedSinceMark.filter((count) => count === 0 || !progress.marked).length
+    return {
+      examined: examined(unanswered.ended, 'answer'),
+      stall:
+        unserved > 0 && !isComplete
+          ? progress.stall(symptom(unserved), 0, world.nowMicros)
+          : stallAmong(unanswered, symptom, run),
+    }
+  },
+
+  'chain growth'(run) {
+    const { growth, height } = run.chains as Chains
+    const { protocol, clients } = run.plan
+    const hasInterval = blockIntervalOf(run.plan) !== undefined
+    const symptom = () =>
+      `the chain of height ${height} ${hasInterval ? '' : '(it declares no blockIntervalMicros) '}did not grow`
+    const mayRest = clients === 0 && mayGrowOnDemand(protocol)
+    return {
+      examined: examined(growth.ended, 'block'),
+      stall: mayRest ? undefined : stallAmong(growth, symptom, run),
+    }
+  },
+
+  convergence(run) {
+    const { world, progress } = run
+    const chains = run.chains as Chains
+    const nodes = [...world.correct().keys()].filter((id) => !world.hosts[id]?.paused)
+    const all = nodes.map((node) => chains.of(node).ids)
+    const differing = (height: number) => all.findIndex((ids) => ids[height] !== all[0]?.[height])
+    let common = all.reduce((min, { length }) => Math.min(min, length - 1), chains.height)
+    while (common > 0 && differing(common) >= 0) common--
+    const sinceMicros = minOf(
+      all.map((ids) => chains.adoptedMicros.get(ids[common + 1] ?? '') ?? world.nowMicros),
+    )
+    const other = nodes[differing(common + 1)]
+    const isStalled =
+      world.nowMicros - sinceMicros > stallMicrosOf(run.plan) || (common === 0 && chains.height > 1)
+    const evidence = compared(
+      nodes.map(() => common),
+      'common block',
+    )
+    if (other === undefined || !isStalled) return { examined: evidence }
+    const symptom = `${nodesText([nodes[0] as number, other])} did not agree on a block at height ${common + 1}`
+    return { examined: evidence, stall: progress.stall(symptom, sinceMicros, world.nowMicros) }
+  },
+}
+
+/** @param symptom takes the number of parties that have stalled */
+function stallAmong(waits: Waits, symptom: (count: number) => string, run: Run): Stall | undefined {
+  const { plan, progress } = run
+  const { nowMicros } = run.world
+  if (waits.maxMicros >= progress.boundMicros)
+    return { symptom: symptom(1), micros: waits.maxMicros }
+  const isChain = plan.protocol.shape === 'chain'
+  // Finality takes so long that a chain's few waits may all have begun during the faults.
+  const normalMicros = stallFactor * (isChain ? waits.maxMicros : waits.maxUndisturbedMicros)
+  const waitingFor = (minMicros: Micros) => {
+    const micros = Math.min(Math.max(minMicros, normalMicros), progress.boundMicros)
+    return [...waits.sinceMicros].filter((since) => nowMicros - since >= micros)
+  }
+  // A short run has also stalled if all of its clients wait throughout its second half.
+  const late = isChain || !progress.marked ? [] : waitingFor((nowMicros - progress.sinceMicros) / 2)
+  const stalled =
+    late.length === waits.sinceMicros.length && !run.isComplete
+      ? late
+      : waitingFor(stallMicrosOf(plan))
+  if (stalled.length === 0) return undefined
+  return progress.stall(symptom(stalled.length), minOf(stalled), nowMicros)
+}
+
+function stallMicrosOf(plan: Plan): Micros {
+  if (plan.protocol.shape !== 'chain') return minStallMicros
+  const intervalMicros = blockIntervalOf(plan) ?? microsPerSecond
+  return minStallIntervals * Math.max(intervalMicros, defaultDelayBound(plan.network))
+}
