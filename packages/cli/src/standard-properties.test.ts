@@ -243,3 +243,10 @@ test('mistakes in callbacks get no tick', async () => {
   )
   expect((await chain({ requests: { sumbit: () => ({}) } })).because).toMatch(/requests.sumbit/)
 })
+
+test('a run looks inside the block of a receipt if the chain says how', async () => {
+  const report = await simulate(
+    smallProtocol('crash', 'chain', '', { hasTransaction: () => false }),
+  )
+  expect(report.because).toMatch(/^receipts are valid: .* which does not have it/)
+})

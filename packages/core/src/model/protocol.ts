@@ -114,8 +114,8 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   ): { readonly confirmations: number; readonly risk: number; readonly note?: string }
   /** The ids of a node's active chain, from the first block to the tip, for a chain protocol. */
   chainOf?(node: N): readonly string[]
-  /** The transactions in a block, or none if the node lacks it. Without this, a receipt's block need only be new enough. */
-  transactionsIn?(node: N, block: string): readonly Uint8Array[]
+  /** Whether a node has this block, and the transaction is in it. Without this, a receipt's block need only be new enough. */
+  hasTransaction?(node: N, block: string, transaction: Uint8Array): boolean
   /**
    * The longest continuous network outage that the protocol tolerates, if its safety needs synchrony.
    * Absent if it is safe for any length. Chaos stays within it.

@@ -71,7 +71,7 @@ export const declarationTable: Record<Member, Row> = {
   blockIntervalMicros: [callback, 'for a chain: the mean time between blocks', 'one second'],
   safeDepth: [callback, 'for a chain: the depth at which a block is safe, if no output says so'],
   chainOf: [callback, "for a chain: the ids of a node's blocks, from the first to the tip"],
-  transactionsIn: [callback, 'for a chain: the transactions in a block, so that receipts are checked in full'],
+  hasTransaction: [callback, 'for a chain: a function of `(node, block, transaction)`, so that receipts are checked in full'],
   expectedHashes: [callback, 'for mining: the expected hashes per block at a difficulty'],
   initialHashesPerSecond: [callback, 'for mining: the total hash rate that gives the target spacing'],
   fastPath: [callback, 'handles routine messages for all simulated nodes, without calling the class'],

@@ -33,7 +33,7 @@ const resultTypes = {
   blockIntervalMicros: 'number',
   expectedHashes: 'number',
   initialHashesPerSecond: 'number',
-  transactionsIn: 'object',
+  hasTransaction: 'boolean',
 } as const
 
 /**

@@ -1,13 +1,12 @@
-import {
-  type AnyNode,
-  type Checker,
-  equalBytes,
-  type Moment,
-  type NodeId,
-  type Outcome,
-  type Protocol,
-  type RequestId,
-  type Violation,
+import type {
+  AnyNode,
+  Checker,
+  Moment,
+  NodeId,
+  Outcome,
+  Protocol,
+  RequestId,
+  Violation,
 } from '../../model/index.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
 import { type Meaning, meaningOf } from '../request-meaning.ts'
@@ -77,7 +76,7 @@ export class TrueReceipts implements Checker {
     const { adoptedMicros, finalisedHeights } = this.#chains
     const chain = this.#chains.of(id)
     const isBlock = (block: string) =>
-      protocol.transactionsIn !== undefined || adoptedMicros.has(block)
+      protocol.hasTransaction !== undefined || adoptedMicros.has(block)
     if (isBlock(blockNamedBy(result))) this.#receipts++
     // With proof of work, a chain may go by depth alone and never output `finalised`.
     const finalises = protocol.family !== 'proof-of-work' || finalisedHeights.length > 0
@@ -86,7 +85,7 @@ export class TrueReceipts implements Checker {
       awaits: finalises ? kind : 'included',
       isBlock,
       mayHaveIt: (block) =>
-        protocol.transactionsIn?.(node, block).some((one) => equalBytes(one, body)) ??
+        protocol.hasTransaction?.(node, block, body) ??
         (adoptedMicros.get(block) ?? 0) >= timeMicros,
       mayBeUndone: chain.reorganisedIn >= event,
     })

@@ -1,6 +1,7 @@
 import {
   type Awaited,
   bytes,
+  equalBytes,
   type FieldValues,
   type Host,
   type Infer,
@@ -92,8 +93,9 @@ export const chainDeclaration = {
     }),
   },
   chainOf: (node: ChainNode) => node.activeChain,
-  transactionsIn: (node: ChainNode, block: string) => node.blockOf(block)?.transactions ?? [],
+  hasTransaction: (node: ChainNode, block: string, transaction: Uint8Array) =>
+    node.blockOf(block)?.transactions.some((one) => equalBytes(one, transaction)) ?? false,
 } as const satisfies Pick<Protocol, 'shape' | 'requests'> & {
   chainOf: unknown
-  transactionsIn: unknown
+  hasTransaction: unknown
 }
