@@ -250,3 +250,12 @@ test('a run looks inside the block of a receipt if the chain says how', async ()
   )
   expect(report.because).toMatch(/^receipts are valid: .* which does not have it/)
 })
+
+test('a chain that names the wrong block is violated', async () => {
+  const wrongTip = smallProtocol('crash', 'chain', 'wrong tip')
+  for (const { because } of [await simulate(wrongTip), await modelCheck(wrongTip)])
+    expect(because).toMatch(/connected must end with the tip/)
+  expect((await simulate(smallProtocol('crash', 'chain', 'made-up block'))).because).toMatch(
+    /^receipts are valid/,
+  )
+})

@@ -142,7 +142,10 @@ function chainNode(bug: string, mines: boolean) {
       this.receive(0, block)
       if (bug !== 'convergence') this.broadcast(block)
       for (const request of this.waiting.splice(0))
-        this.host.reply(request, { kind: 'done', result: utf8(block.id) })
+        this.host.reply(request, {
+          kind: 'done',
+          result: utf8(bug === 'made-up block' && this.height > 9 ? 'x' : block.id),
+        })
       this.start()
     }
     propose(_command: unknown, request: RequestId) {
@@ -163,7 +166,13 @@ function chainNode(bug: string, mines: boolean) {
         const height = ++this.height
         const tip = this.arrived.get(height) as string
         this.arrived.delete(height)
-        host.output({ kind: 'adopted', tip, height, disconnected: 0, connected: [tip] })
+        host.output({
+          kind: 'adopted',
+          tip,
+          height,
+          disconnected: 0,
+          connected: [bug === 'wrong tip' ? 'x' : tip],
+        })
         host.output({ kind: 'finalised', block: tip, height })
         if (bug === 'the head extends the finalised block')
           host.output({ kind: 'adopted', tip: 'x', height, disconnected: 1, connected: ['x'] })

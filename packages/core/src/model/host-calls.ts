@@ -56,6 +56,8 @@ const outputType = union({
 
 export function checkOutput(output: Output): void {
   checkMatches(outputType, output, 'output(event): event')
+  if (output.kind === 'adopted' && (output.connected.at(-1) ?? output.tip) !== output.tip)
+    throw new RangeError('output(event): connected must end with the tip')
 }
 
 const outcomeType = union({

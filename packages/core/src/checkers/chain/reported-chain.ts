@@ -26,18 +26,14 @@ export function follow(chain: ReportedChain, output: ChainOutput): string | unde
     chain.finalisedHeight = height
     if (ids[height] === output.block && height > finalisedHeight) return undefined
     const at = ids.lastIndexOf(output.block)
-    const place = at < 0 ? 'is not on its chain' : `it adopted at height ${at}`
+    const where = at < 0 ? 'is not on its chain' : `it adopted at height ${at}`
     const why =
-      height > finalisedHeight ? `which ${place}` : `after a block of height ${finalisedHeight}`
+      height > finalisedHeight ? `which ${where}` : `after a block of height ${finalisedHeight}`
     return `finalised block ${blockText(output.block)} of height ${height}, ${why}`
   }
   const fork = height - output.connected.length
   const undone = finalisedHeight > Math.max(0, fork) ? (ids[finalisedHeight] ?? '') : undefined
-  if (fork < -1 || (output.connected.at(-1) ?? output.tip) !== output.tip)
-    throw new RangeError(
-      'output(event): connected must end with the tip, and height must be that of the tip',
-    )
-  if (ids.length !== fork + 1) ids.length = fork + 1
+  if (ids.length !== fork + 1) ids.length = Math.max(0, fork + 1)
   for (const id of output.connected) ids.push(id)
   if (undone === undefined) return undefined
   return `disconnected block ${blockText(undone)} of height ${finalisedHeight}, which it had finalised`

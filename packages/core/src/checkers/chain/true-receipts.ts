@@ -75,8 +75,9 @@ export class TrueReceipts implements Checker {
     const protocol = this.#protocol
     const { adoptedMicros, finalisedHeights } = this.#chains
     const chain = this.#chains.of(id)
+    // A chain may answer with something else, but not once it has named a block.
     const isBlock = (block: string) =>
-      protocol.hasTransaction !== undefined || adoptedMicros.has(block)
+      protocol.hasTransaction !== undefined || this.#receipts > 0 || adoptedMicros.has(block)
     if (isBlock(blockNamedBy(result))) this.#receipts++
     // With proof of work, a chain may go by depth alone and never output `finalised`.
     const finalises = protocol.family !== 'proof-of-work' || finalisedHeights.length > 0

@@ -8,7 +8,7 @@ import {
 } from '../../simulator/workload/key-value-settings.ts'
 import type { PaymentWorkload } from '../../simulator/workload/payments.ts'
 import { ProposalWorkload } from '../../simulator/workload/proposals.ts'
-import { ScriptedCommands } from '../../simulator/workload/scripted-commands.ts'
+import type { ScriptedCommands } from '../../simulator/workload/scripted-commands.ts'
 import type { TransactionWorkload } from '../../simulator/workload/transactions.ts'
 import type { Workload, World } from '../../simulator/world.ts'
 import { blockIntervalOf } from '../plan/chain-timing.ts'
@@ -164,7 +164,7 @@ export class Clients {
     const groups = ofWorkload ? [{ workload: ofWorkload, firstClient: 0 }] : []
     if (plan.requests?.some((request) => !usesKeys(request))) {
       const client = clientsOf(plan) - (plan.membershipChanges ? 2 : 1)
-      this.scripted = new ScriptedCommands(client)
+      this.scripted = new (optionalParts().ScriptedCommands)(client)
       groups.push({ workload: this.scripted, firstClient: client })
     }
     if (plan.membershipChanges) {

@@ -102,10 +102,12 @@ function checkReceipts(
     const kind = requests[index]?.kind
     if (outcome.kind !== 'done' || (kind !== 'included' && kind !== 'final')) continue
     const isBlock = (id: string) => chain.ids.indexOf(id) > 0
-    if (isBlock(blockNamedBy(outcome.result))) chain.receipts |= 1 << index
+    // With proof of work, a chain may go by depth alone and never output `finalised`.
+    const awaits = mines && chain.finalisedHeight === 0 ? 'included' : kind
+    if (awaits === kind && isBlock(blockNamedBy(outcome.result))) chain.receipts |= 1 << index
     const flaw = receiptFlaw(chain, {
       result: outcome.result,
-      awaits: mines && chain.finalisedHeight === 0 ? 'included' : kind,
+      awaits,
       isBlock,
       mayHaveIt: (id) => !chain.older[index]?.includes(id),
       mayBeUndone: true,
