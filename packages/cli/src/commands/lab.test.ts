@@ -100,7 +100,8 @@ describe("the lab's URL encodes its input", () => {
       async (url) => {
         expect(url.hash).toBe('#film=opened/a-b.jsonl')
         expect(JSON.parse(await read('opened/a-b.jsonl', url))).toMatchObject({
-          verdicts: [{ property: 'linearizability', status: 'held' }],
+          // A single write has no result that could be wrong.
+          verdicts: [{ property: 'linearizability', status: 'inconclusive' }],
         })
       },
       folder,
