@@ -56,7 +56,7 @@ export default defineProtocol({
       name: 'second-write-dropped',
       node: SecondWriteDropped,
       bug: 'Each later write of a client is taken for a retry: it is acknowledged and never executed.',
-      breaks: ['linearizability'],
+      breaks: ['linearizability', 'progress'],
     },
     {
       name: 'result-of-another-client',
