@@ -2,25 +2,51 @@
  * Does plain `quorate check` find bugs that nobody described to it? The protocols in `bugs/` declare no world,
  * invariant or attack. The search was tuned on those in `tuning`, and never on those in `held-out`.
  *
- * npm run bench -- bugs [--part tuning|held-out|fixed|planted]... [--only NAME]... [--seeds 5]
+ * npm run bench -- bugs [--part tuning|held-out|fixed|planted|mutants]... [--only NAME]... [--seeds 5]
+ *
+ * The part `mutants` checks a seeded sample of Stryker's mutants of correct protocols. A third of it comes from the
+ * log with snapshots and the two chains, and the rest from the fixed versions. A mutant is harmful if plain check
+ * finds a violation, or if a larger budget of chaos and deep search finds one that the unmutated protocol lacks.
+ *
+ *   --sample-seed S     1 is the sample to tune on. Never tune on the default, 2
+ *   --count N           the size of the sample (default: 60)
+ *   --only NAME|ID      checks only these of the sample's mutants
+ *   --jobs N            processes at once (default: 1)
+ *   --results FILE      the outcomes so far, from which a run with the same code and budgets resumes
+ *   --larger-seconds N  the processor time of the larger budget (default: 45)
+ *   --max-seconds N     aborts plain check after this much processor time, and skips the larger budget
  */
 import { globSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
-import { hasDerivedWorlds } from '@quorate/core/model-checker/deep/deep-worlds'
 import { defineProtocol } from '@quorate/core/user-protocols'
 import { type CheckOptions, check } from '@quorate/engines'
+import { measureMutants } from './bugs/mutants/measure-mutants.ts'
+import { defaultResultsFile } from './bugs/mutants/results-file.ts'
 import { shuffledSafetyBugs } from './bugs/planted-sample.ts'
-import { isTiny } from './size.ts'
+import { stopwatch } from './bugs/processor-time.ts'
+import { violatedProperty } from './bugs/violated-property.ts'
+import { refuse } from './refuse.ts'
+import { isTiny, sized } from './size.ts'
 
 const { values } = parseArgs({
   options: {
-    part: { type: 'string', multiple: true, default: ['tuning', 'held-out', 'fixed', 'planted'] },
+    part: {
+      type: 'string',
+      multiple: true,
+      default: ['tuning', 'held-out', 'fixed', 'planted', 'mutants'],
+    },
     only: { type: 'string', multiple: true, default: isTiny ? ['paxos-last-promise'] : [] },
     seeds: { type: 'string', default: isTiny ? '1' : '5' },
+    'sample-seed': { type: 'string', default: sized('2', '1') },
+    count: { type: 'string', default: sized('60', '1') },
+    jobs: { type: 'string', default: '1' },
+    results: { type: 'string', default: defaultResultsFile },
+    'larger-seconds': { type: 'string', default: '45' },
+    'max-seconds': { type: 'string', ...(isTiny && { default: '1' }) },
   },
 })
-const seeds = Number(values.seeds)
+const seeds = integerOf('seeds')
 const plantedBugs = 60
 const isWanted = (name: string) =>
   values.only.length === 0 || values.only.some((one) => name.startsWith(one))
@@ -30,6 +56,25 @@ for (const folder of ['tuning', 'held-out'])
   if (values.part.includes(folder)) await measureBugs(folder)
 if (values.part.includes('fixed')) await measureFixed()
 if (values.part.includes('planted')) await measurePlanted()
+if (values.part.includes('mutants')) {
+  await measureMutants({
+    seed: integerOf('sample-seed'),
+    count: integerOf('count'),
+    isWanted,
+    jobs: integerOf('jobs'),
+    results: values.results,
+    budgets: {
+      plainSeconds: values['max-seconds'] === undefined ? undefined : integerOf('max-seconds'),
+      largerSeconds: integerOf('larger-seconds'),
+    },
+  })
+}
+
+function integerOf(flag: Exclude<keyof typeof values, 'part' | 'only' | 'results'>): number {
+  const value = Number(values[flag])
+  if (Number.isInteger(value) && value > 0) return value
+  return refuse(`--${flag} is '${values[flag]}': expected a positive integer`)
+}
 
 async function measureBugs(folder: string): Promise<void> {
   console.log(`\n${folder}: the median processor time of ${seeds} seeds`)
@@ -44,7 +89,7 @@ async function measureBugs(folder: string): Promise<void> {
       const { violation, seconds } = await timedCheck(file, { seed })
       times.push(violation ? seconds : Number.POSITIVE_INFINITY)
       if (!violation) misses += 1
-      finding ||= violation ? `${violation.property} in ${violation.world}` : ''
+      finding ||= violation?.because ?? ''
     }
     const median = times.sort((left, right) => left - right)[Math.floor(times.length / 2)] as number
     const isFound = misses <= seeds / 2 && Number.isFinite(median)
@@ -62,7 +107,7 @@ async function measureFixed(): Promise<void> {
   console.log('\nfixed versions: one seed')
   for (const file of [...filesIn('tuning'), ...filesIn('held-out')]) {
     const { verdict, violation, seconds } = await timedCheck(file, { parameters: { fixed: 1 } })
-    const alarm = violation ? `  ${violation.property} in ${violation.world}` : ''
+    const alarm = violation ? `  ${violation.because}` : ''
     print(basename(file, '.ts'), `${verdict} in ${seconds.toFixed(1)} s${alarm}`)
   }
 }
@@ -78,10 +123,6 @@ async function measurePlanted(): Promise<void> {
   let found = 0
   for (const { protocol, mutant } of sample) {
     const name = `${protocol.name}+${mutant.name}`
-    if (!hasDerivedWorlds(protocol)) {
-      print(name, 'missed: no worlds are derived under proof of work or proof of stake')
-      continue
-    }
     const { worlds: _, ...declaration } = protocol
     const bare = defineProtocol({
       ...declaration,
@@ -110,15 +151,14 @@ function filesIn(folder: string): string[] {
 
 /** One thread, since further threads would spend time on trials after the one that finds the bug. */
 async function timedCheck(protocol: string, options: CheckOptions) {
-  const before = process.cpuUsage()
+  const seconds = stopwatch()
   const report = await check(protocol, { ...options, threads: 1, ...(isTiny && { steps: 20_000 }) })
-  const { user, system } = process.cpuUsage(before)
-  const world = report.worlds.find(({ counterexample }) => counterexample)
-  const broken = report.properties.find(({ name }) => name === world?.counterexample?.property)
+  const { verdict, because } = report
+  const broken = violatedProperty(report)
   return {
-    verdict: report.verdict,
-    violation: world &&
-      broken && { property: broken.name, kind: broken.kind, world: `'${world.name}'` },
-    seconds: (user + system) / 1e6,
+    verdict,
+    violation:
+      verdict === 'violated' ? { property: broken?.name, kind: broken?.kind, because } : undefined,
+    seconds: seconds(),
   }
 }

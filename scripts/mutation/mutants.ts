@@ -19,17 +19,23 @@ export interface Mutant {
 /** The type checker rejects most mutants of these kinds, and the rest change only the text of messages. */
 const excludedMutations = ['ArrayDeclaration', 'ObjectLiteral', 'OptionalChaining', 'StringLiteral']
 
-function instrument(files: readonly File[]): Promise<InstrumentResult> {
+/** A rule that keeps a part of the syntax tree from being mutated. */
+export type Ignorer = Parameters<Instrumenter['instrument']>[1]['ignorers'][number]
+
+function instrument(files: readonly File[], ignorers: Ignorer[] = []): Promise<InstrumentResult> {
   const silent = new Proxy({}, { get: () => () => false })
   const instrumenter = new Instrumenter(silent as ConstructorParameters<typeof Instrumenter>[0])
-  return instrumenter.instrument(files, { plugins: null, excludedMutations, ignorers: [] })
+  return instrumenter.instrument(files, { plugins: null, excludedMutations, ignorers })
 }
 
 /** Every mutant of the files, as Stryker generates them. */
-export async function mutantsOf(files: readonly SourceFile[]): Promise<Mutant[]> {
+export async function mutantsOf(
+  files: readonly SourceFile[],
+  ignorers: Ignorer[] = [],
+): Promise<Mutant[]> {
   const all: Mutant[] = []
   for (const { path, text } of files) {
-    const { mutants } = await instrument([{ name: path, content: text, mutate: true }])
+    const { mutants } = await instrument([{ name: path, content: text, mutate: true }], ignorers)
     const lines = text.split('\n')
     const offsetOf = ({ line, column }: { line: number; column: number }) =>
       lines.slice(0, line).reduce((sum, { length }) => sum + length + 1, column)

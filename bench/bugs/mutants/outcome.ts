@@ -1,0 +1,96 @@
+import { join } from 'node:path'
+import { runTask } from './run-task.ts'
+import { bugsFolder, type Subject } from './subjects.ts'
+import type { Task } from './task.ts'
+
+export interface Outcome {
+  /**
+   * `found` and `missed` are the harmful mutants: plain check showed a violation, or only the larger budget did.
+   * `unjudged` ones were not found, and got no larger budget.
+   */
+  readonly kind: 'found' | 'missed' | 'undetected' | 'unjudged' | 'invalid' | 'killed' | 'crashed'
+  /** The processor time of plain check. */
+  readonly seconds: number
+  readonly because: string
+}
+
+/** In seconds of processor time. */
+export interface Budgets {
+  /** Aborts plain check, and skips the larger budget. */
+  readonly plainSeconds: number | undefined
+  readonly largerSeconds: number
+}
+
+/** About three times what plain check takes if it finds nothing. */
+const maxPlainSeconds = 300
+/** An engine that has not stopped this long after its budget is taken to loop. */
+const graceSeconds = 20
+/** Plain check spends most of its time on searches, so chaos gets more. */
+const shares = [
+  ['chaos', 0.6],
+  ['deep search', 0.4],
+] as const
+
+export async function outcomeOf(
+  file: string,
+  subject: Subject,
+  { plainSeconds, largerSeconds }: Budgets,
+): Promise<Outcome> {
+  const plain = await runTask(taskOf('plain check', file, subject, plainSeconds))
+  if (plain.kind !== 'ended') return plain
+  const { seconds } = plain
+  const [violation] = plain.violations
+  if (violation) return { kind: 'found', seconds, because: violation.because }
+  if (plainSeconds !== undefined)
+    return { kind: 'unjudged', seconds, because: plain.isAborted ? 'aborted' : 'no violation' }
+  return { ...(await withLargerBudget(file, subject, largerSeconds)), seconds }
+}
+
+async function withLargerBudget(
+  file: string,
+  subject: Subject,
+  seconds: number,
+): Promise<Omit<Outcome, 'seconds'>> {
+  let kind: Outcome['kind'] = 'undetected'
+  const notes: string[] = []
+  for (const [engine, share] of shares) {
+    const result = await tryEngine(engine, file, subject, share * seconds)
+    if (result.kind === 'missed') return { ...result, because: `${engine}: ${result.because}` }
+    // The deep search refuses some correct subjects too, which says nothing about the mutant.
+    if (result.kind === 'killed' || result.kind === 'crashed') kind = result.kind
+    if (result.because) notes.push(`${engine}: ${result.because}`)
+  }
+  return { kind, because: notes.join('; ') }
+}
+
+/** A violation counts only if the same engine, with twice the time, cannot show it in the unmutated subject. */
+async function tryEngine(
+  engine: Task['engine'],
+  file: string,
+  subject: Subject,
+  seconds: number,
+): Promise<Omit<Outcome, 'seconds'>> {
+  const result = await runTask(taskOf(engine, file, subject, seconds))
+  if (result.kind !== 'ended') return result
+  const suspects = result.violations
+  if (suspects.length === 0) return { kind: 'undetected', because: '' }
+  const unmutated = taskOf(engine, join(bugsFolder, subject.path), subject, 2 * seconds)
+  const baseline = await runTask({ ...unmutated, suspects })
+  if (baseline.kind !== 'ended')
+    return { kind: 'crashed', because: `the unmutated subject: ${baseline.because}` }
+  const excused = baseline.violations.map(({ property }) => property)
+  const harm = suspects.find(({ property }) => !excused.includes(property))
+  if (!harm)
+    return { kind: 'undetected', because: `unmutated, it also violates ${excused.join(', ')}` }
+  return { kind: 'missed', because: `${harm.seed ? `seed ${harm.seed}: ` : ''}${harm.because}` }
+}
+
+function taskOf(
+  engine: Task['engine'],
+  file: string,
+  { parameters, counts }: Subject,
+  budgetSeconds: number | undefined,
+): Task {
+  const maxSeconds = budgetSeconds === undefined ? maxPlainSeconds : budgetSeconds + graceSeconds
+  return { engine, file, parameters, counts, budgetSeconds, maxSeconds }
+}

@@ -1,0 +1,47 @@
+import type { Outcome } from './outcome.ts'
+import type { DrawnMutant } from './sample.ts'
+
+const quickSeconds = 10
+
+export function mutantLine(mutant: DrawnMutant, { kind, seconds, because }: Outcome): string {
+  const { id, subject, line, original, replacement } = mutant
+  return [
+    id,
+    `${subject.name}.ts:${line}`.padEnd(34),
+    `${abridged(original, 40)} → ${abridged(replacement, 40)}`.padEnd(60),
+    kind.padEnd(10),
+    `${seconds.toFixed(1)} s`.padStart(7),
+    abridged(because, 160),
+  ].join('  ')
+}
+
+export function summaryLines(outcomes: readonly Outcome[]): string[] {
+  const count = (wanted: Outcome['kind']) => outcomes.filter(({ kind }) => kind === wanted).length
+  const times = outcomes
+    .filter(({ kind }) => kind === 'found' || kind === 'missed')
+    .map(({ kind, seconds }) => (kind === 'found' ? seconds : Number.POSITIVE_INFINITY))
+    .sort((left, right) => left - right)
+  const share = (part: number) =>
+    `${part} of ${times.length}${times.length > 0 ? ` (${Math.round((100 * part) / times.length)}%)` : ''}`
+  const median = times[Math.floor(times.length / 2)] ?? Number.POSITIVE_INFINITY
+  const rows: [string, string | number][] = [
+    ['harmful', `${times.length} of ${outcomes.length}`],
+    ['found by plain check', share(count('found'))],
+    [`found within ${quickSeconds} s`, share(times.filter((one) => one <= quickSeconds).length)],
+    [
+      'median processor time of the harmful',
+      Number.isFinite(median) ? `${median.toFixed(1)} s` : 'none',
+    ],
+    ['detected by nothing', count('undetected')],
+    ['invalid', count('invalid')],
+    ['killed at a limit of time or memory', count('killed')],
+  ]
+  if (count('unjudged') > 0) rows.push(['not found, and perhaps harmful', count('unjudged')])
+  if (count('crashed') > 0) rows.push(['crashed Quorate or the benchmark', count('crashed')])
+  return rows.map(([name, value]) => `${name.padEnd(48)} ${value}`)
+}
+
+function abridged(text: string, maxLength: number): string {
+  const line = text.replaceAll(/\s+/g, ' ')
+  return line.length > maxLength ? `${line.slice(0, maxLength - 1)}…` : line
+}
