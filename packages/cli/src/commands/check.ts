@@ -1,12 +1,12 @@
 import { shellWord } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
-import { checkWorlds } from '@quorate/engines/check/check'
 import {
   CounterexampleFiles,
   type FoundCounterexample,
   foundCounterexample,
 } from '@quorate/engines/check/check-counterexample'
+import { checkWorlds } from '@quorate/engines/check/check-stages'
 import {
   type CheckSubject,
   modelSubject,

@@ -6,9 +6,9 @@ import type { CheckWorld } from '@quorate/core/model-checker'
 import { livenessPropertiesOf } from '@quorate/core/model-checker/liveness/progress'
 import { maxExamined } from '@quorate/core/model-checker/world/history'
 import type { CheckSubject } from './check-subject.ts'
-import { witnessesOf } from './deep-report.ts'
-import type { DeepOutcome } from './run-trials.ts'
+import type { DeepOutcome } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'
+import { type SimulationsOutcome, simulatedProperties } from './simulations/simulations-report.ts'
 import type { CheckedProperty, CheckedWorldReport } from './world-report.ts'
 
 /**
@@ -20,6 +20,7 @@ export function mergedProperties(
   { protocol, worlds: planned, deep: search }: CheckSubject,
   worlds: readonly CheckedWorldReport[],
   deep: DeepOutcome | undefined,
+  simulations: SimulationsOutcome | undefined,
 ): CheckedProperty[] {
   const results = deep?.trials.map(({ result }) => result) ?? []
   const goals = protocol ? livenessPropertiesOf(protocol) : []
@@ -62,6 +63,7 @@ export function mergedProperties(
           ...(isOpen && { undecided: true }),
         }
       }),
+    ...(protocol && simulations ? simulatedProperties(protocol, simulations) : []),
   ]
   const byName = new Map<string, CheckedProperty>()
   for (const one of all) {
@@ -76,11 +78,11 @@ const countOf = ({ examined }: CheckedProperty) => examined?.count ?? 0
 
 /** A property holds if it holds in every world, and is possible if any world shows it. A proof beats a sample. */
 function rankOf(property: CheckedProperty): number {
-  const { kind, held, undecided, searched } = property
+  const { kind, held, undecided, searched, simulated } = property
   if (undecided) return 3
   if (kind === 'sometimes') return held ? 4 : 0
   if (!held) return 4
-  return countOf(property) === 0 ? 0 : searched ? 1 : 2
+  return countOf(property) === 0 ? 0 : simulated ? 0.5 : searched ? 1 : 2
 }
 
 export function evidenceOf(
@@ -88,6 +90,7 @@ export function evidenceOf(
   searched: readonly SearchedWorld[],
   properties: readonly CheckedProperty[],
   deep: DeepOutcome | undefined,
+  simulations: SimulationsOutcome | undefined,
 ): Evidence[] {
   if (!protocol) return []
   // A log's worlds without writes check other things.
@@ -96,13 +99,20 @@ export function evidenceOf(
   )
   const mustDecide = protocol.shape === 'log' ? hasWrites : protocol.shape !== 'none'
   const results = [...searched.map((one) => one.searched), ...(deep?.trials ?? [])]
-  const reached = results.some(({ result }) => result.hasDecided)
+  const sampled = [
+    ...(deep?.trials.map(({ result }) => result) ?? []),
+    ...(simulations?.batches ?? []),
+  ].flatMap(({ evidence }) => evidence)
+  const isReached = (name: string) => sampled.some((one) => one.name === name && one.reached)
+  const reached = results.some(({ result }) => result.hasDecided) || isReached(witnesses.decision)
   return [
     ...(mustDecide ? [{ name: witnesses.decision, reached }] : []),
-    ...(deep ? witnessesOf(deep) : []),
+    ...Object.values(witnesses)
+      .filter((name) => name !== witnesses.decision && sampled.some((one) => one.name === name))
+      .map((name) => ({ name, reached: isReached(name) })),
     ...properties
       .filter(({ kind }) => kind === 'sometimes')
-      .map(({ name, held }) => ({ name, reached: held })),
+      .map(({ name, held }) => ({ name, reached: held || isReached(name) })),
   ]
 }
 

@@ -5,15 +5,15 @@ import { droppedProperties } from '@quorate/core/user-protocols/unknown-keys'
 import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
 import { evidenceOf, mergedProperties, vacuity } from './check-evidence.ts'
 import type { CheckSubject } from './check-subject.ts'
-import {
-  type DeepSearchReport,
-  deepSearchReport,
-  linesNeverRunOf,
-  searchedWorlds,
-} from './deep-report.ts'
+import { type DeepSearchReport, deepSearchReport, searchedWorlds } from './deep-report.ts'
 import { drawsIn, type ExploredWorld, notCoveredBy } from './not-covered.ts'
-import type { DeepOutcome } from './run-trials.ts'
+import type { DeepOutcome } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'
+import {
+  type SimulationsOutcome,
+  type SimulationsReport,
+  simulationsReport,
+} from './simulations/simulations-report.ts'
 import {
   type CheckedWorldReport,
   evidenceFor,
@@ -46,9 +46,11 @@ export interface CheckReport
   readonly evidence: readonly Evidence[]
   /** The values that `host.random()` returned in any search, in ascending order. */
   readonly draws?: readonly number[]
+  /** Absent if there were none. If one finds a violation, it is their `failure`, and no world has a counterexample. */
+  readonly simulations?: SimulationsReport
   /** Absent if there was none. If it finds a violation, its world is the last of `worlds`. */
   readonly deepSearch?: DeepSearchReport
-  /** For each file of the user's protocol, the lines that never ran in the deep search. */
+  /** For each file of the user's protocol, the lines that never ran in the simulations and the deep search. */
   readonly linesNeverRun?: LinesNeverRun
   /** For the verdict `held`: descriptions of what it does not cover. */
   readonly leftOut?: readonly string[]
@@ -64,27 +66,41 @@ export interface SkippedWorld {
 export interface CheckOutcome {
   readonly searched: readonly SearchedWorld[]
   readonly skipped: readonly SkippedWorld[]
-  readonly deep?: DeepOutcome
+  readonly simulations?: SimulationsOutcome | undefined
+  readonly deep?: DeepOutcome | undefined
+  readonly linesNeverRun?: LinesNeverRun | undefined
 }
 
 export function checkReport(
   subject: CheckSubject,
   search: string,
-  { searched: exhaustive, skipped, deep }: CheckOutcome,
+  { searched: exhaustive, skipped, simulations, deep, linesNeverRun }: CheckOutcome,
   interrupted: boolean,
 ): CheckReport {
   const deepWorlds = deep && subject.protocol ? searchedWorlds(subject.protocol, deep) : []
-  const isShown = (one: SearchedWorld) => exhaustive.length === 0 || one.searched.result.violation
+  const isShown = (one: SearchedWorld) => search === 'deep' || one.searched.result.violation
   const searched = [...exhaustive, ...deepWorlds.filter(isShown)]
   const worlds = searched.map((one) => worldReport(one.world, one.searched))
   const ofDeep = deepWorlds.map((one) => worldReport(one.world, one.searched))
-  const properties = mergedProperties(subject, [...worlds, ...ofDeep], deep)
-  const evidence = evidenceOf(subject, [...exhaustive, ...deepWorlds], properties, deep)
-  const linesNeverRun = deep && linesNeverRunOf(deep)
+  const properties = mergedProperties(subject, [...worlds, ...ofDeep], deep, simulations)
+  const evidence = evidenceOf(
+    subject,
+    [...exhaustive, ...deepWorlds],
+    properties,
+    deep,
+    simulations,
+  )
+  const simulated =
+    simulations && subject.protocol && simulationsReport(subject.protocol, simulations)
   const sum = (of: (world: CheckedWorldReport) => number) =>
     worlds.reduce((total, world) => total + of(world), 0)
   const ignoresSamples = !interrupted && worlds.some(({ sampled }) => !sampled)
-  const verdict = verdictOf(subject, { worlds, properties, evidence }, interrupted)
+  const verdict = verdictOf(
+    subject,
+    { worlds, properties, evidence },
+    simulated?.failure?.because,
+    interrupted,
+  )
   const isExplored = worlds.every(
     ({ complete, sampled, verdict }) =>
       complete || (sampled && verdict !== 'violated' && ignoresSamples),
@@ -102,7 +118,10 @@ export function checkReport(
       worlds.map((world) => world.depth),
       0,
     ),
-    complete: isExplored && exhaustive.length === subject.worlds.length,
+    complete:
+      isExplored &&
+      !simulated?.failure &&
+      subject.worlds.every(({ name }) => exhaustive.some(({ world }) => world.name === name)),
     properties,
     seconds,
     statesPerSecond: perSecond(uniqueStates, seconds),
@@ -110,9 +129,11 @@ export function checkReport(
     draws: drawsIn([...exhaustive.map((one) => one.searched), ...(deep?.trials ?? [])]),
     skipped,
     evidence,
+    ...(simulated && { simulations: simulated }),
     ...(deep && { deepSearch: deepSearchReport(deep) }),
     ...(linesNeverRun && { linesNeverRun }),
     ...(isExplored &&
+      worlds.length > 0 &&
       verdict.verdict !== 'violated' && {
         leftOut: notCoveredBy(subject.protocol, exploredWorlds(searched)),
       }),
@@ -128,6 +149,7 @@ function exploredWorlds(searched: CheckOutcome['searched']): ExploredWorld[] {
 function verdictOf(
   subject: CheckSubject,
   { worlds, properties, evidence }: Pick<CheckReport, 'worlds' | 'properties' | 'evidence'>,
+  failedSimulation: string | undefined,
   interrupted: boolean,
 ) {
   const { protocol } = subject
@@ -146,8 +168,13 @@ function verdictOf(
   const open = properties.find(({ undecided, searched }) => undecided && searched)
   return judge(
     [
+      { violation: failedSimulation, examined: { count: 0 } },
       ...(interrupted ? findings.reverse() : findings),
-      doubt(interrupted ? 'interrupted during the deep search; no violation so far' : undefined),
+      doubt(
+        interrupted
+          ? `interrupted${worlds.length >= subject.worlds.length ? ' during the deep search' : ''}; no violation so far`
+          : undefined,
+      ),
       doubt((protocol && droppedProperties(protocol)) ?? vacuity(subject, evidence) ?? unproved),
       doubt(
         open &&

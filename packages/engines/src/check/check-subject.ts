@@ -9,6 +9,7 @@ import {
 } from '@quorate/core/model-checker'
 import { hasDerivedWorlds } from '@quorate/core/model-checker/deep/deep-worlds'
 import type { TrialPlan } from '@quorate/core/model-checker/deep/trials'
+import { settingOf } from '@quorate/core/model-checker/setup/setting'
 import { type Variant, variantNamed } from '@quorate/core/protocols'
 import { didYouMean } from '@quorate/core/settings'
 import { readDataFile } from '../run/scenario-file.ts'
@@ -37,6 +38,8 @@ export interface CheckedWorld {
   readonly sampled?: boolean
   /** Set for a derived world that was not asked for by name: it is explored up to a fixed amount of work. */
   readonly capped?: boolean
+  /** Set for the world of a planted bug. */
+  readonly showsBug?: boolean
   /** The number of states that others have published. */
   readonly expectedStates?: number
 }
@@ -89,6 +92,7 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
         ? { sampled: true }
         : goalOf(variant, checked, liveness && !isExempt)),
       ...(checked.capped && !isExplicit && { capped: true }),
+      ...(world === mutant?.world && { showsBug: true }),
     }
   })
   const title = mutant
@@ -107,6 +111,20 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
     liveness,
   }
   return { name: identifier, title, protocol, worlds, deep: { name: identifier, plan } }
+}
+
+/** A further world for the subject's protocol. Undefined if the protocol refuses it, such as for its size. */
+export function derivedWorld({ deep }: CheckSubject, world: CheckWorld): CheckedWorld | undefined {
+  if (!deep) return undefined
+  const { protocol, node } = deep.plan
+  try {
+    const options = worldOptions(protocol, world, node)
+    settingOf(options)
+    return { name: world.name, what: worldText(protocol, world), data: world, options }
+  } catch (error) {
+    if (error instanceof RangeError) return undefined
+    throw error
+  }
 }
 
 /**

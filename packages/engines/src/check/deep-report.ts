@@ -1,8 +1,6 @@
-import { type Evidence, maxOf, type Protocol } from '@quorate/core/model'
-import { witnesses } from '@quorate/core/model/evidence'
+import { maxOf, type Protocol } from '@quorate/core/model'
 import { optionsOfSubject } from '@quorate/core/model-checker'
-import { type LinesNeverRun, mergeLinesNeverRun } from '../user-files/lines-never-run.ts'
-import { type DeepOutcome, stepsOf } from './run-trials.ts'
+import { type DeepOutcome, stepsOf } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'
 import { worldText } from './world-text.ts'
 
@@ -64,18 +62,4 @@ export function searchedWorlds(
       },
     }
   })
-}
-
-/** The witnesses of the deep search, each reached if any trial has reached it. */
-export function witnessesOf({ trials }: DeepOutcome): Evidence[] {
-  const all = trials.flatMap(({ result }) => result.evidence)
-  return Object.values(witnesses)
-    .filter((name) => all.some((one) => one.name === name))
-    .map((name) => ({ name, reached: all.some((one) => one.name === name && one.reached) }))
-}
-
-/** Undefined unless the protocol is in a file of the user's. */
-export function linesNeverRunOf({ trials }: DeepOutcome): LinesNeverRun | undefined {
-  const all = trials.flatMap(({ linesNeverRun }) => (linesNeverRun ? [linesNeverRun] : []))
-  return all.length === 0 ? undefined : all.reduce(mergeLinesNeverRun)
 }

@@ -1,6 +1,7 @@
 import { pluralize } from '@quorate/core/experiments'
-import type { Protocol, Type } from '@quorate/core/model'
+import type { Protocol } from '@quorate/core/model'
 import type { CheckWorld, ExplorationResult } from '@quorate/core/model-checker'
+import { hasLeases } from '@quorate/core/model-checker/deep/deep-requests'
 import type { CheckedWorld } from './check-subject.ts'
 
 /** A world whose every state was seen. */
@@ -125,12 +126,6 @@ function unusedCommands(protocol: Protocol, explored: readonly ExploredWorld[]):
   if (checked.length === 0) return [...unused, 'read']
   const hasClock = checked.some(({ world }) => world.options.clock === 'global')
   return !hasClock && hasLeases(protocol) ? [...unused, 'lease read'] : unused
-}
-
-function hasLeases({ node, requests: { read } }: Protocol): boolean {
-  const body = new Uint8Array(0)
-  const command = node.schema.command as Type<unknown>
-  return !command.equal(read?.(body, true, body), read?.(body, false, body))
 }
 
 function unsentMessages({ node }: Protocol, explored: readonly ExploredWorld[]): string[] {

@@ -34,9 +34,14 @@ const defaultMemoryShare = 0.5
 
 const modelSteps = 1_000_000
 
-/** A world of unknown size is explored up to this many states, and runs of the protocol's code: a few seconds. */
-const cappedStates = 500_000
-const cappedRuns = 40_000
+/** An amount of work, in unique states and in runs of the protocol's code. It is the same on every machine. */
+export interface Work {
+  readonly states: number
+  readonly runs: number
+}
+
+/** The states between two checks of a limit on the work. */
+const statesPerCheck = 500
 
 /** The default size of the bit array of a bitstate search. */
 const defaultBitstateBytes = 2 ** 27
@@ -44,6 +49,7 @@ const defaultBitstateBytes = 2 ** 27
 /**
  * Searches a world in the chosen way, until it is done or the job is aborted.
  * @param subject the protocol or model, as the user typed it
+ * @param maxWork ends a breadth-first search or a sample early
  * @throws UsageError for a world that cannot be searched like that
  */
 export async function searchWorld(
@@ -51,6 +57,7 @@ export async function searchWorld(
   world: CheckedWorld,
   choice: SearchChoice,
   job: Job,
+  maxWork?: Work,
 ): Promise<Searched> {
   const { options } = world
   const plainSearch = async (create: () => Search): Promise<Searched> => {
@@ -58,11 +65,12 @@ export async function searchWorld(
     const ended = await runSearch(search, displayName(world.options.protocol, world.name), job)
     return { ...ended, result: search.result(), liveness: undefined }
   }
-  if (world.sampled) return plainSearch(() => new DeepSearch(options, sampleSettings))
+  const steps = Math.min(sampleSettings.steps, maxWork?.states ?? Number.POSITIVE_INFINITY)
+  if (world.sampled) return plainSearch(() => new DeepSearch(options, { ...sampleSettings, steps }))
   const { threads, memoryBytes } = choice
   switch (choice.name) {
     case 'breadth-first':
-      return breadthFirst(world, choice, job)
+      return breadthFirst(world, choice, job, maxWork)
     case 'depth-first': {
       // Made in any case, since it refuses a world that cannot be searched like this.
       const search = withUsageErrors(() => new DepthFirst(options))
@@ -88,12 +96,13 @@ async function breadthFirst(
   world: CheckedWorld,
   choice: SearchChoice,
   job: Job,
+  maxWork: Work | undefined,
 ): Promise<Searched> {
   const { symmetry, reduction, memoryBytes = Math.floor(totalmem() * defaultMemoryShare) } = choice
   const options = { ...world.options, symmetry, reduction, memoryBytes }
   const search = withUsageErrors(() => new Exploration(options))
   const ended = await runSearch(
-    world.capped ? capped(search) : search,
+    maxWork ? capped(search, maxWork) : search,
     displayName(world.options.protocol, world.name),
     job,
   )
@@ -114,11 +123,11 @@ async function breadthFirst(
   }
 }
 
-function capped(search: Search): Search {
+function capped(search: Search, max: Work): Search {
   const isWithinCap = ({ uniqueStates, runs }: ExplorationResult) =>
-    uniqueStates < cappedStates && runs < cappedRuns
+    uniqueStates < max.states && runs < max.runs
   return {
-    advance: (states) => search.advance(states) && isWithinCap(search.result()),
+    advance: () => search.advance(statesPerCheck) && isWithinCap(search.result()),
     progress: () => search.progress(),
     result: () => search.result(),
   }

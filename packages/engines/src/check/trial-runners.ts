@@ -1,8 +1,13 @@
+import { catalogue } from '@quorate/core/protocols'
+import { protocolFile } from '@quorate/core/user-protocols'
 import type { Job } from '../job.ts'
 import { ThreadPool, workerFile } from '../process/thread-pool.ts'
-import { searchOf, slicesOf, type TrialResult, type TrialTask } from './trial-task.ts'
+import type { BullmqRunner } from './bullmq/bullmq-runner.ts'
+import type { DeepSubject } from './check-subject.ts'
+import type { SearchChoice } from './search-choice.ts'
+import { isTrial, started, type Task, type TaskResult } from './trial-task.ts'
 
-/** Runs the trials of a deep search. */
+/** Runs the simulations of a check, and the trials of its deep search. */
 export interface TrialRunner {
   /** How many trials it can work on at once. That changes as workers come and go. */
   readonly size: number
@@ -12,15 +17,53 @@ export interface TrialRunner {
    * It may reject once the job is aborted, or the runner is closed.
    * @returns undefined if the time budget has ended without a result
    */
-  run(task: TrialTask): Promise<TrialResult | undefined>
+  run(task: Task): Promise<TaskResult | undefined>
   close(): Promise<void>
 }
 
-export function trialThreads(threads: number): ThreadPool<TrialTask, TrialResult> {
+export function trialThreads<T extends Task = Task, R extends TaskResult = TaskResult>(
+  threads: number,
+): ThreadPool<T, R> {
   return new ThreadPool(workerFile('trial-worker', import.meta.url), threads)
 }
 
-export function threadRunner(threads: number, job: Job): TrialRunner {
+/** A thread takes as long to start as this many steps. */
+const fewSteps = 1_000_000
+
+export async function runnerFor(
+  { name, plan }: DeepSubject,
+  steps: number,
+  { threads, redis }: SearchChoice,
+  job: Job,
+): Promise<TrialRunner> {
+  if (redis !== undefined) {
+    // Imported only here, since it takes long to load.
+    const { BullmqRunner } = await import('./bullmq/bullmq-runner.ts')
+    return withLocalSimulations(await BullmqRunner.connected(redis, job), job)
+  }
+  // Coverage slows down the thread that collects it for good, so a user's file always runs in another one.
+  if (protocolFile(name) !== undefined) return threadRunner(steps < fewSteps ? 1 : threads, job)
+  const isWorthThreads =
+    catalogue.some((one) => one === plan.protocol) && threads > 1 && steps >= fewSteps
+  return isWorthThreads ? threadRunner(threads, job) : localRunner(job)
+}
+
+/** Workers take only trials. The few seconds of simulations are not worth sending. */
+function withLocalSimulations(workers: BullmqRunner, job: Job): TrialRunner {
+  const local = localRunner(job)
+  return {
+    get size() {
+      return workers.size
+    },
+    get workers() {
+      return workers.workers
+    },
+    run: ({ warmUps: _, ...task }) => (isTrial(task) ? workers.run(task) : local.run(task)),
+    close: () => workers.close(),
+  }
+}
+
+function threadRunner(threads: number, job: Job): TrialRunner {
   const pool = trialThreads(threads)
   return { size: threads, run: (task) => pool.run(task, job.signal), close: () => pool.close() }
 }
@@ -30,11 +73,11 @@ export function localRunner(job: Job): TrialRunner {
   return {
     size: 1,
     async run(task) {
-      const search = searchOf(task)
-      for (const isOver = slicesOf(search, task); !job.signal.aborted && !isOver(); )
+      const work = started(task)
+      while (!job.signal.aborted && !work.advance())
         // Lets signals and timers be handled.
         await new Promise(setImmediate)
-      return { result: search.result() }
+      return work.result()
     },
     close: async () => {},
   }

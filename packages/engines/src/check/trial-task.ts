@@ -3,6 +3,11 @@ import { DeepSearch, type DeepSearchResult, optionsOfSubject } from '@quorate/co
 import type { Trial } from '@quorate/core/model-checker/deep/trials'
 import { withUsageErrors } from '../usage-error.ts'
 import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
+import {
+  SimulationBatch,
+  type SimulationResult,
+  type SimulationTask,
+} from './simulations/simulation-batch.ts'
 
 /** One trial of a deep search, as it is sent to a thread or a worker. */
 export interface TrialTask extends Trial {
@@ -18,6 +23,18 @@ export interface TrialResult {
   readonly linesNeverRun?: LinesNeverRun
 }
 
+/** A piece of a check's random searches. */
+export type Task = (TrialTask | SimulationTask) & {
+  /** Small tasks of each kind that is to come, which a new thread runs before it starts to collect coverage. */
+  readonly warmUps?: readonly Task[]
+}
+
+export type TaskResult =
+  | TrialResult
+  | { readonly simulated: SimulationResult; readonly linesNeverRun?: LinesNeverRun }
+
+export const isTrial = (task: Task): task is TrialTask => 'world' in task
+
 /** Steps between two looks at the clock. */
 const stepsPerSlice = 20_000
 
@@ -28,11 +45,27 @@ export function searchOf({ protocol, world, ...settings }: TrialTask): DeepSearc
   )
 }
 
-/** Returns a function that takes the next steps of a trial, and returns whether the trial is over. */
-export function slicesOf(
-  search: DeepSearch<AnyNode>,
-  { maxMs = Number.POSITIVE_INFINITY }: TrialTask,
-): () => boolean {
-  const endMs = performance.now() + maxMs
-  return () => !search.advance(stepsPerSlice) || performance.now() >= endMs
+/** A task that has begun. */
+interface StartedTask {
+  /** Does a few milliseconds of work. Returns whether the task is over. */
+  advance(): boolean
+  result(): TaskResult
+}
+
+export function started(task: Task): StartedTask {
+  if (!isTrial(task)) {
+    const batch = new SimulationBatch(task)
+    return { advance: () => batch.advance(), result: () => ({ simulated: batch.result() }) }
+  }
+  const search = searchOf(task)
+  const endMs = performance.now() + (task.maxMs ?? Number.POSITIVE_INFINITY)
+  return {
+    advance: () => !search.advance(stepsPerSlice) || performance.now() >= endMs,
+    result: () => ({ result: search.result() }),
+  }
+}
+
+/** Enough of a task to make V8 compile the code that it needs. */
+export function warmUpFor(task: Task): Task {
+  return isTrial(task) ? { ...task, steps: 30_000 } : { ...task, work: 10_000 }
 }

@@ -1,21 +1,23 @@
 import { answerTasks } from '../process/thread-pool.ts'
 import { startCoverage, type TakeCoverage } from '../user-files/coverage.ts'
 import { loadedFiles, loadInheritedProtocols } from '../user-files/user-protocol.ts'
-import { searchOf, slicesOf, type TrialResult, type TrialTask } from './trial-task.ts'
+import { started, type Task, type TaskResult, warmUpFor } from './trial-task.ts'
 
 await loadInheritedProtocols()
 
-/** Code that has run before coverage starts stays as fast as it was. */
-const warmUpSteps = 30_000
-
 let takeCoverage: TakeCoverage | undefined
 
-answerTasks(async (task: TrialTask): Promise<TrialResult> => {
+answerTasks(async (task: Task): Promise<TaskResult> => {
   if (!takeCoverage && loadedFiles().length > 0) {
-    searchOf(task).advance(warmUpSteps)
+    // Code that has run before coverage starts stays as fast as it was.
+    for (const warmUp of task.warmUps ?? [warmUpFor(task)]) resultOf(warmUp)
     takeCoverage = await startCoverage()
   }
-  const search = searchOf(task)
-  for (const isOver = slicesOf(search, task); !isOver(); );
-  return { result: search.result(), ...(takeCoverage && { linesNeverRun: takeCoverage() }) }
+  return { ...resultOf(task), ...(takeCoverage && { linesNeverRun: takeCoverage() }) }
 })
+
+function resultOf(task: Task): TaskResult {
+  const work = started(task)
+  while (!work.advance());
+  return work.result()
+}

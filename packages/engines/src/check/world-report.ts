@@ -27,6 +27,8 @@ export interface CheckedProperty {
   readonly examined?: Examined
   /** No world that was explored in full has exercised it, so it is not proved. */
   readonly searched?: true
+  /** Only simulations have exercised it. */
+  readonly simulated?: true
   /** Events up to the first state that breaks it; for `sometimes`, up to the first that shows it. */
   readonly steps?: number
   readonly message?: string

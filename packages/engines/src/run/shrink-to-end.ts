@@ -2,6 +2,7 @@ import {
   formatInteger,
   type Scenario,
   Shrinking,
+  type ShrinkOptions,
   type Shrunk,
   sizeText,
 } from '@quorate/core/experiments'
@@ -23,8 +24,9 @@ export const maxEventsDrawn = 80
 export async function shrinkToEnd(
   scenario: Scenario,
   job: Job,
+  options?: ShrinkOptions,
 ): Promise<{ readonly shrunk: Shrunk | undefined; readonly interrupted: boolean }> {
-  const shrinking = new Shrinking(scenario)
+  const shrinking = new Shrinking(scenario, options)
   try {
     const { interrupted } = await job.inSlices(
       () => shrinking.advance(eventsPerSlice),

@@ -1,6 +1,7 @@
 import { type Job, Queue, WaitingError, Worker } from 'bullmq'
 import { performTrialJob } from '../check/bullmq/trial-job.ts'
 import { trialThreads } from '../check/trial-runners.ts'
+import type { TrialResult, TrialTask } from '../check/trial-task.ts'
 import { deferred } from '../process/deferred.ts'
 import { ThreadsStopped } from '../process/thread-pool.ts'
 import {
@@ -36,7 +37,7 @@ export class QueueConsumer {
   readonly #version: string
   readonly #only: string | undefined
   readonly #runThreads: RunThreads
-  readonly #trialThreads: ReturnType<typeof trialThreads>
+  readonly #trialThreads: ReturnType<typeof trialThreads<TrialTask, TrialResult>>
   /** By hash of the queue. */
   readonly #serving = new Map<string, Served>()
   readonly #refused = new Set<string>()

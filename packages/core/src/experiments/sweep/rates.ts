@@ -22,7 +22,7 @@ export function ratesOf(bounds: readonly RateBound[], rows: readonly RunRow[]): 
 }
 
 /** The probability of at least `count` successes in so many trials. */
-function atLeast(count: number, trials: number, probability: number): number {
+export function atLeast(count: number, trials: number, probability: number): number {
   if (count === 0 || probability >= 1) return 1
   if (probability <= 0) return 0
   // In logarithms, since the first terms of a long sweep underflow.

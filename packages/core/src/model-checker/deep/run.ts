@@ -55,6 +55,8 @@ export class Run {
   committers = 0
   /** The highest index at which a correct node has committed a request. */
   committed = 0
+  /** The same for any entry. */
+  highestIndex = 0
   /** A bit for each client whose request is done. */
   answered = 0
   hasTimedOut = false
@@ -81,6 +83,7 @@ export class Run {
     copy.decisionIndex = this.decisionIndex
     copy.committers = this.committers
     copy.committed = this.committed
+    copy.highestIndex = this.highestIndex
     copy.answered = this.answered
     copy.hasTimedOut = this.hasTimedOut
     copy.crashed = this.crashed

@@ -75,8 +75,13 @@ export function wrongWriteResult(
 ): string | undefined {
   if (outcome.kind !== 'done') return undefined
   const own = attempts.filter((one) => sameRequest(one.request, request))
-  if (!own[0] || own.some(({ kind, body }) => kind !== 'write' || equalBytes(body, outcome.result)))
-    return undefined
+  // A client that has moved on ignores the reply, so a session may answer an old retry with its latest result.
+  const later = attempts.filter(
+    (one) => one.request.client === request.client && one.request.sequence > request.sequence,
+  )
+  const isRight = ({ kind, body }: Operation) =>
+    kind !== 'write' || equalBytes(body, outcome.result)
+  if (!own[0] || [...own, ...later].some(isRight)) return undefined
   return `answers the write ${valueText(own[0].body)} of client ${request.client} with ${valueText(outcome.result)}, which its state machine does not return for it`
 }
 

@@ -6,7 +6,6 @@ import { type Deferred, deferred } from '../../process/deferred.ts'
 import { buildId } from '../../program.ts'
 import { hasStalled, idleMs, JobQueue } from '../../queue/job-queue.ts'
 import { UsageError } from '../../usage-error.ts'
-import type { TrialRunner } from '../trial-runners.ts'
 import type { TrialResult, TrialTask } from '../trial-task.ts'
 import { trialResultFrom } from './trial-answer.ts'
 import { trialJobOf } from './trial-job.ts'
@@ -28,7 +27,7 @@ interface OpenTrial {
 }
 
 /** Runs trials as jobs of a BullMQ queue, for any number of `quorate worker` processes. */
-export class BullmqRunner implements TrialRunner {
+export class BullmqRunner {
   readonly #queue: JobQueue
   /** By the id of the job. */
   readonly #open = new Map<string, OpenTrial>()

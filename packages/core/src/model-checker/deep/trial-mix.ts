@@ -1,0 +1,85 @@
+import type { Protocol } from '../../model/index.ts'
+import { hasDefaultGoal, hasDerivedWorlds, isSupported, type WorldKind } from './deep-worlds.ts'
+
+/** A kind of world, the strategy, and its weight in the sharing of steps. */
+export type Entry = readonly [kind: WorldKind, strategy: number, weight: number]
+
+const crashes = { moreNodes: 0, crashes: true }
+const unsynced = { ...crashes, unsyncedWrites: true }
+const sessions = { ...crashes, sessions: true, smallCounts: true }
+
+/** The smallest cluster comes first, since its runs are easiest to read. */
+const withCrashes: readonly Entry[] = [
+  [{ ...sessions, reads: true }, 2, 1],
+  [crashes, 1, 3.5],
+  [{ ...unsynced, smallCounts: true }, 0, 3],
+  [{ ...sessions, ...unsynced }, 3, 1],
+  [crashes, 1, 3.5],
+  [{ ...crashes, moreNodes: 1, membership: true }, 0, 0.7],
+  [{ ...unsynced, moreNodes: 2 }, 2, 0.7],
+  [{ ...crashes, reads: true }, 2, 3],
+  [{ ...crashes, moreNodes: 2, membership: true }, 0, 3],
+  [unsynced, 3, 3],
+  [{ ...crashes, moreNodes: 1, reads: true }, 3, 1.5],
+  [{ moreNodes: 0 }, 0, 2.5],
+  [{ ...crashes, moreNodes: 2, reads: true }, 2, 2.5],
+  [{ ...sessions, moreNodes: 2, reads: true }, 2, 0.5],
+  [{ ...crashes, smallCounts: true }, 1, 2],
+]
+
+const twin = (node: number, more: Partial<WorldKind> = {}) => ({
+  moreNodes: 0,
+  twin: node,
+  ...more,
+})
+const lying = (node: number, more: Partial<WorldKind> = {}) => twin(node, { lies: true, ...more })
+
+/** In most protocols node 0 or node 1 leads the first view, and the others lead the next views. */
+const withTwins: readonly Entry[] = [
+  [lying(0), 0, 0.4],
+  [lying(1), 0, 0.4],
+  [twin(2, { ...sessions, ...unsynced, reads: true }), 1, 0.4],
+  [lying(3), 1, 0.4],
+  [lying(1, { moreNodes: 1 }), 0, 0.5],
+  [lying(0, { moreNodes: 2 }), 1, 0.5],
+  [twin(0), 0, 2.5],
+  [lying(1), 1, 2.5],
+  [lying(2), 0, 2],
+  [twin(0, { ...unsynced, smallCounts: true }), 3, 1.5],
+  [lying(0), 2, 2.5],
+  [twin(1, { reads: true }), 2, 2],
+  [lying(3, { smallCounts: true }), 3, 2],
+  [twin(0, { moreNodes: 1 }), 0, 1.5],
+  [lying(1, { moreNodes: 2 }), 0, 1.5],
+  [lying(0, { moreNodes: 3 }), 1, 1.5],
+  [lying(1, { ...sessions, ...unsynced }), 0, 1.5],
+  [lying(0), 1, 2],
+  [twin(0), 2, 2.5],
+  [lying(2), 1, 2],
+]
+
+const livenessWithCrashes: readonly Entry[] = [
+  [crashes, 2, 1],
+  [{ ...unsynced, smallCounts: true }, 0, 1],
+  [{ ...crashes, moreNodes: 1 }, 3, 0.5],
+  [{ ...crashes, moreNodes: 2 }, 0, 0.5],
+]
+const livenessWithTwins: readonly Entry[] = [
+  [twin(0), 0, 1.2],
+  [lying(1), 1, 1],
+  [lying(0), 2, 1],
+  [lying(2), 0, 0.6],
+  [{ ...unsynced, smallCounts: true }, 0, 0.4],
+]
+
+/** The kinds of derived world in which a protocol is searched: for safety, and with healing. */
+export function trialMixOf(protocol: Protocol): { safety: Entry[]; liveness: Entry[] } {
+  const isByzantine = protocol.family === 'byzantine'
+  const fitting = (entries: readonly Entry[]) =>
+    entries.filter(([kind]) => hasDerivedWorlds(protocol) && isSupported(protocol, kind))
+  const liveness = isByzantine ? livenessWithTwins : livenessWithCrashes
+  return {
+    safety: fitting(isByzantine ? withTwins : withCrashes),
+    liveness: hasDefaultGoal(protocol) ? fitting(liveness) : [],
+  }
+}

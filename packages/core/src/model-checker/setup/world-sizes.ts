@@ -1,0 +1,48 @@
+import type { CheckWorld, OpeningEvent, Protocol } from '../../model/index.ts'
+
+const same = (left: unknown, right: unknown) => JSON.stringify(left) === JSON.stringify(right)
+
+/** Whether a world differs from another only by further requests and higher bounds, so that it has all its runs. */
+export function containsWorld(large: CheckWorld, small: CheckWorld): boolean {
+  const { name: _, commands = [], bounds = {}, ...rest } = large
+  const { name: __, commands: fewer = [], bounds: lower = {}, ...others } = small
+  const limits: { readonly [kind: string]: unknown } = { ...bounds }
+  return (
+    same(rest, others) &&
+    same(commands.slice(0, fewer.length), fewer) &&
+    Object.entries(lower).every(
+      ([kind, limit]) => same(limit, limits[kind]) || Number(limit) <= Number(limits[kind]),
+    )
+  )
+}
+
+/**
+ * Worlds to try if this one is too large to explore in full, the most telling first: with fewer kinds of events,
+ * after a fixed beginning, and with fewer nodes.
+ */
+export function smallerWorlds({ node }: Protocol, world: CheckWorld): CheckWorld[] {
+  const { capped: _, twins: __, ...given } = world
+  // In lockstep the timeouts are the rounds, and a chain needs them for its blocks.
+  const needsTimeouts = world.timing === 'lockstep' || world.commands?.length === 0
+  const { timeouts: ___, ...withoutTimeouts } = world.bounds ?? {}
+  const atNode0 = { commands: (world.commands ?? []).map((one) => ({ ...one, node: 0 })) }
+  const openings = node.schema.timers.map((timeout) => {
+    const opening: OpeningEvent[] = [{ timeout, node: 0 }, { settle: 'all' }]
+    return [`after node 0's ${timeout} timeout`, { ...atNode0, opening }] as const
+  })
+  const calm = [['no timeout', {}] as const, ...openings].map(
+    ([words, change]) => [words, { ...change, bounds: withoutTimeouts }] as const,
+  )
+  const variants = (nodes: number): CheckWorld[] =>
+    [...(nodes < world.nodes ? [['', {}] as const] : []), ...(needsTimeouts ? [] : calm)].map(
+      ([words, change]) => ({
+        ...given,
+        ...change,
+        nodes,
+        name: [world.name, nodes < world.nodes && `${nodes} nodes`, words]
+          .filter(Boolean)
+          .join(', '),
+      }),
+    )
+  return [...variants(world.nodes), ...(world.nodes > 2 ? variants(2) : [])]
+}

@@ -1,0 +1,99 @@
+import { maxSlots } from '@quorate/core/model-checker/deep/run'
+import { defaultDeepSteps } from '@quorate/core/model-checker/deep/trials'
+import type { Job } from '../job.ts'
+import { UsageError } from '../usage-error.ts'
+import { type CheckReport, checkReport } from './check-report.ts'
+import type { CheckSubject, DeepSubject } from './check-subject.ts'
+import { ExhaustiveSearches, hasLimit } from './exhaustive-searches.ts'
+import { RandomSearches } from './random-searches.ts'
+import type { SearchChoice } from './search-choice.ts'
+import { type SimulationsOutcome, withShrunkFailure } from './simulations/simulations-report.ts'
+
+/**
+ * Runs the searches of a check, cheapest first, until one finds a violation or the job is aborted.
+ * @throws UsageError if the protocol follows the opening of none of the worlds to be explored in full
+ */
+export async function checkWorlds(
+  subject: CheckSubject,
+  choice: SearchChoice,
+  job: Job,
+): Promise<CheckReport> {
+  checkGoals(subject, choice)
+  if (choice.redis !== undefined) await checkRedis(subject, choice.redis, job)
+  const steps = deepStepsOf(subject, choice)
+  const worlds = new ExhaustiveSearches(subject, choice, job)
+  const random =
+    subject.deep && steps > 0
+      ? new RandomSearches(
+          () => withoutSkipped(subject.deep as DeepSubject, worlds),
+          steps,
+          choice,
+          job,
+        )
+      : undefined
+  const isOver = () => job.signal.aborted || worlds.hasFailed || random?.hasFailed
+  try {
+    if (random && choice.isDefault && !subject.deep?.plan.onlyOwnWorlds) {
+      await random.runFirstSimulations()
+      // Even after a failed simulation, since a shortest counterexample is easier to read than a shrunk run.
+      await worlds.exploreBriefly()
+      if (!isOver()) await random.runShortTrials()
+    }
+    if (!isOver() && !(random && choice.name === 'deep')) await worlds.explore()
+    if (!isOver()) await random?.runTrials()
+  } finally {
+    await random?.close()
+  }
+  const simulations: SimulationsOutcome | undefined =
+    random && (await withShrunkFailure(random.simulated, !worlds.hasFailed, job))
+  const { searched, skipped } = worlds
+  const outcome = {
+    searched,
+    skipped,
+    simulations,
+    deep: random?.deep,
+    linesNeverRun: random?.linesNeverRun,
+  }
+  return checkReport(subject, choice.name, outcome, job.signal.aborted)
+}
+
+function withoutSkipped(deep: DeepSubject, { skipped }: ExhaustiveSearches): DeepSubject {
+  const ownWorlds = deep.plan.ownWorlds.filter(
+    ({ name }) => !skipped.some((world) => world.name === name),
+  )
+  return { ...deep, plan: { ...deep.plan, ownWorlds } }
+}
+
+/** A world that the user has chosen gets only a short deep search, which collects the evidence. */
+const evidenceSteps = 50_000
+/** It gets a longer one if that is the only check of the liveness that the user asks for. */
+const livenessSteps = 500_000
+
+function deepStepsOf({ deep, worlds }: CheckSubject, choice: SearchChoice): number {
+  if (choice.name === 'deep') return choice.steps ?? defaultDeepSteps
+  if (!choice.isDefault) return 0
+  if (choice.steps !== undefined) return choice.steps
+  // Whoever limits the search wants a quick answer.
+  if (worlds.some(hasLimit)) return 0
+  const isSmall = worlds.every(({ options }) => options.nodes <= maxSlots / 2)
+  if (!deep?.plan.onlyOwnWorlds) return defaultDeepSteps
+  const { liveness, protocol } = deep.plan
+  return !isSmall ? 0 : liveness && !protocol.eventually ? livenessSteps : evidenceSteps
+}
+
+/** Liveness needs the whole graph of states, which only a plain breadth-first search keeps. */
+function checkGoals(subject: CheckSubject, { name, symmetry, reduction }: SearchChoice): void {
+  const plain = name === 'breadth-first' && symmetry === 'none' && reduction === 'none'
+  if (plain || name === 'deep' || !subject.worlds.some(({ goal, asked }) => goal && asked)) return
+  throw new UsageError(
+    '--liveness needs the whole state graph: leave out --search, --symmetry and --reduction',
+  )
+}
+
+/** Tries the server at once, so that a wrong address is not reported only after the exhaustive worlds. */
+async function checkRedis({ deep }: CheckSubject, address: string, job: Job): Promise<void> {
+  if (!deep) throw new UsageError('workers cannot search a --model: leave out --engine and --redis')
+  // Imported only here, since it takes long to load.
+  const { RedisLink } = await import('../queue/redis-link.ts')
+  await RedisLink.to(address, job.notify)
+}

@@ -1,0 +1,195 @@
+import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
+import { displayName } from '@quorate/core/model'
+import { type Trial, trialsOf } from '@quorate/core/model-checker/deep/trials'
+import { protocolFile } from '@quorate/core/user-protocols'
+import type { Ended, Job } from '../job.ts'
+import { type LinesNeverRun, mergeLinesNeverRun } from '../user-files/lines-never-run.ts'
+import type { DeepSubject } from './check-subject.ts'
+import { runInOrder } from './in-order.ts'
+import type { SearchChoice } from './search-choice.ts'
+import type { SimulationResult, SimulationTask } from './simulations/simulation-batch.ts'
+import { localRunner, runnerFor, type TrialRunner } from './trial-runners.ts'
+import {
+  isTrial,
+  type Task,
+  type TaskResult,
+  type TrialResult,
+  type TrialTask,
+  warmUpFor,
+} from './trial-task.ts'
+
+/** The trials of a deep search in their order, up to the first violation. */
+export interface DeepOutcome extends Ended {
+  readonly seed: number
+  readonly trials: readonly (TrialResult & { readonly task: TrialTask })[]
+}
+
+/** The work of one batch of simulations, in events: about half a second. */
+const batchWork = 60_000
+/** No batch has this many runs, so no two share one. */
+const runsPerBatch = 1_000
+/** A batch of simulations follows whenever the short trials have taken this many more steps. */
+const stepsPerBatch = 300_000
+
+/** The simulations of a check, and the trials of its deep search. They can be run in stages. */
+export class RandomSearches {
+  readonly simulated: SimulationResult[] = []
+  /** Undefined unless the protocol is in a file of the user's. */
+  linesNeverRun: LinesNeverRun | undefined
+  readonly #trials: DeepOutcome['trials'][number][] = []
+  readonly #subjectOf: () => DeepSubject
+  readonly #steps: number
+  readonly #choice: SearchChoice
+  readonly #job: Job
+  #planned: Iterator<Trial, undefined> | undefined
+  /** The first trial that has not been started. */
+  #upcoming: Trial | undefined
+  #stepsLeft: number
+  #runner: TrialRunner | undefined
+  /** The time of the stages that are over. */
+  #seconds = 0
+
+  /** @param subject called late, since an exhaustive search may find that a world has to be skipped */
+  constructor(subject: () => DeepSubject, steps: number, choice: SearchChoice, job: Job) {
+    this.#subjectOf = subject
+    this.#steps = this.#stepsLeft = steps
+    this.#choice = choice
+    this.#job = job
+  }
+
+  get #subject(): DeepSubject {
+    return this.#subjectOf()
+  }
+
+  /** Undefined if no trial has run. */
+  get deep(): DeepOutcome | undefined {
+    if (this.#trials.length === 0) return undefined
+    const interrupted = this.#job.signal.aborted
+    return {
+      seed: this.#choice.seed,
+      trials: this.#trials,
+      wallSeconds: this.#seconds,
+      interrupted,
+    }
+  }
+
+  get hasFailed(): boolean {
+    return Boolean(this.simulated.at(-1)?.failure ?? this.#trials.at(-1)?.result.violation)
+  }
+
+  /** The first batch of simulations. It runs here, since most mistakes show before a thread has started. */
+  runFirstSimulations(): Promise<void> {
+    const tasks = [this.#batch(0)]
+    return this.#run(() => tasks.pop(), localRunner(this.#job))
+  }
+
+  /** The short trials, and more simulations between them. */
+  runShortTrials(): Promise<void> {
+    let [batches, steps] = [0, 0]
+    let warmUps: Task[] | undefined
+    // Only threads collect coverage, so one of them repeats the first batch.
+    const repeated = protocolFile(this.#subject.name) === undefined ? [] : [this.#batch(0)]
+    return this.#run((seconds) => {
+      const trial = this.#nextTrial(seconds)
+      warmUps ??= [...(trial ? [trial] : []), this.#batch(0)].map(warmUpFor)
+      let task: Task | undefined
+      if (!trial?.isShort) task = repeated.pop()
+      else if (steps >= (batches + 1) * stepsPerBatch) task = this.#batch(++batches)
+      else {
+        task = this.#take(trial)
+        steps += trial.steps
+      }
+      return task && { ...task, warmUps }
+    })
+  }
+
+  /** All the trials that are left. */
+  runTrials(): Promise<void> {
+    return this.#run((seconds) => {
+      const trial = this.#nextTrial(seconds)
+      return trial && this.#take(trial)
+    })
+  }
+
+  async close(): Promise<void> {
+    await this.#runner?.close()
+  }
+
+  /** @param next is given the seconds that all stages have taken so far */
+  async #run(next: (seconds: number) => Task | undefined, runner?: TrialRunner): Promise<void> {
+    const job = this.#job
+    const startSeconds = job.wallSeconds - this.#seconds
+    const seconds = () => job.wallSeconds - startSeconds
+    const stream = {
+      next: () => next(seconds()),
+      finished: (task: Task, result: TaskResult) => this.#note(task, result),
+      progress: (current: Task | undefined) => this.#progressLine(current, seconds()),
+    }
+    await runInOrder(stream, runner ?? (await this.#sharedRunner()), job)
+    this.#seconds = seconds()
+  }
+
+  async #sharedRunner(): Promise<TrialRunner> {
+    this.#runner ??= await runnerFor(this.#subject, this.#steps, this.#choice, this.#job)
+    return this.#runner
+  }
+
+  #note(task: Task, done: TaskResult): void {
+    const { linesNeverRun: lines } = done
+    if (lines) this.linesNeverRun = mergeLinesNeverRun(this.linesNeverRun ?? lines, lines)
+    if (!('simulated' in done)) this.#trials.push({ ...done, task: task as TrialTask })
+    else if ((task as SimulationTask).first > 0 || this.simulated.length === 0)
+      this.simulated.push(done.simulated)
+  }
+
+  #batch(batch: number): SimulationTask {
+    const { name: protocol, plan } = this.#subject
+    const { parameters = {} } = plan.change({ name: 'any', nodes: 3 })
+    const { seed } = this.#choice
+    return { protocol, parameters, seed, first: batch * runsPerBatch, work: batchWork }
+  }
+
+  /** The next trial, within the steps and the time that are left. It stays the next until it is taken. */
+  #nextTrial(seconds: number): TrialTask | undefined {
+    const { budgetSeconds } = this.#choice
+    const maxMs = budgetSeconds && (budgetSeconds - seconds) * 1000
+    // The steps of a pass are rounded, so a few may be left after it.
+    const isUsedUp = this.#stepsLeft <= Math.min(this.#steps / 1000, 1000)
+    if (isUsedUp || (maxMs !== undefined && maxMs <= 0)) return undefined
+    this.#planned ??= trialsOf({ ...this.#subject.plan, seed: this.#choice.seed })
+    this.#upcoming ??= this.#planned.next().value
+    if (!this.#upcoming) return undefined
+    const steps = Math.min(this.#upcoming.steps, this.#stepsLeft)
+    return { ...this.#upcoming, protocol: this.#subject.name, steps, ...(maxMs && { maxMs }) }
+  }
+
+  #take(trial: TrialTask): TrialTask {
+    this.#upcoming = undefined
+    this.#stepsLeft -= trial.steps
+    return trial
+  }
+
+  #progressLine(current: Task | undefined, seconds: number): string {
+    if (current && !isTrial(current))
+      return `simulations: ${pluralize(
+        this.simulated.reduce((sum, { runs }) => sum + runs, 0),
+        'run',
+      )}`
+    const { budgetSeconds } = this.#choice
+    const done = stepsOf(this.#trials)
+    const share =
+      budgetSeconds === undefined
+        ? `${formatInteger(done)} of ${pluralize(this.#steps, 'step')}`
+        : `${pluralize(done, 'step')}, ${wallTime(Math.max(0, Math.round(budgetSeconds - seconds)))} left`
+    const { protocol } = this.#subject.plan
+    return `deep search: ${share}${current ? `; ${displayName(protocol, current.world.name)}` : ''}`
+  }
+}
+
+/** The steps that these trials have taken. */
+export function stepsOf(trials: DeepOutcome['trials']): number {
+  return trials.reduce(
+    (sum, { result: { certainty } }) => sum + (certainty.kind === 'sampled' ? certainty.steps : 0),
+    0,
+  )
+}

@@ -1,0 +1,86 @@
+import { Experiment, type Plan, planOf } from '@quorate/core/experiments'
+import type { NodeId, Type } from '@quorate/core/model'
+
+/** Enough to see whether a cluster gets going. */
+const controlEvents = 20_000
+
+/** Decides which stalls break a promise of the protocol's declaration. */
+export class PromisedProgress {
+  /** The events of the control runs so far. */
+  events = 0
+  /** The sets of nodes without which the protocol does not even start. */
+  readonly neededNodes = new Set<string>()
+  readonly #needs = new Map<string, boolean>()
+
+  /** Whether the protocol had to make progress at the end of this run. */
+  isDue({ plan, faults, world }: Experiment): boolean {
+    const { protocol, byzantine, nodes, network } = plan
+    // The declaration has no bound on delays, and fixed timeouts may be shorter than a round trip around the world.
+    if (network.name === 'wan' && !protocol.defaultParameters && protocol.shape !== 'chain')
+      return false
+    const crashed = faults.injected.flatMap((one) => (one.action.kind === 'crash' ? one.nodes : []))
+    const failed = new Set([...byzantine.keys(), ...crashed])
+    // A node without its values on disk recovers them from the others, so enough of those must keep running.
+    if (
+      failed.size > protocol.resilience.maximumFaulty(nodes) &&
+      !hasBytes(protocol.node.schema.record)
+    )
+      return false
+    const absent = world.hosts.filter(({ node, self }) => !node || byzantine.has(self))
+    if (absent.length === 0 || protocol.eventually) return true
+    return !this.#isNeeded(
+      plan,
+      absent.map(({ self }) => self),
+    )
+  }
+
+  /**
+   * Whether these nodes include a fixed leader: without them from the start, the others make no progress, and send
+   * each other nothing that they would not send anyway. A view change that fails does show up in their messages.
+   */
+  #isNeeded(plan: Plan, absent: readonly NodeId[]): boolean {
+    const key = `${plan.nodes}: ${absent}`
+    const known = this.#needs.get(key)
+    if (known !== undefined) return known
+    const without = this.#control(plan, absent)
+    const normal = without.hasProgressed ? undefined : this.#control(plan, [])
+    const isNeeded =
+      normal?.hasProgressed === true && [...without.sent].every((one) => normal.sent.has(one))
+    this.#needs.set(key, isNeeded)
+    if (isNeeded) this.neededNodes.add(absent.join(' and '))
+    return isNeeded
+  }
+
+  #control({ scenario: { protocol }, nodes, parameters }: Plan, absent: readonly NodeId[]) {
+    const faults = absent.map((node) => `crash:${node}@0s`)
+    const plan = planOf({
+      protocol,
+      nodes,
+      parameters,
+      network: 'lan',
+      faults,
+      until: 10,
+      for: '60s',
+    })
+    /** Each sender with each kind of message that it sent to a running node. */
+    const sent = new Set<string>()
+    const control = new Experiment(plan, {
+      recordCauses: true,
+      onTaken({ from, to, message, sentIn }) {
+        if (!absent.includes(to) && sentIn > 0)
+          sent.add(`${from} ${(message as { kind: string }).kind}`)
+      },
+    })
+    control.advance(controlEvents)
+    this.events += control.world.trace.length
+    return { sent, hasProgressed: control.decisions > 0 }
+  }
+}
+
+function hasBytes(type: Type<unknown>, seen = new Set<Type<unknown>>()): boolean {
+  if (seen.has(type)) return false
+  seen.add(type)
+  const { name, element, present, fields = {}, alternatives = {} } = type
+  const inner = [fields, ...Object.values(alternatives)].flatMap((one) => Object.values(one))
+  return name === 'bytes' || [element, present, ...inner].some((one) => one && hasBytes(one, seen))
+}

@@ -1,0 +1,127 @@
+import { planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
+import { blockIntervalOf } from '@quorate/core/experiments/plan/chain-timing'
+import type { Protocol } from '@quorate/core/model'
+import { Random } from '@quorate/core/model/random'
+import { smallCounts } from '@quorate/core/model/small-counts'
+import { variantNamed } from '@quorate/core/protocols'
+import { formatDuration } from '@quorate/core/simulator/faults/units'
+
+/** What all simulations of a check have in common. */
+export interface SimulationSubject {
+  /** As the user typed it. */
+  readonly protocol: string
+  /** The values that the user has set. */
+  readonly parameters: { readonly [name: string]: number }
+  readonly seed: number
+}
+
+/** The simulations of two checks with different seeds share no run. */
+const runsPerSeed = 1_000_000
+/** One run in this many has nodes that stay down. */
+const outageEvery = 5
+
+/**
+ * The scenario of a check's simulation with this number. The first is a plain run, the second a long one, and most
+ * others are chaos runs. All stay within the protocol's declaration.
+ * @throws ScenarioError if the protocol refuses the drawn size or parameters
+ */
+export function scenarioOf(subject: SimulationSubject, index: number): Scenario {
+  const { protocol, mutant } = variantNamed(subject.protocol)
+  // With seed 1, all clients happen to propose the same value.
+  const seed = ((subject.seed - 1 + 4000) % 4000) * runsPerSeed + index + 2
+  const random = new Random(seed).split('check')
+  const { parameters } = subject
+  const given: Scenario = {
+    protocol: subject.protocol,
+    seed,
+    ...(Object.keys(parameters).length > 0 && { parameters }),
+  }
+  if (index === 0) return { ...given, ...plainSettings(protocol, false) }
+  const scenario =
+    index === 1
+      ? { ...given, ...plainSettings(protocol, true) }
+      : index % outageEvery === 4
+        ? withOutage(given, protocol, random)
+        : withChaos(given, protocol, random)
+  if (index % 2 === 0) return scenario
+  const fixed = { ...mutant?.parameters, ...parameters }
+  const counts = smallCounts(protocol, planOf(scenario).nodes, fixed, random)
+  return Object.keys(counts).length === 0
+    ? scenario
+    : { ...scenario, parameters: { ...scenario.parameters, ...counts } }
+}
+
+/** A run without faults. */
+function plainSettings({ shape, requests, defaultNodes = 3 }: Protocol, isLong: boolean) {
+  switch (shape) {
+    case 'log': {
+      const load = isLong
+        ? { for: '5s', thinkTime: '20ms', clients: 5 }
+        : { for: '3s', thinkTime: '100ms', clients: 2 }
+      return {
+        ...load,
+        network: 'zones',
+        ...(requests.write && requests.read && { variedRequests: true }),
+      }
+    }
+    case 'chain':
+      return { network: 'zones', ...(!isLong && { until: 20 }) }
+    // One decision ends a run, so only a larger cluster makes it longer.
+    default:
+      return { for: '10s', ...(isLong && { nodes: defaultNodes + 3 }) }
+  }
+}
+
+function withChaos(given: Scenario, protocol: Protocol, random: Random): Scenario {
+  const { shape, requests, synchrony, defaultParameters } = protocol
+  const usesPayments = requests.pay && random.bernoulli(0.5)
+  const chaos = { ...given, chaos: true, ...(usesPayments && { workload: 'payments' }) }
+  // Fixed rounds or slots cannot suit every network.
+  const isTimed = synchrony === 'synchronous' && !defaultParameters
+  const drawn = withDrawnSettings(isTimed ? { ...chaos, network: 'lan' } : chaos)
+  if (shape !== 'log' || !requests.write) return drawn
+  const isPaced = (drawn.thinkTime ?? drawn.rate) !== undefined
+  const thinkMs = random.pick(drawn.network === 'wan' ? [1, 1, 50] : [50, 150, 400])
+  const changesMembers = (requests.configure ?? requests.transfer) && random.bernoulli(0.3)
+  return {
+    ...(!isPaced && { thinkTime: `${thinkMs}ms`, clients: random.pick([2, 3, 5]) }),
+    ...(requests.read && random.bernoulli(0.5) && { variedRequests: true }),
+    ...(changesMembers && { membershipChanges: true }),
+    ...drawn,
+  }
+}
+
+/**
+ * As many nodes as the protocol tolerates go down for good, which chaos never does if nodes recover. In a log, another
+ * node has fallen behind before, so progress shows that it has caught up.
+ */
+function withOutage(given: Scenario, protocol: Protocol, random: Random): Scenario {
+  const { shape, channels, crashes, synchrony, resilience, defaultNodes = 3 } = protocol
+  const nodes = defaultNodes + random.pick([0, 0, 1, 2])
+  const order = random.shuffle(Array.from({ length: nodes }, (_, id) => id))
+  const count = Math.min(resilience.maximumFaulty(nodes), nodes - 1)
+  if (
+    count === 0 ||
+    shape === 'none' ||
+    synchrony === 'synchronous' ||
+    protocol.longestOutageMicros
+  )
+    return withChaos(given, protocol, random)
+  const base = { ...given, ...plainSettings(protocol, false), nodes }
+  const crashesAt = (micros: number) =>
+    order.slice(0, count).map((node) => `crash:${node}@${formatDuration(Math.round(micros))}`)
+  if (shape === 'decision')
+    return { ...base, faults: crashesAt(random.pick([0, 0, random.below(12_000)])) }
+  if (shape === 'chain') {
+    const { until: _, ...open } = base as Scenario
+    const intervalMicros = blockIntervalOf(planOf(open)) ?? 1_000_000
+    return { ...open, faults: crashesAt(random.below(10) * intervalMicros) }
+  }
+  const lags = [
+    'pause',
+    ...(channels === 'lossy' ? ['isolate', 'isolate'] : []),
+    ...(crashes === 'recover' ? ['crash', 'crash'] : []),
+  ]
+  const lag = `${random.pick(lags)}:${order[count]}@${random.below(1_500)}ms+2s`
+  return { ...base, for: '10s', faults: [lag, ...crashesAt(random.pick([3.5e6, 5e6]))] }
+}

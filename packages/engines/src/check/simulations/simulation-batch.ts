@@ -1,0 +1,151 @@
+import {
+  Experiment,
+  type PropertyReport,
+  planOf,
+  type RunReport,
+  type Scenario,
+  ScenarioError,
+} from '@quorate/core/experiments'
+import { faultsEndOf, progressBoundOf } from '@quorate/core/experiments/plan/derived-settings'
+import { atLeast } from '@quorate/core/experiments/sweep/rates'
+import { mainViolation } from '@quorate/core/experiments/verdict/verdict'
+import type { Evidence } from '@quorate/core/model'
+import type { Examined } from '@quorate/core/model/verdict'
+import { formatDuration } from '@quorate/core/simulator/faults/units'
+import { PromisedProgress } from './promised-progress.ts'
+import { type SimulationSubject, scenarioOf } from './scenarios.ts'
+
+/** Consecutive simulations, as they are sent to a thread. */
+export interface SimulationTask extends SimulationSubject {
+  /** The number of the first. */
+  readonly first: number
+  /** No further run begins after this much work, in events. It is the same on every machine. */
+  readonly work: number
+}
+
+/** A simulated run that shows a bug. */
+export interface FailedRun {
+  readonly scenario: Scenario
+  readonly property: PropertyReport
+  /** The work that each of its events took. */
+  readonly workPerEvent: number
+}
+
+export interface SimulationResult {
+  readonly runs: number
+  readonly events: number
+  /** For each property, the most that a run examined. */
+  readonly examined: readonly (Pick<PropertyReport, 'name' | 'kind'> & Examined)[]
+  readonly evidence: readonly Evidence[]
+  /** The sets of nodes without which no progress was demanded. */
+  readonly neededNodes: readonly string[]
+  readonly failure?: FailedRun
+}
+
+/** Setting a run up, and this many bytes of messages, each cost as much as so many events. */
+const setupWork = 500
+const bytesPerWork = 150
+/** A run that needs more is given up. */
+const maxRunWork = 150_000
+const eventsPerSlice = 2_000
+/** A property that may fail by chance is violated once its failures are less likely than this. */
+const significance = 1e-4
+
+/** Runs simulations until one shows a bug, or their work is done. */
+export class SimulationBatch {
+  readonly #task: SimulationTask
+  readonly #promised = new PromisedProgress()
+  readonly #examined = new Map<string, SimulationResult['examined'][number]>()
+  readonly #evidence = new Map<string, boolean>()
+  /** The violations so far of each property that may fail by chance. */
+  readonly #unlucky = new Map<string, number>()
+  #drawn = 0
+  #runs = 0
+  #events = 0
+  #work = 0
+  #running: Experiment | undefined
+  #failure: FailedRun | undefined
+
+  constructor(task: SimulationTask) {
+    this.#task = task
+  }
+
+  /** Does a few milliseconds of work. Returns whether the batch is over. */
+  advance(): boolean {
+    const running = this.#running
+    if (!running) {
+      if (this.#failure || this.#work + this.#promised.events >= this.#task.work) return true
+      this.#begin(() => scenarioOf(this.#task, this.#task.first + this.#drawn++))
+    } else if (running.advance(eventsPerSlice)) {
+      if (running.decide()) this.#end(running)
+    } else if (workOf(running) > maxRunWork) this.#end(running)
+    return false
+  }
+
+  result(): SimulationResult {
+    return {
+      runs: this.#runs,
+      events: this.#events,
+      examined: [...this.#examined.values()],
+      evidence: [...this.#evidence].map(([name, reached]) => ({ name, reached })),
+      neededNodes: [...this.#promised.neededNodes],
+      ...(this.#failure && { failure: this.#failure }),
+    }
+  }
+
+  #begin(scenario: () => Scenario): void {
+    this.#work += setupWork
+    try {
+      this.#running = new Experiment(planOf(scenario()), { collectEvidence: true })
+    } catch (error) {
+      // The protocol need not accept every size and network.
+      if (!(error instanceof ScenarioError)) throw error
+    }
+  }
+
+  #end(experiment: Experiment): void {
+    const { plan, world, isOver } = experiment
+    this.#running = undefined
+    this.#runs += 1
+    this.#events += world.trace.length
+    this.#work += workOf(experiment)
+    for (const { name, reached } of experiment.evidence?.report() ?? [])
+      this.#evidence.set(name, reached || this.#evidence.get(name) === true)
+    if (!isOver) return
+    const report = experiment.report(0)
+    for (const { name, kind, held, examined } of report.properties)
+      if (held && examined && examined.count > (this.#examined.get(name)?.count ?? -1))
+        this.#examined.set(name, { name, kind, ...examined })
+    const property = mainViolation(report.properties)
+    if (property && this.#isBug(property, report, experiment)) {
+      const workPerEvent = workOf(experiment) / Math.max(1, world.trace.length)
+      this.#failure = { scenario: plan.scenario, property, workPerEvent }
+    } else if (!property) this.#extendIfStalled(experiment, report)
+  }
+
+  #isBug({ name, kind }: PropertyReport, { outside }: RunReport, experiment: Experiment): boolean {
+    if (outside) return false
+    const bound = experiment.plan.protocol.rateBounds?.find(({ property }) => property === name)
+    if (!bound) return kind === 'safety' || this.#promised.isDue(experiment)
+    const count = (this.#unlucky.get(name) ?? 0) + 1
+    this.#unlucky.set(name, count)
+    return atLeast(count, this.#runs, bound.maxRate) < significance
+  }
+
+  /** Only a chaos run goes on by itself until a stall is decided. */
+  #extendIfStalled(experiment: Experiment, { properties }: RunReport): void {
+    const { plan, world } = experiment
+    const isStalled = properties.some(({ kind, undecided }) => kind === 'liveness' && undecided)
+    const boundMicros = progressBoundOf(plan)
+    const isLongEnough =
+      plan.endMicros >= faultsEndOf(plan) + boundMicros + 1_000_000 && !plan.until
+    if (!isStalled || plan.chaos || isLongEnough || !this.#promised.isDue(experiment)) return
+    const { until: _, ...scenario } = plan.scenario
+    const seconds = Math.ceil((world.nowMicros + boundMicros) / 1_000_000) + 1
+    this.#begin(() => ({ ...scenario, for: formatDuration(seconds * 1_000_000) }))
+  }
+}
+
+function workOf({ world }: Experiment): number {
+  return world.trace.length + world.transmission.bytes / bytesPerWork
+}

@@ -1,0 +1,98 @@
+import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
+import { replayCommand, type Scenario, type Shrunk } from '@quorate/core/experiments'
+import { displayName, type Protocol } from '@quorate/core/model'
+import type { Job } from '../../job.ts'
+import { shrinkToEnd } from '../../run/shrink-to-end.ts'
+import type { CheckedProperty } from '../world-report.ts'
+import type { FailedRun, SimulationResult } from './simulation-batch.ts'
+
+/** What the simulations of a check have done. They prove nothing. */
+export interface SimulationsReport {
+  readonly runs: number
+  readonly events: number
+  /** No progress was demanded while one of these sets of nodes was down or Byzantine, as with a fixed leader. */
+  readonly neededNodes: readonly string[]
+  readonly failure?: SimulationFailure
+}
+
+/** A simulated run that violates a property. */
+export interface SimulationFailure {
+  readonly property: string
+  /** The property and how it is violated, in the shrunk run if there is one. */
+  readonly because: string
+  /** The run as it was found. */
+  readonly scenario: Scenario
+  /** The command that repeats it. */
+  readonly replay: string
+  /** Absent if the check was interrupted before that. */
+  readonly shrunk?: Shrunk
+}
+
+export interface SimulationsOutcome {
+  readonly batches: readonly SimulationResult[]
+  readonly failure?: FailedRun & { readonly shrunk: Shrunk | undefined }
+}
+
+/** Shrinking may take this much work, in events: a few seconds. */
+const shrinkWork = 250_000
+
+/**
+ * Undefined if there were no simulations.
+ * @param isWanted false if another search has a better counterexample
+ */
+export async function withShrunkFailure(
+  batches: readonly SimulationResult[],
+  isWanted: boolean,
+  job: Job,
+): Promise<SimulationsOutcome | undefined> {
+  const failure = batches.at(-1)?.failure
+  if (!failure || !isWanted) return batches.length === 0 ? undefined : { batches }
+  const maxEvents = Math.round(shrinkWork / failure.workPerEvent)
+  const { shrunk } = await shrinkToEnd(failure.scenario, job, { maxEvents })
+  return { batches, failure: { ...failure, shrunk } }
+}
+
+export function simulationsReport(
+  protocol: Protocol,
+  { batches, failure }: SimulationsOutcome,
+): SimulationsReport {
+  const totals = {
+    runs: batches.reduce((sum, { runs }) => sum + runs, 0),
+    events: batches.reduce((sum, { events }) => sum + events, 0),
+    neededNodes: [...new Set(batches.flatMap(({ neededNodes }) => neededNodes))].sort(),
+  }
+  if (!failure) return totals
+  const { scenario, shrunk, property } = failure
+  const because =
+    shrunk?.because ?? `${displayName(protocol, property.name)}: ${property.witness?.message}`
+  const replay = replayCommand(scenario)
+  return {
+    ...totals,
+    failure: { property: property.name, because, scenario, replay, ...(shrunk && { shrunk }) },
+  }
+}
+
+/** The properties that the simulations have exercised, under the model checker's identifiers. */
+export function simulatedProperties(
+  protocol: Protocol,
+  { batches, failure }: SimulationsOutcome,
+): CheckedProperty[] {
+  const standard = standardPropertiesOf(protocol)
+  const identifierOf = (name: string) =>
+    standard.find((row) => row.name === name)?.checkedAs ?? name
+  const common = { searched: true, simulated: true } as const
+  const held = batches
+    .flatMap(({ examined }) => examined)
+    .filter(({ count }) => count > 0)
+    .map(({ name, kind, ...examined }) => ({
+      name: identifierOf(name),
+      kind,
+      held: true,
+      examined,
+      ...common,
+    }))
+  if (!failure) return held
+  const { name, kind, witness } = failure.property
+  const message = witness?.message ?? ''
+  return [...held, { name: identifierOf(name), kind, held: false, message, ...common }]
+}
