@@ -1,3 +1,4 @@
+import { hasBlockInterval } from '../model/block-interval.ts'
 import type { Protocol } from '../model/index.ts'
 
 type Declaration = Pick<Protocol, 'shape' | 'family' | 'requests'>
@@ -80,11 +81,8 @@ export function standardPropertiesOf({ shape, family, requests }: Declaration): 
 }
 
 /** A chain that takes transactions and promises no block interval need only grow while a transaction waits. */
-export function mayGrowOnDemand({
-  requests,
-  blockIntervalMicros,
-}: Pick<Protocol, 'requests' | 'blockIntervalMicros'>): boolean {
-  return requests.submit !== undefined && !blockIntervalMicros
+export function mayGrowOnDemand(protocol: Protocol): boolean {
+  return protocol.requests.submit !== undefined && !hasBlockInterval(protocol)
 }
 
 /** Why a job that exercised no standard property proves nothing, and the way forward. */

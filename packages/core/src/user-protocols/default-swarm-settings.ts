@@ -1,3 +1,4 @@
+import { hasBlockInterval } from '../model/block-interval.ts'
 import type { Protocol, Random } from '../model/index.ts'
 
 type Assumptions = Pick<
@@ -46,10 +47,10 @@ export function defaultSwarmSettings(
 }
 
 /** A run of a chain has 100 block intervals by default, whatever its parameters. Chaos scales with that. */
-function chainSettings(random: Random, { blockIntervalMicros, requests }: Assumptions) {
+function chainSettings(random: Random, protocol: Assumptions) {
   return {
-    ...(!blockIntervalMicros && { for: '100s' }),
-    ...(requests.submit && { awaits: random.pick(['included', 'final']) }),
+    ...(!hasBlockInterval(protocol) && { for: '100s' }),
+    ...(protocol.requests.submit && { awaits: random.pick(['included', 'final']) }),
   }
 }
 

@@ -1,5 +1,6 @@
 import { longestOutageSpacings } from '../checkers/chain/longest-outage.ts'
 import { finality } from '../checkers/standard-properties.ts'
+import { blockIntervalOf } from '../model/block-interval.ts'
 import { completeProtocol } from '../model/complete-protocol.ts'
 import { type DeprecatedMember, withCurrentMembers } from '../model/deprecated-members.ts'
 import { witnesses } from '../model/evidence.ts'
@@ -194,13 +195,12 @@ const resilienceOf = {
  * confirmations.
  */
 function miningDefaults(
-  declaration: Pick<Protocol, 'blockIntervalMicros'>,
+  protocol: Pick<Protocol, 'blockIntervalMicros'>,
 ): Pick<Protocol, 'longestOutageMicros' | 'rateBounds'> {
   return {
     longestOutageMicros: (parameters) =>
       Math.round(
-        longestOutageSpacings(6) *
-          (declaration.blockIntervalMicros?.(parameters) ?? microsPerSecond),
+        longestOutageSpacings(6) * (blockIntervalOf({ protocol, parameters }) ?? microsPerSecond),
       ),
     rateBounds: finality.map((property) => ({ property, maxRate: 0.001 })),
   }

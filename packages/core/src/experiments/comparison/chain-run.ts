@@ -1,6 +1,6 @@
+import { blockIntervalOf } from '../../model/block-interval.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Experiment, ExperimentOptions } from '../experiment.ts'
-import { blockIntervalOf } from '../plan/chain-timing.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { deployedPlan } from './deployed-plan.ts'

@@ -1,11 +1,11 @@
 import { optionalParts } from '#optional-parts'
+import { blockIntervalOf } from '../../model/block-interval.ts'
 import type { Micros } from '../../model/index.ts'
 import { maxOf } from '../../model/index.ts'
 import type { Fault, FaultAction } from '../../simulator/faults/fault.ts'
 import type { World } from '../../simulator/world.ts'
 import { formatStrategy } from '../scenario/format-strategy.ts'
 import { type Disruption, defaultProgressBoundMicros } from '../verdict/progress.ts'
-import { blockIntervalOf } from './chain-timing.ts'
 import type { Plan } from './plan.ts'
 
 /** The share of a chaos run in which faults are injected. The rest is healed, and must make progress. */

@@ -2,7 +2,7 @@ import { optionalParts } from '#optional-parts'
 import type { Protocol } from '../../model/index.ts'
 import { type NetworkProfile, profileNamed } from '../../simulator/network/profiles.ts'
 import { type Scenario, ScenarioError, within } from '../scenario/scenario.ts'
-import { isBitcoinLike } from './chain-timing.ts'
+import { isBitcoinLike } from './bitcoin-like.ts'
 
 /** The number of nodes and their network, with the scenario's regions and bandwidth. */
 export function networkOf(

@@ -1,4 +1,5 @@
 import { optionalParts } from '#optional-parts'
+import { blockIntervalOf } from '../../model/block-interval.ts'
 import {
   type Awaited,
   type Micros,
@@ -23,7 +24,7 @@ import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { clientsOf } from '../clients/clients.ts'
 import { commandOf, parseRequest } from '../scenario/request-text.ts'
 import { type Scenario, ScenarioError, scenarioFrom, within } from '../scenario/scenario.ts'
-import { blockIntervalOf, isBitcoinLike } from './chain-timing.ts'
+import { isBitcoinLike } from './bitcoin-like.ts'
 import type { Plan, WorkloadName } from './plan.ts'
 import { hasReads } from './plan.ts'
 import { networkOf } from './plan-network.ts'

@@ -12,7 +12,7 @@ import {
   zones,
 } from '../../simulator/network/profiles.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
-import { isBitcoinLike } from '../plan/chain-timing.ts'
+import { isBitcoinLike } from '../plan/bitcoin-like.ts'
 import type { Plan } from '../plan/plan.ts'
 import { hasReads } from '../plan/plan.ts'
 import { burstingClientOf } from '../store/bursting-client.mutants.ts'
