@@ -11,7 +11,7 @@ import { displayNameIn } from '@quorate/engines/output/display-names'
 import { OutputFile } from '@quorate/engines/output/output-file'
 import { runReport, runToVerdict } from '@quorate/engines/run/run-to-end'
 import { scenarioBytes } from '@quorate/engines/run/scenario-file'
-import { maxEventsDrawn, shrinkToEnd } from '@quorate/engines/run/shrink-to-end'
+import { shrinkToEnd } from '@quorate/engines/run/shrink-to-end'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { diagramText } from '../counterexample/counterexample-text.ts'
@@ -129,8 +129,7 @@ function foundRun(replay: string, scenario: Scenario, isDrawn: boolean): Found {
   }
 }
 
-function shrunkDiagram({ scenario, to }: Shrunk): string {
-  if (to.events > maxEventsDrawn) return ''
+function shrunkDiagram({ scenario }: Shrunk): string {
   return `\n${diagramText(diagramOfRun(new Experiment(planOf(scenario)).complete()))}`
 }
 

@@ -14,8 +14,16 @@ export function diagramColumns(stream: NodeJS.WriteStream): number {
   return stream.isTTY ? columnsOf(stream) : columnsOfFiles
 }
 
-/** A diagram as a terminal shows it. */
-export function diagramText(diagram: MessageDiagram, ascii = false): string {
+/** A reader can take in about this many lines of a failure's report. */
+const maxLines = 80
+
+/** A diagram as a report shows it: abridged to what explains the violation. */
+export function diagramText(diagram: MessageDiagram): string {
+  return `${textDiagram(diagram, { columns: diagramColumns(process.stdout), maxLines }).join('\n')}\n`
+}
+
+/** A diagram with every step. */
+export function wholeDiagramText(diagram: MessageDiagram, ascii = false): string {
   return `${textDiagram(diagram, { columns: diagramColumns(process.stdout), ascii }).join('\n')}\n`
 }
 
@@ -42,7 +50,7 @@ export function counterexampleText(
     ...more.map((line) => `  ${line}`),
     '',
   ]
-  return `${heading.join('\n')}\n${diagramText(diagram, ascii)}`
+  return `${heading.join('\n')}\n${wholeDiagramText(diagram, ascii)}`
 }
 
 /** The name of the explored world; for a model, its parameters. */

@@ -15,7 +15,7 @@ import { UsageError } from '@quorate/engines/usage-error'
 import { exitCodeOf, exitCodes } from '../exit-codes.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { compared, partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
-import { diagramText } from './counterexample-text.ts'
+import { wholeDiagramText } from './counterexample-text.ts'
 
 /** The flags of `quorate replay` that ask for a diagram of a trace. */
 export interface TraceDiagramFlags extends DiagramFlags {
@@ -80,7 +80,7 @@ export async function showRunDiagram(
     const document = { schema: 'quorate.diagram/1', diagram }
     process.stdout.write(`${JSON.stringify(document, null, 2)}\n`)
   } else if (flags.diagram !== undefined) {
-    process.stdout.write(`${diagram.title}\n${diagramText(diagram, flags.ascii)}`)
+    process.stdout.write(`${diagram.title}\n${wholeDiagramText(diagram, flags.ascii)}`)
   }
   return isKnown ? exitCodeOf(report) : exitCodes.held
 }

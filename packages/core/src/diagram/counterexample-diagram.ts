@@ -1,7 +1,9 @@
 import { displayName } from '../model/display-name.ts'
 import { stepsWithLoop } from '../model-checker/counterexample/counterexample-replay.ts'
+import { recordsOfSteps } from '../model-checker/counterexample/step-records.ts'
 import type { Counterexample, CounterexampleReplay } from '../model-checker/index.ts'
 import type { MessageDiagram } from './message-diagram.ts'
+import { NodeEffects } from './node-effects.ts'
 import { diagramOfPath } from './path-diagram.ts'
 
 /**
@@ -21,14 +23,15 @@ export function diagramOfCounterexample(
   const byzantine = [...twins, ...attackers].map(({ node }) => node)
   const whole = to >= all.length
   const violation = whole && broken
-  return diagramOfPath({
+  const drawn = whole ? steps : steps.slice(0, to)
+  const diagram = diagramOfPath({
     title: `${displayName(protocol, name)}: ${property}, violated`,
     nodes,
     twins: twins.map(({ node }) => node),
     twinsWithoutSides: twins.filter(({ second }) => !second).map(({ node }) => node),
     ...(opening === undefined ? {} : { opening }),
     attackers: attackers.map(({ node }) => node),
-    steps: whole ? steps : steps.slice(0, to),
+    steps: drawn,
     ...(continuation && { beyondBounds: all.length }),
     ...(violation
       ? { violation: { nodes: broken.nodes, text: `${property}: ${broken.message}` } }
@@ -36,4 +39,22 @@ export function diagramOfCounterexample(
     ...(lasso === undefined ? {} : { lasso }),
     ...(protocol ? { narrate: (live) => protocol.narrate(live, { byzantine }) } : {}),
   })
+  return effectsOf(found, replay, drawn, byzantine).addedTo(diagram)
+}
+
+function effectsOf(
+  found: Counterexample,
+  { options, opening }: CounterexampleReplay,
+  steps: CounterexampleReplay['steps'],
+  byzantine: readonly number[],
+): NodeEffects {
+  const effects = new NodeEffects()
+  for (const [id, node] of opening) if (!byzantine.includes(id)) effects.observe(id, node)
+  const records = recordsOfSteps(options, found.steps)
+  for (const [index, { step, nodes }] of steps.entries()) {
+    const id = 'node' in step ? step.node : step.to
+    if (byzantine.includes(id)) continue
+    effects.observe(id, nodes.get(id), index + 1, records[index])
+  }
+  return effects
 }

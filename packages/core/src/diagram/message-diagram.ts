@@ -1,3 +1,5 @@
+import type { View } from '../model/schema/type.ts'
+
 /**
  * A message sequence chart (space-time diagram) of a run or a counterexample, as plain data. It has a lane
  * for each participant and a sequence of moments. A moment is one step of one node, or one fault, so at
@@ -10,6 +12,32 @@ export interface MessageDiagram {
   readonly arrows: readonly Arrow[]
   /** A sentence that describes what the diagram omits. */
   readonly omitted?: string
+  /** The state of each correct node after the last moment. */
+  readonly finalStates?: readonly LaneState[]
+}
+
+/** The state of a node. */
+export interface LaneState {
+  /** The index of its lane. */
+  readonly lane: number
+  /** If the node is down, the fields are those before its crash. */
+  readonly down: boolean
+  /** Fields that have their initial value on every node are omitted. */
+  readonly fields: { readonly [name: string]: View }
+  /** The records that it has written, but that are not yet durable. */
+  readonly unsynced: readonly View[]
+}
+
+/** A change of a node's state, in words. */
+export interface FieldChange {
+  /** A field, or the path to a part of it: `progress[1].next`. */
+  readonly field: string
+  /** Absent if a collection only gains elements. */
+  readonly before?: string
+  /** Absent if a collection only loses elements. */
+  readonly after?: string
+  /** Whether the field must survive a crash. */
+  readonly durable?: true
 }
 
 /** A node or a client. */
@@ -33,6 +61,12 @@ export interface DiagramMoment {
   readonly notes: readonly Note[]
   /** The number of moments that are omitted before this one. */
   readonly omittedBefore?: number
+  /** What the step changes in its node. A restart is compared with the state before the crash. */
+  readonly changes?: readonly FieldChange[]
+  /** In a simulated run: the step's messages that enter the network, even if no arrow shows them. */
+  readonly sends?: readonly Sending[]
+  /** Whether the violation names this event. */
+  readonly witness?: true
 }
 
 export type MarkKind =
@@ -85,6 +119,9 @@ export interface Arrow {
   readonly client?: string
 }
 
+/** The kind of a message, and its way. */
+export type Sending = Pick<Arrow, 'label' | 'fromLane' | 'toLane' | 'client'>
+
 /** One line of the text that describes a moment. */
 export interface MomentLine {
   readonly kind: MarkKind | Note['kind'] | 'receipt' | 'loss' | 'sending'
@@ -110,13 +147,17 @@ export function linesOf(
   if (!moment) throw new RangeError(`no moment ${index}: there are ${diagram.moments.length}`)
   const endings = diagram.arrows
     .filter((arrow) => arrow.ended === index)
-    .map((arrow) => endingLine(diagram, arrow, index))
+    .map((arrow) => endingLine(diagram, arrow, sentText(diagram, arrow.sent, index)))
   const marks = moment.marks.flatMap(({ kind, lane, text }, mark): MomentLine[] => {
     const who = diagram.lanes[lane]?.name ?? ''
     return text === '' ? [] : [{ kind, who, what: text, detail: '', mark }]
   })
   const notes = moment.notes.map(({ kind, text }) => ({ kind, who: '', what: text, detail: '' }))
-  const sent = sendings === 'with sendings' ? sendingLines(diagram, index) : []
+  // A request that arrives in the same moment is omitted, because its receipt is already listed.
+  const leaving = diagram.arrows.filter(
+    ({ sent, ended, copy }) => sent === index && ended !== index && !copy,
+  )
+  const sent = sendings === 'with sendings' ? sendingLines(diagram, leaving) : []
   return [...endings, ...marks, ...sent, ...notes]
 }
 
@@ -129,12 +170,15 @@ export function momentWords(diagram: MessageDiagram, index: number): string[] {
   })
 }
 
-function endingLine(diagram: MessageDiagram, arrow: Arrow, index: number): MomentLine {
-  const { label, detail, fate, copy, fromLane, toLane, sent } = arrow
+/**
+ * The line for the delivery or the loss of a message.
+ * @param since says when it was sent, or is empty
+ */
+export function endingLine(diagram: MessageDiagram, arrow: Arrow, since: string): MomentLine {
+  const { label, detail, fate, copy, fromLane, toLane } = arrow
   const from = whoIs(arrow, diagram.lanes[fromLane])
   const to = whoIs(arrow, diagram.lanes[toLane])
   const again = copy ? ' again' : ''
-  const since = sentText(diagram, sent, index)
   if (fate === 'lost') {
     const what = `${label} from ${from?.name} to ${to?.name} is lost${since}`
     return { kind: 'loss', who: '', what, detail }
@@ -148,7 +192,7 @@ function endingLine(diagram: MessageDiagram, arrow: Arrow, index: number): Momen
 }
 
 /** The lane, renamed after the arrow's client if several clients share it. */
-function whoIs({ client }: Arrow, lane: Lane | undefined): Lane | undefined {
+function whoIs({ client }: Sending, lane: Lane | undefined): Lane | undefined {
   return lane?.role === 'client' && client !== undefined ? { ...lane, name: client } : lane
 }
 
@@ -165,19 +209,15 @@ function sentText({ moments }: MessageDiagram, sent: number | undefined, index: 
   return sent >= index - 1 ? '' : `, sent in ${moments[sent]?.number}`
 }
 
-/**
- * One line for each kind of message that is sent in a moment. A request that arrives in the same moment is
- * omitted, because its receipt is already listed.
- */
-function sendingLines({ arrows, lanes }: MessageDiagram, index: number): MomentLine[] {
-  const groups = new Map<string, Arrow[]>()
+/** One line for each kind of message among those that are sent in a moment. */
+export function sendingLines({ lanes }: MessageDiagram, arrows: readonly Sending[]): MomentLine[] {
+  const groups = new Map<string, Sending[]>()
   for (const arrow of arrows) {
-    if (arrow.sent !== index || arrow.ended === index || arrow.copy) continue
     const key = `${arrow.fromLane} ${arrow.label} ${arrow.client}`
     groups.set(key, [...(groups.get(key) ?? []), arrow])
   }
   return [...groups.values()].map((group) => {
-    const first = group[0] as Arrow
+    const first = group[0] as Sending
     const { fromLane, label } = first
     const to = [...new Set(group.map(({ toLane }) => toLane))].sort((left, right) => left - right)
     const names = to.map((index) => {

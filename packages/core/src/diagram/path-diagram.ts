@@ -1,11 +1,11 @@
 import { commandWords } from '../checkers/value-text.ts'
 import { outputText, replyText } from '../experiments/words/output-words.ts'
-import { viewText, wordsOf } from '../experiments/words/view-words.ts'
 import type { NodeId } from '../model/identity.ts'
 import type { AnyNode } from '../model/machine.ts'
 import type { EnvelopeView, Opening, ReplayedStep, Step } from '../model-checker/index.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
 import type { Lane, MessageDiagram } from './message-diagram.ts'
+import { messageWords } from './value-words.ts'
 
 /** A path found by the model checker, with the annotations for its diagram. */
 export interface DrawnPath {
@@ -131,7 +131,7 @@ function addStep(
   for (const envelope of sent) {
     const { to, copy, message } = envelope
     copies.addSent(lane, envelope)
-    builder.send(lane, copies.of(to, copy), JSON.stringify(message), wordsOf(message, commandWords))
+    builder.send(lane, copies.of(to, copy), JSON.stringify(message), messageWords(message))
   }
 }
 
@@ -145,24 +145,23 @@ function addEvent(builder: DiagramBuilder, step: Step, lane: number, copies: Cop
       const { kind, to, message } = step
       const fate = kind === 'lose' ? 'lost' : 'delivered'
       const sender = copies.senderOf(step, true)
-      builder.end(fate, sender, lane, JSON.stringify(message), wordsOf(message, commandWords))
+      builder.end(fate, sender, lane, JSON.stringify(message), messageWords(message))
       if (step.drawn) builder.note('narration', `node ${to} draws ${step.drawn.join(' and ')}`)
       return
     }
     case 'duplicate': {
       const { from, to, message } = step
-      const words = wordsOf(message, commandWords)
+      const words = messageWords(message)
       builder.duplicate(copies.senderOf(step, false), lane, JSON.stringify(message), words)
       return builder.note('network', `${words.label} from node ${from} to node ${to} is duplicated`)
     }
     case 'timeout':
       return builder.mark(lane, 'timeout', `times out (${step.timer})${drawn}`)
-    case 'propose':
-      return builder.mark(
-        lane,
-        'command',
-        `is asked: ${viewText(step.command, commandWords)}${drawn}`,
-      )
+    case 'propose': {
+      const { label, detail } = messageWords(step.command)
+      const command = detail === '' ? label : `${label}, ${detail}`
+      return builder.mark(lane, 'command', `is asked: ${command}${drawn}`)
+    }
     case 'mine':
       return builder.mark(lane, 'mined', `finds a block${drawn}`)
     case 'sync':

@@ -135,9 +135,7 @@ describe('the diagram of a violated run', () => {
     expect(diagram.moments.at(-1)?.notes).toEqual([
       { kind: 'violation', text: `linearizability: ${witness?.message}` },
     ])
-    expect(diagram.omitted).toMatch(
-      /may have caused the last\. Of \d+ events the last 160 are shown/,
-    )
+    expect(diagram.omitted).toMatch(/^1\d\d of \d+ events: those that say most about the violation/)
   })
 
   test('marks the lanes of Byzantine nodes', () => {

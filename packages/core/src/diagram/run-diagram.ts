@@ -3,28 +3,37 @@ import { Experiment, type Plan, type PropertyReport } from '../experiments/index
 import { mainViolation } from '../experiments/verdict/verdict.ts'
 import { outputText } from '../experiments/words/output-words.ts'
 import { answerWords, faultWords } from '../experiments/words/run-words.ts'
-import { type ViewWords, wordsOf } from '../experiments/words/view-words.ts'
 import { displayName } from '../model/display-name.ts'
 import { maxOf } from '../model/index.ts'
 import type { Reply } from '../model/output.ts'
-import type { Type, View } from '../model/schema/type.ts'
+import type { Type } from '../model/schema/type.ts'
 import { noEvent } from '../simulator/causes.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
+import type { World } from '../simulator/world.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
-import type { MessageDiagram } from './message-diagram.ts'
+import { rowsOf } from './diagram-rows.ts'
+import type { MessageDiagram, Sending } from './message-diagram.ts'
+import { rankedRows } from './row-ranking.ts'
+import { advanceTo, effectsOfRun } from './run-effects.ts'
 import { RunLanes } from './run-lanes.ts'
 import {
+  candidateEvents,
   defaultMaxEvents,
   type Selection,
   type ShownEvents,
   selectEvents,
   selectRange,
+  startsOrStops,
 } from './shown-events.ts'
+import { messageWords } from './value-words.ts'
 import { WatchedRun } from './watched-run.ts'
 
 /** Selects the events of a run to draw. */
 export interface RunDiagramOptions {
-  /** The events to draw (default: the causes of the violation or, if there is none, the last events). */
+  /**
+   * The events to draw. The default is the causes of the violation or, if there is none, the last events.
+   * Without `maxEvents`, the 160 causes that say most about the violation are drawn.
+   */
   readonly shown?: ShownEvents
   /** Draw at most this many events, from the end (default: 160). */
   readonly maxEvents?: number
@@ -42,10 +51,21 @@ export function diagramOfRun(
   experiment: Experiment,
   options: RunDiagramOptions = {},
 ): MessageDiagram {
-  const selection = eventsToDraw(experiment, options)
+  const broken = brokenIn(experiment)
+  const world = recordedWorld(experiment)
+  const { shown, most, maxEvents = most } = options
+  const conflicting = shown || maxEvents !== undefined ? undefined : broken?.witness?.events
+  const limit = maxEvents ?? defaultMaxEvents
+  const selection = conflicting
+    ? candidateEvents(world, conflicting)
+    : selectEvents(world, shown ?? defaultEvents(world.trace.length, broken, limit), limit)
   const watched = new WatchedRun(experiment.plan, selection.events)
-  advanceTo(watched.experiment, (selection.events.at(-1) ?? 0) + 1)
-  return diagramOfWatched(watched, selection, brokenIn(experiment))
+  const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
+  const diagram = effects.addedTo(diagramOfWatched(watched, selection, broken))
+  if (!conflicting || diagram.moments.length <= defaultMaxEvents) return diagram
+  const events = relevantEvents(diagram, world, selection.events)
+  const omitted = `${events.length} of ${(events.at(-1) ?? 0) + 1} events: those that say most about the violation.`
+  return effects.addedTo(diagramOfWatched(watched, { events, omitted }, broken))
 }
 
 /** Returns the events of a run that its diagram shows. */
@@ -54,8 +74,7 @@ export function eventsToDraw(
   { shown, most, maxEvents = most ?? defaultMaxEvents }: RunDiagramOptions = {},
 ): Selection {
   if (shown?.kind === 'range') return selectRange(shown, experiment.world.trace.length, maxEvents)
-  const recorded = experiment.world.causes && experiment.world.trace.recorded
-  const { world } = recorded ? experiment : recordedAgain(experiment)
+  const world = recordedWorld(experiment)
   const byDefault = () => defaultEvents(world.trace.length, brokenIn(experiment), maxEvents)
   return selectEvents(world, shown ?? byDefault(), maxEvents)
 }
@@ -77,15 +96,26 @@ export function brokenIn(experiment: Experiment): PropertyReport | undefined {
   return mainViolation(experiment.properties())
 }
 
-function advanceTo(experiment: Experiment, events: number): void {
-  const { trace } = experiment.world
-  while (trace.length < events && !experiment.advance(events - trace.length));
-}
-
-function recordedAgain({ plan, world }: Experiment): Experiment {
+/** The world of a run with its trace and causes, which are recorded again if it did not keep them. */
+function recordedWorld({ plan, world }: Experiment): World {
+  if (world.causes && world.trace.recorded) return world
   const again = new Experiment(plan, { recordTrace: true, recordCauses: true })
   advanceTo(again, world.trace.length)
-  return again
+  return again.world
+}
+
+/** The events of a diagram that say most about its violation. */
+function relevantEvents(
+  diagram: MessageDiagram,
+  { trace }: World,
+  events: readonly number[],
+): number[] {
+  const numbers = rankedRows(diagram, rowsOf(diagram)).flatMap(({ moments }) =>
+    moments.map((index) => diagram.moments[index]?.number as number),
+  )
+  // The lanes show who is up, so starts, crashes and restarts stay.
+  const kept = new Set(numbers.slice(0, defaultMaxEvents))
+  return events.filter((event) => kept.has(event) || startsOrStops(trace.at(event)))
 }
 
 /** In a short run, all events up to the violation. In a longer one, the violation's causal past. */
@@ -118,7 +148,21 @@ function drawn(
     drawing.violated(witness.nodes, `${displayName(plan.protocol, name)}: ${witness.message}`)
   }
   const title = `${displayName(plan.protocol, plan.scenario.protocol)}, ${plan.nodes} nodes, seed ${plan.seed}`
-  return drawing.builder.build(title, omitted)
+  const diagram = drawing.builder.build(title, omitted)
+  const moments = diagram.moments.map((moment) => ({
+    ...moment,
+    ...(moment.marks[0]?.kind !== 'start' && { sends: sendsOf(watched, lanes, moment.number) }),
+    ...(witness?.events.includes(moment.number) && { witness: true as const }),
+  }))
+  return { ...diagram, moments }
+}
+
+/** The messages that an event sends to the nodes that have a lane. */
+function sendsOf({ sent }: WatchedRun, lanes: RunLanes, event: number): Sending[] {
+  return (sent.get(event) ?? []).flatMap(({ from, to, message }) => {
+    const { kind: label } = message as { readonly kind: string }
+    return lanes.has(to) ? [{ label, fromLane: lanes.node(from), toLane: lanes.node(to) }] : []
+  })
 }
 
 /** Draws the events of a run, which are added one by one. */
@@ -198,7 +242,7 @@ class RunDrawing {
     const copy = kind === 'deliver' && !isTwin && this.#delivered.has(name)
     if (kind === 'deliver') this.#delivered.add(name)
     this.builder.add({
-      ...this.#wordsOf(this.#plan.node.schema.message as Type<unknown>, content),
+      ...messageWords((this.#plan.node.schema.message as Type<unknown>).view(content)),
       fromLane: this.#lanes.node(peer),
       toLane: this.#lanes.node(node),
       sent: this.#places.get(sentIn),
@@ -212,14 +256,14 @@ class RunDrawing {
   #request({ node, peer }: TraceEvent, content: unknown): void {
     const { now } = this.builder
     this.builder.add({
-      ...this.#wordsOf(this.#plan.node.schema.command as Type<unknown>, content),
+      ...messageWords((this.#plan.node.schema.command as Type<unknown>).view(content)),
       fromLane: this.#lanes.client(peer),
       toLane: this.#lanes.node(node),
       sent: now,
       ended: now,
       fate: 'delivered',
       copy: false,
-      client: `client ${peer}`,
+      client: this.#lanes.clientName(peer),
     })
   }
 
@@ -233,12 +277,7 @@ class RunDrawing {
       ended: this.builder.now,
       fate: 'delivered',
       copy: false,
-      client: `client ${request.client}`,
+      client: this.#lanes.clientName(request.client),
     })
-  }
-
-  #wordsOf(type: Type<unknown>, content: unknown): ViewWords {
-    const view: View = type.view(content)
-    return wordsOf(view, commandWords)
   }
 }

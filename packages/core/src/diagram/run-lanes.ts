@@ -43,10 +43,15 @@ export class RunLanes {
     const shared = asking.size > maxClientLanes
     for (const [client, number] of [...asking].sort(([left], [right]) => left - right)) {
       this.#clients.set(client, lanes.length)
-      if (!shared) lanes.push({ name: `client ${number}`, label: `c${number}`, role: 'client' })
+      if (!shared)
+        lanes.push({ name: this.clientName(number), label: `c${client}`, role: 'client' })
     }
     if (shared) lanes.push({ name: 'the clients', label: 'c', role: 'client' })
     this.lanes = lanes
+  }
+
+  has(node: number): boolean {
+    return this.#nodes.has(node)
   }
 
   node(node: number): number {
@@ -56,6 +61,12 @@ export class RunLanes {
   /** The lane of a client, given the peer number in its request or reply. */
   client(peer: number): number {
     return this.#clients.get(this.#clientOf(peer)) as number
+  }
+
+  /** Violations name a client by its number, but logs name it by the id of its session. */
+  clientName(id: number): string {
+    const client = this.#clientOf(id)
+    return client === id ? `client ${client}` : `client ${client} (id ${id})`
   }
 
   #clientOf(peer: number): number {

@@ -1,5 +1,6 @@
 import { causalOrderOf } from '../causality/index.ts'
 import { maxOf } from '../model/index.ts'
+import type { TraceEvent } from '../simulator/trace.ts'
 import type { World } from '../simulator/world.ts'
 
 /** Selects the events of a run to draw. */
@@ -21,6 +22,9 @@ export const defaultMaxEvents = 160
  * omitted.
  */
 const maxFaultsOrLosses = 24
+/** How many events of a long run are candidates at each end, and on each side of a fault. */
+const eventsAtEnds = 1_500
+const eventsAround = 100
 
 /**
  * Selects the events to draw.
@@ -39,6 +43,37 @@ export function selectEvents(world: World, shown: ShownEvents, maxEvents: number
       ? [`${past.length} of ${before} events: those that may have caused the last.`]
       : []
   return lastOf(past, past.length, maxEvents, notes)
+}
+
+/**
+ * The events that may explain a violation: all of a short run, and the violation's causal past in a longer
+ * one. Of a very long past, it takes the beginning, the end, and what surrounds faults and conflicting events.
+ * @param conflicting the events that the violation names; none for a stall
+ */
+export function candidateEvents(world: World, conflicting: readonly number[]): Selection {
+  const { trace } = world
+  const length = conflicting.length === 0 ? trace.length : maxOf(conflicting) + 1
+  const { events, omitted } =
+    length <= defaultMaxEvents || conflicting.length === 0
+      ? selectRange({ kind: 'range', from: 0, to: length - 1 }, trace.length, length)
+      : selectEvents(world, { kind: 'past', of: conflicting }, length)
+  const faults = events.filter((event) => trace.at(event).kind === 'fault')
+  const centres = new Set([
+    ...faults.slice(-maxFaultsOrLosses),
+    ...conflicting.slice(-maxFaultsOrLosses),
+  ])
+  const kept = new Set([...events.slice(0, eventsAtEnds), ...events.slice(-eventsAtEnds)])
+  for (const [i, event] of events.entries()) {
+    if (!centres.has(event)) continue
+    for (const near of events.slice(Math.max(0, i - eventsAround), i + eventsAround)) kept.add(near)
+  }
+  const isKept = (event: number) => kept.has(event) || startsOrStops(trace.at(event))
+  return { events: events.filter(isKept), omitted }
+}
+
+/** Whether an event changes which nodes are up. */
+export function startsOrStops({ kind }: TraceEvent): boolean {
+  return kind === 'start' || kind === 'crash' || kind === 'restart'
 }
 
 /**

@@ -65,6 +65,8 @@ export const asciiGlyphs: Glyphs = {
     text
       .replaceAll('×', 'x')
       .replaceAll('…', '...')
+      .replaceAll('→', '->')
+      .replaceAll('⇒', '=>')
       .replace(/[^\x20-\x7e\u00a0]/gu, '?'),
   marks: {
     start: '+',

@@ -39,7 +39,7 @@ export function drawArrow(row: string[], arrow: Arrow, columns: LaneColumns, gly
   const lost = arrow.fate === 'lost'
   const end = lost ? from + step * Math.max(2, columns.laneWidth >> 1) : to
   for (let at = from + step; at !== end; at += step) {
-    const isLane = row[at] !== ' '
+    const isLane = at % columns.laneWidth === columnOf(0, columns)
     row[at] = isLane ? glyphs.crossing : arrow.copy ? glyphs.copyLine : glyphs.line
   }
   row[from] = right ? glyphs.tailRight : glyphs.tailLeft

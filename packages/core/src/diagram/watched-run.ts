@@ -1,8 +1,9 @@
 import { Experiment, type Plan } from '../experiments/index.ts'
 import type { Output } from '../model/output.ts'
+import type { SentMessage } from '../simulator/causes.ts'
 
 /**
- * A run that keeps what a trace omits for some chosen events: what was received, and the nodes' outputs.
+ * A run that keeps what a trace omits for some chosen events: what was received and sent, and the outputs.
  * The caller advances the experiment to the last of these events.
  */
 export class WatchedRun {
@@ -10,6 +11,8 @@ export class WatchedRun {
   /** By event: a message, a command, a reply, or the description of a fault. */
   readonly contents: ReadonlyMap<number, unknown>
   readonly outputs: ReadonlyMap<number, readonly Output[]>
+  /** @internal */
+  readonly sent = new Map<number, SentMessage[]>()
 
   constructor(plan: Plan, events: readonly number[]) {
     const wanted = new Set(events)
@@ -22,6 +25,12 @@ export class WatchedRun {
       recordCauses: true,
       onContent: (event, content) => {
         if (wanted.has(event)) contents.set(event, content)
+      },
+      onTaken: (taken) => {
+        if (!wanted.has(taken.sentIn)) return
+        const sent = this.sent.get(taken.sentIn) ?? []
+        sent.push(taken)
+        this.sent.set(taken.sentIn, sent)
       },
     })
     const { world } = this.experiment

@@ -9,7 +9,6 @@ import {
 } from '@quorate/core/experiments'
 import type { Job } from '../job.ts'
 import { runToEnd } from '../run/run-to-end.ts'
-import { maxEventsDrawn } from '../run/shrink-to-end.ts'
 import { type CaseFailure, type CaseResult, neverReached } from './case-result.ts'
 import type { SimulationCase } from './exercise.ts'
 
@@ -76,7 +75,8 @@ async function shrunkFailure(given: Scenario, job: Job): Promise<Failure | undef
     message: because.replace(`${property}: `, ''),
     shrunkTo: sizeText(to),
     ...endOf(experiment),
-    ...(to.events <= maxEventsDrawn && { diagram: diagramOfRun(experiment) }),
+    // An exercise describes the final states in its own words.
+    diagram: { ...diagramOfRun(experiment), finalStates: [] },
   }
 }
 

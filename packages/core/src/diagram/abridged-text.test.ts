@@ -1,0 +1,150 @@
+import { describe, expect, test } from 'vitest'
+import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
+import { type Counterexample, replayCounterexample, type Step } from '../model-checker/index.ts'
+import { diagramOfCounterexample, diagramOfRun, type MessageDiagram, textDiagram } from './index.ts'
+
+function diagramOf(scenario: Scenario): MessageDiagram {
+  return diagramOfRun(new Experiment(planOf(scenario)).complete())
+}
+
+function abridged(diagram: MessageDiagram, maxLines = 80): string[] {
+  return textDiagram(diagram, { columns: 120, maxLines })
+}
+
+/** The words of a diagram, without its lanes and line breaks. */
+function prose(lines: readonly string[]): string {
+  return lines.join(' ').replace(/[│┊]/g, '').replace(/ +/g, ' ')
+}
+
+const election = [
+  'timeout:0:election@838ms',
+  'deliver:0>1:requestPreVote@838ms+1ms',
+  'deliver:1>0:requestPreVoteReply@839ms+1ms',
+  'deliver:0>1:requestVote@840ms+1ms',
+  'deliver:1>0:requestVoteReply@841ms+1ms',
+]
+
+describe('a run in which a node forgets its vote', () => {
+  const diagram = diagramOf({
+    protocol: 'raft+vote-not-persisted',
+    nodes: 2,
+    faults: ['crash:1@843ms+1ms'],
+    for: '844ms',
+    clients: 0,
+    parameters: { electionTimeoutMs: 150 },
+    disk: 'none',
+    steps: election,
+  })
+  const text = prose(abridged(diagram))
+
+  test('shows the fields that each step changes, and what the restart has lost', () => {
+    expect(text).toContain('not transfer ⇒ currentTerm 0 → 1, votedFor none → 0; sends')
+    expect(text).toContain('restarts ⇒ compared with before the crash: votedFor 0 → none')
+  })
+
+  test('folds a routine sync, and names the record of one that has an effect', () => {
+    expect(text).toContain('node 0 syncs to disk: vote (term 1, votedFor 0)')
+    expect(text).not.toContain('node 1 syncs')
+    expect(text).not.toContain('left out')
+    expect(prose(textDiagram(diagram, { columns: 120 }))).toContain('node 1 syncs to disk')
+  })
+
+  test('ends with the state of each node', () => {
+    expect(text).toMatch(
+      /At the end: nodes 0, 1: currentTerm 1, .* node 1: votedFor none, log \[\]/,
+    )
+  })
+
+  test('escapes control characters in values', () => {
+    const fields = { 'a\u001b': 'b\u001b' }
+    const hostile: MessageDiagram = {
+      ...diagram,
+      moments: diagram.moments.map((one) => ({
+        ...one,
+        changes: [{ field: 'a', after: '\u001b' }],
+      })),
+      finalStates: [{ lane: 0, down: false, fields, unsynced: [] }],
+    }
+    expect(prose(abridged(hostile))).toContain('a\\u001b b\\u001b')
+    expect(prose(abridged(hostile))).not.toContain('\u001b')
+  })
+})
+
+describe('records that are not on disk', () => {
+  const path = (...more: Step[]): string => {
+    const command = { kind: 'propose', value: '61' }
+    const found: Counterexample = {
+      schema: 'quorate.counterexample/1',
+      quorate: '',
+      protocol: 'paxos',
+      world: {
+        name: 'a crash',
+        nodes: 3,
+        disk: 'asynchronous',
+        bounds: { crashes: 1 },
+        commands: [{ propose: 'a', node: 0 }],
+      },
+      property: 'agreement',
+      message: '',
+      nodes: [],
+      steps: [{ kind: 'propose', node: 0, place: 0, command }, ...more],
+    }
+    return prose(abridged(diagramOfCounterexample(found, replayCounterexample(found))))
+  }
+
+  test('are named by the crash that loses them in a path', () => {
+    expect(path({ kind: 'crash', node: 0, survivors: 0 })).toMatch(
+      /crashes, and loses what is not on disk: \[?promise.*ballot 3/,
+    )
+  })
+
+  test('are named at the end of a path', () => {
+    expect(path()).toMatch(/node 0: promised 3.*; not yet on disk: \[?promise/)
+  })
+
+  test('are named by the crash that loses them in a run', () => {
+    const faults = ['disk-lies:all@0s', 'crash:all@3s']
+    const experiment = new Experiment(planOf({ protocol: 'raft', for: '3001ms', faults }))
+    const diagram = diagramOfRun(experiment.complete(), { maxEvents: 20 })
+    expect(prose(abridged(diagram))).toMatch(/crashes, and loses what is not on disk: .*append/)
+  })
+})
+
+describe('a long run', () => {
+  test('that stalls shows the fault, the last round and the states in 80 lines', () => {
+    const lines = abridged(
+      diagramOf({
+        protocol: 'raft+never-steps-back',
+        nodes: 2,
+        seed: 10,
+        network: 'wan',
+        faults: ['cut:1>0@4792.095ms+2220.874ms'],
+        for: '67012.969ms',
+        clients: 2,
+        disk: 'none',
+      }),
+    )
+    expect(lines.length).toBeLessThanOrEqual(80)
+    expect(lines.filter((line) => line.length > 120)).toEqual([])
+    expect(prose(lines)).toMatch(
+      /fault: cut:1>0.*receives appendEntriesRejected.*× progress.*At the end.*nextIndex/,
+    )
+    expect(lines.at(-1)).toMatch(/^\d{5} of \d{5} events are left out/)
+  })
+
+  test('with a stale read keeps that read and its reply, under the name that the violation uses', () => {
+    const diagram = diagramOf({ protocol: 'raft+read-without-quorum', chaos: true, seed: 7 })
+    const text = prose(abridged(diagram))
+    const [, client, key] =
+      /× linearizability: .*?(client \d+) asked at \S+ to get (\w+)/.exec(text) ?? []
+    expect(text).toMatch(
+      new RegExp(`is asked read by ${client}( \\(id \\d+\\))?: body 'get ${key}'`),
+    )
+    expect(text).toMatch(new RegExp(`${client}( \\(id \\d+\\))? is told`))
+  })
+})
+
+test('the votes that a node collects share a row', () => {
+  const diagram = diagramOf({ protocol: 'pbft', nodes: 4, clients: 1, until: 1 })
+  expect(prose(abridged(diagram, 500))).toMatch(/receives commit from \d, \d: view 0/)
+})

@@ -1,0 +1,115 @@
+import type { AnyNode, AnyNodeClass } from '../model/machine.ts'
+import type { FieldObject, Type, View } from '../model/schema/type.ts'
+import type { StepRecords } from '../model-checker/counterexample/step-records.ts'
+import type { FieldChange, LaneState, Mark, MessageDiagram } from './message-diagram.ts'
+import { elementsWords } from './value-words.ts'
+import { isSameView, viewChanges } from './view-changes.ts'
+
+/** Of a larger collection only the size is kept, because comparing it at every step would be too slow. */
+const maxElements = 1_000
+const maxRecordsLength = 160
+
+/** A field of a node at one time. */
+interface Field {
+  readonly type: Type<unknown>
+  /** A copy, with which the next value is compared; undefined if the view has only a size. */
+  readonly kept?: { readonly value: unknown }
+  readonly view: View
+}
+
+/** By name. Durable fields hold a node's promises, so they come first, and are the last to be cut from a line. */
+type Fields = ReadonlyMap<string, Field>
+
+/** Collects what the steps of a run do to the correct nodes, and adds it to the run's diagram. */
+export class NodeEffects {
+  /** By node: its latest state. A crash leaves it, so that a restart shows what was lost. */
+  readonly #latest = new Map<number, Fields>()
+  readonly #down = new Set<number>()
+  readonly #unsynced = new Map<number, readonly View[]>()
+  /** By the number of the step. */
+  readonly #changes = new Map<number, FieldChange[]>()
+  readonly #records = new Map<number, readonly View[]>()
+
+  /**
+   * Notes the state of a node.
+   * @param node undefined while it is down
+   * @param step the step that led to this state, if it is drawn
+   */
+  observe(id: number, node: AnyNode | undefined, step?: number, records?: StepRecords): void {
+    this.#unsynced.set(id, records?.unsynced ?? [])
+    if (step !== undefined && records?.affected.length) this.#records.set(step, records.affected)
+    if (!node) {
+      this.#down.add(id)
+      return
+    }
+    const before = this.#latest.get(id)
+    const after = fieldsOf(node, before)
+    this.#down.delete(id)
+    this.#latest.set(id, after)
+    if (before && step !== undefined) this.#changes.set(step, changesBetween(before, after))
+  }
+
+  /** The diagram with each step's changes and records, and with the latest states as the final ones. */
+  addedTo(diagram: MessageDiagram): MessageDiagram {
+    const moments = diagram.moments.map((moment) => {
+      const changes = this.#changes.get(moment.number)
+      const records = this.#records.get(moment.number)
+      const marks = moment.marks.map((mark) => (records ? withRecords(mark, records) : mark))
+      return { ...moment, marks, ...(changes && { changes }) }
+    })
+    const used = this.#usedFields()
+    const finalStates = diagram.lanes.flatMap(({ label }, lane): LaneState[] => {
+      const id = Number(label)
+      const state = this.#latest.get(id)
+      if (!state) return []
+      const views = [...state].flatMap(([name, { view }]) => (used.has(name) ? [[name, view]] : []))
+      const unsynced = this.#unsynced.get(id) ?? []
+      return [{ lane, down: this.#down.has(id), fields: Object.fromEntries(views), unsynced }]
+    })
+    return { ...diagram, moments, finalStates }
+  }
+
+  /** The fields that differ from their initial value on some node. */
+  #usedFields(): Set<string> {
+    const fields = [...this.#latest.values()].flatMap((state) => [...state])
+    const used = fields.filter(([, { type, view }]) => !isSameView(view, type.view(type.initial())))
+    return new Set(used.map(([name]) => name))
+  }
+}
+
+function fieldsOf(node: AnyNode, before: Fields | undefined): Fields {
+  const types = Object.entries((node.constructor as unknown as AnyNodeClass).state.fields)
+  types.sort(([, left], [, right]) => Number(!left.durable) - Number(!right.durable))
+  const values = node as unknown as FieldObject
+  return new Map(
+    types.map(([name, type]) => [name, fieldOf(type, values[name], before?.get(name))]),
+  )
+}
+
+function fieldOf(type: Type<unknown>, value: unknown, before: Field | undefined): Field {
+  const isKeyed = value instanceof Map || value instanceof Set
+  const size = isKeyed ? value.size : Array.isArray(value) ? value.length : 0
+  if (size > maxElements) return { type, view: { size } }
+  try {
+    if (before?.kept && type.equal(before.kept.value, value)) return before
+    return { type, kept: { value: type.copy(value) }, view: type.view(value) }
+  } catch {
+    // A step that threw may have left a value that its type does not allow.
+    return { type, view: 'invalid' }
+  }
+}
+
+function changesBetween(before: Fields, after: Fields): FieldChange[] {
+  return [...after].flatMap(([name, { type, view }]) =>
+    viewChanges(name, before.get(name)?.view ?? null, view).map((change) =>
+      type.durable ? { ...change, durable: type.durable } : change,
+    ),
+  )
+}
+
+function withRecords(mark: Mark, records: readonly View[]): Mark {
+  const names = elementsWords(records, maxRecordsLength)
+  if (mark.kind === 'durable') return { ...mark, text: `syncs to disk: ${names}` }
+  if (mark.kind !== 'crash') return mark
+  return { ...mark, text: `crashes, and loses what is not on disk: ${names}` }
+}

@@ -1,0 +1,89 @@
+import type { Experiment } from '../experiments/index.ts'
+import type { Type } from '../model/schema/type.ts'
+import type { Disk } from '../simulator/node/disk.ts'
+import type { Trace, TraceEvent } from '../simulator/trace.ts'
+import { NodeEffects } from './node-effects.ts'
+
+/** Only a node's latest records are kept, to name those that it syncs or loses next. */
+const maxRecords = 32
+
+/** The end of a node's write-ahead log. */
+interface LogEnd {
+  readonly position: number
+  readonly durablePosition: number
+  readonly records: readonly unknown[]
+}
+
+/** Runs an experiment until it has this many events, or a few more if they happen together. */
+export function advanceTo(experiment: Experiment, events: number): void {
+  const { trace } = experiment.world
+  while (trace.length < events && !experiment.advance(events - trace.length));
+}
+
+/**
+ * Runs a new experiment up to the last of some events, and observes what they do to the correct nodes.
+ * @param recorded the trace of the same run
+ * @param events in ascending order
+ */
+export function effectsOfRun(
+  experiment: Experiment,
+  recorded: Trace,
+  events: readonly number[],
+): NodeEffects {
+  const { world, plan } = experiment
+  const type = plan.node.schema.record as Type<unknown>
+  const effects = new NodeEffects()
+  const drawn = new Set(events)
+  const logs = new Map<number, LogEnd>()
+  for (const { event, kind, node } of stepsToObserve(recorded, events)) {
+    if (plan.byzantine.has(node)) continue
+    advanceTo(experiment, event + 1)
+    const host = world.hostOf(node)
+    const after = logEndOf(host.disk)
+    const before = logs.get(node) ?? after
+    logs.set(node, after)
+    const views = (records: readonly unknown[]) => records.map((record) => type.view(record))
+    effects.observe(node, host.node, drawn.has(event) && kind !== 'start' ? event : undefined, {
+      affected: views(affectedRecords(kind, before, after)),
+      unsynced: views(recordsBetween(after, after.durablePosition, after.position)),
+    })
+  }
+  advanceTo(experiment, (events.at(-1) ?? 0) + 1)
+  return effects
+}
+
+/** The steps among the events, the step before each on its node, and each node's last step. */
+function stepsToObserve(trace: Trace, events: readonly number[]): TraceEvent[] {
+  const drawn = new Set(events)
+  const steps = new Set<TraceEvent>()
+  /** By node: its latest step, and the steps since it was last up. */
+  const latest = new Map<number, TraceEvent[]>()
+  for (let event = 0; event <= (events.at(-1) ?? -1); event += 1) {
+    const step = trace.at(event)
+    if (step.kind === 'fault' || step.kind === 'lost' || step.kind === 'reply') continue
+    const before = latest.get(step.node) ?? []
+    if (drawn.has(event)) for (const one of [...before, step]) steps.add(one)
+    latest.set(step.node, step.kind === 'crash' ? [...before, step] : [step])
+  }
+  for (const step of [...latest.values()].flat()) steps.add(step)
+  return [...steps].sort((left, right) => left.event - right.event)
+}
+
+function logEndOf(disk: Disk): LogEnd {
+  const { position, durablePosition, checkpointPosition } = disk
+  const length = Math.min(maxRecords, position - checkpointPosition)
+  const records = Array.from({ length }, (_, i) => disk.recordAt(position - length + i))
+  return { position, durablePosition, records }
+}
+
+/** The records that a sync has made durable, or that a crash has lost. */
+function affectedRecords(kind: TraceEvent['kind'], before: LogEnd, after: LogEnd): unknown[] {
+  if (kind === 'crash') return recordsBetween(before, after.position, before.position)
+  if (kind !== 'durable') return []
+  return recordsBetween(before, before.durablePosition, after.durablePosition)
+}
+
+function recordsBetween({ position, records }: LogEnd, from: number, to: number): unknown[] {
+  const first = position - records.length
+  return records.slice(Math.max(0, from - first), Math.max(0, to - first))
+}
