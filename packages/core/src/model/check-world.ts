@@ -9,6 +9,10 @@ export interface WorldCommand {
   readonly propose?: string
   /** Or a read of the state machine, which must be linearizable. `lease`: under the leader's lease. */
   readonly read?: true | 'lease'
+  /** Or a transaction for a chain. */
+  readonly submit?: string
+  /** What the client of that transaction waits for (default: `included`). */
+  readonly awaits?: 'included' | 'final'
   /**
    * Or any command of the protocol's schema, such as `{ kind: 'transfer', to: 1 }`. Bytes are given as
    * text, or as `{ hex: '00ff' }`.
@@ -131,6 +135,13 @@ export interface CheckWorld {
   readonly clock?: 'still' | 'deadlines' | 'global'
   /** With a `global` clock: how much faster (or slower) each node's clock runs, in parts per million. */
   readonly driftPpm?: readonly number[]
+  /** `timed`: finding a block advances the miner's clock by a block interval, so timestamps increase. */
+  readonly mining?: 'instant' | 'timed'
+  /**
+   * `assumed`: a run ends without a violation when a rival branch displaces a final block. Use it for a chain whose
+   * finality needs timely messages or luck, since a world has neither.
+   */
+  readonly finality?: 'checked' | 'assumed'
   /** The values that the random number generator may return. Each call is explored with each value. */
   readonly draws?: readonly number[]
   /** For each node: which outcome its first start has, if that draws random numbers. Default: 0, the first. */

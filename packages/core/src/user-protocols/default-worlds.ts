@@ -1,16 +1,10 @@
 import type { CheckWorld, Protocol } from '../model/index.ts'
 import { positionsFor } from '../model/world-positions.ts'
+import type { ChainDeclaration } from './chain-assumptions.ts'
+import { defaultChainWorlds } from './default-chain-worlds.ts'
 
 /** The members of a protocol from which its worlds are derived. */
-type Declaration = Pick<
-  Protocol,
-  'family' | 'shape' | 'resilience' | 'synchrony' | 'requests' | 'proposedValues'
-> & {
-  readonly node: {
-    readonly prototype: object
-    readonly schema: { readonly timers: readonly string[] }
-  }
-}
+type Declaration = ChainDeclaration & Pick<Protocol, 'shape' | 'proposedValues'>
 
 /** Larger clusters have too many states. This size is enough for n > 5f. */
 const maxNodes = 6
@@ -19,6 +13,7 @@ const maxRounds = 4
 
 /** The worlds of a protocol that declares none. */
 export function defaultWorlds(declaration: Declaration): CheckWorld[] {
+  if (declaration.shape === 'chain') return defaultChainWorlds(declaration)
   const worlds = [...worldsWithCrashes(declaration), ...worldsWithReads(declaration)]
   const more =
     declaration.family === 'byzantine'
@@ -32,8 +27,8 @@ export function defaultWorlds(declaration: Declaration): CheckWorld[] {
 }
 
 /** A synchronous protocol may assume that no message is late or lost. */
-function needsLockstep({ synchrony, shape }: Declaration): boolean {
-  return synchrony === 'synchronous' && shape !== 'chain'
+function needsLockstep({ synchrony }: Declaration): boolean {
+  return synchrony === 'synchronous'
 }
 
 /** Each node needs a timeout for each round. */

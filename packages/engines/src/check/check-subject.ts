@@ -105,7 +105,9 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
     node: variant.node,
     ownWorlds: isExplicit
       ? given
-      : given.filter(({ capped }) => !capped || !hasDerivedWorlds(protocol)),
+      : given.filter(
+          ({ capped }) => !capped || !(hasDerivedWorlds(protocol) || protocol.shape === 'chain'),
+        ),
     onlyOwnWorlds: isExplicit,
     change,
     liveness,

@@ -20,6 +20,8 @@ export function worldText(protocol: Protocol, world: CheckWorld): string {
   }
   if (world.timing === 'lockstep') parts.push('in lockstep')
   if (world.clock === 'global') parts.push('no timer fires early')
+  if (world.finality === 'assumed')
+    parts.push('assuming that no rival branch displaces a final block')
   if (world.driftPpm) parts.push(`clocks drift by ${world.driftPpm.join(', ')} ppm`)
   if (typeof world.opening === 'object')
     parts.push(`after ${pluralize(world.opening.length, 'event')}`)
@@ -33,9 +35,10 @@ export function worldText(protocol: Protocol, world: CheckWorld): string {
 }
 
 function commandWords({ commands = [] }: CheckWorld): string[] {
-  const nouns = commands.map(({ write, propose, read, command }) => {
+  const nouns = commands.map(({ write, propose, read, submit, command }) => {
     if (write !== undefined) return 'write'
     if (propose !== undefined) return 'proposal'
+    if (submit !== undefined) return 'transaction'
     if (read !== undefined) return read === 'lease' ? 'lease read' : 'read'
     return `${command?.kind as string} command`
   })

@@ -1,27 +1,157 @@
-import type { CheckWorld, Protocol } from '../../model/index.ts'
+import { standardPropertiesOf } from '../../checkers/standard-properties.ts'
+import type { CheckWorld, Protocol, WorldCommand } from '../../model/index.ts'
 import type { Random } from '../../model/random.ts'
-import { positionsFor } from '../../model/world-positions.ts'
+import {
+  clusterSizesOf,
+  hasLeaderLottery,
+  isFinalByChance,
+  mines,
+  needsTimelyMessages,
+  withChainAssumptions,
+} from '../../user-protocols/chain-assumptions.ts'
+import { toleratedFaults } from './deep-worlds.ts'
+
+/** What a world contains, besides blocks, timeouts and transactions. */
+interface ChainWorldKind {
+  readonly nodes: number
+  readonly crashes?: boolean
+  readonly twins?: readonly number[]
+  readonly lies?: boolean
+  readonly stakes?: readonly number[]
+  readonly lockstep?: boolean
+  readonly winners?: boolean
+}
+
+/** Enough for two branches of the customary six blocks. */
+const blocksPerGrowth = 16
+const lotteryRoundsPerGrowth = 40
 
 /**
  * The worlds of the deep search for a chain, smallest first.
  * @param growth 1 for the default bounds, and more for larger ones
+ * @param parameters those that the user has set
  */
 export function chainWorlds(
   protocol: Protocol,
   growth: number,
-  _random: Random,
-  _parameters?: CheckWorld['parameters'],
+  random: Random,
+  parameters?: CheckWorld['parameters'],
 ): CheckWorld[] {
-  const { shape, synchrony, longestOutageMicros, rateBounds, resilience } = protocol
-  if (shape !== 'chain' || synchrony === 'synchronous' || longestOutageMicros || rateBounds)
-    return []
-  return [3, 4, 5]
-    .filter((nodes) => resilience.maximumFaulty(nodes) > 0)
-    .map((nodes) => ({
-      name: `${nodes} nodes`,
-      nodes,
-      clock: 'global',
-      bounds: { timeouts: 10 * nodes * growth },
-      ...positionsFor(protocol.node),
-    }))
+  if (protocol.shape !== 'chain') return []
+  // The bounds in an author's worlds may be what keeps such a chain within its assumptions.
+  const hasOwnWorlds = protocol.worlds?.some(({ capped }) => !capped)
+  if (hasOwnWorlds && (isFinalByChance(protocol) || needsTimelyMessages(protocol))) return []
+  const kinds =
+    protocol.family === 'proof-of-work'
+      ? [{ nodes: 2 }, { nodes: 3 }, { nodes: 3, crashes: true }]
+      : kindsWithSigners(protocol, random, parameters)
+  return kinds.map((kind) => {
+    const world = withChainAssumptions(protocol, worldOf(protocol, kind, growth, random))
+    return world.finality === 'assumed' ? withoutInvariants(protocol, world) : world
+  })
+}
+
+function kindsWithSigners(
+  protocol: Protocol,
+  random: Random,
+  parameters: CheckWorld['parameters'],
+): ChainWorldKind[] {
+  const { family } = protocol
+  const [nodes = 3, ...larger] = clusterSizesOf(protocol)
+  const hasStake = family === 'proof-of-stake'
+  const withTwins = (size: number, more: Partial<ChainWorldKind> = {}): ChainWorldKind[] => {
+    if (family !== 'byzantine' && !hasStake) return []
+    const first = random.below(size)
+    const length = toleratedFaults(protocol, size, first, parameters)
+    const twins = Array.from({ length }, (_, i) => (first + i) % size)
+    return length > 0 ? [{ nodes: size, twins, ...more }] : []
+  }
+  const inLockstep = [{ nodes, lockstep: true }, ...withTwins(nodes, { lockstep: true })]
+  return [
+    { nodes },
+    ...withTwins(nodes),
+    ...(needsTimelyMessages(protocol) ? inLockstep : []),
+    ...(hasLeaderLottery(protocol) ? [{ nodes, winners: true }] : []),
+    ...larger.slice(0, 1).flatMap((size) => [{ nodes: size }, ...withTwins(size)]),
+    { nodes, crashes: true },
+    ...withTwins(nodes, { lies: true }),
+    ...(hasStake ? withUnequalStakes(protocol) : []),
+    ...larger.slice(1, 2).flatMap((size) => [{ nodes: size }, ...withTwins(size)]),
+  ]
+}
+
+/** Half of the nodes are Byzantine but hold little stake, which breaks a quorum that counts nodes. */
+function withUnequalStakes({ resilience, brokenByFaulty }: Protocol): ChainWorldKind[] {
+  const { faultyStakeBelow = 1 / 3 } = resilience
+  if (brokenByFaulty || resilience.maximumFaulty(4) === 0) return []
+  const large = Math.ceil(1 / faultyStakeBelow)
+  return [{ nodes: 4, twins: [0, 1], stakes: [1, 1, large, large] }]
+}
+
+function worldOf(
+  protocol: Protocol,
+  kind: ChainWorldKind,
+  growth: number,
+  random: Random,
+): CheckWorld {
+  const { nodes, twins = [], stakes, lockstep } = kind
+  const { schema } = protocol.node
+  // A miner's timers make no blocks, and would take most of a run.
+  const timeoutsPerNode = protocol.family === 'proof-of-work' ? 1 : 10 * schema.timers.length
+  const recovers = protocol.crashes === 'recover'
+  const maxCrashes = recovers ? 1 + growth : protocol.resilience.maximumFaulty(nodes)
+  const someNodes = () =>
+    Array.from({ length: nodes }, (_, id) => id).filter(() => random.bernoulli(0.5))
+  // In lockstep every message arrives, so only fixed sides let a twin tell nodes different things.
+  const sideOf = (twin: number) => lockstep && { second: someNodes().filter((id) => id !== twin) }
+  return {
+    name: nameOf(kind),
+    nodes,
+    commands: transactionsOf(protocol, twins),
+    bounds: {
+      timeouts: timeoutsPerNode * (nodes + twins.length) * growth,
+      ...(mines(protocol) && { blocks: blocksPerGrowth * growth }),
+      ...(kind.crashes && { crashes: maxCrashes }),
+      ...(protocol.channels === 'lossy' && !lockstep && { duplications: 1 + growth }),
+      ...(kind.lies && { lies: 4 * growth }),
+    },
+    ...(twins.length > 0 && { twins: twins.map((node) => ({ node, ...sideOf(node) })) }),
+    ...(stakes && { stakes }),
+    ...(lockstep && { timing: 'lockstep' }),
+    // Nobody wins after the listed rounds, so the chain must stop.
+    ...(kind.winners && {
+      winners: Array.from({ length: lotteryRoundsPerGrowth * growth }, someNodes),
+      liveness: false,
+    }),
+  }
+}
+
+function nameOf({ nodes, twins = [], ...kind }: ChainWorldKind): string {
+  const parts = [
+    `${nodes} nodes`,
+    kind.stakes && 'unequal stakes',
+    twins.length > 0 &&
+      `${twins.length > 1 ? 'nodes' : 'node'} ${twins.join(' and ')} ${kind.lies ? 'lying' : 'equivocating'}`,
+    kind.crashes && 'crashes',
+    kind.winners && 'many lottery winners',
+    kind.lockstep && 'timely messages',
+  ]
+  return parts.filter(Boolean).join(', ')
+}
+
+/** A transaction that only one copy of a twin has makes the two copies' blocks differ. */
+function transactionsOf({ requests }: Protocol, twins: readonly number[]): WorldCommand[] {
+  if (!requests.submit) return []
+  return [
+    { submit: 'a', awaits: 'included' },
+    { submit: 'b', awaits: 'final' },
+    ...twins.map((node): WorldCommand => ({ submit: `c${node}`, node, copy: 'second' })),
+  ]
+}
+
+/** An invariant may rest on the same assumption as finality, as a common prefix does. Simulations check it. */
+function withoutInvariants(protocol: Protocol, world: CheckWorld): CheckWorld {
+  if (protocol.invariants.length === 0) return world
+  const safety = standardPropertiesOf(protocol).filter(({ kind }) => kind === 'safety')
+  return { ...world, properties: safety.map(({ name }) => name) }
 }

@@ -2,8 +2,15 @@ import type { AnyNode, Protocol } from '../../model/index.ts'
 import type { Situation } from '../liveness/fair-run.ts'
 import { progressOf } from '../liveness/progress.ts'
 import { type Effort, type Progress, Stalls } from '../liveness/stalls.ts'
-import { argumentOf, crash, kindOf, localEvent } from '../node/local-event.ts'
-import { envelopeOf, type Run } from './run.ts'
+import {
+  argumentOf,
+  crash,
+  deliver,
+  kindOf,
+  type LocalEvent,
+  localEvent,
+} from '../node/local-event.ts'
+import { envelopeOf, type Run, senderOf } from './run.ts'
 import type { Runner } from './runner.ts'
 
 /** Enough to make progress from nearly every state that is not stuck. */
@@ -15,6 +22,8 @@ const stepsPerFairStep = 5
 export class Healing<N extends AnyNode> {
   /** The number of states from which progress was demanded. */
   states = 0
+  /** The work of `seemsDeadlocked`, in the runner's steps. */
+  idleSteps = 0
   readonly property: string
   readonly #runner: Runner<N>
   readonly #protocol: Protocol<N>
@@ -27,9 +36,33 @@ export class Healing<N extends AnyNode> {
     this.#stalls = new Stalls(runner.setting)
   }
 
-  /** The work so far, in the runner's steps. */
+  /** The other work so far, in the runner's steps. */
   get steps(): number {
-    return this.#stalls.steps * stepsPerFairStep
+    return this.#stalls.steps * stepsPerFairStep - this.idleSteps
+  }
+
+  /** Like `seemsStalled` for the growth of a chain, but cheap unless no node can make the next block by itself. */
+  seemsDeadlocked(run: Run): boolean {
+    if (this.property !== 'chain growth' || this.#hasNextBlock(run)) return false
+    const before = this.steps
+    const result = this.seemsStalled(run)
+    this.idleSteps += this.steps - before
+    return result
+  }
+
+  #hasNextBlock(run: Run): boolean {
+    const runner = this.#runner
+    const extendsChain = (slot: number, event: LocalEvent) =>
+      (kindOf(event) === 'timeout' || kindOf(event) === 'mine') &&
+      runner.outcomes(run, slot, event).some(({ outputs }) => outputs.length > 0)
+    return run.locals.some(
+      (local, slot) =>
+        runner.isCorrect(slot) &&
+        runner
+          .node(slot)
+          .ownEvents(local)
+          .some((event) => extendsChain(slot, event)),
+    )
   }
 
   /** Whether a few fair runs from the end of this one make no progress. */
@@ -50,6 +83,18 @@ export class Healing<N extends AnyNode> {
     })
   }
 
+  /** The run, followed by the delivery of the correct nodes' messages in the order in which they were sent. */
+  drained(run: Run): Run {
+    const runner = this.#runner
+    const copy = run.copy()
+    const deliverable = copy.pending.splice(0).filter((one) => runner.isCorrect(senderOf(one)))
+    for (const envelope of deliverable.map(envelopeOf))
+      if (!copy.isOver)
+        runner.move(copy, runner.recipients.of(envelope), localEvent(deliver, envelope), 0)
+    runner.broken = undefined
+    return copy
+  }
+
   /** Without a declared goal, a protocol need not outlast a node that it cannot even start without: a fixed leader. */
   #dependsOnStoppedNodes(run: Run): boolean {
     const runner = this.#runner
@@ -64,7 +109,8 @@ export class Healing<N extends AnyNode> {
 
   #test(run: Run, isStalled: (start: Situation, progress: Progress) => boolean): boolean {
     const runner = this.#runner
-    const { world, byzantine } = runner.setting
+    const { world, byzantine, histories } = runner.setting
+    if (histories?.isExcluded(run.history)) return false
     // A protocol without a disk may never recover once more nodes have crashed than it tolerates.
     const faulty = world.nodes.filter(
       (node) => byzantine.includes(node) || run.crashed & (1 << node),

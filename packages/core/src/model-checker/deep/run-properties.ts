@@ -39,7 +39,11 @@ export class RunProperties<N extends AnyNode> {
 
   /** Checks the nodes after one of them has changed. Ends the run if they are outside the state constraint. */
   ofNodes(run: Run): Broken | undefined {
-    const { nodes } = this.#setting
+    const { nodes, histories } = this.#setting
+    if (histories?.isExcluded(run.history)) {
+      run.isOver = true
+      return undefined
+    }
     const correct = this.#correct
     const words = this.#combinations.reserve(correct.length)
     const { end } = this.#combinations

@@ -87,10 +87,11 @@ export class FairRun<N extends AnyNode> {
     const outcomes = this.#node(slot).step(this.locals[slot] as number, event)
     const outcome = outcomes[outcomes.length > 1 ? this.choose(outcomes.length) : 0] as StepOutcome
     const { next, sent, outputs, replies } = outcome
-    const hasEffect =
-      next !== this.locals[slot] || sent.length + outputs.length + replies.length > 0
+    const before = this.locals[slot] as number
+    const hasEffect = next !== before || sent.length + outputs.length + replies.length > 0
     this.thrown = outcome.thrown
     this.locals[slot] = next
+    this.#setting.globalClock?.advance(this.#setting.nodes, this.locals, 0, slot, before)
     addAll(this.#queue, sent)
     if (hasEffect || kindOf(event) === 'deliver')
       this.onStep?.({ slot, event, outcome, locals: [...this.locals] })

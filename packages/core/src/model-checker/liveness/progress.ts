@@ -23,14 +23,20 @@ type Results = Pick<StepOutcome, 'outputs' | 'replies'>
 
 const chainRunSteps = 400
 const minNewBlocks = 4
+/** A lottery has no winner for this many block intervals with a probability of 2 in a billion. */
+const minStallIntervals = 20
+/** With a global clock, the run by deadlines is a real one, so few others are needed. */
+const timedRandomRuns = 6
 
 const decides = ({ outputs }: Results) => outputs.some(({ kind }) => kind === 'decided')
 
-const heightOf = ({ outputs }: Results) =>
+const heightIn = ({ outputs }: Results, kind: 'adopted' | 'finalised') =>
   maxOf(
-    outputs.map((one) => (one.kind === 'adopted' ? one.height : 0)),
+    outputs.map((one) => (one.kind === kind ? one.height : 0)),
     0,
   )
+
+const heightOf = (results: Results) => heightIn(results, 'adopted')
 
 const answeredClients = ({ replies }: Results) =>
   replies.flatMap(({ request, outcome }) => (outcome.kind === 'done' ? request.client : []))
@@ -57,20 +63,16 @@ export function progressOf<N extends AnyNode>(
       watch: () => () => false,
       missed: `the goal has not been reached, and ${run} does not reach it`,
     }
-  // The states of a chain grow with every block, so its fair runs must be shorter.
-  const base = { isState: () => false, ...(shape === 'chain' && { maxSteps: chainRunSteps }) }
+  const base = { isState: () => false, ...(shape === 'chain' && chainRunLimits(setting)) }
   const clientsOf = shape === 'chain' ? answeredClients : committedClients
   const served = new Set([undefined, ...past.flatMap(clientsOf)])
-  const isWaiting = setting.commands.some(
-    (one) =>
-      'kind' in one &&
-      one.kind !== 'read' &&
-      one.kind !== 'other' &&
-      !served.has(one.request?.client),
-  )
+  const waiting = setting.commands
+    .flatMap((one) => ('kind' in one && !served.has(one.request?.client) ? [one.kind] : []))
+    .filter((kind) => kind !== 'read' && kind !== 'other')
   const serves = (step: ContinuedStep) => clientsOf(step.outcome).some((one) => !served.has(one))
   const isOnDemand = shape === 'chain' && mayGrowOnDemand(protocol)
-  if (!isWaiting && (isOnDemand || property === 'progress')) return undefined
+  if (waiting.length === 0 && (isOnDemand || property === 'progress')) return undefined
+  const height = maxOf(past.map(heightOf), 0)
   switch (property as PropertyName<'liveness'>) {
     case 'termination': {
       if (setting.commands.length === 0 || past.some(decides)) return undefined
@@ -78,14 +80,15 @@ export function progressOf<N extends AnyNode>(
       return { ...base, watch: () => (step) => decides(step.outcome), missed }
     }
     case 'progress': {
-      const what =
-        shape === 'chain'
-          ? `receipt, and ${run} gives none`
-          : `write, and ${run} commits nothing more`
-      return { ...base, watch: () => serves, missed: `a client waits for its ${what}` }
+      if (shape !== 'chain') {
+        const missed = `a client waits for its write, and ${run} commits nothing more`
+        return { ...base, watch: () => serves, missed }
+      }
+      const kind = waiting.includes('included') ? 'adopted' : 'finalised'
+      const missed = `a client waits for its receipt, and ${run} gives none`
+      return { ...base, watch: () => receiptTest(height, kind, serves), missed }
     }
     case 'chain growth': {
-      const height = maxOf(past.map(heightOf), 0)
       const missed = `the chain has height ${height}, and ${run} stops adding blocks`
       return { ...base, watch: () => growthTest(height, isOnDemand ? serves : () => false), missed }
     }
@@ -95,6 +98,28 @@ export function progressOf<N extends AnyNode>(
       const missed = `${run} never brings all nodes onto one chain`
       return { ...base, watch: () => commonBlockTest(setting), missed }
     }
+  }
+}
+
+/** The states of a chain grow with every block, so its fair runs must be shorter. */
+function chainRunLimits<N extends AnyNode>({ world, globalClock }: Setting<N>) {
+  const minMicros = minStallIntervals * world.blockIntervalMicros
+  return {
+    maxSteps: chainRunSteps,
+    ...(globalClock && { minMicros, maxRandomRuns: timedRandomRuns }),
+  }
+}
+
+/** A receipt is overdue only once several new blocks are adopted, or final. A short run may not get that far. */
+function receiptTest(
+  height: number,
+  kind: 'adopted' | 'finalised',
+  serves: (step: ContinuedStep) => boolean,
+) {
+  let [steps, blocks] = [0, 0]
+  return (step: ContinuedStep) => {
+    blocks = Math.max(blocks, heightIn(step.outcome, kind) - height)
+    return serves(step) || (++steps >= chainRunSteps / 2 && blocks < minNewBlocks)
   }
 }
 

@@ -1,6 +1,7 @@
 import { type AnyNode, mix, mixText, Random } from '../../model/index.ts'
 import { argumentOf, kindOf } from '../node/local-event.ts'
 import type { Setting } from '../setup/setting.ts'
+import { Deadlines } from './deadlines.ts'
 import { FairContinuation, type LoopingSteps } from './fair-continuation.ts'
 import { type ContinuedStep, FairRun, type Situation, type Turn, turnsOf } from './fair-run.ts'
 
@@ -14,6 +15,10 @@ export interface Progress {
   readonly missed: string
   /** A limit on the length of each fair run. */
   readonly maxSteps?: number
+  /** A limit on the number of runs in random order. */
+  readonly maxRandomRuns?: number
+  /** Only a run that lasts this long shows a stall, however many steps that takes. */
+  readonly minMicros?: number
 }
 
 interface Stall extends LoopingSteps {
@@ -29,6 +34,8 @@ export interface Effort {
 }
 
 const fullEffort: Effort = { stepsByDeadline: 5_000, randomRuns: 30, stepsAtRandom: 600 }
+/** A run that needs more steps to last for `minMicros` decides nothing. */
+const maxPatientSteps = 30_000
 const roundRobinSteps = 3_000
 /** A loop in which numbers grow must repeat this often. */
 const minRepeats = 5
@@ -56,15 +63,18 @@ export class Stalls<N extends AnyNode> {
 
   /** Whether some fair run makes progress. A run in which a node throws proves nothing, and counts too. */
   mayProgress(start: Situation, progress: Progress, effort: Effort): boolean {
-    if (this.#tries(start, progress, effort.stepsByDeadline, 0)) return true
-    for (let seed = 1; seed <= effort.randomRuns; seed += 1)
-      if (this.#tries(start, progress, effort.stepsAtRandom, seed)) return true
+    const within = (steps: number) => Math.min(steps, progress.maxSteps ?? steps)
+    if (this.#try(start, progress, within(effort.stepsByDeadline), 0) === 'progress') return true
+    const randomRuns = Math.min(effort.randomRuns, progress.maxRandomRuns ?? effort.randomRuns)
+    for (let seed = 1; seed <= randomRuns; seed += 1)
+      if (this.#try(start, progress, within(effort.stepsAtRandom), seed) === 'progress') return true
     return false
   }
 
   /** A fair run that never makes progress, up to the end of its first loop. Undefined if there is no stall. */
   from(start: Situation, progress: Progress): Stall | undefined {
-    if (this.mayProgress(start, progress, fullEffort)) return undefined
+    if (this.mayProgress(start, progress, fullEffort) || this.#mayBeSlow(start, progress))
+      return undefined
     const fair = new FairContinuation(
       this.#setting,
       progress.isState,
@@ -77,13 +87,26 @@ export class Stalls<N extends AnyNode> {
     return kind === 'long' ? this.#firstLoop(steps) : undefined
   }
 
+  #mayBeSlow(start: Situation, progress: Progress): boolean {
+    const { minMicros } = progress
+    return (
+      minMicros !== undefined &&
+      this.#try(start, progress, maxPatientSteps, 0, minMicros) !== 'stall'
+    )
+  }
+
   /** @param seed 0 for timers that fire by their deadlines */
-  #tries(start: Situation, progress: Progress, effort: number, seed: number): boolean {
-    const maxSteps = Math.min(effort, progress.maxSteps ?? effort)
+  #try(
+    start: Situation,
+    progress: Progress,
+    maxSteps: number,
+    seed: number,
+    maxMicros = Number.POSITIVE_INFINITY,
+  ): 'progress' | 'stall' | 'out of steps' {
     const isProgress = progress.watch()
     const random = new Random(seed)
     const run = new FairRun(this.#setting, start)
-    const deadlines = new Deadlines(this.#setting.world.timers.length)
+    const deadlines = new Deadlines(this.#setting, start.locals)
     let hasProgress = progress.isState(run.fieldsOf)
     run.choose = (outcomes) => random.below(outcomes)
     run.onStep = (step) => {
@@ -96,6 +119,7 @@ export class Stalls<N extends AnyNode> {
     for (let steps = 0; steps < maxSteps && !hasProgress && run.thrown === undefined; steps += 1) {
       this.steps += 1
       if (run.bringAbout()) continue
+      if (deadlines.nowMicros > maxMicros) return 'stall'
       const armed = this.#timers.filter((turn) => run.isEnabled(turn))
       const isRetry =
         retries.length > 0 && (armed.length === 0 || seed === 0 || random.next() < 0.5)
@@ -106,14 +130,14 @@ export class Stalls<N extends AnyNode> {
       }
       // Without timers only retries can help, so the run is over once they change nothing.
       if (armed.length === 0 && timeouts % timeoutsPerRetry === 0) {
-        if (idleLocals === run.locals.join()) break
+        if (idleLocals === run.locals.join()) return 'stall'
         idleLocals = run.locals.join()
       }
       if (armed.length > 0) run.take(seed === 0 ? deadlines.next(armed) : random.pick(armed))
       timeouts += 1
       if (timeouts % timeoutsPerRetry === 0) retries = [...this.#retries]
     }
-    return hasProgress || run.thrown !== undefined
+    return hasProgress || run.thrown !== undefined ? 'progress' : 'out of steps'
   }
 
   /** Finds the shortest sequence of events that the second half of the run repeats, whatever their contents. */
@@ -132,33 +156,5 @@ export class Stalls<N extends AnyNode> {
         return { steps: steps.slice(0, lasso + period), lasso, isExact: false }
     }
     return undefined
-  }
-}
-
-/** When each timer is due, if messages take no time. A timer that was set before the run is due at once. */
-class Deadlines {
-  readonly #timers: number
-  /** By slot and timer. */
-  readonly #dueMicros: (number | undefined)[] = []
-  #nowMicros = 0
-
-  constructor(timers: number) {
-    this.#timers = timers
-  }
-
-  note({ slot, outcome }: ContinuedStep): void {
-    for (const [timer, delayMicros] of outcome.timersSet)
-      this.#dueMicros[slot * this.#timers + timer] = this.#nowMicros + delayMicros
-  }
-
-  /** Advances time to the earliest of these timers, and returns it. */
-  next(armed: readonly Turn[]): Turn {
-    const indexOf = ({ slot, event }: Turn) => slot * this.#timers + argumentOf(event)
-    const dueOf = (turn: Turn) => this.#dueMicros[indexOf(turn)] ?? 0
-    const first = armed.reduce((best, turn) => (dueOf(turn) < dueOf(best) ? turn : best))
-    this.#nowMicros = Math.max(this.#nowMicros, dueOf(first))
-    // A timeout that only sets its timer again is not reported as a step, and must not stay first for ever.
-    this.#dueMicros[indexOf(first)] = this.#nowMicros + 1_000_000
-    return first
   }
 }

@@ -320,6 +320,7 @@ export class ExploredNode<N extends AnyNode> {
         break
       }
       case 'mine':
+        this.#host.clockMicros += this.#world.miningMicros
         node.mined(this.#world.work.mint(node.template(), before.mining))
         break
       case 'sync':

@@ -1,5 +1,5 @@
 import { toHex } from '../../model/hex.ts'
-import type { NodeId, RequestId } from '../../model/identity.ts'
+import type { Micros, NodeId, RequestId } from '../../model/identity.ts'
 import type { AnyNodeClass } from '../../model/machine.ts'
 import type { Reply } from '../../model/output.ts'
 import { Random } from '../../model/random.ts'
@@ -62,6 +62,10 @@ export interface WorldRules {
   readonly stakes?: readonly number[] | undefined
   /** The winners of the verifiable lottery, by round. */
   readonly winners?: readonly (readonly NodeId[])[] | undefined
+  /** The mean time between the blocks of a chain. */
+  readonly blockIntervalMicros?: Micros
+  /** Whether finding a block takes that long. */
+  readonly isMiningTimed?: boolean
   /** Skips the checks that steps are pure functions of declared state. */
   readonly isTrusted?: boolean
 }
@@ -99,6 +103,10 @@ export class SharedWorld {
   readonly byzantine: readonly NodeId[]
   readonly stakes: readonly number[] | undefined
   readonly winners: readonly (readonly NodeId[])[] | undefined
+  /** @internal */
+  readonly blockIntervalMicros: Micros
+  /** @internal How far finding a block advances the miner's clock. */
+  readonly miningMicros: Micros
   readonly commands: readonly Required<Omit<ExploredCommand, 'node' | 'copy'>>[]
   /** A value depends only on its key, so it does not matter which interleaving stored it. */
   readonly arena = new Map<string, unknown>()
@@ -138,6 +146,8 @@ export class SharedWorld {
     this.byzantine = rules.byzantine ?? []
     this.stakes = rules.stakes
     this.winners = rules.winners
+    this.blockIntervalMicros = Math.round(rules.blockIntervalMicros ?? 0)
+    this.miningMicros = rules.isMiningTimed ? this.blockIntervalMicros : 0
     this.commands = rules.commands.map(({ command, request }, client) => ({
       command,
       request: request ?? { client, sequence: 1 },

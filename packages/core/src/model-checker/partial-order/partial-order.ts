@@ -130,7 +130,8 @@ function checkPreserved<N extends AnyNode>(setting: Setting<N>): void {
   if (sometimes.length > 0) {
     refuse(`'${sometimes[0]?.property}' may hold only in a skipped state`)
   }
-  if (constraint) refuse('a state constraint would cut off states that represent others')
+  if (constraint || setting.histories?.mayExclude)
+    refuse('a state constraint would cut off states that represent others')
   if (symmetry) refuse('cannot be combined with symmetry reduction')
   if (byzantine.anyHearsAtOnce)
     refuse('cannot be combined with Byzantine nodes that receive at once')

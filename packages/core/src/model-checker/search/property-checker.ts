@@ -64,6 +64,8 @@ export class PropertyChecker<N extends AnyNode> {
    * @returns whether the state satisfies the state constraint
    */
   check(state: number): boolean {
+    const { histories } = this.#setting
+    if (histories?.mayExclude && histories.isExcluded(this.#space.history(state))) return false
     const within = !this.#hasNodeProperties || this.#checkLiveNodes(state)
     this.#checkHistories(state)
     this.#findExamples(state)

@@ -123,6 +123,8 @@ export interface ExploreOptions<N extends AnyNode = AnyNode> {
   readonly clock?: ClockModel
   /** With a `global` clock: how much faster (or slower) each node's clock runs, in parts per million. */
   readonly driftPpm?: readonly number[]
+  /** `timed`: finding a block advances the miner's clock by a block interval. Default: `instant`. */
+  readonly mining?: 'instant' | 'timed'
   /** The possible results of a random draw. Every draw tries each of them. Default: 0, and for a user's protocol also 0.999999. */
   readonly draws?: readonly number[]
   /** For each node: which outcome its first start has, if that draws random numbers. Default: 0, the first. */

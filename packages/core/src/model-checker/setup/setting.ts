@@ -1,12 +1,13 @@
+import { blockIntervalOf } from '../../model/block-interval.ts'
 import type { Invariant } from '../../model/checker.ts'
-import type { NodeId } from '../../model/identity.ts'
+import { microsPerSecond, type NodeId } from '../../model/identity.ts'
 import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
 import { parameterValues } from '../../model/parameters.ts'
 import type { Type } from '../../model/schema/type.ts'
 import { checkStakes } from '../../model/stake.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { bothEnds } from '../node/draws.ts'
-import { ExploredNode } from '../node/explored-node.ts'
+import { ExploredNode, type ExploredNodeOptions } from '../node/explored-node.ts'
 import { type ClockModel, type ExploredCommand, SharedWorld } from '../node/shared-world.ts'
 import type { SymmetricWorld } from '../symmetry/permutation.ts'
 import { Symmetry, type SymmetryOption } from '../symmetry/symmetry.ts'
@@ -82,12 +83,15 @@ export function settingOf<N extends AnyNode>(
   const twins = new Twins(options.twins ?? [], options.nodes)
   checkSides(twins, options)
   const byzantine = new ByzantineNodes<N>(options.twins ?? [], attackers, options.nodes)
+  const parameters = parameterValues(nodeClass.schema.parameters, options.parameters)
   const world = new SharedWorld(nodeClass, {
     nodes: options.nodes,
     byzantine: byzantine.nodes,
     stakes: options.stakes,
     winners: options.winners,
     clock: clockOf(options),
+    blockIntervalMicros: (protocol && blockIntervalOf({ protocol, parameters })) ?? microsPerSecond,
+    isMiningTimed: options.mining === 'timed',
     disk: options.disk ?? 'instant',
     positions: options.positions ?? 'renewed',
     commands,
@@ -95,25 +99,18 @@ export function settingOf<N extends AnyNode>(
   })
   const parts = {
     nodeClass,
-    parameters: parameterValues(nodeClass.schema.parameters, options.parameters),
+    parameters,
     application: options.application ?? (() => new CommandList()),
     undoable: protocol === undefined || protocol.shape === 'chain',
     draws: options.draws ?? (protocol && userProtocolNamed(protocol.name) ? bothEnds : [0]),
     reversed: options.containers === 'reversed',
   }
   const hasOwnApplication = !(parts.application() instanceof CommandList)
+  const nodes = nodesOf(world, twins, byzantine, parts)
   const setting: Setting<N> = {
     nodeClass,
     world,
-    nodes: Array.from({ length: options.nodes + twins.count }, (_, slot) => {
-      const self = twins.nodeAt(slot)
-      const attack = byzantine.attackOf(self)
-      return new ExploredNode(self, world, {
-        ...parts,
-        ...(twins.count > 0 && { slotsFor: slotsFor(twins, slot) }),
-        ...(attack ? { nodeClass: attack } : {}),
-      })
-    }),
+    nodes,
     twins,
     byzantine,
     /** @deprecated */
@@ -127,7 +124,7 @@ export function settingOf<N extends AnyNode>(
     settled: options.settled ?? [],
     constraint: options.constraint,
     sometimes: options.sometimes ?? [],
-    histories: options.history && new Histories(options.history, world, hasOwnApplication),
+    histories: options.history && new Histories(options.history, world, hasOwnApplication, nodes),
     startChoices: options.startChoices,
     network: options.network ?? 'multiset',
     opening: options.opening ?? 'started',
@@ -137,6 +134,23 @@ export function settingOf<N extends AnyNode>(
     reduction: options.reduction ?? 'none',
   }
   return symmetry === 'none' ? setting : { ...setting, symmetry: symmetryOf(setting, symmetry) }
+}
+
+function nodesOf<N extends AnyNode>(
+  world: SharedWorld,
+  twins: Twins,
+  byzantine: ByzantineNodes<N>,
+  parts: ExploredNodeOptions<N>,
+): ExploredNode<N>[] {
+  return Array.from({ length: world.nodes.length + twins.count }, (_, slot) => {
+    const self = twins.nodeAt(slot)
+    const attack = byzantine.attackOf(self)
+    return new ExploredNode(self, world, {
+      ...parts,
+      ...(twins.count > 0 && { slotsFor: slotsFor(twins, slot) }),
+      ...(attack ? { nodeClass: attack } : {}),
+    })
+  })
 }
 
 /** What a search of this setting has exercised so far. */

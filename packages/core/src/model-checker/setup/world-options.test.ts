@@ -48,7 +48,7 @@ describe('a small world as data', () => {
     expect(() => worldOptions(raft, two)).toThrow('Raft does not decide on proposals')
     const nothing = { ...two, commands: [{}] }
     expect(() => worldOptions(paxos, nothing)).toThrow(
-      'commands[0] must have exactly one of write, propose, read and command',
+      'commands[0] must have exactly one of write, propose, read, submit and command',
     )
     const unknownName = { ...two, atMost: { 'nothing.such': 1 } }
     expect(() => explore(worldOptions(paxos, unknownName))).toThrow("no field 'nothing.such'")

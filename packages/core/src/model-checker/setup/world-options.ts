@@ -39,6 +39,7 @@ export function worldOptions<N extends AnyNode>(
     capped: _capped,
     answered: _answered,
     liveness: _live,
+    finality: _finality,
     properties: wanted,
     ...rest
   } = world
@@ -124,7 +125,7 @@ function silent<N extends AnyNode>(nodeClass: AnyNodeClass<N>): AnyNodeClass<N> 
 /** The history that a world keeps, and the state machine that its reads need. */
 function watched(
   protocol: Protocol,
-  { twins = [], attackers = [], answered, bounds, properties }: CheckWorld,
+  { twins = [], attackers = [], answered, bounds, properties, finality }: CheckWorld,
   requests: readonly WorldRequest[],
 ): Pick<ExploreOptions, 'history' | 'application'> {
   const { shape, clients } = protocol
@@ -138,7 +139,7 @@ function watched(
   const hasValidity = standard.includes('validity') && !(bounds?.lies && !clients?.signs)
   const outputs = (
     shape === 'chain'
-      ? chainOutputsHistory(protocol, requests, byzantine)
+      ? chainOutputsHistory(protocol, requests, byzantine, finality === 'assumed')
       : finalOutputsHistory({
           shape,
           byzantine,

@@ -53,9 +53,11 @@ function commandOf(
   path: string,
 ): Pick<WorldRequest, 'kind' | 'body' | 'command'> {
   const { requests, clients, title, shape } = protocol
-  const { write, propose, read, command } = given
-  if ([write, propose, read, command].filter((one) => one !== undefined).length !== 1) {
-    throw new RangeError(`${path} must have exactly one of write, propose, read and command`)
+  const { write, propose, read, submit, awaits = 'included', command } = given
+  if ([write, propose, read, submit, command].filter((one) => one !== undefined).length !== 1) {
+    throw new RangeError(
+      `${path} must have exactly one of write, propose, read, submit and command`,
+    )
   }
   const sign = (body: Uint8Array) =>
     clients?.signs
@@ -69,7 +71,7 @@ function commandOf(
   if (write !== undefined) {
     if (!requests.write)
       throw new RangeError(
-        `${title} has no log to write to${requests.submit ? ': give a transaction as a command' : ''}`,
+        `${title} has no log to write to${requests.submit ? ': give a transaction as submit' : ''}`,
       )
     const body = utf8Bytes(write)
     return { kind: 'write', body, command: requests.write(body, sign(body)) }
@@ -82,6 +84,11 @@ function commandOf(
       body: readBody,
       command: requests.read(readBody, read === 'lease', sign(readBody)),
     }
+  }
+  if (submit !== undefined) {
+    if (!requests.submit) throw new RangeError(`${title} takes no transactions`)
+    const body = utf8Bytes(submit)
+    return { kind: awaits, body, command: requests.submit(body, awaits) }
   }
   const type = protocol.node.schema.command as Type<unknown>
   const parsed = parseValue(type, command, `${path}.command`)

@@ -1,6 +1,7 @@
 import { blockText } from '../../checkers/chain/block-text.ts'
 import {
   blockNamedBy,
+  type ChainOutput,
   follow,
   isChainOutput,
   type ReportedChain,
@@ -9,9 +10,9 @@ import {
 import { compared } from '../../checkers/compared.ts'
 import { equalBytes, type NodeId, type Protocol, type RequestId } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
-import type { Observation } from './history.ts'
+import type { HistoryVariable, Observation } from './history.ts'
 import { type Operation, sameRequest } from './linearizability.ts'
-import { type Fail, outputHistory } from './output-history.ts'
+import { type Fail, type OutputHistory, outputHistory } from './output-history.ts'
 
 interface NodeChain extends ReportedChain {
   /** By request: the blocks that the node had when the transaction arrived, and so cannot have it. */
@@ -20,17 +21,49 @@ interface NodeChain extends ReportedChain {
   receipts: number
 }
 
+interface FinalBlock {
+  readonly key: string
+}
+
+/** Recorded in place of a violation of finality, where that is assumed. */
+const brokenAssumption = 'assumption'
+
+/** Blocks differ in difficulty, but no single one outweighs this many. */
+const minBlocksAboveOne = 3
+
 /** The safety properties of chains. */
 export function chainOutputsHistory(
-  { family }: Protocol,
+  protocol: Protocol,
   requests: readonly Operation[],
   byzantine: ReadonlySet<NodeId>,
+  assumesFinality: boolean,
+): HistoryVariable<OutputHistory<FinalBlock, NodeChain>> {
+  const history = checkedOutputs(protocol, requests, byzantine, assumesFinality)
+  if (!assumesFinality) return history
+  const isExcluded = ({ faults }: OutputHistory<FinalBlock, NodeChain>) =>
+    faults.some(({ property }) => property === brokenAssumption)
+  const always = history.always.map((invariant): (typeof history.always)[number] => ({
+    ...invariant,
+    broken: (one) => (isExcluded(one) ? undefined : invariant.broken(one)),
+    ...(invariant.property === 'finalised blocks agree' && {
+      examined: () => ({ count: 0, text: 'assumed, since it needs timely messages or luck' }),
+    }),
+  }))
+  return { ...history, isExcluded, always }
+}
+
+function checkedOutputs(
+  protocol: Protocol,
+  requests: readonly Operation[],
+  byzantine: ReadonlySet<NodeId>,
+  assumesFinality: boolean,
 ) {
-  const mines = family === 'proof-of-work'
-  const note = mines
-    ? ' (a world may delay a message for any time, so enough blocks can undo any depth)'
-    : ''
-  return outputHistory<{ readonly key: string }, NodeChain>(byzantine, {
+  const mines = protocol.family === 'proof-of-work'
+  const note =
+    mines && !assumesFinality
+      ? ' (a world may delay a message for any time, so enough blocks can undo any depth)'
+      : ''
+  return outputHistory<FinalBlock, NodeChain>(byzantine, {
     properties: {
       'finalised blocks agree': ({ byNode }) =>
         compared(
@@ -60,32 +93,40 @@ export function chainOutputsHistory(
       }
       for (const output of step.outputs.filter(isChainOutput)) {
         const flaw = follow(chain, output)
-        if (flaw !== undefined) fail('the head extends the finalised block', flaw + note)
+        const isExcused = assumesFinality && mayBeHeavier(output, mines)
+        if (flaw !== undefined)
+          fail(isExcused ? brokenAssumption : 'the head extends the finalised block', flaw + note)
         for (const [height, key] of chain.ids.slice(0, chain.finalisedHeight + 1).entries()) {
           if (output.kind !== 'finalised' || !key || height === 0) continue
           const known = first[height]?.key ?? key
           first[height] = { key: known }
           if (known !== key)
             fail(
-              'finalised blocks agree',
+              assumesFinality ? brokenAssumption : 'finalised blocks agree',
               `finalised block ${blockText(key)} at height ${height}, but ${blockText(known)} was finalised earlier${note}`,
             )
         }
       }
-      checkReceipts(chain, ids, step, requests, mines, fail)
+      checkReceipts(chain, ids, step, requests, protocol, fail)
       const isBlank = chain.ids.length === 1 && chain.finalisedHeight === 0
       byNode[step.node] = isBlank ? undefined : chain
     },
   })
 }
 
+/** Whether a correct fork choice could have adopted this branch. */
+function mayBeHeavier(output: ChainOutput, mines: boolean): boolean {
+  if (output.kind !== 'adopted') return false
+  return !mines || output.connected.length > 1 || output.disconnected < minBlocksAboveOne
+}
+
 /** @param before the node's chain before the step */
 function checkReceipts(
   chain: NodeChain,
   before: readonly string[],
-  { invoked, replies }: Observation,
+  { invoked, replies, stateAfter }: Observation,
   requests: readonly Operation[],
-  mines: boolean,
+  protocol: Protocol,
   fail: Fail,
 ): void {
   const indexOf = (id: RequestId) => requests.findIndex(({ request }) => sameRequest(request, id))
@@ -103,13 +144,16 @@ function checkReceipts(
     if (outcome.kind !== 'done' || (kind !== 'included' && kind !== 'final')) continue
     const isBlock = (id: string) => chain.ids.indexOf(id) > 0
     // With proof of work, a chain may go by depth alone and never output `finalised`.
-    const awaits = mines && chain.finalisedHeight === 0 ? 'included' : kind
+    const awaits =
+      protocol.family === 'proof-of-work' && chain.finalisedHeight === 0 ? 'included' : kind
     if (awaits === kind && isBlock(blockNamedBy(outcome.result))) chain.receipts |= 1 << index
+    const [node, { body }] = [stateAfter?.(), requests[index] as Operation]
     const flaw = receiptFlaw(chain, {
       result: outcome.result,
       awaits,
       isBlock,
-      mayHaveIt: (id) => !chain.older[index]?.includes(id),
+      mayHaveIt: (id) =>
+        (node && protocol.hasTransaction?.(node, id, body)) ?? !chain.older[index]?.includes(id),
       mayBeUndone: true,
     })
     if (flaw !== undefined) fail('receipts are true', flaw)

@@ -1,8 +1,10 @@
 import type { NodeId, RequestId } from '../../model/identity.ts'
+import type { AnyNode } from '../../model/machine.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import { mix } from '../../model/schema/hash.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
 import type { Examined } from '../../model/verdict.ts'
+import type { ExploredNode } from '../node/explored-node.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import { type Identity, ValueTable } from '../node/value-table.ts'
@@ -26,6 +28,8 @@ export interface Observation {
   readonly isCrash?: boolean
   /** @internal Set unless the nodes run a `CommandList`, whose results are known. */
   readonly hasOwnApplication?: boolean
+  /** @internal Returns the fields of a correct node after the step. */
+  readonly stateAfter?: () => AnyNode | undefined
   /** The messages that the node sent, in no particular order. */
   readonly sent: readonly Envelope[]
   readonly outputs: readonly Output[]
@@ -51,6 +55,8 @@ export interface HistoryVariable<H> {
   readonly unordered?: boolean
   /** The history after the nodes are renumbered. Required for symmetry reduction. */
   rename?(history: H, renaming: Renaming): H
+  /** Whether the run has broken an assumption. Its last state is then neither checked nor expanded. */
+  isExcluded?(history: H): boolean
   /** Invariants of the history, checked in every state. */
   readonly always: readonly HistoryInvariant<H>[]
   /** Invariants of the history, checked in quiescent states. */
@@ -100,6 +106,9 @@ export function bothHistories<A, B>(
     ...(renames && {
       rename: ([a, b], renaming) => [renames[0](a, renaming), renames[1](b, renaming)],
     }),
+    ...((first.isExcluded || second.isExcluded) && {
+      isExcluded: ([a, b]) => Boolean(first.isExcluded?.(a) || second.isExcluded?.(b)),
+    }),
     always: ofBoth(first.always, second.always),
     settled: ofBoth(first.settled, second.settled),
   }
@@ -127,6 +136,7 @@ export class Histories<H> {
   readonly #variable: HistoryVariable<H>
   readonly #world: SharedWorld
   readonly #hasOwnApplication: boolean
+  readonly #nodes: readonly Pick<ExploredNode<AnyNode>, 'node'>[]
   readonly #table: ValueTable<H>
   /**
    * By outcome id: maps the id of a history to the id of the next one. Null if the outcome changes no
@@ -136,7 +146,13 @@ export class Histories<H> {
   #examined: ExaminedProperties = {}
   #examinedCount = 0
 
-  constructor(variable: HistoryVariable<H>, world: SharedWorld, hasOwnApplication = false) {
+  constructor(
+    variable: HistoryVariable<H>,
+    world: SharedWorld,
+    hasOwnApplication = false,
+    nodes: readonly Pick<ExploredNode<AnyNode>, 'node'>[] = [],
+  ) {
+    this.#nodes = nodes
     this.#hasOwnApplication = hasOwnApplication
     this.#variable = variable
     this.#world = world
@@ -169,6 +185,16 @@ export class Histories<H> {
     }
     this.#examined = maxExamined(entries)
     return this.#examined
+  }
+
+  /** @internal */
+  get mayExclude(): boolean {
+    return this.#variable.isExcluded !== undefined
+  }
+
+  /** @internal */
+  isExcluded(id: number): boolean {
+    return this.#variable.isExcluded?.(this.at(id)) ?? false
   }
 
   at(id: number): H {
@@ -232,6 +258,7 @@ export class Histories<H> {
       invoked,
       isCrash,
       hasOwnApplication: this.#hasOwnApplication,
+      stateAfter: () => this.#nodes[node]?.node(outcome.next),
       sent: sent.map((id) => this.#envelope(id)),
       outputs,
       replies,

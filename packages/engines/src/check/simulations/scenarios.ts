@@ -1,6 +1,6 @@
 import { planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
-import { blockIntervalOf } from '@quorate/core/experiments/plan/chain-timing'
 import type { Protocol } from '@quorate/core/model'
+import { blockIntervalOf } from '@quorate/core/model/block-interval'
 import { Random } from '@quorate/core/model/random'
 import { smallCounts } from '@quorate/core/model/small-counts'
 import { variantNamed } from '@quorate/core/protocols'

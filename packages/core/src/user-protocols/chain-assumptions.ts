@@ -1,0 +1,69 @@
+import { finality } from '../checkers/standard-properties.ts'
+import type { CheckWorld, Protocol } from '../model/index.ts'
+import { positionsFor } from '../model/world-positions.ts'
+
+/** The members of a chain from which its worlds are derived. */
+export type ChainDeclaration = Pick<
+  Protocol,
+  | 'family'
+  | 'synchrony'
+  | 'finality'
+  | 'resilience'
+  | 'requests'
+  | 'expectedHashes'
+  | 'longestOutageMicros'
+  | 'rateBounds'
+> & {
+  readonly node: {
+    readonly prototype: object
+    readonly schema: { readonly timers: readonly string[] }
+  }
+}
+
+/** Enough for n > 5f. */
+const clusterSizes = [3, 4, 5, 6]
+
+export function mines({ family, expectedHashes }: ChainDeclaration): boolean {
+  return family === 'proof-of-work' || expectedHashes !== undefined
+}
+
+/** Whether the chain admits that bad luck can undo a final block. */
+export function isFinalByChance(chain: ChainDeclaration): boolean {
+  return (
+    chain.rateBounds?.some(({ property }) => finality.some((name) => name === property)) ||
+    // `probabilistic` is the default, so it says nothing about a chain that claims to be safe under any delay.
+    (chain.finality === 'probabilistic' && (mines(chain) || needsTimelyMessages(chain)))
+  )
+}
+
+export function needsTimelyMessages(chain: ChainDeclaration): boolean {
+  return chain.synchrony === 'synchronous' || chain.longestOutageMicros !== undefined
+}
+
+/** Whether a world may choose the winners of the lottery. In other chains they may be a committee that must be a fair sample. */
+export function hasLeaderLottery(chain: ChainDeclaration): boolean {
+  return chain.family === 'proof-of-stake' && isFinalByChance(chain)
+}
+
+/** The sizes that tolerate a fault, smallest first. A chain that tolerates none gets them all. */
+export function clusterSizesOf({ resilience }: ChainDeclaration): number[] {
+  const tolerant = clusterSizes.filter((nodes) => resilience.maximumFaulty(nodes) > 0)
+  return tolerant.length > 0 ? tolerant : clusterSizes
+}
+
+/** Adds to a world what every chain needs, and what this one assumes. */
+export function withChainAssumptions(chain: ChainDeclaration, world: CheckWorld): CheckWorld {
+  const isTimely = world.timing === 'lockstep'
+  const mayUndo = isFinalByChance(chain) || (needsTimelyMessages(chain) && !isTimely)
+  // A signed chain may never recover from a longer outage than it declares.
+  const mayStall = chain.longestOutageMicros !== undefined && !mines(chain) && !isTimely
+  return {
+    ...world,
+    // A node whose clock lags would reject the others' blocks as coming from the future.
+    clock: 'global',
+    ...(mines(chain) && { mining: 'timed' }),
+    ...(mayUndo && { finality: 'assumed' }),
+    ...(mayStall && { liveness: false }),
+    ...positionsFor(chain.node),
+  }
+}
