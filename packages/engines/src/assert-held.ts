@@ -1,4 +1,4 @@
-import { diagramOfRun, type MessageDiagram, textDiagram } from '@quorate/core/diagram'
+import { diagramOfRun, type MessageDiagram } from '@quorate/core/diagram'
 import {
   type Comparison,
   Experiment,
@@ -13,9 +13,9 @@ import { foundCounterexample } from './check/check-counterexample.ts'
 import type { CheckReport } from './check/check-report.ts'
 import { withCodeOf } from './job-code.ts'
 import type { TestResult } from './node-programs/test-document.ts'
+import { abridgedLines } from './output/abridged-diagram.ts'
 import { displayedCommand, displayNameIn } from './output/display-names.ts'
 import type { RunResult } from './run/run.ts'
-import { maxEventsDrawn } from './run/shrink-to-end.ts'
 
 /** Longer lists of requests or failures are cut off. */
 const maxListed = 20
@@ -59,6 +59,9 @@ function checkLines(report: CheckReport): string[] {
   const found = foundCounterexample(report)
   return [
     `${displayNameIn(report.subject, report.subject)}: ${report.verdict}: ${report.because}`,
+    ...(found?.replay.kind === 'run'
+      ? [`replay: ${displayedCommand(replayCommand(found.replay.scenario))}`]
+      : []),
     ...diagramLines(found?.diagram),
   ]
 }
@@ -72,10 +75,7 @@ function runLines({ protocol, verdict, because, asExpected, replay, shrunk }: Ru
   ]
   if (!shrunk) return lines
   const { scenario, to } = shrunk
-  const diagram =
-    to.events > maxEventsDrawn
-      ? undefined
-      : diagramOfRun(new Experiment(planOf(scenario)).complete())
+  const diagram = diagramOfRun(new Experiment(planOf(scenario)).complete())
   return [
     ...lines,
     `shrunk to ${sizeText(to)}: ${displayedCommand(replayCommand(scenario))}`,
@@ -122,5 +122,5 @@ function testLines(result: TestResult): string[] {
 }
 
 function diagramLines(diagram: MessageDiagram | undefined): string[] {
-  return diagram ? ['', ...textDiagram(diagram, { columns: 120 })] : []
+  return diagram ? ['', ...abridgedLines(diagram, 120)] : []
 }

@@ -1,5 +1,4 @@
 import { styleText } from 'node:util'
-import { textDiagram } from '@quorate/core/diagram'
 import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
 import { statusOf } from '@quorate/core/model/verdict'
@@ -13,7 +12,8 @@ import { worldText } from '@quorate/engines/check/world-text'
 import { columnsOf, labelled, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
-import { diagramColumns } from '../counterexample/counterexample-text.ts'
+import { diagramText } from '../counterexample/counterexample-text.ts'
+import { failedSimulationLines, simulationLines } from './simulations-text.ts'
 
 /** An exploration, for a person to read: the verdict, each world, the properties, and the steps that break one. */
 export function checkText(
@@ -23,24 +23,30 @@ export function checkText(
   columns = columnsOf(process.stdout),
 ): string {
   const shown: Shown = (identifier) => displayName(subject.protocol, identifier)
+  // After a violation, what the other searches had seen until then is of no interest.
+  const worlds = report.worlds.filter(({ counterexample }) => !found || counterexample)
+  const properties = report.properties.filter(({ kind, held, undecided }) =>
+    kind === 'sometimes' ? !subject.protocol : !found || !(held || undecided),
+  )
   const paragraphs = [
     heading(report, subject, columns),
     [
-      ...report.worlds.flatMap((world) => worldLines(world, subject, columns)),
+      ...worlds.flatMap((world) => worldLines(world, subject, columns)),
       ...report.skipped.flatMap((world) =>
         skippedLines({ ...world, name: shown(world.name) }, columns),
       ),
     ],
-    deepSearchLines(report, shown, columns),
-    report.properties
-      .filter(({ kind }) => kind !== 'sometimes' || !subject.protocol)
-      .map((property) =>
-        propertyLine({ ...property, name: shown(property.name) }, report.complete, columns),
-      ),
+    found ? failedSimulationLines(report, columns) : simulationLines(report, columns),
+    found ? [] : deepSearchLines(report, shown, columns),
+    properties.map((property) =>
+      propertyLine({ ...property, name: shown(property.name) }, report.complete, columns),
+    ),
     assumptionLines(report, shown, columns),
     found ? [] : evidenceLines(report, columns),
     leftOutLines(report, shown, columns),
-    found ? counterexampleLines(report, shown, found) : [],
+    found
+      ? [styleText('bold', diagramTitle(report, shown)), diagramText(found.diagram).trimEnd()]
+      : [],
   ]
   const printed = paragraphs.filter((lines) => lines.length > 0)
   return `${printed.map((lines) => lines.join('\n')).join('\n\n')}\n`
@@ -52,26 +58,31 @@ type Shown = (identifier: string) => string
 function heading(report: CheckReport, subject: CheckSubject, columns: number): string[] {
   const { verdict, because, uniqueStates, generatedStates, seconds, statesPerSecond } = report
   const word = verdictWords[verdict]
+  const neverRun = Object.values(report.linesNeverRun ?? {}).flat().length
+  const doubt =
+    neverRun === 0 || verdict === 'violated' ? '' : `, but ${pluralize(neverRun, 'line')} never ran`
   const [first = '', ...more] = wrapped(
-    because === undefined ? `${word}: ${coverageText(report)}` : `${word}: ${because}`,
+    `${word}${doubt}: ${because ?? coverageText(report)}`,
     columns,
   )
   const figures = `${pluralize(uniqueStates, 'state')}, ${pluralize(generatedStates, 'transition')}, ${wallTime(seconds)}, ${formatInteger(statesPerSecond)} states per second`
   return [
-    `${styleText('bold', displayName(subject.protocol, report.subject))}  ${subject.title}, ${report.search}`,
+    `${styleText('bold', displayName(subject.protocol, report.subject))}  ${subject.title}${report.simulations ? '' : `, ${report.search}`}`,
     styledAs(verdict, word) + first.slice(word.length),
     ...more.map((line) => `  ${line}`),
-    ...wrapped(figures, columns),
+    ...(uniqueStates === 0 || report.simulations?.failure ? [] : wrapped(figures, columns)),
   ]
 }
 
 /** How many worlds were explored in full, and how many were not. */
-function coverageText({ worlds, skipped, deepSearch }: CheckReport): string {
+function coverageText({ worlds, skipped, deepSearch, simulations }: CheckReport): string {
   const sampled = worlds.filter((world) => world.sampled).length
   const explored = `every interleaving in ${pluralize(worlds.length - sampled, 'small world')}`
   const others = [
     ...(sampled > 0 ? [`${pluralize(sampled, 'large world')} sampled`] : []),
-    ...(deepSearch ? ['no violation in the deep search'] : []),
+    ...(deepSearch
+      ? [`no violation in the ${simulations ? 'simulations or the ' : ''}deep search`]
+      : []),
     ...(skipped.length > 0 ? [`${pluralize(skipped.length, 'world')} skipped`] : []),
   ]
   return [explored, ...others].join('; ')
@@ -109,7 +120,7 @@ function evidenceLines(report: CheckReport, columns: number): string[] {
     ['reached', namesOf(true)],
     ['not reached', namesOf(false)],
     ['random()', draws],
-    ['never ran', linesNeverRunText(linesNeverRun).map((lines) => `${lines} (in the deep search)`)],
+    ['never ran', linesNeverRunText(linesNeverRun)],
   ] as const
   const lines = rows
     .filter(([, items]) => items.length > 0)
@@ -212,7 +223,7 @@ function livenessLines({ liveness }: CheckedWorldReport, columns: number): strin
 const nameColumns = 34
 
 function propertyLine(
-  { name, kind, held, undecided, searched, steps, examined }: CheckedProperty,
+  { name, kind, held, undecided, searched, simulated, steps, examined }: CheckedProperty,
   complete: boolean,
   columns: number,
 ): string {
@@ -223,7 +234,7 @@ function propertyLine(
   })
   const mark = status === 'not exercised' ? '–' : styledAs(status, verdictWords[status].slice(0, 1))
   const after = steps === undefined ? '' : ` after ${pluralize(steps, 'event')}`
-  const result = {
+  const inWorlds = {
     safety: held ? (complete && !searched ? 'always' : 'in all visited states') : `broken${after}`,
     liveness: held
       ? searched
@@ -234,6 +245,7 @@ function propertyLine(
         : 'never, from some state',
     sometimes: held ? `possible${after}` : undecided ? 'not seen so far' : 'never seen',
   }[kind]
+  const result = simulated ? (held ? 'in the simulations' : 'broken in a simulation') : inWorlds
   const said =
     status === 'not exercised'
       ? `${status}: ${examined?.text}`
@@ -245,18 +257,13 @@ function propertyLine(
   return [`${mark} ${first}`, ...more.map((line) => `  ${line}`), `  ${said}`].join('\n')
 }
 
-function counterexampleLines(
-  { worlds }: CheckReport,
-  shown: Shown,
-  { diagram }: FoundCounterexample,
-): string[] {
+function diagramTitle({ worlds, simulations }: CheckReport, shown: Shown): string {
+  if (simulations?.failure) return `How ${shown(simulations.failure.property)} breaks`
   const world = worlds.find(({ counterexample }) => counterexample)
   const { property = '', steps = [], cycle = [], foundAfter } = world?.counterexample ?? {}
   const found =
     foundAfter === undefined ? '' : ` (shrunk from the ${formatInteger(foundAfter)} found)`
   const round =
     cycle.length === 0 ? '' : `, and then ${formatInteger(cycle.length)} again and again`
-  const title = `How ${shown(property)} breaks in ‘${shown(world?.name ?? '')}’, in ${pluralize(steps.length, 'event')}${found}${round}`
-  const columns = diagramColumns(process.stdout)
-  return [styleText('bold', title), ...textDiagram(diagram, { columns, ascii: false })]
+  return `How ${shown(property)} breaks in ‘${shown(world?.name ?? '')}’, in ${pluralize(steps.length, 'event')}${found}${round}`
 }

@@ -13,18 +13,22 @@ export function addSearchFlags(command: Command): Command {
   command
     .option(
       '--search <kind>',
-      'run only one search: breadth-first, depth-first (parallel), bitstate or deep (default: breadth-first, then deep)',
+      'run only one search: breadth-first, depth-first (parallel), bitstate or deep (default: simulations, breadth-first and deep)',
     )
     .option(
       '--threads <n>',
-      'threads for a depth-first or deep search (default: one per core)',
+      'threads for all but a breadth-first search (default: one per core)',
       integerFlag('threads', 1, maxSearchThreads),
     )
     .option('--memory <size>', 'max memory for visited states, such as 512MB')
-    .option('--seed <s>', 'random seed of the deep search (default: 1)', integerFlag('seed'))
+    .option(
+      '--seed <s>',
+      'random seed of the simulations and the deep search (default: 1)',
+      integerFlag('seed'),
+    )
     .option(
       '--steps <n>',
-      'steps of the deep search; 0 skips it (default: about a minute of one core)',
+      'steps of the deep search; 0 skips it and the simulations (default: about a minute of one core)',
       integerFlag('steps'),
     )
     .option('--budget <time>', 'go on with the deep search for this long, such as 1h')

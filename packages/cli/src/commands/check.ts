@@ -3,7 +3,6 @@ import { displayName } from '@quorate/core/model'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
 import {
   CounterexampleFiles,
-  type FoundCounterexample,
   foundCounterexample,
 } from '@quorate/engines/check/check-counterexample'
 import { checkWorlds } from '@quorate/engines/check/check-stages'
@@ -30,7 +29,7 @@ import {
 } from '../check/world-flags.ts'
 import { checkExercise } from '../exercises/check-exercise.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { type Found, openFlag, showFound } from '../lab/found.ts'
+import { foundViolation, openFlag, showFound } from '../lab/found.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { integerFlag } from '../run/run-flags.ts'
 
@@ -48,16 +47,20 @@ interface CheckFlags extends WorldFlags, SearchFlags {
 }
 
 const help = `
-A world is a small configuration: nodes, requests and bounds on faults. Each
-protocol has default worlds, and flags such as --nodes describe your own. The
-model checker tries every interleaving of deliveries, timeouts, crashes,
-restarts, losses and duplications within the bounds. A default world that is too
-large for that is only searched in part, unless --world names it.
+Run it after each edit. It uses three searches, gives each a few seconds before
+any gets more, and stops at the first violation:
+  - Simulations, with and without chaos. Some lower counts such as snapshot
+    thresholds and batch sizes, so that the code for them runs.
+  - The model checker, which tries every interleaving of deliveries, timeouts,
+    crashes, losses and duplications in small worlds. A world is a configuration
+    of nodes, requests and bounds on faults.
+  - A deep search of larger worlds, with Byzantine nodes that equivocate and
+    lie. It also heals the network and demands progress.
+The result is the same on every machine. The report says what was proved, what
+was only searched, and which lines of your protocol never ran.
 
-A deep search follows, in larger worlds that it derives from the protocol's
-declaration, with Byzantine nodes that equivocate and lie. It also heals the
-network and demands progress. It is random, but the same on every machine. The
-report says what was proved, what was only searched, and what was reached.
+--world, or flags such as --nodes, choose one world and explore it in full,
+without simulations.
 
 --liveness checks that the protocol's goal (a decision, progress) is reached
 from every state, and says which fairness this assumes. A counterexample is a
@@ -141,30 +144,24 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
     process.stdout.write(
       flags.json ? `${JSON.stringify(report, null, 2)}\n` : checkText(report, subject, found),
     )
-    if (found) files.write(report, found)
+    if (found) files.write(found)
     else if (files.areWanted) {
       process.stderr.write(
         'quorate: nothing was violated, so there is no counterexample to write\n',
       )
     }
-    if (!interrupted) await showFound(found && shownSteps(found, report.subject, flags), flags)
+    const shown = found && foundViolation(found.replay, report.subject, labCommand(flags))
+    if (!interrupted) await showFound(shown, flags)
     return interrupted ? exitCodes.interrupted : exitCodes[report.verdict]
   } finally {
     files.discard()
   }
 }
 
-/** The steps of a violation, for the lab. If they are in no file, the same check has to find them again. */
-function shownSteps({ text }: FoundCounterexample, protocol: string, flags: CheckFlags): Found {
+/** If a violation is in no file, the same check has to find it again. */
+function labCommand({ trace }: CheckFlags): string {
   const again = ['quorate', ...process.argv.slice(2), '--open']
-  const words = flags.trace === undefined ? again : ['quorate', 'lab', flags.trace]
-  return {
-    command: words.map(shellWord).join(' '),
-    async address(files) {
-      const { fileAddress } = await import('../lab/lab-address.ts')
-      return fileAddress(files, 'counterexample.json', () => Buffer.from(text), [protocol])
-    },
-  }
+  return (trace === undefined ? again : ['quorate', 'lab', trace]).map(shellWord).join(' ')
 }
 
 function subjectOf(name: string | undefined, flags: CheckFlags): CheckSubject {

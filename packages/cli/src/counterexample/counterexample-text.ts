@@ -2,6 +2,7 @@ import { styleText } from 'node:util'
 import { type MessageDiagram, textDiagram } from '@quorate/core/diagram'
 import { pluralize } from '@quorate/core/experiments'
 import type { Counterexample, CounterexampleReplay } from '@quorate/core/model-checker'
+import { abridgedLines } from '@quorate/engines/output/abridged-diagram'
 import { displayNameIn } from '@quorate/engines/output/display-names'
 import { columnsOf, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
@@ -14,12 +15,9 @@ export function diagramColumns(stream: NodeJS.WriteStream): number {
   return stream.isTTY ? columnsOf(stream) : columnsOfFiles
 }
 
-/** A reader can take in about this many lines of a failure's report. */
-const maxLines = 80
-
 /** A diagram as a report shows it: abridged to what explains the violation. */
 export function diagramText(diagram: MessageDiagram): string {
-  return `${textDiagram(diagram, { columns: diagramColumns(process.stdout), maxLines }).join('\n')}\n`
+  return `${abridgedLines(diagram, diagramColumns(process.stdout)).join('\n')}\n`
 }
 
 /** A diagram with every step. */

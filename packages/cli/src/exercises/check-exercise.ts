@@ -1,11 +1,10 @@
 import { pluralize, shellWord } from '@quorate/core/experiments'
-import type { CaseFailure } from '@quorate/engines/exercises/case-result'
 import { checkStage } from '@quorate/engines/exercises/check-stage'
 import { failOnEndlessLoop } from '@quorate/engines/exercises/endless-loop'
 import { loadExercise } from '@quorate/engines/exercises/exercise'
 import { UsageError } from '@quorate/engines/usage-error'
 import { exitCodes } from '../exit-codes.ts'
-import { type Found, showFound } from '../lab/found.ts'
+import { foundViolation, showFound } from '../lab/found.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { failedText, passedText } from './stage-text.ts'
 
@@ -40,22 +39,10 @@ export async function checkExercise(folder: string, flags: ExerciseFlags): Promi
     process.stdout.write(failedText(heading, result, exercise))
     summarise(index, ` The rules for stage ${number} are in README.md.`)
     const command = `quorate check ${shellWord(folder)} --stage ${number} --open`
-    await showFound(foundIn(result, protocol, command), flags)
+    await showFound(result.replay && foundViolation(result.replay, protocol, command), flags)
     return exitCodes.violated
   }
   summarise(stages.length)
   await showFound(undefined, flags)
   return exitCodes.held
-}
-
-function foundIn({ replay }: CaseFailure, protocol: string, command: string): Found | undefined {
-  if (replay === undefined) return undefined
-  return {
-    command,
-    async address(files) {
-      const { fileAddress, scenarioAddress } = await import('../lab/lab-address.ts')
-      if (replay.kind === 'run') return scenarioAddress(files, replay.scenario, false)
-      return fileAddress(files, 'counterexample.json', () => Buffer.from(replay.text), [protocol])
-    },
-  }
 }

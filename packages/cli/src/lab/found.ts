@@ -1,3 +1,4 @@
+import type { Replay } from '@quorate/engines/check/check-counterexample'
 import { asTyped } from '../run/run-text.ts'
 import { maxCommandLength } from '../run/shrunk-text.ts'
 import type { ServedFiles } from './lab-server.ts'
@@ -8,6 +9,18 @@ export interface Found {
   readonly command: string
   /** Returns its URL relative to the lab, and adds the files that the page needs to `files`. */
   readonly address: (files: ServedFiles) => string | Promise<string>
+}
+
+/** A violation of this protocol, for the lab. */
+export function foundViolation(replay: Replay, protocol: string, command: string): Found {
+  return {
+    command,
+    async address(files) {
+      const { fileAddress, scenarioAddress } = await import('./lab-address.ts')
+      if (replay.kind === 'run') return scenarioAddress(files, replay.scenario, false)
+      return fileAddress(files, 'counterexample.json', () => Buffer.from(replay.text), [protocol])
+    },
+  }
 }
 
 export interface FoundFlags {

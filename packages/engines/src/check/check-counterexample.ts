@@ -1,32 +1,51 @@
-import { diagramOfCounterexample, type MessageDiagram } from '@quorate/core/diagram'
-import { pluralize } from '@quorate/core/experiments'
+import { diagramOfCounterexample, diagramOfRun, type MessageDiagram } from '@quorate/core/diagram'
+import {
+  Experiment,
+  planOf,
+  pluralize,
+  replayCommand,
+  type Scenario,
+  traceFilePieces,
+} from '@quorate/core/experiments'
 import type { View } from '@quorate/core/model'
 import {
   decodeCounterexample,
   encodeCounterexample,
   replayCounterexample,
 } from '@quorate/core/model-checker'
-import { displayNameIn } from '../output/display-names.ts'
+import { displayedCommand, displayNameIn } from '../output/display-names.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { DiagramFiles, type DiagramFlags } from '../pictures/diagram-files.ts'
+import type { DiagramPage } from '../pictures/diagram-page.ts'
 import { version } from '../version.ts'
 import type { CheckReport } from './check-report.ts'
+import type { SimulationFailure } from './simulations/simulations-report.ts'
 
-/** A violation that an exploration found: its file, and its picture. */
+/** What repeats a violation: the model checker's file for `quorate replay`, or a simulation. */
+export type Replay =
+  | { readonly kind: 'counterexample'; readonly text: string }
+  | { readonly kind: 'run'; readonly scenario: Scenario }
+
+/** A violation that a check found. */
 export interface FoundCounterexample {
-  /** The file content for `quorate replay`. */
-  readonly text: string
+  readonly replay: Replay
   readonly diagram: MessageDiagram
+  readonly page: DiagramPage
 }
 
 /** The counterexample of a report, replayed; undefined if the report has none. */
 export function foundCounterexample(report: CheckReport): FoundCounterexample | undefined {
-  const found = report.worlds.find(({ counterexample }) => counterexample)
+  const failure = report.simulations?.failure
+  return failure ? ofSimulation(report, failure) : ofWorld(report)
+}
+
+function ofWorld({ subject, search, worlds }: CheckReport): FoundCounterexample | undefined {
+  const found = worlds.find(({ counterexample }) => counterexample)
   if (!found?.counterexample) return undefined
   const { property, message, nodes, steps, cycle = [] } = found.counterexample
   const text = encodeCounterexample({
     quorate: version,
-    protocol: report.subject,
+    protocol: subject,
     world: found.world as { readonly [name: string]: View },
     property,
     message,
@@ -35,8 +54,34 @@ export function foundCounterexample(report: CheckReport): FoundCounterexample | 
     ...(cycle.length > 0 ? { lasso: steps.length } : {}),
   })
   const counterexample = decodeCounterexample(text)
-  const replayed = replayCounterexample(counterexample)
-  return { text, diagram: diagramOfCounterexample(counterexample, replayed) }
+  return {
+    replay: { kind: 'counterexample', text },
+    diagram: diagramOfCounterexample(counterexample, replayCounterexample(counterexample)),
+    page: {
+      title: titleOf(subject, property),
+      lead: `In ${pluralize(steps.length, 'step')}: ${message}.`,
+      counts: 'step',
+      foot: `Quorate ${version}; ${displayNameIn(subject, found.name)}; found by quorate check, ${search}.`,
+    },
+  }
+}
+
+function ofSimulation({ subject }: CheckReport, failure: SimulationFailure): FoundCounterexample {
+  const { scenario } = failure.shrunk ?? failure
+  return {
+    replay: { kind: 'run', scenario },
+    diagram: diagramOfRun(new Experiment(planOf(scenario)).complete()),
+    page: {
+      title: titleOf(subject, failure.property),
+      lead: `${failure.because}.`,
+      counts: 'event',
+      foot: `Quorate ${version}; found by quorate check; ${displayedCommand(replayCommand(scenario))}`,
+    },
+  }
+}
+
+function titleOf(subject: string, property: string): string {
+  return `${displayNameIn(subject, subject)}: how ${displayNameIn(subject, property)} breaks`
 }
 
 /** The files that a violation is written to. */
@@ -67,17 +112,9 @@ export class CounterexampleFiles {
     return this.#trace !== undefined || this.#pictures.areWanted
   }
 
-  write(report: CheckReport, { text, diagram }: FoundCounterexample): void {
-    const world = report.worlds.find(({ counterexample }) => counterexample)
-    const { property, message = '', steps = [] } = world?.counterexample ?? {}
-    const shown = (identifier = '') => displayNameIn(report.subject, identifier)
-    this.#trace?.write(Buffer.from(text))
-    this.#pictures.write(diagram, {
-      title: `${shown(report.subject)}: how ${shown(property)} breaks`,
-      lead: `In ${pluralize(steps.length, 'step')}: ${message}.`,
-      counts: 'step',
-      foot: `Quorate ${version}; ${shown(world?.name)}; found by quorate check, ${report.search}.`,
-    })
+  write({ replay, diagram, page }: FoundCounterexample): void {
+    this.#trace?.write(replay.kind === 'run' ? traceOf(replay.scenario) : Buffer.from(replay.text))
+    this.#pictures.write(diagram, page)
   }
 
   /** Deletes the files that were begun and not written. */
@@ -85,4 +122,9 @@ export class CounterexampleFiles {
     this.#trace?.discard()
     this.#pictures.discard()
   }
+}
+
+function traceOf(scenario: Scenario) {
+  const { world } = new Experiment(planOf(scenario), { recordTrace: true }).complete()
+  return traceFilePieces(scenario, world.trace, true)
 }

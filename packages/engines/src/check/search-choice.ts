@@ -11,20 +11,20 @@ export const maxSearchThreads = 64
 /** How a world is searched. */
 export interface SearchOptions {
   /**
-   * Runs only this search. By default a breadth-first search, which finds a shortest counterexample, is followed by
-   * a deep one. `guided` is an older name of `deep`.
+   * Runs only this search. The default is simulations, a breadth-first search, which finds a shortest
+   * counterexample, and a deep search. `guided` is an older name of `deep`.
    */
   readonly search?: 'breadth-first' | 'depth-first' | 'bitstate' | 'deep' | 'guided' | undefined
   /**
-   * For a depth-first or deep search (default: one per core). Threads load a protocol of your own from its file, so
-   * name it by that.
+   * For all but a breadth-first search (default: one per core). Threads load a protocol of your own from its file,
+   * so name it by that.
    */
   readonly threads?: number | undefined
   /** The max memory for visited states, such as `512MB`. */
   readonly memory?: string | undefined
-  /** The random seed of the deep search (default: 1). */
+  /** The random seed of the simulations and the deep search (default: 1). */
   readonly seed?: number | undefined
-  /** The number of steps of the deep search; 0 skips it. The default takes about a minute of one core. */
+  /** The number of steps of the deep search; 0 skips it and the simulations. The default takes about a minute of one core. */
   readonly steps?: number | undefined
   /** Goes on with the deep search for this long, such as `1h`, with growing bounds. */
   readonly budget?: string | undefined
@@ -39,7 +39,7 @@ export interface SearchOptions {
 /** The search settings for a world, with defaults filled in. */
 export interface SearchChoice {
   readonly name: SearchName
-  /** Whether the user named no search, so that a deep one may follow. */
+  /** Whether the user named no search, so that simulations and a deep search may be added. */
   readonly isDefault: boolean
   readonly threads: number
   /** The limit for the states seen; undefined for the default of the search. */

@@ -1,6 +1,6 @@
 import type { MessageDiagram } from '@quorate/core/diagram'
-import type { Scenario } from '@quorate/core/experiments'
 import type { AnyNode, NodeId } from '@quorate/core/model'
+import type { Replay } from '../check/check-counterexample.ts'
 
 /** How much was checked without a failure. */
 export interface Checked {
@@ -20,10 +20,8 @@ export interface CaseFailure {
   /** The size to which a simulated run was shrunk. It may have fewer nodes and faults than the situation says. */
   readonly shrunkTo?: string
   readonly diagram?: MessageDiagram
-  /** What the lab can show: a simulated run, or the content of a counterexample file. */
-  readonly replay?:
-    | { readonly kind: 'run'; readonly scenario: Scenario }
-    | { readonly kind: 'counterexample'; readonly text: string }
+  /** What the lab can show. */
+  readonly replay?: Replay
 }
 
 /** It is meaningless if the job was aborted. */

@@ -55,10 +55,7 @@ async function explored(
       situation,
       property: violation.property,
       message: violation.message,
-      ...(found && {
-        diagram: found.diagram,
-        replay: { kind: 'counterexample', text: found.text },
-      }),
+      ...(found && { diagram: found.diagram, replay: found.replay }),
     }
   }
   if (!sometimes.some(({ property, depth }) => property === reaches && depth !== undefined)) {

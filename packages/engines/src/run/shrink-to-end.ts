@@ -13,9 +13,6 @@ import { oneLine } from '../usage-error.ts'
 /** Events between two checks of the clock, the terminal and the signals. */
 const eventsPerSlice = 20_000
 
-/** A shrunk run is drawn if it has at most this many events: more are hard to follow. */
-export const maxEventsDrawn = 80
-
 /**
  * Shrinks a failing run completely. An abort ends it early, with the best so far.
  * @returns `shrunk` is undefined if it was interrupted before the original run had been repeated, or
