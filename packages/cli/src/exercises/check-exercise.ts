@@ -1,8 +1,11 @@
+import { realpathSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { pluralize, shellWord } from '@quorate/core/experiments'
+import type { CaseResult } from '@quorate/engines/exercises/case-result'
 import { checkStage } from '@quorate/engines/exercises/check-stage'
-import { failOnEndlessLoop } from '@quorate/engines/exercises/endless-loop'
 import { loadExercise } from '@quorate/engines/exercises/exercise'
 import { UsageError } from '@quorate/engines/usage-error'
+import { unlessEndlessLoop } from '@quorate/engines/user-files/endless-loop'
 import { exitCodes } from '../exit-codes.ts'
 import { foundViolation, showFound } from '../lab/found.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
@@ -27,7 +30,15 @@ export async function checkExercise(folder: string, flags: ExerciseFlags): Promi
     const number = index + 1
     if (flags.stage !== undefined && flags.stage !== number) continue
     const result = await untilInterrupted(async (job) => {
-      const checked = await failOnEndlessLoop(protocol, () => checkStage(protocol, stage, job))
+      const checked = await unlessEndlessLoop<CaseResult>(
+        join(dirname(realpathSync(protocol)), 'node.ts'),
+        () => checkStage(protocol, stage, job),
+        ({ symptom, advice }) => ({
+          kind: 'failed',
+          situation: `A method of your node ${symptom}.`,
+          message: advice,
+        }),
+      )
       return job.signal.aborted ? undefined : checked
     })
     if (result === undefined) return exitCodes.interrupted

@@ -138,7 +138,7 @@ export interface CheckWorld {
   /** `timed`: finding a block advances the miner's clock by a block interval, so timestamps increase. */
   readonly mining?: 'instant' | 'timed'
   /**
-   * `assumed`: a run ends without a violation when a rival branch displaces a final block. Use it for a chain whose
+   * `assumed`: a run ends without a violation when a competing branch displaces a final block. Use it for a chain whose
    * finality needs timely messages or luck, since a world has neither.
    */
   readonly finality?: 'checked' | 'assumed'

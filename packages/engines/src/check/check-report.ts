@@ -1,6 +1,6 @@
 import { ifUnexercised } from '@quorate/core/checkers/standard-properties'
 import { displayName, type Evidence, maxOf } from '@quorate/core/model'
-import { doubt, findingOf, judge } from '@quorate/core/model/verdict'
+import { doubt, type Finding, findingOf, judge } from '@quorate/core/model/verdict'
 import { droppedProperties } from '@quorate/core/user-protocols/unknown-keys'
 import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
 import { evidenceOf, mergedProperties, vacuity } from './check-evidence.ts'
@@ -13,6 +13,7 @@ import {
   type SimulationsOutcome,
   type SimulationsReport,
   simulationsReport,
+  stormText,
 } from './simulations/simulations-report.ts'
 import {
   type CheckedWorldReport,
@@ -92,13 +93,14 @@ export function checkReport(
   )
   const simulated =
     simulations && subject.protocol && simulationsReport(subject.protocol, simulations)
+  const storm = simulations && stormText(simulations)
   const sum = (of: (world: CheckedWorldReport) => number) =>
     worlds.reduce((total, world) => total + of(world), 0)
   const ignoresSamples = !interrupted && worlds.some(({ sampled }) => !sampled)
   const verdict = verdictOf(
     subject,
     { worlds, properties, evidence },
-    simulated?.failure?.because,
+    [{ violation: simulated?.failure?.because, examined: { count: 0 } }, doubt(storm)],
     interrupted,
   )
   const isExplored = worlds.every(
@@ -120,7 +122,7 @@ export function checkReport(
     ),
     complete:
       isExplored &&
-      !simulated?.failure &&
+      !(simulated?.failure ?? storm) &&
       subject.worlds.every(({ name }) => exhaustive.some(({ world }) => world.name === name)),
     properties,
     seconds,
@@ -134,6 +136,7 @@ export function checkReport(
     ...(linesNeverRun && { linesNeverRun }),
     ...(isExplored &&
       worlds.length > 0 &&
+      !storm &&
       verdict.verdict !== 'violated' && {
         leftOut: notCoveredBy(subject.protocol, exploredWorlds(searched)),
       }),
@@ -149,7 +152,7 @@ function exploredWorlds(searched: CheckOutcome['searched']): ExploredWorld[] {
 function verdictOf(
   subject: CheckSubject,
   { worlds, properties, evidence }: Pick<CheckReport, 'worlds' | 'properties' | 'evidence'>,
-  failedSimulation: string | undefined,
+  ofSimulations: readonly Finding[],
   interrupted: boolean,
 ) {
   const { protocol } = subject
@@ -168,7 +171,7 @@ function verdictOf(
   const open = properties.find(({ undecided, searched }) => undecided && searched)
   return judge(
     [
-      { violation: failedSimulation, examined: { count: 0 } },
+      ...ofSimulations,
       ...(interrupted ? findings.reverse() : findings),
       doubt(
         interrupted

@@ -28,8 +28,8 @@ export interface DeepOutcome extends Ended {
 const batchWork = 60_000
 /** No batch has this many runs, so no two share one. */
 const runsPerBatch = 1_000
-/** A batch of simulations follows whenever the short trials have taken this many more steps. */
-const stepsPerBatch = 300_000
+/** There is a batch of simulations for so many steps of the short trials, and of the long ones. */
+const stepsPerBatch = { short: 300_000, long: 2_000_000 }
 
 /** The simulations of a check, and the trials of its deep search. They can be run in stages. */
 export class RandomSearches {
@@ -45,6 +45,8 @@ export class RandomSearches {
   /** The first trial that has not been started. */
   #upcoming: Trial | undefined
   #stepsLeft: number
+  /** The batches of simulations that have been started after the first, and that the trials so far have earned. */
+  readonly #batches = { started: 0, due: 0 }
   #runner: TrialRunner | undefined
   /** The time of the stages that are over. */
   #seconds = 0
@@ -74,7 +76,8 @@ export class RandomSearches {
   }
 
   get hasFailed(): boolean {
-    return Boolean(this.simulated.at(-1)?.failure ?? this.#trials.at(-1)?.result.violation)
+    const { failure, storm } = this.simulated.at(-1) ?? {}
+    return Boolean(failure ?? storm ?? this.#trials.at(-1)?.result.violation)
   }
 
   /** The first batch of simulations. It runs here, since most mistakes show before a thread has started. */
@@ -85,29 +88,22 @@ export class RandomSearches {
 
   /** The short trials, and more simulations between them. */
   runShortTrials(): Promise<void> {
-    let [batches, steps] = [0, 0]
     let warmUps: Task[] | undefined
     // Only threads collect coverage, so one of them repeats the first batch.
     const repeated = protocolFile(this.#subject.name) === undefined ? [] : [this.#batch(0)]
     return this.#run((seconds) => {
       const trial = this.#nextTrial(seconds)
       warmUps ??= [...(trial ? [trial] : []), this.#batch(0)].map(warmUpFor)
-      let task: Task | undefined
-      if (!trial?.isShort) task = repeated.pop()
-      else if (steps >= (batches + 1) * stepsPerBatch) task = this.#batch(++batches)
-      else {
-        task = this.#take(trial)
-        steps += trial.steps
-      }
+      const task = trial?.isShort ? this.#trialOrBatch(trial) : repeated.pop()
       return task && { ...task, warmUps }
     })
   }
 
-  /** All the trials that are left. */
+  /** All the trials that are left, with simulations between them if there were any before. */
   runTrials(): Promise<void> {
     return this.#run((seconds) => {
       const trial = this.#nextTrial(seconds)
-      return trial && this.#take(trial)
+      return trial && (this.simulated.length > 0 ? this.#trialOrBatch(trial) : this.#take(trial))
     })
   }
 
@@ -161,6 +157,13 @@ export class RandomSearches {
     if (!this.#upcoming) return undefined
     const steps = Math.min(this.#upcoming.steps, this.#stepsLeft)
     return { ...this.#upcoming, protocol: this.#subject.name, steps, ...(maxMs && { maxMs }) }
+  }
+
+  #trialOrBatch(trial: TrialTask): Task {
+    const batches = this.#batches
+    if (batches.started + 1 <= batches.due) return this.#batch(++batches.started)
+    batches.due += trial.steps / stepsPerBatch[trial.isShort ? 'short' : 'long']
+    return this.#take(trial)
   }
 
   #take(trial: TrialTask): TrialTask {

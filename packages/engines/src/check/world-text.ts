@@ -21,7 +21,7 @@ export function worldText(protocol: Protocol, world: CheckWorld): string {
   if (world.timing === 'lockstep') parts.push('in lockstep')
   if (world.clock === 'global') parts.push('no timer fires early')
   if (world.finality === 'assumed')
-    parts.push('assuming that no rival branch displaces a final block')
+    parts.push('assuming that no competing branch displaces a final block')
   if (world.driftPpm) parts.push(`clocks drift by ${world.driftPpm.join(', ')} ppm`)
   if (typeof world.opening === 'object')
     parts.push(`after ${pluralize(world.opening.length, 'event')}`)

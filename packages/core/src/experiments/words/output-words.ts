@@ -16,7 +16,7 @@ export function outputText(output: Output, read: ReadBytes = hexText): string {
       return `commits entry ${index}, term ${term}${what}`
     }
     case 'restored':
-      return `takes a snapshot up to entry ${output.index}, term ${output.term}`
+      return `restores a snapshot up to entry ${output.index}, term ${output.term}`
     case 'mined':
       return `finds block ${hexEnd(output.block)} at height ${output.height}`
     case 'adopted': {

@@ -31,6 +31,13 @@ export interface FailedRun {
   readonly workPerEvent: number
 }
 
+/** A run without faults that was given up, because its nodes kept each other busy and decided nothing. */
+export interface MessageStorm {
+  readonly scenario: Scenario
+  readonly events: number
+  readonly timeMicros: number
+}
+
 export interface SimulationResult {
   readonly runs: number
   readonly events: number
@@ -40,6 +47,7 @@ export interface SimulationResult {
   /** The sets of nodes without which no progress was demanded. */
   readonly neededNodes: readonly string[]
   readonly failure?: FailedRun
+  readonly storm?: MessageStorm
 }
 
 /** Setting a run up, and this many bytes of messages, each cost as much as so many events. */
@@ -47,6 +55,8 @@ const setupWork = 500
 const bytesPerWork = 150
 /** A run that needs more is given up. */
 const maxRunWork = 150_000
+/** No log or decision needs this many events per node before it decides anything. */
+const stormEventsPerNode = 15_000
 const eventsPerSlice = 2_000
 /** A property that may fail by chance is violated once its failures are less likely than this. */
 const significance = 1e-4
@@ -65,6 +75,7 @@ export class SimulationBatch {
   #work = 0
   #running: Experiment | undefined
   #failure: FailedRun | undefined
+  #storm: MessageStorm | undefined
 
   constructor(task: SimulationTask) {
     this.#task = task
@@ -74,7 +85,8 @@ export class SimulationBatch {
   advance(): boolean {
     const running = this.#running
     if (!running) {
-      if (this.#failure || this.#work + this.#promised.events >= this.#task.work) return true
+      if (this.#failure || this.#storm || this.#work + this.#promised.events >= this.#task.work)
+        return true
       this.#begin(() => scenarioOf(this.#task, this.#task.first + this.#drawn++))
     } else if (running.advance(eventsPerSlice)) {
       if (running.decide()) this.#end(running)
@@ -90,6 +102,7 @@ export class SimulationBatch {
       evidence: [...this.#evidence].map(([name, reached]) => ({ name, reached })),
       neededNodes: [...this.#promised.neededNodes],
       ...(this.#failure && { failure: this.#failure }),
+      ...(this.#storm && { storm: this.#storm }),
     }
   }
 
@@ -111,7 +124,7 @@ export class SimulationBatch {
     this.#work += workOf(experiment)
     for (const { name, reached } of experiment.evidence?.report() ?? [])
       this.#evidence.set(name, reached || this.#evidence.get(name) === true)
-    if (!isOver) return
+    if (!isOver) return this.#noteStorm(experiment)
     const report = experiment.report(0)
     for (const { name, kind, held, examined } of report.properties)
       if (held && examined && examined.count > (this.#examined.get(name)?.count ?? -1))
@@ -121,6 +134,15 @@ export class SimulationBatch {
       const workPerEvent = workOf(experiment) / Math.max(1, world.trace.length)
       this.#failure = { scenario: plan.scenario, property, workPerEvent }
     } else if (!property) this.#extendIfStalled(experiment, report)
+  }
+
+  /** Such a run would take hours to reach the time bound of liveness. */
+  #noteStorm({ plan, world, decisions }: Experiment): void {
+    const events = world.trace.length
+    const isPlainRun = this.#task.first === 0 && this.#runs === 1
+    const mustDecide = plan.protocol.shape === 'log' || plan.protocol.shape === 'decision'
+    if (isPlainRun && mustDecide && decisions === 0 && events >= stormEventsPerNode * plan.nodes)
+      this.#storm = { scenario: plan.scenario, events, timeMicros: world.nowMicros }
   }
 
   #isBug({ name, kind }: PropertyReport, { outside }: RunReport, experiment: Experiment): boolean {

@@ -1,7 +1,9 @@
 import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
-import { replayCommand, type Scenario, type Shrunk } from '@quorate/core/experiments'
+import { formatInteger, replayCommand, type Scenario, type Shrunk } from '@quorate/core/experiments'
 import { displayName, type Protocol } from '@quorate/core/model'
+import { formatDuration } from '@quorate/core/simulator/faults/units'
 import type { Job } from '../../job.ts'
+import { displayedCommand } from '../../output/display-names.ts'
 import { shrinkToEnd } from '../../run/shrink-to-end.ts'
 import type { CheckedProperty } from '../world-report.ts'
 import type { FailedRun, SimulationResult } from './simulation-batch.ts'
@@ -70,6 +72,15 @@ export function simulationsReport(
     ...totals,
     failure: { property: property.name, because, scenario, replay, ...(shrunk && { shrunk }) },
   }
+}
+
+/** Why the check was given up, if a simulation ended in a storm of messages. */
+export function stormText({ batches }: SimulationsOutcome): string | undefined {
+  const storm = batches.at(-1)?.storm
+  if (!storm) return undefined
+  const { scenario, events, timeMicros } = storm
+  const short = { ...scenario, for: formatDuration(Math.ceil(timeMicros / 1000) * 1000) }
+  return `a run without faults decided nothing in ${formatInteger(events)} events: look for messages that cause each other without end, or for a timer that is far too short. See it with ${displayedCommand(replayCommand(short))} --open`
 }
 
 /** The properties that the simulations have exercised, under the model checker's identifiers. */

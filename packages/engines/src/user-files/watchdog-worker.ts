@@ -1,7 +1,8 @@
-// Watches the main thread for an endless loop in a student's node. Such a loop blocks the main thread's timers
+// Watches the main thread for an endless loop in a user's node. Such a loop blocks the main thread's timers
 // and signal handlers, but the inspector can still interrupt it. This session opens no port.
 
 import { Session } from 'node:inspector/promises'
+import { basename } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { parentPort, workerData } from 'node:worker_threads'
@@ -17,7 +18,7 @@ export interface WatchdogOptions {
 
 const { heartbeats, nodeFile, intervalMs, maxSamples } = workerData as WatchdogOptions
 
-/** The default of ten frames may not reach the student's code, if its loop calls the host. */
+/** The default of ten frames may not reach the user's code, if its loop calls the host. */
 const stackExpression = `{
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = 50
@@ -33,7 +34,7 @@ async function callsInNodeFile(session: Session): Promise<string[]> {
     .split('\n')
     .filter((frame) => frame.includes(pathToFileURL(nodeFile).href) || frame.includes(nodeFile))
     .map((frame) => {
-      const location = `node.ts:${/:(\d+):\d+\)?$/.exec(frame)?.[1]}`
+      const location = `${basename(nodeFile)}:${/:(\d+):\d+\)?$/.exec(frame)?.[1]}`
       const method = /(\w+) \(/.exec(frame)?.[1]
       return method === undefined ? location : `${method} (${location})`
     })
@@ -63,7 +64,7 @@ parentPort?.ref()
 let calls: string[] | undefined
 while (calls === undefined) {
   const heartbeat = Atomics.load(heartbeats, 0)
-  await sleep(4 * intervalMs)
+  await sleep(1000)
   if (Atomics.load(heartbeats, 0) === heartbeat) calls = await stuckCalls(heartbeat)
 }
 parentPort?.postMessage(calls)

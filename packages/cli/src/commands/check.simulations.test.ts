@@ -1,0 +1,79 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { quorateIn, temporaryFolder } from '../testing/command.ts'
+
+const repository = join(import.meta.dirname, '../../../..')
+const mistakes = './bench/bugs/everyday-mistakes.ts'
+
+/** A folder with a copy of the benchmark's correct log, in which `from` is replaced. */
+function folderWithLog(from: string, to: string): string {
+  const text = readFileSync(join(repository, 'bench/bugs/correct/snapshot-log.ts'), 'utf8')
+  expect(text).toContain(from)
+  const folder = temporaryFolder()
+  writeFileSync(join(folder, 'log.ts'), text.replace(from, to))
+  return folder
+}
+
+/** A follower takes a snapshot's index, but not its state. */
+const withBrokenRestore = () => folderWithLog('this.host.application.restore(state)', '')
+
+test.each([
+  ['second-write-dropped', 'linearizability'],
+  ['result-of-another-client', 'linearizability'],
+  ['gap-in-the-log', 'prefix order'],
+  ['lease-read-at-any-node', 'linearizability'],
+])('%s is found before any long trial, and reported in few lines', async (mistake, property) => {
+  const words = ['check', `${mistakes}+${mistake}`, '--steps', '2000000']
+  const { exitCode, stdout } = await quorateIn(repository, ...words)
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining(`How ${property} breaks`)])
+  expect(stdout.split('\n').length).toBeLessThan(90)
+})
+
+test('a failed simulation is the same for any threads, names its small counts, and replays', async () => {
+  const folder = withBrokenRestore()
+  const checked = (...flags: string[]) => quorateIn(folder, 'check', './log.ts', ...flags)
+  const json = await checked('--threads', '1', '--json', '--trace', '1.trace')
+  const text = await checked('--threads', '2', '--trace', '2.trace', '--svg', 'bug.svg')
+  const { failure } = JSON.parse(json.stdout).simulations
+  expect(failure.shrunk.scenario.parameters.snapshotEntries).toBeLessThan(10)
+  expect([text.exitCode, text.stdout]).toEqual([1, expect.stringMatching(/with snapshotEntries=/)])
+  expect(text.stderr).toContain('quorate lab 2.trace')
+  expect(readFileSync(join(folder, '2.trace'))).toEqual(readFileSync(join(folder, '1.trace')))
+  expect(readFileSync(join(folder, 'bug.svg'), 'utf8')).toContain('<svg')
+  const replayed = await quorateIn(folder, 'replay', '1.trace')
+  expect([replayed.exitCode, replayed.stdout]).toEqual([
+    1,
+    expect.stringContaining(failure.property),
+  ])
+})
+
+test("the user's --param stays, and the verdict says that lines never ran", async () => {
+  const flags = ['--param', 'snapshotEntries=10000', '--steps', '400000']
+  const { exitCode, stdout } = await quorateIn(withBrokenRestore(), 'check', './log.ts', ...flags)
+  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/held, but \d+ lines never ran: /)])
+  expect(stdout).toMatch(/^Simulations/m)
+})
+
+test('a named world or search gets no simulations', async () => {
+  const file = `${mistakes}+second-write-dropped`
+  for (const flags of ['--timeouts 1 --nodes 2', '--search deep --steps 1000']) {
+    const { stdout } = await quorateIn(repository, 'check', file, '--json', ...flags.split(' '))
+    expect(JSON.parse(stdout)).not.toHaveProperty('simulations')
+  }
+})
+
+test('messages that cause each other without end make the check inconclusive at once', async () => {
+  const folder = folderWithLog('if (last <= after) return []', 'return []')
+  const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', '--json')
+  const { because, deepSearch } = JSON.parse(stdout)
+  expect([exitCode, deepSearch]).toEqual([3, undefined])
+  expect(because).toMatch(/^a run without faults decided nothing.*quorate run \.\/log\.ts/)
+})
+
+test('a method that never returns is named', async () => {
+  const folder = folderWithLog('if (last <= after) return []', 'while (last > after) {}')
+  const { exitCode, stderr } = await quorateIn(folder, 'check', './log.ts')
+  const message = /did not return.*stopped in entriesBetween \(log\.ts:\d+\), called from/
+  expect([exitCode, stderr]).toEqual([2, expect.stringMatching(message)])
+})
