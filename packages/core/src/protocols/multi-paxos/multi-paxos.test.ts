@@ -230,6 +230,26 @@ describe('a new leader', () => {
     expect(world.replyTo(9, 1)).toBe('a')
   })
 
+  test('ignores a snapshot that arrives after it has won, and goes on sending', () => {
+    const parameters = { snapshotSlots: 1, trailingSlots: 0, maxAcceptsInFlight: 1 }
+    const world = new MultiPaxosScript({ parameters })
+    world.elect(1)
+    world.write(1, 'a', 1, 1)
+    // Node 1 compacts the slot, and node 0 has only accepted it.
+    world.deliverAll(among([0, 1]))
+    world.drop()
+    world.crash(1)
+    world.restart(1)
+    for (const id of [0, 1, 2]) if (world.node(id).leaderAlive) world.timeout(id, 'leader')
+    world.timeout(2, 'leader')
+    world.deliverAll(({ message }) => message.kind === 'prepare' || message.kind === 'promise')
+    expect(world.node(2).role).toBe('leader')
+    expect(world.deliverAll(({ message }) => message.kind === 'snapshot')).toBe(1)
+    world.write(2, 'b', 1, 2)
+    world.deliverAll()
+    expect(world.journal(2)).toBe('a b')
+  })
+
   test('gets a snapshot instead of a promise from an acceptor that has compacted what it lacks', () => {
     const world = new MultiPaxosScript({ parameters: { snapshotSlots: 2, trailingSlots: 0 } })
     world.elect(0)

@@ -45,8 +45,10 @@ export function snapshotWritten(node: MultiPaxos): void {
   // A corrupt snapshot from a peer is discarded, and the missing slots are requested again.
   if (isDamaged(node, snapshot)) return
   if (isOwn) discardLog(node, snapshot)
-  // Meanwhile the node may have got these slots in another way.
-  else if (snapshot.slot > node.executedSlot) installSnapshot(node, snapshot)
+  // Meanwhile the node may have got these slots in another way. A leader has proposed them again, and must count
+  // their acceptances itself: only that frees its inflight window.
+  else if (snapshot.slot > node.executedSlot && node.role !== 'leader')
+    installSnapshot(node, snapshot)
 }
 
 function isDamaged(node: MultiPaxos, snapshot: Snapshot | undefined): boolean {
