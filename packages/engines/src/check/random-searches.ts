@@ -29,7 +29,7 @@ const batchWork = 60_000
 /** No batch has this many runs, so no two share one. */
 const runsPerBatch = 1_000
 /** There is a batch of simulations for so many steps of the short trials, and of the long ones. */
-const stepsPerBatch = { short: 300_000, long: 2_000_000 }
+const stepsPerBatch = { short: 300_000, long: 2_500_000 }
 
 /** The simulations of a check, and the trials of its deep search. They can be run in stages. */
 export class RandomSearches {
