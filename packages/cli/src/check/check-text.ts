@@ -77,7 +77,8 @@ function heading(report: CheckReport, subject: CheckSubject, columns: number): s
 /** How many worlds were explored in full, and how many were not. */
 function coverageText({ worlds, skipped, deepSearch, simulations }: CheckReport): string {
   const sampled = worlds.filter((world) => world.sampled).length
-  const explored = `every interleaving in ${pluralize(worlds.length - sampled, 'small world')}`
+  const proved = worlds.filter(({ verdict }) => verdict === 'held').length
+  const explored = `every interleaving in ${pluralize(proved, 'small world')}`
   const others = [
     ...(sampled > 0 ? [`${pluralize(sampled, 'large world')} sampled`] : []),
     ...(deepSearch

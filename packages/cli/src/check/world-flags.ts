@@ -238,15 +238,17 @@ export function numbersOf(flag: string, pairs: readonly string[]): { [name: stri
       if (name === '' || value === '' || more.length > 0) {
         throw new UsageError(`--${flag} '${pair}': expected a value like name=2`)
       }
-      return [name, numberOf(flag, value)]
+      return [name, numberOf(flag, value, pair)]
     }),
   )
 }
 
-function numberOf(flag: string, text: string): number {
+function numberOf(flag: string, text: string, given = text): number {
   const value = Number(text)
   if (text.trim() === '' || !Number.isFinite(value)) {
-    throw new UsageError(`--${flag} '${text}': it must be a number`)
+    throw new UsageError(
+      `--${flag} '${given}': ${given === text ? 'it' : 'the value'} must be a number`,
+    )
   }
   return value
 }

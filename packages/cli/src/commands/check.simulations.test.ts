@@ -63,12 +63,21 @@ test('a named world or search gets no simulations', async () => {
   }
 })
 
-test('messages that cause each other without end make the check inconclusive at once', async () => {
-  const folder = folderWithLog('if (last <= after) return []', 'return []')
+test.each([
+  ['messages that cause each other', 'if (last <= after) return []', 'return []'],
+  [
+    'timers in the wrong unit',
+    'Math.floor(electionMicros * (',
+    'Math.floor((electionMicros / 2000) * (',
+  ],
+])('%s make the check inconclusive at once', async (_, from, to) => {
+  const folder = folderWithLog(from, to)
   const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', '--json')
   const { because, deepSearch } = JSON.parse(stdout)
   expect([exitCode, deepSearch]).toEqual([3, undefined])
-  expect(because).toMatch(/^a run without faults decided nothing.*quorate run \.\/log\.ts/)
+  expect(because).toMatch(
+    /^a simulation was given up, since it decided nothing.*quorate run \.\/log\.ts/,
+  )
 })
 
 test('a method that never returns is named', async () => {

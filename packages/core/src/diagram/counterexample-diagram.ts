@@ -1,7 +1,8 @@
 import { displayName } from '../model/display-name.ts'
 import { stepsWithLoop } from '../model-checker/counterexample/counterexample-replay.ts'
-import { recordsOfSteps } from '../model-checker/counterexample/step-records.ts'
+import { recordsOfSteps, timersAfter } from '../model-checker/counterexample/step-records.ts'
 import type { Counterexample, CounterexampleReplay } from '../model-checker/index.ts'
+import { withCommandLists } from './command-lists.ts'
 import type { MessageDiagram } from './message-diagram.ts'
 import { NodeEffects } from './node-effects.ts'
 import { diagramOfPath } from './path-diagram.ts'
@@ -48,13 +49,23 @@ function effectsOf(
   steps: CounterexampleReplay['steps'],
   byzantine: readonly number[],
 ): NodeEffects {
-  const effects = new NodeEffects()
+  const effects = new NodeEffects(withCommandLists)
   for (const [id, node] of opening) if (!byzantine.includes(id)) effects.observe(id, node)
   const records = recordsOfSteps(options, found.steps)
   for (const [index, { step, nodes }] of steps.entries()) {
     const id = 'node' in step ? step.node : step.to
     if (byzantine.includes(id)) continue
     effects.observe(id, nodes.get(id), index + 1, records[index])
+  }
+  if (found.lasso !== undefined && steps.length >= found.steps.length) {
+    // The fair run that continues the steps may set further timers, and then fires them.
+    const later = steps.slice(found.steps.length).map(({ step }) => step)
+    for (const [id, armed] of timersAfter(options, found.steps).entries()) {
+      const fired = later.flatMap((one) =>
+        one.kind === 'timeout' && one.node === id ? one.timer : [],
+      )
+      effects.timers.set(id, [...new Set([...armed, ...fired])])
+    }
   }
   return effects
 }

@@ -109,11 +109,12 @@ function isCollecting(previous: Row, row: Row): boolean {
     isQuiet &&
     isUnremarkable(previous) &&
     commonDetail([...previous.ended, next]) !== undefined &&
+    previous.ended.every(({ fromLane }) => fromLane !== next.fromLane) &&
     previous.ended.length < maxJoined
   )
 }
 
-/** Keeps a row short, however often a message is repeated. */
+/** Keeps a row short in a large cluster. */
 const maxJoined = 8
 
 function joined(previous: Row, row: Row): Row {

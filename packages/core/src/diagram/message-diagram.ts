@@ -26,6 +26,8 @@ export interface LaneState {
   readonly fields: { readonly [name: string]: View }
   /** The records that it has written, but that are not yet durable. */
   readonly unsynced: readonly View[]
+  /** In a stall of a protocol with timers: those that are set. */
+  readonly timers?: readonly string[]
 }
 
 /** A change of a node's state, in words. */

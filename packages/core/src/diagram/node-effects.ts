@@ -20,15 +20,26 @@ interface Field {
 /** By name. Durable fields hold a node's promises, so they come first, and are the last to be cut from a line. */
 type Fields = ReadonlyMap<string, Field>
 
+type Shown = (view: View) => View
+
 /** Collects what the steps of a run do to the correct nodes, and adds it to the run's diagram. */
 export class NodeEffects {
   /** By node: its latest state. A crash leaves it, so that a restart shows what was lost. */
   readonly #latest = new Map<number, Fields>()
   readonly #down = new Set<number>()
   readonly #unsynced = new Map<number, readonly View[]>()
+  /** By node: the timers that are set at the end of a stall. */
+  readonly timers = new Map<number, readonly string[]>()
   /** By the number of the step. */
   readonly #changes = new Map<number, FieldChange[]>()
   readonly #records = new Map<number, readonly View[]>()
+
+  readonly #shown: Shown
+
+  /** @param shown changes how a field or a record is shown */
+  constructor(shown: Shown = (view) => view) {
+    this.#shown = shown
+  }
 
   /**
    * Notes the state of a node.
@@ -36,14 +47,15 @@ export class NodeEffects {
    * @param step the step that led to this state, if it is drawn
    */
   observe(id: number, node: AnyNode | undefined, step?: number, records?: StepRecords): void {
-    this.#unsynced.set(id, records?.unsynced ?? [])
-    if (step !== undefined && records?.affected.length) this.#records.set(step, records.affected)
+    this.#unsynced.set(id, records?.unsynced.map(this.#shown) ?? [])
+    if (step !== undefined && records?.affected.length)
+      this.#records.set(step, records.affected.map(this.#shown))
     if (!node) {
       this.#down.add(id)
       return
     }
     const before = this.#latest.get(id)
-    const after = fieldsOf(node, before)
+    const after = fieldsOf(node, before, this.#shown)
     this.#down.delete(id)
     this.#latest.set(id, after)
     if (before && step !== undefined) this.#changes.set(step, changesBetween(before, after))
@@ -64,7 +76,16 @@ export class NodeEffects {
       if (!state) return []
       const views = [...state].flatMap(([name, { view }]) => (used.has(name) ? [[name, view]] : []))
       const unsynced = this.#unsynced.get(id) ?? []
-      return [{ lane, down: this.#down.has(id), fields: Object.fromEntries(views), unsynced }]
+      const timers = this.timers.get(id)
+      return [
+        {
+          lane,
+          down: this.#down.has(id),
+          fields: Object.fromEntries(views),
+          unsynced,
+          ...(timers && { timers }),
+        },
+      ]
     })
     return { ...diagram, moments, finalStates }
   }
@@ -77,22 +98,27 @@ export class NodeEffects {
   }
 }
 
-function fieldsOf(node: AnyNode, before: Fields | undefined): Fields {
+function fieldsOf(node: AnyNode, before: Fields | undefined, shown: Shown): Fields {
   const types = Object.entries((node.constructor as unknown as AnyNodeClass).state.fields)
   types.sort(([, left], [, right]) => Number(!left.durable) - Number(!right.durable))
   const values = node as unknown as FieldObject
   return new Map(
-    types.map(([name, type]) => [name, fieldOf(type, values[name], before?.get(name))]),
+    types.map(([name, type]) => [name, fieldOf(type, values[name], before?.get(name), shown)]),
   )
 }
 
-function fieldOf(type: Type<unknown>, value: unknown, before: Field | undefined): Field {
+function fieldOf(
+  type: Type<unknown>,
+  value: unknown,
+  before: Field | undefined,
+  shown: Shown,
+): Field {
   const isKeyed = value instanceof Map || value instanceof Set
   const size = isKeyed ? value.size : Array.isArray(value) ? value.length : 0
   if (size > maxElements) return { type, view: { size } }
   try {
     if (before?.kept && type.equal(before.kept.value, value)) return before
-    return { type, kept: { value: type.copy(value) }, view: type.view(value) }
+    return { type, kept: { value: type.copy(value) }, view: shown(type.view(value)) }
   } catch {
     // A step that threw may have left a value that its type does not allow.
     return { type, view: 'invalid' }

@@ -2,7 +2,9 @@ import { commandWords } from '../checkers/value-text.ts'
 import { outputText, replyText } from '../experiments/words/output-words.ts'
 import type { NodeId } from '../model/identity.ts'
 import type { AnyNode } from '../model/machine.ts'
+import type { View } from '../model/schema/type.ts'
 import type { EnvelopeView, Opening, ReplayedStep, Step } from '../model-checker/index.ts'
+import { withCommandLists } from './command-lists.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
 import type { Lane, MessageDiagram } from './message-diagram.ts'
 import { messageWords } from './value-words.ts'
@@ -113,6 +115,8 @@ class CopyLanes {
   }
 }
 
+const wordsOf = (view: View) => messageWords(withCommandLists(view))
+
 function keyOf({ from, to, copy, message }: EnvelopeView): string {
   return JSON.stringify([from, to, copy, message])
 }
@@ -131,7 +135,7 @@ function addStep(
   for (const envelope of sent) {
     const { to, copy, message } = envelope
     copies.addSent(lane, envelope)
-    builder.send(lane, copies.of(to, copy), JSON.stringify(message), messageWords(message))
+    builder.send(lane, copies.of(to, copy), JSON.stringify(message), wordsOf(message))
   }
 }
 
@@ -145,20 +149,20 @@ function addEvent(builder: DiagramBuilder, step: Step, lane: number, copies: Cop
       const { kind, to, message } = step
       const fate = kind === 'lose' ? 'lost' : 'delivered'
       const sender = copies.senderOf(step, true)
-      builder.end(fate, sender, lane, JSON.stringify(message), messageWords(message))
+      builder.end(fate, sender, lane, JSON.stringify(message), wordsOf(message))
       if (step.drawn) builder.note('narration', `node ${to} draws ${step.drawn.join(' and ')}`)
       return
     }
     case 'duplicate': {
       const { from, to, message } = step
-      const words = messageWords(message)
+      const words = wordsOf(message)
       builder.duplicate(copies.senderOf(step, false), lane, JSON.stringify(message), words)
       return builder.note('network', `${words.label} from node ${from} to node ${to} is duplicated`)
     }
     case 'timeout':
       return builder.mark(lane, 'timeout', `times out (${step.timer})${drawn}`)
     case 'propose': {
-      const { label, detail } = messageWords(step.command)
+      const { label, detail } = wordsOf(step.command)
       const command = detail === '' ? label : `${label}, ${detail}`
       return builder.mark(lane, 'command', `is asked: ${command}${drawn}`)
     }

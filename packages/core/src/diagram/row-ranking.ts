@@ -76,7 +76,9 @@ export function isEssential({ isWitness, notes }: Row): boolean {
 function ownScore(row: Row, isStall: boolean, isByzantine: boolean): number {
   if (isEssential(row)) return scores.essential
   const { marks, notes, ended, sent, changes, lane } = row
-  if (notes.some(({ kind }) => kind === 'fault')) return scores.fault
+  const fault = notes.find(({ kind }) => kind === 'fault')
+  // A stall comes after all faults, so it matters little when each of them ended.
+  if (fault) return isStall && fault.text.startsWith('end of') ? scores.sending : scores.fault
   const isClient = ended.some(({ client }) => client !== undefined)
   const isSync = marks.some(({ kind }) => kind === 'durable')
   if (isClient && isStall) return scores.change

@@ -71,7 +71,8 @@ export function changesText({ changes, marks, ended }: Row, maxLength: number): 
   for (const change of changes) {
     const whole = changeText(change)
     const text = change.before === undefined ? ended.reduce(withoutMessage, whole) : whole
-    if (texts.length > 0 && length + text.length > maxLength) {
+    // What a node promises is in its durable fields, so they get more room.
+    if (texts.length > 0 && length + text.length > (change.durable ? 2 : 1) * maxLength) {
       skipped.add(change.field.replace(/[.[].*/, ''))
       continue
     }

@@ -14,7 +14,7 @@ import { DiagramBuilder } from './diagram-builder.ts'
 import { rowsOf } from './diagram-rows.ts'
 import type { MessageDiagram, Sending } from './message-diagram.ts'
 import { rankedRows } from './row-ranking.ts'
-import { advanceTo, effectsOfRun } from './run-effects.ts'
+import { advanceTo, effectsOfRun, noteTimers } from './run-effects.ts'
 import { RunLanes } from './run-lanes.ts'
 import {
   candidateEvents,
@@ -61,6 +61,7 @@ export function diagramOfRun(
     : selectEvents(world, shown ?? defaultEvents(world.trace.length, broken, limit), limit)
   const watched = new WatchedRun(experiment.plan, selection.events)
   const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
+  if (conflicting && broken?.kind === 'liveness') noteTimers(effects, watched.experiment)
   const diagram = effects.addedTo(diagramOfWatched(watched, selection, broken))
   if (!conflicting || diagram.moments.length <= defaultMaxEvents) return diagram
   const events = relevantEvents(diagram, world, selection.events)

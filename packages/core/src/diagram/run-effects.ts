@@ -52,6 +52,16 @@ export function effectsOfRun(
   return effects
 }
 
+/** Notes the timers that are set now. */
+export function noteTimers(effects: NodeEffects, { world, plan }: Experiment): void {
+  const names: readonly string[] = plan.node.schema.timers
+  for (const { self, timers } of names.length > 0 ? world.hosts : [])
+    effects.timers.set(
+      self,
+      names.filter((name) => timers.dueMicros(name) !== undefined),
+    )
+}
+
 /** The steps among the events, the step before each on its node, and each node's last step. */
 function stepsToObserve(trace: Trace, events: readonly number[]): TraceEvent[] {
   const drawn = new Set(events)

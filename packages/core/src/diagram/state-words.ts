@@ -34,7 +34,7 @@ export function stateWords(diagram: MessageDiagram, maxLength: number): string[]
     return `${name}\u00a0${text}`
   }
   const shared = Object.entries(finalStates[0]?.fields ?? {}).filter(isShared)
-  const own = firsts.map(({ down, fields, unsynced }, i) => {
+  const own = firsts.map(({ down, fields, unsynced, timers }, i) => {
     const texts = Object.entries(fields)
       .filter((field) => !isShared(field))
       .map((field) => fieldText(field, firsts.slice(0, i)))
@@ -43,6 +43,11 @@ export function stateWords(diagram: MessageDiagram, maxLength: number): string[]
         ? `down${texts.length === 0 ? '' : `, and before the crash ${texts.join(', ')}`}`
         : texts.join(', '),
       unsynced.length === 0 ? '' : `not yet on disk: ${elementsWords(unsynced, maxLength)}`,
+      down || !timers
+        ? ''
+        : timers.length === 0
+          ? 'no timer is set'
+          : `timers: ${timers.join(', ')}`,
     ]
   })
   const rest = groups.slice(maxStates).flat()
@@ -57,7 +62,7 @@ export function stateWords(diagram: MessageDiagram, maxLength: number): string[]
 function groupsOf({ finalStates = [], moments }: MessageDiagram): LaneState[][] {
   const groups = new Map<string, LaneState[]>()
   for (const state of finalStates) {
-    const key = JSON.stringify([state.down, state.fields, state.unsynced])
+    const key = JSON.stringify([state.down, state.fields, state.unsynced, state.timers])
     groups.set(key, [...(groups.get(key) ?? []), state])
   }
   const blamed = moments.at(-1)?.marks.filter(({ kind }) => kind === 'violation') ?? []

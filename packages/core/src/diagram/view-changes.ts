@@ -70,7 +70,10 @@ function listChanges(field: string, before: readonly View[], after: readonly Vie
   const isOnlyNumber = before.length === 1 && typeof before[0] === 'number'
   if (lost.length === 1 && gained.length === 1 && !isOnlyNumber)
     return viewChanges(`${field}[${start}]`, lost[0] as View, gained[0] as View)
-  if (lost.length > 0 && gained.length > 0) return replacement(field, [...before], [...after])
+  // An entry that is inserted before others moves them, which `gains` would hide. Sets of numbers have no order.
+  const isInserted = end > 0 && gained.some((one) => typeof one === 'object')
+  if ((lost.length > 0 && gained.length > 0) || isInserted)
+    return replacement(field, [...before], [...after])
   if (lost.length > 0) return [{ field, before: elementsWords(lost, maxValueLength) }]
   return [{ field, after: elementsWords(gained, maxValueLength) }]
 }

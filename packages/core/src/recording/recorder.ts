@@ -76,7 +76,7 @@ export class Recorder {
         // The content of a fault is a string. Faults are tracked even while skipping.
         if (!this.#isSkipping || typeof content === 'string') this.#contents.set(event, content)
       },
-      onTaken: (taken) => this.#taken.push(taken),
+      onTaken: (taken) => Number.isFinite(taken.arrivesMicros) && this.#taken.push(taken),
     })
     const { world } = this.experiment
     const { onOutput } = world

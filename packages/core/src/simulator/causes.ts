@@ -17,7 +17,7 @@ export interface SentMessage {
   /** The event that sent it. If the message waited for an fsync, it leaves in a later event. */
   readonly sentIn: number
   readonly leavesMicros: Micros
-  /** Its arrival time, or the time at which it would have arrived if it was lost. */
+  /** Its arrival time, or the time at which it would have arrived if it was lost. Infinite if a scenario's steps omit it. */
   readonly arrivesMicros: Micros
   readonly lostBecause: 'not lost' | 'cut' | 'loss'
 }

@@ -23,7 +23,7 @@ export async function checkWorlds(
   const steps = deepStepsOf(subject, choice)
   const worlds = new ExhaustiveSearches(subject, choice, job)
   const random =
-    subject.deep && steps > 0
+    steps > 0
       ? new RandomSearches(
           () => withoutSkipped(subject.deep as DeepSubject, worlds),
           steps,
@@ -70,14 +70,15 @@ const evidenceSteps = 50_000
 const livenessSteps = 500_000
 
 function deepStepsOf({ deep, worlds }: CheckSubject, choice: SearchChoice): number {
-  if (choice.name === 'deep') return choice.steps ?? defaultDeepSteps
+  if (!deep) return 0
+  const { liveness, protocol, onlyOwnWorlds } = deep.plan
+  if (choice.name === 'deep') return choice.steps ?? defaultDeepSteps(protocol)
   if (!choice.isDefault) return 0
   if (choice.steps !== undefined) return choice.steps
   // Whoever limits the search wants a quick answer.
   if (worlds.some(hasLimit)) return 0
   const isSmall = worlds.every(({ options }) => options.nodes <= maxSlots / 2)
-  if (!deep?.plan.onlyOwnWorlds) return defaultDeepSteps
-  const { liveness, protocol } = deep.plan
+  if (!onlyOwnWorlds) return defaultDeepSteps(protocol)
   return !isSmall ? 0 : liveness && !protocol.eventually ? livenessSteps : evidenceSteps
 }
 

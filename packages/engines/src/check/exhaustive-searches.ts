@@ -115,8 +115,9 @@ export class ExhaustiveSearches {
 const isViolated = ({ world, searched }: SearchedWorld) =>
   worldReport(world, searched).verdict === 'violated'
 
-const isProof = ({ world, searched: { result } }: SearchedWorld) =>
-  result.complete && (result.hasDecided || world.options.protocol?.shape === 'none')
+const isProof = ({ world, searched }: SearchedWorld) =>
+  worldReport(world, searched).verdict === 'held' &&
+  (searched.result.hasDecided || world.options.protocol?.shape === 'none')
 
 export function hasLimit({ options: { bounds } }: CheckedWorld): boolean {
   return bounds?.states !== undefined || bounds?.depth !== undefined

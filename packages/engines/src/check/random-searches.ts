@@ -76,8 +76,9 @@ export class RandomSearches {
   }
 
   get hasFailed(): boolean {
-    const { failure, storm } = this.simulated.at(-1) ?? {}
-    return Boolean(failure ?? storm ?? this.#trials.at(-1)?.result.violation)
+    const failure = this.simulated.at(-1)?.failure ?? this.#trials.at(-1)?.result.violation
+    // A storm in the very first runs would only slow down all further searches.
+    return Boolean(failure ?? this.simulated[0]?.storm)
   }
 
   /** The first batch of simulations. It runs here, since most mistakes show before a thread has started. */

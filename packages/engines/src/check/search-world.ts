@@ -9,7 +9,6 @@ import {
   type LivenessResult,
 } from '@quorate/core/model-checker'
 import { DeepSearch, sampleSettings } from '@quorate/core/model-checker/deep/deep-search'
-import { defaultDeepSteps } from '@quorate/core/model-checker/deep/trials'
 import type { Ended, Job } from '../job.ts'
 import { withUsageErrors } from '../usage-error.ts'
 import type { CheckedWorld } from './check-subject.ts'
@@ -33,6 +32,8 @@ export interface SearchedWorld {
 const defaultMemoryShare = 0.5
 
 const modelSteps = 1_000_000
+/** A model is searched in one trial, whose cached steps must fit into memory. */
+const maxModelSteps = 25_000_000
 
 /** An amount of work, in unique states and in runs of the protocol's code. It is the same on every machine. */
 export interface Work {
@@ -86,7 +87,7 @@ export async function searchWorld(
         () =>
           new DeepSearch(options, {
             seed: choice.seed,
-            steps: Math.min(choice.steps ?? modelSteps, defaultDeepSteps),
+            steps: Math.min(choice.steps ?? modelSteps, maxModelSteps),
           }),
       )
   }

@@ -98,7 +98,7 @@ function reportOf(
     case 'violated': {
       const { client, call, command, result: answer } = result.unplaced
       const from = clients.answers.to(client, call)
-      const message = `${result.part}: client ${client} asked at ${formatDuration(call)} to ${commandText(command)} and got ${answerText(answer)}, which no order of the ${result.longestOrder.length + 1} operations allows`
+      const message = `${result.part}: client ${client} asked at ${formatDuration(call)} to ${commandText(command)} and got ${answerText(answer)}, which no order of the ${pluralize(result.longestOrder.length + 1, 'operation')} allows`
       return {
         ...linearizability,
         held: false,

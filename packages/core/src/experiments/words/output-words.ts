@@ -10,10 +10,10 @@ export function outputText(output: Output, read: ReadBytes = hexText): string {
     case 'decided':
       return `decides ${bytesText(output.value)}`
     case 'committed': {
-      const { index, term, command, request } = output
+      const { index, term, command, request, applied } = output
       const whose = request ? ` of client ${request.client}` : ''
       const what = command.length === 0 ? '' : `: ${bytesText(command)}${whose}`
-      return `commits entry ${index}, term ${term}${what}`
+      return `commits entry ${index}, term ${term}${what}${what && request && !applied ? ', without running it' : ''}`
     }
     case 'restored':
       return `restores a snapshot up to entry ${output.index}, term ${output.term}`

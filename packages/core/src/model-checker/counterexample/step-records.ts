@@ -1,4 +1,5 @@
 import type { Type, View } from '../../model/schema/type.ts'
+import { unarmed } from '../node/local-state.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import type { Step } from '../world/step.ts'
 import { takeSteps } from './replay.ts'
@@ -27,5 +28,16 @@ export function recordsOfSteps(options: ExploreOptions, path: readonly Step[]): 
         ? before.slice(step.survivors)
         : before.slice(0, step.kind === 'sync' ? 1 : 0)
     return { affected, unsynced: unsyncedIn(state, node) }
+  })
+}
+
+/** For each node, the timers that are set after a path. Empty if the protocol has no timers. */
+export function timersAfter(options: ExploreOptions, path: readonly Step[]): string[][] {
+  const { replay, setting, space } = takeSteps(options, path)
+  const { nodes, timers } = setting.world
+  const state = replay.steps.at(-1)?.state ?? 0
+  return (timers.length === 0 ? [] : nodes).map((node) => {
+    const deadlines = setting.nodes[node]?.stateOf(space.local(state, node)).deadlines ?? []
+    return timers.filter((_, timer) => deadlines[timer] !== unarmed)
   })
 }

@@ -75,6 +75,7 @@ function kindsWithSigners(
     ...larger.slice(0, 1).flatMap((size) => [{ nodes: size }, ...withTwins(size)]),
     { nodes, crashes: true },
     ...withTwins(nodes, { lies: true }),
+    ...(protocol.crashes === 'recover' ? withTwins(nodes, { crashes: true }) : []),
     ...(hasStake ? withUnequalStakes(protocol) : []),
     ...larger.slice(1, 2).flatMap((size) => [{ nodes: size }, ...withTwins(size)]),
   ]

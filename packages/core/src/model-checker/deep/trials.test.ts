@@ -18,7 +18,7 @@ function passes(protocol: Protocol, count = 1, more: Partial<CheckWorld> = {}): 
   const trials: Trial[] = []
   let steps = 0
   for (const trial of trialsOf({ ...plan, change: (world) => ({ ...world, ...more }) })) {
-    if (steps > count * defaultDeepSteps - 1_000) break
+    if (steps > count * defaultDeepSteps(protocol) - 1_000) break
     trials.push(trial)
     steps += trial.steps
   }
@@ -35,12 +35,32 @@ test('a crash-tolerant log gets three sizes, reads, unsynced writes and membersh
   expect(distinct(worlds, ({ nodes }) => nodes)).toEqual(['3', '4', '5'])
   expect(distinct(worlds, ({ name }) => name)).toEqual(
     expect.arrayContaining([
-      '3 nodes, reads, crashes that lose unsynced writes',
+      '3 nodes, several requests per client, reads, crashes, small counts',
+      '3 nodes, crashes that lose unsynced writes',
       '5 nodes, membership changes, crashes',
     ]),
   )
   // Raft reads its clock, and a lease is not safe if timers fire early.
   expect(distinct(worlds, ({ clock }) => clock)).toEqual(['global'])
+})
+
+test('every world gets a short trial before any gets a long one, and some of them heal', () => {
+  const trials = passes(named('raft'))
+  const short = trials.filter(({ isShort }) => isShort)
+  const namesOf = (some: readonly Trial[]) => new Set(some.map(({ world }) => world.name))
+  expect(trials.slice(0, short.length)).toEqual(short)
+  expect(namesOf(short)).toEqual(namesOf(trials))
+  expect(short[0]?.liveness).toBe(true)
+})
+
+test('clients send a second request, a retry, lease reads and a transfer', () => {
+  const world = worldsOf(named('raft')).find(({ name }) => name.includes('per client, reads'))
+  const commands = world?.commands ?? []
+  expect(commands).toContainEqual({ write: 'b', client: 0, sequence: 2 })
+  expect(commands.filter(({ write }) => write === 'a')).toHaveLength(2)
+  expect(commands.map(({ read, command }) => read ?? command?.kind)).toEqual(
+    expect.arrayContaining([true, 'lease', 'transfer']),
+  )
 })
 
 test('a Byzantine protocol gets a twin in every role, and as many as each size tolerates', () => {

@@ -214,6 +214,7 @@ export class Transmission {
         to,
         leaves,
       )
+      if (arrivals.length === 0) this.#taken(from, to, message, leaves, Number.POSITIVE_INFINITY)
       for (const arrival of arrivals) {
         this.#taken(from, to, message, leaves, arrival)
         this.#deliver(from, hostIndex, to, packet, arrival, leaves)

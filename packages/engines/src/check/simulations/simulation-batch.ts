@@ -31,9 +31,10 @@ export interface FailedRun {
   readonly workPerEvent: number
 }
 
-/** A run without faults that was given up, because its nodes kept each other busy and decided nothing. */
+/** A run that was given up, because its nodes kept each other busy and decided nothing. */
 export interface MessageStorm {
   readonly scenario: Scenario
+  /** Since the last decision or fault. */
   readonly events: number
   readonly timeMicros: number
 }
@@ -55,7 +56,7 @@ const setupWork = 500
 const bytesPerWork = 150
 /** A run that needs more is given up. */
 const maxRunWork = 150_000
-/** No log or decision needs this many events per node before it decides anything. */
+/** No log or decision needs this many events per node for its next decision. */
 const stormEventsPerNode = 15_000
 const eventsPerSlice = 2_000
 /** A property that may fail by chance is violated once its failures are less likely than this. */
@@ -74,6 +75,8 @@ export class SimulationBatch {
   #events = 0
   #work = 0
   #running: Experiment | undefined
+  /** The running experiment at its last decision or fault. */
+  #progress = { decisions: 0, events: 0 }
   #failure: FailedRun | undefined
   #storm: MessageStorm | undefined
 
@@ -90,7 +93,10 @@ export class SimulationBatch {
       this.#begin(() => scenarioOf(this.#task, this.#task.first + this.#drawn++))
     } else if (running.advance(eventsPerSlice)) {
       if (running.decide()) this.#end(running)
-    } else if (workOf(running) > maxRunWork) this.#end(running)
+    } else {
+      this.#noteProgress(running)
+      if (workOf(running) > maxRunWork) this.#end(running)
+    }
     return false
   }
 
@@ -108,6 +114,7 @@ export class SimulationBatch {
 
   #begin(scenario: () => Scenario): void {
     this.#work += setupWork
+    this.#progress = { decisions: 0, events: 0 }
     try {
       this.#running = new Experiment(planOf(scenario()), { collectEvidence: true })
     } catch (error) {
@@ -136,12 +143,18 @@ export class SimulationBatch {
     } else if (!property) this.#extendIfStalled(experiment, report)
   }
 
-  /** Such a run would take hours to reach the time bound of liveness. */
-  #noteStorm({ plan, world, decisions }: Experiment): void {
-    const events = world.trace.length
-    const isPlainRun = this.#task.first === 0 && this.#runs === 1
-    const mustDecide = plan.protocol.shape === 'log' || plan.protocol.shape === 'decision'
-    if (isPlainRun && mustDecide && decisions === 0 && events >= stormEventsPerNode * plan.nodes)
+  #noteProgress({ plan, world, decisions }: Experiment): void {
+    if (decisions !== this.#progress.decisions || world.nowMicros < faultsEndOf(plan))
+      this.#progress = { decisions, events: world.trace.length }
+  }
+
+  /** Such a run would take too long to reach the time bound of liveness. */
+  #noteStorm(experiment: Experiment): void {
+    const { plan, world } = experiment
+    const { shape, requests } = plan.protocol
+    const events = world.trace.length - this.#progress.events
+    const mustDecide = shape === 'decision' || (shape === 'log' && requests.write)
+    if (mustDecide && events >= stormEventsPerNode * plan.nodes && this.#promised.isDue(experiment))
       this.#storm = { scenario: plan.scenario, events, timeMicros: world.nowMicros }
   }
 

@@ -74,13 +74,16 @@ export function simulationsReport(
   }
 }
 
-/** Why the check was given up, if a simulation ended in a storm of messages. */
+/** Why the check is inconclusive, if a simulation ended in a storm of messages. */
 export function stormText({ batches }: SimulationsOutcome): string | undefined {
-  const storm = batches.at(-1)?.storm
+  const storm = batches.find((one) => one.storm)?.storm
   if (!storm) return undefined
   const { scenario, events, timeMicros } = storm
-  const short = { ...scenario, for: formatDuration(Math.ceil(timeMicros / 1000) * 1000) }
-  return `a run without faults decided nothing in ${formatInteger(events)} events: look for messages that cause each other without end, or for a timer that is far too short. See it with ${displayedCommand(replayCommand(short))} --open`
+  // Chaos draws its faults from the length of the run.
+  const short = scenario.chaos
+    ? scenario
+    : { ...scenario, for: formatDuration(Math.ceil(timeMicros / 1000) * 1000) }
+  return `a simulation was given up, since it decided nothing in ${formatInteger(events)} events: look for messages that cause each other without end, or for a timer that is far too short. See it with ${displayedCommand(replayCommand(short))} --open`
 }
 
 /** The properties that the simulations have exercised, under the model checker's identifiers. */
@@ -104,6 +107,9 @@ export function simulatedProperties(
     }))
   if (!failure) return held
   const { name, kind, witness } = failure.property
-  const message = witness?.message ?? ''
+  const message =
+    failure.shrunk?.because.replace(`${displayName(protocol, name)}: `, '') ??
+    witness?.message ??
+    ''
   return [...held, { name: identifierOf(name), kind, held: false, message, ...common }]
 }
