@@ -5,7 +5,7 @@ import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
 const repository = join(import.meta.dirname, '../../../..')
 
-/** Node 0 tells everybody its value. The line with `unreachable` never runs. */
+/** Node 0 tells everybody its value, once. The line with `unreachable` never runs. */
 const protocol = `import { bool, bytes, defineProtocol, machine, union } from 'quorate'
 class Announcer extends machine({
   state: { isDecided: bool },
@@ -29,7 +29,7 @@ class Announcer extends machine({
   }
 }
 export default defineProtocol({
-  name: 'announcer', family: 'crash', shape: 'decision', crashes: 'stop', node: Announcer,
+  name: 'announcer', family: 'crash', shape: 'decision', crashes: 'stop', channels: 'reliable', node: Announcer,
   sometimes: [{ property: 'NODES nodes have decided', holds: ({ nodes }) => [...nodes.values()].filter((node) => node.isDecided).length === NODES }],
 })`
 

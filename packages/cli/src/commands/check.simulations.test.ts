@@ -30,22 +30,28 @@ test.each([
   expect(stdout.split('\n').length).toBeLessThan(90)
 })
 
-test('a failed simulation is the same for any threads, names its small counts, and replays', async () => {
-  const folder = withBrokenRestore()
+test('a failed simulation names its small counts, is drawn, and replays', async () => {
+  const folder = folderWithLog('application.snapshot()', 'application.snapshots()')
   const checked = (...flags: string[]) => quorateIn(folder, 'check', './log.ts', ...flags)
-  const json = await checked('--threads', '1', '--json', '--trace', '1.trace')
-  const text = await checked('--threads', '2', '--trace', '2.trace', '--svg', 'bug.svg')
-  const { failure } = JSON.parse(json.stdout).simulations
+  const { failure } = JSON.parse((await checked('--json')).stdout).simulations
   expect(failure.shrunk.scenario.parameters.snapshotEntries).toBeLessThan(10)
-  expect([text.exitCode, text.stdout]).toEqual([1, expect.stringMatching(/with snapshotEntries=/)])
-  expect(text.stderr).toContain('quorate lab 2.trace')
-  expect(readFileSync(join(folder, '2.trace'))).toEqual(readFileSync(join(folder, '1.trace')))
+  const { exitCode, stdout, stderr } = await checked('--trace', 'bug.trace', '--svg', 'bug.svg')
+  expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/with snapshotEntries=/)])
+  expect(stderr).toContain('quorate lab bug.trace')
   expect(readFileSync(join(folder, 'bug.svg'), 'utf8')).toContain('<svg')
-  const replayed = await quorateIn(folder, 'replay', '1.trace')
-  expect([replayed.exitCode, replayed.stdout]).toEqual([
-    1,
-    expect.stringContaining(failure.property),
-  ])
+  const replayed = await quorateIn(folder, 'replay', 'bug.trace')
+  expect([replayed.exitCode, replayed.stdout]).toEqual([1, expect.stringContaining('snapshots')])
+})
+
+test('a mistake in catching up is found with small counts, whatever the threads', async () => {
+  const folder = withBrokenRestore()
+  const found = async (threads: string) => {
+    const flags = ['--threads', threads, '--trace', threads]
+    const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', ...flags)
+    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/snapshotEntries=\d\b/)])
+    return readFileSync(join(folder, threads))
+  }
+  expect(await found('2')).toEqual(await found('1'))
 })
 
 test("the user's --param stays, and the verdict says that lines never ran", async () => {
@@ -53,6 +59,15 @@ test("the user's --param stays, and the verdict says that lines never ran", asyn
   const { exitCode, stdout } = await quorateIn(withBrokenRestore(), 'check', './log.ts', ...flags)
   expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/held, but \d+ lines never ran: /)])
   expect(stdout).toMatch(/^Simulations/m)
+})
+
+test('the simulations check only the --property that is named', async () => {
+  const words = ['check', `${mistakes}+gap-in-the-log`, '--steps', '1000', '--json', '--property']
+  const simulated = async (property: string) =>
+    JSON.parse((await quorateIn(repository, ...words, property)).stdout).simulations
+  expect(await simulated('prefix order')).toMatchObject({ failure: { property: 'prefix order' } })
+  const { runs, failure } = await simulated('validity')
+  expect([runs > 2, failure]).toEqual([true, undefined])
 })
 
 test('a named world or search gets no simulations', async () => {

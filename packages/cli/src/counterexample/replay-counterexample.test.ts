@@ -39,7 +39,7 @@ describe('quorate replay of a counterexample', () => {
     expect(stdout).toMatch(/\n 1 +◇ +│ +│ +node 0 times out \(election\)\n/)
     expect(stdout).toMatch(/ node 0 sends requestPreVote to 1, 2\n/)
     expect(stdout).toMatch(/ Servers 0 and 1 compete for votes\.\n/)
-    expect(stdout).toMatch(/\n10 .*⊠.*◄─+┤ .*\n.*\n.*\n.* × election safety: both lead term 1\n/)
+    expect(stdout).toMatch(/\n10 .*⊠.*◄─+┤ .*\n( .*\n)+.* × election safety: both lead term 1\n/)
     for (const line of lines) expect(line.length).toBeLessThanOrEqual(120)
   })
 

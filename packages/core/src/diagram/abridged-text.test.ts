@@ -49,6 +49,10 @@ describe('a run in which a node forgets its vote', () => {
     expect(prose(textDiagram(diagram, { columns: 120 }))).toContain('node 1 syncs to disk')
   })
 
+  test('names a message that is sent but never delivered', () => {
+    expect(text).toContain('sends appendEntries to 1')
+  })
+
   test('ends with the state of each node', () => {
     expect(text).toMatch(
       /At the end: nodes 0, 1: currentTerm 1, .* node 1: votedFor none, log \[\]/,
@@ -127,7 +131,7 @@ describe('a long run', () => {
     expect(lines.length).toBeLessThanOrEqual(80)
     expect(lines.filter((line) => line.length > 120)).toEqual([])
     expect(prose(lines)).toMatch(
-      /fault: cut:1>0.*receives appendEntriesRejected.*× progress.*At the end.*nextIndex/,
+      /fault: cut:1>0.*receives appendEntriesRejected.*× progress.*At the end.*nextIndex.*timers: .*heartbeat/,
     )
     expect(lines.at(-1)).toMatch(/^\d{5} of \d{5} events are left out/)
   })

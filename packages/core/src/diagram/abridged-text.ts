@@ -1,6 +1,6 @@
 import { type Row, rowsOf } from './diagram-rows.ts'
 import type { MessageDiagram } from './message-diagram.ts'
-import { isEssential, rankedRows } from './row-ranking.ts'
+import { isEssential, isStalledRun, rankedRows } from './row-ranking.ts'
 import { rowWords, type Wording } from './row-words.ts'
 import { stateWords } from './state-words.ts'
 import { headLines, type Layout, layoutOf, paragraph, rowDrawer, section } from './text-layout.ts'
@@ -24,7 +24,7 @@ export function abridgedText(
   options: Parameters<typeof layoutOf>[1],
   maxLines: number,
 ): string[] {
-  const narrated = rowsOf(diagram)
+  const narrated = withoutRepeats(diagram, rowsOf(diagram))
   const wide = layoutOf(diagram, options, 'labelled')
   const whole = drawn(diagram, wide, narrated, ample, maxLines)
   if (whole.length <= maxLines) return whole
@@ -42,6 +42,24 @@ export function abridgedText(
   let count = Math.min(rows.length, maxLines)
   while (count > minCount && best(count).length > maxLines) count -= 1
   return best(count)
+}
+
+/** Of the rows that a stalled simulation repeats exactly, such as a client's retries, the first and the last suffice. */
+function withoutRepeats(diagram: MessageDiagram, rows: readonly Row[]): readonly Row[] {
+  if (!isStalledRun(diagram, rows)) return rows
+  const keys = rows.map(({ lane, ended, marks, notes, changes }) =>
+    JSON.stringify([
+      lane,
+      ended.map((one) => [one.fromLane, one.label, one.detail]),
+      marks,
+      notes,
+      changes,
+    ]),
+  )
+  const last = new Map(keys.map((key, position) => [key, position]))
+  const first = new Map([...keys.entries()].reverse().map(([position, key]) => [key, position]))
+  const kept = new Set([...first.values(), ...last.values()])
+  return rows.filter((_, position) => kept.has(position))
 }
 
 /** The first row's narration says how the run begins. */

@@ -39,8 +39,8 @@ const bonuses = {
 
 /** The rows of a diagram, from the one that says most about the violation to the one that says least. */
 export function rankedRows(diagram: MessageDiagram, rows: readonly Row[]): Row[] {
-  // A simulated run in which no event is to blame has stalled. Its last round stands for all the others.
-  const isStall = diagram.moments[0]?.timeMicros !== undefined && !rows.some((row) => row.isWitness)
+  // The last round of a stall stands for all the others.
+  const isStall = isStalledRun(diagram, rows)
   const causes = isStall ? undefined : causeBonuses(rows)
   const isMentioned = mentionTest(rows.at(-1))
   const shapes = rows.map(shapeOf)
@@ -62,6 +62,11 @@ export function rankedRows(diagram: MessageDiagram, rows: readonly Row[]): Row[]
     .map((row, position) => ({ row, score: scoreOf(row, position) }))
     .sort((left, right) => right.score - left.score)
     .map(({ row }) => row)
+}
+
+/** A simulated run in which no event is to blame has stalled. */
+export function isStalledRun({ moments }: MessageDiagram, rows: readonly Row[]): boolean {
+  return moments[0]?.timeMicros !== undefined && !rows.some((row) => row.isWitness)
 }
 
 function repeatPenalty(repeats = 0): number {

@@ -17,6 +17,11 @@ test('a collection shows only what it gains or loses', () => {
   expect(viewChanges('seen', { 1: 4 }, {})).toEqual([{ field: 'seen', before: '(1:\u00a04)' }])
 })
 
+test('an entry that is inserted before another shows both lists', () => {
+  const [change] = viewChanges('log', [{ a: true }], [{ b: true }, { a: true }])
+  expect(change).toEqual({ field: 'log', before: '[(a)]', after: '[(b), (a)]' })
+})
+
 test('a new signature is not a change', () => {
   expect(viewChanges('vote', { signature: 'aa' }, { signature: 'bb' })).toEqual([])
 })

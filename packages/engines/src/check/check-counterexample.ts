@@ -67,7 +67,8 @@ function ofWorld({ subject, search, worlds }: CheckReport): FoundCounterexample 
 }
 
 function ofSimulation({ subject }: CheckReport, failure: SimulationFailure): FoundCounterexample {
-  const { scenario } = failure.shrunk ?? failure
+  // A replay of a scenario that expects its violation would exit with 0.
+  const { expect: _, ...scenario } = (failure.shrunk ?? failure).scenario
   return {
     replay: { kind: 'run', scenario },
     diagram: diagramOfRun(new Experiment(planOf(scenario)).complete()),

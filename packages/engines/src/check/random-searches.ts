@@ -141,9 +141,9 @@ export class RandomSearches {
 
   #batch(batch: number): SimulationTask {
     const { name: protocol, plan } = this.#subject
-    const { parameters = {} } = plan.change({ name: 'any', nodes: 3 })
+    const { parameters = {}, properties } = plan.change({ name: 'any', nodes: 3 })
     const { seed } = this.#choice
-    return { protocol, parameters, seed, first: batch * runsPerBatch, work: batchWork }
+    return { protocol, parameters, properties, seed, first: batch * runsPerBatch, work: batchWork }
   }
 
   /** The next trial, within the steps and the time that are left. It stays the next until it is taken. */

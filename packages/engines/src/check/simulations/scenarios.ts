@@ -1,3 +1,4 @@
+import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import { planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
 import type { Protocol } from '@quorate/core/model'
 import { blockIntervalOf } from '@quorate/core/model/block-interval'
@@ -12,6 +13,8 @@ export interface SimulationSubject {
   readonly protocol: string
   /** The values that the user has set. */
   readonly parameters: { readonly [name: string]: number }
+  /** The only properties to check, if the user has named some. */
+  readonly properties?: readonly string[] | undefined
   readonly seed: number
 }
 
@@ -31,10 +34,15 @@ export function scenarioOf(subject: SimulationSubject, index: number): Scenario 
   const seed = ((subject.seed - 1 + 4000) % 4000) * runsPerSeed + index + 2
   const random = new Random(seed).split('check')
   const { parameters } = subject
+  const standard = standardPropertiesOf(protocol)
+  const properties = subject.properties?.map(
+    (name) => standard.find(({ checkedAs }) => checkedAs === name)?.name ?? name,
+  )
   const given: Scenario = {
     protocol: subject.protocol,
     seed,
     ...(Object.keys(parameters).length > 0 && { parameters }),
+    ...(properties && { properties }),
   }
   if (index === 0) return { ...given, ...plainSettings(protocol, false) }
   const scenario =
