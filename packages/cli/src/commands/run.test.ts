@@ -336,7 +336,7 @@ describe('a failing run', () => {
     const story = stdout.slice(stdout.indexOf(command) + command.length)
     expect(story).toMatch(/^'\n\n +node 0 +node 1\n/)
     expect(story).toContain('requestVote')
-    expect(story).toMatch(/node \d restarts\n.*× vote durability: /)
+    expect(story).toMatch(/node \d restarts\n.*votedFor \d → none.*\n.*\n.*× vote durability: /)
     const again = await quorate('run', command)
     expect(again.stdout).toContain('× violated: vote durability')
     // The shrunk scenario expects this verdict, so it is not shrunk again.

@@ -38,8 +38,8 @@ export interface CheckedWorld {
   readonly sampled?: boolean
   /** Set for a derived world that was not asked for by name: it is explored up to a fixed amount of work. */
   readonly capped?: boolean
-  /** Set for the world of a planted bug. */
-  readonly showsBug?: boolean
+  /** Set for the declared worlds of a planted bug. */
+  readonly mayShowBug?: boolean
   /** The number of states that others have published. */
   readonly expectedStates?: number
 }
@@ -92,7 +92,7 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
         ? { sampled: true }
         : goalOf(variant, checked, liveness && !isExempt)),
       ...(checked.capped && !isExplicit && { capped: true }),
-      ...(world === mutant?.world && { showsBug: true }),
+      ...(mutant && !checked.capped && { mayShowBug: true }),
     }
   })
   const title = mutant

@@ -43,8 +43,8 @@ export class ExhaustiveSearches {
     const work = { states: briefWork.states / worlds.length, runs: briefWork.runs / worlds.length }
     for (const world of worlds) {
       if (this.#isOver) return
-      // The author of a planted bug has said that this world shows it.
-      const one = await this.#search(world, world.showsBug ? undefined : work)
+      // Whoever checks a planted bug wants its shortest counterexample, rather than a quick answer.
+      const one = await this.#search(world, world.mayShowBug ? undefined : work)
       if (!one) continue
       this.#brief.set(world, one)
       if (one.searched.result.complete || isViolated(one)) this.#add(one)
