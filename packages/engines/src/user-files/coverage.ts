@@ -81,7 +81,7 @@ function notRunIn(
   return lines.filter(({ offsets }) => !offsets.some((offset) => ran[offset]))
 }
 
-/** The lines that have more than punctuation, comments and types. */
+/** The lines that have more than punctuation, comments, types and empty methods. */
 function codeLinesOf(path: string, withoutTypes: (source: string) => string): CodeLine[] {
   const text = readFileSync(path, 'utf8')
   const isTypeScript = /\.m?ts$/.test(path)
@@ -97,9 +97,13 @@ function codeLinesOf(path: string, withoutTypes: (source: string) => string): Co
       .filter(([one]) => words.has(one))
       .map((one) => start + one.index)
     start += line.length + 1
-    return offsets.length > 0 ? [{ number: index + 1, offsets }] : []
+    const hasCode = offsets.length > 0 && !emptyMethod.test(codeLines[index] ?? '')
+    return hasCode ? [{ number: index + 1, offsets }] : []
   })
 }
+
+/** A node must have every handler, even one that it has no use for. */
+const emptyMethod = /^\s*\w+\([^()]*\)\s*\{\s*\}\s*$/
 
 const word = /[\p{L}\d_$]+/gu
 
