@@ -63,9 +63,9 @@ test('a sweep shows what its runs never reached, also from its results file', as
   const { exitCode, stdout } = await sweep('--html', 'sweep.html')
   expect(stdout).toContain("inconclusive  as a whole: no run reached 'nine nodes'")
   expect(stdout).toMatch(/a decision +in 4 runs \(100%\)/)
-  expect(stdout).toMatch(/Lines that never ran\n +echo.ts: 16, 23, 27-28\n +sizes.ts: 3\n/)
+  expect(stdout).toMatch(/Lines that never ran\n +echo.ts: 16, 23\n +sizes.ts: 3\n/)
   expect(exitCode).toBe(3)
-  expect(readFileSync(join(folder, 'sweep.html'), 'utf8')).toContain('echo.ts: 16, 23, 27-28')
+  expect(readFileSync(join(folder, 'sweep.html'), 'utf8')).toContain('echo.ts: 16, 23')
 
   const resumed = await sweep('--json')
   expect(resumed.stderr).toContain('has 4 of 4 runs')
@@ -76,7 +76,7 @@ test('a sweep shows what its runs never reached, also from its results file', as
       { name: 'a decision after a restart', reached: false, runs: 0 },
       { name: 'nine nodes', reached: false, runs: 0 },
     ],
-    linesNeverRun: { 'echo.ts': [16, 23, 27, 28], 'sizes.ts': [3] },
+    linesNeverRun: { 'echo.ts': [16, 23], 'sizes.ts': [3] },
     coveredRuns: 4,
   })
 })

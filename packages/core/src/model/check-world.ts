@@ -139,7 +139,7 @@ export interface CheckWorld {
   readonly mining?: 'instant' | 'timed'
   /**
    * `assumed`: a run ends without a violation when a competing branch displaces a final block. Use it for a chain whose
-   * finality needs timely messages or luck, since a world has neither.
+   * finality needs timely messages or is probabilistic, since a world tries every delay and draw.
    */
   readonly finality?: 'checked' | 'assumed'
   /** The values that the random number generator may return. Each call is explored with each value. */

@@ -27,7 +27,7 @@ export function mines({ family, expectedHashes }: ChainDeclaration): boolean {
   return family === 'proof-of-work' || expectedHashes !== undefined
 }
 
-/** Whether the chain admits that bad luck can undo a final block. */
+/** Whether the chain admits that a final block is undone with some probability. */
 export function isFinalByChance(chain: ChainDeclaration): boolean {
   return (
     chain.rateBounds?.some(({ property }) => finality.some((name) => name === property)) ||

@@ -46,7 +46,10 @@ export function chainOutputsHistory(
     ...invariant,
     broken: (one) => (isExcluded(one) ? undefined : invariant.broken(one)),
     ...(invariant.property === 'finalised blocks agree' && {
-      examined: () => ({ count: 0, text: 'assumed, since it needs timely messages or luck' }),
+      examined: () => ({
+        count: 0,
+        text: 'assumed, since it needs timely messages or is probabilistic',
+      }),
     }),
   }))
   return { ...history, isExcluded, always }

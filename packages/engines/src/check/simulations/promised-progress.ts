@@ -39,7 +39,7 @@ export class PromisedProgress {
    * each other nothing that they would not send anyway. A view change that fails does show up in their messages.
    */
   #isNeeded(plan: Plan, absent: readonly NodeId[]): boolean {
-    const key = `${plan.nodes}: ${absent}`
+    const key = `${plan.nodes}: ${absent.join()}`
     const known = this.#needs.get(key)
     if (known !== undefined) return known
     const without = this.#control(plan, absent)

@@ -69,7 +69,7 @@ export class SimulationBatch {
   readonly #examined = new Map<string, SimulationResult['examined'][number]>()
   readonly #evidence = new Map<string, boolean>()
   /** The violations so far of each property that may fail by chance. */
-  readonly #unlucky = new Map<string, number>()
+  readonly #violations = new Map<string, number>()
   #drawn = 0
   #runs = 0
   #events = 0
@@ -162,8 +162,8 @@ export class SimulationBatch {
     if (outside) return false
     const bound = experiment.plan.protocol.rateBounds?.find(({ property }) => property === name)
     if (!bound) return kind === 'safety' || this.#promised.isDue(experiment)
-    const count = (this.#unlucky.get(name) ?? 0) + 1
-    this.#unlucky.set(name, count)
+    const count = (this.#violations.get(name) ?? 0) + 1
+    this.#violations.set(name, count)
     return atLeast(count, this.#runs, bound.maxRate) < significance
   }
 

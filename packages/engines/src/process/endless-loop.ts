@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { realpathSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
-import { threadArguments } from '../process/thread-arguments.ts'
-import { workerFile } from '../process/thread-pool.ts'
+import { threadArguments } from './thread-arguments.ts'
+import { workerFile } from './thread-pool.ts'
 import type { WatchdogOptions } from './watchdog-worker.ts'
 
 const intervalMs = 50
