@@ -47,7 +47,7 @@ test('a verdict comes with its evidence, and only the deep search has five nodes
     { name: 'a decision', reached: true },
     { name: '5 nodes have decided', reached: true },
   ])
-  expect(linesNeverRun).toEqual({ 'announcer.mjs': [8, 9, 10] })
+  expect(linesNeverRun).toEqual({ 'announcer.mjs': [9, 10] })
   expect(deepSearch.worlds).toContain('5 nodes, crashes')
 })
 
