@@ -17,7 +17,7 @@ export function addSearchFlags(command: Command): Command {
     )
     .option(
       '--threads <n>',
-      'threads for all but a breadth-first search (default: one per core)',
+      'threads for the simulations and a depth-first or deep search (default: one per core)',
       integerFlag('threads', 1, maxSearchThreads),
     )
     .option('--memory <size>', 'max memory for visited states, such as 512MB')

@@ -52,8 +52,8 @@ interface CheckFlags extends WorldFlags, SearchFlags {
 const help = `
 Run it after each edit. It uses three searches, gives each a few seconds before
 any gets more, and stops at the first violation:
-  - Simulations, with and without chaos. Some lower counts such as snapshot
-    thresholds and batch sizes, so that the code for them runs.
+  - Simulations, with and without chaos. Some use small snapshot thresholds
+    and batch sizes, so that the code for them runs.
   - The model checker, which tries every interleaving of deliveries, timeouts,
     crashes, losses and duplications in small worlds. A world is a configuration
     of nodes, requests and bounds on faults.

@@ -1,10 +1,9 @@
 import { hexText } from '../checkers/value-text.ts'
 import { fromHex, toHex } from '../model/hex.ts'
-import { bytes, decode, list } from '../model/index.ts'
+import { decode } from '../model/index.ts'
 import type { View } from '../model/schema/type.ts'
+import { Commands } from '../model-checker/world/command-list.ts'
 import { isFields } from './value-words.ts'
-
-const Commands = list(bytes)
 
 /**
  * Spells out the snapshots of the model checker's state machine, which are lists of writes. Their bytes could

@@ -1,6 +1,6 @@
 import { displayName } from '../model/display-name.ts'
 import { stepsWithLoop } from '../model-checker/counterexample/counterexample-replay.ts'
-import { recordsOfSteps, timersAfter } from '../model-checker/counterexample/step-records.ts'
+import { hostStatesOf } from '../model-checker/counterexample/host-states.ts'
 import type { Counterexample, CounterexampleReplay } from '../model-checker/index.ts'
 import { withCommandLists } from './command-lists.ts'
 import type { MessageDiagram } from './message-diagram.ts'
@@ -51,7 +51,7 @@ function effectsOf(
 ): NodeEffects {
   const effects = new NodeEffects(withCommandLists)
   for (const [id, node] of opening) if (!byzantine.includes(id)) effects.observe(id, node)
-  const records = recordsOfSteps(options, found.steps)
+  const { records, timers } = hostStatesOf(options, found.steps)
   for (const [index, { step, nodes }] of steps.entries()) {
     const id = 'node' in step ? step.node : step.to
     if (byzantine.includes(id)) continue
@@ -60,7 +60,7 @@ function effectsOf(
   if (found.lasso !== undefined && steps.length >= found.steps.length) {
     // The fair run that continues the steps may set further timers, and then fires them.
     const later = steps.slice(found.steps.length).map(({ step }) => step)
-    for (const [id, armed] of timersAfter(options, found.steps).entries()) {
+    for (const [id, armed] of timers.entries()) {
       const fired = later.flatMap((one) =>
         one.kind === 'timeout' && one.node === id ? one.timer : [],
       )

@@ -1,6 +1,6 @@
 import type { AnyNode, AnyNodeClass } from '../model/machine.ts'
 import type { FieldObject, Type, View } from '../model/schema/type.ts'
-import type { StepRecords } from '../model-checker/counterexample/step-records.ts'
+import type { StepRecords } from '../model-checker/counterexample/host-states.ts'
 import type { FieldChange, LaneState, Mark, MessageDiagram } from './message-diagram.ts'
 import { elementsWords } from './value-words.ts'
 import { isSameView, viewChanges } from './view-changes.ts'

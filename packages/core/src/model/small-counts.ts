@@ -73,7 +73,7 @@ function isCount([name, declaration]: Count, shape: Protocol['shape']): boolean 
   const text = `${wordsOf(name)} ${unit}`
   if (isSwitch || initial <= minimum || continuousUnit.test(unit)) return false
   if (assumption.test(text) || admission.test(text)) return false
-  // In a chain, a count of blocks or bytes is usually a rule of consensus.
+  // In a chain, a count of blocks or bytes may be a consensus rule.
   if (shape === 'chain') return /^max .*\bper\b|batch/i.test(text) && !/byte/i.test(text)
   return threshold.test(text) || limit.test(text) || (shape === 'log' && unitOfLogs.test(unit))
 }

@@ -79,10 +79,10 @@ const countOf = ({ examined }: CheckedProperty) => examined?.count ?? 0
 /** A property holds if it holds in every world, and is possible if any world shows it. A proof beats a sample. */
 function rankOf(property: CheckedProperty): number {
   const { kind, held, undecided, searched, simulated } = property
-  if (undecided) return 3
-  if (kind === 'sometimes') return held ? 4 : 0
-  if (!held) return 4
-  return countOf(property) === 0 ? 0 : simulated ? 0.5 : searched ? 1 : 2
+  if (undecided) return 4
+  if (kind === 'sometimes') return held ? 5 : 0
+  if (!held) return 5
+  return countOf(property) === 0 ? 0 : simulated ? 1 : searched ? 2 : 3
 }
 
 export function evidenceOf(

@@ -60,8 +60,8 @@ export class ExhaustiveSearches {
       const world = worldFor(this.#choice, given)
       const brief = this.#brief.get(given)
       const data = world.data as CheckWorld
-      const isHopeless = world.capped && tooLarge.some((one) => containsWorld(data, one))
-      const isSettled = brief && (brief.searched.result.complete || isHopeless)
+      const isTooLarge = world.capped && tooLarge.some((one) => containsWorld(data, one))
+      const isSettled = brief && (brief.searched.result.complete || isTooLarge)
       const one = isSettled
         ? brief
         : await this.#search(world, world.capped ? cappedWork : undefined)

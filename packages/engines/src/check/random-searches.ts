@@ -1,6 +1,6 @@
 import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
-import { type Trial, trialsOf } from '@quorate/core/model-checker/deep/trials'
+import { type Trial, trialsOf, userSettingsOf } from '@quorate/core/model-checker/deep/trials'
 import { protocolFile } from '@quorate/core/user-protocols'
 import type { Ended, Job } from '../job.ts'
 import { type LinesNeverRun, mergeLinesNeverRun } from '../user-files/lines-never-run.ts'
@@ -45,7 +45,7 @@ export class RandomSearches {
   /** The first trial that has not been started. */
   #upcoming: Trial | undefined
   #stepsLeft: number
-  /** The batches of simulations that have been started after the first, and that the trials so far have earned. */
+  /** The batches of simulations after the first: how many have started, and how many are due after the trials so far. */
   readonly #batches = { started: 0, due: 0 }
   #runner: TrialRunner | undefined
   /** The time of the stages that are over. */
@@ -141,7 +141,7 @@ export class RandomSearches {
 
   #batch(batch: number): SimulationTask {
     const { name: protocol, plan } = this.#subject
-    const { parameters = {}, properties } = plan.change({ name: 'any', nodes: 3 })
+    const { parameters = {}, properties } = userSettingsOf(plan)
     const { seed } = this.#choice
     return { protocol, parameters, properties, seed, first: batch * runsPerBatch, work: batchWork }
   }

@@ -16,8 +16,8 @@ export interface SearchOptions {
    */
   readonly search?: 'breadth-first' | 'depth-first' | 'bitstate' | 'deep' | 'guided' | undefined
   /**
-   * For all but a breadth-first search (default: one per core). Threads load a protocol of your own from its file,
-   * so name it by that.
+   * For the simulations and a depth-first or deep search (default: one per core). Threads load a protocol of your
+   * own from its file, so name it by that.
    */
   readonly threads?: number | undefined
   /** The max memory for visited states, such as `512MB`. */

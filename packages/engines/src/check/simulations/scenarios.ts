@@ -20,6 +20,8 @@ export interface SimulationSubject {
 
 /** The simulations of two checks with different seeds share no run. */
 const runsPerSeed = 1_000_000
+/** Larger seeds of a check wrap around, so that the seed of a run fits into 32 bits. */
+const maxSeeds = 4000
 /** One run in this many has nodes that stay down. */
 const outageEvery = 5
 
@@ -30,8 +32,8 @@ const outageEvery = 5
  */
 export function scenarioOf(subject: SimulationSubject, index: number): Scenario {
   const { protocol, mutant } = variantNamed(subject.protocol)
-  // With seed 1, all clients happen to propose the same value.
-  const seed = ((subject.seed - 1 + 4000) % 4000) * runsPerSeed + index + 2
+  // The runs begin at seed 2, since with seed 1 all clients propose the same value.
+  const seed = ((subject.seed - 1 + maxSeeds) % maxSeeds) * runsPerSeed + index + 2
   const random = new Random(seed).split('check')
   const { parameters } = subject
   const standard = standardPropertiesOf(protocol)

@@ -12,15 +12,23 @@ export interface StepRecords {
   readonly unsynced: readonly View[]
 }
 
-/** The records of each step of a path. A twin is represented by its first copy. */
-export function recordsOfSteps(options: ExploreOptions, path: readonly Step[]): StepRecords[] {
+/** What the hosts of the nodes hold along a path. */
+interface HostStates {
+  /** By step. */
+  readonly records: readonly StepRecords[]
+  /** By node: the timers that are set after the last step. Empty if the protocol has no timers. */
+  readonly timers: readonly (readonly string[])[]
+}
+
+/** Replays a path. A twin is represented by its first copy. */
+export function hostStatesOf(options: ExploreOptions, path: readonly Step[]): HostStates {
   const { replay, setting, space } = takeSteps(options, path)
   const type = setting.nodeClass.schema.record as Type<unknown>
+  const hostIn = (state: number, node: number) =>
+    setting.nodes[node]?.stateOf(space.local(state, node))
   const unsyncedIn = (state: number, node: number): View[] =>
-    (setting.nodes[node]?.stateOf(space.local(state, node)).unsynced ?? []).map((record) =>
-      type.view(setting.world.record(record)),
-    )
-  return replay.steps.map(({ step, state }, index) => {
+    (hostIn(state, node)?.unsynced ?? []).map((record) => type.view(setting.world.record(record)))
+  const records = replay.steps.map(({ step, state }, index) => {
     const node = 'node' in step ? step.node : step.to
     const before = unsyncedIn(replay.steps[index - 1]?.state ?? 0, node)
     const affected =
@@ -29,15 +37,10 @@ export function recordsOfSteps(options: ExploreOptions, path: readonly Step[]): 
         : before.slice(0, step.kind === 'sync' ? 1 : 0)
     return { affected, unsynced: unsyncedIn(state, node) }
   })
-}
-
-/** For each node, the timers that are set after a path. Empty if the protocol has no timers. */
-export function timersAfter(options: ExploreOptions, path: readonly Step[]): string[][] {
-  const { replay, setting, space } = takeSteps(options, path)
-  const { nodes, timers } = setting.world
-  const state = replay.steps.at(-1)?.state ?? 0
-  return (timers.length === 0 ? [] : nodes).map((node) => {
-    const deadlines = setting.nodes[node]?.stateOf(space.local(state, node)).deadlines ?? []
-    return timers.filter((_, timer) => deadlines[timer] !== unarmed)
-  })
+  const { nodes, timers: names } = setting.world
+  const last = replay.steps.at(-1)?.state ?? 0
+  const timers = (names.length === 0 ? [] : nodes).map((node) =>
+    names.filter((_, timer) => hostIn(last, node)?.deadlines[timer] !== unarmed),
+  )
+  return { records, timers }
 }
