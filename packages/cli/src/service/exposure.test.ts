@@ -21,7 +21,7 @@ test('the flags for systemd and Kubernetes are accepted, but only with authentic
       word
         .replace(/\$.ID./, '0')
         .replace(/\$.NODES./, 'node-0:2380')
-        .replace(/%d|\/secrets/, secrets),
+        .replace(/\$.CREDENTIALS_DIRECTORY.|\/secrets/, secrets),
     )
     expect(checking(flags)).not.toThrow()
     expect(checking(flags.slice(0, -1))).toThrow('anybody could write')
