@@ -1,4 +1,4 @@
-"""Tells the harness of every file operation that goes through `open`, `io` and `os`."""
+"""Tells the harness of every file operation that goes through `open`, `io`, `os` and `fcntl`."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from typing import Any, Callable
 from . import link, mapped_files
 
 _is_reporting = False
-_real_open, _RealFile = open, io.FileIO
+_real_open, _RealFile, _real_fcntl = open, io.FileIO, fcntl.fcntl
 # The paths that `dir_fd` may stand for.
 _paths: dict[int, str] = {}
 
@@ -54,6 +54,7 @@ def install() -> None:
     _observe(functools.partial(_moved, "link"), "link")
     # The real call would only cost time.
     os.fsync = os.fdatasync = _sync
+    fcntl.fcntl = _fcntl
     # These keep references to functions of `os`, and a site's start-up files may have imported them already.
     for name in ("pathlib", "tempfile"):
         sys.modules.pop(name, None)
@@ -169,6 +170,14 @@ def _sync(fd: Any) -> None:
     inode = inode_of(fd if isinstance(fd, int) else fd.fileno())
     if _is_reporting and inode:
         note_sync(inode)
+
+
+def _fcntl(fd: Any, command: int, argument: Any = 0) -> Any:
+    # On macOS, `fsync` does not flush the drive's cache, so a careful program calls this instead.
+    if command == getattr(fcntl, "F_FULLFSYNC", None):
+        _sync(fd)
+        return 0
+    return _real_fcntl(fd, command, argument)
 
 
 def _named(kind: str, _: object, path: Any, mode: int = 0, dir_fd: int | None = None) -> None:

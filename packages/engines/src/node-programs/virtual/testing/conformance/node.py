@@ -1,6 +1,7 @@
 """Runs the action that each line of input names. adapters.test.ts says what each must do."""
 
 import asyncio
+import fcntl
 import io
 import mmap
 import os
@@ -73,6 +74,12 @@ def poll(_: str) -> None:
         pass
 
 
+def sync_fully(path: str) -> None:
+    # Only macOS has this constant. With its value, other systems can test the adapter too.
+    vars(fcntl).setdefault("F_FULLFSYNC", 51)
+    fcntl.fcntl(opened(path, b"hello"), fcntl.F_FULLFSYNC)
+
+
 def spin(_: str) -> None:
     print("entering", file=sys.stderr)
     while True:
@@ -94,6 +101,7 @@ actions = {
     "write-mapping": lambda path: mapped(path).close(),
     "sync-file": lambda path: os.fsync(opened(path, b"hello")),
     "sync-data": lambda path: os.fdatasync(opened(path, b"hello")),
+    "sync-full": sync_fully,
     "sync-flag": lambda path: os.write(opened(path, flags=os.O_DSYNC), b"hello"),
     "sync-flag-file": lambda path: os.fdopen(opened(path, flags=os.O_SYNC), "wb", 0).write(b"hello"),
     "sync-mapping": lambda path: mapped(path).flush(),
