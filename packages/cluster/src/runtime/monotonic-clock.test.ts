@@ -2,11 +2,12 @@ import { expect, test } from 'vitest'
 import { MonotonicClock, monotonicMicros } from './monotonic-clock.ts'
 
 /** A machine whose clocks are moved by hand. */
-function machine() {
+function machine(uptimeResolutionMs = 10) {
   const now = { awakeMs: 5, uptimeMs: 70_000, wallMs: 1_700_000_000_000 }
   const clock = new MonotonicClock({
     awakeMs: () => now.awakeMs,
-    uptimeMs: () => Math.floor(now.uptimeMs / 10) * 10,
+    uptimeMs: () => Math.floor(now.uptimeMs / uptimeResolutionMs) * uptimeResolutionMs,
+    uptimeResolutionMs,
     wallMs: () => Math.floor(now.wallMs),
   })
   const startMicros = clock.micros()
@@ -54,3 +55,35 @@ test('the clock ignores jumps of the system time in either direction', () => {
   world.sleep(10_000)
   expect(world.passedMs()).toBeGreaterThanOrEqual(10_000)
 })
+
+test('with an uptime in whole seconds, as on macOS, no sleep is counted short', () => {
+  const world = machine(1_000)
+  for (const sleptMs of [800, 10_900, 300, 60_500]) {
+    world.run(50)
+    const beforeMs = world.passedMs()
+    world.sleep(sleptMs)
+    expect(world.passedMs() - beforeMs).toBeGreaterThanOrEqual(sleptMs)
+    expect(world.passedMs() - beforeMs).toBeLessThan(sleptMs + 100)
+  }
+})
+
+test('with an uptime in whole seconds, rounding does not turn a jump of the system time into a sleep', () => {
+  const world = machine(1_000)
+  world.run(900)
+  world.setTime(3_600_000)
+  expect(world.passedMs()).toBe(900)
+  world.run(100)
+  world.setTime(-3_600_000)
+  expect(world.passedMs()).toBe(1_000)
+})
+
+test.for([10, 1_000])(
+  'a sleep counts even if the system time is set back during it, with an uptime in steps of %i ms',
+  (uptimeResolutionMs) => {
+    const world = machine(uptimeResolutionMs)
+    world.sleep(10_909)
+    world.setTime(-60_000)
+    expect(world.passedMs()).toBeGreaterThanOrEqual(10_909)
+    expect(world.passedMs()).toBeLessThan(10_909 + uptimeResolutionMs + 100)
+  },
+)
