@@ -1,12 +1,15 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { hostOf, isLocalhostOrAddress } from '@quorate/cluster/network/host-header'
 
 /** Answers requests whose path begins with `prefix`. */
 export interface HttpRoute {
   readonly prefix: string
   /** The HTTP method (default: any). */
   readonly method?: string
+  /** Whether the route asks for the password. It then needs no guard against DNS rebinding. */
+  readonly needsPassword?: boolean
   handle(request: IncomingMessage, response: ServerResponse, url: URL): Promise<void>
 }
 
@@ -27,6 +30,12 @@ const maxConnections = 1_024
  * them.
  */
 const localOrigin = /^https?:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/
+
+/**
+ * Names that no web site can own, since public DNS does not delegate them. Clients use them to reach a node
+ * in a container through a proxy: `bitcoind`, `host.docker.internal`, `bitcoind.default.svc.cluster.local`.
+ */
+const privateName = /^[^.]+$|\.(localhost|local|internal|svc)$/
 
 /** The HTTP server, on 127.0.0.1. The first route with the longest matching prefix handles a request. */
 export class HttpServer {
@@ -73,6 +82,7 @@ export class HttpServer {
         ({ prefix, method = request.method }) =>
           url.pathname.startsWith(prefix) && method === request.method,
       )
+      if (!route?.needsPassword) refuseRebinding(request)
       if (route === undefined) sendText(response, 404, 'Not Found')
       else await route.handle(request, response, url)
     } catch (error) {
@@ -86,6 +96,16 @@ export class HttpServer {
       )
     }
   }
+}
+
+/** With DNS rebinding, a page resolves its own site's name to this machine, and can read without sending `Origin`. */
+function refuseRebinding({ headers }: IncomingMessage): void {
+  const host = hostOf(headers)
+  if (isLocalhostOrAddress(host) || privateName.test(host)) return
+  throw new HttpError(
+    403,
+    `a request for ${host} may come from a web page: use an IP address, localhost or a name without dots`,
+  )
 }
 
 export function sendText(response: ServerResponse, status: number, text: string): void {

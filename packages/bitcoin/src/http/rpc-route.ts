@@ -6,6 +6,7 @@ import { type HttpRoute, readBody, sendText } from './http-server.ts'
 /** JSON-RPC over HTTP, with a password as Bitcoin Core has it. */
 export class RpcRoute implements HttpRoute {
   readonly prefix = '/'
+  readonly needsPassword = true
   readonly #rpc: Rpc
   readonly #credentials: Credentials
   readonly #context: (path: string) => RpcContext

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
-import { isIP, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { isLoopback } from '../../network/address.ts'
+import { hostOf, isLocalhostOrAddress } from '../../network/host-header.ts'
 import { etcdClusterVersion, etcdVersion } from '../../wire/etcd-api.ts'
 import { type Connection, callErrorOf } from '../../wire/method.ts'
 import { type OptionalService, requireService } from '../optional-service.ts'
@@ -149,9 +150,9 @@ function isFromWebPage(
   allowedHosts: readonly string[],
 ): boolean {
   if (headers.origin !== undefined) return true
-  const host = headers.host?.replace(/:\d+$/, '').replace(/^\[|\]$/g, '') ?? 'localhost'
-  if ('encrypted' in socket || host === 'localhost' || isIP(host) !== 0) return false
-  if (allowedHosts.includes(host.toLowerCase()) || allowedHosts.includes('*')) return false
+  const host = hostOf(headers)
+  if ('encrypted' in socket || isLocalhostOrAddress(host)) return false
+  if (allowedHosts.includes(host) || allowedHosts.includes('*')) return false
   return (
     isLoopback(socket.localAddress ?? '') || (headers['user-agent'] ?? '').startsWith('Mozilla')
   )
