@@ -1,6 +1,7 @@
-import { mkdirSync, renameSync, rmSync } from 'node:fs'
+import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { WriteAheadLog } from '@quorate/cluster'
+import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { decode, encode, type LogPosition } from '@quorate/core/model'
 import { NakamotoRecord } from '@quorate/core/protocols/nakamoto'
 import type { RecordLog } from '../node/machine-host.ts'
@@ -68,7 +69,7 @@ export class ChainLog implements RecordLog {
     const written = await this.#openFile(draft, () => {})
     for (const record of records) written.append(encode(NakamotoRecord, record))
     await written.close()
-    renameSync(join(draft, 'log'), join(directory, 'log'))
+    renameWithRetrySync(join(draft, 'log'), join(directory, 'log'))
     rmSync(draft, { recursive: true, force: true })
     this.#log = await this.#openFile(directory, () => {})
     this.#becameDurable(this.#log.durable)

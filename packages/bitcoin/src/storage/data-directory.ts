@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { DirectoryLock } from '@quorate/cluster'
+import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { ChainLog, type ChainLogOptions } from './chain-log.ts'
 
 /** Clients of Bitcoin Core look for the cookie file in a folder with the name of the chain. */
@@ -50,7 +51,7 @@ export class DataDirectory {
     if (!existsSync(path)) {
       // A process that is killed here must not leave half a seed.
       writeFileSync(`${path}.new`, `${wanted}\n`, { mode: 0o600, flush: true })
-      renameSync(`${path}.new`, path)
+      renameWithRetrySync(`${path}.new`, path)
     }
     const kept = readFileSync(path, 'utf8').replace(/\r?\n$/, '')
     if (isAsked && kept !== wanted) {
@@ -64,7 +65,7 @@ export class DataDirectory {
     const path = resolve(this.path, file)
     // A client that polls for the file must not read half of it.
     writeFileSync(`${path}.tmp`, line, { mode: 0o600 })
-    renameSync(`${path}.tmp`, path)
+    renameWithRetrySync(`${path}.tmp`, path)
     this.#cookiePath = path
   }
 

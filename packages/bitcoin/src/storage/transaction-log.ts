@@ -1,4 +1,5 @@
-import { appendFileSync, closeSync, fsyncSync, openSync, renameSync } from 'node:fs'
+import { appendFileSync, closeSync, fsyncSync, openSync } from 'node:fs'
+import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { decodeTransaction, encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
 import { fromHex, toHex } from '@quorate/core/model'
 import { readJsonLines } from '../json-lines.ts'
@@ -103,7 +104,7 @@ export class TransactionLog {
     } finally {
       closeSync(file)
     }
-    renameSync(draft, this.#path)
+    renameWithRetrySync(draft, this.#path)
   }
 
   #lineOf({ transaction, timeSeconds, height }: Sighting): Line {

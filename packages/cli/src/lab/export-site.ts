@@ -4,11 +4,11 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { plainReason } from '@quorate/engines/input/text-file'
 import { openFolder } from '@quorate/engines/service/empty-folder'
 import { UsageError } from '@quorate/engines/usage-error'
@@ -72,7 +72,7 @@ function replace(
   const aside = mkdtempSync(join(folder, `${listName}-`))
   const renamed: (readonly [from: string, to: string])[] = []
   const rename = (from: string, to: string) => {
-    renameSync(from, to)
+    renameWithRetrySync(from, to)
     renamed.unshift([from, to])
   }
   // With a listener, Ctrl-C does not end the process in the middle of this synchronous work.
@@ -87,7 +87,7 @@ function replace(
     for (const name of oldNames) rename(join(folder, name), join(aside, 'old', name))
     for (const name of topNames(files.keys())) rename(join(aside, 'new', name), join(folder, name))
   } catch (error) {
-    for (const [from, to] of renamed) renameSync(to, from)
+    for (const [from, to] of renamed) renameWithRetrySync(to, from)
     throw error
   } finally {
     rmSync(aside, { recursive: true, force: true })

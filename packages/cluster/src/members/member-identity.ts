@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto'
-import { existsSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { MemberIdentity, withDirectory } from '@quorate/core/members/member-identity'
 import { decode, encode } from '@quorate/core/model'
+import { renameWithRetrySync } from '../runtime/rename.ts'
 import { tempSuffix } from '../storage/atomic-file.ts'
 import {
   formatVersion,
@@ -84,6 +85,6 @@ export function writeIdentity(
       flush: true,
     },
   )
-  renameSync(path + tempSuffix, path)
+  renameWithRetrySync(path + tempSuffix, path)
   syncDirectoryNow(directory)
 }

@@ -6,9 +6,10 @@ import {
   sign,
   verify,
 } from 'node:crypto'
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { NodeId, Signature } from '@quorate/core/model'
+import { renameWithRetrySync } from '../runtime/rename.ts'
 import { writeSecretFile } from '../runtime/secret-file.ts'
 import { tempSuffix } from '../storage/atomic-file.ts'
 
@@ -43,7 +44,7 @@ export function ensureNodeKey(directory: string): string {
 /** A crash or a full disk must not leave half a key. */
 export function writeNodeKey(path: string, pem: string): void {
   writeSecretFile(path + tempSuffix, pem, 'w')
-  renameSync(path + tempSuffix, path)
+  renameWithRetrySync(path + tempSuffix, path)
 }
 
 /** Deletes a key that cannot be parsed, and returns whether there was one. Only for a key that no peer knows. */

@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { decode, encode, natural } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { NotAMemberError } from '../members/member-identity.ts'
+import { renameWithRetrySync } from '../runtime/rename.ts'
 import { tempSuffix } from '../storage/atomic-file.ts'
 import { isMediaError, readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
 import { syncDirectoryNow } from '../storage/directory-sync.ts'
@@ -52,6 +53,6 @@ export function saveMaxSessions(
   if (saved === undefined && existsSync(path)) report(path)
   const bytes = Buffer.concat([...withChecksum([encode(natural, maxSessions)])])
   writeFileSync(path + tempSuffix, bytes, { flush: true })
-  renameSync(path + tempSuffix, path)
+  renameWithRetrySync(path + tempSuffix, path)
   syncDirectoryNow(directory)
 }

@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto'
-import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { renameWithRetrySync } from '../runtime/rename.ts'
 import { isSocketAlive, LivenessSocket } from './liveness-socket.ts'
 import { readIfThere, statusOf } from './process-status.ts'
 
@@ -153,7 +154,7 @@ function breakStaleLock(path: string, directory: string): void {
   // aside, and put it back unless it is the stale one.
   const aside = tempName(path)
   try {
-    renameSync(path, aside)
+    renameWithRetrySync(path, aside)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return
     throw error

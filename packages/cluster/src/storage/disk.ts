@@ -1,6 +1,7 @@
 import { constants, existsSync, write } from 'node:fs'
-import { type FileHandle, mkdir, open, rename, rm, stat } from 'node:fs/promises'
+import { type FileHandle, mkdir, open, rm, stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
+import { renameWithRetry } from '../runtime/rename.ts'
 import { syncDirectory } from './directory-sync.ts'
 
 /** A parent cannot be synced if this user may not read it, as with mode 711, or if its file system is read-only. */
@@ -44,7 +45,7 @@ export class Disk {
   }
 
   async rename(from: string, to: string): Promise<void> {
-    await rename(from, to)
+    await renameWithRetry(from, to)
   }
 
   async remove(path: string): Promise<void> {

@@ -1,13 +1,6 @@
-import {
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
+import { lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
+import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { type HistoryEvent, jsonText, type TestRun } from '@quorate/core/maelstrom'
 import { plainReason } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
@@ -49,7 +42,7 @@ export class TestStore {
           )
         for (const [name, content] of Object.entries(files))
           writeFileSync(join(folder, name), content)
-        renameSync(folder, this.path)
+        renameWithRetrySync(folder, this.path)
       } finally {
         rmSync(folder, { recursive: true, force: true })
       }
@@ -71,7 +64,7 @@ export class TestStore {
     if (process.platform === 'win32') rmSync(link, { force: true })
     try {
       symlinkSync(relative(this.#store, this.path), temporary, 'junction')
-      renameSync(temporary, link)
+      renameWithRetrySync(temporary, link)
     } catch (error) {
       // Some file systems, such as exFAT, have no links. The result is stored, and its path is printed.
       rmSync(temporary, { force: true, recursive: true })

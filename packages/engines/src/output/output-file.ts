@@ -4,11 +4,11 @@ import {
   fsyncSync,
   openSync,
   realpathSync,
-  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs'
+import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { plainReason } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -73,7 +73,7 @@ export class OutputFile {
   #finish(file: number): void {
     if (this.#temporary === undefined) return
     fsyncSync(file)
-    renameSync(this.#temporary, this.#path)
+    renameWithRetrySync(this.#temporary, this.#path)
   }
 
   #checked<T>(act: () => T): T {

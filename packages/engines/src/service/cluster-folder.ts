@@ -1,5 +1,6 @@
-import { existsSync, realpathSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, realpathSync, writeFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
+import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { wholeNumberIn } from '@quorate/core/settings'
 import { firstLine, plainReason, readText } from '../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
@@ -74,7 +75,7 @@ export function writeClusterSettings(folder: string, settings: ClusterSettings):
     writeFileSync(`${path}.part`, `${JSON.stringify({ format, ...settings, file }, null, 2)}\n`, {
       flush: true,
     })
-    renameSync(`${path}.part`, path)
+    renameWithRetrySync(`${path}.part`, path)
   } catch (error) {
     throw new UsageError(`cannot write '${path}': ${plainReason(error)}`)
   }

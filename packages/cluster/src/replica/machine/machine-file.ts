@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
-import { rename, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { checkShape } from '@quorate/core/model/json-shape'
+import { renameWithRetry } from '../../runtime/rename.ts'
 
 /** The names of a program's commands, by the version of its machine. */
 export type Capabilities = { readonly [version: string]: readonly string[] }
@@ -56,7 +57,7 @@ export class MachineFile {
       .then(async () => {
         this.#isQueued = false
         await writeFile(`${this.#path}.new`, JSON.stringify(this.content))
-        await rename(`${this.#path}.new`, this.#path)
+        await renameWithRetry(`${this.#path}.new`, this.#path)
       })
       // The write-ahead log reports a disk that fails.
       .catch(() => {})

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { threadId } from 'node:worker_threads'
+import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { cacheFolder } from '../cache-folder.ts'
 import type { Unsupported } from '../lockstep/adapter.ts'
 import { type CompiledModule, webAssembly } from '../wasi/web-assembly.ts'
@@ -113,6 +114,6 @@ async function overlayOf(
 function cachedFile(text: string, extension: string): string {
   const path = join(cacheFolder('go'), createHash('sha256').update(text).digest('hex') + extension)
   writeFileSync(`${path}.${process.pid}-${threadId}`, text)
-  renameSync(`${path}.${process.pid}-${threadId}`, path)
+  renameWithRetrySync(`${path}.${process.pid}-${threadId}`, path)
   return path
 }
