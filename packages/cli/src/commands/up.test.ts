@@ -1,12 +1,16 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { freePorts } from '@quorate/cluster'
+import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
+import { expect, onTestFinished, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
 test.each([
   ['up paxos --detach', 'keeps no log'],
   ['up raft+stale-log-elected', 'has a planted bug'],
   ['up --param heartbeatMs=5000', 'heartbeatMs'],
+  ['up --port 7200 --peer-port 7202', 'must differ by at least 3'],
+  ['up --peer-port 65535', '--peer-port'],
   ['up --data .', 'did not write'],
   ['down', 'has no cluster'],
   ['restore notes', 'was not written by quorate backup'],
@@ -19,4 +23,20 @@ test.each([
   expect(stderr.trimEnd().split('\n')).toEqual([expect.stringContaining(reason)])
   expect(exitCode).toBe(2)
   expect(readdirSync(folder)).toEqual(['notes'])
+})
+
+test('--peer-port moves an existing cluster, and the folder stores it', async () => {
+  const folder = temporaryFolder()
+  const [port, peerPort] = await freePorts(2)
+  onTestFinished(async () => void (await quorateIn(folder, 'down')))
+  const succeed = async (command: string) => {
+    const { exitCode, stdout, stderr } = await quorateIn(folder, ...command.split(' '))
+    expect(exitCode, stderr).toBe(0)
+    return stdout
+  }
+  await succeed(`up --detach --nodes 1 --port ${port}`)
+  await succeed('down')
+  await succeed(`up --detach --peer-port ${peerPort}`)
+  expect(await succeed(`members --port ${port}`)).toContain(`127.0.0.1:${peerPort}`)
+  expect(readClusterSettings(join(folder, 'quorate-data'))).toMatchObject({ peerPort })
 })

@@ -33,12 +33,13 @@ import {
 } from '../service/cluster-flags.ts'
 import { checkListenSecurity, insecureFlag } from '../service/exposure.ts'
 import { asOwnerOf, keepRunning, restartSeconds } from '../service/local-cluster.ts'
-import { portsOf } from '../service/ports.ts'
+import { portsOf, refuseOverlappingPorts, refuseUnrecordedMove } from '../service/ports.ts'
 
 interface UpFlags {
   readonly nodes?: number
   readonly data: string
   readonly port?: number
+  readonly peerPort?: number
   readonly param?: readonly string[]
   readonly certificates?: string
   readonly clientCertAuth?: boolean
@@ -64,6 +65,11 @@ export function addUp(program: Command): void {
       '--port <n>',
       'client port of the first node; the others follow (default: QUORATE_PORT, or 2379)',
       integerFlag('port', 1, highestPort),
+    )
+    .option(
+      '--peer-port <n>',
+      'peer port of the first node; the others follow (default: free ports)',
+      integerFlag('peer-port', 1, highestPort),
     )
     .option('--param <name=value>', 'set a protocol parameter (repeatable)', collect)
     .option('--certificates <folder>', 'use TLS, with the files from quorate certificates')
@@ -94,7 +100,7 @@ which quorate status shows.
 
 Examples:
   quorate up --detach
-  quorate up raft --nodes 5 --data data --port 7200
+  quorate up raft --nodes 5 --data data --port 7200 --peer-port 7300
   quorate up pbft --nodes 4 --data signed
   quorate up ./fixed-leader.ts --data mine
   quorate up nakamoto --param targetSpacingSeconds=2 --data chain
@@ -121,8 +127,10 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
     throw new UsageError(
       `--bind is '${bind}': it must be 127.0.0.1, 0.0.0.0 or ::, since the nodes meet at 127.0.0.1`,
     )
+  refuseOverlappingPorts(settings)
   refuseOtherData(folder)
   await asOwnerOf(folder, async () => {
+    refuseUnrecordedMove(folder, settings)
     const ports = await portsOf(settings)
     writeClusterSettings(folder, { ...settings, peerPorts: ports.peerPorts })
     await untilInterrupted(async ({ signal }) => {
@@ -177,6 +185,7 @@ function settingsOf(
       saved?.clockOriginSeconds ?? (isChain ? Math.floor(Date.now() / 1_000) : undefined),
     nodes,
     port: flags.port ?? saved?.port ?? defaultPort(),
+    peerPort: flags.peerPort ?? saved?.peerPort,
     peerPorts: saved?.peerPorts,
     parameters: flags.param ?? saved?.parameters,
     certificates: absolute(flags.certificates) ?? saved?.certificates,

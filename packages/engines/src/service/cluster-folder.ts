@@ -16,6 +16,9 @@ export interface ClusterSettings {
   readonly nodes: number
   /** The client port of node 0. The other nodes have the ports after it. */
   readonly port: number
+  /** The peer port of node 0, if the user chose one. The other nodes have the ports after it. */
+  readonly peerPort?: number | undefined
+  /** The peer ports of the last start, by node. */
   readonly peerPorts?: readonly number[] | undefined
   /** Each as `NAME=VALUE`. */
   readonly parameters?: readonly string[] | undefined
@@ -104,6 +107,7 @@ const checks: Record<keyof ClusterSettings | 'format', Check> = {
   clockOriginSeconds: optional(upTo(Number.MAX_SAFE_INTEGER)),
   nodes: upTo(9),
   port: upTo(highestPort),
+  peerPort: optional(upTo(highestPort)),
   peerPorts: optional(listOf(upTo(65_535))),
   parameters: optional(listOf(isText)),
   certificates: optional(isText),
