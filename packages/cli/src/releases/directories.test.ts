@@ -193,6 +193,19 @@ test.for(released('pbft'))('%s has its keys', async (file) => {
   await expectWritable(client)
 })
 
+test.for(released('user-chain'))('%s has its blocks, and finds its rules', async (file) => {
+  const directory = join(copyOf(file), 'data')
+  const [port, peerPort] = await freePorts(2)
+  onTestFinished(async () => void (await quorate('down', '--data', directory)))
+  const ports = ['--port', `${port}`, '--peer-port', `${peerPort}`]
+  const started = await quorate('up', '--detach', '--data', directory, ...ports)
+  expect(started.stdout, started.stderr).toMatch(/^coin is ready/)
+  const [status] = await clientOf({ endpoints: [at(port)] }).status()
+  // The release had made at least this many blocks. The node goes on mining, so the head is not fixed.
+  const head = status?.error === undefined ? status?.chain?.head : undefined
+  expect(head?.height).toBeGreaterThanOrEqual(25)
+})
+
 test.for(released('etcd'))('%s opens with etcd’s flags', async (file) => {
   const members = await EtcdMembers.prepare()
   const flags = [`--data-dir=${copyOf(file)}`, members.initialCluster('a')]
