@@ -2,29 +2,77 @@ import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { loadedCodeHash } from './user-files/user-protocol.ts'
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
+import { UsageError } from './usage-error.ts'
+import { loadedCodeHash, loadedFiles, loadInheritedProtocols } from './user-files/user-protocol.ts'
 import { version } from './version.ts'
 
 /** In a bundle, this file holds the hash of the sources: `scripts/bundle.js` writes it. */
 const codeHashFile = new URL('code-hash', import.meta.url)
+/** The hash under which this process stores its results. Its threads inherit it. */
+const pinnedHashKey = 'quorate: hash of the code'
+
+/** The code that computes a result. */
+export interface Build {
+  /** See `buildId`. */
+  readonly id: string
+  /** The user's protocols, by the paths that were typed. */
+  readonly files: readonly string[]
+}
+
+export function currentBuild(): Build {
+  return { id: buildId(), files: loadedFiles() }
+}
 
 /**
  * Identifies this build by its version and a hash of the code. Builds with the same id give the same results for the
  * same runs.
  */
 export function buildId(): string {
-  const isBundle = !import.meta.url.endsWith('.ts')
+  const hash = (getEnvironmentData(pinnedHashKey) as string | undefined) ?? installedHash()
+  setEnvironmentData(pinnedHashKey, hash)
   const userHash = loadedCodeHash()
-  return `${version}+${isBundle ? readFileSync(codeHashFile, 'utf8') : sourcesHash()}${userHash && `+${userHash}`}`
+  return `${version}+${hash}${userHash && `+${userHash}`}`
+}
+
+/** The part of a build's id that does not depend on the user's files. */
+export function quorateIdOf({ id }: Build): string {
+  return id.split('+', 2).join('+')
 }
 
 /**
- * Hashes the code that determines a run: the core without its tests. Hashing about 700 files takes 40
- * ms.
+ * Loads the protocols of the current job, and makes sure that all code is still what `buildId` has named. A thread
+ * reads its code from the disk when it starts, which may be long after its process did.
+ * @throws UsageError if Quorate or a user's file has changed
+ */
+export async function loadSameBuild(): Promise<void> {
+  const pinned = getEnvironmentData(pinnedHashKey) as string | undefined
+  if (pinned !== undefined && !isInstalled(pinned))
+    throw new UsageError('the installation of Quorate changed while it was in use: start again')
+  await loadInheritedProtocols()
+}
+
+function isInstalled(hash: string): boolean {
+  try {
+    return installedHash() === hash
+  } catch {
+    // Files are missing in the middle of an upgrade.
+    return false
+  }
+}
+
+function installedHash(): string {
+  const isBundle = !import.meta.url.endsWith('.ts')
+  return isBundle ? readFileSync(codeHashFile, 'utf8') : sourcesHash()
+}
+
+/**
+ * Hashes the code that determines a result: the core and the engines, without their tests. Hashing about 1,000
+ * files takes 60 ms.
  */
 export function sourcesHash(core = new URL('../../core/', import.meta.url)): string {
   const folder = fileURLToPath(core)
-  const paths = ['src', 'data'].flatMap((part) =>
+  const paths = ['src', 'data', '../engines/src'].flatMap((part) =>
     readdirSync(join(folder, part), { recursive: true, encoding: 'utf8' })
       .map((path) => `${part}/${path.replaceAll('\\', '/')}`)
       .filter(

@@ -1,9 +1,10 @@
 import { answerTasks } from '../process/thread-pool.ts'
+import { loadSameBuild } from '../program.ts'
 import { startCoverage, type TakeCoverage } from '../user-files/coverage.ts'
-import { loadedFiles, loadInheritedProtocols } from '../user-files/user-protocol.ts'
+import { loadedFiles } from '../user-files/user-protocol.ts'
 import { started, type Task, type TaskResult, warmUpFor } from './trial-task.ts'
 
-await loadInheritedProtocols()
+await loadSameBuild()
 
 let takeCoverage: TakeCoverage | undefined
 

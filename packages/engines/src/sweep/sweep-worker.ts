@@ -1,11 +1,11 @@
 import { shrunkRun, sweepRun } from '@quorate/core/experiments'
 import { answerTasks } from '../process/thread-pool.ts'
-import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
+import { loadSameBuild } from '../program.ts'
 import { isCovered, RunCoverage } from './run-coverage.ts'
 import type { TaskList } from './run-threads.ts'
 import { crashOf, type Result, type Task } from './task.ts'
 
-await loadInheritedProtocols()
+await loadSameBuild()
 
 let coverage: RunCoverage | undefined
 
