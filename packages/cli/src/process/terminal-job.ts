@@ -3,8 +3,8 @@ import { Job } from '@quorate/engines/job'
 /** A command that takes longer than this shows its progress. */
 const quietSeconds = 2
 
-/** Signals that ask a command to end and to report what is known so far. A second one ends the process. */
-const interruptions = ['SIGINT', 'SIGTERM'] as const
+/** Signals that ask a command to end and to report what is known so far. */
+const interruptions = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 let isProgressShown = false
 
@@ -42,20 +42,19 @@ export async function withProgress<T>(
   }
 }
 
-/** The same for a job that Ctrl-C aborts. */
+/** The same for a job that Ctrl-C, SIGTERM or a closed terminal aborts. */
 export async function untilInterrupted<T>(act: (job: Job) => Promise<T>): Promise<T> {
   const controller = new AbortController()
-  const stopListening = () => {
-    for (const signal of interruptions) process.removeListener(signal, interrupt)
-  }
   const interrupt = () => {
-    stopListening()
+    // A second Ctrl-C or SIGTERM ends the process. A second SIGHUP must not: when a terminal closes, both
+    // the shell and the kernel send one.
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt)
     controller.abort()
   }
   for (const signal of interruptions) process.on(signal, interrupt)
   try {
     return await withProgress(act, controller.signal)
   } finally {
-    stopListening()
+    for (const signal of interruptions) process.off(signal, interrupt)
   }
 }

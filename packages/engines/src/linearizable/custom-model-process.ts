@@ -76,7 +76,7 @@ export async function decidedInProcess(
   })
   worker.on('error', reject)
   worker.on('exit', (code, signal) => {
-    if (signal === 'SIGINT' || signal === 'SIGTERM') interrupt()
+    if (signal === 'SIGINT' || signal === 'SIGTERM' || signal === 'SIGHUP') interrupt()
     else if (signal !== null || (code ?? 0) >= abortedCode) {
       giveUp(`the model takes more than the ${heapMegabytes} MB of memory allowed`)
     } else {
