@@ -174,7 +174,7 @@ describe('the progress of a sweep', () => {
     expect(known.done).toBe(5)
     const [{ row }] = results as [(typeof results)[0]]
     expect(() => known.keep([{ kind: 'run', row: { ...row, events: row.events + 1 } }])).toThrow(
-      /run 0 gives a different result than before .* another version of the program/,
+      /run 0 gives a different result than before: .* another version of the program/,
     )
   })
 

@@ -106,10 +106,7 @@ export class SweepResults implements ResultSink {
     }
     const { row } = result
     const earlier = this.#rows[row.run]
-    if (earlier && !isDeepStrictEqual(earlier, row))
-      throw new UsageError(
-        `run ${row.run} gives a different result than before (trace hash ${row.traceHash}, not ${earlier.traceHash}): ${this.#file?.path} comes from another version of the program; name another file with --results`,
-      )
+    if (earlier && !isDeepStrictEqual(earlier, row)) throw this.#conflict(row, earlier)
     const before = this.#linesNeverRun
     if (result.linesNeverRun) this.#linesNeverRun = mergeLinesNeverRun(before, result.linesNeverRun)
     // A run that was done twice may bring the coverage of other runs.
@@ -119,6 +116,15 @@ export class SweepResults implements ResultSink {
     this.done++
     if (hasFailed(row)) this.failed++
     return true
+  }
+
+  #conflict({ run, traceHash }: RunRow, earlier: RunRow): UsageError {
+    const hashes =
+      traceHash === earlier.traceHash ? '' : ` (trace hash ${traceHash}, not ${earlier.traceHash})`
+    const cause = this.#file
+      ? `${this.#file.path} comes from another version of the program; name another file with --results`
+      : 'the protocol must depend only on its host and its inputs'
+    return new UsageError(`run ${run} gives a different result than before${hashes}: ${cause}`)
   }
 
   #crash({ run, message, inProtocol }: CrashedRun): void {
