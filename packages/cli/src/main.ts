@@ -1,4 +1,5 @@
 import { plainReason } from '@quorate/engines/input/text-file'
+import { withoutRedisPassword } from '@quorate/engines/queue/redis-address'
 import { oneLine } from '@quorate/engines/usage-error'
 import { version } from '@quorate/engines/version'
 import { Command, CommanderError } from 'commander'
@@ -34,8 +35,8 @@ Examples:
 // Loads the protocols that are in files, before a command looks them up.
 program.hook('preAction', async (_program, command) => {
   if (!commands[command.name()]?.loadsProtocols) return
-  const { protocol } = command.opts<{ readonly protocol?: string }>()
-  const named = protocol === undefined ? command.args : [...command.args, protocol]
+  const { protocol = [] } = command.opts<{ readonly protocol?: string | string[] }>()
+  const named = command.args.concat(protocol)
   const { loadedFiles, loadProtocols, protocolsNamedBy } = await import(
     '@quorate/engines/user-files/user-protocol'
   )
@@ -119,6 +120,11 @@ async function explain(error: unknown): Promise<number> {
 }
 
 function wrongUse(message: string): number {
-  process.stderr.write(`quorate: ${oneLine(message)}\n`)
+  // A message may quote a misplaced or misspelt argument.
+  const shown = words.reduce(
+    (text, word) => text.split(word).join(withoutRedisPassword(word)),
+    message,
+  )
+  process.stderr.write(`quorate: ${oneLine(shown)}\n`)
   return exitCodes.wrongUse
 }

@@ -16,6 +16,7 @@ import { searchChoice } from '@quorate/engines/check/search-choice'
 import { limitsOf } from '@quorate/engines/check/search-limits'
 import { worldText } from '@quorate/engines/check/world-text'
 import { isExerciseFolder } from '@quorate/engines/exercises/exercise'
+import { withoutRedisPassword } from '@quorate/engines/queue/redis-address'
 import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { checkText } from '../check/check-text.ts'
@@ -167,7 +168,7 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
 
 /** If a violation is in no file, the same check has to find it again. */
 function labCommand({ trace }: CheckFlags): string {
-  const again = ['quorate', ...process.argv.slice(2), '--open']
+  const again = ['quorate', ...process.argv.slice(2).map(withoutRedisPassword), '--open']
   return (trace === undefined ? again : ['quorate', 'lab', trace]).map(shellWord).join(' ')
 }
 

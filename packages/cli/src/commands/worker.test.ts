@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { execFile } from 'node:child_process'
+import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { keyPrefix, queuesKey } from '@quorate/engines/queue/queue-keys'
 import {
@@ -10,7 +11,14 @@ import {
 } from '@quorate/engines/testing/redis-server'
 import { Redis } from 'ioredis'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { quorate, quorateIn, type Running, start, temporaryFolder } from '../testing/command.ts'
+import {
+  launcher,
+  quorate,
+  quorateIn,
+  type Running,
+  start,
+  temporaryFolder,
+} from '../testing/command.ts'
 
 /** These tests start and kill processes in sequence, which is slow on a busy machine. */
 const timeoutMs = 180_000
@@ -39,12 +47,21 @@ function resultsIn(file: string): number {
 /** Polls until a condition on the running command holds. */
 async function until(
   condition: () => boolean | Promise<boolean>,
-  { process }: Running,
+  { process }: Pick<Running, 'process'>,
 ): Promise<void> {
   while (!(await condition())) {
     if (process.exitCode !== null) throw new Error('the command has ended')
     await new Promise((next) => setTimeout(next, 20))
   }
+}
+
+/** Waits until the command prints this text on stderr. Call it right after the start. */
+function untilSaid(running: Pick<Running, 'process'>, text: string): Promise<void> {
+  let said = ''
+  running.process.stderr?.on('data', (more) => {
+    said += more
+  })
+  return until(() => said.includes(text), running)
 }
 
 /** The results, in whatever order they came. */
@@ -105,32 +122,43 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: ti
     expect(await clientOf(server).hlen(queuesKey)).toBe(0)
   })
 
-  test('runs a protocol from a file that is passed to the worker', async () => {
-    const server = await RedisServer.started()
+  test('runs a protocol from a file, and never an earlier version of it', async () => {
+    const server = await RedisServer.started('se%cret')
     const folder = temporaryFolder()
     await quorateIn(folder, 'new', 'mine')
     const begin = (...words: string[]) => {
-      const running = start([...words, '--redis', server.url], {}, folder)
+      const redis = ['--redis', server.url.replace(/:se%cret@/, '')]
+      const running = start([...words, ...redis], { QUORATE_REDIS_PASSWORD: 'se%cret' }, folder)
       onTestFinished(() => {
         running.process.kill('SIGKILL')
       })
       return running
     }
-    const sweep = begin('sweep', './mine.ts', '--runs', '5', '--engine', 'bullmq')
-    const stranger = begin('worker', '--threads', '1')
-    let said = ''
-    stranger.process.stderr?.on('data', (text) => {
-      said += text
-    })
-    await until(
-      () => /has a protocol in a file: start the worker with --protocol/.test(said),
-      stranger,
-    )
-    begin('worker', '--threads', '1', '--protocol', './mine.ts')
-    expect(await sweep.result).toMatchObject({
-      exitCode: 0,
-      stdout: expect.stringContaining('held  5'),
-    })
+    const sweep = ['sweep', './mine.ts', '--runs', '40', '--engine', 'bullmq', '--results', 'kept']
+    const work = ['worker', '--threads', '1', '--protocol', './mine.ts']
+    begin(...work)
+    const killed = begin(...sweep)
+    await until(() => resultsIn(join(folder, 'kept')) > 0, killed)
+    killed.process.kill('SIGKILL')
+    const path = join(folder, 'mine.ts')
+    // With this edit, every node decides its own value.
+    writeFileSync(path, readFileSync(path, 'utf8').replace('self === 0', 'self >= 0'))
+    const again = begin(...sweep)
+    await untilSaid(again, 'skips this sweep, which has another version of ./mine.ts')
+    begin(...work)
+    const { exitCode, stdout, stderr } = await again.result
+    expect(exitCode, stderr).toBe(1)
+    expect(stdout + stderr + readFileSync(join(folder, 'kept'), 'utf8')).not.toContain('cret')
+  })
+
+  test('cleans up when its terminal is closed', async () => {
+    const server = await RedisServer.started()
+    const client = clientOf(server)
+    const sweep = sweepOn(server.url, join(temporaryFolder(), 'results'))
+    await until(async () => (await client.keys('*:wait')).length > 0, sweep)
+    sweep.process.kill('SIGHUP')
+    expect(await sweep.result).toMatchObject({ exitCode: 130 })
+    expect(await client.keys('*')).toEqual([])
   })
 
   test('fails with a one-line error if no server is listening', async () => {
@@ -203,8 +231,66 @@ describe.skipIf(!redisFound)(`a check over workers${unlessRedis}`, { timeout: ti
   })
 })
 
+describe.skipIf(!redisFound)(
+  `a worker whose code changes${unlessRedis}`,
+  { timeout: timeoutMs },
+  () => {
+    test('gives its trial back and exits, if its copy of the protocol was edited', async () => {
+      const { url } = await RedisServer.started('secret')
+      const [folder, copy] = [temporaryFolder(), temporaryFolder()]
+      await quorateIn(folder, 'new', 'mine')
+      cpSync(folder, copy, { recursive: true })
+      const begin = (where: string, ...words: string[]) => {
+        const running = start([...words, '--redis', url], {}, where)
+        onTestFinished(() => {
+          running.process.kill('SIGKILL')
+        })
+        return running
+      }
+      const work = ['worker', '--threads', '1', '--protocol', './mine.ts']
+      const edited = begin(copy, ...work)
+      await untilSaid(edited, 'Serving any sweep or check of ./mine.ts')
+      appendFileSync(join(copy, 'mine.ts'), '// later\n')
+      const search = ['--search', 'deep', '--steps', '20000', '--engine', 'bullmq']
+      const check = begin(folder, 'check', './mine.ts', ...search)
+      const reason = './mine.ts or a file that it imports changed while it was in use'
+      await untilSaid(check, `has stopped: ${reason}`)
+      expect(await edited.result).toMatchObject({
+        exitCode: 2,
+        stderr: expect.stringContaining(reason),
+      })
+      begin(folder, ...work)
+      // The starter has a bug, which the trial that was given back finds.
+      const { exitCode, stdout, stderr } = await check.result
+      expect(exitCode).toBe(1)
+      expect(stdout + stderr).not.toContain('secret')
+    })
+
+    test('gives its runs back and exits, if its installation of Quorate was upgraded', async () => {
+      const { url } = await RedisServer.started()
+      const installed = temporaryFolder()
+      cpSync(dirname(launcher), join(installed, 'bundle'), { recursive: true })
+      cpSync(join(launcher, '../../package.json'), join(installed, 'package.json'))
+      const words = [join(installed, 'bundle/main.js'), 'worker', '--redis', url, '--threads', '1']
+      const upgraded = execFile(process.execPath, words)
+      onTestFinished(() => {
+        upgraded.kill('SIGKILL')
+      })
+      await untilSaid({ process: upgraded }, 'Serving')
+      writeFileSync(join(installed, 'bundle/code-hash'), 'of the next release')
+      const sweep = sweepOn(url, join(installed, 'results'), ['sweep', 'paxos', '--runs', '3'])
+      await untilSaid(sweep, 'has stopped: the installation of Quorate changed')
+      expect(resultsIn(join(installed, 'results'))).toBe(0)
+      worker(url)
+      expect(await sweep.result).toMatchObject({ exitCode: 0 })
+    })
+  },
+)
+
 test.each([
   [[], /--redis/],
+  [['--redis', 'redis://:50%@127.0.0.1:1'], /^quorate: --redis is not a valid URL/],
+  [['--redis=', '--reddis=redis://app:secret@host'], /'--reddis=redis:\/\/app@host'/],
   [['--redis', 'redis://127.0.0.1', '--sweep', 'mine'], /^quorate: --sweep is 'mine': it must be/],
 ])('quorate worker %j prints a one-line error', async (words, message) => {
   const { exitCode, stderr } = await quorate('worker', ...words)

@@ -1,11 +1,11 @@
 import { availableParallelism } from 'node:os'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { buildId } from '@quorate/engines/program'
+import { currentBuild } from '@quorate/engines/program'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
-import { integerFlag } from '../run/run-flags.ts'
+import { collect, integerFlag } from '../run/run-flags.ts'
 
 interface WorkerFlags {
   readonly redis: string
@@ -16,7 +16,10 @@ interface WorkerFlags {
 export function addWorker(program: Command): void {
   program
     .command('worker')
-    .requiredOption('--redis <url>', 'the Redis or Valkey server that the sweep or check uses')
+    .requiredOption(
+      '--redis <url>',
+      'the Redis or Valkey server that the sweep or check uses (password: in the URL or QUORATE_REDIS_PASSWORD)',
+    )
     .option(
       '--threads <n>',
       'number of threads (default: one per core)',
@@ -29,21 +32,24 @@ export function addWorker(program: Command): void {
     // The program loads it before this command begins.
     .option(
       '--protocol <file>',
-      'load your own protocol, by the same path as in the sweep or check, such as ./mine.ts',
+      'serve your own protocol instead of the built-in ones, by the same path as in the sweep or check, such as ./mine.ts (repeatable)',
+      collect,
     )
     .addHelpText(
       'after',
       `
-On Ctrl-C or SIGTERM, the worker returns its unfinished runs to the queue and
-exits; a second signal ends it at once. No run is ever lost or counted twice: if
-a worker dies, another one takes over its runs after a few seconds. A worker
-only serves sweeps and checks that run the same code as it does.
+On Ctrl-C, SIGTERM or SIGHUP, the worker returns its unfinished runs to the
+queue and exits; a second Ctrl-C ends it at once. No run is ever lost or counted
+twice: if a worker dies, another one takes over its runs after a few seconds.
+
+A worker only serves sweeps and checks that run the same code as it does.
+Restart it after you edit your protocol or upgrade Quorate.
 
 Protect the Redis server with a password or a private network.
 
 Examples:
   quorate worker --redis redis://127.0.0.1:6379
-  quorate worker --redis rediss://:PASSWORD@queue.example:6380 --threads 8
+  quorate worker --redis rediss://queue.example:6380 --threads 8
   quorate worker --redis redis://127.0.0.1:6379 --protocol ./mine.ts`,
     )
     .action(async (flags: WorkerFlags) => {
@@ -56,9 +62,12 @@ async function serve({ redis, threads = availableParallelism(), sweep }: WorkerF
     throw new UsageError(`--sweep is '${sweep}': it must be the hash that the sweep prints`)
   // Imported only here, since it takes long to load.
   const { QueueConsumer } = await import('@quorate/engines/worker/queue-consumer')
-  const server = await QueueConsumer.connected(redis, buildId(), threads, printNotice, sweep)
+  const build = currentBuild()
+  const server = await QueueConsumer.connected(redis, build, threads, printNotice, sweep)
+  const work = sweep === undefined ? 'any sweep or check' : `sweep ${sweep}`
+  const protocols = build.files.length === 0 ? 'a built-in protocol' : build.files.join(' and ')
   process.stderr.write(
-    `Serving ${sweep === undefined ? 'any sweep or check' : `sweep ${sweep}`} at ${server.hostAndPort} with ${threads} ${threads === 1 ? 'thread' : 'threads'}\n`,
+    `Serving ${work} of ${protocols} at ${server.hostAndPort} with ${pluralize(threads, 'thread')}\n`,
   )
   const done = () =>
     `${formatInteger(server.runs)} runs${server.trials > 0 ? ` and ${pluralize(server.trials, 'trial')}` : ''}`

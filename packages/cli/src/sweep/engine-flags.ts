@@ -13,7 +13,7 @@ export function addEngineFlags(command: Command): Command {
     .option('--engine <name>', 'threads, or bullmq for workers on any machine (default: threads)')
     .option(
       '--redis <url>',
-      'Redis or Valkey server for --engine bullmq, such as redis://127.0.0.1:6379',
+      'Redis or Valkey server for --engine bullmq, such as redis://127.0.0.1:6379 (password: in the URL or QUORATE_REDIS_PASSWORD)',
     )
 }
 

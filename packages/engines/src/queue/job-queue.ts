@@ -2,17 +2,23 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Job, Queue } from 'bullmq'
 import { deferred } from '../process/deferred.ts'
+import type { Build } from '../program.ts'
 import { UsageError } from '../usage-error.ts'
+import { EvictionMonitor } from './eviction.ts'
+import { claim, claimMs, release } from './queue-claim.ts'
 import {
-  collectorKey,
-  keyPrefix,
-  type QueueEntry,
+  bullmqOptions,
+  type JobResult,
   type QueueId,
+  queueIdOf,
   queueName,
   queuesKey,
 } from './queue-keys.ts'
+import { deleteIfAbandoned, deleterPrefix, listedQueues, listQueue } from './queue-list.ts'
 import { type Connection, RedisLink } from './redis-link.ts'
 import { serverTimeMs } from './server-time.ts'
+import { workerHint } from './worker-flags.ts'
+import { takeReports } from './worker-reports.ts'
 
 /** How long a collector waits when it has found no finished job. */
 export const idleMs = 100
@@ -23,17 +29,8 @@ const collectedAtOnce = 100
  * to find the queue.
  */
 const idleHeartbeatsBeforeHint = 3
-/** A collector that sends no heartbeat for so long counts as gone. */
-const collectorMs = 5_000
 /** How long a finished command waits for the server to clean up. */
 const cleanupTimeoutMs = 5_000
-
-/** A script, so that a takeover between the comparison and the write cannot be overwritten. */
-const renewClaim = `
-local collector = redis.call('GET', KEYS[1])
-if collector and collector ~= ARGV[1] then return 0 end
-redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])
-return 1`
 
 export interface NewJob {
   /** A job that is still in the queue under this id is not added again. */
@@ -53,22 +50,28 @@ export class JobQueue {
   readonly #redis: Connection
   readonly #queue: Queue
   readonly #id: QueueId
-  readonly #version: string
+  readonly #build: Build
+  readonly #eviction: EvictionMonitor
+  /** The problems of workers that the user has been told about. */
+  readonly #problems = new Set<string>()
   readonly #self: string = randomUUID()
   #workers = 0
   #heardAt = Number.NEGATIVE_INFINITY
   /** For how many heartbeats in a row there has been no worker. */
   #heartbeatsWithoutWorker = 0
-  #replaced = false
+  #isReplaced = false
+  #hasFailed = false
+  /** Whether the queue may hold jobs that a later command must not collect. */
+  #isDamaged = false
 
-  private constructor(link: RedisLink, id: QueueId, version: string) {
+  private constructor(link: RedisLink, id: QueueId, build: Build) {
     this.#link = link
     this.#id = id
-    this.#version = version
+    this.#build = build
     this.#redis = link.connection()
+    this.#eviction = new EvictionMonitor(link, this.#redis)
     this.#queue = new Queue(queueName(id), {
-      connection: this.#redis,
-      prefix: keyPrefix,
+      ...bullmqOptions(this.#redis),
       streams: { events: { maxLen: 100 } },
     })
     this.#queue.on('error', () => {})
@@ -77,13 +80,14 @@ export class JobQueue {
   /** @throws UsageError if the server cannot be used, or another command collects from the same queue */
   static async connected(
     address: string,
-    id: QueueId,
-    version: string,
+    { kind, work }: Omit<QueueId, 'hash'>,
+    build: Build,
     notify: RedisLink['notify'],
   ): Promise<JobQueue> {
     const link = await RedisLink.to(address, notify)
-    const queue = new JobQueue(link, id, version)
+    const queue = new JobQueue(link, queueIdOf(kind, work, build.id), build)
     try {
+      await link.allowed(() => queue.#eviction.start())
       await link.allowed(() => queue.#becomeCollector())
     } catch (error) {
       link.close()
@@ -110,6 +114,7 @@ export class JobQueue {
     try {
       await Promise.race([this.#link.allowed(act, signal), givenUp.promise])
     } catch (error) {
+      this.#hasFailed = true
       if (!signal.aborted || error instanceof UsageError) throw error
     } finally {
       signal.removeEventListener('abort', stop)
@@ -120,23 +125,20 @@ export class JobQueue {
    * Announces the queue to workers and renews the claim, if that is due.
    * @param expectedJobs the number of jobs that were added and not yet removed
    * @returns whether jobs are missing, as they are after the server has lost its data
+   * @throws UsageError if the server has evicted them
    */
   async heartbeat(expectedJobs: number): Promise<boolean> {
     const now = performance.now()
     if (now - this.#heardAt < heartbeatMs) return false
     this.#heardAt = now
-    const entry: QueueEntry = { kind: this.#id.kind, version: this.#version }
     await this.#remainCollector()
-    await this.#redis.hset(queuesKey, this.#id.hash, JSON.stringify(entry))
-    this.#workers = await this.#queue.getWorkersCount()
-    this.#heartbeatsWithoutWorker = this.#workers === 0 ? this.#heartbeatsWithoutWorker + 1 : 0
-    if (this.#heartbeatsWithoutWorker === idleHeartbeatsBeforeHint) {
-      this.#link.notify(
-        `Waiting for workers: on any machine, quorate worker --redis ${this.#link.scheme}://${this.#link.hostAndPort}`,
-      )
-    }
+    await listQueue(this.#redis, { id: this.#id, build: this.#build })
+    await this.#deleteOtherBuilds()
+    await this.#hearWorkers()
     const counts = await this.#queue.getJobCounts()
-    return Object.values(counts).reduce((sum, count) => sum + count, 0) < expectedJobs
+    const hasLostJobs = Object.values(counts).reduce((sum, count) => sum + count, 0) < expectedJobs
+    if (hasLostJobs) await this.#checkEviction()
+    return hasLostJobs
   }
 
   async add(jobs: readonly NewJob[]): Promise<void> {
@@ -151,10 +153,29 @@ export class JobQueue {
     return this.#queue.getActiveCount()
   }
 
-  /** Some of the jobs that have completed or failed. They stay in Redis until they are removed. */
+  /**
+   * Some of the jobs that have completed or failed. They stay in Redis until they are removed.
+   * @throws UsageError if the server has evicted jobs
+   */
   async finishedJobs(): Promise<Job[]> {
-    const jobs = await this.#queue.getJobs(['completed', 'failed'], 0, collectedAtOnce - 1)
+    const ids = await this.#queue.getRanges(['completed', 'failed'], 0, collectedAtOnce - 1)
+    const jobs = await Promise.all(ids.map((id) => this.#queue.getJob(id)))
+    // A job fails if its data or its lock was evicted. If it had finished before, only its id is left.
+    if (jobs.some((job) => job === undefined || job.failedReason)) await this.#checkEviction()
     return jobs.filter((job) => job !== undefined)
+  }
+
+  /**
+   * What a worker has answered to a completed job.
+   * @throws UsageError unless the answer was computed by this command's code
+   */
+  answerOf({ returnvalue }: Job): unknown {
+    const { buildId = 'an unknown build', answer } = Object(returnvalue) as Partial<JobResult>
+    if (buildId === this.#build.id) return answer
+    this.#isDamaged = true
+    throw new UsageError(
+      `a worker sent a result of ${buildId}, not of ${this.#build.id}: let only quorate write to this Redis server`,
+    )
   }
 
   async remove(jobs: readonly Job[]): Promise<void> {
@@ -180,18 +201,58 @@ export class JobQueue {
     try {
       if (this.#redis.status === 'ready')
         await Promise.race([this.#link.allowed(() => this.#tidy(keepsResults)), timeout])
+    } catch (error) {
+      // Keys that are left must not cost the user the report, or hide the error that has ended the command.
+      if (!this.#hasFailed)
+        this.#link.notify(`The queue was not deleted: ${(error as Error).message}`)
     } finally {
       this.#link.close()
     }
   }
 
   async #tidy(keepsResults: boolean): Promise<void> {
-    if (this.#replaced) return
-    const { completed = 0, failed = 0 } = await this.#queue.getJobCounts('completed', 'failed')
-    if (!keepsResults || completed + failed === 0) await this.#queue.obliterate({ force: true })
-    // Workers leave the queue when this entry is gone, and delete the keys that they have written since.
-    await this.#redis.hdel(queuesKey, this.#id.hash)
-    await this.#redis.del(collectorKey(this.#id.hash))
+    if (this.#isReplaced) return
+    try {
+      // This comes first, because a server that is out of memory accepts nothing but deletions.
+      await this.#queue.drain()
+      const { completed = 0, failed = 0 } = await this.#queue.getJobCounts('completed', 'failed')
+      // The queue stays listed, so that a command of another build can find and delete it.
+      if (keepsResults && !this.#isDamaged && completed + failed > 0) return
+      await this.#queue.obliterate({ force: true })
+      // Workers leave the queue when this entry is gone, and delete the keys that they have written since.
+      await this.#redis.hdel(queuesKey, this.#id.hash)
+      await this.#deleteOtherBuilds()
+    } finally {
+      await release(this.#redis, this.#id, this.#self)
+    }
+  }
+
+  /** Deletes what killed commands have left of the same sweep with other code. */
+  async #deleteOtherBuilds(): Promise<void> {
+    for (const { id } of await listedQueues(this.#redis))
+      if (id.work === this.#id.work && id.hash !== this.#id.hash)
+        await deleteIfAbandoned(this.#redis, id)
+  }
+
+  async #hearWorkers(): Promise<void> {
+    const { serving, problems } = await takeReports(this.#redis, this.#id)
+    for (const problem of problems) {
+      if (!this.#problems.has(problem)) this.#link.notify(problem)
+      this.#problems.add(problem)
+    }
+    this.#workers = serving
+    this.#heartbeatsWithoutWorker = serving === 0 ? this.#heartbeatsWithoutWorker + 1 : 0
+    if (this.#heartbeatsWithoutWorker === idleHeartbeatsBeforeHint)
+      this.#link.notify(workerHint(this.#link.address, this.#build))
+  }
+
+  async #checkEviction(): Promise<void> {
+    try {
+      await this.#eviction.check()
+    } catch (error) {
+      if (error instanceof UsageError) this.#isDamaged = true
+      throw error
+    }
   }
 
   /**
@@ -199,10 +260,9 @@ export class JobQueue {
    * expires.
    */
   async #becomeCollector(): Promise<void> {
-    const { kind, hash } = this.#id
-    const key = collectorKey(hash)
-    const deadline = performance.now() + collectorMs + heartbeatMs
-    while ((await this.#redis.set(key, this.#self, 'PX', collectorMs, 'NX')) === null) {
+    const { kind } = this.#id
+    const deadline = performance.now() + claimMs + heartbeatMs
+    while (!(await this.#claim())) {
       if (performance.now() > deadline)
         throw new UsageError(
           `another quorate ${kind} is already running this ${kind} at ${this.#link.hostAndPort}: wait for it, or stop it`,
@@ -213,14 +273,20 @@ export class JobQueue {
 
   /** Renews the claim. Throws if this process was halted for so long that another one has taken over. */
   async #remainCollector(): Promise<void> {
-    const { kind, hash } = this.#id
-    if (
-      (await this.#redis.eval(renewClaim, 1, collectorKey(hash), this.#self, collectorMs)) === 0
-    ) {
-      this.#replaced = true
-      throw new UsageError(
-        `another quorate ${kind} has taken over this ${kind} at ${this.#link.hostAndPort} while this one was halted`,
-      )
+    if (await this.#claim()) return
+    const { kind } = this.#id
+    this.#isReplaced = true
+    throw new UsageError(
+      `another quorate ${kind} has taken over this ${kind} at ${this.#link.hostAndPort} while this one was halted`,
+    )
+  }
+
+  /** Returns false if another command has the claim. Waits for a deletion, after which the jobs are added again. */
+  async #claim(): Promise<boolean> {
+    while (true) {
+      const holder = await claim(this.#redis, this.#id, this.#self)
+      if (!holder.startsWith(deleterPrefix)) return holder === this.#self
+      await delay(idleMs)
     }
   }
 }

@@ -1,19 +1,31 @@
+import { createHash } from 'node:crypto'
+import type { Connection } from './redis-link.ts'
+
 /** The prefix of BullMQ's keys in Redis. Its braces make a cluster keep them on one server. */
 export const keyPrefix = '{quorate}'
-/** The Redis hash that lists the queues with work: a `QueueEntry` as JSON for each queue's hash. */
+/** The Redis hash that lists the queues with work: an entry in JSON for each queue's hash. */
 export const queuesKey = 'quorate-sweeps'
 
-/** Identifies the queue of one sweep or one check. */
+/** Identifies the queue of one sweep or one check, for one build. */
 export interface QueueId {
   readonly kind: 'sweep' | 'check'
+  /** Identifies the work, whichever build does it. For a sweep, this is the hash that it prints. */
+  readonly work: string
   /** 16 hexadecimal digits. */
   readonly hash: string
 }
 
-/** The description of a queue that a worker needs before it takes jobs. */
-export interface QueueEntry {
-  readonly kind: QueueId['kind']
-  readonly version: string
+/** Each build gets its own queue, so that it never meets the jobs, results or workers of other code. */
+export function queueIdOf(kind: QueueId['kind'], work: string, buildId: string): QueueId {
+  const hash = createHash('sha256').update(`${work} ${buildId}`).digest('hex').slice(0, 16)
+  return { kind, work, hash }
+}
+
+/** What a worker stores as the result of a job. */
+export interface JobResult {
+  /** The code that has computed the answer. */
+  readonly buildId: string
+  readonly answer: unknown
 }
 
 /**
@@ -24,6 +36,11 @@ export function collectorKey(hash: string): string {
   return `quorate-collector-${hash}`
 }
 
+/** The Redis hash in which workers report to the collector. In a cluster, it has the same slot as `collectorKey`. */
+export function reportsKey(hash: string): string {
+  return `{${collectorKey(hash)}}:reports`
+}
+
 export function queueName({ kind, hash }: QueueId): string {
   return `${kind}-${hash}`
 }
@@ -31,6 +48,12 @@ export function queueName({ kind, hash }: QueueId): string {
 /** Keys that BullMQ writes for every queue, even one without jobs. */
 export function notedKeys(id: QueueId): string[] {
   return ['meta', 'stalled-check'].map((key) => `${keyPrefix}:${queueName(id)}:${key}`)
+}
+
+/** The options of every BullMQ queue and worker. */
+export function bullmqOptions(connection: Connection) {
+  // BullMQ's check prints its warnings on the console. `RedisLink` and `EvictionMonitor` do its job.
+  return { connection, prefix: keyPrefix, skipVersionCheck: true }
 }
 
 /**

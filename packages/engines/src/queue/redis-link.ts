@@ -1,9 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Cluster, Redis } from 'ioredis'
 import { UsageError } from '../usage-error.ts'
+import { parseRedisAddress, type RedisAddress } from './redis-address.ts'
+import { isOfFailover, isReply, reasonOf } from './redis-errors.ts'
 
 const connectMs = 5_000
 const retryMs = 1_000
+/** A failover counts as over when the server has refused no request for so long. */
+const failoverQuietMs = 5 * retryMs
 
 /** A connection: to one server, or to all of a cluster. */
 export type Connection = Redis | Cluster
@@ -13,42 +17,40 @@ export type Connection = Redis | Cluster
  * when they are lost.
  */
 export class RedisLink {
-  /** Its host and port, without the password. */
-  readonly hostAndPort: string
-  /** `redis` or, over TLS, `rediss`. */
-  readonly scheme: string
+  readonly address: RedisAddress
   /** Tells the user what a command or a worker is waiting for. */
   readonly notify: (sentence: string) => void
-  readonly #url: string
   readonly #isCluster: boolean
   readonly #open: Connection[] = []
+  readonly #options = {
+    maxRetriesPerRequest: null,
+    retryStrategy: () => retryMs,
+    // After a failover, the same address may lead to another server.
+    reconnectOnError: (error: Error) => this.#noteFailover(error),
+  }
   #lost = false
   #closed = false
+  #failoverSeenAt = Number.NEGATIVE_INFINITY
 
-  private constructor(
-    url: string,
-    hostAndPort: string,
-    isCluster: boolean,
-    notify: RedisLink['notify'],
-  ) {
+  private constructor(address: RedisAddress, isCluster: boolean, notify: RedisLink['notify']) {
+    this.address = address
     this.notify = notify
-    this.#url = url
     this.#isCluster = isCluster
-    this.hostAndPort = hostAndPort
-    this.scheme = new URL(url).protocol.replace(':', '')
   }
 
   /**
    * @throws UsageError if the address is invalid, no server answers, the password is wrong, or it is a
    * replica
    */
-  static async to(address: string, notify: RedisLink['notify']): Promise<RedisLink> {
-    const { url, hostAndPort } = addressOf(address)
-    const first = new Redis(url, {
+  static async to(text: string, notify: RedisLink['notify']): Promise<RedisLink> {
+    const address = parseRedisAddress(text)
+    const first = new Redis(address.url, {
       lazyConnect: true,
       connectTimeout: connectMs,
       maxRetriesPerRequest: 0,
       retryStrategy: () => null,
+      // This check would print a warning on the console if the user may not run INFO.
+      enableReadyCheck: false,
     })
     let failure: unknown
     first.on('error', (error) => {
@@ -64,20 +66,35 @@ export class RedisLink {
         }),
       ])
     } catch (error) {
-      throw new UsageError(`cannot use Redis at ${hostAndPort}: ${reasonOf(failure ?? error)}`)
+      throw unusable(address, reasonOf(failure ?? error))
     } finally {
       timeout.abort()
       first.disconnect()
     }
     const isCluster = /^cluster_enabled:1/m.test(info)
+    // ioredis only reports a database that does not exist, and then uses database 0.
+    if (!isCluster && isReply(failure)) throw unusable(address, reasonOf(failure))
     if (!isCluster && /^role:slave/m.test(info))
-      throw new UsageError(`cannot use Redis at ${hostAndPort}: it is a replica: name its primary`)
-    return new RedisLink(url, hostAndPort, isCluster, notify)
+      throw unusable(address, 'it is a replica: name its primary')
+    if (/^redis_version:[0-4]\./m.test(info))
+      throw unusable(address, 'it is too old: use Redis 5 or newer')
+    return new RedisLink(address, isCluster, notify)
+  }
+
+  get hostAndPort(): string {
+    return this.address.hostAndPort
+  }
+
+  /** The error for trouble in this server. */
+  unusable(reason: string): UsageError {
+    return unusable(this.address, reason)
   }
 
   /** Opens a connection. Requests wait while the server is away. */
   connection(): Connection {
-    const redis = this.#isCluster ? this.#clusterConnection() : new Redis(this.#url, defaultOptions)
+    const redis = this.#isCluster
+      ? this.#clusterConnection()
+      : new Redis(this.address.url, this.#options)
     redis.on('error', () => this.#gone())
     redis.on('close', () => this.#gone())
     redis.on('ready', () => this.#back())
@@ -90,14 +107,14 @@ export class RedisLink {
    * are set here for all.
    */
   #clusterConnection(): Cluster {
-    const { protocol, hostname, port, username, password } = new URL(this.#url)
+    const { protocol, hostname, port, username, password } = new URL(this.address.url)
     const entry = {
       ...(username === '' ? {} : { username: decodeURIComponent(username) }),
       ...(password === '' ? {} : { password: decodeURIComponent(password) }),
       ...(protocol === 'rediss:' ? { tls: {} } : {}),
     }
     return new Cluster([{ host: hostname, port: Number(port || 6379) }], {
-      redisOptions: { ...defaultOptions, ...entry },
+      redisOptions: { ...this.#options, ...entry },
       clusterRetryStrategy: () => retryMs,
       // Keep the host's name, and let the connection resolve it: a TLS certificate is for the name.
       dnsLookup: (address, answer) => answer(null, address),
@@ -115,11 +132,9 @@ export class RedisLink {
       try {
         return await act()
       } catch (error) {
-        if (!(error instanceof Error) || error.name !== 'ReplyError') throw error
-        if (!isOfFailover(error) || signal?.aborted || this.#closed)
-          throw new UsageError(
-            `Redis at ${this.hostAndPort} refuses: ${error.message.split('\n')[0]}`,
-          )
+        if (!isReply(error)) throw error
+        if (signal?.aborted || this.#closed || !this.#noteFailover(error))
+          throw unusable(this.address, reasonOf(error))
         await delay(retryMs)
       }
     }
@@ -131,8 +146,24 @@ export class RedisLink {
     for (const redis of this.#open) redis.disconnect()
   }
 
+  /** Returns whether the error comes from a failover, and tells the user when one begins. */
+  #noteFailover(error: Error): boolean {
+    if (!isOfFailover(error)) return false
+    if (!this.#isInFailover() && !this.#closed)
+      this.notify(
+        `Redis at ${this.hostAndPort} is read-only or not ready: trying again; if it has become a replica, start again with its primary`,
+      )
+    this.#failoverSeenAt = performance.now()
+    return true
+  }
+
+  #isInFailover(): boolean {
+    return performance.now() - this.#failoverSeenAt < failoverQuietMs
+  }
+
   #gone(): void {
-    if (this.#lost || this.#closed) return
+    // During a failover, it is this side that closes the connection, once per second.
+    if (this.#lost || this.#closed || this.#isInFailover()) return
     this.#lost = true
     this.notify(`Redis at ${this.hostAndPort} does not answer: trying again`)
   }
@@ -143,41 +174,6 @@ export class RedisLink {
   }
 }
 
-const defaultOptions = {
-  maxRetriesPerRequest: null,
-  retryStrategy: () => retryMs,
-  // After a failover, the same address may lead to another server.
-  reconnectOnError: isOfFailover,
-}
-
-/**
- * Whether the error comes from a server that has just lost the role of the primary, or is not ready
- * yet.
- */
-function isOfFailover({ message }: Error): boolean {
-  return /\b(READONLY|UNBLOCKED|MASTERDOWN|LOADING|CLUSTERDOWN)\b/.test(message)
-}
-
-function addressOf(address: string): { url: string; hostAndPort: string } {
-  const url = address.replace(/^valkey(s?):/, 'redis$1:')
-  const parsed = URL.canParse(url) ? new URL(url) : undefined
-  if (!parsed || !/^rediss?:$/.test(parsed.protocol) || parsed.hostname === '')
-    throw new UsageError('--redis must be an address such as redis://127.0.0.1:6379')
-  return { url, hostAndPort: `${parsed.hostname}:${parsed.port || 6379}` }
-}
-
-function reasonOf(error: unknown): string {
-  const { code, message = '' } = error as { readonly code?: string; readonly message?: string }
-  if (code === 'ECONNREFUSED') return 'nothing is listening there'
-  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return 'there is no such host'
-  if (code === 'ETIMEDOUT' || /timeout/i.test(message)) return 'it does not answer'
-  if (code === 'ECONNRESET' || code === 'EPIPE')
-    return 'it closed the connection: for TLS, write rediss://'
-  if (code === 'EPROTO' || /SSL/.test(message)) return 'it does not speak TLS: write redis://'
-  if (/certificate/i.test(message))
-    return `its certificate is not trusted (${message.split(/[;\n]/)[0]}): add the CA certificate to NODE_EXTRA_CA_CERTS`
-  if (/RESP type/.test(message)) return 'the server there is not Redis'
-  if (/NOAUTH|WRONGPASS|invalid password|no password/i.test(message))
-    return 'the password is missing or wrong: write redis://:PASSWORD@HOST'
-  return message.split('\n')[0] || String(code)
+function unusable({ hostAndPort }: RedisAddress, reason: string): UsageError {
+  return new UsageError(`cannot use Redis at ${hostAndPort}: ${reason}`)
 }

@@ -9,7 +9,7 @@ import {
 import { parseFlagValue, parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
-import { buildId } from '../program.ts'
+import { buildId, currentBuild } from '../program.ts'
 import { networkNamed, withNetworkFile } from '../run/scenario-file.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
 import type { Engine } from './engine.ts'
@@ -115,5 +115,5 @@ async function engineOf(
   if (redis === undefined) return new ThreadsEngine(threads ?? availableParallelism())
   // Imported only here, since it takes long to load.
   const { BullmqEngine } = await import('./bullmq/bullmq-engine.ts')
-  return BullmqEngine.connected(redis, plan, buildId(), job.notify)
+  return BullmqEngine.connected(redis, plan, currentBuild(), job.notify)
 }

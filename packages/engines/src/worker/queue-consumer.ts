@@ -1,24 +1,31 @@
-import { type Job, Queue, WaitingError, Worker } from 'bullmq'
+import { randomUUID } from 'node:crypto'
+import { hostname } from 'node:os'
+import { type Job, WaitingError, Worker } from 'bullmq'
 import { performTrialJob } from '../check/bullmq/trial-job.ts'
 import { trialThreads } from '../check/trial-runners.ts'
 import type { TrialResult, TrialTask } from '../check/trial-task.ts'
 import { deferred } from '../process/deferred.ts'
 import { ThreadsStopped } from '../process/thread-pool.ts'
+import { type Build, loadSameBuild } from '../program.ts'
+import { isClaimed } from '../queue/queue-claim.ts'
 import {
-  collectorKey,
-  keyPrefix,
+  bullmqOptions,
+  type JobResult,
   lockOptions,
   notedKeys,
-  type QueueEntry,
   type QueueId,
   queueName,
   queuesKey,
 } from '../queue/queue-keys.ts'
+import { deleteIfAbandoned, type ListedQueue, listedQueues } from '../queue/queue-list.ts'
+import { isAccessDenied, isOfFailover, isReply, reasonOf } from '../queue/redis-errors.ts'
 import { type Connection, RedisLink } from '../queue/redis-link.ts'
 import { serverTimeMs } from '../queue/server-time.ts'
+import { reportToCollector } from '../queue/worker-reports.ts'
 import { tasksIn } from '../sweep/bullmq/sweep-job.ts'
 import { RunThreads } from '../sweep/run-threads.ts'
 import { UsageError } from '../usage-error.ts'
+import { buildMismatch } from './build-mismatch.ts'
 
 const pollMs = 500
 
@@ -34,20 +41,26 @@ interface Served {
 export class QueueConsumer {
   readonly #link: RedisLink
   readonly #redis: Connection
-  readonly #version: string
+  readonly #build: Build
+  readonly #self: string = randomUUID()
   readonly #only: string | undefined
   readonly #runThreads: RunThreads
   readonly #trialThreads: ReturnType<typeof trialThreads<TrialTask, TrialResult>>
   /** By hash of the queue. */
   readonly #serving = new Map<string, Served>()
-  readonly #refused = new Set<string>()
+  /** The notices that have been given, and are not repeated. */
+  readonly #notices = new Set<string>()
+  readonly #stopped = deferred<void>()
+  /** Why this worker cannot go on. */
+  #failure: UsageError | undefined
+  #isStopping = false
   #runs = 0
   #trials = 0
 
-  private constructor(link: RedisLink, version: string, threads: number, only?: string) {
+  private constructor(link: RedisLink, build: Build, threads: number, only?: string) {
     this.#link = link
     this.#redis = link.connection()
-    this.#version = version
+    this.#build = build
     this.#only = only
     this.#runThreads = new RunThreads(threads)
     this.#trialThreads = trialThreads(threads)
@@ -59,12 +72,12 @@ export class QueueConsumer {
    */
   static async connected(
     address: string,
-    version: string,
+    build: Build,
     threads: number,
     notify: RedisLink['notify'],
     only?: string,
   ): Promise<QueueConsumer> {
-    return new QueueConsumer(await RedisLink.to(address, notify), version, threads, only)
+    return new QueueConsumer(await RedisLink.to(address, notify), build, threads, only)
   }
 
   get hostAndPort(): string {
@@ -87,51 +100,89 @@ export class QueueConsumer {
 
   /**
    * Serves until the signal. Then it gives unfinished jobs back, and other workers start them again.
-   * @throws UsageError if the one sweep to serve is of another version
+   * @throws UsageError if the one sweep to serve has other code, the code of this worker changes, or the
+   * server denies it access
    */
   async serve(signal: AbortSignal): Promise<void> {
-    const { promise: stopped, resolve } = deferred<void>()
+    const { promise: stopped, resolve } = this.#stopped
     signal.addEventListener('abort', () => resolve(), { once: true })
     try {
-      while (!signal.aborted) {
-        await Promise.race([this.#link.allowed(() => this.#look()), stopped])
+      while (!signal.aborted && !this.#failure) {
+        await Promise.race([this.#look().catch((error) => this.#onError(error)), stopped])
         await Promise.race([new Promise((next) => setTimeout(next, pollMs)), stopped])
       }
+      if (this.#failure) throw this.#failure
     } finally {
+      this.#isStopping = true
       // If the server is away, its jobs become free when their locks expire.
       const away = this.#redis.status !== 'ready'
-      const left = [...this.#serving.keys()].map((hash) => this.#leave(hash, away))
+      const left = Promise.allSettled(
+        [...this.#serving.keys()].map((hash) => this.#leave(hash, away)),
+      )
       await Promise.all([this.#runThreads.close(), this.#trialThreads.close()])
-      await Promise.all(left)
+      await left
       this.#link.close()
     }
   }
 
-  /** Joins new queues, and leaves those that are over. */
-  async #look(): Promise<void> {
-    const entries = await this.#redis.hgetall(queuesKey)
-    for (const [hash, text] of Object.entries(entries)) {
-      if (!/^[0-9a-f]{16}$/.test(hash)) continue
-      const { kind, version } = entryIn(text)
-      if (this.#only !== undefined && (kind !== 'sweep' || !hash.startsWith(this.#only))) continue
-      const id = { kind, hash }
-      if (kind === 'check' && (await this.#redis.exists(collectorKey(hash))) === 0)
-        await this.#delete(id)
-      else if (!this.#serving.has(hash) && this.#accepts(id, version))
-        this.#serving.set(hash, this.#served(id))
-    }
-    for (const hash of this.#serving.keys())
-      if (entries[hash] === undefined) await this.#leave(hash, false)
+  /** Stops for an error that needs the user. Other trouble in the server, such as a lack of memory, may pass. */
+  #onError(error: unknown): void {
+    if (error instanceof UsageError) this.#fail(error)
+    else if (!isReply(error)) throw error
+    else if (isAccessDenied(error)) this.#fail(this.#link.unusable(reasonOf(error)))
+    else if (!isOfFailover(error))
+      this.#notifyOnce(`Waiting for Redis at ${this.hostAndPort}: ${reasonOf(error)}`)
   }
 
-  /** Deletes the queue of a check whose command has died. Unlike a sweep, no later command resumes it. */
-  async #delete(id: QueueId): Promise<void> {
-    const queue = new Queue(queueName(id), { connection: this.#redis, prefix: keyPrefix })
-    queue.on('error', () => {})
-    // It fails if another worker deletes the queue at the same time.
-    await queue.obliterate({ force: true }).catch(() => {})
-    await queue.close()
-    await this.#redis.hdel(queuesKey, id.hash)
+  #fail(error: UsageError): void {
+    this.#failure ??= error
+    this.#stopped.resolve()
+  }
+
+  #notifyOnce(sentence: string): void {
+    if (!this.#notices.has(sentence)) this.#link.notify(sentence)
+    this.#notices.add(sentence)
+  }
+
+  /** Leaves the queues that are over, joins new ones, and reports to their commands. */
+  async #look(): Promise<void> {
+    const only = this.#only
+    const queues = (await listedQueues(this.#redis)).filter(
+      ({ id }) => only === undefined || (id.kind === 'sweep' && id.work.startsWith(only)),
+    )
+    for (const hash of this.#serving.keys())
+      if (!queues.some(({ id }) => id.hash === hash)) await this.#leave(hash, false)
+    const skipped = new Map<QueueId, string>()
+    for (const queue of queues) {
+      const mismatch = await this.#joinOrSkip(queue)
+      if (mismatch !== undefined) skipped.set(queue.id, mismatch)
+    }
+    for (const [{ kind, work }, mismatch] of skipped) {
+      if (only !== undefined && this.#serving.size === 0)
+        throw new UsageError(`${kind} ${work} ${mismatch}`)
+      this.#notifyOnce(`Skipping ${kind} ${work}, which ${mismatch}`)
+    }
+  }
+
+  /** @returns why this worker skips the queue, if a command is waiting for it */
+  async #joinOrSkip({ id, build }: ListedQueue): Promise<string | undefined> {
+    const hasCommand = await isClaimed(this.#redis, id)
+    // Unlike a sweep, a check whose command has died is never resumed.
+    if (id.kind === 'check' && !hasCommand) {
+      await deleteIfAbandoned(this.#redis, id)
+      return undefined
+    }
+    const mismatch = buildMismatch(build, this.#build)
+    if (mismatch === undefined && !this.#serving.has(id.hash) && !this.#isStopping)
+      this.#serving.set(id.hash, this.#served(id))
+    if (!hasCommand) return undefined
+    await this.#report(id, mismatch && `skips this ${id.kind}, which ${mismatch}`)
+    return mismatch
+  }
+
+  #report(id: QueueId, problem: string | undefined): Promise<void> {
+    const sentence = problem && `A worker on ${hostname()} ${problem}`
+    return reportToCollector(this.#redis, id, this.#self, sentence)
   }
 
   /** Leaves a queue. If it is over, deletes the keys that BullMQ has written for it since. */
@@ -140,67 +191,59 @@ export class QueueConsumer {
     this.#serving.delete(hash)
     abandoned.abort()
     await worker.close(away)
+    if (!away && this.#failure) await this.#report(id, `has stopped: ${this.#failure.message}`)
     if (away || (await this.#redis.hexists(queuesKey, hash)) === 1) return
     await this.#redis.del(notedKeys(id))
   }
 
-  #accepts({ kind, hash }: QueueId, version: string): boolean {
-    if (version === this.#version) return true
-    const what = version.startsWith(`${this.#version}+`)
-      ? `${kind} ${hash} has a protocol in a file: start the worker with --protocol and the same path`
-      : `${kind} ${hash} needs quorate ${version}, and this worker is ${this.#version}: use the same version for both`
-    if (this.#only !== undefined) throw new UsageError(what)
-    if (!this.#refused.has(hash)) this.#link.notify(`Skipping ${what}`)
-    this.#refused.add(hash)
-    return false
-  }
-
   #served(id: QueueId): Served {
     const abandoned = new AbortController()
-    const perform = (job: Job, token?: string) =>
-      this.#perform(id, job, abandoned.signal).catch(async (error) => {
-        if (!(error instanceof ThreadsStopped)) throw error
+    const perform = async (job: Job, token?: string): Promise<JobResult> => {
+      try {
+        return { buildId: this.#build.id, answer: await this.#answer(id, job, abandoned.signal) }
+      } catch (error) {
+        // These errors are not the fault of the job, so another worker gets it.
+        if (error instanceof UsageError || isReply(error)) this.#onError(error)
+        else if (!(error instanceof ThreadsStopped)) throw error
         await job.moveToWait(token)
         throw new WaitingError()
-      })
+      }
+    }
     const worker = new Worker(queueName(id), perform, {
-      connection: this.#redis,
-      prefix: keyPrefix,
+      ...bullmqOptions(this.#redis),
       // Take no more jobs than there are threads, so that none waits here while another worker is idle.
       concurrency: this.#runThreads.size,
       ...lockOptions,
     })
-    worker.on('error', () => {})
+    // BullMQ recovers from its other errors, such as a lost connection or lock.
+    worker.on('error', (error) => isReply(error) && this.#onError(error))
     return { id, worker, abandoned }
   }
 
-  async #perform({ kind }: QueueId, job: Job, signal: AbortSignal): Promise<unknown> {
+  /**
+   * A thread fails if the code on the disk has changed. So after any failure, the code is checked before
+   * the job gets the blame.
+   * @throws UsageError if it has changed
+   */
+  async #answer({ kind }: QueueId, job: Job, signal: AbortSignal): Promise<unknown> {
     switch (kind) {
       case 'sweep': {
         const results = await this.#runThreads.perform(tasksIn(job), signal)
+        if (results.some((result) => result.kind === 'crashed')) await loadSameBuild()
         this.#runs += results.length
         return results
       }
       case 'check': {
         const answer = await performTrialJob(job.data, await serverTimeMs(this.#redis), (task) =>
           this.#trialThreads.run(task, signal),
-        )
+        ).catch(async (error) => {
+          if (!(error instanceof ThreadsStopped)) await loadSameBuild()
+          throw error
+        })
+        if ('usageError' in answer) await loadSameBuild()
         this.#trials += 1
         return answer
       }
     }
-  }
-}
-
-/** Earlier releases have only sweeps, and write no kind. */
-function entryIn(text: string): QueueEntry {
-  try {
-    const { kind, version } = JSON.parse(text) as Partial<QueueEntry>
-    return {
-      kind: kind === 'check' ? kind : 'sweep',
-      version: typeof version === 'string' ? version : 'unknown',
-    }
-  } catch {
-    return { kind: 'sweep', version: 'unknown' }
   }
 }

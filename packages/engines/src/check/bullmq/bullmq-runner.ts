@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Job as QueuedJob } from 'bullmq'
 import type { Job } from '../../job.ts'
 import { type Deferred, deferred } from '../../process/deferred.ts'
-import { buildId } from '../../program.ts'
+import { currentBuild } from '../../program.ts'
 import { hasStalled, idleMs, JobQueue } from '../../queue/job-queue.ts'
 import { UsageError } from '../../usage-error.ts'
 import type { TrialResult, TrialTask } from '../trial-task.ts'
@@ -53,8 +53,8 @@ export class BullmqRunner {
   /** @throws UsageError if the server cannot be used */
   static async connected(address: string, job: Job): Promise<BullmqRunner> {
     // A check is never resumed, so each command has a queue of its own.
-    const id = { kind: 'check', hash: randomBytes(8).toString('hex') } as const
-    return new BullmqRunner(await JobQueue.connected(address, id, buildId(), job.notify), job)
+    const id = { kind: 'check', work: randomBytes(8).toString('hex') } as const
+    return new BullmqRunner(await JobQueue.connected(address, id, currentBuild(), job.notify), job)
   }
 
   /** A trial waits for each one that runs, so the size doubles until all threads of all workers are busy. */
@@ -121,7 +121,7 @@ export class BullmqRunner {
     }
     this.#open.delete(id)
     try {
-      trial.result.resolve(resultOf(job, trial.task))
+      trial.result.resolve(resultOf(job, trial.task, this.#queue))
       this.#hasResult = true
     } catch (error) {
       trial.result.reject(error as Error)
@@ -149,11 +149,11 @@ export class BullmqRunner {
   }
 }
 
-function resultOf(job: QueuedJob, task: TrialTask): TrialResult {
+function resultOf(job: QueuedJob, task: TrialTask, queue: JobQueue): TrialResult {
   if (hasStalled(job))
     throw new UsageError(
       `${2 * maxAttempts} workers died during the same trial in '${task.world.name}': check that they have enough memory`,
     )
   if (job.failedReason) throw new Error(`a trial failed on a worker: ${job.failedReason}`)
-  return trialResultFrom(job.returnvalue, task)
+  return trialResultFrom(queue.answerOf(job), task)
 }

@@ -54,6 +54,8 @@ export async function performTrialJob(
 }
 
 function usageErrorText(error: unknown): string | undefined {
+  if ((error as NodeJS.ErrnoException | undefined)?.code === 'ERR_WORKER_OUT_OF_MEMORY')
+    return 'a worker ran out of memory in a trial: start it with NODE_OPTIONS=--max-old-space-size=MEGABYTES'
   // Compares names, since an error that comes from another thread has lost its class.
   const isUsers = error instanceof Error && ['UsageError', 'UnsoundProtocol'].includes(error.name)
   return isUsers ? error.message : protocolErrorText(error)

@@ -18,6 +18,7 @@ import {
   collectorKey,
   keyPrefix,
   lockOptions,
+  queueIdOf,
   queueName,
   queuesKey,
 } from '../../queue/queue-keys.ts'
@@ -32,7 +33,7 @@ import { ThreadsEngine } from '../threads-engine.ts'
 import { BullmqEngine } from './bullmq-engine.ts'
 import { batchFrom, tasksOf } from './sweep-queue.ts'
 
-const version = '1.0.0'
+const build = { id: '1.0.0', files: [] }
 let server: RedisServer
 let client: Redis
 let folder: string
@@ -77,7 +78,7 @@ async function conducted(
   path = newFile(),
   signal = never,
 ): Promise<SweepReport> {
-  const file = new ResultsFile(path, plan, version)
+  const file = new ResultsFile(path, plan, build.id)
   file.begin()
   const results = new SweepResults(plan, file)
   try {
@@ -91,12 +92,12 @@ async function conducted(
 const alone = (plan: SweepPlan) => conducted(plan, new ThreadsEngine(1))
 
 async function collected(plan: SweepPlan, path?: string, signal?: AbortSignal, url = server.url) {
-  return conducted(plan, await BullmqEngine.connected(url, plan, version, notify), path, signal)
+  return conducted(plan, await BullmqEngine.connected(url, plan, build, notify), path, signal)
 }
 
 /** A worker for one sweep, which ends with the tests. */
 async function serve({ hash }: SweepPlan, url = server.url): Promise<void> {
-  const worker = await QueueConsumer.connected(url, version, 1, notify, hash)
+  const worker = await QueueConsumer.connected(url, build, 1, notify, hash)
   const stop = new AbortController()
   const served = worker.serve(stop.signal)
   served.catch(() => {})
@@ -106,7 +107,8 @@ async function serve({ hash }: SweepPlan, url = server.url): Promise<void> {
   })
 }
 
-const keysOf = ({ hash }: SweepPlan) => client.keys(`${keyPrefix}*${hash}*`)
+const queueOf = ({ hash }: SweepPlan) => queueIdOf('sweep', hash, build.id)
+const keysOf = (plan: SweepPlan) => client.keys(`${keyPrefix}*${queueOf(plan).hash}*`)
 
 /** Counts the results in a file. */
 function resultsIn(file: string): number {
@@ -124,7 +126,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     expect(there).toEqual(here)
     expect(there.failures[0]?.shrunk).toBeDefined()
     await until(async () => (await keysOf(plan)).length === 0)
-    expect(await client.hexists(queuesKey, plan.hash)).toBe(0)
+    expect(await client.hexists(queuesKey, queueOf(plan).hash)).toBe(0)
   })
 
   test.concurrent('recovers after the server restarts and loses its data', async ({ expect }) => {
@@ -201,7 +203,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     .runIf(process.env.QUORATE_LONG_TESTS)
     .concurrent('is not confused by what else is put into its queue', async ({ expect }) => {
       const plan = planOf({ protocol: 'paxos' }, '21-40')
-      const queue = new Queue(queueName({ kind: 'sweep', hash: plan.hash }), {
+      const queue = new Queue(queueName(queueOf(plan)), {
         connection: client,
         prefix: keyPrefix,
       })
@@ -216,7 +218,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
       for (const token of ['1', '2', '3', '4']) {
         const job = (await other.getNextJob(token, { block: false })) as Job
         const forged = { kind: 'run', row: { ...sweepRun(0, scenario), decisions: 7 } }
-        await job.moveToCompleted([forged], token, false)
+        await job.moveToCompleted({ buildId: build.id, answer: [forged] }, token, false)
       }
       await serve(plan)
       expect(await collected(plan)).toEqual(await alone(plan))
@@ -240,7 +242,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     const { doneRuns, complete } = await first
     expect(complete).toBe(false)
     expect(resultsIn(path)).toBe(doneRuns)
-    expect(await client.hexists(queuesKey, plan.hash)).toBe(0)
+    expect(await client.hexists(queuesKey, queueOf(plan).hash)).toBe(0)
     expect((await collected(plan, path)).complete).toBe(true)
     expect(resultsIn(path)).toBe(60)
   })
@@ -248,20 +250,20 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
   test.concurrent('yields to a command that has taken over the sweep', async ({ expect }) => {
     const plan = planOf({ protocol: 'paxos' }, '301-310')
     const sweep = collected(plan)
-    await until(async () => (await client.exists(collectorKey(plan.hash))) === 1)
-    await client.set(collectorKey(plan.hash), 'somebody else')
+    await until(async () => (await client.exists(collectorKey(queueOf(plan).hash))) === 1)
+    await client.set(collectorKey(queueOf(plan).hash), 'somebody else')
     await expect(sweep).rejects.toThrow(/has taken over this sweep/)
-    expect(await client.get(collectorKey(plan.hash))).toBe('somebody else')
+    expect(await client.get(collectorKey(queueOf(plan).hash))).toBe('somebody else')
   })
 
   test.concurrent("cancels the workers' runs when the sweep ends", async ({ expect }) => {
     const plan = planOf({ protocol: 'raft', for: '3000s' }, '401')
     const interruption = new AbortController()
-    const worker = await QueueConsumer.connected(server.url, version, 1, notify, plan.hash)
+    const worker = await QueueConsumer.connected(server.url, build, 1, notify, plan.hash)
     const stop = new AbortController()
     const served = worker.serve(stop.signal)
     const sweep = collected(plan, newFile(), interruption.signal)
-    await until(async () => (await client.keys(`*${plan.hash}:active`)).length > 0)
+    await until(async () => (await client.keys(`*${queueOf(plan).hash}:active`)).length > 0)
     interruption.abort()
     expect((await sweep).doneRuns).toBe(0)
     await until(() => worker.queues === 0)
@@ -272,14 +274,15 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     expect(worker.runs).toBe(0)
   })
 
-  test.concurrent('uses only workers of the same version', async ({ expect }) => {
+  test.concurrent('skips the queue of an earlier release', async ({ expect }) => {
     const hash = '0123456789abcdef'
-    await client.hset(queuesKey, hash, JSON.stringify({ version: '9.9.9' }))
-    const only = await QueueConsumer.connected(server.url, version, 1, notify, hash)
+    await client.hset(queuesKey, hash, JSON.stringify({ version: '0.5.0' }))
+    await client.set(collectorKey(hash), 'its command')
+    const only = await QueueConsumer.connected(server.url, build, 1, notify, hash)
     await expect(only.serve(never)).rejects.toThrow(
-      'sweep 0123456789abcdef needs quorate 9.9.9, and this worker is 1.0.0',
+      'sweep 0123456789abcdef needs quorate 0.5.0, and this worker is 1.0.0',
     )
-    const any = await QueueConsumer.connected(server.url, version, 1, notify)
+    const any = await QueueConsumer.connected(server.url, build, 1, notify)
     const stop = new AbortController()
     const served = any.serve(stop.signal)
     await until(() => notices.includes(`Skipping sweep ${hash}`))
@@ -314,8 +317,8 @@ async function addressOf(
  * Simulates a series of workers. Each takes three jobs, and crashes if one of them has this seed, so that
  * its locks in Redis expire. The others complete their jobs. Returns the number of crashes.
  */
-async function dieOf(seed: number, { hash }: SweepPlan, signal: AbortSignal): Promise<number> {
-  const queue = queueName({ kind: 'sweep', hash })
+async function dieOf(seed: number, plan: SweepPlan, signal: AbortSignal): Promise<number> {
+  const queue = queueName(queueOf(plan))
   const options = { ...lockOptions, lockDuration: 60_000, stalledInterval: 20, autorun: false }
   const connected = { connection: client, prefix: keyPrefix }
   const worker = new Worker(queue, async () => {}, { ...connected, ...options })
@@ -348,5 +351,5 @@ async function finish(job: Job, token: string): Promise<void> {
   }
   const rows = tasksOf(batchFrom(job.data)).map(({ run, scenario }) => sweepRun(run, scenario))
   const results = rows.map((row) => ({ kind: 'run', row }))
-  await job.moveToCompleted(results, token, false)
+  await job.moveToCompleted({ buildId: build.id, answer: results }, token, false)
 }

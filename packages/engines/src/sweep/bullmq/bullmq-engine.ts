@@ -8,6 +8,7 @@ import {
 } from '@quorate/core/experiments'
 import { addAll } from '@quorate/core/model'
 import type { Job } from 'bullmq'
+import type { Build } from '../../program.ts'
 import { hasStalled, heartbeatMs, idleMs, JobQueue } from '../../queue/job-queue.ts'
 import type { RedisLink } from '../../queue/redis-link.ts'
 import type { Engine, ResultSink } from '../engine.ts'
@@ -57,11 +58,11 @@ export class BullmqEngine implements Engine {
   static async connected(
     address: string,
     plan: SweepPlan,
-    version: string,
+    build: Build,
     notify: RedisLink['notify'],
   ): Promise<BullmqEngine> {
-    const id = { kind: 'sweep', hash: plan.hash } as const
-    return new BullmqEngine(await JobQueue.connected(address, id, version, notify), plan)
+    const id = { kind: 'sweep', work: plan.hash } as const
+    return new BullmqEngine(await JobQueue.connected(address, id, build, notify), plan)
   }
 
   get workers(): string {
@@ -159,7 +160,7 @@ export class BullmqEngine implements Engine {
     if (job.finishedOn && job.processedOn)
       batches.learn(first.run, tasks.length, job.finishedOn - job.processedOn)
     try {
-      return resultsFrom(job.returnvalue, tasks, this.#plan)
+      return resultsFrom(this.#queue.answerOf(job), tasks, this.#plan)
     } catch (error) {
       if (!(error instanceof ScenarioError)) throw error
       return crashed(`a worker sent an invalid result: ${error.message}`)

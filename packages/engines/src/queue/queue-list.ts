@@ -1,0 +1,71 @@
+import { randomUUID } from 'node:crypto'
+import { Queue } from 'bullmq'
+import type { Build } from '../program.ts'
+import { claim, release } from './queue-claim.ts'
+import { bullmqOptions, type QueueId, queueName, queuesKey } from './queue-keys.ts'
+import type { Connection } from './redis-link.ts'
+
+/** A queue with work, and the code that a worker needs for it. */
+export interface ListedQueue {
+  readonly id: QueueId
+  readonly build: Build
+}
+
+/** Workers of earlier releases read `kind` and `version`, to say why they skip the queue. */
+interface QueueEntry {
+  readonly kind: QueueId['kind']
+  readonly work: string
+  readonly version: string
+  readonly files: readonly string[]
+}
+
+/** Begins the name under which a process claims a queue that it deletes. */
+export const deleterPrefix = 'deleting-'
+
+export async function listQueue(redis: Connection, { id, build }: ListedQueue): Promise<void> {
+  const entry: QueueEntry = { kind: id.kind, work: id.work, version: build.id, files: build.files }
+  await redis.hset(queuesKey, id.hash, JSON.stringify(entry))
+}
+
+export async function listedQueues(redis: Connection): Promise<ListedQueue[]> {
+  return Object.entries(await redis.hgetall(queuesKey))
+    .filter(([hash]) => /^[0-9a-f]{16}$/.test(hash))
+    .map(([hash, text]) => queueFrom(hash, text))
+}
+
+/** Deletes a queue, unless a live command has claimed it. */
+export async function deleteIfAbandoned(redis: Connection, id: QueueId): Promise<void> {
+  const self = deleterPrefix + randomUUID()
+  if ((await claim(redis, id, self)) !== self) return
+  const queue = new Queue(queueName(id), { ...bullmqOptions(redis), skipMetasUpdate: true })
+  queue.on('error', () => {})
+  // It fails if a worker of an earlier release, which takes no claim, deletes the queue at the same time.
+  await queue.obliterate({ force: true }).catch(() => {})
+  await queue.close()
+  await redis.hdel(queuesKey, id.hash)
+  await release(redis, id, self)
+}
+
+/** Earlier releases write only a version, and name a queue by its sweep. */
+function queueFrom(hash: string, text: string): ListedQueue {
+  const { kind, work, version, files } = fieldsIn(text)
+  return {
+    id: {
+      kind: kind === 'check' ? kind : 'sweep',
+      work: typeof work === 'string' ? work : hash,
+      hash,
+    },
+    build: {
+      id: typeof version === 'string' ? version : 'unknown',
+      files: Array.isArray(files) ? files.map(String) : [],
+    },
+  }
+}
+
+function fieldsIn(text: string): { readonly [field in keyof QueueEntry]?: unknown } {
+  try {
+    return Object(JSON.parse(text))
+  } catch {
+    return {}
+  }
+}
