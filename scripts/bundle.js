@@ -4,8 +4,11 @@
  * It is plain JavaScript, since npm may run it with any version of Node.js.
  *
  *   node scripts/bundle.js            makes it
- *   node scripts/bundle.js --prepare  makes it, unless npm is only installing a checkout
+ *   node scripts/bundle.js --prepare  makes it only in the clone that npm makes of a git URL
  *   node scripts/bundle.js --tests    makes `packages/cli/bundle-under-test`, without types
+ *
+ * The `prepare` script belongs to the workspace `packages/cli`. In the root manifest, which is packed, package managers
+ * would warn of an install script.
  */
 import { spawnSync } from 'node:child_process'
 import {
@@ -17,6 +20,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs'
+import { createRequire } from 'node:module'
 import { basename, dirname, join, relative } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { entryPointsOf } from './entry-points.js'
@@ -29,16 +33,14 @@ const engines = join(root, 'packages/engines')
 const forTests = process.argv.includes('--tests')
 const target = join(cli, forTests ? 'bundle-under-test' : 'bundle')
 
-if (!process.argv.includes('--prepare') || !isInstalledCheckout()) await bundle()
+if (!process.argv.includes('--prepare') || isGitDependency()) await bundle()
 
 /**
- * Whether npm runs this in a checkout, for anything but packing. A checkout runs from its sources, and
- * needs no bundle.
+ * npm sets this variable while it prepares a git dependency, for which it does not run `prepack`. An ordinary checkout
+ * runs from its sources, and needs no bundle.
  */
-function isInstalledCheckout() {
-  const { npm_command: command, npm_config_local_prefix: project } = process.env
-  const isPacked = command === 'pack' || command === 'publish'
-  return !isPacked && project !== undefined && realpathSync(project) === root
+function isGitDependency() {
+  return process.env._PACOTE_NO_PREPARE_ !== undefined
 }
 
 async function bundle() {
@@ -72,12 +74,19 @@ async function bundle() {
     },
     logLevel: 'warn',
   })
+  // The loader of users' files requires it, in hooks that cannot wait for an import.
+  const sucrase = await build({
+    input: createRequire(join(engines, 'package.json')).resolve('sucrase'),
+    platform: 'node',
+    output: { file: join(target, 'sucrase.cjs'), format: 'cjs', comments: { jsdoc: false } },
+    logLevel: 'warn',
+  })
   copyDataFiles()
   const { sourcesHash } = await import(pathToFileURL(join(target, 'program.js')).href)
   writeFileSync(join(target, 'code-hash'), sourcesHash(pathToFileURL(`${core}/`)))
   if (forTests) return
   declareTypes()
-  const chunks = [...output, ...(await buildLab())]
+  const chunks = [...output, ...sucrase.output, ...(await buildLab())]
   const modules = chunks.flatMap((chunk) => chunk.moduleIds ?? assetSources(chunk))
   writeFileSync(join(root, 'THIRD-PARTY-NOTICES'), thirdPartyNotices(modules))
 }
@@ -116,7 +125,7 @@ function engineModules() {
   )
   const others = [
     'program.ts',
-    'user-files/older-node-hooks.ts',
+    'user-files/program-preload.ts',
     'node-programs/virtual/javascript/javascript-preload.ts',
   ]
   return Object.fromEntries([

@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { readText } from '@quorate/engines/input/text-file'
 import { UsageError } from '@quorate/engines/usage-error'
+import { compile } from '@quorate/engines/user-files/compile'
+import { completeSpecifier } from '@quorate/engines/user-files/complete-specifier'
 import { libraryName } from '@quorate/engines/user-files/library-name'
-import { withoutTypes } from '@quorate/engines/user-files/without-types'
 import { libraryParts, userProtocolPath } from '@quorate/lab'
 import { init, parse } from 'es-module-lexer'
 import type { ServedFiles } from './lab-server.ts'
@@ -23,8 +25,7 @@ export function serveUserProtocol(files: ServedFiles, file: string): void {
 /** The module with its types stripped or, if that fails, a module that throws the reason. */
 function servedModule(files: ServedFiles, file: string): string {
   try {
-    const text = readText(file)
-    return withServedImports(files, file, /\.[cm]?ts$/i.test(file) ? withoutTypes(text) : text)
+    return withServedImports(files, file, compile(file, readText(file)).code)
   } catch (error) {
     const reason = error instanceof UsageError ? error.message : `${file}: ${String(error)}`
     return `throw new RangeError(${JSON.stringify(reason)})\n`
@@ -53,14 +54,15 @@ function servedImport(files: ServedFiles, file: string, specifier: string): stri
     )
     if (part !== undefined) return serveLibrary(files, part, library)
   }
-  if (!/^\.\.?\//.test(specifier)) {
+  const completed = completeSpecifier(specifier, pathToFileURL(file).href)
+  if (!/^\.\.?\//.test(completed)) {
     const parts = libraryParts.map((part) => `quorate${part}`).join(', ')
     throw new UsageError(
       `${file} imports ${specifier}: in the browser, a protocol can import only ${parts} and relative paths. To extend a built-in class, use protocolNamed(NAME).node from quorate`,
     )
   }
   const folder = dirname(file)
-  const beside = `${folder}/${relative(folder, resolve(folder, specifier))}`
+  const beside = `${folder}/${relative(folder, resolve(folder, completed))}`
   if (!existsSync(beside))
     throw new UsageError(`${file} imports ${specifier}, which does not exist`)
   serveUserProtocol(files, beside)

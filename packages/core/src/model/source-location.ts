@@ -11,7 +11,7 @@ interface Frame {
  * outside Quorate and the installed packages. Call it where the exception was caught.
  *
  * The folder is left out, so that a run gives the same report on every machine. The column is left out
- * because removing types moves it on Node.js 20.
+ * because removing types moves it.
  */
 export function sourceLocationOf(error: Error): string | undefined {
   const [own, ...callers] = currentFrames()

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import type { Profiler } from 'node:inspector'
-import module from 'node:module'
 import { relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { maxOf } from '@quorate/core/model'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
+import { compile } from './compile.ts'
 import type { LinesNeverRun } from './lines-never-run.ts'
 import { coveredQuery } from './module-copies.ts'
 import { exportsOf, loadedFiles } from './user-protocol.ts'
@@ -34,7 +34,6 @@ export type TakeCoverage = () => LinesNeverRun
 export async function startCoverage(): Promise<TakeCoverage> {
   if (loadedFiles().length === 0 || !process.features.inspector) return () => ({})
   const { Session } = await import('node:inspector')
-  const { withoutTypes } = await import('./without-types.ts')
   const session = new Session()
   session.connect()
   session.post('Profiler.enable')
@@ -51,7 +50,7 @@ export async function startCoverage(): Promise<TakeCoverage> {
   const files = take().map(
     (script): CoveredFile => ({
       url: script.url,
-      lines: notRunIn(script, codeLinesOf(fileURLToPath(script.url), withoutTypes)),
+      lines: notRunIn(script, codeLinesOf(fileURLToPath(script.url))),
     }),
   )
   return () => {
@@ -82,24 +81,16 @@ function notRunIn(
 }
 
 /** The lines that have more than punctuation, comments, types and empty methods. */
-function codeLinesOf(path: string, withoutTypes: (source: string) => string): CodeLine[] {
-  const text = readFileSync(path, 'utf8')
-  const isTypeScript = /\.m?ts$/.test(path)
-  const code = isTypeScript ? withoutTypes(text) : text
-  // Node.js drops a byte order mark and replaces types by spaces. On Node.js 20, our hook removes them.
-  const isHooked = isTypeScript && module.registerHooks === undefined
-  const compiled = withoutComments(isHooked ? code : text.replace(/^\ufeff/, '')).split('\n')
-  const codeLines = withoutComments(code).split('\n')
+function codeLinesOf(path: string): CodeLine[] {
+  const { code } = compile(path, readFileSync(path, 'utf8'))
   let start = 0
-  return compiled.flatMap((line, index) => {
-    const words = new Set(codeLines[index]?.match(word))
-    const offsets = [...line.matchAll(word)]
-      .filter(([one]) => words.has(one))
-      .map((one) => start + one.index)
-    start += line.length + 1
-    const hasCode = offsets.length > 0 && !emptyMethod.test(codeLines[index] ?? '')
-    return hasCode ? [{ number: index + 1, offsets }] : []
-  })
+  return withoutComments(code)
+    .split('\n')
+    .flatMap((line, index) => {
+      const offsets = [...line.matchAll(word)].map((one) => start + one.index)
+      start += line.length + 1
+      return offsets.length > 0 && !emptyMethod.test(line) ? [{ number: index + 1, offsets }] : []
+    })
 }
 
 /** A node must have every handler, even one that it has no use for. */

@@ -1,12 +1,14 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { existsSync, realpathSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import module, { createRequire } from 'node:module'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { isModuleNamespaceObject } from 'node:util/types'
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
+import { locatedError } from './compile.ts'
 import { isLibraryFile, libraryName } from './library-name.ts'
-import { copyOf, fileHash, type Import } from './module-copies.ts'
+import { fileHash, type Import } from './module-copies.ts'
+import { addModuleHooks } from './module-hooks.ts'
 
 export type Exports = { readonly [name: string]: unknown }
 
@@ -31,6 +33,8 @@ const { cache: commonJsCache } = createRequire(import.meta.url)
 const latest = new Map<string, LoadedFile & Sources>()
 /** Node.js reads a symlink, a package.json and a required ES module only once. Each has a test for a change. */
 const cachedForGood = new Map<string, () => boolean>()
+/** The real paths of all files that a copy has imported or required. */
+const userFiles = new Set<string>()
 const imports = new MessageChannel()
 /** A file may await a job on another file while it loads, so such loads have a queue of their own. */
 const turns = new AsyncLocalStorage<{ path: string; query: string; queue: Promise<unknown> }>()
@@ -67,6 +71,7 @@ function changedIn({ hashes, fixed }: Sources): string | undefined {
 
 async function loadCopy(path: string): Promise<LoadedFile & Sources> {
   if (copies++ === 0) addHooks()
+  userFiles.add(path)
   const hashes = new Map([[path, fileHash(path)]])
   const query = `quorate=${copies}`
   const sources: Sources = { query, hashes, fixed: new Set(), requiredEsModules: [] }
@@ -95,7 +100,22 @@ async function loadCopy(path: string): Promise<LoadedFile & Sources> {
     .map((line) => line.replaceAll('\\', '/'))
     .sort()
     .join('\n')
-  return { ...sources, url, exports: await imported, version }
+  const exports = await imported.catch((error) => {
+    throw withLocation(error, [...hashes.keys()])
+  })
+  return { ...sources, url, exports, version }
+}
+
+/** Adds the file and the line to a syntax error that lacks them. */
+function withLocation(error: unknown, paths: readonly string[]): unknown {
+  if (!(error instanceof SyntaxError)) return error
+  for (const path of paths.filter(
+    (one) => /\.[cm]?[jt]s$/.test(one) && !one.includes('node_modules'),
+  )) {
+    const located = locatedError(path, readFileSync(path, 'utf8'), error.message)
+    if (located) return located
+  }
+  return error
 }
 
 function forget(path: string): void {
@@ -109,6 +129,7 @@ function receiveImports(): void {
 }
 
 function record({ query, parent, specifier, path, hash }: Import): void {
+  userFiles.add(path)
   const sources = loading.get(query)
   if (!sources) return
   if (!sources.hashes.has(path)) sources.hashes.set(path, hash)
@@ -139,36 +160,27 @@ function dependOn(
 }
 
 function addHooks(): void {
-  hookRequire()
-  // Node.js 20 does not have `registerHooks`, and cannot run TypeScript.
-  if (module.registerHooks === undefined) {
-    const data = imports.port2
-    module.register('./older-node-hooks.js', import.meta.url, { data, transferList: [data] })
-    return
-  }
-  module.registerHooks({
-    resolve: (specifier, context, next) => {
-      const own = libraryName(specifier)
-      if (own?.startsWith('file:')) return { url: own, shortCircuit: true }
-      if (own !== undefined) return next(own, { ...context, parentURL: import.meta.url })
-      const resolved = next(specifier, context)
-      const isRequired = [...context.conditions].includes('require')
-      return isRequired ? resolved : copyOf(resolved, specifier, context.parentURL, record)
-    },
+  recordRequires()
+  addModuleHooks({ kind: 'job', imports: imports.port2 }, (path) => {
+    receiveImports()
+    return userFiles.has(path)
   })
 }
 
-/** The loader's hooks do not see `require` on Node.js 20, and no copy's query reaches it on any version. */
-function hookRequire(): void {
+/** No copy's query reaches `require`, so the hooks do not report what a copy requires. */
+function recordRequires(): void {
   module.prototype.require = new Proxy(Reflect.get(module.prototype, 'require'), {
     apply(original, caller: NodeJS.Module, [specifier]: [string]) {
       receiveImports()
       const sources = [...loading.values()].findLast(({ hashes }) => hashes.has(caller?.filename))
       const load = () => original.call(caller, specifier)
-      if (!sources || module.isBuiltin(specifier) || libraryName(specifier)) return load()
+      if (!userFiles.has(caller?.filename)) return load()
+      if (module.isBuiltin(specifier) || libraryName(specifier)) return load()
       const parent = pathToFileURL(caller.filename).href
       const path = createRequire(parent).resolve(specifier)
       if (isLibraryFile(pathToFileURL(path))) return load()
+      userFiles.add(path)
+      if (!sources) return load()
       if (!sources.hashes.has(path)) forget(path)
       record({ query: sources.query, parent, specifier, path, hash: fileHash(path) })
       const exported = load()

@@ -1,5 +1,5 @@
 /** Whether this program runs from the sources of a checkout, not from its bundle. */
-const isCheckout = import.meta.url.endsWith('.ts')
+export const isCheckout = import.meta.url.endsWith('.ts')
 
 /**
  * Redirects a user file's import of `quorate` to this program's own library; undefined for other imports.
@@ -15,6 +15,14 @@ export function libraryName(specifier: string): string | undefined {
 
 const libraryFolders = isCheckout ? ['../', '../../../core/', '../../../cluster/'] : ['./']
 
-export function isLibraryFile({ href }: URL): boolean {
+export function isLibraryFile({ href, pathname }: URL): boolean {
+  // The TypeScript files in a bundle are examples.
+  if (!isCheckout && pathname.endsWith('.ts')) return false
   return libraryFolders.some((folder) => href.startsWith(new URL(folder, import.meta.url).href))
 }
+
+/** The URL of the module that adds the loader to a whole program. */
+export const programPreload = new URL(
+  `program-preload.${isCheckout ? 'ts' : 'js'}`,
+  import.meta.url,
+).href

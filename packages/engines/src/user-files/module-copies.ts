@@ -20,16 +20,21 @@ export interface Import {
   readonly hash: string
 }
 
+/** The query of the copy that a module belongs to, if any. */
+export function copyQuery(url: string): string | undefined {
+  return /(?<=[?&])quorate=\d+/.exec(url)?.[0]
+}
+
 /** Redirects a copy's import to a copy, and reports it. */
 export function copyOf(
   resolved: ResolveFnOutput,
   specifier: string,
-  parent: string | undefined,
+  parent: string,
   report: (found: Import) => void,
 ): ResolveFnOutput {
-  const [query] = parent?.match(/quorate=\d+/) ?? []
+  const query = copyQuery(parent)
   const url = new URL(resolved.url)
-  if (!parent || !query || url.protocol !== 'file:' || isLibraryFile(url)) return resolved
+  if (!query || url.protocol !== 'file:' || isLibraryFile(url)) return resolved
   const path = fileURLToPath(url)
   report({ query, parent, specifier, path, hash: fileHash(path) })
   const isCovered = specifier.startsWith('.') && parent.endsWith(coveredQuery)

@@ -103,7 +103,9 @@ export async function exportsOf(file: string, query = ''): Promise<Exports> {
     if (!first) files.set(file, { realPath, version })
     if (!first || first.version === version) return copy || exports
   } catch (error) {
-    throw new UsageError(`${file} cannot be loaded: ${oneLine(loadErrorText(error))}`)
+    throw new UsageError(
+      `${file} cannot be loaded: ${oneLine(loadErrorText(error).replace(/\?quorate=\d+/g, ''))}`,
+    )
   }
   throw new UsageError(`${file} or a file that it imports changed while it was in use: start again`)
 }
@@ -114,7 +116,9 @@ function loadErrorText(error: unknown): string {
   const [, location] = /^(\S+:\d+)\n/.exec(error.stack ?? '') ?? []
   if (!(error instanceof SyntaxError) || location === undefined)
     return `${error.name}: ${thrownText(error)}`
-  return `${error.name}: ${error.message}, at ${basename(location.replace(/\?.*:/, ':'))}`
+  const isOwnExport = /module '\..*' does not provide an export/.test(error.message)
+  const advice = isOwnExport ? ". To pass on a type, write 'export type'" : ''
+  return `${error.name}: ${error.message}, at ${basename(location.replace(/\?.*:/, ':'))}${advice}`
 }
 
 /** A hash of the current job's protocols: their names, their files, and all that these import. */

@@ -1,7 +1,15 @@
-import { statSync } from 'node:fs'
+import { existsSync, realpathSync, statSync } from 'node:fs'
+import { isAbsolute } from 'node:path'
 import { UsageError } from '../../usage-error.ts'
 import { buildGo, goSourceAt } from './go/go-build.ts'
-import { isExecutable, launchOf, type NodeCommand, shebangOf } from './launch/launch.ts'
+import { loaderOptions } from './javascript/loader-options.ts'
+import {
+  isExecutable,
+  launchOf,
+  type NodeCommand,
+  type ScriptLaunch,
+  shebangOf,
+} from './launch/launch.ts'
 
 export interface NativeCommand {
   /** A path, or a name to look up on the `PATH`. */
@@ -23,10 +31,9 @@ export async function nativeCommandOf(
   const launch = launchOf(command)
   switch (launch.kind) {
     case 'javascript':
-    case 'python': {
-      const words = [...launch.options, launch.script, ...launch.args]
-      return { executable: launch.interpreter, args: words, env: launch.env }
-    }
+      return javaScriptCommand(launch)
+    case 'python':
+      return scriptCommand(launch)
     case 'go-source': {
       const built = await buildGo(goSourceAt(bin), signal)
       if ('error' in built) throw new UsageError(`${bin} could not be compiled: ${built.error}`)
@@ -39,6 +46,19 @@ export async function nativeCommandOf(
     case 'other':
       return otherCommand(command)
   }
+}
+
+function scriptCommand({ interpreter, options, script, args, env }: ScriptLaunch): NativeCommand {
+  return { executable: interpreter, args: [...options, script, ...args], env }
+}
+
+/** A Node.js that the user chose by its path may be too old for our loader, so it runs the program as it is. */
+function javaScriptCommand(launch: ScriptLaunch): NativeCommand {
+  const { interpreter } = launch
+  const isThisNode = existsSync(interpreter) && realpathSync(interpreter) === process.execPath
+  if (isAbsolute(interpreter) && !isThisNode) return scriptCommand(launch)
+  const options = [...loaderOptions(launch), ...launch.options]
+  return scriptCommand({ ...launch, interpreter: process.execPath, options })
 }
 
 function otherCommand({ bin, args }: NodeCommand): NativeCommand {

@@ -4,6 +4,7 @@ import type { ScriptLaunch } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, Unsupported } from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'
 import { remoteProgram } from '../lockstep/remote-node.ts'
+import { loaderOptions } from './loader-options.ts'
 
 const preload = new URL(`./javascript-preload${extname(import.meta.url)}`, import.meta.url)
 const nodeVariables = {
@@ -18,16 +19,15 @@ export function javaScriptAdapter(
   launch: ScriptLaunch,
   settings: AdapterSettings,
 ): Adapter | Unsupported {
-  if (
-    /\.[cm]?ts$/.test(launch.script) &&
-    !process.features.typescript &&
-    launch.options.length === 0
-  ) {
-    const advice = 'run Quorate on Node.js 22.18 or later, or compile the program first'
-    return { unsupported: `Node.js ${process.versions.node} cannot run TypeScript: ${advice}.` }
+  if (process.getBuiltinModule === undefined) {
+    const version = `Node.js ${process.versions.node}`
+    return {
+      unsupported: `Virtual time needs Node.js 20.19, or 22.3 or later, and this is ${version}.`,
+    }
   }
   const groups = new ProcessGroups()
-  const args = ['--import', preload.href, ...launch.options, launch.script, ...launch.args]
+  const options = [...loaderOptions(launch), '--import', preload.href, ...launch.options]
+  const args = [...options, launch.script, ...launch.args]
   const command = { executable: process.execPath, args, env: { ...launch.env, ...nodeVariables } }
   const boot = () => new LinkedProcess(groups, command, settings.directory)
 
