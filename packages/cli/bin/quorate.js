@@ -13,6 +13,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 const OLDEST_NODE = [20, 19]
 const OLDEST_NODE_FOR_SOURCES = [22, 18]
 const SOURCES = '--conditions=quorate-source'
+const NOT_BUILT =
+  'this installation was not built. Run "npm ci && npm pack" in a clone of Quorate, and install the .tgz file that it writes'
 
 // Node.js caches the compiled modules in the temporary directory, which halves the start-up time. Other
 // threads find the cache through the environment.
@@ -21,8 +23,13 @@ if (cache !== undefined) process.env.NODE_COMPILE_CACHE ??= cache
 
 const source = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 const bundle = new URL('../bundle/main.js', import.meta.url)
+// Bun keeps the sources of a git dependency, but installs nothing for them.
+const workspaceLink = new URL('../../../node_modules/@quorate/core', import.meta.url)
+const isInstalled = import.meta.url.includes('/node_modules/')
 
-if (existsSync(source)) {
+if (existsSync(source) && !existsSync(workspaceLink)) {
+  refuse(isInstalled ? NOT_BUILT : 'this clone lacks its dependencies: run npm ci in it')
+} else if (existsSync(source)) {
   const newerNode = isOlderThan(OLDEST_NODE_FOR_SOURCES) ? nodeOfCheckout() : undefined
   if (newerNode !== undefined) startAgain(newerNode, [])
   else if (isOlderThan(OLDEST_NODE_FOR_SOURCES)) refuse(needs(OLDEST_NODE_FOR_SOURCES))
@@ -33,9 +40,7 @@ if (existsSync(source)) {
 } else if (existsSync(bundle)) {
   await import(bundle.href)
 } else {
-  refuse(
-    'it was installed without its scripts, which make it: install it again without --ignore-scripts',
-  )
+  refuse(NOT_BUILT)
 }
 
 function refuse(reason) {

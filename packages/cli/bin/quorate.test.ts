@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { temporaryFolder } from '../src/testing/command.ts'
 
 const launcher = fileURLToPath(new URL('quorate.js', import.meta.url))
 
@@ -74,14 +75,22 @@ describe('once installed', () => {
       stderr: 'quorate: this is Node.js 20.1.0; quorate needs 20.19 or newer\n',
     })
   })
+})
 
-  test('an installation without install scripts gets an explanation', async () => {
-    rmSync(join(installed, 'bundle'), { recursive: true })
-    expect(await runNode(join(installed, 'bin/quorate.js'), '--help')).toEqual({
-      exitCode: 2,
-      stdout: '',
-      stderr:
-        'quorate: it was installed without its scripts, which make it: install it again without --ignore-scripts\n',
-    })
-  })
+test.each([
+  [
+    'node_modules/quorate',
+    [],
+    'this installation was not built. Run "npm ci && npm pack" in a clone',
+  ],
+  ['node_modules/quorate', ['src/main.ts'], 'this installation was not built.'],
+  ['clone', ['src/main.ts'], 'this clone lacks its dependencies: run npm ci in it'],
+])('%s with only the launcher and %j says how to repair it', async (root, files, advice) => {
+  const cli = join(temporaryFolder(), root, 'packages/cli')
+  for (const file of ['bin/quorate.js', ...files]) cpSync(launcher, join(cli, file))
+  writeFileSync(join(cli, 'package.json'), '{ "type": "module" }')
+  const { exitCode, stderr } = await runNode(join(cli, 'bin/quorate.js'), '--help')
+  expect(stderr).toMatch(/^quorate: .*\n$/)
+  expect(stderr).toContain(advice)
+  expect(exitCode).toBe(2)
 })

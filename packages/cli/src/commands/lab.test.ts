@@ -256,7 +256,7 @@ describe('quorate lab', () => {
         /og:title.*og:description.*og:image" content="https:\/\/example.org\/q\/preview.png"/s,
       )
     expect(read('index.html')).toContain(`href="${repository}">Source</a>`)
-    expect(read('manual/project/index.html')).toContain(`npm install git+${repository}.git`)
+    expect(read('manual/install.html')).toContain(`git+${repository}.git`)
     expect(read('introduction.html')).toContain(`href="${repository}">example.org/me/quorate</a>`)
     expect(read('introduction.html')).toContain('<a href="https://example.org/q/book/index.html">')
     const image = readFileSync(join(folder, 'preview.png'))
