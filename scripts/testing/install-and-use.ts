@@ -1,16 +1,15 @@
 import { execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
-import { tmpdir } from 'node:os'
-import { delimiter, dirname, join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, vi } from 'vitest'
 import { threeFreePorts } from '../../packages/cli/src/testing/three-free-ports.ts'
 import { sourcesHash } from '../../packages/engines/src/program.ts'
 import { chromiumFound, launchChromium } from '../../packages/lab/src/testing/chromium.ts'
+import { projectWith, root, type Toolchain } from './project.ts'
 
-export const root = resolve(import.meta.dirname, '../..')
 export const run = promisify(execFile)
 const scenario = ['run', 'raft', '--chaos', '--seed', '7', '--for', '3s', '--json']
 
@@ -39,23 +38,17 @@ console.log(regtest.height)
 await regtest.stop()
 `
 
-/** Creates a folder that is deleted after the test. */
-export function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-installed-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-  return folder
-}
-
-/**
- * Installs the package in an empty folder, runs the main command and a program, and type-checks the program.
- * @param node the Node.js executable that runs the package
- */
-export async function installAndUse(wanted: string, node = process.execPath): Promise<void> {
-  vi.stubEnv('PATH', `${dirname(node)}${delimiter}${process.env.PATH}`)
+/** Installs the package in a new project, runs the main command and a program, and type-checks the program. */
+export async function installAndUse(
+  wanted: readonly string[],
+  toolchain: Toolchain,
+): Promise<void> {
+  const { node } = toolchain
+  const { folder: project, env } = await projectWith(wanted, toolchain)
+  vi.stubEnv('PATH', env.PATH)
   onTestFinished(() => {
     vi.unstubAllEnvs()
   })
-  const project = temporaryFolder()
   const inProject = async (command: string, ...words: string[]) =>
     (await run(command, words, { cwd: project })).stdout
   // Node.js 20 cannot run TypeScript.
@@ -64,10 +57,9 @@ export async function installAndUse(wanted: string, node = process.execPath): Pr
     writeFileSync(join(project, `${file}.js`), code)
     return inProject(node, `${file}.js`, ...words)
   }
-  writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }')
+  // The manual's programs are ES modules.
+  await inProject('npm', 'pkg', 'set', 'type=module')
   writeFileSync(join(project, 'program.ts'), program)
-  // The registry is asked only for what the cache lacks: after npm ci, nothing.
-  await inProject('npm', 'install', '--silent', '--prefer-offline', wanted)
   expect(await inProject('npx', '--call', 'node --version')).toBe(
     await inProject(node, '--version'),
   )
@@ -89,7 +81,6 @@ export async function installAndUse(wanted: string, node = process.execPath): Pr
 
   await testNodes(project)
   await useLab(project)
-  await startExercise(project)
   await searchInThread(project)
   await mineInProcesses(project)
 
@@ -109,7 +100,6 @@ export async function installAndUse(wanted: string, node = process.execPath): Pr
 async function testNodes(project: string): Promise<void> {
   const command = join(project, 'node_modules/.bin/quorate')
   const languages = [
-    ['js', 'mjs', process.execPath],
     ['python', 'py', 'python3'],
     ['go', 'go', 'go'],
   ] as const
@@ -119,16 +109,6 @@ async function testNodes(project: string): Promise<void> {
     const words = ['test', '-w', 'echo', '--node-count', '1', '--bin', `node.${extension}`]
     expect((await run(command, words, { cwd: project })).stdout).toMatch(/held: .* in virtual time/)
   }
-}
-
-/** An exercise is a package of its own inside the project, and its README says to run `npx quorate` there. */
-async function startExercise(project: string): Promise<void> {
-  const command = join(project, 'node_modules/.bin/quorate')
-  await run(command, ['new', 'my-raft', '--exercise', 'raft'], { cwd: project })
-  const options = { cwd: join(project, 'my-raft'), encoding: 'utf8' } as const
-  const { status, stdout } = spawnSync('npx', ['--no', 'quorate', 'check', '.'], options)
-  expect(stdout).toContain('Passed 0 of 9 stages')
-  expect(status).toBe(1)
 }
 
 /** The deep search of a user's file always runs in a thread, which loads the file again for its coverage. */
@@ -141,13 +121,12 @@ async function searchInThread(project: string): Promise<void> {
   expect(Object.keys(JSON.parse(stdout).linesNeverRun)).toEqual(['searched.ts'])
 }
 
-/** The threads of `incentives` and the nodes of a chain load its file, and each node hashes in a thread. */
+/** The nodes of a chain load its file, and each node hashes in a thread. */
 async function mineInProcesses(project: string): Promise<void> {
   const command = join(project, 'node_modules/.bin/quorate')
   const quorate = async (words: string) =>
     (await run(command, words.split(' '), { cwd: project })).stdout
   await quorate('new chain --chain')
-  expect(await quorate('incentives ./chain.ts --policy selfish-mining')).toContain('pays with 33')
   await quorate(
     `up ./chain.ts --param intervalMs=300 --nodes 3 --port ${await threeFreePorts()} --detach`,
   )

@@ -13,7 +13,7 @@ const patterns = {
   go: /\bgo\b/,
   h2spec: /h2spec/,
   'kube-apiserver': /kube-apiserver/,
-  'node-20': /Node\.js 20/,
+  'node-versions': /Node\.js 20 to 24/,
   openssl: /no openssl/,
   postgresql: /PostgreSQL/,
   python3: /^(needs|without|if) python/,

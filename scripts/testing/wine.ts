@@ -3,7 +3,9 @@ import { once } from 'node:events'
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { root, run, temporaryFolder } from './install-and-use.ts'
+import { temporaryFolder } from '../../packages/engines/src/testing/temporary-folder.ts'
+import { run } from './install-and-use.ts'
+import { root } from './project.ts'
 
 /** `.ci/run` puts it there. */
 const windowsNode = join(root, 'node_modules/.cache/windows/node.exe')
