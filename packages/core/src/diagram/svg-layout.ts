@@ -1,5 +1,6 @@
 import { maxOf } from '../model/index.ts'
 import { type Arrow, linesOf, type MessageDiagram, type MomentLine } from './message-diagram.ts'
+import { wordsOf } from './words.ts'
 
 export interface Point {
   readonly x: number
@@ -167,7 +168,7 @@ function wrappedRuns(runs: readonly Run[], width: number): Run[][] {
   const lines: Run[][] = [[]]
   let used = 0
   for (const { look, text } of runs) {
-    for (const word of text.split(' ').flatMap((long) => piecesOf(long, maxLetters))) {
+    for (const word of wordsOf(text).flatMap((long) => piecesOf(long, maxLetters))) {
       if (used > 0 && used + 1 + word.length > maxLetters) {
         lines.push([])
         used = 0

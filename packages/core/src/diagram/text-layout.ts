@@ -3,6 +3,7 @@ import type { Row } from './diagram-rows.ts'
 import { type DiagramMoment, type MessageDiagram, outagesOf } from './message-diagram.ts'
 import { asciiGlyphs, boxGlyphs, type Glyphs } from './text-glyphs.ts'
 import { drawArrow, drawMarks, laneRow } from './text-row.ts'
+import { wordsOf } from './words.ts'
 
 /** The width at which the text is comfortable to read. */
 const easyTextWidth = 56
@@ -128,13 +129,13 @@ export function headLines({ lanes }: MessageDiagram, layout: Layout): string[] {
 }
 
 /**
- * Wraps text at `width` characters. It breaks at spaces, except no-break spaces, and splits words that are
- * too long.
+ * Wraps text at `width` characters. It breaks between words, but not at a no-break space, and splits words
+ * that are too long.
  */
 function wrappedText(text: string, width: number): string[] {
   const lines: string[] = []
   let line = ''
-  for (const word of text.split(' ')) {
+  for (const word of wordsOf(text)) {
     if (line !== '' && line.length + 1 + word.length > width) {
       lines.push(line)
       line = ''

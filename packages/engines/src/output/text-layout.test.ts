@@ -19,6 +19,18 @@ describe('text', () => {
     expect(wrapped(`a [10${noBreakSpace}ms] b`, 6)).toEqual(['a', '[10 ms]', 'b'])
   })
 
+  test.each(['819 ms', '2.89 s;', '57 min', '4 kB)', '10 Mbit/s', '64 MiB', '2,000 bytes'])(
+    'keeps the number and the unit of %s on one line',
+    (figure) => {
+      expect(wrapped(`about ${figure} more`, 8)).toEqual(['about', figure, 'more'])
+      expect(shortened(`about ${figure} more`, 6 + figure.length)).toBe('about…')
+    },
+  )
+
+  test('may wrap between a number and a word that only begins like a unit', () => {
+    expect(wrapped('node 0 sends', 7)).toEqual(['node 0', 'sends'])
+  })
+
   test('is truncated at a word boundary, with an ellipsis', () => {
     expect(shortened('one two three', 13)).toBe('one two three')
     expect(shortened('one two, three', 13)).toBe('one two…')

@@ -1,3 +1,4 @@
+import { wordsOf } from '@quorate/core/diagram/words'
 import { visibleText } from '@quorate/core/settings'
 
 /** Holds two words on one line. */
@@ -8,18 +9,16 @@ export function columnsOf(stream: NodeJS.WriteStream): number {
   return stream.isTTY ? Math.max(40, stream.columns) : Number.POSITIVE_INFINITY
 }
 
-/** Breaks a text into lines of at most `width` characters, between words but not at a no-break space. */
+/** Breaks a text into lines of at most `width` characters, but not at a no-break space or before a number's unit. */
 export function wrapped(text: string, width: number): string[] {
-  return broken(visibleText(text).split(' '), width).map((line) =>
-    line.replaceAll(noBreakSpace, ' '),
-  )
+  return broken(wordsOf(visibleText(text)), width).map((line) => line.replaceAll(noBreakSpace, ' '))
 }
 
 /** A text on one line. If it is longer than `width`: its first words and an ellipsis. */
 export function shortened(given: string, width: number): string {
   const text = visibleText(given)
   if (text.length <= width) return text
-  const [first = ''] = broken(text.split(' '), width - 1)
+  const [first = ''] = broken(wordsOf(text), width - 1)
   return `${first.slice(0, width - 1).replace(/[\s.,:;]+$/, '')}…`
 }
 
