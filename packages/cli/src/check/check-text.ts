@@ -13,9 +13,10 @@ import { columnsOf, labelled, wrapped } from '@quorate/engines/output/text-layou
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
 import { diagramText } from '../counterexample/counterexample-text.ts'
+import { checkAnswer } from './check-answer.ts'
 import { failedSimulationLines, simulationLines } from './simulations-text.ts'
 
-/** An exploration, for a person to read: the verdict, each world, the properties, and the steps that break one. */
+/** An exploration, for a person to read: the answer, the steps that break a property, each world and the properties. */
 export function checkText(
   report: CheckReport,
   subject: CheckSubject,
@@ -29,7 +30,11 @@ export function checkText(
     kind === 'sometimes' ? !subject.protocol : !found || !(held || undecided),
   )
   const paragraphs = [
-    heading(report, subject, columns),
+    answerLines(report, subject, columns),
+    found
+      ? [styleText('bold', diagramTitle(report, shown)), diagramText(found.diagram).trimEnd()]
+      : [],
+    searchLines(report, subject, columns),
     [
       ...worlds.flatMap((world) => worldLines(world, subject, columns)),
       ...report.skipped.flatMap((world) =>
@@ -44,9 +49,6 @@ export function checkText(
     assumptionLines(report, shown, columns),
     found ? [] : evidenceLines(report, columns),
     leftOutLines(report, shown, columns),
-    found
-      ? [styleText('bold', diagramTitle(report, shown)), diagramText(found.diagram).trimEnd()]
-      : [],
   ]
   const printed = paragraphs.filter((lines) => lines.length > 0)
   return `${printed.map((lines) => lines.join('\n')).join('\n\n')}\n`
@@ -55,38 +57,28 @@ export function checkText(
 /** Returns the display name of a property or a world. */
 type Shown = (identifier: string) => string
 
-function heading(report: CheckReport, subject: CheckSubject, columns: number): string[] {
-  const { verdict, because, uniqueStates, generatedStates, seconds, statesPerSecond } = report
+function answerLines(report: CheckReport, subject: CheckSubject, columns: number): string[] {
+  const { verdict, linesNeverRun = {} } = report
   const word = verdictWords[verdict]
-  const neverRun = Object.values(report.linesNeverRun ?? {}).flat().length
+  const neverRun = Object.values(linesNeverRun).flat().length
   const doubt =
     neverRun === 0 || verdict === 'violated' ? '' : `, but ${pluralize(neverRun, 'line')} never ran`
-  const [first = '', ...more] = wrapped(
-    `${word}${doubt}: ${because ?? coverageText(report)}`,
-    columns,
+  const [answer, ...further] = checkAnswer(report, subject)
+  const [first = '', ...more] = [`${word}${doubt}: ${answer}`, ...further].flatMap((sentence) =>
+    wrapped(sentence, columns - 2),
   )
-  const figures = `${pluralize(uniqueStates, 'state')}, ${pluralize(generatedStates, 'transition')}, ${wallTime(seconds)}, ${formatInteger(statesPerSecond)} states per second`
-  return [
-    `${styleText('bold', displayName(subject.protocol, report.subject))}  ${subject.title}${report.simulations ? '' : `, ${report.search}`}`,
-    styledAs(verdict, word) + first.slice(word.length),
-    ...more.map((line) => `  ${line}`),
-    ...(uniqueStates === 0 || report.simulations?.failure ? [] : wrapped(figures, columns)),
-  ]
+  return [styledAs(verdict, word) + first.slice(word.length), ...more.map((line) => `  ${line}`)]
 }
 
-/** How many worlds were explored in full, and how many were not. */
-function coverageText({ worlds, skipped, deepSearch, simulations }: CheckReport): string {
-  const sampled = worlds.filter((world) => world.sampled).length
-  const proved = worlds.filter(({ verdict }) => verdict === 'held').length
-  const explored = `every interleaving in ${pluralize(proved, 'small world')}`
-  const others = [
-    ...(sampled > 0 ? [`${pluralize(sampled, 'large world')} sampled`] : []),
-    ...(deepSearch
-      ? [`no violation in the ${simulations ? 'simulations or the ' : ''}deep search`]
-      : []),
-    ...(skipped.length > 0 ? [`${pluralize(skipped.length, 'world')} skipped`] : []),
+/** What was checked, and the totals of all worlds, including those that are not listed. */
+function searchLines(report: CheckReport, subject: CheckSubject, columns: number): string[] {
+  const { uniqueStates, generatedStates, seconds, statesPerSecond, worlds, simulations } = report
+  const inAll = worlds.length > 1 ? ` in ${worlds.length} worlds` : ''
+  const figures = `${pluralize(uniqueStates, 'state')}${inAll}, ${pluralize(generatedStates, 'transition')}, ${wallTime(seconds)}, ${formatInteger(statesPerSecond)} states per second`
+  return [
+    `${styleText('bold', displayName(subject.protocol, report.subject))}  ${subject.title}${simulations ? '' : `, ${report.search}`}`,
+    ...(uniqueStates === 0 || simulations?.failure ? [] : wrapped(figures, columns)),
   ]
-  return [explored, ...others].join('; ')
 }
 
 function skippedLines({ name, because }: SkippedWorld, columns: number): string[] {
@@ -150,6 +142,7 @@ function worldLines(world: CheckedWorldReport, subject: CheckSubject, columns: n
   const what =
     subject.worlds[index]?.what ??
     (subject.protocol ? worldText(subject.protocol, world.world as CheckWorld) : '')
+  const name = styleText('bold', displayName(subject.protocol, world.name))
   const isSample = world.sampled && world.verdict !== 'violated'
   const word = verdictWords[world.verdict].slice(0, 1)
   const mark = styledAs(world.verdict, word)
@@ -160,7 +153,7 @@ function worldLines(world: CheckedWorldReport, subject: CheckSubject, columns: n
   // A search that proves nothing says so in its verdict.
   const sure = canProve(world.certainty) ? certaintyText(world.certainty) : undefined
   return [
-    `${mark} ${styleText('bold', displayName(subject.protocol, world.name))}`,
+    `${mark} ${world.counterexample ? `found in the world ‘${name}’` : name}`,
     labelled('', 2, what, columns),
     labelled('', 2, figures, columns),
     ...(world.complete && world.verdict === 'inconclusive'
@@ -266,5 +259,5 @@ function diagramTitle({ worlds, simulations }: CheckReport, shown: Shown): strin
     foundAfter === undefined ? '' : ` (shrunk from the ${formatInteger(foundAfter)} found)`
   const round =
     cycle.length === 0 ? '' : `, and then ${formatInteger(cycle.length)} again and again`
-  return `How ${shown(property)} breaks in ‘${shown(world?.name ?? '')}’, in ${pluralize(steps.length, 'event')}${found}${round}`
+  return `How ${shown(property)} breaks in ${pluralize(steps.length, 'event')}${found}${round}`
 }

@@ -85,7 +85,7 @@ test.runIf(process.env.QUORATE_LONG_TESTS)(
       './bench/bugs/tuning/zyzzyva.ts',
     )
     const [printed = 'missing'] =
-      /^× violated: .*equivocating.*/m.exec(
+      /^× violated: .*/m.exec(
         readFileSync(join(repository, 'docs/checking/deep-search.md'), 'utf8'),
       ) ?? []
     expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([1, expect.stringContaining(printed)])

@@ -63,7 +63,9 @@ describe('quorate check', () => {
   test('explores a custom world defined by flags', async () => {
     const { exitCode, stdout, stderr } = await quorate('check', 'raft', '--timeouts', 'election=1')
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' })
-    expect(stdout).toContain('✓ held: every interleaving')
+    expect(stdout).toMatch(
+      /^✓ held: .* broke none of the properties that were checked\.\n {2}The check explored every interleaving in /,
+    )
     expect(stdout).toContain('3 nodes, up to 1 election timeout')
     expect(stdout).toContain('667 states in up to 11 events')
   })
@@ -112,7 +114,7 @@ describe('quorate check', () => {
     writeFileSync(file, readFileSync(file, 'utf8').replace('defineProtocol({', `$& ${worlds}`))
     const { exitCode, stdout } = await quorate('check', file, '--steps', '0')
     expect(exitCode).toBe(0)
-    expect(stdout).toContain('in 1 small world; 1 large world sampled; 1 world skipped')
+    expect(stdout).toContain('in 1 small world, sampled 1 large world and skipped 1 world.')
     expect(stdout).toContain('- the skipped world ‘stale’')
     expect(await quorateJson('check', file, '--steps', '0')).toMatchObject({
       complete: false,
@@ -144,8 +146,12 @@ describe('quorate check', () => {
     const bug = ['check', 'raft+two-votes-in-a-term', '--timeouts', 'election=2']
     const { exitCode, stdout } = await quorate(...bug)
     expect(exitCode).toBe(1)
-    expect(stdout).toContain('× violated: as asked: election safety: both lead term 1')
-    expect(stdout).toContain('How election safety breaks in ‘as asked’, in 10 events')
+    expect(stdout.split('\n').slice(0, 2)).toEqual([
+      '× violated: Raft with two-votes-in-a-term breaks the property ‘election safety’: both lead term 1.',
+      '  The run below shows it in 10 events.',
+    ])
+    expect(stdout).toContain('How election safety breaks in 10 events')
+    expect(stdout).toContain('× found in the world ‘as asked’')
     const document = await quorateJson(...bug)
     expect(document.worlds[0].counterexample).toMatchObject({
       property: 'election safety',
@@ -248,8 +254,9 @@ describe('quorate check', () => {
     const file = join(temporaryFolder(), 'lasso.json')
     const { exitCode, stdout } = await quorate('check', 'raft+never-steps-back', '--trace', file)
     expect(exitCode).toBe(1)
-    const [, because = ''] = stdout.split('\n')
-    expect(because).toContain('progress: within the bounds the same 2 events can repeat forever')
+    const [answer = '', run = ''] = stdout.split('\n')
+    expect(answer).toContain('‘progress’: within the bounds the same 2 events can repeat forever')
+    expect(run).toContain('in 16 events and an endless cycle')
     expect(stdout).toContain('in 16 events, and then 2 again and again')
     expect(stdout).toContain('progress assumes: an event that is enabled infinitely often')
     const replayed = await quorate('replay', file)
@@ -300,7 +307,7 @@ describe('quorate check', () => {
     const { exitCode, stdout } = await running.result
     expect(exitCode).toBe(130)
     expect(stdout).toContain(
-      '… inconclusive: two proposers: interrupted before the search was complete',
+      '… inconclusive: the check found no violation, but cannot say that Paxos is correct.\n  Reason: in the world ‘two proposers’, interrupted before the search was complete',
     )
   })
 

@@ -116,12 +116,12 @@ class Voter extends machine({
 export default defineProtocol({ name: 'voter', family: 'byzantine', shape: 'decision', node: Voter })`
 
 test.each([
-  ['n - f', 0, 'held'],
-  ['f + 1', 1, 'violated: 4 nodes, node 0 equivocates: agreement'],
-  ['2 * f + 1', 1, 'violated: 5 nodes, node 0 equivocates: agreement'],
+  ['n - f', 0, /^✓ held/],
+  ['f + 1', 1, /‘agreement’.*\n.*with 1 Byzantine node\.\n.*‘4 nodes, node 0 equivocates’/s],
+  ['2 * f + 1', 1, /‘agreement’.*‘5 nodes, node 0 equivocates’/s],
 ])('the default worlds have a Byzantine node: a quorum of %s', async (quorum, code, verdict) => {
   const folder = temporaryFolder()
   writeFileSync(join(folder, 'voter.mjs'), voting.replace('QUORUM', quorum))
   const { exitCode, stdout } = await quorateIn(folder, 'check', './voter.mjs', '--steps', '0')
-  expect([exitCode, stdout]).toEqual([code, expect.stringContaining(verdict)])
+  expect([exitCode, stdout]).toEqual([code, expect.stringMatching(verdict)])
 })

@@ -1,16 +1,16 @@
 import { styleText } from 'node:util'
 import { metrics } from '@quorate/core/incentives/revenue'
-import { visibleText } from '@quorate/core/settings'
 import type { IncentivesReport, ShownAttack } from '@quorate/engines/incentives/incentives-report'
 import {
   conclusionOf,
   curveRows,
+  gammaText,
   metricNames,
   percent,
   thresholdText,
   upperBound,
 } from '@quorate/engines/incentives/incentives-wording'
-import { inColumns, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
+import { inColumns, labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs } from '@quorate/engines/output/verdict-style'
 import { asTyped } from '../run/run-text.ts'
 
@@ -18,14 +18,13 @@ const labelWidth = 24
 const curveCaption = 'The best strategy at each hash power, which may earn more than the one above:'
 
 export function incentivesText(report: IncentivesReport, columns: number): string {
-  const { protocol, gamma, seed, attacks, violation, curve } = report
+  const { protocol, seed, attacks, violation, curve } = report
   const row = (label: string, text: string) => labelled(`  ${label}`, labelWidth, text, columns)
-  const attackRows = (attack: ShownAttack, outcome: string, label = '') => [
-    row(label, attack.explanation),
-    row(
-      '',
-      `With ${percent(attack.hashShare)}, ${outcome}. To see it (--open shows it in the lab):`,
-    ),
+  const { answer, attack: mainAttack } = conclusionOf(report)
+  // An attack's own revenue is not shown: the table has that of the same hash power, from other seeds.
+  const attackRows = (attack: ShownAttack) => [
+    ...(attack.explanation === mainAttack?.explanation ? [] : [row('', attack.explanation)]),
+    row('', `To see the attack with ${percent(attack.hashShare)} (--open shows it in the lab):`),
     labelledCommand('', labelWidth, asTyped(attack.command), columns),
   ]
   const thresholdRows = metrics.flatMap((metric) => {
@@ -34,18 +33,23 @@ export function incentivesText(report: IncentivesReport, columns: number): strin
     if (!attack) return [result, '']
     if (metric === 'income' && attack.command === attacks.share?.command)
       return [result, row('', 'The attack is the same.'), '']
-    return [
-      result,
-      ...attackRows(attack, `it gets ${percent(attack.revenue, 1)} in the long run`),
-      '',
-    ]
+    return [result, ...attackRows(attack), '']
   })
-  const conclusion = conclusionOf(report)
   const lines = [
-    `${visibleText(protocol)}  γ = ${gamma}, seed ${seed}`,
-    violation ? styledAs('violated', `× ${conclusion}`) : styleText('bold', conclusion),
+    violation
+      ? styledAs('violated', labelled('×', 2, answer, columns))
+      : styleText('bold', labelled('', 0, answer, columns)),
+    ...(mainAttack ? wrapped(mainAttack.explanation, columns) : []),
     '',
-    ...(violation ? [...attackRows(violation, violation.message, 'the attack'), ''] : []),
+    ...wrapped(`${protocol}, seed ${seed}. ${gammaText(report)}`, columns),
+    '',
+    ...(violation
+      ? [
+          row('the violation', `With ${percent(violation.hashShare)}, ${violation.message}.`),
+          ...attackRows(violation),
+          '',
+        ]
+      : []),
     ...thresholdRows,
     ...(curve.length > 0
       ? [

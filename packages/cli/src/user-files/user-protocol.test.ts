@@ -16,6 +16,10 @@ describe('the tutorial for protocol authors', () => {
     expect(readFileSync(join(folder, 'first-come.ts'), 'utf8')).toBe(start)
 
     const { exitCode, stdout } = await quorateIn(folder, 'check', './first-come.ts')
+    // The run's world also allows a lost message, which the answer must not name.
+    expect(stdout).toMatch(
+      /^× violated: first-come breaks the property ‘agreement’: .*\n {2}The run below shows it in 5 events, with 1 crash\.\n\nHow agreement breaks in 5 events\n/,
+    )
     expect(stdout).toContain('× agreement                         broken after 5 events')
     expect(exitCode).toBe(1)
     // Nothing is overwritten.

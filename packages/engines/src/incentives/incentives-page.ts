@@ -5,6 +5,7 @@ import type { IncentivesReport } from './incentives-report.ts'
 import {
   conclusionOf,
   curveRows,
+  gammaText,
   metricNames,
   percent,
   thresholdText,
@@ -13,7 +14,7 @@ import {
 
 /** The report as a page with plots that opens from a file. */
 export function incentivesPage(report: IncentivesReport): string {
-  const { protocol, gamma, seed, attacks, violation, curve } = report
+  const { protocol, seed, attacks, violation, curve } = report
   const [head = [], ...rows] = curveRows(report)
   const findings = metrics.map((metric) => ({
     title: `By ${metricNames[metric]}: ${thresholdText(report, metric)}`,
@@ -52,7 +53,7 @@ export function incentivesPage(report: IncentivesReport): string {
   ]
   return page(
     `Incentives of ${protocol}`,
-    `With γ = ${gamma}, ${conclusionOf(report)}.`,
+    `${conclusionOf(report).answer} ${gammaText(report)}`,
     sections,
     `Seed ${seed}.`,
   )

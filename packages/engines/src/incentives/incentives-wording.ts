@@ -1,8 +1,9 @@
 import { formatInteger } from '@quorate/core/experiments'
-import type { Metric } from '@quorate/core/incentives/revenue'
+import { type Metric, metrics } from '@quorate/core/incentives/revenue'
+import { maxHashShare } from '@quorate/core/incentives/search'
 import { settlingProbeBlocks } from '@quorate/core/incentives/settling'
 import { minOf } from '@quorate/core/model'
-import type { BestRevenue, IncentivesReport } from './incentives-report.ts'
+import type { BestRevenue, IncentivesReport, ShownAttack } from './incentives-report.ts'
 
 // The sentences that the terminal and the page share.
 
@@ -10,12 +11,32 @@ export const metricNames = { share: 'share of the rewards', income: 'income per 
 
 export const percent = (share: number, digits = 2) => `${Number((100 * share).toFixed(digits))}%`
 
-export function conclusionOf({ thresholds, violation }: IncentivesReport): string {
+/** The answer in one sentence, and the attack behind it, if there is one. */
+export function conclusionOf({ thresholds, attacks, violation }: IncentivesReport): {
+  readonly answer: string
+  readonly attack: ShownAttack | null
+} {
   if (violation)
-    return `${violation.property} is violated by an attacker with ${percent(violation.fromHashShare)} of the hash power`
-  const found = [thresholds.share, thresholds.income].filter((one) => one !== null)
-  if (found.length === 0) return 'no way to cheat was found that pays'
-  return `cheating pays with ${percent(minOf(found))} of the hash power`
+    return {
+      answer: `An attacker with ${percent(violation.fromHashShare)} of the hash power breaks the chain’s property ‘${violation.property}’.`,
+      attack: violation,
+    }
+  const lowest = minOf([thresholds.share, thresholds.income].filter((one) => one !== null))
+  const metric = metrics.find((one) => thresholds[one] === lowest)
+  if (metric === undefined)
+    return {
+      answer: `No attack that was tried pays, with up to ${percent(maxHashShare)} of the hash power.`,
+      attack: null,
+    }
+  return {
+    answer: `Cheating pays for a miner with ${percent(lowest)} of the hash power.`,
+    attack: attacks[metric],
+  }
+}
+
+/** What the search assumed about the network. */
+export function gammaText({ gamma }: IncentivesReport): string {
+  return `In a tie, ${percent(gamma)} of the honest miners hear the attacker’s block first (γ = ${gamma}).`
 }
 
 export function thresholdText(report: IncentivesReport, metric: Metric): string {
