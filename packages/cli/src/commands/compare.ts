@@ -21,6 +21,7 @@ import {
   comparisonOptions,
 } from '../comparison/comparison-flags.ts'
 import { briefText, detailedText } from '../comparison/comparison-text.ts'
+import { overviewText } from '../comparison/overview-text.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { csvOption } from '../output/csv-flag.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
@@ -29,6 +30,8 @@ import { collect, integerFlag } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
 
 const examples = `
+Without arguments or flags, it shows an overview of four protocols for newcomers.
+
 A scenario file may give the network, regions, nodes, bandwidth, requestSize,
 reads, rate, disk, parameters and seed. Flags override it.
 
@@ -73,7 +76,8 @@ export function addCompare(program: Command): void {
     .option('--json', 'print the result as JSON')
     .addHelpText('after', examples)
     .action(async (protocols: string[], flags: CompareFlags) => {
-      process.exitCode = await compare(protocols, flags)
+      const isBare = protocols.length === 0 && Object.keys(flags).length === 0
+      process.exitCode = await (isBare ? showOverview() : compare(protocols, flags))
     })
 }
 
@@ -119,6 +123,14 @@ function addDeploymentFlags(command: Command): Command {
       collect,
     )
     .option('--seed <s>', 'random seed (default: 1)', integerFlag('seed'))
+}
+
+async function showOverview(): Promise<number> {
+  const comparison = await withProgress((job) =>
+    compareAll(defaultComparison, {}, withLoggedProgress(job, printNotice), 'without region loss'),
+  )
+  process.stdout.write(overviewText(comparison, columnsOf(process.stdout)))
+  return exitCodeOf(comparison)
 }
 
 async function compare(words: readonly string[], flags: CompareFlags): Promise<number> {

@@ -114,6 +114,8 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   ): { readonly confirmations: number; readonly risk: number; readonly note?: string }
   /** For a chain: the deployed system whose capacity `quorate compare` gives it. */
   readonly realChain?: {
+    /** The system's name, such as `Bitcoin`. */
+    readonly name?: string
     /** The system, its figures and their year, as the rest of a sentence. */
     readonly how: string
     /** The size of a simple payment. */

@@ -1,5 +1,5 @@
 import type { Compared, Comparison, ComparisonSettings } from '@quorate/core/experiments'
-import { comparisonOf } from '@quorate/core/experiments/comparison/comparison'
+import { comparisonOf, type Measurements } from '@quorate/core/experiments/comparison/comparison'
 import { place } from '@quorate/core/experiments/comparison/place'
 import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
@@ -11,6 +11,7 @@ import { type ComparisonOptions, checkSettings, settingsOf } from './comparison-
 export interface ColumnTask {
   readonly name: string
   readonly settings: ComparisonSettings
+  readonly measurements: Measurements
 }
 
 /**
@@ -35,13 +36,14 @@ export async function compareAll(
   given: ComparisonSettings,
   leftOut: NonNullable<Comparison['leftOut']>,
   job: Job,
+  measurements: Measurements = 'all',
 ): Promise<Comparison> {
   const placed =
     given.place === undefined
       ? undefined
       : place(given, given.place, (part) => job.progress(() => part))
   const settings = placed?.settings ?? given
-  const tasks = settings.protocols.map((name): ColumnTask => ({ name, settings }))
+  const tasks = settings.protocols.map((name): ColumnTask => ({ name, settings, measurements }))
   const file = workerFile('comparison-worker', import.meta.url)
   const protocols = await inThreads<ColumnTask, Compared>(file, tasks, 'protocols', job)
   return {

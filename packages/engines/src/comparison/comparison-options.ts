@@ -64,7 +64,7 @@ const protocolsOfSystems = new Map([
 export function settingsOf(options: ComparisonOptions, notify: (sentence: string) => void) {
   const given = validOptions(asNumbers(options), optionShapes)
   if (given.place !== undefined && given.nodes !== undefined)
-    throw new UsageError('place gives the number of nodes: leave nodes out')
+    throw new UsageError('place: it gives the number of nodes, so leave the other number out')
   const settings: ComparisonSettings = withNetworkFile({ ...defaultComparison, ...given })
   const protocols = settings.protocols.map((name) => {
     const protocol = protocolNamed(name) ? undefined : protocolsOfSystems.get(name.toLowerCase())

@@ -78,7 +78,7 @@ export function comparisonRows(comparison: Comparison): RowGroup[] {
           {
             title: lossTitle,
             rows: lostRegions(comparison).map((region) =>
-              clientRow(region, (column) => lossText(column.regionLoss[region], 'with leader')),
+              clientRow(region, (column) => lossText(column.regionLoss[region])),
             ),
           },
         ]
@@ -114,9 +114,11 @@ export function mainRows(comparison: Comparison, maxRegions: number): RowGroup[]
   const lost = lostRegions(comparison)
   const losses =
     lost.length > maxRegions
-      ? [clientRow('worst region lost', (column) => lossText(worstLoss(column)))]
+      ? [clientRow('worst region lost', (column) => briefLossText(column, worstLoss(column)))]
       : lost.map((region) =>
-          clientRow(`without ${region}`, (column) => lossText(column.regionLoss[region])),
+          clientRow(`without ${region}`, (column) =>
+            briefLossText(column, column.regionLoss[region]),
+          ),
         )
   const main = [
     row('tolerates', (column) =>
@@ -130,11 +132,15 @@ export function mainRows(comparison: Comparison, maxRegions: number): RowGroup[]
     // The median can be far from the mean, so it needs its own figure under light load beside it.
     ...(protocols[0]?.atRate ? [row('median latency', ({ latencyMs }) => median(latencyMs))] : []),
     ...rateRows(comparison, median, 'median '),
-    row('throughput', throughputText),
+    row('throughput', briefThroughputText),
     row('verdict', ({ verdict }) => verdict),
   ]
   const faults = [
-    clientRow('leader crash', ({ leaderCrash }) => time(1000 * leaderCrash.secondsWithoutProgress)),
+    clientRow('leader crash', (column) =>
+      hasBlockLottery(column)
+        ? 'no leader'
+        : time(1000 * column.leaderCrash.secondsWithoutProgress),
+    ),
     ...(lost.length > 1 ? losses : []),
     row('timeout', mainTimeout),
     row('client retry', clientRetry),
@@ -159,10 +165,24 @@ function worstLoss({ regionLoss }: Compared): Loss {
   return { ...worst, gapMs: maxOf(losses.map(({ gapMs }) => gapMs ?? 0)) }
 }
 
-function lossText(loss: Loss | undefined, detail?: 'with leader'): string {
+function lossText(loss: Loss | undefined): string {
   if (!loss?.continues) return 'halts'
-  const leader = detail && loss.leader ? `, led from ${loss.leader}` : ''
+  const leader = loss.leader ? `, led from ${loss.leader}` : ''
   return `${time(loss.gapMs ?? Number.NaN)}; ${time(loss.meanLatencyMs ?? Number.NaN)}${leader}`
+}
+
+function briefLossText(column: Compared, loss: Loss | undefined): string {
+  if (!loss?.continues) return 'halts'
+  const gapText = hasBlockLottery(column) ? 'continues' : time(loss.gapMs ?? Number.NaN)
+  return `${gapText}; ${time(loss.meanLatencyMs ?? Number.NaN)}`
+}
+
+/**
+ * Whether a lottery decides when the next block comes. A gap between replies is then mostly the chance wait for a
+ * block, and says nothing about a fault, so the short reports do not show it.
+ */
+export function hasBlockLottery({ family, axes }: Compared): boolean {
+  return family === 'proof-of-work' || axes?.proposer === 'secret lottery'
 }
 
 function rateRows(
@@ -178,9 +198,19 @@ function rateRows(
 }
 
 /** A simulated throughput rests on assumed costs, which do not justify a third digit. */
-function throughputText({ throughput: { perSecond, latencyMs } }: Compared): string {
-  if (!Number.isFinite(perSecond)) return '–'
-  return `${shortNumber(Number(perSecond.toPrecision(2)))}/s${latencyMs ? ` at ${time(latencyMs)}` : ''}`
+export function perSecondText({ throughput }: Compared): string {
+  return shortNumber(Number(throughput.perSecond.toPrecision(2)))
+}
+
+function throughputText(column: Compared): string {
+  if (!hasClients(column)) return '–'
+  const { latencyMs } = column.throughput
+  return `${perSecondText(column)}/s${latencyMs ? ` at ${time(latencyMs)}` : ''}`
+}
+
+/** Leaves out the latency at the peak: the peak may lie anywhere on a plateau, along which the latency grows tenfold. */
+function briefThroughputText(column: Compared): string {
+  return hasClients(column) ? `${perSecondText(column)}/s` : '–'
 }
 
 /** `electionTimeoutMs` is the `election timeout`. */

@@ -1,8 +1,10 @@
-import { compared } from '@quorate/core/experiments'
+import { columnOf } from '@quorate/core/experiments/comparison/comparison'
 import { answerTasks } from '../process/thread-pool.ts'
 import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
 import type { ColumnTask } from './compare.ts'
 
 await loadInheritedProtocols()
 
-answerTasks(({ name, settings }: ColumnTask, progress) => compared(name, settings, progress))
+answerTasks(({ name, settings, measurements }: ColumnTask, progress) =>
+  columnOf(name, settings, measurements, progress),
+)

@@ -70,16 +70,20 @@ function withStake(
   return `With stake instead of work: ${title} includes a transaction after ${time(inclusionMs.p50)}, and makes it final after ${time(latencyMs.p50)}${depth}.`
 }
 
-/** Says nothing if the leader was tried in only one region. */
-function bestLeader({ title, leader }: Compared): string[] {
+/**
+ * Says nothing if the leader was tried in only one region. Those trials are short, so they give only the differences
+ * between regions, and the mean latency is that of the table.
+ */
+function bestLeader({ title, leader, meanLatencyMs }: Compared): string[] {
   const tried = Object.entries(leader?.meanLatencyByRegionMs ?? {})
     .filter(([, meanMs]) => Number.isFinite(meanMs))
     .toSorted(([, left], [, right]) => left - right)
   const [best, next, ...others] = tried
   if (!best || !next) return []
   const worst = others.at(-1)
-  const last = worst ? `, and ${worst[0]} last with ${time(worst[1])}` : ''
+  const extra = (trialMs: number) => time(Number((trialMs - best[1]).toPrecision(2)))
+  const last = worst ? `, and ${worst[0]} last with ${extra(worst[1])} more` : ''
   return [
-    `The best region for ${title}’s leader is ${best[0]}: clients wait ${time(best[1])} on average. ${next[0]} comes next with ${time(next[1])}${last}.`,
+    `The best region for ${title}’s leader is ${best[0]}: clients wait ${time(meanLatencyMs)} on average. ${next[0]} comes next with ${extra(next[1])} more${last}.`,
   ]
 }

@@ -1,6 +1,6 @@
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { listText } from '@quorate/core/model/caption-text'
-import { hasClients, lostRegions, time } from './comparison-rows.ts'
+import { hasBlockLottery, hasClients, lostRegions, time } from './comparison-rows.ts'
 
 /** `2 in Frankfurt, 2 in Washington and 1 in Tokyo`. */
 export function countsText(counts: Iterable<readonly [region: string, nodes: number]>): string {
@@ -24,19 +24,20 @@ export function regionWarnings(comparison: Comparison): string[] {
   )
 }
 
-/** The choice of `place`, and the runners-up. */
+/** The choice of `place`, and the runners-up. The choice has the mean latency of the table, which is from a longer run. */
 export function placementSentences({ placements = [], protocols: [first] }: Comparison): string[] {
   return placements.map(({ regions, leader, meanLatencyMs, worstCase }, rank) => {
     const where = `${countsText(Object.entries(regions))}${leader ? `, led from ${leader}` : ''}`
     const worst = `at worst ${time(worstCase.meanLatencyMs)}, without ${worstCase.lostRegion}`
     return rank === 0
-      ? `For ${first?.title}, place ${where}. That survives the loss of any one region. Clients wait ${time(meanLatencyMs)} on average, and ${worst}${leader ? ' and with the worst leader' : ''}.`
+      ? `For ${first?.title}, place ${where}. That survives the loss of any one region. Clients wait ${time(first?.meanLatencyMs ?? meanLatencyMs)} on average, and ${worst}${leader ? ' and with the worst leader' : ''}.`
       : `Runner-up: ${where}: ${time(meanLatencyMs)}; ${worst}.`
   })
 }
 
 /** What the worst region's loss costs a protocol that survives each. */
-export function survivalSentence({ title, regionLoss, meanLatencyMs }: Compared): string[] {
+export function survivalSentence(column: Compared): string[] {
+  const { title, regionLoss, meanLatencyMs } = column
   const losses = Object.entries(regionLoss)
   if (losses.length < 2 || losses.some(([, { continues }]) => !continues)) return []
   const worstBy = (figure: 'gapMs' | 'meanLatencyMs') => {
@@ -45,7 +46,8 @@ export function survivalSentence({ title, regionLoss, meanLatencyMs }: Compared)
     )
     return `${time(loss[figure] ?? Number.NaN)}, without ${region}`
   }
+  const gap = hasBlockLottery(column) ? '' : ` The longest gap is ${worstBy('gapMs')}.`
   return [
-    `${title} survives the loss of any one region. The longest gap is ${worstBy('gapMs')}. The mean latency goes from ${time(meanLatencyMs)} to at most ${worstBy('meanLatencyMs')}.`,
+    `${title} survives the loss of any one region.${gap} The mean latency goes from ${time(meanLatencyMs)} to at most ${worstBy('meanLatencyMs')}.`,
   ]
 }

@@ -39,6 +39,19 @@ export function compared(
   settings: ComparisonSettings,
   progress: (part: string) => void = () => {},
 ): Compared {
+  return columnOf(name, settings, 'all', progress)
+}
+
+/** Which measurements a comparison takes. Without the loss of regions, `regionLoss` is empty. */
+export type Measurements = 'all' | 'without region loss'
+
+/** Like `compared`, for a report that may not need all measurements. */
+export function columnOf(
+  name: string,
+  settings: ComparisonSettings,
+  measurements: Measurements,
+  progress: (part: string) => void,
+): Compared {
   const unplaced = deploymentOf(name, settings)
   const { protocol } = unplaced
   progress(hasStableLeader(protocol) ? 'the leader’s region' : 'starting')
@@ -52,8 +65,9 @@ export function compared(
       : logFigures(deployment, settings, progress)
   progress('faults')
   const { figures: faults, trials, timeouts } = faultFigures(deployment, figures.finality)
-  progress('the loss of each region')
-  const regionLoss = regionLossOf(trials, figures)
+  const losesRegions = measurements === 'all'
+  if (losesRegions) progress('the loss of each region')
+  const regionLoss = losesRegions ? regionLossOf(trials, figures) : {}
   return {
     ...declaredBy(deployment),
     ...(leader && { leader }),

@@ -102,6 +102,7 @@ export const nakamoto = completeProtocol<Nakamoto>({
   },
   brokenAssumptions: nakamotoBrokenAssumptions,
   realChain: {
+    name: 'Bitcoin',
     how: 'Bitcoin’s capacity since SegWit (2017): 1 million virtual bytes every 10 min, in payments of 250 virtual bytes',
     transactionBytes: 250,
     capacityParameters: { blockBytes: 1_000_000, targetSpacingSeconds: 600 },

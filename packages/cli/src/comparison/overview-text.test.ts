@@ -1,0 +1,89 @@
+import { stripVTControlCharacters } from 'node:util'
+import { type Compared, defaultComparison } from '@quorate/core/experiments'
+import { columnOf, comparisonOf } from '@quorate/core/experiments/comparison/comparison'
+import { conclusions } from '@quorate/engines/comparison/conclusions'
+import { beforeAll, expect, test } from 'vitest'
+import { overviewText } from './overview-text.ts'
+
+const settings = { ...defaultComparison, network: 'lan', nodes: 4, clients: [4] }
+
+let raft: Compared
+let nakamoto: Compared
+
+beforeAll(() => {
+  raft = columnOf('raft', settings, 'without region loss', () => {})
+  nakamoto = columnOf('nakamoto', settings, 'without region loss', () => {})
+})
+
+function screenOf(...protocols: Compared[]): string {
+  const comparison = comparisonOf(settings, protocols, 0)
+  return stripVTControlCharacters(overviewText(comparison, Number.POSITIVE_INFINITY))
+}
+
+const cellsOf = (screen: string, row: string) =>
+  new RegExp(`^${row} +(.*)$`, 'm').exec(screen)?.[1]?.split(/ {2,}/)
+
+const unwrapped = (screen: string) => screen.replace(/\s+/g, ' ')
+
+test('the cells and sentences have the results of the runs', () => {
+  const screen = screenOf(raft, nakamoto)
+  expect(cellsOf(screen, 'who may take part')).toEqual(['known nodes', 'anyone'])
+  expect(cellsOf(screen, 'designed to survive')).toEqual(['1 crash', 'attackers < 50% (1)'])
+  expect(cellsOf(screen, 'the leader crashes')).toEqual([
+    expect.stringMatching(/s pause$/),
+    'has no leader',
+  ])
+  expect(cellsOf(screen, '2 of 4 go offline')).toEqual(['stops', 'continues'])
+  expect(cellsOf(screen, 'network cut in half')).toEqual(['stops', 'forks (3)'])
+  expect(unwrapped(screen)).toContain('which Bitcoin uses, lets strangers agree')
+  expect(unwrapped(screen)).toContain('continues through an outage that stops Raft.')
+  expect(unwrapped(screen)).toContain('a payment takes 57 min instead of Raft’s')
+})
+
+test('other results change the cells and the sentences', () => {
+  const screen = screenOf(
+    {
+      ...raft,
+      meanLatencyMs: 250,
+      leaderCrash: { ...raft.leaderCrash, secondsWithoutProgress: 4.321 },
+    },
+    {
+      ...nakamoto,
+      meanLatencyMs: 100,
+      offline: { ...nakamoto.offline, includes: false, finalises: false },
+      evenSplit: { ...nakamoto.evenSplit, sidesIncluding: 0 },
+    },
+  )
+  expect(cellsOf(screen, 'time until final')).toEqual(['250 ms', '100 ms (2)'])
+  expect(cellsOf(screen, 'the leader crashes')?.[0]).toBe('4.3 s pause')
+  expect(cellsOf(screen, '2 of 4 go offline')).toEqual(['stops', 'stops'])
+  expect(cellsOf(screen, 'network cut in half')).toEqual(['stops', 'stops'])
+  expect(unwrapped(screen)).not.toMatch(/outage|instead of|\(3\)/)
+  expect(unwrapped(screen)).toContain('The price is that only 6.7 payments go through per second')
+})
+
+test('a run that did not hold is marked, and no conclusion is drawn from it', () => {
+  const screen = screenOf(raft, { ...nakamoto, verdict: 'violated', because: 'a block was lost' })
+  expect(screen).toContain('\n× violated: Nakamoto consensus: a block was lost\n')
+  expect(screen).toMatch(/\n +Raft +× Nakamoto consensus\n/)
+  expect(screen).not.toMatch(/strangers|The price/)
+})
+
+test('four protocols fit 30 lines of 80 columns, even with long reasons for doubt', () => {
+  const sound = { ...raft, leaderCrash: { ...raft.leaderCrash, secondsWithoutProgress: 1.5 } }
+  const doubtful = { ...sound, verdict: 'inconclusive', because: 'no reply, '.repeat(30) } as const
+  const screen = screenOf(sound, doubtful, doubtful, nakamoto)
+  const lines = screen.trimEnd().split('\n')
+  expect(screen).toContain('… inconclusive: Raft: no reply')
+  expect(lines.filter((line) => line.length > 80)).toEqual([])
+  expect(lines.length).toBeLessThanOrEqual(30)
+})
+
+test('the sentence about the best leader has the mean latency of the table', () => {
+  const leader = { region: 'a', meanLatencyByRegionMs: { a: 173, b: 183 } }
+  expect(conclusions(comparisonOf(settings, [{ ...raft, meanLatencyMs: 174, leader }], 0))).toEqual(
+    [
+      'The best region for Raft’s leader is a: clients wait 174 ms on average. b comes next with 10 ms more.',
+    ],
+  )
+})

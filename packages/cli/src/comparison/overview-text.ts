@@ -1,0 +1,54 @@
+import { styleText } from 'node:util'
+import { type Compared, type Comparison, pluralize } from '@quorate/core/experiments'
+import { capitalize, numberInWords } from '@quorate/core/model/caption-text'
+import { lostRegions } from '@quorate/engines/comparison/comparison-rows'
+import { inColumns, labelled, shortened, wrapped } from '@quorate/engines/output/text-layout'
+import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
+import { asTyped } from '../run/run-text.ts'
+import { overviewSentences } from './overview-sentences.ts'
+import { overviewTable } from './overview-table.ts'
+
+const maxColumns = 80
+
+/** The default comparison on one screen, for a reader who knows no consensus protocol. */
+export function overviewText(comparison: Comparison, columns: number): string {
+  const width = Math.min(columns, maxColumns)
+  const { nodes, protocols } = comparison
+  const ways = capitalize(numberInWords(protocols.length))
+  const regions = pluralize(lostRegions(comparison).length, 'region')
+  const title = `${ways} ways for ${nodes} simulated computers (nodes) in ${regions} to agree on payments`
+  const { rows, notes } = overviewTable(comparison)
+  const [head = '', ...body] = inColumns([['', ...protocols.map(headOf)], ...rows]).split('\n')
+  const paragraphs = [
+    wrapped(title, width).map((line) => styleText('bold', line)),
+    protocols.flatMap((column) => failureLine(column, width)),
+    [styleText('bold', head), ...body],
+    notes.map((note, index) => labelled(`(${index + 1})`, 4, note, width)),
+    overviewSentences(comparison).flatMap((sentence) => wrapped(sentence, width)),
+    [nextSteps(comparison)],
+  ]
+  const printed = paragraphs.filter((lines) => lines.length > 0)
+  return `${printed.map((lines) => lines.join('\n')).join('\n\n')}\n`
+}
+
+/** Marks the column of a protocol whose figures cannot be trusted. */
+function headOf({ title, verdict }: Compared): string {
+  return verdict === 'held' ? title : `${verdictWords[verdict].slice(0, 1)} ${title}`
+}
+
+/** One line, so that the overview fits a screen. `--details` has the whole reason. */
+function failureLine({ title, verdict, because }: Compared, width: number): string[] {
+  if (verdict === 'held') return []
+  return [styledAs(verdict, shortened(`${verdictWords[verdict]}: ${title}: ${because}`, width))]
+}
+
+function nextSteps({ protocols: [first] }: Comparison): string {
+  return inColumns([
+    ['Learn how they work, in 15 minutes:', asTyped('quorate lab')],
+    [
+      'Find the best regions for your nodes:',
+      asTyped(`quorate compare ${first?.protocol} --place 5`),
+    ],
+    ['See all figures and assumptions:', asTyped('quorate compare --details')],
+  ])
+}
