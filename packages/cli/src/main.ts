@@ -5,6 +5,7 @@ import { version } from '@quorate/engines/version'
 import { Command, CommanderError } from 'commander'
 import { addCommands, commands } from './commands.ts'
 import { exitCodes } from './exit-codes.ts'
+import { withTypedFlag } from './input/typed-flag.ts'
 import { typingHint } from './input/typing-hints.ts'
 import { guardStandardStreams } from './output/standard-streams.ts'
 import { stripControlSequences } from './output/terminal-output.ts'
@@ -98,19 +99,20 @@ function exitWith(error: unknown): void {
 
 /** Prints in one line what went wrong, and returns the exit code. */
 async function explain(error: unknown): Promise<number> {
+  const command = program.commands.find((one) => [one.name(), one.alias()].includes(called ?? ''))
   if (error instanceof CommanderError) {
     if (error.exitCode === 0) return exitCodes.held
     const what = error.message
       .replace(/^error: /, '')
       .replace(/\.$/, '')
       .replaceAll('\n', ' ')
-    const command = program.commands.find((one) => [one.name(), one.alias()].includes(called ?? ''))
     if (!command) return wrongUse(`${what}; see quorate --help`)
     const hint = typingHint(command, words)
     const said = hint === '' ? what : what.replace(/ \(Did you mean .*/, '') + hint
     return wrongUse(`${said}; see quorate ${command.name()} --help`)
   }
-  if (error instanceof Error && userErrors.includes(error.name)) return wrongUse(error.message)
+  if (error instanceof Error && userErrors.includes(error.name))
+    return wrongUse(command ? withTypedFlag(error.message, command) : error.message)
   const { protocolErrorText } = await import('@quorate/core/model')
   const inProtocol = protocolErrorText(error)
   if (inProtocol !== undefined) return wrongUse(inProtocol)

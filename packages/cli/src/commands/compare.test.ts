@@ -3,7 +3,14 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { launcher, quorate, quorateIn, quorateJson, temporaryFolder } from '../testing/command.ts'
+import {
+  launcher,
+  quorate,
+  quorateIn,
+  quorateJson,
+  start,
+  temporaryFolder,
+} from '../testing/command.ts'
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url))
 const small = ['--nodes', '4', '--network', 'lan', '--clients', '4,16']
@@ -49,7 +56,22 @@ test('the default report begins with a warning, leaves out what does not fit, an
   expect(stdout).toMatch(/PBFT .* tolerates no fault among 3 nodes, so it is left out/)
   expect(stdout).toMatch(/\nwithout Dallas +halts /)
   expect(lines.length).toBeLessThanOrEqual(40)
+  // Neither the chance wait for a block, nor a latency beside the throughput.
+  expect(stdout).toMatch(/\nleader crash +[\d.]+ m?s +no leader\n/)
+  expect(stdout).toMatch(/\nwithout Tokyo .* continues; \d+ min\n/)
+  expect(stdout).toMatch(/\nthroughput +[\d,]+\/s +6\.7\/s\n/)
 })
+
+test.runIf(process.env.QUORATE_LONG_TESTS)(
+  'without arguments, it prints the overview of the manual, in at most 30 lines of 80 columns',
+  async () => {
+    const { exitCode, stdout } = await start(['compare'], { npm_command: 'start' }).result
+    const lines = stdout.trimEnd().split('\n')
+    expect([exitCode, lines.filter((line) => line.length > 80)]).toEqual([0, []])
+    expect(lines.length).toBeLessThanOrEqual(30)
+    expect(readFileSync(join(root, 'docs/comparing.md'), 'utf8')).toContain(`text\n${stdout}\`\`\``)
+  },
+)
 
 test('--place chooses the regions, for a protocol that is named by its system', async () => {
   const args = [
@@ -198,27 +220,32 @@ test.runIf(hasTaskset)('the result does not depend on the number of processors',
 })
 
 test.each([
-  [['raft', '--regions', 'Dallas=2,Tokio=1'], "regions: unknown region 'Tokio'"],
+  [['raft', '--regions', 'Dallas=2,Tokio=1'], "--regions: unknown region 'Tokio'"],
   [
     ['raft', '--regions', 'Dallas=3', '--nodes', '5'],
-    'regions: they have 3 nodes in all, but nodes is 5',
+    '--regions: they have 3 nodes in all, but nodes is 5',
   ],
-  [['raft', '--regions', 'Dallas=3,Tokyo=0', '--leader', 'Tokyo'], 'leader: Tokyo has no node'],
-  [['hotstuff', '--leader', 'Dallas'], 'leader: none of these protocols has a stable leader'],
+  [['raft', '--regions', 'Dallas=3,Tokyo=0', '--leader', 'Tokyo'], '--leader: Tokyo has no node'],
+  [['raft', '--clients-in', 'Tokio'], "--clients-in: unknown region 'Tokio'"],
+  [['nakamoto', '--place', '5'], '--place: Nakamoto consensus has no quorum'],
+  [['hotstuff', '--leader', 'Dallas'], '--leader: none of these protocols has a stable leader'],
   [['raft', '--param', 'maxBatch=4'], "none of raft has the parameter 'maxBatch'"],
   [['raft', 'pbft', '--param', 'raft.maxBatch=4'], "unknown parameter 'maxBatch'"],
-  [['raft', '--request-size', '2MB'], "requestSize: '2MB' is out of range"],
-  [['raft', '--request-size', '4GB'], "requestSize: '4GB' is out of range: write 16B to 1MiB"],
-  [['raft', '--request-size', '4K'], "requestSize: '4K' is not a size: write a number and B, kB,"],
+  [['raft', '--request-size', '2MB'], "--request-size: '2MB' is out of range"],
+  [['raft', '--request-size', '4GB'], "--request-size: '4GB' is out of range: write 16B to 1MiB"],
+  [
+    ['raft', '--request-size', '4K'],
+    "--request-size: '4K' is not a size: write a number and B, kB,",
+  ],
   [
     ['raft', '--reads', '120%'],
     "--reads is '120%': it must be a number from 0 to 1, or a percentage from 0% to 100%",
   ],
-  [['raft', '--bandwidth', '100'], "bandwidth: '100' is not a bandwidth"],
+  [['raft', '--bandwidth', '100'], "--bandwidth: '100' is not a bandwidth"],
   [['raft', '--reads', '90'], "--reads is '90'"],
   [['paxos'], 'Paxos cannot be compared: it does not replicate a log; multi-paxos does'],
   [['raft', '--nodes', 'many'], "--nodes is 'many': it must be a whole number from 1 to 1000"],
-  [['raft', '--clients', '8,4'], 'clients is 8,4: write ascending numbers'],
+  [['raft', '--clients', '8,4'], '--clients is 8,4: write ascending numbers'],
   [['raft', '--risk', '2'], "--risk is '2': it must be more than 0% and less than 100%"],
   [['raft', '--attacker', '50%'], "--attacker is '50%': it must be more than 0% and less than 50%"],
   [['raft', '--html', '/nowhere/at/all.html'], "cannot write '/nowhere/at/all.html'"],

@@ -14,7 +14,7 @@ describe('a usage error prints one line, and nothing on stdout', () => {
     [['run', 'rafft'], "unknown protocol 'rafft': the protocols are lamport-clocks,"],
     [['run', './nowhere'], "cannot read './nowhere': there is no such file or folder"],
     [['run', '.'], "cannot read '.': it is a folder"],
-    [['run', 'raft', '--for', '-5s'], "for: '-5s' is not a time"],
+    [['run', 'raft', '--for', '-5s'], "--for: '-5s' is not a time"],
     [['run', 'raft', '--nodes', '-3'], "--nodes is '-3': it must be a whole number"],
     [['run', 'raft', '--nodes', '0'], 'it must be a whole number from 1 to 10000'],
     [

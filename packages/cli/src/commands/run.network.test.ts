@@ -45,7 +45,7 @@ test('a missing pair gets one line and exit code 2', async () => {
   const folder = folderWith({ 'gap.txt': 'a b 1\nb c 2\n' })
   expect(await quorateIn(folder, 'run', 'raft', '--network', 'files/gap.txt')).toMatchObject({
     exitCode: 2,
-    stderr: expect.stringMatching(/^quorate: network: .* between 'a' and 'c': .*\n$/),
+    stderr: expect.stringMatching(/^quorate: --network: .* between 'a' and 'c': .*\n$/),
   })
 })
 

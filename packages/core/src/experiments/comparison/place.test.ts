@@ -103,7 +103,7 @@ test.each<[Partial<ComparisonSettings>, string]>([
   [{ place: 5, candidates: 'London,Tokyo' }, 'it needs 3 regions, but only 2 can be chosen'],
   [{ place: 2 }, 'tolerates no fault among 2 nodes'],
   [{ place: 5, protocols: ['nakamoto'] }, 'name a log first'],
-  [{ place: 5, regions: 'London=5' }, 'place chooses the regions'],
+  [{ place: 5, regions: 'London=5' }, 'place: it chooses the regions'],
   [{ candidates: 'London' }, 'no effect without --place'],
   [{ place: 3, candidates: 'London=2,Tokyo,Dallas' }, 'they have no weights'],
   [{ clientsIn: 'London=0' }, "the weight of 'London' must be a number above 0"],

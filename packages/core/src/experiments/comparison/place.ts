@@ -39,7 +39,7 @@ export function placementProblemOf(settings: ComparisonSettings, size: number) {
   const given = (['regions', 'leader'] as const).find((name) => settings[name] !== undefined)
   if (given)
     throw new ScenarioError(
-      `place chooses the ${given}: leave one of the two out, and limit the choice with --candidates`,
+      `place: it chooses the ${given}, so leave one of the two out, and limit the choice with --candidates`,
     )
   const network = wholeNetworkOf({ protocol: protocol.name, network: settings.network }, protocol)
   const { regions } = network

@@ -1,0 +1,24 @@
+import type { Command } from 'commander'
+
+/** The options whose key is not their flag's name in camel case. */
+const attributesOfKeys: ReadonlyMap<string, string> = new Map([
+  ['awaits', 'await'],
+  ['interventions', 'intervene'],
+  ['parameters', 'param'],
+  ['properties', 'property'],
+])
+
+/** The key at the start of a message, perhaps with an index. A sweep first says which of its points is meant. */
+const leadingKey = /(?<=^(?:at [^:]*: )?)(\w+)(?:\[\d+\])?(?=: | is )/
+
+/**
+ * The library's errors begin with the key of an option, such as `clientsIn: `. This replaces the key by its
+ * flag if the user typed that flag. Otherwise the value came from a file, which has the key.
+ */
+export function withTypedFlag(message: string, command: Command): string {
+  return message.replace(leadingKey, (found, key: string) => {
+    const attribute = attributesOfKeys.get(key) ?? key
+    if (command.getOptionValueSource(attribute) !== 'cli') return found
+    return command.options.find((option) => option.attributeName() === attribute)?.long ?? found
+  })
+}
