@@ -11,16 +11,24 @@ const languages = [
 
 for (const { language, isInstalled } of languages) {
   test.skipIf(!isInstalled)(
-    `a new node in ${language} passes echo in virtual and in real time (skipped without ${language})`,
+    `a new node in ${language} passes echo in virtual and in real time, and loses an element in a partition (skipped without ${language})`,
     async () => {
       const folder = temporaryFolder()
       const { stdout } = await quorateIn(folder, 'new', 'my-node', '--node', language)
-      const words = /npx quorate (.*)/.exec(stdout)![1]!.split(' ')
+      const [words = [], flawed = []] = Array.from(
+        stdout.matchAll(/npx quorate (.*)/g),
+        ([, command = '']) => command.split(' '),
+      )
 
       const virtual = await quorateIn(folder, ...words)
       expect(virtual.stdout).toMatch(/held: echo, .* in virtual time/)
       const real = await quorateIn(folder, ...words, '--real-time', '--time-limit', '1')
       expect(real.stdout).toMatch(/held: echo, .* in real time/)
+
+      const partitioned = await quorateIn(folder, ...flawed, '--no-shrink')
+      expect(partitioned.stdout).toMatch(/^× violated: g-set.*× no element is lost/s)
+      const connected = await quorateIn(folder, ...flawed.slice(0, flawed.indexOf('--nemesis')))
+      expect(connected.stdout).toMatch(/held: g-set/)
     },
   )
 }

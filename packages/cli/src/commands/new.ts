@@ -43,7 +43,8 @@ With --chain, the file has the rules of a proof-of-work chain in which the
 heaviest branch wins.
 
 With --node, the file is a program with no dependencies that speaks Maelstrom's
-protocol and passes the echo workload.
+protocol. It passes the echo workload, and replicates a set (g-set) with a flaw
+that a partition shows.
 
 With --exercise, it writes a folder in which you implement Paxos or Raft
 yourself: a skeleton, a README with the rules, and stages that check your node,
@@ -117,6 +118,10 @@ function writeNode(name: string, language: Language): void {
   process.stdout.write(`Created ${path}. To test it:
 
   npx quorate test -w echo --bin ${path} --node-count 1 --time-limit 10
+
+It also replicates a set, with a flaw. To find it:
+
+  npx quorate test -w g-set --bin ${path} --node-count 3 --time-limit 10 --nemesis partition
 `)
 }
 

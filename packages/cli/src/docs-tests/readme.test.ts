@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { freePorts } from '@quorate/cluster'
 import { expect, test } from 'vitest'
 import { runInShell, shellBlocksOf } from '../testing/page-shell.ts'
@@ -9,14 +9,14 @@ function blockWith(text: string): string {
   return shellBlocksOf('README.md').find((block) => block.includes(text)) ?? 'false'
 }
 
-test.runIf(spawnSync('python3', ['--version']).status === 0)(
-  'a new node passes its test (needs python3)',
-  async () => {
-    expect((await runInShell(blockWith('quorate test'))).join('\n')).toMatch(
-      /held: .* in virtual time/,
-    )
-  },
-)
+test('the test of a new node finds and shrinks the failure that the README shows', async () => {
+  const readme = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8')
+  const [, excerpt = 'missing'] =
+    /npx quorate test .*\n```\s+```text\n([^`]+)```/.exec(readme) ?? []
+  const printed = await runInShell(`set +e\n${blockWith('quorate test')}echo "exit code $?"`)
+  expect(printed.at(-1)).toBe('exit code 1')
+  for (const part of excerpt.split(/^\.\.\.\n/m)) expect(printed.join('\n')).toContain(part)
+})
 
 test('the Bitcoin node starts, answers and stops', async () => {
   const [rpcPort, port] = await freePorts(2)

@@ -21,7 +21,7 @@ const elsewhere = [
   // tutorial-page.test.ts runs these in a shell.
   /^test .*--bin (node|broadcast)\.py/,
   // readme.test.ts runs these in a shell.
-  /^test .*--bin my-node\.py|^bitcoin(d|-cli) -regtest -datadir=node/,
+  /^test .*--bin my-node\.mjs|^bitcoin(d|-cli) -regtest -datadir=node/,
   // chain-tutorial.test.ts runs these in a shell.
   /my-chain/,
   // check.deep.test.ts runs it in the repository.

@@ -170,8 +170,10 @@ export function sizeText({ run }: CheckedRun): string {
 
 const secondsText = (micros: number) => `${(micros / 1e6).toFixed(3)} s`
 
-function durationText({ action, forMicros }: TestFault): string {
+/** The test ends all faults soon after `endMicros`, so a longer duration is not the one that the diagram shows. */
+function durationText({ action, atMicros, forMicros }: TestFault, endMicros: number): string {
   if (forMicros === undefined || 'message' in action) return ''
+  if (atMicros + forMicros > endMicros) return ', until after the last request'
   return forMicros < 1_000 ? ', for an instant' : `, for ${secondsText(forMicros)}`
 }
 
@@ -183,7 +185,7 @@ export function planRows(run: TestRun): string[][] {
     ({ atMicros, node, what }) => [atMicros, `${node}’s disk: ${what}`] as const,
   )
   const ofFaults = nemesis.struck.map(
-    (fault) => [fault.atMicros, faultWords(fault) + durationText(fault)] as const,
+    (fault) => [fault.atMicros, faultWords(fault) + durationText(fault, plan.endMicros)] as const,
   )
   const ofRequests = invokedRequests(run).map(
     ({ atMicros, client, f, value }) =>

@@ -23,6 +23,8 @@ var (
 	nodeID  string   // This node's name, such as "n1". The init message sets it.
 	nodeIDs []string // The names of all nodes, including this one.
 
+	elements = []any{} // This node's copy of the set in the g-set workload.
+
 	// Handlers hold this lock. So must any goroutine that sends or shares their state.
 	lock sync.Mutex
 )
@@ -50,6 +52,23 @@ func handle(message Message) {
 		reply(message, Body{"type": "init_ok"})
 	case "echo":
 		reply(message, Body{"type": "echo_ok", "echo": message.Body["echo"]})
+
+	// An example to replace with your own handlers: the g-set workload, a replicated
+	// set that only grows. It has a flaw, which --nemesis partition finds.
+	case "add":
+		element := message.Body["element"]
+		elements = append(elements, element)
+		for _, id := range nodeIDs {
+			if id != nodeID {
+				send(id, Body{"type": "replicate", "element": element})
+			}
+		}
+		reply(message, Body{"type": "add_ok"})
+	case "replicate":
+		elements = append(elements, message.Body["element"])
+	case "read":
+		reply(message, Body{"type": "read_ok", "value": elements})
+
 	default:
 		if _, isReply := message.Body["in_reply_to"]; isReply {
 			log.Println("ignored a reply of type", kind)

@@ -7,6 +7,9 @@ import { createInterface } from 'node:readline'
 // This node's name, such as 'n1', and the names of all nodes. The init message sets them.
 const node = { id: undefined, allIds: [] }
 
+// This node's copy of the set in the g-set workload.
+const elements = new Set()
+
 function send(dest, body) {
   console.log(JSON.stringify({ src: node.id, dest, body }))
 }
@@ -25,6 +28,23 @@ const handlers = {
 
   echo(request) {
     reply(request, { type: 'echo_ok', echo: request.body.echo })
+  },
+
+  // An example to replace with your own handlers: the g-set workload, a replicated set that only
+  // grows. It has a flaw, which --nemesis partition finds.
+  add(request) {
+    const { element } = request.body
+    elements.add(element)
+    for (const id of node.allIds) if (id !== node.id) send(id, { type: 'replicate', element })
+    reply(request, { type: 'add_ok' })
+  },
+
+  replicate(message) {
+    elements.add(message.body.element)
+  },
+
+  read(request) {
+    reply(request, { type: 'read_ok', value: [...elements] })
   },
 }
 

@@ -58,6 +58,31 @@ def echo(request):
     reply(request, {"type": "echo_ok", "echo": request["body"]["echo"]})
 
 
+# An example to replace with your own handlers: the g-set workload, a replicated
+# set that only grows. It has a flaw, which --nemesis partition finds.
+elements = set()
+
+
+@handler
+def add(request):
+    element = request["body"]["element"]
+    elements.add(element)
+    for other in node_ids:
+        if other != node_id:
+            send(other, {"type": "replicate", "element": element})
+    reply(request, {"type": "add_ok"})
+
+
+@handler
+def replicate(message):
+    elements.add(message["body"]["element"])
+
+
+@handler
+def read(request):
+    reply(request, {"type": "read_ok", "value": sorted(elements)})
+
+
 def run():
     for line in sys.stdin:
         message = json.loads(line)
