@@ -14,7 +14,7 @@ export function checkAnswer(report: CheckReport, subject: CheckSubject): [string
       return [`${subject.title} broke none of the properties that were checked.`, coverage(report)]
     case 'inconclusive':
       return [
-        `the check found no violation, but cannot say that ${subject.title} is correct.`,
+        `the check found no violation in ${subject.title}, but that proves nothing yet.`,
         `Reason: ${reason(report, subject)}`,
       ]
   }
@@ -37,8 +37,8 @@ function violation(report: CheckReport, subject: CheckSubject): [string, ...stri
   const { property, message, steps, cycle = [] } = counterexample
   const { twins = [], attackers = [] } = subject.protocol ? (world as CheckWorld) : {}
   const all = [...steps, ...cycle]
-  const liars = all.flatMap((step) => (step.kind === 'lie' ? [step] : []))
-  const byzantine = new Set([...twins, ...attackers, ...liars].map(({ node }) => node))
+  const lies = all.flatMap((step) => (step.kind === 'lie' ? [step] : []))
+  const byzantine = new Set([...twins, ...attackers, ...lies].map(({ node }) => node))
   const length = `${pluralize(steps.length, 'event')}${cycle.length > 0 ? ' and an endless cycle' : ''}`
   return [breaks(property, message), runSentence(length, byzantine.size, faultsIn(all))]
 }

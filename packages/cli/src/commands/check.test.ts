@@ -307,7 +307,7 @@ describe('quorate check', () => {
     const { exitCode, stdout } = await running.result
     expect(exitCode).toBe(130)
     expect(stdout).toContain(
-      '… inconclusive: the check found no violation, but cannot say that Paxos is correct.\n  Reason: in the world ‘two proposers’, interrupted before the search was complete',
+      '… inconclusive: the check found no violation in Paxos, but that proves nothing yet.\n  Reason: in the world ‘two proposers’, interrupted before the search was complete',
     )
   })
 
