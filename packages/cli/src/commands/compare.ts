@@ -30,7 +30,7 @@ import { collect, integerFlag } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
 
 const examples = `
-Without arguments or flags, it shows an overview of four protocols for newcomers.
+Without arguments or flags, it shows an overview of four protocols.
 
 A scenario file may give the network, regions, nodes, bandwidth, requestSize,
 reads, rate, disk, parameters and seed. Flags override it.
