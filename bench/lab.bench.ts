@@ -6,8 +6,8 @@
  * book's figures, and `--book` measures only those.
  */
 
+import { addAll } from '@quorate/core/base/long-lists'
 import { maxOf } from '@quorate/core/model'
-import { addAll } from '@quorate/core/model/long-lists'
 import type { Page } from 'playwright-core'
 import { chapterNames } from '../packages/lab/src/book/testing/chapter-texts.ts'
 import { buildAndServe } from '../packages/lab/src/testing/built-page.ts'

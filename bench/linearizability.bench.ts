@@ -18,7 +18,7 @@ import {
 } from '@quorate/core/checkers'
 import { formatInteger } from '@quorate/core/experiments'
 import { minOf } from '@quorate/core/model'
-import { Random } from '../packages/core/src/model/random.ts'
+import { Random } from '../packages/core/src/base/random.ts'
 import { etcdLogs } from '../packages/core/src/testing/etcd-logs.ts'
 import { ifPresent, outsideText } from '../packages/core/src/testing/outside-data.ts'
 import { sized } from './size.ts'

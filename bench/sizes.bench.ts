@@ -26,7 +26,7 @@ import {
 } from '@quorate/core/experiments'
 import { maxOf, minOf } from '@quorate/core/model'
 import { Exploration, referenceModels } from '@quorate/core/model-checker'
-import { Random } from '../packages/core/src/model/random.ts'
+import { Random } from '../packages/core/src/base/random.ts'
 import { sized } from './size.ts'
 
 interface Job {

@@ -72,10 +72,10 @@ plant(inCore, 'a host may not import a protocol', "import '../protocols/index.ts
 plant(
   'packages/core/src/attic',
   'a new folder needs a layer',
-  "export * from '../model/hex.ts'",
+  "export * from '../base/hex.ts'",
   upwards,
 )
-plant(inCore, 'a host may import the model', "export { toHex } from '../model/hex.ts'")
+plant(inCore, 'a host may import the model', "export { toHex } from '../base/hex.ts'")
 plant(
   'packages/core/src/model/testing',
   'tests may import from every floor',

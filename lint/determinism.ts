@@ -13,7 +13,7 @@ const exactMath = new Set(
 )
 
 const inexact = (what: string) =>
-  `${what} may differ between JavaScript engines: use model/exact-math.ts.`
+  `${what} may differ between JavaScript engines: use base/exact-math.ts.`
 
 /** Why this use of the identifier `Math` is wrong; undefined if it is right. */
 function mathComplaint(identifier: ESTree.Node): string | undefined {

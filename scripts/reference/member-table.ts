@@ -1,10 +1,10 @@
 import { join } from 'node:path'
+import type { JsonShape } from '@quorate/core/base/json-shape'
 import {
   type StandardProperty,
   standardProperties,
 } from '@quorate/core/checkers/standard-properties'
 import { displayName } from '@quorate/core/model'
-import type { JsonShape } from '@quorate/core/model/json-shape'
 import { worldShape } from '@quorate/core/model/world-shape'
 import { declarationTable } from '@quorate/core/user-protocols/declaration-table'
 import { table, withTable } from './markdown-table.ts'

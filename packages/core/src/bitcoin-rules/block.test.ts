@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { toHex } from '../model/hex.ts'
+import { toHex } from '../base/hex.ts'
 import { DecodeError } from '../model/schema/index.ts'
 import { type Block, decodeBlock, encodeBlock } from './block.ts'
 import { checkBlock, checkBlockInContext } from './block-rules.ts'

@@ -1,4 +1,4 @@
-import { digestBytes } from '../model/sha256.ts'
+import { digestBytes } from '../base/sha256.ts'
 import { type Identifier, nullIdentifier } from './identifier.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 

@@ -1,5 +1,5 @@
-import { fromHex, toHex } from '../model/hex.ts'
-import { digestBytes } from '../model/sha256.ts'
+import { fromHex, toHex } from '../base/hex.ts'
+import { digestBytes } from '../base/sha256.ts'
 
 /**
  * A block hash or txid in display order: the double SHA-256 with its bytes reversed, as 64 hex digits.

@@ -1,4 +1,4 @@
-import { digestBytes, doubleSha256, doubleSha256Into } from '../model/sha256.ts'
+import { digestBytes, doubleSha256, doubleSha256Into } from '../base/sha256.ts'
 import { hashOf, type Identifier, identifierAt, nullIdentifier } from './identifier.ts'
 
 /**

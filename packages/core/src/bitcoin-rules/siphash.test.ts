@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { toHex } from '../model/hex.ts'
+import { toHex } from '../base/hex.ts'
 import { type SipKey, sipHash24 } from './siphash.ts'
 
 /** The key 00 01 02 ... 0f of the reference implementation. */

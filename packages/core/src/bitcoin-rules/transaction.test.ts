@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { fromHex } from '../model/hex.ts'
+import { fromHex } from '../base/hex.ts'
 import { DecodeError } from '../model/schema/index.ts'
 import { mainnet } from './chain-parameters.ts'
 import { nullIdentifier } from './identifier.ts'

@@ -1,4 +1,4 @@
-import { digestBytes } from '../model/sha256.ts'
+import { digestBytes } from '../base/sha256.ts'
 import { hashOf, type Identifier } from './identifier.ts'
 
 /** Writes Bitcoin's formats into exactly as many bytes as were asked for. */

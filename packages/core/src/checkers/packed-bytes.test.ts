@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Random } from '../model/random.ts'
+import { Random } from '../base/random.ts'
 import { PackedBytes } from './packed-bytes.ts'
 
 test('byte strings of any length are recognized by their number', () => {

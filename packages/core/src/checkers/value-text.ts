@@ -1,6 +1,6 @@
+import { isUtf8, readUtf8 } from '../base/utf8.ts'
 import { decodeCommand } from '../machines/key-value-command.ts'
 import { fromHex, toHex } from '../model/index.ts'
-import { isUtf8, readUtf8 } from '../model/utf8.ts'
 import { commandText } from './operation-text.ts'
 
 /** Longer strings and hexadecimal numbers are truncated. */

@@ -1,5 +1,5 @@
+import { fromHex, toHex } from '../base/hex.ts'
 import { hexText } from '../checkers/value-text.ts'
-import { fromHex, toHex } from '../model/hex.ts'
 import { decode } from '../model/index.ts'
 import type { View } from '../model/schema/type.ts'
 import { Commands } from '../model-checker/world/command-list.ts'

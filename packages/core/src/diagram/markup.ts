@@ -1,4 +1,4 @@
-import { visibleLines } from '../model/visible-text.ts'
+import { visibleLines } from '../base/visible-text.ts'
 
 /** Escapes text for HTML and XML. XML allows no control characters, U+FFFE or U+FFFF, so those become visible escapes. */
 export function escaped(text: string): string {

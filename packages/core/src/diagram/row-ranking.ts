@@ -1,4 +1,4 @@
-import { ln } from '../model/exact-math.ts'
+import { ln } from '../base/exact-math.ts'
 import { maxOf } from '../model/index.ts'
 import type { Row } from './diagram-rows.ts'
 import type { MarkKind, MessageDiagram } from './message-diagram.ts'

@@ -1,4 +1,4 @@
-import { visibleText } from '../model/visible-text.ts'
+import { visibleText } from '../base/visible-text.ts'
 import type { MarkKind } from './message-diagram.ts'
 
 /** The characters of a text diagram. Each is one column wide. */

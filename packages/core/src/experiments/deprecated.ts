@@ -7,7 +7,7 @@ export {
   formatNumber as rounded,
   /** @deprecated Use `pluralize`. */
   pluralize as counted,
-} from '../model/quantity.ts'
+} from '../base/quantity.ts'
 export {
   /** @deprecated Use `defaultComparison`. */
   defaultComparison as usualComparison,

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { Random } from '../model/random.ts'
+import { Random } from '../base/random.ts'
 import { RelayFastPath } from '../protocols/nakamoto/fast-path/relay-fast-path.ts'
 import { nakamoto } from '../protocols/nakamoto/nakamoto.protocol.ts'
 import { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'

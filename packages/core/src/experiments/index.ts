@@ -5,7 +5,7 @@ export {
   pluralize,
   timeSpan,
   wallTime,
-} from '../model/quantity.ts'
+} from '../base/quantity.ts'
 export {
   campaignRun,
   campaignScenario,

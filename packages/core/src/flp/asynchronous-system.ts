@@ -1,3 +1,4 @@
+import { utf8Bytes } from '../base/utf8.ts'
 import {
   type AnyNode,
   type AnyNodeClass,
@@ -6,7 +7,6 @@ import {
   type Protocol,
   type Type,
 } from '../model/index.ts'
-import { utf8Bytes } from '../model/utf8.ts'
 import {
   argumentOf,
   deliver,

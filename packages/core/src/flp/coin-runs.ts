@@ -1,5 +1,5 @@
+import { Random } from '../base/random.ts'
 import { maxOf } from '../model/index.ts'
-import { Random } from '../model/random.ts'
 import { benOr } from '../protocols/ben-or/ben-or.protocol.ts'
 import type { BenOr } from '../protocols/ben-or/ben-or.ts'
 import { Adversary } from './adversary.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Random } from '../model/random.ts'
+import { Random } from '../base/random.ts'
 import { paxos } from '../protocols/paxos/paxos.protocol.ts'
 import { InteractiveSchedule } from './interactive-schedule.ts'
 

@@ -1,5 +1,5 @@
+import { Random } from '../base/random.ts'
 import type { NodeId, Protocol } from '../model/index.ts'
-import { Random } from '../model/random.ts'
 import { Adversary } from './adversary.ts'
 import { AsynchronousSystem, noCoin, type ScheduleEvent } from './asynchronous-system.ts'
 import type { Configuration } from './configuration.ts'

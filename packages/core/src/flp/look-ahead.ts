@@ -1,5 +1,5 @@
+import type { Random } from '../base/random.ts'
 import type { NodeId } from '../model/identity.ts'
-import type { Random } from '../model/random.ts'
 import {
   type AsynchronousSystem,
   type Coin,

@@ -1,5 +1,5 @@
+import { sqrt } from '../base/exact-math.ts'
 import { mean } from '../experiments/sweep/intervals.ts'
-import { sqrt } from '../model/exact-math.ts'
 import type { Batch } from './lottery.ts'
 
 /**

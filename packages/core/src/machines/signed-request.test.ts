@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { Random } from '../base/random.ts'
 import { clientSigner, type NodeId, type Signature, signedRequest } from '../model/index.ts'
-import { Random } from '../model/random.ts'
 import { IdealSignatures } from '../simulator/signatures.ts'
 import { isSignedByClient, Request } from './signed-request.ts'
 

@@ -1,5 +1,11 @@
 /** The names of earlier releases. */
 
+export {
+  /** @deprecated Use `maxOf`. */
+  maxOf as greatestOf,
+  /** @deprecated Use `minOf`. */
+  minOf as leastOf,
+} from '../base/long-lists.ts'
 export type { Looks, Situation } from './deprecated-members.ts'
 export type {
   /** @deprecated Use `FastPath`. */
@@ -7,12 +13,6 @@ export type {
   /** @deprecated Use `FastPathHost`. */
   FastPathHost as StandInHost,
 } from './fast-path.ts'
-export {
-  /** @deprecated Use `maxOf`. */
-  maxOf as greatestOf,
-  /** @deprecated Use `minOf`. */
-  minOf as leastOf,
-} from './long-lists.ts'
 export type {
   /** @deprecated Use `BallotSummary`. */
   BallotSummary as BallotGlance,

@@ -1,3 +1,8 @@
+export { dropFirst } from '../base/drop-first.ts'
+export { fromHex, toHex } from '../base/hex.ts'
+export { addAll, maxOf, minOf } from '../base/long-lists.ts'
+export { Random } from '../base/random.ts'
+export { doubleSha256, doubleSha256Into, sha256 } from '../base/sha256.ts'
 export type {
   CheckWorld,
   OpeningEvent,
@@ -12,12 +17,10 @@ export type { DefinedProtocol } from './complete-protocol.ts'
 export * from './deprecated.ts'
 export { type DesignAxes, designAxes } from './design-axes.ts'
 export { displayName } from './display-name.ts'
-export { dropFirst } from './drop-first.ts'
 export type { Evidence, SometimesCondition } from './evidence.ts'
 export { type ExpiringKeys, expiringKeysOf } from './expiring-keys.ts'
 export type { FastPath, FastPathHost } from './fast-path.ts'
 export type { Goal } from './goal.ts'
-export { fromHex, toHex } from './hex.ts'
 export type { AttackerHost, Digest, Host, Signature } from './host.ts'
 export {
   type LogPosition,
@@ -27,7 +30,6 @@ export {
   type NodeId,
   type RequestId,
 } from './identity.ts'
-export { addAll, maxOf, minOf } from './long-lists.ts'
 export {
   type AnyNode,
   type AnyNodeClass,
@@ -85,10 +87,8 @@ export type {
 } from './protocol.ts'
 export { ProtocolError, protocolErrorText, thrownText } from './protocol-error.ts'
 export type { ProtocolNode } from './protocol-node.ts'
-export { Random } from './random.ts'
 export { requestId } from './request-id.ts'
 export * from './schema/index.ts'
-export { doubleSha256, doubleSha256Into, sha256 } from './sha256.ts'
 export { microsUntilSlot, slotAt } from './slots.ts'
 export type { SnapshotHandle, SnapshotHead, SnapshotStore } from './snapshot-store.ts'
 export { stakeShare, stakesOf } from './stake.ts'

@@ -1,4 +1,4 @@
-import { didYouMean } from './nearest-name.ts'
+import { didYouMean } from '../base/nearest-name.ts'
 
 /** One tunable number of a protocol, declared once for the constructor, the command line and the lab. */
 export interface ParameterDeclaration {

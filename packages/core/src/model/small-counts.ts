@@ -1,6 +1,6 @@
+import type { Random } from '../base/random.ts'
 import { type ParameterDeclaration, parameterValues } from './parameters.ts'
 import type { Protocol } from './protocol.ts'
-import type { Random } from './random.ts'
 
 type Values = { readonly [name: string]: number }
 type Count = readonly [name: string, ParameterDeclaration]

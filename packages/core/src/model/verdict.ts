@@ -2,7 +2,7 @@
  * Turns evidence into a verdict, for every engine. No other file may produce `held`: the linter enforces that
  * (`lint/verdicts.ts`).
  */
-import { formatInteger } from './quantity.ts'
+import { formatInteger } from '../base/quantity.ts'
 
 /** `held` needs evidence: no property was violated or left undecided, and at least one was exercised. */
 export type Verdict = 'held' | 'violated' | 'inconclusive'

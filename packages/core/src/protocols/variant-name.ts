@@ -1,4 +1,4 @@
-import { didYouMean } from '../model/nearest-name.ts'
+import { didYouMean } from '../base/nearest-name.ts'
 
 /** Splits `raft+vote-not-persisted` into the names of a protocol and a planted bug. */
 export function partsOf(name: string): {

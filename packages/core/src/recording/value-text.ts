@@ -1,6 +1,6 @@
+import { toHex } from '../base/hex.ts'
 import { hexText } from '../checkers/value-text.ts'
 import { viewText } from '../experiments/words/view-words.ts'
-import { toHex } from '../model/hex.ts'
 import type { Type } from '../model/schema/type.ts'
 
 /** A longer list is shown by its length alone. */

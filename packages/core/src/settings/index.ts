@@ -1,5 +1,5 @@
-export { didYouMean } from '../model/nearest-name.ts'
-export { visibleLines, visibleText } from '../model/visible-text.ts'
+export { didYouMean } from '../base/nearest-name.ts'
+export { visibleLines, visibleText } from '../base/visible-text.ts'
 export * from './deprecated.ts'
 export { normalizeSettings } from './normalize-settings.ts'
 export {

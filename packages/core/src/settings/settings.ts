@@ -1,4 +1,4 @@
-import type { JsonShape } from '../model/json-shape.ts'
+import type { JsonShape } from '../base/json-shape.ts'
 import { storeBugs } from './store-bugs.ts'
 
 /** The type of a setting's value. `setting-text.ts` parses and formats each. */

@@ -1,3 +1,4 @@
+import type { Random } from '../base/random.ts'
 import {
   type AnyNodeClass,
   DecodeError,
@@ -9,7 +10,6 @@ import {
   type Outcome,
   type Type,
 } from '../model/index.ts'
-import type { Random } from '../model/random.ts'
 
 /** The behaviour of a Byzantine node. No strategy can forge another node's signature. */
 export type ByzantineStrategy = ByzantineBehaviour & {

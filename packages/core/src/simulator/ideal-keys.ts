@@ -1,7 +1,7 @@
+import { sha256 } from '../base/sha256.ts'
 import type { ExpiringKeys } from '../model/expiring-keys.ts'
 import type { Micros, NodeId } from '../model/identity.ts'
 import { bytes, encode, natural, struct } from '../model/schema/index.ts'
-import { sha256 } from '../model/sha256.ts'
 import type { VerifiableLottery } from '../model/verifiable-lottery.ts'
 import type { IdealSignatures } from './signatures.ts'
 

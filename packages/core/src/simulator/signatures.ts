@@ -1,5 +1,5 @@
+import type { Random } from '../base/random.ts'
 import type { NodeId, Signature } from '../model/index.ts'
-import type { Random } from '../model/random.ts'
 import { mix, mixBytes } from '../model/schema/hash.ts'
 
 /** The bytes that an ideal signature needs. A longer one is padded with zeros, to take the room of a real one. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { Random } from '../base/random.ts'
 import { encodeCommand } from '../machines/key-value-command.ts'
-import { Random } from '../model/random.ts'
 import { parseBandwidth, parseRequestSize } from './sizes.ts'
 import { DrawnCommands } from './workload/drawn-commands.ts'
 import { defaultKeyValueSettings } from './workload/key-value-settings.ts'

@@ -1,4 +1,4 @@
-import type { Random, RandomState } from '../model/random.ts'
+import type { Random, RandomState } from '../base/random.ts'
 
 /** Creates the random streams of a world, and tracks them so that all can be reseeded at once. */
 export class Streams {

@@ -1,4 +1,5 @@
 import { fastPathDriverOf, lyingNodesOf } from '#simulator-parts'
+import { Random } from '../base/random.ts'
 import type {
   AnyNode,
   Micros,
@@ -10,7 +11,6 @@ import type {
   Violation,
 } from '../model/index.ts'
 import { mix, mixBytes, mixNumber, mixText } from '../model/index.ts'
-import { Random } from '../model/random.ts'
 import type { ByzantineStrategy } from './adversary.ts'
 import { Adversary, classOf } from './adversary.ts'
 import { Causes, noEvent } from './causes.ts'

@@ -1,5 +1,5 @@
-import { checkDeclared, type JsonShape } from '../model/json-shape.ts'
-import { didYouMean } from '../model/nearest-name.ts'
+import { checkDeclared, type JsonShape } from '../base/json-shape.ts'
+import { didYouMean } from '../base/nearest-name.ts'
 import { type ChainDeclaration, protocolMembers } from './declaration.ts'
 
 const functions = (...names: string[]) =>

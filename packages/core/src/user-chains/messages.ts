@@ -1,3 +1,4 @@
+import { doubleSha256 } from '../base/sha256.ts'
 import {
   bytes,
   encode,
@@ -12,7 +13,6 @@ import {
   toHex,
   union,
 } from '../model/index.ts'
-import { doubleSha256 } from '../model/sha256.ts'
 import { transactionMessage } from '../protocols/chains/chain-node.ts'
 import type { LinkedBlock } from './block.ts'
 

@@ -1,6 +1,6 @@
+import { digestBytes } from '../base/sha256.ts'
 import { encodeCompact, workOf } from '../bitcoin-rules/difficulty.ts'
 import { equalBytes, option, withFields } from '../model/index.ts'
-import { digestBytes } from '../model/sha256.ts'
 import { LinkedBlock } from './block.ts'
 import { Content, digestOf, idOfHeader, type NodeBlock, SealedBlock } from './messages.ts'
 import { stampHonestly } from './own-block.ts'

@@ -1,5 +1,5 @@
+import { didYouMean } from '../base/nearest-name.ts'
 import type { NodeId, ParameterValues } from '../model/index.ts'
-import { didYouMean } from '../model/nearest-name.ts'
 import { thrownText } from '../model/protocol-error.ts'
 import { describeValue } from '../model/schema/mismatch.ts'
 import { type Block, LinkedBlock, noBlocks } from './block.ts'

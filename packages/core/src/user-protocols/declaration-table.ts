@@ -1,6 +1,6 @@
+import type { JsonShape } from '../base/json-shape.ts'
 import type { DeprecatedMember } from '../model/deprecated-members.ts'
 import { designAxes, type Protocol } from '../model/index.ts'
-import type { JsonShape } from '../model/json-shape.ts'
 import { worldShape } from '../model/world-shape.ts'
 
 export const families = ['crash', 'byzantine', 'proof-of-work', 'proof-of-stake', 'model'] as const

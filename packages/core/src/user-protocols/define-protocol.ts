@@ -1,3 +1,4 @@
+import { checkDeclared, type UnknownField } from '../base/json-shape.ts'
 import { longestOutageSpacings } from '../checkers/chain/longest-outage.ts'
 import { finality } from '../checkers/standard-properties.ts'
 import { blockIntervalOf } from '../model/block-interval.ts'
@@ -14,7 +15,6 @@ import {
   type RequestForms,
   type Type,
 } from '../model/index.ts'
-import { checkDeclared, type UnknownField } from '../model/json-shape.ts'
 import { checkWorldValues } from '../model/world-shape.ts'
 import { withOwnVariants } from './copied-variants.ts'
 import { declarationShape, families, shapes } from './declaration-table.ts'

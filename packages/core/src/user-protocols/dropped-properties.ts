@@ -1,5 +1,5 @@
-import type { UnknownField } from '../model/json-shape.ts'
-import { didYouMean } from '../model/nearest-name.ts'
+import type { UnknownField } from '../base/json-shape.ts'
+import { didYouMean } from '../base/nearest-name.ts'
 import { type Declared, unknownKeys } from './unknown-keys.ts'
 
 /** Why a protocol cannot hold, and what to do, if it seems to declare a property or a request under an unknown key. */

@@ -1,5 +1,5 @@
-import type { UnknownField } from '../model/json-shape.ts'
-import { didYouMean } from '../model/nearest-name.ts'
+import type { UnknownField } from '../base/json-shape.ts'
+import { didYouMean } from '../base/nearest-name.ts'
 
 /** Where a protocol keeps the unknown keys of its declaration. A spread copies it, and JSON leaves it out. */
 export const unknownKeys = Symbol.for('quorate.unknownKeys')

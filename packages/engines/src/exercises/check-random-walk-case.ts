@@ -1,6 +1,6 @@
+import { Random } from '@quorate/core/base/random'
 import { pluralize } from '@quorate/core/experiments'
 import type { NodeId } from '@quorate/core/model'
-import { Random } from '@quorate/core/model/random'
 import type { Step } from '@quorate/core/model-checker'
 import { type CaseContext, type CaseResult, nothingChecked, type Problem } from './case-result.ts'
 import type { RandomWalkCase } from './exercise.ts'

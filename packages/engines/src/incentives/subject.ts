@@ -1,5 +1,5 @@
+import { didYouMean } from '@quorate/core/base/nearest-name'
 import { type Strategy, selfishMining } from '@quorate/core/incentives/study'
-import { didYouMean } from '@quorate/core/model/nearest-name'
 import { variantNamed } from '@quorate/core/protocols'
 import type { ChainDeclaration } from '@quorate/core/user-chains/declaration'
 import { UsageError, withUsageErrors } from '../usage-error.ts'

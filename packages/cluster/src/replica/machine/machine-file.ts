@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { checkShape } from '@quorate/core/model/json-shape'
+import { checkShape } from '@quorate/core/base/json-shape'
 import { renameWithRetry } from '../../runtime/rename.ts'
 
 /** The names of a program's commands, by the version of its machine. */

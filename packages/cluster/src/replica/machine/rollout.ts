@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { checkShape } from '@quorate/core/base/json-shape'
 import type { NodeId } from '@quorate/core/model'
-import { checkShape } from '@quorate/core/model/json-shape'
 import { RefusedError } from '../../client/client-errors.ts'
 import type { ClusterNode } from '../../node/cluster-node.ts'
 import { inSlices } from '../../runtime/time-slices.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { fromHex } from '../../model/hex.ts'
+import { fromHex } from '../../base/hex.ts'
 import { isPayToScriptHash, isUnspendable, witnessProgramOf } from './script-pubkey.ts'
 
 test('a script that begins with OP_RETURN or is too long is unspendable', () => {

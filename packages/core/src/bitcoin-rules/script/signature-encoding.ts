@@ -1,4 +1,4 @@
-import { fromHex } from '../../model/hex.ts'
+import { fromHex } from '../../base/hex.ts'
 import { fail } from './script-errors.ts'
 import type { ScriptFlags } from './script-flags.ts'
 import { hashType } from './sighash.ts'

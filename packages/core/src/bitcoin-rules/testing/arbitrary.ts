@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { toHex } from '../../model/hex.ts'
+import { toHex } from '../../base/hex.ts'
 import type { Identifier } from '../identifier.ts'
 import type { TransactionFields } from '../transaction-fields.ts'
 

@@ -1,5 +1,5 @@
+import { readUtf8 } from '../../base/utf8.ts'
 import type { Awaited, Output } from '../../model/index.ts'
-import { readUtf8 } from '../../model/utf8.ts'
 import { blockText } from './block-text.ts'
 
 // The rules for one node's chain, which the simulator and the model checker share. A flaw is the rest of a

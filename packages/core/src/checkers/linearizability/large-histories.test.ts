@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { Random } from '../../base/random.ts'
 import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
-import { Random } from '../../model/random.ts'
 import type { History } from '../history.ts'
 import { keyValueModel } from './key-value-model.ts'
 import { checkLinearizability } from './linearizability.ts'

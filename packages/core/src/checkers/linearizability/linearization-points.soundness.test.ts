@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
 import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
-import { Random } from '../../model/random.ts'
 import { HistoryRecorder } from '../history.ts'
 import { LinearizationPoints, type OpenOperation } from './linearization-points.ts'
 import { isLinearizable, StoreObject } from './testing/brute-force.ts'

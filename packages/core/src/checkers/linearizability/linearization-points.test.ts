@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
 import {
   decodeResult,
   encodeCommand,
@@ -6,7 +7,6 @@ import {
   type KeyValueResult,
 } from '../../machines/key-value-command.ts'
 import { KeyValueStore } from '../../machines/key-value-store.ts'
-import { Random } from '../../model/random.ts'
 import { HistoryRecorder } from '../history.ts'
 import { keyValueModel } from './key-value-model.ts'
 import { checkLinearizability } from './linearizability.ts'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
 import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
-import { Random } from '../../model/random.ts'
 import type { History, Operation } from '../history.ts'
 import { keyValueModel } from './key-value-model.ts'
 import { unexplainedByLog } from './log-order.ts'

@@ -1,6 +1,6 @@
+import { utf8Length } from '../../base/utf8.ts'
 import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
 import { maxRangeBytes } from '../../machines/key-value-encoding.ts'
-import { utf8Length } from '../../model/utf8.ts'
 import type { History, Operation } from '../history.ts'
 import { absent, type Cell } from './cell.ts'
 import {

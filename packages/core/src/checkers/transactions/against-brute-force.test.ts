@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import { cycleTypes, orders } from './anomalies.ts'
 import type { TransactionModel, TransactionReport } from './report.ts'
 import { edgesBetween } from './testing/brute-force.ts'

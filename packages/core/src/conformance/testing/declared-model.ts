@@ -1,9 +1,9 @@
+import { Random } from '../../base/random.ts'
 import { Experiment } from '../../experiments/experiment.ts'
 import { planOf } from '../../experiments/plan/plan-of.ts'
 import type { RunReport } from '../../experiments/report.ts'
 import type { Scenario } from '../../experiments/scenario/scenario.ts'
 import type { BrokenAssumption, DefinedProtocol } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import type { ProtocolTest } from './protocol-under-test.ts'
 import { mustHold } from './trial.ts'
 

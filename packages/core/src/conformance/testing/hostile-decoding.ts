@@ -1,6 +1,6 @@
-import { toHex } from '../../model/hex.ts'
+import { toHex } from '../../base/hex.ts'
+import type { Random } from '../../base/random.ts'
 import { DecodeError, decode, encode, equalBytes, type Type } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 
 /** Thrown if a decoder throws anything other than a DecodeError, or accepts a non-canonical encoding. */
 class HostileBytesError extends Error {

@@ -1,5 +1,5 @@
+import { Random } from '../../base/random.ts'
 import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import { ExploredNode } from '../../model-checker/node/explored-node.ts'
 import {
   deliver,

@@ -1,5 +1,6 @@
+import { toHex } from '../../base/hex.ts'
+import { doubleSha256 } from '../../base/sha256.ts'
 import { completeProtocol } from '../../model/complete-protocol.ts'
-import { toHex } from '../../model/hex.ts'
 import {
   type AnyNodeClass,
   bigNatural,
@@ -22,7 +23,6 @@ import {
   union,
 } from '../../model/index.ts'
 import { encode } from '../../model/schema/index.ts'
-import { doubleSha256 } from '../../model/sha256.ts'
 
 const timerName = oneOf('first', 'second')
 export type ProbeTimer = Infer<typeof timerName>

@@ -1,3 +1,4 @@
+import { Random } from '../../base/random.ts'
 import {
   type AnyNodeClass,
   type Checker,
@@ -11,7 +12,6 @@ import {
   type UnionType,
   Writer,
 } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import type { Passing } from '../../simulator/network/transmission.ts'
 import { decodeHostile, HostileBytes, simplestOf } from './hostile-decoding.ts'
 import type { Effort, ProtocolTest } from './protocol-under-test.ts'

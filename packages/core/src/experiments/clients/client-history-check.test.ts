@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
 import { HistoryRecorder } from '../../checkers/history.ts'
 import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
-import { Random } from '../../model/random.ts'
 import { Answers } from '../../simulator/workload/answers.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
 import { Experiment } from '../experiment.ts'

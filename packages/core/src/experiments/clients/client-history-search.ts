@@ -1,3 +1,4 @@
+import { formatInteger, pluralize } from '../../base/quantity.ts'
 import type { ExactlyOnce } from '../../checkers/exactly-once.ts'
 import type { History, Operation } from '../../checkers/history.ts'
 import {
@@ -12,7 +13,6 @@ import {
 import { unexplainedByLog } from '../../checkers/linearizability/log-order.ts'
 import { stepsPerSlice } from '../../checkers/linearizability/search.ts'
 import { answerText, commandText } from '../../checkers/operation-text.ts'
-import { formatInteger, pluralize } from '../../model/quantity.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
 import type { PropertyReport } from '../report.ts'

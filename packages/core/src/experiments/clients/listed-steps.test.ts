@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
 import { campaignScenario } from '../campaign.ts'

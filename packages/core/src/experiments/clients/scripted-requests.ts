@@ -1,6 +1,6 @@
+import { timeSpan } from '../../base/quantity.ts'
 import { answerText } from '../../checkers/operation-text.ts'
 import type { Micros, NodeId, Outcome, RequestForms } from '../../model/index.ts'
-import { timeSpan } from '../../model/quantity.ts'
 import type { FaultDriver } from '../../simulator/faults/fault-driver.ts'
 import { leaderOf, membershipOf, nodesOf } from '../../simulator/faults/target-nodes.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'

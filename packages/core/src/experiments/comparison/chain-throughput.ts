@@ -1,5 +1,5 @@
+import { byteCount, formatInteger } from '../../base/quantity.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
-import { byteCount, formatInteger } from '../../model/quantity.ts'
 import type { Judgement } from '../../model/verdict.ts'
 import type { Experiment } from '../experiment.ts'
 import type { Plan } from '../plan/plan.ts'

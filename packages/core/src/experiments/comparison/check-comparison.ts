@@ -1,5 +1,5 @@
+import { didYouMean } from '../../base/nearest-name.ts'
 import type { Protocol } from '../../model/index.ts'
-import { didYouMean } from '../../model/nearest-name.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { ScenarioError, within } from '../scenario/scenario.ts'
 import type { ComparisonSettings } from './comparison-settings.ts'

@@ -1,5 +1,5 @@
+import { pluralize } from '../../base/quantity.ts'
 import { microsPerSecond } from '../../model/index.ts'
-import { pluralize } from '../../model/quantity.ts'
 import type { Verdict } from '../report.ts'
 import { endMicrosOf, type FaultRun, runTrial } from './fault-run.ts'
 import { partitionInto } from './fault-targets.ts'

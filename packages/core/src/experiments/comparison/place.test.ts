@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import { checkComparison } from './check-comparison.ts'
 import { type ComparisonSettings, defaultComparison } from './comparison-settings.ts'
 import { place, placementProblemOf } from './place.ts'

@@ -1,4 +1,4 @@
-import { pluralize } from '../../model/quantity.ts'
+import { pluralize } from '../../base/quantity.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import type { Limit, Throughput } from './compared.ts'
 import { fullSizePlan } from './deployed-plan.ts'

@@ -1,4 +1,4 @@
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import { NodeRegions } from '../../simulator/faults/region-targets.ts'
 import { placed } from '../../simulator/network/placement.ts'
 import type { Scenario } from '../scenario/scenario.ts'

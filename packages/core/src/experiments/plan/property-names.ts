@@ -1,5 +1,5 @@
+import { didYouMean } from '../../base/nearest-name.ts'
 import { displayName, isNameOf } from '../../model/display-name.ts'
-import { didYouMean } from '../../model/nearest-name.ts'
 import { ScenarioError } from '../scenario/scenario.ts'
 import { propertiesKnown } from '../verdict/properties.ts'
 import type { Plan } from './plan.ts'

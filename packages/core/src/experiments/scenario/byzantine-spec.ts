@@ -1,6 +1,6 @@
+import { didYouMean } from '../../base/nearest-name.ts'
 import { displayName, isNameOf } from '../../model/display-name.ts'
 import type { NodeId, Protocol } from '../../model/index.ts'
-import { didYouMean } from '../../model/nearest-name.ts'
 import type { ByzantineStrategy } from '../../simulator/adversary.ts'
 import { parseDuration, shareIn } from '../../simulator/faults/units.ts'
 

@@ -1,5 +1,5 @@
+import { Random } from '../../base/random.ts'
 import { type Attack, type NodeId, type Protocol, stakeShare } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import type { ByzantineStrategy } from '../../simulator/adversary.ts'
 import { clientsTolerateLies } from '../plan/clients-tolerate-lies.ts'
 import { faultyStakeBound } from '../plan/faulty-stake.ts'

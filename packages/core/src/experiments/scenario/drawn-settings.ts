@@ -1,5 +1,5 @@
+import { Random } from '../../base/random.ts'
 import type { Protocol, SettledSettings } from '../../model/protocol.ts'
-import { Random } from '../../model/random.ts'
 import { isBuiltOn, variantNamed } from '../../protocols/catalogue.ts'
 import { parseDuration } from '../../simulator/faults/units.ts'
 import { parseNetwork } from '../../simulator/network/network-file.ts'

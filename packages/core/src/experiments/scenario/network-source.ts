@@ -1,4 +1,4 @@
-import { visibleText } from '../../model/visible-text.ts'
+import { visibleText } from '../../base/visible-text.ts'
 
 const paths = new WeakMap<object, string>()
 

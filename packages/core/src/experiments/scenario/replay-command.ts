@@ -1,5 +1,5 @@
 import { optionalParts } from '#optional-parts'
-import { visibleText } from '../../model/visible-text.ts'
+import { visibleText } from '../../base/visible-text.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { settingFields } from '../../settings/settings.ts'
 import { flagWords, isGiven, shellWord } from './flag-words.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { utf8Bytes } from '../../base/utf8.ts'
 import { encodeCommand, type KeyValueCommand } from '../../machines/key-value-command.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { commandOf, parseRequest, RememberedForms } from './request-text.ts'
 

@@ -1,10 +1,10 @@
+import { readUtf8, utf8Bytes } from '../../base/utf8.ts'
 import {
   decodeCommand,
   encodeCommand,
   type KeyValueCommand,
 } from '../../machines/key-value-command.ts'
 import type { NodeId, RequestForms, Signature } from '../../model/index.ts'
-import { readUtf8, utf8Bytes } from '../../model/utf8.ts'
 
 /** A client request, before it is turned into a protocol's command. */
 export type ParsedRequest =

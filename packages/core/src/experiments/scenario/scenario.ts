@@ -1,6 +1,6 @@
-import type { JsonShape } from '../../model/json-shape.ts'
-import { checkShape } from '../../model/json-shape.ts'
-import { visibleText } from '../../model/visible-text.ts'
+import type { JsonShape } from '../../base/json-shape.ts'
+import { checkShape } from '../../base/json-shape.ts'
+import { visibleText } from '../../base/visible-text.ts'
 import { type Setting, settings, shapeOf } from '../../settings/settings.ts'
 
 /**

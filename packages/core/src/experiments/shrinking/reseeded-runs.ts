@@ -1,6 +1,6 @@
+import { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
 import { minOf } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { Plan } from '../plan/plan.ts'

@@ -1,4 +1,4 @@
-import { pluralize } from '../../model/quantity.ts'
+import { pluralize } from '../../base/quantity.ts'
 import type { Experiment } from '../experiment.ts'
 
 /** The size of a run. */

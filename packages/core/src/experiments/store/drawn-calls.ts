@@ -1,3 +1,4 @@
+import type { Random } from '../../base/random.ts'
 import type {
   Compare,
   DeleteRequest,
@@ -6,7 +7,6 @@ import type {
   RangeRequest,
   Transaction,
 } from '../../machines/etcd/messages.ts'
-import type { Random } from '../../model/random.ts'
 
 /** A client's view of the store, which it uses to generate requests that are likely to matter. */
 export interface ClientKnowledge {

@@ -1,3 +1,4 @@
+import type { Random } from '../../base/random.ts'
 import type { Hearing } from '../../checkers/store/store-checker.ts'
 import type { StoreCheckers } from '../../checkers/store/store-checkers.ts'
 import type { Answer } from '../../machines/etcd/answer.ts'
@@ -20,7 +21,6 @@ import {
 } from '../../machines/etcd/messages.ts'
 import type { WatchCursor } from '../../machines/etcd/watch.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { World } from '../../simulator/world.ts'
 import { DrawnCalls } from './drawn-calls.ts'
 import type { Script, ScriptClient } from './script.ts'

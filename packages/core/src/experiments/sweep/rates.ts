@@ -1,4 +1,4 @@
-import { exp, ln } from '../../model/exact-math.ts'
+import { exp, ln } from '../../base/exact-math.ts'
 import type { RateBound } from '../../model/index.ts'
 import { confidence, type Estimate, proportion } from './intervals.ts'
 import type { RunRow } from './run-row.ts'

@@ -1,4 +1,4 @@
-import type { JsonShape } from '../../model/json-shape.ts'
+import type { JsonShape } from '../../base/json-shape.ts'
 import { Experiment } from '../experiment.ts'
 import type { Plan } from '../plan/plan.ts'
 import { planOf } from '../plan/plan-of.ts'

@@ -1,4 +1,4 @@
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import { placed } from '../../simulator/network/placement.ts'
 import { regionNames, reportsPlacement } from '../placement.ts'
 import type { Plan } from '../plan/plan.ts'

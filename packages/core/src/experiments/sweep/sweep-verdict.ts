@@ -1,5 +1,5 @@
+import { pluralize } from '../../base/quantity.ts'
 import { type Evidence, witnesses } from '../../model/evidence.ts'
-import { pluralize } from '../../model/quantity.ts'
 import { judge } from '../../model/verdict.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import type { Verdict } from '../report.ts'

@@ -1,6 +1,6 @@
 import { optionalParts } from '#optional-parts'
+import { pluralize, timeSpan } from '../../base/quantity.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
-import { pluralize, timeSpan } from '../../model/quantity.ts'
 import type { Fault, FaultAction, MessageAction } from '../../simulator/faults/fault.ts'
 import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'

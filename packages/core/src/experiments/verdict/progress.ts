@@ -1,5 +1,5 @@
+import { timeSpan } from '../../base/quantity.ts'
 import type { Micros } from '../../model/index.ts'
-import { timeSpan } from '../../model/quantity.ts'
 import type { Examined } from '../../model/verdict.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { PropertyReport } from '../report.ts'

@@ -1,5 +1,5 @@
+import { toHex } from '../../base/hex.ts'
 import { hexText } from '../../checkers/value-text.ts'
-import { toHex } from '../../model/hex.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import type { ReadBytes } from './view-words.ts'
 

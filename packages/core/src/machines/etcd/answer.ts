@@ -1,5 +1,5 @@
+import { utf8Bytes } from '../../base/utf8.ts'
 import { Reader } from '../../model/schema/reader.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
 import { noBytes, written } from './protobuf.ts'
 import type { Refusal } from './refusal.ts'
 

@@ -1,4 +1,4 @@
-import { addAll } from '../../model/long-lists.ts'
+import { addAll } from '../../base/long-lists.ts'
 import { Reader } from '../../model/schema/reader.ts'
 import { Writer } from '../../model/schema/writer.ts'
 import { type Change, noChange, writeChange, writeTombstone } from './change.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import { joinPieces } from '../pieces.ts'
 import type { KeyValue } from './messages.ts'
 import { EtcdStore } from './store.ts'

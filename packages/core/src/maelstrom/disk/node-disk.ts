@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import { equalBytes } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { FileOperation, FileTree, NodeFiles } from '../protocol/files.ts'
 import { type FileSystem, SimulatedDisk } from './simulated-disk.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import type { FileOperation, FileTree } from '../protocol/files.ts'
 import { SimulatedDisk } from './simulated-disk.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import { examined } from '../../model/verdict.ts'
 import type { JsonObject } from '../protocol/json.ts'
 import type { LockstepProgram } from '../protocol/lockstep.ts'

@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { FaultAction } from '../../simulator/faults/fault.ts'
 import type { Facts } from './facts.ts'
 import type { NodeUnderTest } from './node-under-test.ts'

@@ -1,5 +1,5 @@
+import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import type { Invocation } from '../protocol/workload.ts'
 import { nemesisFaults, plannedFaults } from './planned-faults.ts'
 import { type TestSettings, workloadNamed } from './settings.ts'

@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond, type NodeId } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
 import type { Timing } from '../../simulator/triggers/timing.ts'
 import { type ExtraNemesis, isExtraNemesis, numberOf, type TestSettings } from './settings.ts'

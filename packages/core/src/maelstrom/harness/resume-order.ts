@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import { maxOf, minOf } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import { isClient, type Message } from './message.ts'
 
 /**

@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import { addAll, type Micros, type NodeId } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { Target } from '../../simulator/faults/fault.ts'
 import { extraFault, nodeFault } from './planned-faults.ts'
 import type { ExtraNemesis, TestSettings } from './settings.ts'

@@ -1,5 +1,5 @@
+import { Random } from '../../base/random.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
 import { nodeFault, partitionOf, plannedFaults, timingOf, victimsOf } from './planned-faults.ts'

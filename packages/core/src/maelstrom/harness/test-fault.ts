@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { Fault, FaultAction, Target } from '../../simulator/faults/fault.ts'
 import { formatFault, parseFault } from '../../simulator/faults/fault-spec.ts'
 import { isMomentary, isNetworkFault } from '../../simulator/faults/fault-table.ts'

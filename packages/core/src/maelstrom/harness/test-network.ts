@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { FaultAction, MessageAction } from '../../simulator/faults/fault.ts'
 import { isClient, type Message, typeOf } from './message.ts'
 import { mayReorder, numberOf, type TestSettings } from './settings.ts'

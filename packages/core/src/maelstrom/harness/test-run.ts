@@ -1,5 +1,5 @@
+import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import type { NodeDisk } from '../disk/node-disk.ts'
 import { errorCodes, RequestFailed } from '../protocol/errors.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'

@@ -1,5 +1,5 @@
+import { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import { Clock } from '../../simulator/node/clock.ts'
 import { NodeDisk } from '../disk/node-disk.ts'
 import type { ReportedOperation } from '../protocol/files.ts'

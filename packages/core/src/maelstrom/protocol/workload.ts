@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { Examined } from '../../model/verdict.ts'
 import type { Json, JsonObject } from './json.ts'
 

@@ -1,4 +1,4 @@
-import { pluralize } from '../../model/quantity.ts'
+import { pluralize } from '../../base/quantity.ts'
 import { examined } from '../../model/verdict.ts'
 import type { HistoryEvent, Invocation, Workload, WorkloadResult } from '../protocol/workload.ts'
 import { isOk, type Operation, operationsOf } from './operations.ts'

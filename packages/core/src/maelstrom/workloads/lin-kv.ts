@@ -1,3 +1,4 @@
+import type { Random } from '../../base/random.ts'
 import type { Operation as TimedOperation } from '../../checkers/history.ts'
 import { judgeHistory } from '../../checkers/linearizability/history-verdict.ts'
 import { checkLinearizability } from '../../checkers/linearizability/linearizability.ts'
@@ -9,7 +10,6 @@ import {
 } from '../../checkers/linearizability/register-model.ts'
 import type { ShortestViolation } from '../../checkers/linearizability/shortest-violation.ts'
 import { maxOf } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import { errorCodes, RequestFailed } from '../protocol/errors.ts'
 import { canonicalText, type Json, type JsonObject } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation, Workload, WorkloadSettings } from '../protocol/workload.ts'

@@ -1,4 +1,4 @@
-import { pluralize } from '../../model/quantity.ts'
+import { pluralize } from '../../base/quantity.ts'
 import { examined } from '../../model/verdict.ts'
 import type { Json } from '../protocol/json.ts'
 import type { HistoryEvent, WorkloadResult } from '../protocol/workload.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
 import type { CheckWorld, Protocol } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import { catalogue } from '../../protocols/index.ts'
 import { defineProtocol, type ProtocolDeclaration } from '../../user-protocols/index.ts'
 import { explore } from '../search/exploration.ts'

@@ -1,6 +1,6 @@
+import type { Random } from '../../base/random.ts'
 import { standardPropertiesOf } from '../../checkers/standard-properties.ts'
 import type { CheckWorld, Protocol, WorldCommand } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import {
   clusterSizesOf,
   hasLeaderLottery,

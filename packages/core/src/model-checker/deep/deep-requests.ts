@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { Protocol, Type, WorldCommand } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import { maxCommands } from '../setup/setting.ts'
 
 /** Each client has one request, and they compete. */

@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { AnyNode, NodeId, Type } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import { echoOf, type LyingSender, lieAbout } from '../../simulator/lies/lie.ts'
 import { type Part, partsOf } from '../../simulator/lies/parts.ts'
 import { rehearse } from '../../simulator/lies/rehearsal.ts'

@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { AnyNode } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { Setting } from '../setup/setting.ts'
 import type { Preference } from './archive.ts'
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { toHex } from '../../model/hex.ts'
+import { toHex } from '../../base/hex.ts'
 import { Writer } from '../../model/schema/writer.ts'
 import { writePlain } from './plain-content.ts'
 

@@ -1,10 +1,10 @@
+import { maxOf } from '../../base/long-lists.ts'
 import {
   mayGrowOnDemand,
   type PropertyName,
   standardPropertiesOf,
 } from '../../checkers/standard-properties.ts'
 import type { AnyNode, Goal, NodeId, Protocol } from '../../model/index.ts'
-import { maxOf } from '../../model/long-lists.ts'
 import { none } from '../node/local-state.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import type { Setting } from '../setup/setting.ts'

@@ -1,3 +1,4 @@
+import { sha256 } from '../../base/sha256.ts'
 import type { ExpiringKeys } from '../../model/expiring-keys.ts'
 import type { AttackerHost, Digest, Signature } from '../../model/host.ts'
 import {
@@ -11,7 +12,6 @@ import type { LogPosition, Micros, NodeId, RequestId } from '../../model/identit
 import type { Outcome, Output, Reply } from '../../model/output.ts'
 import { checkMatches } from '../../model/schema/mismatch.ts'
 import type { Type } from '../../model/schema/type.ts'
-import { sha256 } from '../../model/sha256.ts'
 import type { StateMachine } from '../../model/state-machine.ts'
 import type { VerifiableLottery } from '../../model/verifiable-lottery.ts'
 import { idealExpiringKeys, idealLottery } from '../../simulator/ideal-keys.ts'

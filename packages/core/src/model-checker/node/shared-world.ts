@@ -1,8 +1,9 @@
-import { toHex } from '../../model/hex.ts'
+import { toHex } from '../../base/hex.ts'
+import { Random } from '../../base/random.ts'
+import { doubleSha256 } from '../../base/sha256.ts'
 import type { Micros, NodeId, RequestId } from '../../model/identity.ts'
 import type { AnyNodeClass } from '../../model/machine.ts'
 import type { Reply } from '../../model/output.ts'
-import { Random } from '../../model/random.ts'
 import {
   checkNothingForgotten,
   equalBytes,
@@ -13,7 +14,6 @@ import {
 } from '../../model/schema/index.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
 import type { Type } from '../../model/schema/type.ts'
-import { doubleSha256 } from '../../model/sha256.ts'
 import { IdealSignatures } from '../../simulator/signatures.ts'
 import { contentHash } from './content-hash.ts'
 import { Envelopes } from './envelopes.ts'

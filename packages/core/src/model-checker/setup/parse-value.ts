@@ -1,7 +1,7 @@
-import { fromHex } from '../../model/hex.ts'
-import { didYouMean } from '../../model/nearest-name.ts'
+import { fromHex } from '../../base/hex.ts'
+import { didYouMean } from '../../base/nearest-name.ts'
+import { utf8Bytes } from '../../base/utf8.ts'
 import { bigNatural, bytes, decode, encode, type Type } from '../../model/schema/index.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
 
 type Fields = NonNullable<Type<unknown>['fields']>
 

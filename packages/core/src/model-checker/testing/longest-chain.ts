@@ -1,3 +1,4 @@
+import { utf8Bytes } from '../../base/utf8.ts'
 import {
   bytes,
   type Infer,
@@ -13,7 +14,6 @@ import {
   text,
   union,
 } from '../../model/index.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
 
 const Block = struct({ id: text, time: natural, transactions: list(natural) })
 const Message = union({ chain: { blocks: list(Block) } })

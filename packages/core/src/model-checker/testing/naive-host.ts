@@ -1,7 +1,7 @@
-import { toHex } from '../../model/hex.ts'
+import { toHex } from '../../base/hex.ts'
+import { sha256 } from '../../base/sha256.ts'
 import type { AnyNode, AnyNodeClass, Host, NodeId, Outcome, RequestId } from '../../model/index.ts'
 import { encode } from '../../model/index.ts'
-import { sha256 } from '../../model/sha256.ts'
 import { CommandList } from '../world/command-list.ts'
 import { type Envelope, type NaiveNode, type NaiveWorld, text } from './naive-world.ts'
 

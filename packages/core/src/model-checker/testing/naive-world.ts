@@ -1,4 +1,4 @@
-import { toHex } from '../../model/hex.ts'
+import { toHex } from '../../base/hex.ts'
 import type { NodeId } from '../../model/index.ts'
 import { CommandList } from '../world/command-list.ts'
 

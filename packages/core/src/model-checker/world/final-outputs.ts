@@ -1,7 +1,7 @@
+import { toHex } from '../../base/hex.ts'
 import { compared } from '../../checkers/compared.ts'
 import { isInOrder } from '../../checkers/prefix-order.ts'
 import { valueText } from '../../checkers/value-text.ts'
-import { toHex } from '../../model/hex.ts'
 import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import { examined } from '../../model/verdict.ts'

@@ -1,6 +1,6 @@
+import { fromHex, toHex } from '../../base/hex.ts'
 import type { Meaning } from '../../checkers/request-meaning.ts'
 import { valueText } from '../../checkers/value-text.ts'
-import { fromHex, toHex } from '../../model/hex.ts'
 import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { Outcome, Reply } from '../../model/output.ts'
 import { DecodeError, decode, equalBytes, mixText } from '../../model/schema/index.ts'

@@ -1,4 +1,4 @@
-import { toHex } from '../hex.ts'
+import { toHex } from '../../base/hex.ts'
 import { DecodeError } from './decode-error.ts'
 import { mix, mixBytes, mixNumber, mixText } from './hash.ts'
 import { unchanged } from './rename.ts'

@@ -1,5 +1,5 @@
+import { utf8Bytes } from '../../base/utf8.ts'
 import { type RequestId, sha256, toHex } from '../../model/index.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
 import type { ChainBlock, ChainCommand, ChainNode, WaitingClient } from './chain-node.ts'
 
 // Transactions from their arrival until a block has them, and the clients that wait for them.

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
 import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
-import { Random } from '../../model/random.ts'
 import { hotStuffAttacks } from './checks/hotstuff.attacks.ts'
 import type { HotStuff } from './hotstuff.ts'
 import { ScriptedCluster } from './testing/scripted-cluster.ts'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
 import type { AnyNodeClass } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
 import { multiPaxosInvariants } from './checks/multi-paxos.invariants.ts'
 import { multiPaxosMutants } from './checks/multi-paxos.mutants.ts'
 import { multiPaxos } from './multi-paxos.protocol.ts'

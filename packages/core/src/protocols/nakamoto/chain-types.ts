@@ -1,3 +1,4 @@
+import { digestBytes } from '../../base/sha256.ts'
 import { CoinSet } from '../../bitcoin-rules/coin-set.ts'
 import {
   type CompactBlock,
@@ -26,7 +27,6 @@ import {
   type Type,
   text,
 } from '../../model/index.ts'
-import { digestBytes } from '../../model/sha256.ts'
 
 /** The size of a short transaction id (BIP152). */
 const shortIdBytes = 6

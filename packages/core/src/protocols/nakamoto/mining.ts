@@ -3,6 +3,7 @@
  * `template` when it needs the candidate block, and `mined` when it has found the proof of work.
  */
 
+import { digestBytes } from '../../base/sha256.ts'
 import { Block, witnessRootOf } from '../../bitcoin-rules/block.ts'
 import { BlockHeader, decodeHeader, encodeHeader } from '../../bitcoin-rules/header.ts'
 import { nullIdentifier } from '../../bitcoin-rules/identifier.ts'
@@ -10,7 +11,6 @@ import { merkleRoot } from '../../bitcoin-rules/merkle.ts'
 import { pushOf, pushOfHeight } from '../../bitcoin-rules/script/pushes.ts'
 import { finalSequence, nullIndex, Transaction } from '../../bitcoin-rules/transaction.ts'
 import { commitmentScript, witnessCommitment } from '../../bitcoin-rules/witness-commitment.ts'
-import { digestBytes } from '../../model/sha256.ts'
 import type { BlockEntry } from './block-index.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { lockToNode } from './node-owner.ts'

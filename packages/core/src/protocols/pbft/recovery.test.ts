@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
 import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
-import { Random } from '../../model/random.ts'
 import { pbftCheckers } from './checks/pbft.invariants.ts'
 import { ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 

@@ -1,4 +1,5 @@
-import { pow } from '../../model/exact-math.ts'
+import { pow } from '../../base/exact-math.ts'
+import { utf8Bytes } from '../../base/utf8.ts'
 import {
   bytes,
   durable,
@@ -19,7 +20,6 @@ import {
   struct,
   text,
 } from '../../model/index.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
 import { adopt, finalise, forkHeight, startChain } from '../chains/active-chain.ts'
 import { ChainCommand, chainState } from '../chains/chain-node.ts'
 import { addToMempool, fitsInBlock, submit, transactionsToPropose } from '../chains/mempool.ts'

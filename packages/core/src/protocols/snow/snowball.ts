@@ -1,3 +1,4 @@
+import { utf8Bytes } from '../../base/utf8.ts'
 import {
   bool,
   bytes,
@@ -13,7 +14,6 @@ import {
   text,
   union,
 } from '../../model/index.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
 import { addAnswer, beginPoll, endPoll, isPolling, leadingChoice, pollState } from './polls.ts'
 import { rules, snowballParameters } from './snow.parameters.ts'
 

@@ -1,3 +1,4 @@
+import { utf8Bytes } from '../../base/utf8.ts'
 import {
   bool,
   durable,
@@ -14,7 +15,6 @@ import {
   slotAt,
   text,
 } from '../../model/index.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
 import { adopt, finalise, isOnChain, startChain } from '../chains/active-chain.ts'
 import { ChainCommand, chainState } from '../chains/chain-node.ts'
 import { addToMempool, fitsInBlock, submit, transactionsToPropose } from '../chains/mempool.ts'

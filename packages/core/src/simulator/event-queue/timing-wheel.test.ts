@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import type { ScheduledEvent } from './scheduled-event.ts'
 import { type Timer, TimingWheel } from './timing-wheel.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import { noRow, RowQueue } from './row-queue.ts'
 
 const nameAt = 2

@@ -1,5 +1,5 @@
+import { didYouMean } from '../../base/nearest-name.ts'
 import type { NodeId } from '../../model/index.ts'
-import { didYouMean } from '../../model/nearest-name.ts'
 import { formatMessageName, type MessageName, parseMessageName } from '../in-flight/message-name.ts'
 import { largestDriftPpm } from '../node/clock.ts'
 import type { Side, Target } from './fault.ts'

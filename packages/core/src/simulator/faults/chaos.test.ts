@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Random } from '../../model/random.ts'
+import { Random } from '../../base/random.ts'
 import { type ChaosLimits, drawChaos } from './chaos.ts'
 import { formatFault, parseFault } from './fault-spec.ts'
 

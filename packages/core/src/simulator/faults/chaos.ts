@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { Micros, NodeId, Protocol } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { Fault, FaultAction, Target } from './fault.ts'
 
 /** The limits of a chaos run, derived from the protocol's declaration. */

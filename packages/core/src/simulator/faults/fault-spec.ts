@@ -1,4 +1,4 @@
-import { didYouMean } from '../../model/nearest-name.ts'
+import { didYouMean } from '../../base/nearest-name.ts'
 import { formatTiming, parseTiming, triggersIn } from '../triggers/timing.ts'
 import type { Fault, FaultAction } from './fault.ts'
 import { definitionOf, faultTable, isMomentary } from './fault-table.ts'

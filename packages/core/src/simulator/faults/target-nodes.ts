@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { Membership, NodeId } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import type { World } from '../world.ts'
 import type { MemberGroup, Side, Target } from './fault.ts'
 

@@ -1,5 +1,5 @@
+import { didYouMean } from '../../base/nearest-name.ts'
 import type { NodeId } from '../../model/index.ts'
-import { didYouMean } from '../../model/nearest-name.ts'
 import type { MemberGroup, Side, Target } from './fault.ts'
 import type { NodeRegions } from './region-targets.ts'
 

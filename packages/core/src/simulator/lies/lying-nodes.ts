@@ -1,3 +1,5 @@
+import type { Random } from '../../base/random.ts'
+import { sha256 } from '../../base/sha256.ts'
 import {
   type AnyNode,
   DecodeError,
@@ -7,8 +9,6 @@ import {
   type NodeId,
   type Type,
 } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
-import { sha256 } from '../../model/sha256.ts'
 import type { Adversary, Lies } from '../adversary.ts'
 import type { Packet } from '../network/packets.ts'
 import type { NodeWorld } from '../node/node-world.ts'

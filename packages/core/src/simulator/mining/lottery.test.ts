@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { toHex } from '../../model/hex.ts'
-import { Random } from '../../model/random.ts'
-import { doubleSha256 } from '../../model/sha256.ts'
+import { toHex } from '../../base/hex.ts'
+import { Random } from '../../base/random.ts'
+import { doubleSha256 } from '../../base/sha256.ts'
 import { Lottery } from './lottery.ts'
 
 /** In these tests a difficulty is the number of hashes itself. */

@@ -1,6 +1,6 @@
-import { toHex } from '../../model/hex.ts'
-import type { Random } from '../../model/random.ts'
-import { doubleSha256 } from '../../model/sha256.ts'
+import { toHex } from '../../base/hex.ts'
+import type { Random } from '../../base/random.ts'
+import { doubleSha256 } from '../../base/sha256.ts'
 
 /** The offset of the nonce in an 80-byte block header. */
 const nonceOffset = 76

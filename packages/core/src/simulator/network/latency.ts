@@ -1,6 +1,6 @@
-import { exp } from '../../model/exact-math.ts'
+import { exp } from '../../base/exact-math.ts'
+import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import { roundedExp } from './rounded-exp.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../model/nearest-name.ts'
+import { didYouMean } from '../../base/nearest-name.ts'
 import { halved, measuredLatencies } from './latency.ts'
 import type { NetworkProfile, Placement, Topology } from './profile.ts'
 

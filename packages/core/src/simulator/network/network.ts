@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import { type PlanOnLinks, planOnCalmLinks } from './calm-links.ts'
 import type { Connections } from './connections.ts'
 import { LatencyTable } from './latency.ts'

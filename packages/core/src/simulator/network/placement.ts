@@ -1,4 +1,4 @@
-import type { Random } from '../../model/random.ts'
+import type { Random } from '../../base/random.ts'
 import { drawnByShare } from './peer-graph.ts'
 import type { NetworkProfile } from './profile.ts'
 

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../model/nearest-name.ts'
+import { didYouMean } from '../../base/nearest-name.ts'
 
 const maxRegionsShown = 12
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { exp, ln } from '../../model/exact-math.ts'
-import { Random } from '../../model/random.ts'
+import { exp, ln } from '../../base/exact-math.ts'
+import { Random } from '../../base/random.ts'
 import { roundedExp } from './rounded-exp.ts'
 
 test('it agrees with the plain formula, also halfway between two integers', () => {

@@ -1,4 +1,4 @@
-import { exp } from '../../model/exact-math.ts'
+import { exp } from '../../base/exact-math.ts'
 
 const stepsPerUnit = 64
 const tableEnd = 8

@@ -1,6 +1,6 @@
-import { exp, ln } from '../../model/exact-math.ts'
+import { exp, ln } from '../../base/exact-math.ts'
+import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 import { meanLatency } from './latency.ts'
 import type { NetworkProfile } from './profile.ts'
 

@@ -1,5 +1,5 @@
+import type { Random } from '../../base/random.ts'
 import type { LogPosition, Micros } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
 
 /** The speed of a disk, and its behaviour on power failure. */
 export interface DiskModel {

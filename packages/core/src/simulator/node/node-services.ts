@@ -1,3 +1,5 @@
+import type { Random } from '../../base/random.ts'
+import { sha256 } from '../../base/sha256.ts'
 import { checkDelay } from '../../model/host-calls.ts'
 import type {
   AnyNode,
@@ -11,8 +13,6 @@ import type {
   VerifiableLottery,
 } from '../../model/index.ts'
 import { ProtocolError } from '../../model/protocol-error.ts'
-import type { Random } from '../../model/random.ts'
-import { sha256 } from '../../model/sha256.ts'
 import { idealExpiringKeys, idealLottery } from '../ideal-keys.ts'
 import type { Packet } from '../network/packets.ts'
 import type { Observers } from '../observers.ts'

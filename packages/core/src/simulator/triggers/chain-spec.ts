@@ -1,5 +1,5 @@
+import { didYouMean } from '../../base/nearest-name.ts'
 import type { Micros } from '../../model/index.ts'
-import { didYouMean } from '../../model/nearest-name.ts'
 import { formatDuration, parseDuration } from '../faults/units.ts'
 
 const repeatPrefix = 'every:'

@@ -1,6 +1,6 @@
+import type { Random } from '../../base/random.ts'
+import { utf8Bytes } from '../../base/utf8.ts'
 import type { Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
-import type { Random } from '../../model/random.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
 import type { Workload, World } from '../world.ts'
 
 export interface ProposalSettings {

@@ -1,6 +1,6 @@
+import { utf8Bytes } from '../../base/utf8.ts'
 import { Waits } from '../../checkers/waits.ts'
 import type { Awaited, Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
 import type { Workload, World } from '../world.ts'
 
 interface TransactionSettings {

@@ -1,5 +1,5 @@
+import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
 import { count, text } from '@quorate/core/experiments/sweep/row-shape'
-import { checkShape, type JsonShape } from '@quorate/core/model/json-shape'
 import {
   decodeCounterexample,
   type ExploredViolation,

@@ -1,3 +1,4 @@
+import { Random } from '@quorate/core/base/random'
 import {
   type AnyNode,
   type AnyNodeClass,
@@ -14,7 +15,6 @@ import {
   type Type,
   type Violation,
 } from '@quorate/core/model'
-import { Random } from '@quorate/core/model/random'
 import type { ScriptedHost, ScriptedWorld } from '@quorate/core/simulator/scripted/scripted-host'
 import { ScriptedNodes } from '@quorate/core/simulator/scripted/scripted-nodes'
 import { IdealSignatures } from '@quorate/core/simulator/signatures'

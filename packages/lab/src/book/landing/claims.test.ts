@@ -1,6 +1,6 @@
 // What the introduction says about each scene must hold on every path through it, not only on the intended one.
 
-import { Random } from '@quorate/core/model/random'
+import { Random } from '@quorate/core/base/random'
 import { expect, test } from 'vitest'
 import { chosenValue } from '../games/paxos/flp.ts'
 import { decisionOf } from '../games/paxos/paxos-nodes.ts'

@@ -1,4 +1,4 @@
-import { Random } from '@quorate/core/model/random'
+import { Random } from '@quorate/core/base/random'
 import { useState } from 'preact/hooks'
 import { Button, Controls, Narration } from '../controls.tsx'
 import '../kit/kit.css'

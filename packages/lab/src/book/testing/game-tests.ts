@@ -1,4 +1,4 @@
-import { Random } from '@quorate/core/model/random'
+import { Random } from '@quorate/core/base/random'
 import { expect, test } from 'vitest'
 import type { Game } from '../kit/game.ts'
 import { Playthrough } from '../kit/playthrough.ts'

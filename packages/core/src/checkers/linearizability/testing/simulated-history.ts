@@ -1,5 +1,5 @@
+import type { Random } from '../../../base/random.ts'
 import type { KeyValueCommand, KeyValueResult } from '../../../machines/key-value-command.ts'
-import type { Random } from '../../../model/random.ts'
 import type { History, Operation } from '../../history.ts'
 import { StoreObject } from './brute-force.ts'
 

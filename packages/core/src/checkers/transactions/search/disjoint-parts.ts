@@ -1,4 +1,4 @@
-import { addAll } from '../../../model/long-lists.ts'
+import { addAll } from '../../../base/long-lists.ts'
 import type { TransactionTable } from '../storage/transaction-table.ts'
 
 /** Each part gets a whole budget, so small parts are merged up to this share. That leaves at most 16. */

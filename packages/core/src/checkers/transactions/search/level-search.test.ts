@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../../model/random.ts'
+import { Random } from '../../../base/random.ts'
 import type { TransactionEvent } from '../event-recorder.ts'
 import { type AnomalyCase, transactionModels } from '../report.ts'
 import { type DefinedModel, definitions, hasExecution } from '../testing/executions.ts'

@@ -1,4 +1,4 @@
-import { Random } from '../../../model/random.ts'
+import { Random } from '../../../base/random.ts'
 import type { TransactionEvent } from '../event-recorder.ts'
 import type { TransactionModel } from '../report.ts'
 

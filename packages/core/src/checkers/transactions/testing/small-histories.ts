@@ -1,4 +1,4 @@
-import type { Random } from '../../../model/random.ts'
+import type { Random } from '../../../base/random.ts'
 import type { TransactionEvent } from '../event-recorder.ts'
 import type { TransactionModel } from '../report.ts'
 

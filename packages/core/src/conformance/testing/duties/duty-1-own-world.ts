@@ -1,5 +1,5 @@
+import { sha256 } from '../../../base/sha256.ts'
 import type { NodeId } from '../../../model/index.ts'
-import { sha256 } from '../../../model/sha256.ts'
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
 import type { ProbeTimer } from '../probe.protocol.ts'
 import { defaultSetting, mustEqual, mustHold, shortMicros, Trial } from '../trial.ts'

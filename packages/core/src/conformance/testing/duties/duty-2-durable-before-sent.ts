@@ -1,5 +1,5 @@
+import { Random } from '../../../base/random.ts'
 import type { RequestId } from '../../../model/index.ts'
-import { Random } from '../../../model/random.ts'
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
 import {
   defaultSetting,

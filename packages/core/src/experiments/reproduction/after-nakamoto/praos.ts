@@ -1,4 +1,4 @@
-import { sqrt } from '../../../model/exact-math.ts'
+import { sqrt } from '../../../base/exact-math.ts'
 import { rosenfeldProbability } from '../../../protocols/nakamoto/presentation/reversal-risk.ts'
 import type { PrivateChain } from '../../../protocols/praos/checks/praos.attacks.ts'
 import { settlementErrorAfter } from '../../../protocols/praos/settlement.ts'

@@ -1,4 +1,4 @@
-import { pow, sqrt } from '../../../model/exact-math.ts'
+import { pow, sqrt } from '../../../base/exact-math.ts'
 import type { Snowball } from '../../../protocols/snow/snowball.ts'
 import { Experiment } from '../../experiment.ts'
 import { planOf } from '../../plan/plan-of.ts'

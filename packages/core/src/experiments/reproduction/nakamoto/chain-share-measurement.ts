@@ -1,5 +1,5 @@
+import { sqrt } from '../../../base/exact-math.ts'
 import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
-import { sqrt } from '../../../model/exact-math.ts'
 import {
   modelOf,
   policyKey,

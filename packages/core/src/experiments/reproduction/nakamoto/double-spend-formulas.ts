@@ -1,4 +1,4 @@
-import { exp, pow } from '../../../model/exact-math.ts'
+import { exp, pow } from '../../../base/exact-math.ts'
 
 export {
   confirmationsNeeded,

@@ -1,4 +1,4 @@
-import { ln, pow, sqrt } from '../../../model/exact-math.ts'
+import { ln, pow, sqrt } from '../../../base/exact-math.ts'
 import type { DoubleSpend } from '../../../protocols/nakamoto/checks/attacks/double-spend.ts'
 import type { World } from '../../../simulator/world.ts'
 import { miningWorld } from './mining-world.ts'

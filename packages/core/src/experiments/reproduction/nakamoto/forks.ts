@@ -1,4 +1,4 @@
-import { pow } from '../../../model/exact-math.ts'
+import { pow } from '../../../base/exact-math.ts'
 import { addAll } from '../../../model/index.ts'
 import { bitcoin } from '../../../simulator/network/profiles.ts'
 import { computedRow, measuredRow, type Reproduction, type Row } from '../reproduction.ts'

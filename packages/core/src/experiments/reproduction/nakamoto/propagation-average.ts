@@ -1,4 +1,4 @@
-import { sqrt } from '../../../model/exact-math.ts'
+import { sqrt } from '../../../base/exact-math.ts'
 import type { NetworkProfile } from '../../../simulator/network/profile.ts'
 import { measurePropagation, type PropagationMeasurement } from './propagation-measurement.ts'
 

@@ -1,4 +1,4 @@
-import { sqrt } from '../../../model/exact-math.ts'
+import { sqrt } from '../../../base/exact-math.ts'
 import { bitcoin } from '../../../simulator/network/profiles.ts'
 import { measuredRow, type Reproduction, type Row } from '../reproduction.ts'
 import { averagePropagation, type PropagationAverage } from './propagation-average.ts'

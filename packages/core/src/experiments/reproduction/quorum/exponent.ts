@@ -1,4 +1,4 @@
-import { ln } from '../../../model/exact-math.ts'
+import { ln } from '../../../base/exact-math.ts'
 
 /**
  * The exponent k of y ≈ c·nᵏ, by a least-squares fit on a log-log scale.

@@ -1,5 +1,5 @@
+import { Random } from '../../../base/random.ts'
 import type { Micros } from '../../../model/index.ts'
-import { Random } from '../../../model/random.ts'
 import { Experiment } from '../../experiment.ts'
 import { planOf } from '../../plan/plan-of.ts'
 import type { Reproduction, Row } from '../reproduction.ts'

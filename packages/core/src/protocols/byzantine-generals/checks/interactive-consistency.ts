@@ -1,3 +1,4 @@
+import { readUtf8 } from '../../../base/utf8.ts'
 import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
 import {
   type Checker,
@@ -8,7 +9,6 @@ import {
   type Output,
   type Violation,
 } from '../../../model/index.ts'
-import { readUtf8 } from '../../../model/utf8.ts'
 import { commander, type Generals } from '../byzantine-generals.ts'
 
 interface Obeyed {

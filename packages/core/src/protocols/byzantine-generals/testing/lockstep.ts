@@ -1,5 +1,5 @@
+import { Random } from '../../../base/random.ts'
 import type { Host, NodeId, Outcome, RequestId } from '../../../model/index.ts'
-import { Random } from '../../../model/random.ts'
 import { ScriptedHost, type ScriptedWorld } from '../../../simulator/scripted/scripted-host.ts'
 import type { MessageInFlight } from '../../../simulator/scripted/scripted-nodes.ts'
 import { IdealSignatures } from '../../../simulator/signatures.ts'

@@ -1,3 +1,4 @@
+import { utf8Length, writeUtf8 } from '../../../base/utf8.ts'
 import {
   type Attack,
   addAll,
@@ -6,7 +7,6 @@ import {
   type NodeId,
   withFields,
 } from '../../../model/index.ts'
-import { utf8Length, writeUtf8 } from '../../../model/utf8.ts'
 import { Claim, claimText } from '../distributed-clock.ts'
 import {
   type AcceptableList,

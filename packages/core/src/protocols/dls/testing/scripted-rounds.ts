@@ -1,5 +1,5 @@
+import { Random } from '../../../base/random.ts'
 import type { NodeId, Output } from '../../../model/index.ts'
-import { Random } from '../../../model/random.ts'
 import { type MessageInFlight, ScriptedNodes } from '../../../simulator/scripted/scripted-nodes.ts'
 import { IdealSignatures } from '../../../simulator/signatures.ts'
 import { defaultDlsParameters } from '../dls.parameters.ts'

@@ -1,4 +1,4 @@
-import type { Random } from '../../../model/random.ts'
+import type { Random } from '../../../base/random.ts'
 
 /**
  * Swarm settings for one chaos run. In many runs the initial timeout is too short and has to grow. Enough

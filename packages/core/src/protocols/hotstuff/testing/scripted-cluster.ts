@@ -1,3 +1,4 @@
+import { Random } from '../../../base/random.ts'
 import {
   clientSigner,
   decode,
@@ -9,7 +10,6 @@ import {
   signedRequest,
   text,
 } from '../../../model/index.ts'
-import { Random } from '../../../model/random.ts'
 import type { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
 import { type MessageInFlight, ScriptedNodes } from '../../../simulator/scripted/scripted-nodes.ts'
 import { IdealSignatures } from '../../../simulator/signatures.ts'

@@ -1,5 +1,5 @@
+import type { Random } from '../../../base/random.ts'
 import type { SettledSettings } from '../../../model/protocol.ts'
-import type { Random } from '../../../model/random.ts'
 
 /** Attacks for a miner with little hash power. Every property must still hold. */
 const attacks = [

@@ -1,5 +1,5 @@
+import { Random } from '../../../base/random.ts'
 import type { NodeId } from '../../../model/index.ts'
-import { Random } from '../../../model/random.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { type NetworkOptions, ScriptedNetwork } from './scripted-network.ts'
 

@@ -1,7 +1,9 @@
+import { toHex } from '../../../base/hex.ts'
+import { Random } from '../../../base/random.ts'
+import { doubleSha256 } from '../../../base/sha256.ts'
 import type { Block } from '../../../bitcoin-rules/block.ts'
 import { BlockHeader } from '../../../bitcoin-rules/header.ts'
 import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
-import { toHex } from '../../../model/hex.ts'
 import {
   type Micros,
   type NodeId,
@@ -10,8 +12,6 @@ import {
   parameterValues,
   type RequestId,
 } from '../../../model/index.ts'
-import { Random } from '../../../model/random.ts'
-import { doubleSha256 } from '../../../model/sha256.ts'
 import { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
 import { type MessageInFlight, ScriptedNodes } from '../../../simulator/scripted/scripted-nodes.ts'
 import { IdealSignatures } from '../../../simulator/signatures.ts'

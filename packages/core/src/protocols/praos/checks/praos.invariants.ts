@@ -1,6 +1,7 @@
+import { exp, ln } from '../../../base/exact-math.ts'
+import { utf8Bytes } from '../../../base/utf8.ts'
 import { blockText } from '../../../checkers/chain/block-text.ts'
 import { StakeChainQuality } from '../../../checkers/chain/stake-chain-quality.ts'
-import { exp, ln } from '../../../model/exact-math.ts'
 import {
   type Checker,
   type CheckerContext,
@@ -15,7 +16,6 @@ import {
   stakesOf,
   type Violation,
 } from '../../../model/index.ts'
-import { utf8Bytes } from '../../../model/utf8.ts'
 import { idOf, type ValidBlock } from '../praos.messages.ts'
 import { slotMicrosOf } from '../praos.parameters.ts'
 import type { Praos } from '../praos.ts'

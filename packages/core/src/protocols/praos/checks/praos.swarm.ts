@@ -1,5 +1,5 @@
+import type { Random } from '../../../base/random.ts'
 import type { SettledSettings } from '../../../model/protocol.ts'
-import type { Random } from '../../../model/random.ts'
 import { praosAttacks } from './praos.attacks.ts'
 
 const strategies = [

@@ -1,3 +1,4 @@
+import { Random } from '../../../base/random.ts'
 import { ExactlyOnce } from '../../../checkers/exactly-once.ts'
 import { PrefixOrder } from '../../../checkers/prefix-order.ts'
 import { StateMachineSafety } from '../../../checkers/state-machine-safety.ts'
@@ -8,7 +9,6 @@ import {
   type RequestId,
   type Violation,
 } from '../../../model/index.ts'
-import { Random } from '../../../model/random.ts'
 import { raftParameters } from '../raft.parameters.ts'
 import type { Raft } from '../raft.ts'
 import { JournalLinearizability } from './journal-linearizability.ts'

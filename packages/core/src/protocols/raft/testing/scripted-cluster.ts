@@ -1,3 +1,4 @@
+import { Random } from '../../../base/random.ts'
 import {
   type Checker,
   type CheckerContext,
@@ -13,7 +14,6 @@ import {
   text,
   type Violation,
 } from '../../../model/index.ts'
-import { Random } from '../../../model/random.ts'
 import type { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
 import {
   among,

@@ -1,4 +1,4 @@
-import { exp, ln } from '../../../model/exact-math.ts'
+import { exp, ln } from '../../../base/exact-math.ts'
 import { type Caption, type FaultState, stakesOf } from '../../../model/index.ts'
 import type { PollingNode } from '../polls.ts'
 

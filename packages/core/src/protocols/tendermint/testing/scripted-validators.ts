@@ -1,3 +1,4 @@
+import { Random } from '../../../base/random.ts'
 import { Request } from '../../../machines/signed-request.ts'
 import {
   type Checker,
@@ -12,7 +13,6 @@ import {
   signedRequest,
   text,
 } from '../../../model/index.ts'
-import { Random } from '../../../model/random.ts'
 import type { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
 import {
   among as amongNodes,

@@ -1,6 +1,6 @@
+import { utf8Bytes } from '@quorate/core/base/utf8'
 import { Agreement } from '@quorate/core/checkers/agreement'
 import type { NodeId } from '@quorate/core/model'
-import { utf8Bytes } from '@quorate/core/model/utf8'
 import { Snowball, type SnowballMessage } from '@quorate/core/protocols/snow/snowball'
 import { Cluster } from '../../kit/cluster.ts'
 import type { Value } from '../../kit/values.ts'

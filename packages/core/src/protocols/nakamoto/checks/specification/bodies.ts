@@ -1,3 +1,4 @@
+import { doubleSha256 } from '../../../../base/sha256.ts'
 import type { Block } from '../../../../bitcoin-rules/block.ts'
 import type { ChainParameters } from '../../../../bitcoin-rules/chain-parameters.ts'
 import {
@@ -7,7 +8,6 @@ import {
   nullIdentifier,
 } from '../../../../bitcoin-rules/identifier.ts'
 import type { Transaction } from '../../../../bitcoin-rules/transaction.ts'
-import { doubleSha256 } from '../../../../model/sha256.ts'
 
 /**
  * Bitcoin's rules for a block's transactions, other than the UTXO rules. Like `headers.ts`, this is an
