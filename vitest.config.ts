@@ -47,7 +47,7 @@ const slowFiles = [
 /** Files that search many states or seeds. */
 const searchFiles = [
   'conformance/declared-model',
-  'experiments/{comparison/{comparison,place,region-loss,throughput,*-figures},verdict/broken-assumptions,reproduction/nakamoto/mining-measurements}',
+  '{comparison/{comparison,place,region-loss,throughput,*-figures},experiments/verdict/broken-assumptions,reproduction/nakamoto/mining-measurements}',
   'model-checker/{nakamoto-forks,partial-order/partial-order,symmetry/symmetry}',
   '{flp/demonstration,causality/run-order,incentives/{search,against-simulator}}',
   'model-checker/{model-checker,deep/deep-search,search/{depth-first,commuting-on-stack}}',

@@ -4,9 +4,9 @@ import {
   compared,
   defaultComparison,
 } from '@quorate/core/experiments'
-import { fullSizePlan } from '../../packages/core/src/experiments/comparison/deployed-plan.ts'
-import { deploymentOf } from '../../packages/core/src/experiments/comparison/deployment.ts'
-import { lightRateOf } from '../../packages/core/src/experiments/comparison/latency.ts'
+import { fullSizePlan } from '../../packages/core/src/comparison/deployed-plan.ts'
+import { deploymentOf } from '../../packages/core/src/comparison/deployment.ts'
+import { lightRateOf } from '../../packages/core/src/comparison/latency.ts'
 import type { Deployment } from './deployment.ts'
 import type { ClusterSettings } from './proxied-cluster.ts'
 

@@ -3,5 +3,5 @@
  * @internal
  */
 
-export * from './experiments/index.ts'
+export * from './experiments.ts'
 export * from './model/index.ts'

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
+import { columnOf, comparisonOf } from '@quorate/core/comparison/comparison'
 import { type Compared, defaultComparison } from '@quorate/core/experiments'
-import { columnOf, comparisonOf } from '@quorate/core/experiments/comparison/comparison'
 import { conclusions } from '@quorate/engines/comparison/conclusions'
 import { beforeAll, expect, test } from 'vitest'
 import { overviewText } from './overview-text.ts'

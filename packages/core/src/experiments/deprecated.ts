@@ -8,8 +8,3 @@ export {
   /** @deprecated Use `pluralize`. */
   pluralize as counted,
 } from '../base/quantity.ts'
-export {
-  /** @deprecated Use `defaultComparison`. */
-  defaultComparison as usualComparison,
-} from './comparison/comparison-settings.ts'
-export * from './sweep/deprecated.ts'

@@ -14,10 +14,6 @@ export {
   hunt,
   storeVariants,
 } from './campaign.ts'
-export { checkComparison } from './comparison/check-comparison.ts'
-export type { Compared } from './comparison/compared.ts'
-export { type Comparison, compared } from './comparison/comparison.ts'
-export { type ComparisonSettings, defaultComparison } from './comparison/comparison-settings.ts'
 export * from './deprecated.ts'
 export { Experiment, type ExperimentOptions } from './experiment.ts'
 export { loadOptionalParts } from './optional/load-optional-parts.ts'
@@ -25,8 +21,6 @@ export type { Plan } from './plan/plan.ts'
 export { planOf } from './plan/plan-of.ts'
 export { triggersOf } from './plan/run-triggers.ts'
 export type { ChainReport, PropertyReport, RunReport, Verdict } from './report.ts'
-export { reproductions } from './reproduction/index.ts'
-export type { Effort, Reproduction, Row } from './reproduction/reproduction.ts'
 export { shellWord } from './scenario/flag-words.ts'
 export { rememberSource } from './scenario/network-source.ts'
 export { replayCommand } from './scenario/replay-command.ts'
@@ -34,7 +28,6 @@ export { type Scenario, ScenarioError, scenarioFrom, scenarioSchema } from './sc
 export { withDrawnSettings } from './scenario/with-drawn-settings.ts'
 export { type RunSize, sizeText } from './shrinking/run-size.ts'
 export { Shrinking, type ShrinkOptions, type Shrunk, shrink } from './shrinking/shrinking.ts'
-export * from './sweep/index.ts'
 export { type EventNames, eventNamesOf } from './trace-file/event-names.ts'
 export {
   decodeTraceFile,

@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { type Sweep, SweepPlan } from '../sweep/sweep.ts'
+import { sweepReport } from '../sweep/sweep-report.ts'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
 import { replayCommand } from './scenario/replay-command.ts'
@@ -6,8 +8,6 @@ import type { Scenario } from './scenario/scenario.ts'
 import { withDrawnSettings } from './scenario/with-drawn-settings.ts'
 import { withoutNodes } from './shrinking/fewer-nodes.ts'
 import { shrink } from './shrinking/shrinking.ts'
-import { type Sweep, SweepPlan } from './sweep/sweep.ts'
-import { sweepReport } from './sweep/sweep-report.ts'
 
 const own = {
   network: 'wan',

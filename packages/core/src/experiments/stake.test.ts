@@ -1,5 +1,13 @@
 import { describe, expect, test } from 'vitest'
 import {
+  Experiment,
+  planOf,
+  type Scenario,
+  SweepPlan,
+  sweepReport,
+  sweepRun,
+} from '../experiments.ts'
+import {
   type AnyNode,
   bytes,
   coalitionOf,
@@ -17,7 +25,6 @@ import {
 } from '../model/index.ts'
 import { explore, worldOptions } from '../model-checker/index.ts'
 import { defineProtocol } from '../user-protocols/index.ts'
-import { Experiment, planOf, type Scenario, SweepPlan, sweepReport, sweepRun } from './index.ts'
 
 const Message = union({ won: { slot: natural, proof: bytes } })
 const seed = Uint8Array.of(1)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { eyalSirerThreshold } from '../experiments/reproduction/nakamoto/selfish-mining.ts'
 import { optimalSelfishMining } from '../protocols/nakamoto/checks/attacks/selfish-mining-policy.ts'
+import { eyalSirerThreshold } from '../reproduction/nakamoto/selfish-mining.ts'
 import type { ChainRules } from '../user-chains/declaration.ts'
 import { hashShareGrid, StrategySearch, thresholdOf } from './search.ts'
 import { strategyText } from './strategy-text.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { eyalSirerRevenue } from '../experiments/reproduction/nakamoto/selfish-mining.ts'
+import { eyalSirerRevenue } from '../reproduction/nakamoto/selfish-mining.ts'
 import type { ChainRules, MiningPolicy } from '../user-chains/declaration.ts'
 import { Rules } from '../user-chains/rules.ts'
 import { settlingBlocksOf } from './settling.ts'

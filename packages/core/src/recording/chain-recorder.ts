@@ -1,6 +1,6 @@
 import type { Plan } from '../experiments/index.ts'
-import { rosenfeldProbability } from '../experiments/reproduction/nakamoto/double-spend-formulas.ts'
 import type { BlockSummary, ChainSummary, Micros, NodeId } from '../model/index.ts'
+import { rosenfeldProbability } from '../reproduction/nakamoto/double-spend-formulas.ts'
 import type { RecordedBlock, RecordedChain, RecordedTip, ReversalRisk } from './family-recording.ts'
 
 /** The number of blocks below the nodes' tips with which a window starts. */

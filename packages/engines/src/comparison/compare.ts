@@ -1,6 +1,6 @@
+import { comparisonOf, type Measurements } from '@quorate/core/comparison/comparison'
+import { place } from '@quorate/core/comparison/place'
 import type { Compared, Comparison, ComparisonSettings } from '@quorate/core/experiments'
-import { comparisonOf, type Measurements } from '@quorate/core/experiments/comparison/comparison'
-import { place } from '@quorate/core/experiments/comparison/place'
 import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
 import { inThreads, workerFile } from '../process/thread-pool.ts'

@@ -1,9 +1,9 @@
+import { misfitOf } from '@quorate/core/comparison/check-comparison'
 import {
   type ComparisonSettings,
   checkComparison,
   defaultComparison,
 } from '@quorate/core/experiments'
-import { misfitOf } from '@quorate/core/experiments/comparison/check-comparison'
 import { protocolNamed } from '@quorate/core/protocols'
 import { shareIn } from '@quorate/core/simulator'
 import { parseRegions, totalNodes } from '@quorate/core/simulator/network/regions'

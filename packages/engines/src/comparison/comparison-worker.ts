@@ -1,4 +1,4 @@
-import { columnOf } from '@quorate/core/experiments/comparison/comparison'
+import { columnOf } from '@quorate/core/comparison/comparison'
 import { answerTasks } from '../process/thread-pool.ts'
 import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
 import type { ColumnTask } from './compare.ts'

@@ -1,5 +1,5 @@
 import { nameOf, settingFields } from '../../settings/settings.ts'
-import { fingerprint } from '../sweep/fingerprint.ts'
+import { fingerprint } from './fingerprint.ts'
 import { flagWords, isGiven } from './flag-words.ts'
 import type { Scenario } from './scenario.ts'
 

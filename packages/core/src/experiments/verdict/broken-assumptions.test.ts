@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest'
 import { catalogue } from '../../protocols/catalogue.ts'
 import { faultForms } from '../../simulator/faults/fault-kinds.ts'
+import { sweepRun } from '../../sweep/run-row.ts'
 import { campaignScenario } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { RunReport } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { shrink } from '../shrinking/shrinking.ts'
-import { sweepRun } from '../sweep/run-row.ts'
 import { brokenAssumption } from './broken-assumptions.ts'
 
 /** Protocols grouped by what they assume. */

@@ -1,11 +1,11 @@
 import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
-import { count, text } from '@quorate/core/experiments/sweep/row-shape'
 import {
   decodeCounterexample,
   type ExploredViolation,
   encodeCounterexample,
   replayCounterexample,
 } from '@quorate/core/model-checker'
+import { count, text } from '@quorate/core/sweep/row-shape'
 import { UsageError } from '../../usage-error.ts'
 import { linesNeverRunShape } from '../../user-files/lines-never-run.ts'
 import { version } from '../../version.ts'

@@ -1,6 +1,6 @@
 import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
-import { count, text } from '@quorate/core/experiments/sweep/row-shape'
 import { protocolErrorText } from '@quorate/core/model'
+import { count, text } from '@quorate/core/sweep/row-shape'
 import type { TrialResult, TrialTask } from '../trial-task.ts'
 
 /** A trial, as it waits in Redis. */

@@ -7,11 +7,11 @@ import {
   ScenarioError,
 } from '@quorate/core/experiments'
 import { faultsEndOf, progressBoundOf } from '@quorate/core/experiments/plan/derived-settings'
-import { atLeast } from '@quorate/core/experiments/sweep/rates'
 import { mainViolation } from '@quorate/core/experiments/verdict/verdict'
 import type { Evidence } from '@quorate/core/model'
 import type { Examined } from '@quorate/core/model/verdict'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
+import { atLeast } from '@quorate/core/sweep/rates'
 import { PromisedProgress } from './promised-progress.ts'
 import { type SimulationSubject, scenarioOf } from './scenarios.ts'
 

@@ -1,0 +1,82 @@
+import { planOf } from '../experiments/plan/plan-of.ts'
+import { maxOf } from '../model/index.ts'
+import { type LatencyModel, meanLatency } from '../simulator/network/latency.ts'
+import { regionNamed } from '../simulator/network/region-name.ts'
+import { parseRegions } from '../simulator/network/regions.ts'
+import { type Costs, defaultCosts } from '../simulator/node/costs.ts'
+import type { ComparisonSettings } from './comparison-settings.ts'
+import { type Deployment, jitterOf, parametersFor, signatureBytes } from './deployment.ts'
+
+/** What the figures of a comparison rest on, apart from its nodes, network and seed. */
+export interface Assumptions {
+  /** The regions that have clients. */
+  readonly clientRegions: readonly string[]
+  /** For each of them, its share of the clients. */
+  readonly clientShares: { readonly [region: string]: number }
+  /** The regions of the nodes, in the order in which rotating leaders take turns. */
+  readonly rotation: readonly string[]
+  readonly cores: number
+  /** The share of a latency that varies, exponentially. Absent if the network has its own distribution. */
+  readonly jitter?: number
+  /** The longest round trip within one region. A table that does not give it gets that of one zone. */
+  readonly localRoundTripMs: number
+  /** The lowest and the highest bandwidth of a node. */
+  readonly bitsPerSecond: { readonly min: number; readonly max: number }
+  readonly requestBytes: number
+  readonly readShare: number
+  /** The mean duration of an fsync. */
+  readonly fsyncMicros: number
+  /** Null for a disk that takes no time. */
+  readonly diskBytesPerSecond: number | null
+  readonly signatureBytes: number
+  /** The processor time of each operation, on one core. */
+  readonly costs: Costs
+  /** For each protocol, the parameters that the user gave. */
+  readonly parameters: { readonly [protocol: string]: { readonly [name: string]: number } }
+}
+
+/** The names of regions, in the order in which the user gave them. */
+export function inTypedOrder(
+  { regions }: Deployment,
+  settings: ComparisonSettings,
+  indexes: readonly number[],
+): string[] {
+  const typed = (settings.regions === undefined ? [] : parseRegions(settings.regions)).map(
+    ({ region }) => regionNamed(regions, region),
+  )
+  const rankOf = (region: number) =>
+    typed.includes(region) ? typed.indexOf(region) : regions.length
+  return indexes
+    .toSorted((one, other) => rankOf(one) - rankOf(other))
+    .map((region) => regions[region] as string)
+}
+
+export function assumptionsOf(deployment: Deployment, settings: ComparisonSettings): Assumptions {
+  const { regions, regionOfNode, scenario, requestBytes, readShare, clients, cores } = deployment
+  const { network, disk } = planOf(scenario)
+  const fastest = (max: number, region: number) =>
+    Math.max(max, network.uploadBitsPerSecond[region] as number)
+  const max = network.nodeBitsPerSecond ?? regionOfNode.reduce(fastest, 0)
+  const given = settings.protocols.map((name) => [name, parametersFor(name, settings)])
+  return {
+    clientRegions: inTypedOrder(
+      deployment,
+      settings,
+      clients.map(({ region }) => region),
+    ),
+    clientShares: Object.fromEntries(clients.map(({ region, share }) => [regions[region], share])),
+    rotation: regionOfNode.map((region) => regions[region] as string),
+    cores,
+    ...(network.latency[0]?.[0]?.kind === 'measured' && { jitter: jitterOf(scenario) }),
+    localRoundTripMs:
+      maxOf(network.latency.map((row, i) => meanLatency(row[i] as LatencyModel))) / 500,
+    bitsPerSecond: { min: deployment.bitsPerSecond, max },
+    requestBytes,
+    readShare,
+    fsyncMicros: disk.syncMicros,
+    diskBytesPerSecond: Number.isFinite(disk.bytesPerSecond) ? disk.bytesPerSecond : null,
+    signatureBytes,
+    costs: defaultCosts,
+    parameters: Object.fromEntries(given),
+  }
+}

@@ -1,0 +1,80 @@
+import type { Verdict } from '../experiments/report.ts'
+import { microsPerSecond, type NodeId } from '../model/index.ts'
+import { type FaultRun, runTrial } from './fault-run.ts'
+import { nodesByRegion, partitionInto, withEvenNodes } from './fault-targets.ts'
+import type { Trial } from './fault-trial.ts'
+import { worstOf } from './run-verdict.ts'
+
+// Faults that are larger than most protocols tolerate. They show whether a protocol gives up availability or
+// consistency.
+
+/** What a protocol does while 40% of its nodes are offline. */
+export interface OfflineResult {
+  readonly offlineNodes: number
+  readonly lastingSeconds: number
+  /** Whether clients still get replies that their requests are in the log or in a block. */
+  readonly includes: boolean
+  /** Whether they also get replies that their requests are final. */
+  readonly finalises: boolean
+  readonly verdict: Verdict
+  readonly because?: string
+}
+
+/** What a protocol does in a partition into two equal halves. */
+export interface EvenSplitResult {
+  /** The number of nodes, rounded up to an even one. */
+  readonly nodes: number
+  readonly lastingSeconds: number
+  /** The number of halves that still reply that requests are in the log or in a block, from 0 to 2. */
+  readonly sidesIncluding: number
+  /** The number of halves that also reply that requests are final. */
+  readonly sidesFinalising: number
+  /** The most blocks that a node undoes when the partition heals. */
+  readonly undoneBlocks: number
+  readonly verdict: Verdict
+  readonly because?: string
+}
+
+export function offlineResult(trial: Trial): OfflineResult {
+  const nodes = nodesByRegion(trial.deployment)
+  const offlineNodes = Math.round(0.4 * nodes.length)
+  const run = runTrial(trial, `crash:${nodes.slice(0, offlineNodes).join(',')}`)
+  return {
+    offlineNodes,
+    lastingSeconds: trial.lastingMicros / microsPerSecond,
+    ...progressOf(nodes.slice(offlineNodes), run, trial),
+    ...worstOf([run]),
+  }
+}
+
+export function evenSplitResult(trial: Trial): EvenSplitResult {
+  const deployment = withEvenNodes(trial.deployment)
+  const nodes = nodesByRegion(deployment)
+  const sides = [nodes.slice(0, nodes.length / 2), nodes.slice(nodes.length / 2)]
+  const run = runTrial({ ...trial, deployment }, partitionInto(sides))
+  const progress = sides.map((side) => progressOf(side, run, trial))
+  return {
+    nodes: nodes.length,
+    lastingSeconds: trial.lastingMicros / microsPerSecond,
+    sidesIncluding: progress.filter(({ includes }) => includes).length,
+    sidesFinalising: progress.filter(({ finalises }) => finalises).length,
+    undoneBlocks: run.undoneBlocks,
+    ...worstOf([run]),
+  }
+}
+
+/**
+ * What these nodes reply in the second half of the fault. Requests from before the fault do not count, since
+ * a retry may learn of an earlier result.
+ */
+export function progressOf(nodes: readonly NodeId[], run: FaultRun, trial: Trial) {
+  const { struckMicros, lastingMicros } = trial
+  const replies = run.replies.filter(
+    ({ atMicros, waitedMicros, from }) =>
+      nodes.includes(from) &&
+      atMicros - waitedMicros >= struckMicros &&
+      atMicros >= struckMicros + lastingMicros / 2 &&
+      atMicros < struckMicros + lastingMicros,
+  )
+  return { includes: replies.length > 0, finalises: replies.some(({ isFinal }) => isFinal) }
+}

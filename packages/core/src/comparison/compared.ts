@@ -1,0 +1,139 @@
+import type { Verdict } from '../experiments/report.ts'
+import type { DesignAxes, Protocol } from '../model/index.ts'
+import type { EvenSplitResult, OfflineResult } from './availability.ts'
+import type { DecisionCost } from './decision-cost.ts'
+import type { Finality } from './finality.ts'
+import type { LoadPoint } from './load.ts'
+import type { OutageResult } from './outage.ts'
+
+/** The median and the 99th percentile. */
+export interface Quantiles {
+  readonly p50: number
+  readonly p99: number
+}
+
+/**
+ * What keeps a protocol's throughput from being higher.
+ * - `window`: no resource is fully used, because the protocol has only so many requests in flight.
+ * - `clients`: the given numbers of clients are too few to saturate the protocol.
+ * - `block size`: a chain's blocks are full.
+ */
+export type Limit = 'uplink' | 'processor' | 'disk' | 'window' | 'clients' | 'block size'
+
+/** A protocol's maximum throughput. */
+export interface Throughput {
+  readonly perSecond: number
+  /** The median latency at that throughput. Absent for a chain. */
+  readonly latencyMs?: number
+  /** How it was measured or derived, as the rest of a sentence. */
+  readonly how: string
+  /** The parameters that were chosen for it, without those that the user gave. */
+  readonly parameters: { readonly [name: string]: number }
+  /** Absent if no request was answered. */
+  readonly limit?: Limit
+}
+
+/** The cost of one block. */
+export interface BlockCost {
+  readonly messagesPerDecision: number
+  readonly bytesPerDecision: number
+  /** Null: a block is not a round of messages. */
+  readonly messageDelays: null
+  readonly staleRate: number
+  readonly spacingSeconds: number
+  readonly paymentsPerSecond: number
+  /** How that rate was derived. */
+  readonly paymentsHow: string
+  /** The bytes per payment that the busiest node sends at that rate. */
+  readonly busiestNodeBytes: number
+  readonly verdict: Verdict
+  readonly because?: string
+}
+
+/** The figures that are measured in one way for logs, and in another for chains. */
+export interface Figures {
+  /** One request at a time, on a network where every message takes the same time. */
+  readonly alone: DecisionCost | BlockCost
+  /** Throughput and latency for each number of clients. The last one saturates the protocol, or nearly. */
+  readonly load: readonly LoadPoint[]
+  readonly throughput: Throughput
+  /** The latency at the settings' `rate`, if they have one. It is null if the protocol cannot keep up. */
+  readonly atRate?: { readonly perSecond: number; readonly latencyMs: Quantiles | null }
+  /** The latency under light load, in milliseconds. For a chain, the time until a payment is final. */
+  readonly latencyMs: Quantiles
+  /** The mean over the clients of their regions' medians. */
+  readonly meanLatencyMs: number
+  /** The median and the 99th percentile for the clients in each region. */
+  readonly latencyByRegionMs: { readonly [region: string]: Quantiles }
+  /** The time until a request is in a block, which may still be undone. For a log, it equals `latencyMs`. */
+  readonly inclusionMs: Quantiles
+  /** The bytes per request that the busiest node sends to the others, at the maximum throughput. */
+  readonly busiestNodeBytes: number
+  readonly finality: Finality
+  /** The worst verdict of the runs behind these figures. */
+  readonly verdict: Verdict
+  readonly because?: string
+}
+
+/** What clients see of four faults. */
+export interface FaultFigures {
+  readonly leaderCrash: OutageResult
+  readonly partition: OutageResult
+  readonly offline: OfflineResult
+  readonly evenSplit: EvenSplitResult
+}
+
+/** What clients see while all nodes of one region are down. The figures are null if the protocol halts. */
+export interface RegionLoss {
+  readonly continues: boolean
+  /** The longest time in which clients wait and none gets a reply. */
+  readonly gapMs: number | null
+  /** Under light load, after the gap. */
+  readonly latencyByRegionMs: Figures['latencyByRegionMs'] | null
+  readonly meanLatencyMs: number | null
+  /** The number of nodes that are lost. */
+  readonly nodes: number
+  /** The region of a stable leader meanwhile. If the old one was lost, that is the result of an election. */
+  readonly leader?: string
+  readonly verdict: Verdict
+  readonly because?: string
+}
+
+/** The settings that decide how long a gap is. */
+export interface FaultTimeouts {
+  /** The protocol's parameters that are times. */
+  readonly parameters: { readonly [name: string]: number }
+  /** How long a client waits before it asks again. Absent for a chain. */
+  readonly clientRetryMs?: number
+}
+
+/** Where a stable leader was for all of a protocol's figures. */
+export interface PlacedLeader {
+  readonly region: string
+  /** The mean over the clients of their regions' median latency, for each region that the leader was tried in. */
+  readonly meanLatencyByRegionMs: { readonly [region: string]: number }
+}
+
+/** One protocol's column of the comparison. */
+export interface Compared extends Figures, FaultFigures {
+  readonly protocol: string
+  readonly title: string
+  readonly family: Protocol['family']
+  /** Absent if the protocol declares none. */
+  readonly axes?: DesignAxes
+  readonly faults: string
+  readonly synchrony: string
+  /** Qualifies `synchrony`, if that is true of only a part of the protocol. */
+  readonly synchronyNote?: string
+  /** `note` replaces `bound` in a report, if the protocol has no sharp bound. */
+  readonly tolerance: {
+    readonly bound: string
+    readonly maximumFaulty: number
+    readonly note?: string
+  }
+  /** For each region that has nodes. */
+  readonly regionLoss: { readonly [region: string]: RegionLoss }
+  readonly faultTimeouts: FaultTimeouts
+  /** Absent unless the protocol has a stable leader. */
+  readonly leader?: PlacedLeader
+}

@@ -1,0 +1,124 @@
+import { sourceOf } from '../experiments/scenario/network-source.ts'
+import { within } from '../experiments/scenario/scenario.ts'
+import { type Assumptions, assumptionsOf, inTypedOrder } from './assumptions.ts'
+import { chainFigures } from './chain-figures.ts'
+import type { Compared } from './compared.ts'
+import type { ComparisonSettings } from './comparison-settings.ts'
+import { type Deployment, deploymentOf, withLeaderIn } from './deployment.ts'
+import { faultFigures } from './fault-figures.ts'
+import { chooseLeader } from './latency.ts'
+import { logFigures } from './log-figures.ts'
+import type { SimulatedPlacement } from './place.ts'
+import { hasStableLeader } from './placed-leader.ts'
+import { regionLossOf } from './region-loss.ts'
+import { worstOf } from './run-verdict.ts'
+
+/** The output of `quorate compare --json`. */
+export interface Comparison {
+  readonly schema: 'quorate.compare/1'
+  readonly nodes: number
+  /** The name of the network, or of its file. */
+  readonly network: string
+  /** Each node's region. */
+  readonly placement: readonly string[]
+  /** With `place`: the placement that was chosen, and then the runners-up. */
+  readonly placements?: readonly SimulatedPlacement[]
+  /** The default protocols that do not fit this cluster, and why. */
+  readonly leftOut?: { readonly [protocol: string]: string }
+  readonly seed: number
+  readonly risk: number
+  readonly attackerShare: number
+  readonly assumptions: Assumptions
+  readonly protocols: readonly Compared[]
+  readonly wallSeconds: number
+}
+
+/** Runs all the measurements of a comparison for one protocol. */
+export function compared(
+  name: string,
+  settings: ComparisonSettings,
+  progress: (part: string) => void = () => {},
+): Compared {
+  return columnOf(name, settings, 'all', progress)
+}
+
+/** Which measurements a comparison takes. Without the loss of regions, `regionLoss` is empty. */
+export type Measurements = 'all' | 'without region loss'
+
+/** Like `compared`, for a report that may not need all measurements. */
+export function columnOf(
+  name: string,
+  settings: ComparisonSettings,
+  measurements: Measurements,
+  progress: (part: string) => void,
+): Compared {
+  const unplaced = deploymentOf(name, settings)
+  const { protocol } = unplaced
+  progress(hasStableLeader(protocol) ? 'the leader’s region' : 'starting')
+  const leader = hasStableLeader(protocol)
+    ? within('leader: ', () => chooseLeader(unplaced, settings.leader))
+    : undefined
+  const deployment = leader ? withLeaderIn(unplaced, leader.region) : unplaced
+  const figures =
+    protocol.shape === 'chain'
+      ? chainFigures(deployment, settings)
+      : logFigures(deployment, settings, progress)
+  progress('faults')
+  const { figures: faults, trials, timeouts } = faultFigures(deployment, figures.finality)
+  const losesRegions = measurements === 'all'
+  if (losesRegions) progress('the loss of each region')
+  const regionLoss = losesRegions ? regionLossOf(trials, figures) : {}
+  return {
+    ...declaredBy(deployment),
+    ...(leader && { leader }),
+    ...figures,
+    ...faults,
+    regionLoss,
+    faultTimeouts: timeouts,
+    ...worstOf([figures, ...Object.values(faults), ...Object.values(regionLoss)]),
+  }
+}
+
+/**
+ * Puts the columns of a comparison together with its settings.
+ * @param protocols the result of `compared` for each of the settings' protocols
+ */
+export function comparisonOf(
+  settings: ComparisonSettings,
+  protocols: readonly Compared[],
+  wallSeconds: number,
+): Comparison {
+  const { network, seed, risk, attackerShare } = settings
+  const deployment = deploymentOf(settings.protocols[0] as string, settings)
+  return {
+    schema: 'quorate.compare/1',
+    nodes: deployment.scenario.nodes,
+    network:
+      typeof network === 'string'
+        ? network
+        : (sourceOf(network) ?? (network.name as string | undefined) ?? 'custom'),
+    placement: inTypedOrder(deployment, settings, deployment.regionOfNode),
+    seed,
+    risk,
+    attackerShare,
+    assumptions: assumptionsOf(deployment, settings),
+    protocols,
+    wallSeconds,
+  }
+}
+
+function declaredBy({ protocol, scenario }: Deployment) {
+  const { title, family, axes, faults, synchrony, synchronyNote, resilience } = protocol
+  const { bound, note } = resilience
+  const maximumFaulty = resilience.maximumFaulty(scenario.nodes)
+  return {
+    protocol: scenario.protocol,
+    title,
+    family,
+    ...(axes && { axes }),
+    faults,
+    synchrony,
+    ...(synchronyNote !== undefined && { synchronyNote }),
+    tolerance: { bound, maximumFaulty, ...(note !== undefined && { note }) },
+  }
+}

@@ -1,0 +1,175 @@
+import { Experiment } from '../experiments/experiment.ts'
+import { wholeNetworkOf } from '../experiments/plan/plan-network.ts'
+import { planOf } from '../experiments/plan/plan-of.ts'
+import { type Scenario, within } from '../experiments/scenario/scenario.ts'
+import type { Protocol } from '../model/index.ts'
+import { variantNamed } from '../protocols/catalogue.ts'
+import { regionNamed } from '../simulator/network/region-name.ts'
+import { formatRegions, parseRegions } from '../simulator/network/regions.ts'
+import type { Costs } from '../simulator/node/costs.ts'
+import { parseRequestSize } from '../simulator/sizes.ts'
+import { type ClientShare, parseRegionList, type RegionList } from './client-regions.ts'
+import {
+  type ComparisonSettings,
+  defaultBandwidth,
+  defaultRequestSize,
+} from './comparison-settings.ts'
+
+/** The size of an Ed25519 signature. */
+export const signatureBytes = 64
+
+/**
+ * The share of a latency that varies, unless the network's file gives it. The simulator's default is higher,
+ * to reorder messages. With it, a quorum's fastest members would answer sooner than the table says.
+ */
+export const defaultJitter = 0.01
+
+/** One protocol on the nodes, the network and the load of a comparison. All its runs share these. */
+export interface Deployment {
+  readonly protocol: Protocol
+  /** The settings that every run has. Its parameters are those that the user gave for this protocol. */
+  readonly scenario: Scenario & Pick<ComparisonSettings, 'nodes' | 'network' | 'seed'>
+  readonly regions: readonly string[]
+  /** The regions that have clients, by their index into `regions`, in ascending order. */
+  readonly clients: readonly ClientShare[]
+  readonly cores: number
+  /** Each node's index into `regions`. */
+  readonly regionOfNode: readonly number[]
+  readonly requestBytes: number
+  readonly readShare: number
+  /** The bandwidth of the slowest node. */
+  readonly bitsPerSecond: number
+}
+
+/** @throws ScenarioError with a one-line message that says what is wrong, and how to fix it */
+export function deploymentOf(name: string, settings: ComparisonSettings): Deployment {
+  const { network, seed, disk, clientsIn, requestSize = defaultRequestSize } = settings
+  const parameters = parametersFor(name, settings)
+  const regions = regionsInUse(name, settings)
+  const given = {
+    protocol: name,
+    ...(regions === undefined ? { nodes: settings.nodes } : { regions }),
+    network,
+    seed,
+    ...(disk !== undefined && { disk }),
+    parameters,
+  }
+  const isUnlimited = !planOf(given).network.uploadBitsPerSecond.every(Number.isFinite)
+  const { bandwidth = isUnlimited ? defaultBandwidth : undefined } = settings
+  const scenario = { ...given, ...(bandwidth !== undefined && { bandwidth }) }
+  const plan = planOf({ ...scenario, workload: 'none' })
+  const { network: links } = new Experiment(plan).world
+  const regionOfNode = Array.from({ length: plan.nodes }, (_, node) => links.regionOf(node))
+  const { nodeBitsPerSecond, uploadBitsPerSecond } = plan.network
+  const slowest = (min: number, region: number) =>
+    Math.min(min, uploadBitsPerSecond[region] as number)
+  return {
+    protocol: plan.protocol,
+    scenario: { ...scenario, nodes: plan.nodes },
+    regions: plan.network.regions,
+    clients: within('clientsIn: ', () => clientsOf(plan.network.regions, clientsIn)),
+    cores: settings.cores ?? 1,
+    regionOfNode,
+    requestBytes: within('requestSize: ', () => parseRequestSize(requestSize)),
+    readShare: settings.reads ?? 0,
+    bitsPerSecond: nodeBitsPerSecond ?? regionOfNode.reduce(slowest, Number.POSITIVE_INFINITY),
+  }
+}
+
+/**
+ * The regions with nodes or clients, in alphabetical order. The order in which they were typed would decide whose turn it
+ * is to lead, and which nodes the faults hit.
+ */
+function regionsInUse(
+  name: string,
+  { network, regions, clientsIn }: ComparisonSettings,
+): string | undefined {
+  if (regions === undefined) return undefined
+  const { protocol } = variantNamed(name)
+  const all = wholeNetworkOf({ protocol: name, network }, protocol).regions
+  const counts = within('regions: ', () =>
+    parseRegions(regions).map(({ region, nodes }) => ({
+      region: all[regionNamed(all, region)] as string,
+      nodes,
+    })),
+  )
+  const ofClients =
+    clientsIn === undefined ? [] : within('clientsIn: ', () => parseRegionList(clientsIn, all))
+  for (const region of ofClients.map((one) => all[one.region] as string))
+    if (!counts.some((one) => one.region === region)) counts.push({ region, nodes: 0 })
+  return formatRegions(counts.sort((one, other) => (one.region < other.region ? -1 : 1)))
+}
+
+function clientsOf(regions: readonly string[], given: RegionList | undefined): ClientShare[] {
+  if (given === undefined)
+    return regions.map((_, region) => ({ region, share: 1 / regions.length }))
+  return parseRegionList(given, regions).sort((one, other) => one.region - other.region)
+}
+
+/** A request can cost a message for each pair of nodes. So a larger cluster gets fewer of them, but at least `min`. */
+export function sampleSize({ scenario: { nodes } }: Deployment, full: number, min: number): number {
+  return Math.min(
+    full,
+    Math.max(min, Math.round((full * fullSampleNodes * fullSampleNodes) / (nodes * nodes))),
+  )
+}
+
+const fullSampleNodes = 10
+
+/** Such a cluster gets fewer runs: one seed for a gap, and a coarser load curve. */
+export function isLarge({ scenario }: Deployment): boolean {
+  return scenario.nodes > 2 * fullSampleNodes
+}
+
+export function clientRegionsOf({ regions, clients }: Deployment): string[] {
+  return clients.map(({ region }) => regions[region] as string)
+}
+
+/** The same number of clients in each region that has any, so that each has enough for a median. */
+export function withEvenClients(deployment: Deployment): Deployment {
+  const { clients } = deployment
+  return {
+    ...deployment,
+    clients: clients.map(({ region }) => ({ region, share: 1 / clients.length })),
+  }
+}
+
+/** Verifying and signing spread over the cores. The protocol's own steps do not. */
+export function costsOn(cores: number, costs: Costs): Costs {
+  return {
+    ...costs,
+    signMicros: costs.signMicros / cores,
+    verifyMicros: costs.verifyMicros / cores,
+  }
+}
+
+/** The given parameters that apply to a protocol. One that names the protocol takes precedence. */
+export function parametersFor(name: string, { parameters = {} }: ComparisonSettings) {
+  const { node, protocol } = within('', () => variantNamed(name))
+  const entries = Object.entries(parameters)
+  const general = entries.filter(([key]) => Object.hasOwn(node.schema.parameters, key))
+  const own = entries.flatMap(([key, value]): [string, number][] => {
+    const dot = key.lastIndexOf('.')
+    const isOwn = dot > 0 && [name, protocol.name].includes(key.slice(0, dot))
+    return isOwn ? [[key.slice(dot + 1), value]] : []
+  })
+  return Object.fromEntries([...general, ...own])
+}
+
+/**
+ * Renumbers the nodes so that node 0, which `startRun` makes the leader, is in this region.
+ * @throws RangeError for a region that is unknown or has no node
+ */
+export function withLeaderIn(deployment: Deployment, region: string): Deployment {
+  const { regions, regionOfNode } = deployment
+  const index = regionNamed(regions, region)
+  const first = regionOfNode.indexOf(index)
+  if (first === -1)
+    throw new RangeError(`${regions[index]} has no node: choose a region that has one`)
+  const renumbered = [...regionOfNode.slice(first), ...regionOfNode.slice(0, first)]
+  return { ...deployment, regionOfNode: renumbered }
+}
+
+export function jitterOf({ network }: Scenario): number {
+  return (typeof network === 'object' ? (network.jitter as number) : undefined) ?? defaultJitter
+}

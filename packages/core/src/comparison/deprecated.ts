@@ -1,0 +1,6 @@
+/** The names of earlier releases. */
+
+export {
+  /** @deprecated Use `defaultComparison`. */
+  defaultComparison as usualComparison,
+} from './comparison-settings.ts'

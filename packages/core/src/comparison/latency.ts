@@ -1,0 +1,154 @@
+import type { Judgement } from '../model/verdict.ts'
+import { maxDurationMicros } from '../simulator/faults/units.ts'
+import { defaultDelayBound } from '../simulator/network/synchrony.ts'
+import type { KeyValueWorkload } from '../simulator/workload/key-value.ts'
+import { cycleOf } from './client-regions.ts'
+import type { PlacedLeader, Quantiles } from './compared.ts'
+import { busyMicros, deployedPlan } from './deployed-plan.ts'
+import {
+  clientRegionsOf,
+  type Deployment,
+  sampleSize,
+  withEvenClients,
+  withLeaderIn,
+} from './deployment.ts'
+import { hasStableLeader, leads, startRun } from './placed-leader.ts'
+import { safetyOf } from './run-verdict.ts'
+
+/** The latency that clients see when requests hardly ever wait for each other. */
+export interface LightLoad extends Judgement {
+  readonly latencyMs: Quantiles
+  readonly latencyByRegionMs: { readonly [region: string]: Quantiles }
+}
+
+/** Light load has this many requests per second, or fewer if they would keep a node busier than this. */
+const maxLightRate = 5
+const maxUtilisation = 0.05
+/** With this many clients, few requests are due while their client still waits for the last one. */
+const minClients = 16
+/** The number of requests that are measured in all, and the least in each region. */
+const requestsInAll = 500
+const minRequestsPerRegion = 8
+/** A run ends if no client gets a reply for this many times the expected pause. */
+const maxPauses = 200
+
+/** The requests per second of all clients together, under light load. */
+export function lightRateOf(deployment: Deployment): number {
+  const requestMicros = busyMicros(deployment, deployedPlan(deployment, {}), 1)
+  return Math.max(0.001, Math.min(maxLightRate, (maxUtilisation * 1_000_000) / requestMicros))
+}
+
+export function measureLatency(deployment: Deployment): LightLoad {
+  return lightLoad(deployment, sampleSize(deployment, requestsInAll, 80))
+}
+
+/** The latency while the nodes of a region are down. A stable leader must be elsewhere. */
+export function latencyWithout(deployment: Deployment, lost: number): LightLoad {
+  return lightLoad(
+    deployment,
+    hasStableLeader(deployment.protocol) ? 0 : sampleSize(deployment, requestsInAll / 5, 0),
+    lost,
+  )
+}
+
+/** The mean over the clients of their regions' medians. */
+export function meanMsOf(
+  { regions, clients }: Deployment,
+  byRegionMs: LightLoad['latencyByRegionMs'],
+): number {
+  return clients.reduce(
+    (sum, { region, share }) =>
+      sum + share * (byRegionMs[regions[region] as string]?.p50 ?? Number.NaN),
+    0,
+  )
+}
+
+/**
+ * Tries a stable leader in each region that has a node, or only in the given one.
+ * @returns the region in which the clients' mean latency is lowest
+ */
+export function chooseLeader(deployment: Deployment, given: string | undefined): PlacedLeader {
+  const { regions, regionOfNode } = deployment
+  const candidates =
+    given === undefined ? regions.filter((_, i) => regionOfNode.includes(i)) : [given]
+  const tried = candidates.map((candidate) => {
+    const placed = withLeaderIn(deployment, candidate)
+    const meanMs = meanMsOf(placed, lightLoad(placed, 0).latencyByRegionMs)
+    return { region: regions[placed.regionOfNode[0] as number] as string, meanMs }
+  })
+  const best = tried.reduce((low, one) =>
+    one.meanMs < low.meanMs || Number.isNaN(low.meanMs) ? one : low,
+  )
+  const means = tried.map(({ region, meanMs }) => [region, meanMs])
+  return { region: best.region, meanLatencyByRegionMs: Object.fromEntries(means) }
+}
+
+function lightLoad(deployment: Deployment, requests: number, lost?: number): LightLoad {
+  const regions = clientRegionsOf(deployment)
+  const perRegion = Math.max(
+    sampleSize(deployment, minRequestsPerRegion, hasStableLeader(deployment.protocol) ? 1 : 3),
+    Math.ceil(requests / regions.length),
+  )
+  const nodes = [...deployment.regionOfNode.keys()]
+  const down = nodes.filter((node) => deployment.regionOfNode[node] === lost)
+  const faults = down.length > 0 ? [`crash:${down.join(',')}@0s`] : []
+  const rate = lightRateOf(deployment)
+  const plan = deployedPlan(withEvenClients(deployment), { rate, faults })
+  // Every region has a client for each node.
+  const pairs = regions.length * plan.nodes
+  const clients = pairs * Math.ceil(minClients / pairs)
+  const timeoutMicros = Math.ceil(
+    1_000_000 / rate + 2_000_000 + 4 * defaultDelayBound(plan.network),
+  )
+  const up = nodes.filter((node) => !down.includes(node))
+  const firstNodeOf = (client: number) => {
+    const node = plan.clientSettings?.firstNodeOf?.(client) ?? 0
+    return down.includes(node) ? (up[client % up.length] as number) : node
+  }
+  const clientSettings = { ...plan.clientSettings, timeoutMicros, firstNodeOf }
+  const experiment = startRun({ ...plan, clients, clientSettings, endMicros: maxDurationMicros })
+  const { world } = experiment
+  const workload = experiment.clients.keyValue as KeyValueWorkload
+  const latencies = regions.map((): number[] => [])
+  let lacking = regions.length
+  workload.onCompleted = (client, micros) => {
+    const ofRegion = latencies[client % regions.length] as number[]
+    // Every region has as many requests, however long they take.
+    if (ofRegion.length < perRegion && ofRegion.push(micros) === perRegion) lacking--
+    if (lacking === 0) world.stopped = true
+  }
+  let before = -1
+  while (workload.completed > before && !world.stopped) {
+    before = workload.completed
+    world.advance(world.nowMicros + Math.ceil((maxPauses * 1_000_000) / rate))
+  }
+  world.observers.look()
+  const byRegion = regions.map((region, i) => [region, quantilesMs(latencies[i] as number[])])
+  return {
+    latencyMs: quantilesMs(inProportion(latencies, deployment)),
+    latencyByRegionMs: Object.fromEntries(byRegion),
+    ...safetyOf(experiment),
+    ...(!world.violation && doubtOf(lacking > 0, hasStableLeader(plan.protocol) && !leads(world))),
+  }
+}
+
+function doubtOf(isStalled: boolean, hasOtherLeader: boolean): Judgement | undefined {
+  if (isStalled)
+    return { verdict: 'inconclusive', because: 'clients got no replies under light load' }
+  if (hasOtherLeader)
+    return { verdict: 'inconclusive', because: 'the leader did not stay in its region' }
+  return undefined
+}
+
+/** Repeats each region's latencies in proportion to its share of the clients. */
+function inProportion(latencies: readonly number[][], { clients }: Deployment): number[] {
+  return cycleOf(clients).flatMap(
+    (region) => latencies[clients.findIndex((one) => one.region === region)] ?? [],
+  )
+}
+
+export function quantilesMs(micros: readonly number[]): Quantiles {
+  const sorted = micros.toSorted((left, right) => left - right)
+  const at = (share: number) => (sorted[Math.ceil(share * sorted.length) - 1] ?? Number.NaN) / 1000
+  return { p50: at(0.5), p99: at(0.99) }
+}

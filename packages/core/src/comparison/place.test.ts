@@ -1,0 +1,116 @@
+import { describe, expect, test } from 'vitest'
+import { Random } from '../base/random.ts'
+import { checkComparison } from './check-comparison.ts'
+import { type ComparisonSettings, defaultComparison } from './comparison-settings.ts'
+import { place, placementProblemOf } from './place.ts'
+import { rankPlacements } from './placement-search.ts'
+
+/** Round trips that follow no geography, so that no shortcut of the search is safe by accident. */
+function tableOf(size: number, random: Random) {
+  const regions = Array.from({ length: size }, (_, i) => `r${i}`)
+  const half = regions.map(() => regions.map(() => 5 + random.below(250)))
+  const roundTripMs = regions.map((_, from) =>
+    regions.map((_, to) =>
+      from === to ? 1 : (half[Math.min(from, to)]?.[Math.max(from, to)] as number),
+    ),
+  )
+  const weights = regions.map(() => (random.bernoulli(0.5) ? 0 : 1 + random.below(5))).with(0, 1)
+  const clientsIn = Object.fromEntries(
+    regions.flatMap((name, i) => (weights[i] ? [[name, weights[i]]] : [])),
+  )
+  const settings = {
+    ...defaultComparison,
+    protocols: ['raft'],
+    network: { regions, roundTripMs },
+    clientsIn,
+  }
+  return { roundTripMs, weights, settings }
+}
+
+/** Raft's lowest mean latency, from every leader and every choice of followers. */
+function bruteForceMs({ roundTripMs, weights }: ReturnType<typeof tableOf>, size: number): number {
+  const total = weights.reduce((sum, weight) => sum + weight)
+  let bestMs = Number.POSITIVE_INFINITY
+  for (const [leader, row] of roundTripMs.entries()) {
+    const clientsMs =
+      row.reduce((sum, tripMs, i) => sum + tripMs * (weights[i] as number), 0) / total
+    const choose = (followers: number[]): void => {
+      const last = followers.at(-1) ?? 0
+      if (2 * [leader, ...followers].filter((one) => one === last).length >= size) return
+      if (followers.length < size - 1) {
+        for (let next = last; next < row.length; next += 1) choose([...followers, next])
+        return
+      }
+      const trips = followers.map((one) => row[one] as number).sort((one, other) => one - other)
+      bestMs = Math.min(bestMs, clientsMs + (trips[(size >> 1) - 1] as number))
+    }
+    for (const first of row.keys()) choose([first])
+  }
+  return bestMs
+}
+
+describe('the placement of Raft agrees with a brute force', () => {
+  test.each([
+    [3, 6],
+    [4, 7],
+    [5, 8],
+    [7, 6],
+  ])('in simulation, for %i nodes among %i regions', (size, regions) => {
+    const table = tableOf(regions, new Random(size))
+    const [best, second] = place(table.settings, size).placements
+    expect(Math.abs((best?.meanLatencyMs as number) / bruteForceMs(table, size) - 1)).toBeLessThan(
+      0.02,
+    )
+    expect(second?.meanLatencyMs).toBeGreaterThan(0.99 * (best?.meanLatencyMs as number))
+    expect(best?.worstCase.meanLatencyMs).toBeGreaterThan(best?.meanLatencyMs as number)
+  })
+
+  test.each([1, 2, 3])('by the formula, where there are too many to try: seed %i', (seed) => {
+    const table = tableOf(20, new Random(seed))
+    const { formula, candidates } = placementProblemOf(table.settings, 5)
+    expect(rankPlacements(formula, candidates, 5, 1)[0]?.meanMs).toBeCloseTo(
+      bruteForceMs(table, 5),
+      1,
+    )
+  })
+})
+
+test('PBFT gets a region for each of four nodes', () => {
+  const { placements } = place(
+    {
+      ...defaultComparison,
+      protocols: ['pbft'],
+      clientsIn: 'London',
+      candidates: 'London,Frankfurt,Dallas,Toronto,Tokyo',
+    },
+    4,
+  )
+  expect(Object.values(placements[0]?.regions ?? {})).toEqual([1, 1, 1, 1])
+  expect(placements[0]?.regions).not.toHaveProperty('Tokyo')
+})
+
+test('two regions with only clients need no measurement, whatever their names', () => {
+  const regions = ['a', 'b', 'x', 'y', 'z']
+  const roundTripMs = regions.map((_, from) =>
+    regions.map((_, to) => (from === to ? 1 : from + to === 1 ? null : 20)),
+  )
+  const network = { regions, roundTripMs }
+  const { placements } = place({ ...defaultComparison, protocols: ['raft'], network }, 3)
+  expect(placements[0]?.regions).toEqual({ x: 1, y: 1, z: 1 })
+})
+
+test.each<[Partial<ComparisonSettings>, string]>([
+  [{ place: 5, candidates: 'London,Tokyo' }, 'it needs 3 regions, but only 2 can be chosen'],
+  [{ place: 2 }, 'tolerates no fault among 2 nodes'],
+  [{ place: 5, protocols: ['nakamoto'] }, 'name a log first'],
+  [{ place: 5, regions: 'London=5' }, 'place: it chooses the regions'],
+  [{ candidates: 'London' }, 'no effect without --place'],
+  [{ place: 3, candidates: 'London=2,Tokyo,Dallas' }, 'they have no weights'],
+  [{ clientsIn: 'London=0' }, "the weight of 'London' must be a number above 0"],
+  [{ clientsIn: 'London=2,Tokio' }, "clientsIn: unknown region 'Tokio'"],
+  [{ clientsIn: 'London,london' }, 'named twice'],
+])('%j is refused', (changed, reason) => {
+  expect(() => checkComparison({ ...defaultComparison, protocols: ['raft'], ...changed })).toThrow(
+    reason,
+  )
+})

@@ -1,0 +1,58 @@
+import { Experiment, type ExperimentOptions } from '../experiments/experiment.ts'
+import type { Plan } from '../experiments/plan/plan.ts'
+import type { Micros, Protocol } from '../model/index.ts'
+import { defaultDelayBound } from '../simulator/network/synchrony.ts'
+import type { World } from '../simulator/world.ts'
+
+/** If node 0 is not elected in this time, the others may compete. */
+const maxHeadStartMicros = 60_000_000
+const pollMicros = 10_000
+
+export function hasStableLeader({ axes, leader, shape }: Protocol): boolean {
+  return shape === 'log' && leader !== undefined && axes?.proposer === 'stable leader'
+}
+
+/**
+ * Starts a run. If the protocol has a stable leader, node 0 wins the first election: the timers of the
+ * others wait until it has. Later elections are as the protocol has them.
+ */
+export function startRun(plan: Plan, options?: ExperimentOptions): Experiment {
+  const experiment = new Experiment(plan, options)
+  if (hasStableLeader(plan.protocol) && !leads(experiment.world)) giveHeadStart(experiment.world)
+  return experiment
+}
+
+/** When node 0 leads in a run of this plan, and all nodes know it. */
+export function electedMicrosOf(plan: Plan): Micros {
+  const { world } = startRun({ ...plan, workload: 'none', clients: 0, faults: [] })
+  while (!leads(world) && world.nowMicros < maxHeadStartMicros && !world.stopped)
+    world.advance(world.nowMicros + pollMicros)
+  return world.nowMicros === 0 ? 0 : world.nowMicros + defaultDelayBound(plan.network) + pollMicros
+}
+
+/** Whether node 0 is the leader. */
+export function leads({ hosts, options: { protocol } }: World): boolean {
+  const node = hosts[0]?.node
+  return node !== undefined && protocol.roleOf(node) === protocol.leader
+}
+
+function giveHeadStart(world: World): void {
+  const held = world.hosts.slice(1).flatMap(({ timers }) =>
+    world.options.node.schema.timers.flatMap((name) => {
+      const delayMicros = timers.dueMicros(name)
+      if (delayMicros === undefined) return []
+      timers.set(name, maxHeadStartMicros + delayMicros)
+      return [{ timers, name, delayMicros }]
+    }),
+  )
+  const poll = () => {
+    if (world.nowMicros >= maxHeadStartMicros) return
+    if (!leads(world)) return world.at(world.nowMicros + pollMicros, poll)
+    for (const { timers, name, delayMicros } of held) {
+      // A node that has heard from the leader may have set its timer again.
+      if (timers.dueMicros(name) === maxHeadStartMicros + delayMicros)
+        timers.set(name, world.nowMicros + delayMicros)
+    }
+  }
+  poll()
+}

@@ -1,0 +1,125 @@
+import { maxOf, type Protocol } from '../model/index.ts'
+import { type LatencyModel, meanLatency } from '../simulator/network/latency.ts'
+import type { NetworkProfile } from '../simulator/network/profile.ts'
+import type { ClientShare } from './client-regions.ts'
+import { hasStableLeader } from './placed-leader.ts'
+
+/** Each node's region. */
+export type Placement = readonly number[]
+
+/**
+ * Estimates the clients' mean latency from the network's delays alone, in milliseconds. It is exact for a stable leader
+ * with a majority, and only ranks placements for the others. It is infinite if it needs a pair that was not measured.
+ */
+export class PlacementFormula {
+  /** How many nodes may fail, and so how many one region may have. */
+  readonly maxFaulty: number
+  readonly #protocol: Protocol
+  readonly #quorum: number
+  readonly #clients: readonly ClientShare[]
+  readonly #oneWayMs: readonly (readonly number[])[]
+  /** By region: the clients' mean round trip to it. */
+  readonly #reachMs: readonly number[]
+
+  constructor(
+    protocol: Protocol,
+    nodes: number,
+    network: NetworkProfile,
+    clients: readonly ClientShare[],
+  ) {
+    const msOf = (model: LatencyModel) =>
+      Number.isNaN(meanLatency(model)) ? Number.POSITIVE_INFINITY : meanLatency(model) / 1_000
+    this.maxFaulty = protocol.resilience.maximumFaulty(nodes)
+    this.#protocol = protocol
+    this.#quorum = protocol.family === 'crash' ? (nodes >> 1) + 1 : nodes - this.maxFaulty
+    this.#clients = clients
+    this.#oneWayMs = network.latency.map((row) => row.map(msOf))
+    this.#reachMs = network.regions.map((_, to) =>
+      clients.reduce((sum, { region, share }) => sum + share * this.roundTripMs(region, to), 0),
+    )
+  }
+
+  roundTripMs(one: number, other: number): number {
+    return this.#delayMs(one, other) + this.#delayMs(other, one)
+  }
+
+  /** Whether the round trips from this region to all clients are known. */
+  reachesClients(region: number): boolean {
+    return Number.isFinite(this.#reachMs[region])
+  }
+
+  meanMs(nodes: Placement): number {
+    const regions = [...new Set(nodes)]
+    if (
+      regions.some((one) => regions.some((other) => !Number.isFinite(this.roundTripMs(one, other))))
+    )
+      return Number.POSITIVE_INFINITY
+    if (!hasStableLeader(this.#protocol)) return this.#rotatingMs(nodes)
+    return this.#ledMs(nodes, this.#bestLeader(nodes))
+  }
+
+  /** After the loss of the worst region, and the worst election that can follow. */
+  worstCaseMs(nodes: Placement): number {
+    const leader = hasStableLeader(this.#protocol) ? this.#bestLeader(nodes) : undefined
+    const afterLoss = [...new Set(nodes)].flatMap((lost) => {
+      const left = nodes.filter((region) => region !== lost)
+      if (leader === undefined) return this.#rotatingMs(left)
+      return (lost === leader ? [...new Set(left)] : [leader]).map((next) =>
+        this.#ledMs(left, next),
+      )
+    })
+    return maxOf(afterLoss)
+  }
+
+  #bestLeader(nodes: Placement): number {
+    const tried = [...new Set(nodes)].map((region) => ({
+      region,
+      meanMs: this.#ledMs(nodes, region),
+    }))
+    return tried.reduce((best, one) => (one.meanMs < best.meanMs ? one : best)).region
+  }
+
+  #ledMs(nodes: Placement, leader: number): number {
+    if (this.#protocol.family === 'crash')
+      return (this.#reachMs[leader] as number) + this.#quorumTripMs(nodes, leader)
+    // As in PBFT: the leader sends to all, all send to all, and a quorum replies.
+    const readyMs = nodes.map((to) =>
+      nth(
+        nodes.map((via) => this.#delayMs(leader, via) + this.#delayMs(via, to)),
+        this.#quorum,
+      ),
+    )
+    return this.#clients.reduce((sum, { region, share }) => {
+      const replies = nodes.map((from, i) => (readyMs[i] as number) + this.#delayMs(from, region))
+      return sum + share * (this.#delayMs(region, leader) + nth(replies, this.#quorum))
+    }, 0)
+  }
+
+  /** A request waits for some leader, and then for about three round trips to a quorum. */
+  #rotatingMs(nodes: Placement): number {
+    const total = nodes.reduce(
+      (sum, region) =>
+        sum + (this.#reachMs[region] as number) + 3 * this.#quorumTripMs(nodes, region),
+      0,
+    )
+    return total / nodes.length
+  }
+
+  /** The sender counts for the quorum without any message. */
+  #quorumTripMs(nodes: Placement, sender: number): number {
+    const own = nodes.indexOf(sender)
+    return nth(
+      nodes.map((region, i) => (i === own ? 0 : this.roundTripMs(sender, region))),
+      this.#quorum,
+    )
+  }
+
+  #delayMs(from: number, to: number): number {
+    return (this.#oneWayMs[from] as number[])[to] as number
+  }
+}
+
+/** The nth smallest, from 1. */
+function nth(values: number[], n: number): number {
+  return values.sort((one, other) => one - other)[n - 1] ?? Number.POSITIVE_INFINITY
+}

@@ -1,0 +1,95 @@
+import type { Micros } from '../model/index.ts'
+import type { World } from '../simulator/world.ts'
+
+/** A replica's progress through the entries that are measured. */
+interface Replica {
+  /** Its last committed entry, and when it committed it. */
+  index: number
+  committedMicros: Micros
+  /** When it reached the first and the last of the measured entries. */
+  fromMicros: Micros | undefined
+  toMicros: Micros | undefined
+  /** The entries that it committed during the measurement, and whether a snapshot replaced any. */
+  committed: number
+  hasSkipped: boolean
+}
+
+/**
+ * Measures whether every replica keeps up with the clients. A leader needs only a quorum, so it can answer
+ * faster by letting the others fall behind. No deployment can go on like that.
+ */
+export class ReplicaPace {
+  readonly #world: World
+  readonly #replicas: Replica[]
+  #fromIndex = Number.POSITIVE_INFINITY
+  #toIndex = Number.POSITIVE_INFINITY
+  #beganMicros: Micros = 0
+  #hasBegun = false
+
+  constructor(world: World) {
+    this.#world = world
+    this.#replicas = world.hosts.map(() => ({
+      index: 0,
+      committedMicros: 0,
+      fromMicros: undefined,
+      toMicros: undefined,
+      committed: 0,
+      hasSkipped: false,
+    }))
+    const { onOutput } = world
+    world.onOutput = (node, output) => {
+      onOutput?.(node, output)
+      if (output.kind !== 'committed') return
+      const replica = this.#replicas[node] as Replica
+      if (this.#hasBegun && output.index > replica.index + 1) replica.hasSkipped = true
+      if (this.#hasBegun && this.#toIndex === Number.POSITIVE_INFINITY) replica.committed++
+      replica.index = output.index
+      replica.committedMicros = world.nowMicros
+      this.#mark(replica)
+    }
+  }
+
+  /** Starts the measurement at the last entry that any replica has committed. */
+  begin(): void {
+    this.#hasBegun = true
+    this.#beganMicros = this.#world.nowMicros
+    this.#fromIndex = this.#lastIndex()
+    for (const replica of this.#replicas) this.#mark(replica)
+  }
+
+  /**
+   * Ends the measurement at the last entry that any replica has committed, and lets the others catch up.
+   * @returns the slowest replica's rate as a share of the clients' rate, at most 1
+   */
+  end(): number {
+    const world = this.#world
+    const elapsedMicros = world.nowMicros - this.#beganMicros
+    this.#toIndex = this.#lastIndex()
+    const entries = this.#toIndex - this.#fromIndex
+    if (entries === 0) return 1
+    for (const replica of this.#replicas) this.#mark(replica)
+    const deadlineMicros = world.nowMicros + elapsedMicros
+    const isBehind = ({ toMicros }: Replica) => toMicros === undefined
+    const lastEvent = 2 * world.trace.length
+    while (this.#replicas.some(isBehind) && world.trace.length < lastEvent) {
+      if (world.advance(deadlineMicros, 100) !== 'events') break
+    }
+    return this.#replicas.reduce((slowest, { fromMicros, toMicros, committed, hasSkipped }) => {
+      // Timing the same entries is more exact than counting in the same period, which cuts through batches.
+      const share =
+        fromMicros === undefined || toMicros === undefined || hasSkipped
+          ? committed / entries
+          : elapsedMicros / (toMicros - fromMicros)
+      return Math.min(slowest, share)
+    }, 1)
+  }
+
+  #mark(replica: Replica): void {
+    if (replica.index >= this.#fromIndex) replica.fromMicros ??= replica.committedMicros
+    if (replica.index >= this.#toIndex) replica.toMicros ??= replica.committedMicros
+  }
+
+  #lastIndex(): number {
+    return this.#replicas.reduce((last, { index }) => Math.max(last, index), 0)
+  }
+}

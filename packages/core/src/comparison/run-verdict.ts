@@ -1,0 +1,14 @@
+import type { Experiment } from '../experiments/experiment.ts'
+import { verdictOf } from '../experiments/verdict/verdict.ts'
+import { findingOf, type Judgement, judge } from '../model/verdict.ts'
+
+/** The verdict of a run that is too short or too large to be judged in full: that of its safety checkers. */
+export function safetyOf(experiment: Experiment): Judgement {
+  const known = experiment.properties(false).filter(({ kind, held }) => held || kind === 'safety')
+  return verdictOf(known, [], experiment.plan)
+}
+
+/** The worst verdict of these runs, and its reason. */
+export function worstOf(runs: readonly (Judgement | undefined)[]): Judgement {
+  return judge(runs.flatMap((run) => (run ? findingOf(run) : [])))
+}
