@@ -76,7 +76,7 @@ export function sourcesHash(core = new URL('../../core/', import.meta.url)): str
     readdirSync(join(folder, part), { recursive: true, encoding: 'utf8' })
       .map((path) => `${part}/${path.replaceAll('\\', '/')}`)
       .filter(
-        (path) => /\.(ts|json)$/.test(path) && !/\/testing\/|\.(test|campaign)\.ts$/.test(path),
+        (path) => /\.(ts|json)$/.test(path) && !/\/testing\/|\.test\.ts$/.test(path),
       ),
   )
   const hash = createHash('sha256')

@@ -1,7 +1,7 @@
 import { describe, it } from 'vitest'
-import { catalogue } from '../../protocols/catalogue.ts'
-import { catalogued } from './catalogued.ts'
-import { protocolConformance } from './protocol-conformance.ts'
+import { catalogue } from '../protocols/catalogue.ts'
+import { catalogued } from './testing/catalogued.ts'
+import { protocolConformance } from './testing/protocol-conformance.ts'
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 101)
 

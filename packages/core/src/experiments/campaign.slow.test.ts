@@ -21,7 +21,7 @@ test.each(honest)('%s holds under chaos for every seed', (variant) => {
   }
 })
 
-// One bug per protocol. `testing/planted-bugs.campaign.ts` tests all of them.
+// One bug per protocol. `planted-bugs.long.test.ts` tests all of them.
 test.each(firstOfEach(planted))(
   '%s is detected as a violation of an expected property',
   (variant) => {

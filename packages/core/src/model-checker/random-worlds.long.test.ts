@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { AnyNode, Invariant, NodeId } from '../../model/index.ts'
+import type { AnyNode, Invariant, NodeId } from '../model/index.ts'
 import {
   bitstate,
   checkLiveness,
@@ -10,11 +10,11 @@ import {
   type ExploreOptions,
   explore,
   replay,
-} from '../index.ts'
-import { argumentOf, kindOf } from '../node/local-event.ts'
-import { endsAndHistories } from './ends-and-histories.ts'
-import { countOrbits } from './orbits.ts'
-import { isCalm, randomWorld } from './random-world.ts'
+} from './index.ts'
+import { argumentOf, kindOf } from './node/local-event.ts'
+import { endsAndHistories } from './testing/ends-and-histories.ts'
+import { countOrbits } from './testing/orbits.ts'
+import { isCalm, randomWorld } from './testing/random-world.ts'
 
 const everything = Number.POSITIVE_INFINITY
 /** Worlds with more states are skipped. */

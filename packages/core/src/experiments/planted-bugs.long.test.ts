@@ -1,6 +1,6 @@
 import { test } from 'vitest'
-import { campaignVariants } from '../campaign.ts'
-import { checkHunt } from './check-hunt.ts'
+import { campaignVariants } from './campaign.ts'
+import { checkHunt } from './testing/check-hunt.ts'
 
 const planted = campaignVariants().filter((known) => known.planted)
 

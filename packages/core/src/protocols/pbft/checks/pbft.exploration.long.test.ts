@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { exploreWorld } from '../../../model-checker/testing/small-worlds.ts'
-import { equivocatingBackup, equivocatingPrimary } from '../checks/pbft.worlds.ts'
+import { equivocatingBackup, equivocatingPrimary } from './pbft.worlds.ts'
 import { pbft } from '../pbft.protocol.ts'
 
 test.for([
