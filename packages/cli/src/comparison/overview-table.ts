@@ -1,4 +1,4 @@
-import { type Compared, type Comparison, formatInteger, pluralize } from '@quorate/core/experiments'
+import { type Compared, type Comparison, formatInteger } from '@quorate/core/experiments'
 import { hasBlockLottery, perSecondText, time } from '@quorate/engines/comparison/comparison-rows'
 import { shortNumber } from '@quorate/engines/pictures/number-text'
 
@@ -19,7 +19,8 @@ export function overviewTable({ nodes, protocols }: Comparison) {
   ]
   const rows = [
     row('who may take part', participants),
-    row('designed to survive', tolerated),
+    row('crashes tolerated', crashesTolerated),
+    row('attackers tolerated', attackersTolerated),
     [],
     row('time until final', timeUntilFinal),
     row('payments per second', perSecondText),
@@ -40,20 +41,25 @@ function participants(column: Compared): Cell {
   return isOpen(column) ? 'anyone' : 'known nodes'
 }
 
-function tolerated({ family, tolerance: { maximumFaulty, bound } }: Compared): Cell {
+function crashesTolerated({ family, tolerance: { maximumFaulty } }: Compared): Cell {
+  // Proof of work has no quorum that crashes could take away.
+  return family === 'proof-of-work' ? 'any number' : String(maximumFaulty)
+}
+
+function attackersTolerated({ family, tolerance: { maximumFaulty, bound } }: Compared): Cell {
   switch (family) {
     case 'crash':
     case 'model':
-      return maximumFaulty === 1 ? '1 crash' : `${maximumFaulty} crashes`
+      return 'none'
     case 'byzantine':
-      return pluralize(maximumFaulty, 'attacker')
+      return String(maximumFaulty)
     case 'proof-of-work':
       return {
-        text: 'attackers < 50%',
+        text: 'under 50%',
         note: 'Attackers must have less than half of all computing power.',
       }
     case 'proof-of-stake':
-      return { text: 'attackers', note: `The bound is: ${bound}.` }
+      return { text: 'some', note: `The bound is: ${bound}.` }
   }
 }
 
@@ -63,7 +69,7 @@ function timeUntilFinal({ meanLatencyMs, finality: { risk, attackerShare } }: Co
   const tries = formatInteger(Number((1 / risk).toPrecision(2)))
   return {
     text,
-    note: `An attacker with ${shortNumber(100 * attackerShare)}% of the power can still undo it once in ${tries} tries.`,
+    note: `An attacker with ${shortNumber(100 * attackerShare)}% of the power can undo a payment once in ${tries} tries.`,
   }
 }
 
@@ -77,13 +83,13 @@ function afterLeaderCrash(column: Compared): Cell {
 
 function duringOutage({ offline: { includes, finalises } }: Compared): Cell {
   if (finalises) return 'continues'
-  return includes ? 'no finality' : 'stops'
+  return includes ? 'no finality' : 'waits'
 }
 
 /** The number of undone blocks is not shown, since it depends on chance and on the length of the split. */
 function duringSplit({ evenSplit: { sidesIncluding, undoneBlocks } }: Compared): Cell {
-  if (sidesIncluding === 0) return 'stops'
-  if (sidesIncluding === 1) return 'half stops'
+  if (sidesIncluding === 0) return 'waits'
+  if (sidesIncluding === 1) return 'half waits'
   if (undoneBlocks === 0) return 'continues'
   return {
     text: 'forks',

@@ -28,13 +28,14 @@ const unwrapped = (screen: string) => screen.replace(/\s+/g, ' ')
 test('the cells and sentences have the results of the runs', () => {
   const screen = screenOf(raft, nakamoto)
   expect(cellsOf(screen, 'who may take part')).toEqual(['known nodes', 'anyone'])
-  expect(cellsOf(screen, 'designed to survive')).toEqual(['1 crash', 'attackers < 50% (1)'])
+  expect(cellsOf(screen, 'crashes tolerated')).toEqual(['1', 'any number'])
+  expect(cellsOf(screen, 'attackers tolerated')).toEqual(['none', 'under 50% (1)'])
   expect(cellsOf(screen, 'the leader crashes')).toEqual([
     expect.stringMatching(/s pause$/),
     'has no leader',
   ])
-  expect(cellsOf(screen, '2 of 4 go offline')).toEqual(['stops', 'continues'])
-  expect(cellsOf(screen, 'network cut in half')).toEqual(['stops', 'forks (3)'])
+  expect(cellsOf(screen, '2 of 4 go offline')).toEqual(['waits', 'continues'])
+  expect(cellsOf(screen, 'network cut in half')).toEqual(['waits', 'forks (3)'])
   expect(unwrapped(screen)).toContain('which Bitcoin uses, lets strangers agree')
   expect(unwrapped(screen)).toContain('continues through an outage that stops Raft.')
   expect(unwrapped(screen)).toContain('a payment takes 57 min instead of Raft’s')
@@ -56,8 +57,8 @@ test('other results change the cells and the sentences', () => {
   )
   expect(cellsOf(screen, 'time until final')).toEqual(['250 ms', '100 ms (2)'])
   expect(cellsOf(screen, 'the leader crashes')?.[0]).toBe('4.3 s pause')
-  expect(cellsOf(screen, '2 of 4 go offline')).toEqual(['stops', 'stops'])
-  expect(cellsOf(screen, 'network cut in half')).toEqual(['stops', 'stops'])
+  expect(cellsOf(screen, '2 of 4 go offline')).toEqual(['waits', 'waits'])
+  expect(cellsOf(screen, 'network cut in half')).toEqual(['waits', 'waits'])
   expect(unwrapped(screen)).not.toMatch(/outage|instead of|\(3\)/)
   expect(unwrapped(screen)).toContain('The price is that only 6.7 payments go through per second')
 })

@@ -15,7 +15,7 @@ import { styledAs } from '@quorate/engines/output/verdict-style'
 import { asTyped } from '../run/run-text.ts'
 
 const labelWidth = 24
-const curveCaption = 'The best strategy at each hash power, which may earn more than the one above:'
+const curveCaption = 'The best attack at each hash power, which may earn more than the one above:'
 
 export function incentivesText(report: IncentivesReport, columns: number): string {
   const { protocol, seed, attacks, violation, curve } = report
