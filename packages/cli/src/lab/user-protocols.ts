@@ -8,6 +8,7 @@ import { completeSpecifier } from '@quorate/engines/user-files/complete-specifie
 import { libraryName } from '@quorate/engines/user-files/library-name'
 import { libraryParts, userProtocolPath } from '@quorate/lab'
 import { init, parse } from 'es-module-lexer'
+import { printNotice } from '../process/terminal-job.ts'
 import type { ServedFiles } from './lab-server.ts'
 
 /**
@@ -28,6 +29,7 @@ function servedModule(files: ServedFiles, file: string): string {
     return withServedImports(files, file, compile(file, readText(file)).code)
   } catch (error) {
     const reason = error instanceof UsageError ? error.message : `${file}: ${String(error)}`
+    printNotice(`The lab cannot load a protocol: ${reason}`)
     return `throw new RangeError(${JSON.stringify(reason)})\n`
   }
 }
@@ -36,12 +38,15 @@ function servedModule(files: ServedFiles, file: string): string {
 function withServedImports(files: ServedFiles, file: string, program: string): string {
   let served = ''
   let end = 0
-  for (const { n: specifier, s: from, e: to } of parse(program, file)[0]) {
+  for (const { n: specifier, s: from, e: to, a: attributes, d: call } of parse(program, file)[0]) {
     if (specifier === undefined) continue
     const path = `/${servedImport(files, file, specifier)}`
     // The lexer's range includes the quotes in `import('it')`, but not in `import 'it'`.
     served += program.slice(end, from) + (/^['"`]/.test(program[from] ?? '') ? `'${path}'` : path)
     end = to
+    // As on Node.js, a static import of JSON may leave out its attribute.
+    if (path.endsWith('.json') && attributes < 0 && call < 0)
+      served += `${program[end++]} with { type: 'json' }`
   }
   return served + program.slice(end)
 }

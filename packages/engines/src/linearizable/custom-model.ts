@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import type { ModelDefinition, OwnCommand } from '@quorate/core/checkers'
 import { UsageError } from '../usage-error.ts'
 import { importFile } from '../user-files/import-file.ts'
+import { loadErrorText } from '../user-files/load-error.ts'
 
 export type CustomModel = ModelDefinition<unknown, OwnCommand, unknown>
 
@@ -27,7 +28,7 @@ export async function loadCustomModel(path: string): Promise<CustomModel> {
   try {
     exported = await importFile(path)
   } catch (error) {
-    throw new UsageError(`--model ${path} cannot be loaded: ${String(error)}`)
+    throw new UsageError(`--model ${path} cannot be loaded: ${loadErrorText(error)}`)
   }
   const model = exported.default ?? exported.model
   if (isDefinition(model)) return model

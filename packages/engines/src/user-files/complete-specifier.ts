@@ -1,19 +1,37 @@
 import { statSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 
 /**
- * Completes a relative import as TypeScript does: `./log` may mean `./log.ts`, `./log.js` or `./log/index.ts`, and
- * `./log.js` may mean `./log.ts`. Any other specifier is returned as it is.
+ * Completes an import as TypeScript does: `./log` may mean `./log.ts`, `./log.js` or `./log/index.ts`, and
+ * `./log.js` may mean `./log.ts`. A file in a package, such as `lodash/uniq`, gets its extension too.
  * @param parent the URL of the importing file
  */
 export function completeSpecifier(specifier: string, parent: string): string {
-  if (!/^\.\.?(\/|$)/.test(specifier) || !parent.startsWith('file:')) return specifier
+  if (!parent.startsWith('file:')) return specifier
+  if (!/^\.\.?(\/|$)/.test(specifier)) return completePackagePath(specifier, parent)
   const folder = specifier.replace(/\/?$/, '/')
   const files = /(^|\/)\.{0,2}$/.test(specifier)
     ? []
     : [specifier, specifier.replace(/\.([cm]?)js$/, '.$1ts'), `${specifier}.ts`, `${specifier}.js`]
   const candidates = [...files, `${folder}index.ts`, `${folder}index.js`]
   return candidates.find((candidate) => isFile(new URL(candidate, parent))) ?? specifier
+}
+
+function completePackagePath(specifier: string, parent: string): string {
+  if (!/^(@[\w.-]+\/)?\w[\w.-]*\/.*(?<!\.[cm]?js|\.json)$/.test(specifier)) return specifier
+  const { resolve } = createRequire(parent)
+  const resolved = (name: string) => {
+    try {
+      return resolve(name)
+    } catch {
+      return undefined
+    }
+  }
+  // Unlike `import`, `require` tries these endings by itself.
+  const path = resolved(specifier)
+  const candidates = [`${specifier}.js`, `${specifier}/index.js`]
+  return (path && candidates.find((candidate) => resolved(candidate) === path)) || specifier
 }
 
 function isFile(url: URL): boolean {

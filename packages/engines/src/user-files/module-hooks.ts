@@ -85,13 +85,14 @@ export function resolution(
   const parent = context.parentURL
   if (parent === undefined || !isInScope(scope, parent)) return unchanged
   const completed = completeSpecifier(specifier, parent)
-  if (scope.kind === 'program') return { ...unchanged, specifier: completed }
-  return {
-    specifier: completed,
-    context,
-    finish: (resolved) =>
-      copyOf(resolved, completed, parent, (found) => scope.imports.postMessage(found)),
+  const finish = (resolved: ResolveFnOutput) => {
+    // TypeScript projects import JSON without the attribute that Node.js requires.
+    const isJson = /\.json(\?|$)/.test(resolved.url)
+    const typed = isJson ? { ...resolved, importAttributes: { type: 'json' } } : resolved
+    if (scope.kind === 'program') return typed
+    return copyOf(typed, completed, parent, (found) => scope.imports.postMessage(found))
   }
+  return { specifier: completed, context, finish }
 }
 
 /** Undefined for a file that Node.js loads by itself. CommonJS gets no source, so that it goes through `hookRequire`. */

@@ -1,7 +1,5 @@
 import { createHash } from 'node:crypto'
 import { closeSync, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs'
-import { basename } from 'node:path'
-import { thrownText } from '@quorate/core/model'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
 import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
 import { userProtocols } from '@quorate/core/user-protocols/registry'
@@ -9,6 +7,7 @@ import { declarationWarnings } from '@quorate/core/user-protocols/unknown-keys'
 import { jobCode } from '../job-code.ts'
 import { oneLine, UsageError, withUsageErrors } from '../usage-error.ts'
 import { type Exports, loadFile } from './import-file.ts'
+import { loadErrorText } from './load-error.ts'
 
 type Notify = (sentence: string) => void
 
@@ -103,22 +102,9 @@ export async function exportsOf(file: string, query = ''): Promise<Exports> {
     if (!first) files.set(file, { realPath, version })
     if (!first || first.version === version) return copy || exports
   } catch (error) {
-    throw new UsageError(
-      `${file} cannot be loaded: ${oneLine(loadErrorText(error).replace(/\?quorate=\d+/g, ''))}`,
-    )
+    throw new UsageError(`${file} cannot be loaded: ${oneLine(loadErrorText(error))}`)
   }
   throw new UsageError(`${file} or a file that it imports changed while it was in use: start again`)
-}
-
-function loadErrorText(error: unknown): string {
-  if (!(error instanceof Error)) return thrownText(error)
-  // A file with a syntax error never runs, so Node.js names the location ahead of the stack.
-  const [, location] = /^(\S+:\d+)\n/.exec(error.stack ?? '') ?? []
-  if (!(error instanceof SyntaxError) || location === undefined)
-    return `${error.name}: ${thrownText(error)}`
-  const isOwnExport = /module '\..*' does not provide an export/.test(error.message)
-  const advice = isOwnExport ? ". To pass on a type, write 'export type'" : ''
-  return `${error.name}: ${error.message}, at ${basename(location.replace(/\?.*:/, ':'))}${advice}`
 }
 
 /** A hash of the current job's protocols: their names, their files, and all that these import. */

@@ -35,3 +35,19 @@ test.for<[string, Record<string, string>, string[], boolean]>([
   } as const
   expect(loaderOptions(launch).includes('--import')).toBe(getsLoader)
 })
+
+test('a syntax error in an imported file is bad input, not a failure of the node', () => {
+  const folder = temporaryFolder()
+  writeFileSync(join(folder, 'a.ts'), "import { b } from './b'")
+  writeFileSync(join(folder, 'b.ts'), '\nexport const b = (;')
+  const script = join(folder, 'a.ts')
+  const launch = {
+    kind: 'javascript',
+    interpreter: 'node',
+    options: [],
+    script,
+    args: [],
+    env: {},
+  } as const
+  expect(() => loaderOptions(launch)).toThrow(/a\.ts could not be compiled: .*, at b\.ts:2$/)
+})

@@ -1,26 +1,44 @@
 import { readFileSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { UsageError } from '../../../usage-error.ts'
+import { compile } from '../../../user-files/compile.ts'
+import { completeSpecifier } from '../../../user-files/complete-specifier.ts'
 import { programPreload } from '../../../user-files/library-name.ts'
 import type { ScriptLaunch } from '../launch/launch.ts'
 
 /**
  * The options of Node.js that load a program like any other file of the user's. There are none if the program brings
  * its own loader, or needs none: ours adds 10 ms to each start of a node, and 60 ms on Node.js 20.
+ * @throws UsageError if the program's TypeScript does not compile
  */
 export function loaderOptions({ options, script }: ScriptLaunch): string[] {
-  const hasLoader = options.some((option) => /^--(import|(experimental-)?loader)(=|$)/.test(option))
-  return hasLoader || loadsAsItIs(script) ? [] : ['--import', programPreload]
+  if (options.some((option) => /^--(import|(experimental-)?loader)(=|$)/.test(option))) return []
+  const paths = filesNamedBy(script)
+  for (const path of paths.filter((one) => /\.[cm]?ts$/.test(one) && isFile(one))) {
+    try {
+      compile(path, readFileSync(path, 'utf8'))
+    } catch (error) {
+      throw new UsageError(`${script} could not be compiled: ${(error as Error).message}`)
+    }
+  }
+  return paths.every((path) => /\.[cm]js$/.test(path)) ? [] : ['--import', programPreload]
 }
 
-/** Whether the script, and every file that a relative path in it may import, has an extension that says its format. */
-function loadsAsItIs(script: string): boolean {
+/** The script, and every file that it may import by a relative path, directly or not. */
+function filesNamedBy(script: string): string[] {
   const paths = new Set([script])
   for (const path of paths) {
-    if (!/\.([cm]js|json)$/.test(path) || !statSync(path, { throwIfNoEntry: false })?.isFile())
-      return false
-    if (path.endsWith('.json')) continue
-    for (const [relative] of readFileSync(path, 'utf8').matchAll(/(?<=['"`])\.\.?\/[^'"`\n]*/g))
-      paths.add(resolve(dirname(path), relative))
+    if (!/\.[cm]?[jt]s$/.test(path) || !isFile(path)) continue
+    const text = readFileSync(path, 'utf8')
+    for (const [, specifier = ''] of text.matchAll(relativeImport))
+      paths.add(resolve(dirname(path), completeSpecifier(specifier, pathToFileURL(path).href)))
   }
-  return true
+  return [...paths]
+}
+
+const relativeImport = /\b(?:from|import|require)[\s(]*['"`](\.[^'"`\n]*)/g
+
+function isFile(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false
 }
