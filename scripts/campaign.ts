@@ -6,6 +6,7 @@
  *
  *   npm run campaign                          1,000 runs of each protocol, hunts of up to 3,000
  *   npm run campaign -- --runs 500 --only raft
+ *   npm run campaign -- --tests               the randomised tests instead, with 20 times their cases
  */
 
 import { availableParallelism } from 'node:os'
@@ -20,6 +21,7 @@ import { addAll } from '@quorate/core/model'
 import { catalogue } from '@quorate/core/protocols'
 import { ThreadPool } from '../packages/engines/src/process/thread-pool.ts'
 import { type Finding, findingsText } from './campaign-findings.ts'
+import { runScaledTests } from './campaign-tests.ts'
 import type { Failure, Task, TaskResult } from './campaign-worker.ts'
 
 const runsPerTask = 100
@@ -32,8 +34,11 @@ const { values } = parseArgs({
     hunt: { type: 'string', default: '3000' },
     first: { type: 'string', default: '1' },
     only: { type: 'string', default: '' },
+    tests: { type: 'boolean', default: false },
   },
 })
+if (values.tests) process.exit(runScaledTests(values.only))
+
 const runs = Number(values.runs)
 const maxHunt = Number(values.hunt)
 const firstSeed = Number(values.first)

@@ -8,7 +8,11 @@ const report = (success: boolean, ...files: { status: string; tests: string[] }[
     testResults: files.map(({ status, tests }) => ({
       name: import.meta.filename,
       status,
-      assertionResults: tests.map((test) => ({ status: test, title: '', ancestorTitles: [] })),
+      assertionResults: tests.map((test) => ({
+        status: test,
+        title: 'a (needs zsh)',
+        ancestorTitles: [],
+      })),
     })),
   })
 }
@@ -56,14 +60,13 @@ test('skipped tests are grouped by the reason in their title, or in that of a su
     ['skipped', 'b (needs zsh)'],
     ['skipped', 'c', 'in a shell (needs zsh)'],
     ['passed', 'd', 'members (needs etcdctl)'],
-    // It counts as long, because this file mentions QUORATE_LONG_TESTS.
     ['skipped', 'e', 'members (needs etcdctl)'],
   ].map(([status, title, ...ancestorTitles]) => ({ status, title, ancestorTitles }))
   const text = JSON.stringify({ testResults: [{ name: import.meta.filename, assertionResults }] })
   expect(skipLines([text])).toEqual([
     'Skipped 2 in count-tests.test.ts (needs zsh)',
     'Skipped 1 in count-tests.test.ts (unless there is no openssl)',
-    'Skipped 1 in count-tests.test.ts (long: npm run campaign:conformance)',
+    'Skipped 1 in count-tests.test.ts (no reason in the title): FAILED, because it must run',
   ])
 })
 
@@ -72,10 +75,10 @@ test('reports add up, and a failure in any of them fails the run', () => {
   expect(closingLine([text, text, ''])).toEqual({ line: '2 passed, 1 failed', sound: false })
 })
 
-function reportWithSkip(title: string, meta = {}): string {
+function reportWithSkip(title: string): string {
   const assertionResults = [
     { status: 'passed', title: 'a', ancestorTitles: [] },
-    { status: 'skipped', title, ancestorTitles: [], meta },
+    { status: 'skipped', title, ancestorTitles: [] },
   ]
   return JSON.stringify({
     success: true,
@@ -94,12 +97,8 @@ test.for([
   expect(closingLine(texts, tools.slice(1)).sound).toBe(true)
 })
 
-test('a test that lacks its data may be skipped although Python is installed', () => {
+test('a test may not be skipped for lack of outside data, if the run has it', () => {
   const text = reportWithSkip('b (needs outside data, and bzip2 or python3 to unpack it)')
   expect(closingLine([text], ['python3']).sound).toBe(true)
-})
-
-test('the tests of other slots are not counted', () => {
-  const text = reportWithSkip('b (needs go)', { isInOtherSlot: true })
-  expect(closingLine([text], ['go'])).toEqual({ line: '1 passed, 0 failed', sound: true })
+  expect(closingLine([text], ['outside-data']).sound).toBe(false)
 })

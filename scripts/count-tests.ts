@@ -2,7 +2,7 @@
  * Prints what a test run skipped and why, and then its last line, "N passed, N failed[, N skipped]", from
  * Vitest's JSON reports. Usage: count-tests.ts 'INSTALLED TOOLS' REPORT...
  * A file that fails before its first test counts as one failure, and so do an empty report and a test that
- * was skipped although its tools are installed.
+ * was skipped without a reason, or although its tools are installed.
  * Exits 1 unless something passed and nothing failed.
  */
 import { readFileSync } from 'node:fs'
@@ -13,7 +13,6 @@ type Test = {
   status: string
   title: string
   ancestorTitles: string[]
-  meta?: { isInOtherSlot?: boolean }
 }
 type TestFile = { name: string; status: string; assertionResults: Test[] }
 
@@ -21,10 +20,7 @@ type Report = { success: boolean; testResults: TestFile[] }
 
 function reportOf(text: string): Report {
   if (text.trim() === '') return { success: false, testResults: [] }
-  const report = JSON.parse(text) as Report
-  for (const file of report.testResults)
-    file.assertionResults = file.assertionResults.filter(({ meta }) => !meta?.isInOtherSlot)
-  return report
+  return JSON.parse(text) as Report
 }
 
 function failuresIn({ success, testResults }: Report): number {
@@ -60,6 +56,8 @@ const hasRun = ({ status }: Test) => status === 'passed' || status === 'failed'
 /** Titles end in their reason: `(needs X)`, `(skipped: X)`, `, skipped without X` or `, unless there is no X`. */
 const reasonInTitle = /\((?:skipped:? |(?=needs ))(.*)\)$|, (?:skipped |(?=unless there ))(.*)$/
 
+const noReason = 'no reason in the title'
+
 function skipReason(test: Test, file: TestFile): string {
   // A suite's reason does not apply if some of its tests ran.
   const suites = test.ancestorTitles.filter(
@@ -67,10 +65,7 @@ function skipReason(test: Test, file: TestFile): string {
       !file.assertionResults.some((one) => hasRun(one) && one.ancestorTitles.includes(suite)),
   )
   const match = [...suites, test.title].map((title) => reasonInTitle.exec(title)).find(Boolean)
-  if (match) return match[1] ?? match[2] ?? ''
-  return readFileSync(file.name, 'utf8').includes('QUORATE_LONG_TESTS')
-    ? 'long: npm run campaign:conformance'
-    : 'no reason in the title'
+  return match?.[1] ?? match?.[2] ?? noReason
 }
 
 function skipsIn(reports: Report[]): { file: string; reason: string }[] {
@@ -84,7 +79,9 @@ function skipsIn(reports: Report[]): { file: string; reason: string }[] {
 
 function isUnexpected(reason: string, installed: string[]): boolean {
   const tools = toolsNamedIn(reason)
-  return tools.length > 0 && tools.every((tool) => installed.includes(tool))
+  return (
+    reason === noReason || (tools.length > 0 && tools.every((tool) => installed.includes(tool)))
+  )
 }
 
 /** One line for each reason, with the number of skipped tests and their files. The most frequent is first. */
@@ -95,7 +92,7 @@ export function skipLines(texts: string[], installed: string[] = []): string[] {
       const files = [...new Set(tests.map(({ file }) => file))]
       const where =
         files.length > 2 ? `${files.length} files` : files.map((file) => basename(file)).join(', ')
-      const failure = isUnexpected(reason, installed) ? ': FAILED, because that is installed' : ''
+      const failure = isUnexpected(reason, installed) ? ': FAILED, because it must run' : ''
       return `Skipped ${tests.length} in ${where} (${reason})${failure}`
     })
 }

@@ -7,9 +7,6 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
-    inputs:
-      slot:
-        description: The slot of the long tests (by default, the commit chooses it)
 
 permissions:
   contents: read
@@ -36,13 +33,8 @@ jobs:
         with:
           path: outside-data
           key: outside-data-${{ hashFiles('scripts/outside-data/manifest.txt') }}
-      # Tests that lack their file are skipped.
-      - run: npm run data
-        continue-on-error: true
       - if: runner.os == 'Linux'
         run: .ci/run
-        env:
-          QUORATE_TEST_SLOT: ${{ inputs.slot }}
       - if: runner.os != 'Linux'
         shell: bash
-        run: npm ci && npm test
+        run: npm ci && npm run data && npm run check && npm test

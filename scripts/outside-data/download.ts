@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { downloadFolder } from '../../packages/core/src/testing/outside-data.ts'
+import { downloadFolder, outsidePath } from '../../packages/core/src/testing/outside-data.ts'
 
 const requestTimeoutMs = 120_000
 const maxParallelRequests = 8
@@ -19,7 +19,7 @@ export function parseManifest(text: string) {
 async function* download(manifest: string, folder: string): AsyncGenerator<string> {
   for (const { name, sha256, url } of parseManifest(manifest)) {
     const path = join(folder, name)
-    if (sha256OnDisk(path) === sha256) continue
+    if (sha256OnDisk(outsidePath(name) ?? path) === sha256) continue
     try {
       const bytes = await fetchAll(expandRange(url))
       const found = hash('sha256', bytes)
@@ -94,7 +94,9 @@ if (import.meta.main) {
   }
   console.log(`${total - failures} verified, ${failures} failed`)
   if (failures > 0) {
-    console.error('Run the command again to retry. Tests that lack their file are skipped.')
+    console.error(
+      'Run the command again to retry. Tests that lack their file are skipped, which fails CI.',
+    )
     process.exitCode = 1
   }
 }

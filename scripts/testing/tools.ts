@@ -15,6 +15,7 @@ const patterns = {
   'kube-apiserver': /kube-apiserver/,
   'node-versions': /Node\.js 20 to 24/,
   openssl: /no openssl/,
+  'outside-data': /outside data/,
   postgresql: /PostgreSQL/,
   python3: /^(needs|without|if) python/,
   'redis-server': /redis-server/,
