@@ -395,11 +395,11 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.barriers()).toEqual([])
   })
 
-  test('it loads at most 60 kB of scripts before the first picture, and 150 kB with Raft and its checkers', async () => {
+  test('it loads at most 60 kB of scripts before the first picture, and 250 kB with Raft and its checkers', async () => {
     const { firstPicture, withCheckers, files } = await downloadSizes(browser, site.url)
     expect(files.join().match(/[\w-]+\.protocol/g)).toEqual(['raft.protocol'])
     expect(firstPicture).toBeLessThanOrEqual(60_000)
-    expect(withCheckers).toBeLessThanOrEqual(150_000)
+    expect(withCheckers).toBeLessThanOrEqual(250_000)
   })
 
   test.for([

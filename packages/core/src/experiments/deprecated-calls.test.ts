@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
-import { withDrawnSettings } from './scenario/with-drawn-settings.ts'
+import { withDrawnSettings } from './scenario/drawn-settings.ts'
 import { shrink } from './shrinking/shrinking.ts'
 
 // The API of earlier releases, which must keep working.

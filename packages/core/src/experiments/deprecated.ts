@@ -8,3 +8,11 @@ export {
   /** @deprecated Use `pluralize`. */
   pluralize as counted,
 } from '../base/quantity.ts'
+
+/**
+ * @deprecated Does nothing, since all parts are always loaded.
+ * @internal
+ */
+export function loadOptionalParts(): Promise<void> {
+  return Promise.resolve()
+}

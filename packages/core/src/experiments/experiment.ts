@@ -1,4 +1,4 @@
-import { optionalParts } from '#optional-parts'
+import type { Chains } from '../checkers/chain/finalised-blocks.ts'
 import { ExactlyOnce } from '../checkers/exactly-once.ts'
 import type { Checker, Micros, NodeId, Output, Violation } from '../model/index.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
@@ -7,9 +7,9 @@ import { LatencyHistogram } from '../simulator/latency-histogram.ts'
 import { World } from '../simulator/world.ts'
 import { ClientHistoryCheck } from './clients/client-history-check.ts'
 import { Clients } from './clients/clients.ts'
-import type { ScriptedRequests } from './clients/scripted-requests.ts'
+import { ScriptedRequests } from './clients/scripted-requests.ts'
 import { lateProperty } from './late-property.ts'
-import type { ChainMetrics } from './metrics/chain-metrics.ts'
+import { ChainMetrics, longestChainOf } from './metrics/chain-metrics.ts'
 import { latencyMetrics, withWaiting } from './metrics/client-latency.ts'
 import { Decisions } from './metrics/decisions.ts'
 import { Outages } from './metrics/outages.ts'
@@ -36,8 +36,8 @@ import { obstacleOf } from './verdict/liveness-premise.ts'
 import { missedFaults } from './verdict/missed-faults.ts'
 import { Progress } from './verdict/progress.ts'
 import { chainsOf, isSelected, propertiesOf } from './verdict/properties.ts'
-import type { RunEvidence } from './verdict/run-evidence.ts'
-import { demandProgress, extensionMicros, livenessOf, type Run } from './verdict/stalls.ts'
+import { RunEvidence } from './verdict/run-evidence.ts'
+import { demandProgress, extensionMicros, livenessOf } from './verdict/stalls.ts'
 import {
   assertionReportOf,
   type Ending,
@@ -80,12 +80,14 @@ export class Experiment {
   readonly faults: FaultDriver
   /** @internal Undefined if the scenario scripts no request. */
   readonly requests: ScriptedRequests | undefined
-  private readonly progress: Progress
-  private readonly chains: Run['chains']
+  /** @internal */
+  readonly progress: Progress
+  /** @internal */
+  readonly chains: Chains | undefined
   /** The greatest index that any node has committed. */
   private committedIndex = 0
-  /** The decisions of the correct nodes, in any incarnation. */
-  private readonly decided = new Decisions()
+  /** @internal The decisions of the correct nodes, in any incarnation. */
+  readonly decided = new Decisions()
   private nextIntervention = 0
   /** The number of timed interventions that are still to come. */
   private interventionsLeft = 0
@@ -107,7 +109,7 @@ export class Experiment {
     this.plan = plan
     this.limitMicros = plan.endMicros
     this.chains = chainsOf(plan)
-    this.chain = this.chains && new (optionalParts().ChainMetrics)(plan.nodes)
+    this.chain = this.chains && new ChainMetrics(plan.nodes)
     this.progress = new Progress(faultsEndOf(plan), lastDisruptionOf(plan), progressBoundOf(plan))
     this.asked = options.recordSendings ? new RememberedForms(plan.protocol.requests) : undefined
     // `bind`, here and below: V8 allocates an arrow that is assigned to a property in the old generation.
@@ -124,7 +126,7 @@ export class Experiment {
       () => this.outside().length > 0,
     )
     const triggers = triggerWatcherOf(plan)
-    this.evidence = options.collectEvidence ? new (optionalParts().RunEvidence)(plan) : undefined
+    this.evidence = options.collectEvidence ? new RunEvidence(plan) : undefined
     const conditions = this.evidence?.conditions ?? []
     const observers = [...this.checkers, ...conditions, ...(triggers ? [triggers] : [])]
     if (this.chains) observers.unshift(this.chains)
@@ -139,8 +141,7 @@ export class Experiment {
       keepsOldMessages: hasFault(plan, 'redeliver'),
     })
     this.requests =
-      plan.requests &&
-      new (optionalParts().ScriptedRequests)(plan, this.world, this.clients, this.faults)
+      plan.requests && new ScriptedRequests(plan, this.world, this.clients, this.faults)
     if (plan.chaos) this.world.at(healingMicrosOf(plan), () => this.faults.healForGood())
     this.scheduleProgressCheck()
     // Scheduled last, so that other events at the same time run as they would without them.
@@ -164,7 +165,7 @@ export class Experiment {
     const { sinceMicros } = progress
     world.at(sinceMicros, () => {
       if (progress.sinceMicros !== sinceMicros) return
-      demandProgress(this.parts())
+      demandProgress(this)
       this.stopOnceAllDecided()
     })
   }
@@ -199,8 +200,7 @@ export class Experiment {
         this.clients.keyValue?.ran(this.world, output.request)
       }
     }
-    if (this.plan.until !== undefined && this.decisions >= this.plan.until)
-      this.world.stopped = true
+    if (this.isComplete) this.world.stopped = true
   }
 
   private recordDecision(node: NodeId, value: Uint8Array): void {
@@ -266,15 +266,14 @@ export class Experiment {
   /** At the time limit, extends the run a little if it is still waiting for progress. */
   private atLimit(): void {
     const isDemanded = this.plan.chaos && this.obstacle() === undefined
-    const micros = isDemanded ? extensionMicros(this.parts(), this.limitMicros) : 0
+    const micros = isDemanded ? extensionMicros(this, this.limitMicros) : 0
     if (micros > 0) this.limitMicros += micros
     else this.end()
   }
 
-  private parts(): Run {
-    const { plan, world, clients, chains, decided, progress } = this
-    const isComplete = plan.until !== undefined && this.decisions >= plan.until
-    return { plan, world, clients, chains, decided, progress, isComplete }
+  /** @internal Whether the run has reached the scenario's `until`. */
+  get isComplete(): boolean {
+    return this.plan.until !== undefined && this.decisions >= this.plan.until
   }
 
   /** Whether the faults were over by this time, and the cluster had answered again. It owes an answer to a later retry. */
@@ -331,7 +330,7 @@ export class Experiment {
     const outside = this.outside()
     const missed = missedFaults(plan, this.faults)
     const verdict = verdictOf(properties, outside, plan, this.ending())
-    const chain = this.chain?.report(optionalParts().longestChainOf(world, this.chains), world)
+    const chain = this.chain?.report(longestChainOf(world, this.chains), world)
     const { expect } = plan.scenario
     const events = world.trace.length
     const report: Omit<RunReport, 'replay'> = {
@@ -410,7 +409,7 @@ export class Experiment {
     const linearizability = withLinearizability && this.clientCheck?.report
     if (linearizability) reports.push(linearizability)
     const whyNot = this.stoppedBy ? endedByViolation : this.obstacle()
-    for (const [name, liveness] of livenessOf(this.parts()))
+    for (const [name, liveness] of livenessOf(this))
       if (isSelected(plan, name)) reports.push(this.progress.report(name, liveness, whyNot))
     return merged(reports)
   }

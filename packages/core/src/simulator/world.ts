@@ -1,4 +1,3 @@
-import { fastPathDriverOf, lyingNodesOf } from '#simulator-parts'
 import { Random } from '../base/random.ts'
 import type {
   AnyNode,
@@ -18,8 +17,10 @@ import { queuedKind } from './event-queue/queued-kind.ts'
 import type { ScheduledEvent } from './event-queue/scheduled-event.ts'
 import { type Timer, TimingWheel } from './event-queue/timing-wheel.ts'
 import type { FastPathDriver } from './fast-path/fast-path-driver.ts'
+import { fastPathDriverOf } from './fast-path/fast-path-driver.ts'
 import { InFlight, type MessageInFlight } from './in-flight/in-flight.ts'
 import type { MessageName } from './in-flight/message-name.ts'
+import { lyingNodesOf } from './lies/lying-nodes.ts'
 import { Lottery } from './mining/lottery.ts'
 import { Mining } from './mining/mining.ts'
 import { Network } from './network/network.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { withDrawnSettings } from '../experiments/scenario/with-drawn-settings.ts'
+import { withDrawnSettings } from '../experiments/scenario/drawn-settings.ts'
 import { type Sweep, SweepPlan, scenarioName, sweepFrom } from './sweep.ts'
 
 const sweep: Sweep = {

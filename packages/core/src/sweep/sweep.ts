@@ -2,6 +2,7 @@ import type { JsonShape } from '../base/json-shape.ts'
 import { didYouMean } from '../base/nearest-name.ts'
 import { formatInteger, pluralize } from '../base/quantity.ts'
 import { planOf } from '../experiments/plan/plan-of.ts'
+import { withDrawnSettings } from '../experiments/scenario/drawn-settings.ts'
 import { fingerprint } from '../experiments/scenario/fingerprint.ts'
 import { sourceOf } from '../experiments/scenario/network-source.ts'
 import {
@@ -11,7 +12,6 @@ import {
   scenarioFrom,
   scenarioSchema,
 } from '../experiments/scenario/scenario.ts'
-import { withDrawnSettings } from '../experiments/scenario/with-drawn-settings.ts'
 import { settingTexts } from '../settings/setting-text.ts'
 
 /** A parameter sweep as plain data: a base scenario, the fields to vary, and the seeds for each combination. */

@@ -1,4 +1,4 @@
-import { loadOptionalParts, planOf } from '@quorate/core/experiments'
+import { planOf } from '@quorate/core/experiments'
 import { errorText } from '../error-text.ts'
 import { scenarioOf } from '../scenario-address.ts'
 import { textOf } from '../setting-texts.ts'
@@ -13,8 +13,6 @@ import { RecordingJob } from './recording-job.ts'
 export class RecordingService {
   /** Only the latest request matters. */
   private request: WindowRequest | undefined
-  /** The request that the job is working on. */
-  private current: WindowRequest | undefined
   private run = 0
   private job: RecordingJob | undefined
   private isWorking = false
@@ -36,22 +34,13 @@ export class RecordingService {
   }
 
   private async slice(): Promise<void> {
-    try {
-      if (this.request) await this.switchTo(this.request)
-      await this.job?.slice()
-      if (this.job?.hasWork === false) this.send({ kind: 'recorded' })
-    } catch (error) {
-      if (!(error instanceof Error && error.name === 'PartsNotLoadedError')) throw error
-      // A run may find that it needs a part only at its end, so start it again.
-      await loadOptionalParts()
-      this.job = undefined
-      this.request ??= this.current
-    }
+    if (this.request) await this.switchTo(this.request)
+    await this.job?.slice()
+    if (this.job?.hasWork === false) this.send({ kind: 'recorded' })
   }
 
   private async switchTo(request: WindowRequest): Promise<void> {
     const { run, settings, atMicros, maxBytes } = request
-    this.current = request
     this.request = undefined
     if (run !== this.run || !this.job) {
       this.run = run

@@ -1,8 +1,7 @@
 /**
- * The entry point of the lab's web worker. It starts with the simulator alone, and imports protocols and
+ * The entry point of the lab's web worker. It starts with the simulator and the checkers, and imports protocols and
  * tasks on demand.
  */
-import { loadOptionalParts } from '@quorate/core/experiments'
 import { errorText } from '../error-text.ts'
 import type { WindowRequest } from './messages.ts'
 import { RecordingService } from './recording-service.ts'
@@ -17,7 +16,7 @@ self.addEventListener('message', ({ data }: MessageEvent<WindowRequest | TaskReq
 
 async function runTask({ task, input }: TaskRequest): Promise<void> {
   try {
-    const [{ tasks }] = await Promise.all([import('./tasks.ts'), loadOptionalParts()])
+    const { tasks } = await import('./tasks.ts')
     self.postMessage({ result: await tasks[task](input as never) })
   } catch (error) {
     self.postMessage({ error: errorText(error) })

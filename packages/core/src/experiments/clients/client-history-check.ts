@@ -1,8 +1,11 @@
-import { optionalParts } from '#optional-parts'
 import type { ExactlyOnce } from '../../checkers/exactly-once.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
 import type { PropertyReport } from '../report.ts'
-import type { ClientObservations, SearchLimits } from './client-history-search.ts'
+import {
+  type ClientObservations,
+  type SearchLimits,
+  searchHistory,
+} from './client-history-search.ts'
 import { linearizability, undecided } from './linearizability-report.ts'
 
 /** About half a minute of work, and half a gigabyte. */
@@ -56,7 +59,7 @@ function* decide(
 ): Generator<string, PropertyReport, void> {
   const report = clients.points?.holds
     ? { ...linearizability, held: true }
-    : yield* optionalParts().searchHistory(clients, log, limits)
+    : yield* searchHistory(clients, log, limits)
   return { ...report, examined: examinedIn(clients) }
 }
 

@@ -1,23 +1,23 @@
-import { optionalParts } from '#optional-parts'
 import { blockIntervalOf } from '../../model/block-interval.ts'
 import type { Micros, RequestForms } from '../../model/index.ts'
+import { Administrator } from '../../simulator/workload/administrator.ts'
 import { ClientGroups } from '../../simulator/workload/client-groups.ts'
 import { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
 import {
   defaultKeyValueSettings,
   defaultMaxOperations,
 } from '../../simulator/workload/key-value-settings.ts'
-import type { PaymentWorkload } from '../../simulator/workload/payments.ts'
+import { PaymentWorkload } from '../../simulator/workload/payments.ts'
 import { ProposalWorkload } from '../../simulator/workload/proposals.ts'
-import type { ScriptedCommands } from '../../simulator/workload/scripted-commands.ts'
-import type { TransactionWorkload } from '../../simulator/workload/transactions.ts'
+import { ScriptedCommands } from '../../simulator/workload/scripted-commands.ts'
+import { TransactionWorkload } from '../../simulator/workload/transactions.ts'
 import type { Workload, World } from '../../simulator/world.ts'
 import { faultyShare } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 import { usesKeys } from '../scenario/request-spec.ts'
-import type { StoreWorkload } from '../store/store-workload.ts'
+import { StoreWorkload } from '../store/store-workload.ts'
 import { clientTimeoutOf } from './client-timeout.ts'
-import type { ListedClients } from './listed-clients.ts'
+import { ListedClients } from './listed-clients.ts'
 
 /** Proposals are made within this time from the start, unless nodes begin in lockstep. */
 const proposalSpreadMicros = 10_000
@@ -89,7 +89,7 @@ export class Clients {
       const asks = plan.steps.filter((step) => step.kind === 'ask')
       const { nodes } = plan
       const size = { nodes, endpoints: clientsOf(plan) }
-      this.listed = new (optionalParts().ListedClients)(asks, requests, plan.protocol.clients, size)
+      this.listed = new ListedClients(asks, requests, plan.protocol.clients, size)
       this.all = this.listed
       return
     }
@@ -127,14 +127,13 @@ export class Clients {
     }
     if (plan.workload === 'payments' && pay) {
       const settings = { ...chainClientsOf(plan), maximumAmount: 1_000_000, fee: 1_000 }
-      this.payments = new (optionalParts().PaymentWorkload)(settings, pay)
+      this.payments = new PaymentWorkload(settings, pay)
     }
     if (plan.workload === 'transactions' && submit) {
       const settings = { ...chainClientsOf(plan), awaits: plan.awaits ?? 'included' }
-      this.transactions = new (optionalParts().TransactionWorkload)(settings, submit)
+      this.transactions = new TransactionWorkload(settings, submit)
     }
-    if (plan.workload === 'store')
-      this.store = new (optionalParts().StoreWorkload)(plan, maxOperations)
+    if (plan.workload === 'store') this.store = new StoreWorkload(plan, maxOperations)
     const ofWorkload = this.served ?? this.proposals ?? this.payments ?? this.transactions
     if (ofWorkload) ofWorkload.onLatency = onLatency
     this.measured = ofWorkload
@@ -164,14 +163,14 @@ export class Clients {
     const groups = ofWorkload ? [{ workload: ofWorkload, firstClient: 0 }] : []
     if (plan.requests?.some((request) => !usesKeys(request))) {
       const client = clientsOf(plan) - (plan.membershipChanges ? 2 : 1)
-      this.scripted = new (optionalParts().ScriptedCommands)(client)
+      this.scripted = new ScriptedCommands(client)
       groups.push({ workload: this.scripted, firstClient: client })
     }
     if (plan.membershipChanges) {
       const pace = Math.max(200_000, plan.endMicros / 20)
       const until = plan.endMicros * faultyShare
       const last = clientsOf(plan) - 1
-      const administrator = new (optionalParts().Administrator)(requests, last, pace, until)
+      const administrator = new Administrator(requests, last, pace, until)
       groups.push({ workload: administrator, firstClient: last })
     }
     return groups.length > 0 ? new ClientGroups(groups) : undefined

@@ -1,8 +1,8 @@
-import { optionalParts } from '#optional-parts'
 import { blockIntervalOf } from '../../model/block-interval.ts'
 import type { Micros } from '../../model/index.ts'
 import { maxOf } from '../../model/index.ts'
 import { staggeredWorkloads } from '../../settings/store-bugs.ts'
+import { drawChaos } from '../../simulator/faults/chaos.ts'
 import type { Fault, FaultAction } from '../../simulator/faults/fault.ts'
 import type { World } from '../../simulator/world.ts'
 import { formatStrategy } from '../scenario/format-strategy.ts'
@@ -58,7 +58,7 @@ export function chaosOf(plan: Plan, world: World): Fault[] {
   const untilMicros = Math.round(plan.endMicros * faultyShare)
   const strategies = [...plan.byzantine.values()]
   const byzantineFromTheStart = strategies.filter((one) => one.sinceMicros === undefined).length
-  return optionalParts().drawChaos(world.faultRandom.split('chaos'), {
+  return drawChaos(world.faultRandom.split('chaos'), {
     nodes: plan.nodes,
     untilMicros,
     paceMicros: untilMicros / 20,

@@ -1,6 +1,9 @@
-import { optionalParts } from '#optional-parts'
 import type { Protocol } from '../../model/index.ts'
+import { parseNetwork } from '../../simulator/network/network-file.ts'
 import { type NetworkProfile, profileNamed } from '../../simulator/network/profiles.ts'
+import { inRegions, parseRegions, totalNodes } from '../../simulator/network/regions.ts'
+import { withoutUnmeasuredPairs } from '../../simulator/network/unmeasured-pairs.ts'
+import { parseBandwidth } from '../../simulator/sizes.ts'
 import { type Scenario, ScenarioError, within } from '../scenario/scenario.ts'
 import { isBitcoinLike } from './bitcoin-like.ts'
 
@@ -18,11 +21,11 @@ export function networkOf(
   protocol: Protocol & { readonly defaultNodes: number },
 ): Cluster {
   const { nodes, network } = clusterOf(scenario, protocol)
-  // Built-in networks have no gaps, and the lab runs them without the optional parts.
+  // Built-in networks have no gaps.
   if (typeof scenario.network !== 'object') return { nodes, network }
   return {
     nodes,
-    network: within('network: ', () => optionalParts().withoutUnmeasuredPairs(network)),
+    network: within('network: ', () => withoutUnmeasuredPairs(network)),
   }
 }
 
@@ -33,11 +36,10 @@ function clusterOf(
   const { regions, bandwidth } = scenario
   let network = wholeNetworkOf(scenario, protocol)
   if (bandwidth !== undefined) {
-    const nodeBitsPerSecond = within('bandwidth: ', () => optionalParts().parseBandwidth(bandwidth))
+    const nodeBitsPerSecond = within('bandwidth: ', () => parseBandwidth(bandwidth))
     network = { ...network, nodeBitsPerSecond }
   }
   if (regions === undefined) return { nodes: scenario.nodes ?? protocol.defaultNodes, network }
-  const { inRegions, parseRegions, totalNodes } = optionalParts()
   const counts = within('regions: ', () => parseRegions(regions))
   const nodes = totalNodes(counts)
   if (scenario.nodes !== undefined && scenario.nodes !== nodes)
@@ -59,9 +61,7 @@ function profileOf({ network }: Scenario, protocol: Protocol): NetworkProfile {
   const hasStake = protocol.family === 'proof-of-stake'
   const defaultName = isBitcoinLike(protocol) ? 'bitcoin' : hasStake ? 'wan' : 'lan'
   const profile =
-    typeof network === 'object'
-      ? optionalParts().parseNetwork(network)
-      : profileNamed(network ?? defaultName)
+    typeof network === 'object' ? parseNetwork(network) : profileNamed(network ?? defaultName)
   // Voting protocols need a full mesh. A sparse graph is enough only for gossip.
   const votes = protocol.shape === 'decision' || protocol.shape === 'log' || hasStake
   return votes ? { ...profile, topology: { kind: 'mesh' } } : profile

@@ -1,4 +1,3 @@
-import { optionalParts } from '#optional-parts'
 import { blockIntervalOf } from '../../model/block-interval.ts'
 import {
   type Awaited,
@@ -18,10 +17,14 @@ import { defaultDelayBound, type Synchrony } from '../../simulator/network/synch
 import type { Passing } from '../../simulator/network/transmission.ts'
 import { defaultCosts, noCosts } from '../../simulator/node/costs.ts'
 import { type DiskModel, defaultDisk, instantDisk } from '../../simulator/node/disk.ts'
+import { parseRequestSize } from '../../simulator/sizes.ts'
 import type { Step } from '../../simulator/steps/step.ts'
-import type { ProtocolDeclaration } from '../../user-protocols/define-protocol.ts'
+import { formatStep, parseStep } from '../../simulator/steps/step-spec.ts'
+import { defineProtocol, type ProtocolDeclaration } from '../../user-protocols/define-protocol.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { clientsOf } from '../clients/clients.ts'
+import { checkFaults, parseByzantine } from '../scenario/byzantine-spec.ts'
+import { drawByzantine } from '../scenario/drawn-byzantine.ts'
 import { commandOf, parseRequest } from '../scenario/request-text.ts'
 import { type Scenario, ScenarioError, scenarioFrom, within } from '../scenario/scenario.ts'
 import { isBitcoinLike } from './bitcoin-like.ts'
@@ -42,7 +45,7 @@ function named(scenario: Scenario | UserScenario): Scenario {
   const isKnown = userProtocolNamed(protocol.name) === protocol
   return {
     ...scenario,
-    protocol: (isKnown ? protocol : optionalParts().defineProtocol(protocol)).name,
+    protocol: (isKnown ? protocol : defineProtocol(protocol)).name,
   }
 }
 
@@ -135,7 +138,6 @@ function planWithSteps(plan: Plan, specs: readonly string[]): Plan {
     messages: schema.message.kinds,
     timers: [...new Set([...schema.timers, ...attackTimers])],
   }
-  const { formatStep, parseStep } = optionalParts()
   const steps = specs.map((spec) => within('', () => parseStep(spec, names)))
   for (const step of steps) {
     if (step.kind === 'ask') within(`step '${formatStep(step)}': `, () => checkCommand(step, plan))
@@ -225,11 +227,8 @@ function byzantineOf(
 ): ReadonlyMap<NodeId, ByzantineStrategy> {
   const { byzantine, chaos = false, allowExcessFaults = false } = scenario
   if (byzantine === undefined)
-    return chaos
-      ? optionalParts().drawByzantine(scenario.seed ?? 1, nodes, protocol, stakes)
-      : new Map()
+    return chaos ? drawByzantine(scenario.seed ?? 1, nodes, protocol, stakes) : new Map()
   if (byzantine.length === 0) return new Map()
-  const { checkFaults, parseByzantine } = optionalParts()
   const strategies = parseByzantine(byzantine, nodes, protocol)
   checkFaults(strategies, nodes, protocol, allowExcessFaults)
   return strategies
@@ -344,7 +343,7 @@ function requestBytesOf(
   if (requestSize === undefined) return {}
   if (workload !== 'key-value')
     throw new RangeError(`only the workload key-value has one, not '${workload}': leave it out`)
-  return { requestBytes: optionalParts().parseRequestSize(requestSize) }
+  return { requestBytes: parseRequestSize(requestSize) }
 }
 
 function variedRequestsOf(

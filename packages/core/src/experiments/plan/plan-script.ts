@@ -1,9 +1,9 @@
-import { optionalParts } from '#optional-parts'
 import { parseFault } from '../../simulator/faults/fault-spec.ts'
 import type { NodeRegions } from '../../simulator/faults/region-targets.ts'
 import { hasChain } from '../../simulator/triggers/timing.ts'
 import { parseScriptedRequest } from '../scenario/request-spec.ts'
 import { type Scenario, within } from '../scenario/scenario.ts'
+import { nodeRegionsOf } from './node-regions.ts'
 import type { Plan } from './plan.ts'
 import { triggerNamesOf } from './run-triggers.ts'
 
@@ -18,7 +18,7 @@ export function scriptOf(
   const { protocol, node, nodes, network, workload } = plan
   const hasRegions = network.regions.length > 1 || scenario.regions !== undefined
   let nodeRegions: NodeRegions | undefined
-  const regions = () => (nodeRegions ??= optionalParts().nodeRegionsOf(scenario, plan))
+  const regions = () => (nodeRegions ??= nodeRegionsOf(scenario, plan))
   // Faults at fixed times need no list of triggers.
   const needsTriggers = scenario.faults?.some(hasChain) || scenario.requests?.length
   const triggers = needsTriggers ? triggerNamesOf(protocol, workload) : []

@@ -1,12 +1,13 @@
-import { optionalParts } from '#optional-parts'
 import { KeyValueStore } from '../../machines/key-value-store.ts'
 import { SharedCommands } from '../../machines/shared-commands.ts'
 import type { Checker } from '../../model/index.ts'
 import type { OnContent, SentMessage } from '../../simulator/causes.ts'
 import { definitionOf } from '../../simulator/faults/fault-table.ts'
+import { Schedule } from '../../simulator/steps/schedule.ts'
 import type { WorldOptions } from '../../simulator/world.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { clientsOf } from '../clients/clients.ts'
+import { storeServerOf } from '../store/store-server.mutants.ts'
 import {
   actionsOf,
   clockDriftPpmOf,
@@ -53,8 +54,7 @@ export function worldOptionsOf(
   options: ExperimentOptions,
 ): WorldOptions {
   const commands = new SharedCommands()
-  const Store =
-    plan.workload === 'store' ? optionalParts().storeServerOf(plan.scenario).Store : undefined
+  const Store = plan.workload === 'store' ? storeServerOf(plan.scenario).Store : undefined
   return {
     protocol: plan.protocol,
     node: plan.node,
@@ -78,7 +78,7 @@ export function worldOptionsOf(
     recordTrace: options.recordTrace ?? false,
     recordCauses: options.recordCauses ?? false,
     recordSendings: options.recordSendings ?? false,
-    schedule: plan.steps && new (optionalParts().Schedule)(plan.steps),
+    schedule: plan.steps && new Schedule(plan.steps),
     namesMessages: reachesMessages(plan),
     onContent: options.onContent,
     onTaken: options.onTaken,

@@ -2,9 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { campaignVariants } from '../campaign.ts'
 import { faultsEndOf } from '../plan/derived-settings.ts'
 import { planOf } from '../plan/plan-of.ts'
-import { campaignScenario } from './drawn-settings.ts'
+import { campaignScenario, withDrawnSettings } from './drawn-settings.ts'
 import type { Scenario } from './scenario.ts'
-import { withDrawnSettings } from './with-drawn-settings.ts'
 
 const variants = campaignVariants().map(({ variant }) => variant)
 const honest = variants.filter((variant) => !variant.includes('+'))

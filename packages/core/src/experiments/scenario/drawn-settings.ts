@@ -1,5 +1,5 @@
 import { Random } from '../../base/random.ts'
-import type { Protocol, SettledSettings } from '../../model/protocol.ts'
+import type { SettledSettings } from '../../model/protocol.ts'
 import { isBuiltOn, variantNamed } from '../../protocols/catalogue.ts'
 import { parseDuration } from '../../simulator/faults/units.ts'
 import { parseNetwork } from '../../simulator/network/network-file.ts'
@@ -15,6 +15,8 @@ import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import { isBitcoinLike } from '../plan/bitcoin-like.ts'
 import type { Plan } from '../plan/plan.ts'
 import { hasReads } from '../plan/plan.ts'
+import { networkOf } from '../plan/plan-network.ts'
+import { planOf } from '../plan/plan-of.ts'
 import { burstingClientOf } from '../store/bursting-client.mutants.ts'
 import { memberChecksOf } from '../store/emptied-members.mutants.ts'
 import { type Scenario, ScenarioError } from './scenario.ts'
@@ -71,19 +73,18 @@ export function campaignScenario(
   }
 }
 
-/** The caller passes these functions in, because they import the optional parts, which import this file. */
-interface Planner {
-  planOf(scenario: Scenario): Plan
-  networkOf(scenario: Scenario, protocol: Protocol): Pick<Plan, 'nodes' | 'network'>
-}
-
-/** The work of `withDrawnSettings`, for a scenario with chaos. */
-export function withSwarmSettings(given: Scenario, planner: Planner): Scenario {
+/**
+ * Completes a chaos scenario for swarm testing: draws the settings that it does not give from its seed, as a
+ * campaign does. Giving a setting the value that would be drawn changes nothing. Nothing is drawn for a
+ * scenario without chaos, or if no drawn settings are compatible with the given ones.
+ */
+export function withDrawnSettings(given: Scenario): Scenario {
+  if (!given.chaos) return given
   try {
-    const drawn = drawnFor(given, planner)
+    const drawn = drawnFor(given)
     const parameters = { ...drawn.parameters, ...given.parameters }
     const scenario = { ...drawn, ...given, parameters }
-    const plan = planner.planOf(scenario)
+    const plan = planOf(scenario)
     const isShortened = plan.endMicros < parseDuration(drawn.for ?? '0s')
     return isShortened ? { ...withoutLastingFaults(plan), ...given, parameters } : scenario
   } catch (error) {
@@ -107,7 +108,7 @@ function withoutLastingFaults({ scenario, faults, synchrony, endMicros }: Plan):
 /** The settings that depend on the speed of the network. */
 const timedSettings = ['synchrony', 'for', 'thinkTime', 'parameters'] as const
 
-function drawnFor(given: Scenario, planner: Planner) {
+function drawnFor(given: Scenario) {
   const { protocol, seed = 1, nodes, network, until, rate, workload, membershipChanges } = given
   const ofWorkload = workload === undefined ? {} : { workload }
   const drawn = campaignScenario(protocol, seed, ofWorkload)
@@ -120,7 +121,7 @@ function drawnFor(given: Scenario, planner: Planner) {
   if (workload !== undefined && workload !== 'transactions') left.push('awaits')
   // The requests that chaos draws are membership changes.
   if (membershipChanges === false) left.push('requests')
-  if (given.regions !== undefined) return drawnForRegions(given, left, planner)
+  if (given.regions !== undefined) return drawnForRegions(given, left)
   const asDrawn =
     (nodes ?? drawn.nodes) === drawn.nodes && (network ?? drawn.network) === drawn.network
   if (asDrawn) return without(drawn, left)
@@ -135,15 +136,11 @@ function drawnFor(given: Scenario, planner: Planner) {
 }
 
 /** Regions settle both the number of nodes and the network, so neither is drawn. */
-function drawnForRegions(
-  given: Scenario,
-  left: readonly (keyof Scenario)[],
-  planner: Planner,
-): Partial<Scenario> {
+function drawnForRegions(given: Scenario, left: readonly (keyof Scenario)[]): Partial<Scenario> {
   const { protocol: variant, seed = 1, workload } = given
   const { protocol, mutant } = variantNamed(variant)
   const { nodes: nodesOfBug, ...ofBug } = (mutant?.scenario ?? {}) as Partial<Scenario>
-  const { nodes, network } = planner.networkOf({ ...ofBug, ...given }, protocol)
+  const { nodes, network } = networkOf({ ...ofBug, ...given }, protocol)
   const similar = similarNetwork(network, variant)
   const settled = { ...(workload !== undefined && { workload }), nodes, network: similar.name }
   const untimed = similar.slower ? timedSettings : []

@@ -1,22 +1,20 @@
 import { nameOf, settingFields } from '../../settings/settings.ts'
+import { withDrawnSettings } from './drawn-settings.ts'
 import { fingerprint } from './fingerprint.ts'
 import { flagWords, isGiven } from './flag-words.ts'
 import type { Scenario } from './scenario.ts'
 
-type Draw = (given: Scenario) => Scenario
-
 /**
  * The fewest settings of a chaos run to give as flags so that the command draws the same values for the rest. Undefined if
  * no choice of flags achieves that.
- * @param draw `withDrawnSettings`
  */
-export function fewestSettings(scenario: Scenario, draw: Draw): Scenario | undefined {
+export function fewestSettings(scenario: Scenario): Scenario | undefined {
   const wanted = fingerprint(givenByFlags(scenario))
   const shortest = [[], ...decisive.map((field) => [field]), decisive]
-    .map((given) => withoutDrawn(scenario, given, draw))
+    .map((given) => withoutDrawn(scenario, given))
     .sort((left, right) => flagWords(left).length - flagWords(right).length)
   return [...shortest, scenario].find(
-    (said) => fingerprint(givenByFlags(draw(givenByFlags(said)))) === wanted,
+    (said) => fingerprint(givenByFlags(withDrawnSettings(givenByFlags(said)))) === wanted,
   )
 }
 
@@ -24,17 +22,13 @@ export function fewestSettings(scenario: Scenario, draw: Draw): Scenario | undef
 const decisive = ['nodes', 'network'] as const
 
 /** Removes from a chaos scenario the settings that its seed would draw anyway. */
-function withoutDrawn(
-  scenario: Scenario,
-  given: readonly (typeof decisive)[number][],
-  draw: Draw,
-): Scenario {
+function withoutDrawn(scenario: Scenario, given: readonly (typeof decisive)[number][]): Scenario {
   const { protocol, seed = 1, regions } = scenario
   // Regions are never drawn, and they belong to their network.
   const fields = regions === undefined ? given : ([...given, 'network', 'regions'] as const)
   const fixed = Object.fromEntries(fields.map((field) => [field, scenario[field]]))
   const least = { ...fixed, protocol, seed, chaos: true }
-  const drawn = draw(least)
+  const drawn = withDrawnSettings(least)
   const parameters = differing(scenario.parameters ?? {}, drawn.parameters ?? {})
   return { ...differing(scenario, drawn), ...least, parameters }
 }

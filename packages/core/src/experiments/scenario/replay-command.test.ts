@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import { withDrawnSettings } from './drawn-settings.ts'
 import { replayCommand } from './replay-command.ts'
 import type { Scenario } from './scenario.ts'
-import { withDrawnSettings } from './with-drawn-settings.ts'
 
 describe('the replay command', () => {
   test('has a flag for every setting of a scenario', () => {

@@ -1,11 +1,11 @@
-import { optionalParts } from '#optional-parts'
 import { visibleText } from '../../base/visible-text.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { settingFields } from '../../settings/settings.ts'
+import { withDrawnSettings } from './drawn-settings.ts'
+import { fewestSettings } from './fewest-settings.ts'
 import { flagWords, isGiven, shellWord } from './flag-words.ts'
 import { sourceOf } from './network-source.ts'
 import type { Scenario } from './scenario.ts'
-import { withDrawnSettings } from './with-drawn-settings.ts'
 
 /**
  * The shell command that reproduces a run. It uses flags if they can express the scenario, and JSON
@@ -26,7 +26,7 @@ export function replayCommand(scenario: Scenario): string {
 }
 
 function settingsToGive(scenario: Scenario): Scenario | undefined {
-  return scenario.chaos ? optionalParts().fewestSettings(scenario, withDrawnSettings) : scenario
+  return scenario.chaos ? fewestSettings(scenario) : scenario
 }
 
 function fitsFlags(scenario: Scenario): boolean {

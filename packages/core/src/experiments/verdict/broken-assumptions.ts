@@ -1,4 +1,3 @@
-import { optionalParts } from '#optional-parts'
 import { pluralize, timeSpan } from '../../base/quantity.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { Fault, FaultAction, MessageAction } from '../../simulator/faults/fault.ts'
@@ -9,6 +8,7 @@ import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import { excessStakeOf } from '../plan/faulty-stake.ts'
 import type { Plan } from '../plan/plan.ts'
 import { formatStrategy } from '../scenario/format-strategy.ts'
+import { misledClients } from './misled-clients.ts'
 
 /**
  * One sentence for each assumption of the protocol that the run has broken so far. A property that breaks
@@ -30,7 +30,7 @@ export function brokenAssumptionsOf(plan: Plan, injected: readonly InjectedFault
   return [
     ...new Set([
       ...excessFaultyNodes(plan, injected),
-      ...(plan.byzantine.size > 0 ? optionalParts().misledClients(plan) : []),
+      ...(plan.byzantine.size > 0 ? misledClients(plan) : []),
       ...missingDelayBound(plan),
       ...sentences,
     ]),

@@ -1,7 +1,11 @@
-import { optionalParts } from '#optional-parts'
 import { Agreement } from '../../checkers/agreement.ts'
 import { BatchedStateMachineSafety } from '../../checkers/batched-state-machine-safety.ts'
-import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
+import {
+  Chains,
+  FinalisedBlocksAgree,
+  HeadExtendsFinalised,
+} from '../../checkers/chain/finalised-blocks.ts'
+import { TrueReceipts } from '../../checkers/chain/true-receipts.ts'
 import { ExactlyOnce } from '../../checkers/exactly-once.ts'
 import { Integrity } from '../../checkers/integrity.ts'
 import { PrefixOrder } from '../../checkers/prefix-order.ts'
@@ -15,6 +19,7 @@ import {
   standardPropertiesOf,
 } from '../../checkers/standard-properties.ts'
 import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
+import { StoreCheckers } from '../../checkers/store/store-checkers.ts'
 import { isNameOf } from '../../model/display-name.ts'
 import type { Checker, Protocol } from '../../model/index.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
@@ -73,7 +78,7 @@ export function propertiesOf(
     row.kind === 'safety' ? checkerOf(row.name, plan, clients, chains as Chains) : [],
   )
   if (plan.workload !== 'store') return [...own, ...standard]
-  const store = clients?.store?.checkers ?? new (optionalParts().StoreCheckers)(plan.variedRequests)
+  const store = clients?.store?.checkers ?? new StoreCheckers(plan.variedRequests)
   return [...own, ...standard, ...store.all]
 }
 
@@ -101,11 +106,11 @@ function checkerOf(
       // `ClientHistoryCheck` decides it from what the clients saw.
       return []
     case 'finalised blocks agree':
-      return new (optionalParts().FinalisedBlocksAgree)(chains)
+      return new FinalisedBlocksAgree(chains)
     case 'the head extends the finalised block':
-      return new (optionalParts().HeadExtendsFinalised)(chains)
+      return new HeadExtendsFinalised(chains)
     case 'receipts are true':
-      return new (optionalParts().TrueReceipts)(protocol, chains)
+      return new TrueReceipts(protocol, chains)
   }
 }
 
@@ -124,7 +129,7 @@ function validityOf(plan: Plan, clients: Clients | undefined): Checker {
 
 /** The observer that the properties of a chain read. Undefined for other shapes. */
 export function chainsOf({ protocol }: Plan): Chains | undefined {
-  return protocol.shape === 'chain' ? new (optionalParts().Chains)() : undefined
+  return protocol.shape === 'chain' ? new Chains() : undefined
 }
 
 /** Chaos heals every fault. Without chaos, a fault that has no duration may never end. */

@@ -1,10 +1,10 @@
-import { optionalParts } from '#optional-parts'
 import { formatInteger } from '../../base/quantity.ts'
 import { ifUnexercised, standardPropertiesOf } from '../../checkers/standard-properties.ts'
 import { displayName, isNameOf } from '../../model/display-name.ts'
 import type { Checker, Micros, Protocol, Violation } from '../../model/index.ts'
 import { doubt, type Finding, type Judgement, judge, statusOf } from '../../model/verdict.ts'
 import { formatDuration, formatShare } from '../../simulator/faults/units.ts'
+import { droppedProperties } from '../../user-protocols/dropped-properties.ts'
 import { type Declared, unknownKeys } from '../../user-protocols/unknown-keys.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { PropertyReport, Verdict } from '../report.ts'
@@ -98,7 +98,7 @@ export function verdictOf(
 
 /** Only a user's protocol has unknown keys, so the lab need not load this check for ours. */
 function droppedOf(protocol: Declared): string | undefined {
-  return protocol[unknownKeys]?.length ? optionalParts().droppedProperties(protocol) : undefined
+  return protocol[unknownKeys]?.length ? droppedProperties(protocol) : undefined
 }
 
 /** Why a violation need not show a bug, as the end of a sentence. */

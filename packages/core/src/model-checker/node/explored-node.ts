@@ -8,13 +8,19 @@ import { DeterminismCheck } from './determinism-check.ts'
 import { bothEnds, Draws } from './draws.ts'
 import { ExploredApplication } from './explored-application.ts'
 import { argumentOf, kindOf, type LocalEvent, localEvent, restart } from './local-event.ts'
-import { inOrderOfLeaving, type LocalState, localIdentity, none, unarmed } from './local-state.ts'
+import {
+  equalButForDelays,
+  inOrderOfLeaving,
+  type LocalState,
+  localIdentity,
+  none,
+  unarmed,
+} from './local-state.ts'
 import { ModelCheckerHost } from './model-checker-host.ts'
 import { asFields, type LocalParts, NodeStates } from './node-states.ts'
 import { reverseContainers } from './reversed-containers.ts'
 import type { SharedWorld } from './shared-world.ts'
 import { decides, outcomeOf, type StepOutcome, type StepWay, sameEffect } from './step-outcome.ts'
-import { waysOf } from './step-ways.ts'
 import { UnsoundProtocol } from './unsound-protocol.ts'
 
 export interface ExploredNodeOptions<N extends AnyNode> {
@@ -206,10 +212,32 @@ export class ExploredNode<N extends AnyNode> {
     return this.#application.snapshot()
   }
 
+  /**
+   * Runs a step with each combination of draws, and returns the distinct outcomes. Unless the world gives the draws,
+   * timer jitter counts neither as an outcome nor as a run.
+   */
   #ways(local: number, event: LocalEvent): StepWay[] {
-    const found = waysOf(this.#draws, this.#world, this.#states, () => this.#attempt(local, event))
-    this.runs += found.runs
-    return found.ways
+    const draws = this.#draws
+    const world = this.#world
+    const ways: StepWay[] = []
+    draws.reset()
+    do {
+      const way = this.#attempt(local, event)
+      draws.addTo(world.draws)
+      world.maxDraws = Math.max(world.maxDraws, draws.count)
+      if (draws.isDefault && ways.some((known) => this.#differsOnlyInJitter(known, way))) continue
+      this.runs += 1
+      if (!ways.some((known) => sameEffect(known, way))) ways.push(way)
+    } while (draws.another())
+    world.hasBranched ||= ways.length > 1
+    return ways
+  }
+
+  #differsOnlyInJitter(known: StepWay, way: StepWay): boolean {
+    return (
+      equalButForDelays(this.#states.at(known.next), this.#states.at(way.next)) &&
+      sameEffect(known, { ...way, next: known.next })
+    )
   }
 
   /** @throws UnsoundProtocol if the step has a different outcome than before */
