@@ -44,7 +44,7 @@ export class Race<Data = unknown> implements MiningRace {
     this.#blocks = secret
   }
 
-  /** How many secret blocks make the honest miners switch; 0 if all of them do not. */
+  /** How many secret blocks make the honest miners switch; 0 if even all of them are not enough. */
   get needed(): number {
     this.#needed ??= this.#neededAgainst(undefined)
     return this.#needed
@@ -169,13 +169,26 @@ export function completeBlock(
   } catch (error) {
     throw policyFailure(method, height, error)
   }
-  if (rules.valid(block, view)) return
+  if (!rules.valid(block, view)) moveToValidTime(rules, block, view, honestMs)
+}
+
+/**
+ * The policy has chosen a timestamp that the rules reject. This finds the valid timestamp that is nearest to it, by
+ * bisection between it and the honest one.
+ */
+function moveToValidTime(
+  rules: Rules,
+  block: LinkedBlock,
+  view: ChainView,
+  honestMs: number,
+): void {
   let [validMs, invalidMs] = [honestMs, block.timeMs]
   while (Math.abs(invalidMs - validMs) > Math.max(1, rules.intervalMs / 100)) {
     block.timeMs = Math.floor((validMs + invalidMs) / 2)
     if (rules.valid(block, view)) validMs = block.timeMs
     else invalidMs = block.timeMs
   }
+  // Stay a little inside the limit, so that miners with slightly different clocks accept the block too.
   const lieMs = validMs - honestMs
   block.timeMs = honestMs + Math.sign(lieMs) * Math.max(0, Math.abs(lieMs) - clockMarginMs)
   if (!rules.valid(block, view)) block.timeMs = validMs

@@ -35,7 +35,7 @@ export function placementSentences({ placements = [], protocols: [first] }: Comp
   })
 }
 
-/** What the worst region's loss costs a protocol that survives each. */
+/** If a protocol survives the loss of any one region, says so, and what the worst such loss costs. */
 export function survivalSentence(column: Compared): string[] {
   const { title, regionLoss, meanLatencyMs } = column
   const losses = Object.entries(regionLoss)

@@ -4,14 +4,17 @@ import { hashing, mix } from '../values/hash.ts'
 import type { RunningMachine } from './running-machine.ts'
 import type { StateReader } from './state-readers.ts'
 
-/** The hash of a replica's state after so many commands. */
+/** The hash of a replica's state after it has run `commandsRun` commands. */
 export interface Check {
   readonly commandsRun: number
   readonly reader: StateReader<number>
 }
 
 const keptChecks = 64
-/** While a replica catches up, it passes many requests for a hash. They take at most a fifth of its time. */
+/**
+ * A replica that catches up finds many requests for a hash in its log. After each hash it skips those requests for
+ * this many times the cost of the hash, so that hashing takes at most a fifth of its time.
+ */
 const pauseFactor = 4
 
 /** The latest hashes of this replica's state. */
@@ -49,7 +52,7 @@ export class StateHashes {
     return check
   }
 
-  /** Takes the hash now if the machine is at that point. */
+  /** The hash after this many commands: a kept one, or a new one if the machine has run exactly that many. */
   at(commandsRun: number): Check | undefined {
     const known = this.#checks.findLast((check) => check.commandsRun === commandsRun)
     return known ?? (commandsRun === this.#machine.commandsRun ? this.take() : undefined)

@@ -26,7 +26,7 @@ export class Operator {
   /** The nodes that it has asked to remove, and has not succeeded in adding again. */
   readonly absent = new Set<string>()
   readonly #adding = new Set<string>()
-  /** For each transfer that a node has accepted: its target, and how many terms that had led by then. */
+  /** For each transfer that a node has accepted: its target, and the number of terms that the target had led before. */
   readonly #transfers: { readonly node: string; readonly terms: number }[] = []
   readonly #context: OperatorContext
 
@@ -41,7 +41,10 @@ export class Operator {
     return this.#transfers.filter(({ node, terms }) => facts.termsLedBy(node) > terms).length
   }
 
-  /** @returns false if it made no request, because the nodes lack it or a careful operator would not */
+  /**
+   * @returns false if it made no request: the nodes do not support it, the target of a transfer already leads, or
+   * a removal would leave more than one node out
+   */
   request(kind: OperatorKind, node: string): boolean {
     const { facts, nodeIds } = this.#context
     const counts = this.requests.get(kind) ?? { asked: 0, done: 0 }
@@ -69,13 +72,16 @@ export class Operator {
     return true
   }
 
-  /** Asks until a node says yes: the leader, and in turn the others, since the last that reported may not lead any more. */
+  /**
+   * Adds a removed node again, and retries until a node accepts the request. The attempts alternate between the last
+   * known leader and each of the nodes in turn, because that leader may have been replaced.
+   */
   add(node: string): void {
     const { facts, nodeIds, timeline } = this.#context
     if (this.#adding.has(node)) return
     this.#adding.add(node)
     const attempt = (count: number) => {
-      const inTurn = nodeIds[(count >> 1) % nodeIds.length] as string
+      const inTurn = nodeIds[Math.floor(count / 2) % nodeIds.length] as string
       const asked = count % 2 === 0 ? (facts.leader ?? inTurn) : inTurn
       this.#call(asked, { type: 'add_member', node }, (error) => {
         if (error) timeline.after(retryMicros, () => attempt(count + 1))

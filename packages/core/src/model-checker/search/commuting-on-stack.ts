@@ -5,16 +5,18 @@ import type { StateStore } from '../tables/state-store.ts'
  * Tells a depth-first search which deliveries lead to a state that it also reaches another way, so that it
  * can skip building and looking up that state. The states and the transition count stay the same.
  *
- * Suppose state s was first reached from p by step a. Let b be a delivery that a did not send, to a node with
- * a lower slot than a's. Unless both are visible, a and b commute, so it is enough to take b in p, and then
- * a. Either may be skipped in turn, but not forever: b moves to an earlier state, and a to a step of a higher
- * slot. All threads agree on slots, so this also holds across threads.
+ * Suppose that the search first reached state s from state p by step a. Let b be a delivery in s, to a node with a
+ * lower slot than the node of a. If a did not send that message, then b was already possible in p. Unless both
+ * steps are visible, they commute: b and then a leads from p to the same state. So the search can skip b in s.
+ *
+ * The search may also skip a step of that other path, but this cannot go on forever. Each time, either b moves to an
+ * earlier state, or the last step has a higher slot. All threads agree on slots, so this also holds across threads.
  */
 export class CommutingOnStack implements Commuting {
   readonly #stack: StateStore
   /**
-   * By state, for the step that led to it: its node's slot, the least and greatest envelope sent, and
-   * `visible`.
+   * Four numbers for each state on the stack, about the step that led to it: the slot of its node, the least and the
+   * greatest envelope that it sent, and `visible`.
    */
   readonly #steps: number[] = [0, 0, 0, 0]
   #expanded = 0

@@ -9,9 +9,12 @@ import type { WorldOptions } from '../world-options.ts'
 import type { Disk } from './disk.ts'
 
 /**
- * After this many records, a disk replaces them with the state that they produce, since a long run has
- * millions. The number is small so that the records are still in the CPU cache and in the young generation.
- * The nodes of a chain share their records, however, so there the state takes more memory than the records.
+ * A long run writes millions of records. To save memory, a disk replaces them with a checkpoint of the state that they
+ * produce, each time that it has this many. The number is small, so that the records are still in the CPU cache and
+ * in the young generation when they are applied.
+ *
+ * The number for chains is large. Their nodes share the blocks in their records, so a checkpoint would take more
+ * memory than the records do.
  */
 const recordsPerCheckpoint = { chain: 16_384, other: 32 }
 
@@ -23,9 +26,9 @@ export class RecordFolding {
   readonly #host: Host<unknown, unknown, string>
   readonly #parameters: ParameterValues
   readonly #disk: Disk
-  readonly #recordsApart: number
-  /** The checkpoint, unless it is shared with another disk. */
-  #own: AnyNode | undefined = undefined
+  readonly #recordsPerCheckpoint: number
+  /** The disk's checkpoint, if no other disk shares it. Only then can it be updated in place. */
+  #privateCheckpoint: AnyNode | undefined = undefined
 
   constructor(
     nodeClass: AnyNodeClass,
@@ -37,7 +40,8 @@ export class RecordFolding {
     this.#host = host
     this.#parameters = parameters
     this.#disk = disk
-    this.#recordsApart = recordsPerCheckpoint[protocol.shape === 'chain' ? 'chain' : 'other']
+    this.#recordsPerCheckpoint =
+      recordsPerCheckpoint[protocol.shape === 'chain' ? 'chain' : 'other']
   }
 
   /** A new node, rebuilt from the disk's checkpoint and these later records. */
@@ -61,20 +65,23 @@ export class RecordFolding {
   /** Called when the records up to `position` are durable. Folds them if there are many. */
   synced(position: LogPosition): void {
     const disk = this.#disk
-    if (position - disk.checkpointPosition >= this.#recordsApart && !disk.lying)
+    if (position - disk.checkpointPosition >= this.#recordsPerCheckpoint && !disk.lying)
       this.#fold(position)
   }
 
   /** Marks the checkpoint as shared with another disk, so that it is no longer modified. */
   share(): void {
-    this.#own = undefined
+    this.#privateCheckpoint = undefined
   }
 
   #fold(position: LogPosition): void {
     const disk = this.#disk
-    const node = this.#own && this.#own === disk.checkpointState ? this.#own : this.revived([])
+    const node =
+      this.#privateCheckpoint && this.#privateCheckpoint === disk.checkpointState
+        ? this.#privateCheckpoint
+        : this.revived([])
     for (let at = disk.checkpointPosition; at < position; at++) node.apply(disk.recordAt(at))
     disk.checkpoint(node, position)
-    this.#own = node
+    this.#privateCheckpoint = node
   }
 }

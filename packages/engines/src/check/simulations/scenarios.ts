@@ -26,11 +26,11 @@ const maxSeeds = 4000
 const outageEvery = 5
 
 /**
- * The scenario of a check's simulation with this number. The first is a plain run, the second a long one, and most
+ * Draws the scenario of a check's simulation with this index. The first is a plain run, the second a long one, and most
  * others are chaos runs. All stay within the protocol's declaration.
  * @throws ScenarioError if the protocol refuses the drawn size or parameters
  */
-export function scenarioOf(subject: SimulationSubject, index: number): Scenario {
+export function drawScenario(subject: SimulationSubject, index: number): Scenario {
   const { protocol, mutant } = variantNamed(subject.protocol)
   // The runs begin at seed 2, since with seed 1 all clients propose the same value.
   const seed = ((subject.seed - 1 + maxSeeds) % maxSeeds) * runsPerSeed + index + 2
@@ -47,18 +47,25 @@ export function scenarioOf(subject: SimulationSubject, index: number): Scenario 
     ...(properties && { properties }),
   }
   if (index === 0) return { ...given, ...plainSettings(protocol, false) }
-  const scenario =
-    index === 1
-      ? { ...given, ...plainSettings(protocol, true) }
-      : index % outageEvery === 4
-        ? withOutage(given, protocol, random)
-        : withChaos(given, protocol, random)
+  const scenario = withLoadOrFaults(given, protocol, index, random)
+  // Every other run gets small limits, such as a short checkpoint interval, so that it reaches the code behind them.
   if (index % 2 === 0) return scenario
   const fixed = { ...mutant?.parameters, ...parameters }
   const counts = smallCounts(protocol, planOf(scenario).nodes, fixed, random)
   return Object.keys(counts).length === 0
     ? scenario
     : { ...scenario, parameters: { ...scenario.parameters, ...counts } }
+}
+
+function withLoadOrFaults(
+  given: Scenario,
+  protocol: Protocol,
+  index: number,
+  random: Random,
+): Scenario {
+  if (index === 1) return { ...given, ...plainSettings(protocol, true) }
+  const hasOutage = index % outageEvery === outageEvery - 1
+  return hasOutage ? withOutage(given, protocol, random) : withChaos(given, protocol, random)
 }
 
 /** A run without faults. */
@@ -102,8 +109,9 @@ function withChaos(given: Scenario, protocol: Protocol, random: Random): Scenari
 }
 
 /**
- * As many nodes as the protocol tolerates go down for good, which chaos never does if nodes recover. In a log, another
- * node has fallen behind before, so progress shows that it has caught up.
+ * Crashes as many nodes as the protocol tolerates, and leaves them down. Chaos never does that to a protocol whose
+ * nodes recover. In a log, one of the surviving nodes first falls behind. The quorum then needs that node, so the
+ * log makes progress only if the node catches up.
  */
 function withOutage(given: Scenario, protocol: Protocol, random: Random): Scenario {
   const { shape, channels, crashes, synchrony, resilience, defaultNodes = 3 } = protocol

@@ -13,7 +13,7 @@ import type { Examined } from '@quorate/core/model/verdict'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import { atLeast } from '@quorate/core/sweep/rates'
 import { PromisedProgress } from './promised-progress.ts'
-import { type SimulationSubject, scenarioOf } from './scenarios.ts'
+import { drawScenario, type SimulationSubject } from './scenarios.ts'
 
 /** Consecutive simulations, as they are sent to a thread. */
 export interface SimulationTask extends SimulationSubject {
@@ -90,7 +90,7 @@ export class SimulationBatch {
     if (!running) {
       if (this.#failure || this.#storm || this.#work + this.#promised.events >= this.#task.work)
         return true
-      this.#begin(() => scenarioOf(this.#task, this.#task.first + this.#drawn++))
+      this.#begin(() => drawScenario(this.#task, this.#task.first + this.#drawn++))
     } else if (running.advance(eventsPerSlice)) {
       if (running.decide()) this.#end(running)
     } else {

@@ -1,7 +1,10 @@
 import { addAll } from '../../../base/long-lists.ts'
 import type { TransactionTable } from '../storage/transaction-table.ts'
 
-/** Each part gets a whole budget, so small parts are merged up to this share. That leaves at most 16. */
+/**
+ * The search gives each part its whole budget, so many parts would take many budgets. Small parts are therefore
+ * merged, up to this share of all transactions. That leaves at most 16 parts.
+ */
 const maxMergedShare = 1 / 8
 
 /** Splits non-empty transactions into parts that share no key, by union-find. Small parts come first. */
@@ -12,8 +15,11 @@ export function disjointParts(
   const parents = Int32Array.from({ length: table.keyCodes.length }, (_, key) => key)
   const rootOf = (operation: number) => {
     let key = table.key.get(operation)
-    for (; parents[key] !== key; key = parents[key] as number)
+    while (parents[key] !== key) {
+      // Path halving.
       parents[key] = parents[parents[key] as number] as number
+      key = parents[key] as number
+    }
     return key
   }
   for (const transaction of transactions) {
@@ -23,10 +29,11 @@ export function disjointParts(
   }
   const byRoot = Array.from(parents, (): number[] => [])
   for (const one of transactions) byRoot[rootOf(table.firstOperation.get(one))]?.push(one)
-  const parts: number[][] = []
-  for (const part of byRoot
+  const smallestFirst = byRoot
     .filter(({ length }) => length > 0)
-    .sort((a, b) => a.length - b.length)) {
+    .sort((a, b) => a.length - b.length)
+  const parts: number[][] = []
+  for (const part of smallestFirst) {
     const last = parts.at(-1)
     if (last && last.length + part.length <= maxMergedShare * transactions.length)
       addAll(last, part)
