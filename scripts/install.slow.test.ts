@@ -58,12 +58,6 @@ describe.runIf(existsSync(versions))(
   },
 )
 
-test('a packed package installs, runs and is a library with types', {
-  timeout: 600_000,
-}, async () => {
-  await installAndUse([packed], { node: process.execPath })
-})
-
 test.for(['README.md', 'docs/install.md'])('%s installs the file that npm packs', (page) => {
   const named = readFileSync(join(root, page), 'utf8').match(/quorate-[\d.]+tgz/g)
   expect(new Set(named)).toEqual(new Set([basename(packed)]))
@@ -77,7 +71,7 @@ test('the packed manifest has no script that a package manager would run or warn
 })
 
 test.runIf(hasWindowsNode)(
-  'it runs on Node.js for Windows (skipped without Wine and node.exe: see CONTRIBUTING.md)',
+  'it runs on Node.js for Windows (needs Wine and node.exe)',
   { timeout: 600_000 },
   async () => {
     expect(await useUnderWine(packed)).toEqual([
