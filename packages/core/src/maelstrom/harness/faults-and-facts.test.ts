@@ -258,6 +258,30 @@ test.for([
   expect(new Set(swarm.map(({ settings: own }) => own.nemeses.length)).size).toBe(4)
 })
 
+describe('a swarm', () => {
+  const seeds = Array.from({ length: 120 }, (_, seed) => seed)
+  const planOf = (chosen: TestSettings['nemeses'], seed: number) =>
+    drawSwarmPlan({ ...defaults, nemeses: chosen, rate: 0, timeLimitSeconds: 30 }, seed, {})
+
+  test('gives about a third of the seeds one nemesis, and no extra faults', () => {
+    const basicKinds = /^(isolate|partition|cut|crash|pause|power-loss):/
+    const plain = seeds
+      .map((seed) => planOf(nemeses, seed))
+      .filter(({ settings }) => settings.nemeses.length === 1)
+      .filter(({ faults }) => faults.every((fault) => basicKinds.test(fault)))
+    expect(plain.length / seeds.length).toBeGreaterThan(0.25)
+    expect(plain.length / seeds.length).toBeLessThan(0.45)
+    expect(new Set(plain.flatMap(({ settings }) => settings.nemeses))).toEqual(
+      new Set(basicNemeses),
+    )
+  })
+
+  test('draws the same plans for any order of the nemeses', () => {
+    for (const seed of seeds)
+      expect(planOf(nemeses.toReversed(), seed)).toEqual(planOf(nemeses, seed))
+  })
+})
+
 describe('evidence', () => {
   test.each(['txn-rw-register', 'txn-list-append'])(
     'nodes that store nothing are inconclusive for %s, although they are read committed',

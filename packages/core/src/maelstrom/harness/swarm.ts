@@ -4,6 +4,7 @@ import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
 import { nodeFault, partitionOf, plannedFaults, timingOf, victimsOf } from './planned-faults.ts'
 import {
+  nemeses as allNemeses,
   type basicNemeses,
   isExtraNemesis,
   latencyDistributions,
@@ -16,6 +17,11 @@ import { stepTriggers, type TestFault } from './test-fault.ts'
 type Nemesis = (typeof basicNemeses)[number]
 
 const latenciesMs = [0, 2, 10, 25, 50, 80]
+/**
+ * The share of the seeds that have a single kind of fault. Some bugs need one fault many times in an otherwise
+ * healthy cluster, and a mix of faults rarely provides that.
+ */
+const singleKindShare = 1 / 3
 
 /**
  * A plan for swarm testing (Groce et al., 2012): each seed has its own latency and its own subset of the nemeses.
@@ -27,21 +33,26 @@ export function drawSwarmPlan(
   given: Partial<Pick<TestSettings, 'latencyMs' | 'latencyDistribution'>>,
 ): TestPlan {
   const random = new Random(seed).split('swarm')
-  const basic = settings.nemeses.filter((name): name is Nemesis => !isExtraNemesis(name))
+  // The order in which the user has named them must not change the plan.
+  const allowed = allNemeses.filter((name) => settings.nemeses.includes(name))
+  const basic = allowed.filter((name): name is Nemesis => !isExtraNemesis(name))
+  const isSingleKind = basic.length > 0 && random.split('single').bernoulli(singleKindShare)
   const own = {
     ...settings,
     latencyMs: random.pick(latenciesMs),
     latencyDistribution: random.pick(latencyDistributions),
     ...given,
-    nemeses: random.shuffle([...basic]).slice(0, 1 + random.below(Math.max(1, basic.length))),
+    nemeses: random
+      .shuffle([...basic])
+      .slice(0, isSingleKind ? 1 : 1 + random.below(Math.max(1, basic.length))),
   }
   const plan = drawPlan(own, seed)
   const { endMicros } = plan
   const nodes = own.nodeIds.map(numberOf)
   const others = swarmFaults(own.nemeses, nodes, endMicros, random)
-  const extras = settings.nemeses.filter(isExtraNemesis).flatMap((nemesis) => {
+  const extras = allowed.filter(isExtraNemesis).flatMap((nemesis) => {
     const ofKind = new Random(seed).split(nemesis)
-    const isChosen = basic.length === 0 || ofKind.bernoulli(0.5)
+    const isChosen = basic.length === 0 || (!isSingleKind && ofKind.bernoulli(0.5))
     return isChosen
       ? extraFaults(nemesis, { nodes, nemeses: own.nemeses, others, endMicros }, ofKind)
       : []
