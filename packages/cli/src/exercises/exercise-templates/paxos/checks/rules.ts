@@ -287,9 +287,10 @@ const persisting: Rule[] = [
   },
 ]
 
-/** It comes first, since the other rules would blame the method that wrote the record. */
+/** It comes first, and in every stage, since the other rules would blame the method that wrote the record. */
 const applying: Rule = {
   rule: '6.2',
+  fromStage: 1,
   check(step) {
     const { disks } = step
     const isMixed = disks.slice(1).some((disk, i) => {
