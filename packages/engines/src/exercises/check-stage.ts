@@ -1,4 +1,5 @@
 import type { Job } from '../job.ts'
+import { UsageError } from '../usage-error.ts'
 import {
   type CaseContext,
   type CaseFailure,
@@ -19,6 +20,7 @@ const maxStatesForHarm = 20_000
 /**
  * Checks the cases of a stage in order, and returns the first that does not pass, or the totals of what was checked.
  * @param stage counted from 1
+ * @throws UsageError if the exercise has no such stage
  */
 export async function checkStage(
   exercise: Exercise,
@@ -26,8 +28,13 @@ export async function checkStage(
   job: Job,
   onRun: CaseContext['onRun'] = () => {},
 ): Promise<CaseResult> {
+  const { stages } = exercise
+  const cases = stages[stage - 1]?.cases
+  if (cases === undefined)
+    throw new UsageError(
+      `there is no stage ${stage}: the exercise has the stages 1 to ${stages.length}`,
+    )
   const context = { exercise: atStage(exercise, stage), job, onRun }
-  const { cases = [] } = exercise.stages[stage - 1] ?? {}
   // This is also the run that is shown for an endless loop in the full check, whose searches do not say where they are.
   const started = checkScriptCase(
     { situation: 'Three nodes start.', nodes: 3, script: [] },
