@@ -11,9 +11,10 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 const commands = printedCommands(folder)
 
-// Each command is a test of its own, so that CI can divide them among its slots.
-for (const command of commands) {
-  const line = command.words.join(' ')
+/** A command that several pages print runs only once. */
+const distinct = new Map(commands.map((command) => [command.words.join(' '), command]))
+
+for (const [line, command] of distinct) {
   const { isLong, isElsewhere } = expectedOf(line)
   if (!isLong || isElsewhere) continue
   const creatingItsFile = commands.filter(

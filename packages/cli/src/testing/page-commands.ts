@@ -18,7 +18,7 @@ export async function brokenCommands(commands: readonly PrintedCommand[]): Promi
       const command = words.join(' ')
       const { exitCode } = expectedOf(command)
       runner ??= started()
-      const ended = await exitCodeFrom(runner, { folder, words: withShortDeepSearch(words) })
+      const ended = await exitCodeFrom(runner, { folder, words })
       if (ended !== exitCode)
         broken.push(`${page}: quorate ${command}: exit code ${ended}, not ${exitCode}`)
       // A protocol loaded from a file stays registered until the process exits.
@@ -31,17 +31,6 @@ export async function brokenCommands(commands: readonly PrintedCommand[]): Promi
     runner?.kill()
   }
   return broken
-}
-
-/** The deep search of a protocol that holds takes a minute, or its whole budget. */
-function withShortDeepSearch(words: readonly string[]): readonly string[] {
-  const has = (...flags: string[]) => flags.some((flag) => words.includes(flag))
-  if (words[0] !== 'check' || expectedOf(words.join(' ')).exitCode === exitCodes.violated)
-    return words
-  if (has('--budget')) return words.with(words.indexOf('--budget') + 1, '1s')
-  if (has('--steps')) return words
-  if (has('--search')) return has('deep', 'guided') ? [...words, '--steps', '50000'] : words
-  return has('--symmetry', '--reduction') ? words : [...words, '--steps', '0']
 }
 
 function started(): ChildProcess {

@@ -1,7 +1,7 @@
 /** The expected outcome of a documented command, and where it is tested. */
 interface Expected {
   readonly exitCode: number
-  /** Run in a campaign, because it takes more than half a second of CPU time. */
+  /** Run by the long tests, because it takes more than half a second of CPU time. */
   readonly isLong: boolean
   /** Not run, because it needs servers or the reader's own files. Other tests cover it. */
   readonly isElsewhere: boolean
@@ -9,26 +9,28 @@ interface Expected {
 
 const elsewhere = [
   /--redis/,
-  // It serves until Ctrl-C: lab.test.ts runs it.
+  // It serves until Ctrl-C: lab.slow.test.ts runs it.
   /^lab\b/,
   /^(node|etcd) /,
-  // service-pages.test.ts runs these against a cluster.
+  // service-pages.slow.test.ts runs these against a cluster.
   /^(up|down|get|put|delete|watch|status|members|backup|restore|recover|certificates)\b/,
   /^bitcoin( --(port|seed)|$)/,
   /^run scenario\.yaml/,
-  // compare.test.ts runs such commands with their files.
+  // compare.slow.test.ts checks what it prints.
+  /^compare raft --place 5 --clients-in Frankfurt=2,Dallas,Tokyo$/,
+  // compare.long.test.ts runs such commands with their files.
   /^compare .*(round-trips\.csv|deployment\.yaml)/,
-  // tutorial-page.test.ts runs these in a shell.
+  // tutorial-page.slow.test.ts runs these in a shell.
   /^test .*--bin (node|broadcast)\.py/,
-  // readme.test.ts runs these in a shell.
+  // readme.slow.test.ts runs these in a shell.
   /^test .*--bin my-node\.mjs|^bitcoin(d|-cli) -regtest -datadir=node/,
-  // chain-tutorial.test.ts runs these in a shell.
+  // chain-tutorial.slow.test.ts runs these in a shell.
   /my-chain/,
-  // check.deep.test.ts runs it in the repository.
+  // check.deep.long.test.ts and check.simulations.slow.test.ts run these in the repository.
   /^check \.\/bench\/bugs/,
-  // exercises.test.ts runs these, with the skeleton and with solutions.
+  // exercises.slow.test.ts runs these, with the skeleton and with solutions.
   /^check \.\/my-(raft|paxos)/,
-  // user-protocol.test.ts follows those pages.
+  // user-protocol.slow.test.ts follows those pages.
   /first-come|fixed-leader|^replay run\.trace --events/,
 ]
 
