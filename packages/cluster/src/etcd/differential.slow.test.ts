@@ -1,3 +1,4 @@
+import { scaled } from '@quorate/core/testing/scaled'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { gatewayRoutes } from '../server/http/gateway-routes.ts'
 import { fromJson, toJson } from '../server/http/json-mapping.ts'
@@ -12,7 +13,6 @@ import { protocols, startService } from './testing/service-cluster.ts'
 
 // The same calls go to etcd and to a node of ours. docs/service/etcd.md lists the differences that are known.
 
-const isLong = Boolean(process.env.QUORATE_LONG_TESTS)
 const seed = Number(process.env.QUORATE_TEST_SEED ?? 1)
 
 /** One of the two servers, as a client sees it. */
@@ -104,12 +104,16 @@ async function startBoth(protocol: (typeof protocols)[number], nodes: number) {
 }
 
 describe.skipIf(!installedEtcdVersion()?.startsWith('3.6.'))(
-  'compared with etcd 3.6 (skipped unless that version of etcd is on the PATH)',
+  'compared with etcd 3.6 (needs that version of etcd)',
   () => {
-    test.each(isLong ? protocols : protocols.slice(0, 1))(
-      'random calls to %s get the same responses and events',
-      async (protocol) => {
-        const { etcd, ours, same, sameCall } = await startBoth(protocol, isLong ? 3 : 1)
+    test.each([
+      ['raft', 1],
+      ['raft', 3],
+      ['multi-paxos', 3],
+    ] as const)(
+      'random calls to %s in a cluster of %i get the same responses and events',
+      async (protocol, nodes) => {
+        const { etcd, ours, same, sameCall } = await startBoth(protocol, nodes)
         const draw = new RandomCalls(2 * seed + protocols.indexOf(protocol))
         const open: string[] = []
         let compacted = 0
@@ -131,7 +135,7 @@ describe.skipIf(!installedEtcdVersion()?.startsWith('3.6.'))(
           const cancel = open.length > 6 && { cancel_request: { watch_id: open.shift() } }
           if (cancel) await same(cancel, (side) => side.tellWatches(cancel))
         }
-        for (let step = 0; step < (isLong ? 3_000 : 300); step += 1) {
+        for (let step = 0; step < scaled(300); step += 1) {
           if (step % 30 === 0) await changeWatches()
           const call = draw.ofStore()
           const compacts = call[0] === 'kv/compaction'
@@ -167,7 +171,7 @@ describe.skipIf(!installedEtcdVersion()?.startsWith('3.6.'))(
           tokens.set(name, (await post(url, 'auth/authenticate', { name, password: name })).token)
         tokens.set('forger', 'abc.1')
       }
-      for (let step = 0; step < (isLong ? 1_000 : 50); step += 1) {
+      for (let step = 0; step < scaled(50); step += 1) {
         await sameCall(
           draw.ofAccounts(),
           draw.one('grpc', 'json'),

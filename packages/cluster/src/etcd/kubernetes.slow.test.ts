@@ -21,7 +21,7 @@ async function namesIn(kube: KubeApiserver, path: string, limit: number): Promis
 test.skipIf(version === undefined)(
   version
     ? `kube-apiserver ${version} runs on the store, and restarts with more than 32 MiB of Secrets`
-    : 'kube-apiserver runs on the store (skipped: kube-apiserver is not installed)',
+    : 'kube-apiserver runs on the store (needs kube-apiserver)',
   async () => {
     const store = await Supervisor.start({ protocol: 'raft', nodes: 3 })
     const kube = new KubeApiserver(store.endpoints.map((endpoint) => `http://${endpoint}`))

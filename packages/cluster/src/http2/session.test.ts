@@ -4,6 +4,7 @@ import { connect } from 'node:http2'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { promisify } from 'node:util'
+import { scaled } from '@quorate/core/testing/scaled'
 import fc from 'fast-check'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
@@ -220,7 +221,7 @@ test('random frames never cause an internal server error', async () => {
       fc.array(anyFrame),
       async (frames) => (await verdictOn(port, [...opening, ...frames])) !== errorCodes.internal,
     ),
-    { numRuns: process.env.QUORATE_LONG_TESTS ? 5_000 : 150 },
+    { numRuns: scaled(150) },
   )
 })
 

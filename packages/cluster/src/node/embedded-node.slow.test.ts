@@ -48,7 +48,7 @@ test('a node keeps its directory when the program changes its working directory'
 })
 
 test.skipIf(process.platform === 'win32')(
-  "a node starts although it may not read its directory's parent",
+  "a node starts although it may not read its directory's parent (needs POSIX permissions)",
   async () => {
     const top = temporaryDirectory()
     const parent = join(top, 'parent')

@@ -47,7 +47,7 @@ test('the lock of a killed process is taken over', async () => {
 })
 
 test.skipIf(process.platform !== 'linux')(
-  "a lock with this process's pid but an earlier start time is stale",
+  "a lock with this process's pid but an earlier start time is stale (needs Linux)",
   () => {
     const directory = temporaryDirectory()
     writeFileSync(join(directory, 'lock'), `${process.pid} an-earlier-boot:1\n`)

@@ -1,24 +1,15 @@
 import { cpSync, readdirSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
-import { decodeResult, encodeCommand } from '@quorate/core/machines'
+import { encodeCommand } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
-import { type Outcome, type Protocol, parameterValues } from '@quorate/core/model'
-import { protocolNamed, Raft } from '@quorate/core/protocols'
+import { type Protocol, parameterValues } from '@quorate/core/model'
+import { protocolNamed } from '@quorate/core/protocols'
 import { describe, expect, test } from 'vitest'
-import { ProcessHost } from '../host/process-host.ts'
 import { seedDataDirectory } from '../node/seed-directory.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
-import { mulberry32, PowerCutDisk } from '../testing/power-cut-disk.ts'
 import { until } from '../testing/raw-peer.ts'
-import { temporaryDirectory } from '../testing/temporary-directory.ts'
-import { Disk } from './disk.ts'
 import { DataLossError } from './log-format.ts'
 import { logOwnerOf } from './node-storage.ts'
-
-/** Written by version 0.1.0: the keys k0 to k19, then k3 deleted. Each node took its snapshots at other entries. */
-function released(protocol: string, node: number): string {
-  return fileURLToPath(new URL(`../testing/format-1/${protocol}/${node}`, import.meta.url))
-}
+import { released } from './testing/released-directory.ts'
 
 function snapshotsIn(directory: string): string[] {
   return readdirSync(directory).filter((name) => name.startsWith('snapshot'))
@@ -81,101 +72,6 @@ describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
       undefined,
     ])
   })
-})
-
-const raft = protocolNamed('raft') as Protocol
-/** The quick tests try only some of the moments for a power cut. */
-const stride = process.env.QUORATE_LONG_TESTS ? 1 : 7
-
-/** Raft's node 0 without a network; undefined if the power fails while it starts. */
-async function startAlone(
-  directory: string,
-  disk: Disk,
-  failed = () => {},
-): Promise<ProcessHost | undefined> {
-  const given = {
-    electionTimeoutMs: 600_000,
-    snapshotEntries: 3,
-    trailingEntries: 0,
-  }
-  const parameters = parameterValues(raft.node.schema.parameters, given)
-  const network = { send() {}, pause() {}, resume() {} }
-  const node = {
-    protocol: raft,
-    self: 0,
-    nodes: 1,
-    parameters,
-    network,
-    application: new EtcdStore(),
-  }
-  return await ProcessHost.start({ ...node, directory, disk, checkpointBytes: 200, failed }).catch(
-    unlessPowerCut,
-  )
-}
-
-function elect({ node }: ProcessHost): void {
-  if (node instanceof Raft) node.startElection(false)
-}
-
-function unlessPowerCut(error: Error): undefined {
-  if (error.name !== 'PowerCut') throw error
-}
-
-/** Puts keys until the power fails, and returns those that were acknowledged. */
-async function putUntilCut(directory: string, disk: PowerCutDisk): Promise<string[]> {
-  const keys: string[] = []
-  let answer: (outcome?: Outcome) => void = () => {}
-  const host = await startAlone(directory, disk, () => answer())
-  if (host) elect(host)
-  while (host?.isRunning) {
-    const key = `k${keys.length}`
-    const command = { kind: 'write', body: encodeCommand({ kind: 'put', key, value: '' }) }
-    const outcome = await new Promise<Outcome | undefined>((resolve) => {
-      answer = resolve
-      host.propose(command, { client: 1, sequence: keys.length + 1 }, resolve)
-    })
-    if (outcome?.kind === 'done') keys.push(key)
-    await new Promise(setImmediate)
-  }
-  await host?.stop().catch(unlessPowerCut)
-  return keys
-}
-
-test('a power cut at any operation, amid snapshots and checkpoints, loses nothing acknowledged', async () => {
-  for (let cutAfter = 0; cutAfter < 150; cutAfter += stride) {
-    const directory = temporaryDirectory()
-    const disk = Object.assign(new PowerCutDisk(directory), { cutAfter })
-    const acknowledged = await putUntilCut(directory, disk)
-    await disk.cutPower(mulberry32(cutAfter))
-    const host = (await startAlone(directory, new Disk())) as ProcessHost
-    elect(host)
-    await until(() => raft.eventually?.reached(new Map([[0, host.node]])) === true)
-    for (const key of acknowledged) {
-      const found = decodeResult(host.application.query(encodeCommand({ kind: 'get', key })))
-      expect(found, `${key}, cut after ${cutAfter}`).toEqual({ kind: 'get', value: '' })
-    }
-    await host.stop()
-  }
-})
-
-test('a migration that a power cut interrupts gives the same node at the next start', async () => {
-  const states = new Set<string>()
-  for (let cutAfter = 0; cutAfter < 45; cutAfter += stride) {
-    const directory = temporaryDirectory()
-    cpSync(released('raft', 0), directory, { recursive: true })
-    const disk = Object.assign(new PowerCutDisk(directory), { cutAfter })
-    await (await startAlone(directory, disk))?.stop().catch(unlessPowerCut)
-    await disk.cutPower(mulberry32(cutAfter))
-    const host = (await startAlone(directory, new Disk())) as ProcessHost
-    states.add(
-      JSON.stringify([
-        raft.node.state.durable.view(host.node as never),
-        host.application.snapshot(),
-      ]),
-    )
-    await host.stop()
-  }
-  expect(states.size).toBe(1)
 })
 
 test.each([1, 1_000])(

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { statusByPs } from './process-status.ts'
 
 test.runIf(existsSync('/bin/ps'))(
-  'ps gives a start in one word, and none for a process that has ended',
+  'ps gives a start in one word, and none for a process that has ended (needs /bin/ps)',
   () => {
     expect(statusByPs(process.pid)).toEqual({
       isZombie: false,

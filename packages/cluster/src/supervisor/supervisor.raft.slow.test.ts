@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { scaled } from '@quorate/core/testing/scaled'
 import { expect, onTestFinished, test } from 'vitest'
 import { BadRequestError, RefusedError, UnknownOutcomeError } from '../client/client-errors.ts'
 import type { ClusterClient } from '../client/legacy/cluster-client.ts'
@@ -157,7 +158,7 @@ test('repeatedly killing all nodes at once loses nothing that was acknowledged',
   // Checkpoints replace the logs during the test.
   const cluster = await startCluster({ ...threeNodes, checkpointBytes: 20_000 })
   const writers = new Writers()
-  const rounds = process.env.QUORATE_LONG_TESTS ? 20 : 5
+  const rounds = scaled(5)
   for (let round = 0; round < rounds; round += 1) {
     const client = clientOf(cluster)
     writers.start(client, 6, `${round}`)

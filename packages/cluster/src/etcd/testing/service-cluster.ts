@@ -11,7 +11,7 @@ import { GrpcClient } from './grpc-client.ts'
 
 export const protocols = ['raft', 'multi-paxos'] as const
 
-interface ServiceOptions {
+export interface ServiceOptions {
   readonly protocol?: (typeof protocols)[number]
   readonly nodes?: number
   readonly flags?: readonly string[]

@@ -1,0 +1,105 @@
+import { cpSync } from 'node:fs'
+import { decodeResult, encodeCommand } from '@quorate/core/machines'
+import { EtcdStore } from '@quorate/core/machines/etcd'
+import { type Outcome, type Protocol, parameterValues } from '@quorate/core/model'
+import { protocolNamed, Raft } from '@quorate/core/protocols'
+import { expect, test } from 'vitest'
+import { ProcessHost } from '../host/process-host.ts'
+import { mulberry32, PowerCutDisk } from '../testing/power-cut-disk.ts'
+import { until } from '../testing/raw-peer.ts'
+import { temporaryDirectory } from '../testing/temporary-directory.ts'
+import { Disk } from './disk.ts'
+import { released } from './testing/released-directory.ts'
+
+const raft = protocolNamed('raft') as Protocol
+
+/** Raft's node 0 without a network; undefined if the power fails while it starts. */
+async function startAlone(
+  directory: string,
+  disk: Disk,
+  failed = () => {},
+): Promise<ProcessHost | undefined> {
+  const given = {
+    electionTimeoutMs: 600_000,
+    snapshotEntries: 3,
+    trailingEntries: 0,
+  }
+  const parameters = parameterValues(raft.node.schema.parameters, given)
+  const network = { send() {}, pause() {}, resume() {} }
+  const node = {
+    protocol: raft,
+    self: 0,
+    nodes: 1,
+    parameters,
+    network,
+    application: new EtcdStore(),
+  }
+  return await ProcessHost.start({ ...node, directory, disk, checkpointBytes: 200, failed }).catch(
+    unlessPowerCut,
+  )
+}
+
+function elect({ node }: ProcessHost): void {
+  if (node instanceof Raft) node.startElection(false)
+}
+
+function unlessPowerCut(error: Error): undefined {
+  if (error.name !== 'PowerCut') throw error
+}
+
+/** Puts keys until the power fails, and returns those that were acknowledged. */
+async function putUntilCut(directory: string, disk: PowerCutDisk): Promise<string[]> {
+  const keys: string[] = []
+  let answer: (outcome?: Outcome) => void = () => {}
+  const host = await startAlone(directory, disk, () => answer())
+  if (host) elect(host)
+  while (host?.isRunning) {
+    const key = `k${keys.length}`
+    const command = { kind: 'write', body: encodeCommand({ kind: 'put', key, value: '' }) }
+    const outcome = await new Promise<Outcome | undefined>((resolve) => {
+      answer = resolve
+      host.propose(command, { client: 1, sequence: keys.length + 1 }, resolve)
+    })
+    if (outcome?.kind === 'done') keys.push(key)
+    await new Promise(setImmediate)
+  }
+  await host?.stop().catch(unlessPowerCut)
+  return keys
+}
+
+test('a power cut at any operation, amid snapshots and checkpoints, loses nothing acknowledged', async () => {
+  for (let cutAfter = 0; cutAfter < 150; cutAfter += 1) {
+    const directory = temporaryDirectory()
+    const disk = Object.assign(new PowerCutDisk(directory), { cutAfter })
+    const acknowledged = await putUntilCut(directory, disk)
+    await disk.cutPower(mulberry32(cutAfter))
+    const host = (await startAlone(directory, new Disk())) as ProcessHost
+    elect(host)
+    await until(() => raft.eventually?.reached(new Map([[0, host.node]])) === true)
+    for (const key of acknowledged) {
+      const found = decodeResult(host.application.query(encodeCommand({ kind: 'get', key })))
+      expect(found, `${key}, cut after ${cutAfter}`).toEqual({ kind: 'get', value: '' })
+    }
+    await host.stop()
+  }
+})
+
+test('a migration that a power cut interrupts gives the same node at the next start', async () => {
+  const states = new Set<string>()
+  for (let cutAfter = 0; cutAfter < 45; cutAfter += 1) {
+    const directory = temporaryDirectory()
+    cpSync(released('raft', 0), directory, { recursive: true })
+    const disk = Object.assign(new PowerCutDisk(directory), { cutAfter })
+    await (await startAlone(directory, disk))?.stop().catch(unlessPowerCut)
+    await disk.cutPower(mulberry32(cutAfter))
+    const host = (await startAlone(directory, new Disk())) as ProcessHost
+    states.add(
+      JSON.stringify([
+        raft.node.state.durable.view(host.node as never),
+        host.application.snapshot(),
+      ]),
+    )
+    await host.stop()
+  }
+  expect(states.size).toBe(1)
+})

@@ -1,0 +1,4 @@
+import { testMixedVersions, testRollingUpgrade } from './testing/upgrade-tests.ts'
+
+testRollingUpgrade('multi-paxos')
+testMixedVersions('multi-paxos')

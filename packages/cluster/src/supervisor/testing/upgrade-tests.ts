@@ -1,0 +1,180 @@
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { expect, onTestFinished, test } from 'vitest'
+import type { Client } from '../../client/client.ts'
+import { eventually } from '../../etcd/testing/eventually.ts'
+import { isUpgradedDirectory } from '../../members/member-identity.ts'
+import { readBackup } from '../../storage/backup-file.ts'
+import { temporaryDirectory } from '../../testing/temporary-directory.ts'
+import { Supervisor } from '../supervisor.ts'
+
+const root = fileURLToPath(new URL('../../../../..', import.meta.url))
+/** The commit of version 0.2.0. */
+const firstRelease = '3da3959'
+/** A later release, which has the same cluster version as this one. */
+const previousRelease = '74732a22'
+const hasCommit = (commit: string) =>
+  spawnSync('git', ['cat-file', '-e', commit], { cwd: root }).status === 0
+
+/** Writes a node program that runs a release if its last word is `old`, and this version otherwise. */
+function programOfBothVersions(release: string): URL {
+  const folder = temporaryDirectory()
+  const archive = execFileSync('git', ['archive', release, 'packages/core', 'packages/cluster'], {
+    cwd: root,
+    maxBuffer: 1 << 28,
+  })
+  execFileSync('tar', ['-x'], { cwd: folder, input: archive })
+  mkdirSync(join(folder, 'node_modules/@quorate'), { recursive: true })
+  symlinkSync(join(folder, 'packages/core'), join(folder, 'node_modules/@quorate/core'))
+  for (const name of ['pino', 'devalue', 'bcryptjs'])
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name))
+  const mainIn = (top: string) =>
+    JSON.stringify(pathToFileURL(join(top, 'packages/cluster/src/node-main.ts')))
+  const program = join(folder, 'packages/cluster/either.ts')
+  writeFileSync(
+    program,
+    `await import(process.argv.pop() === 'old' ? ${mainIn(folder)} : ${mainIn(root)})`,
+  )
+  return pathToFileURL(program)
+}
+
+/** Nodes of each version then take snapshots and send them to the other. */
+function snapshotsEvery(entries: number, protocol: string): Record<string, number> {
+  return protocol === 'raft'
+    ? { snapshotEntries: entries, trailingEntries: 0 }
+    : { snapshotSlots: entries, trailingSlots: 0 }
+}
+
+async function expectEqualHashes({ endpoints }: Supervisor, client: Client): Promise<void> {
+  const { revision } = await client.put('marker', '')
+  const hashOf = async (endpoint: string) => {
+    const request = { method: 'POST', body: JSON.stringify({ revision }) }
+    const response = await fetch(`http://${endpoint}/v3/maintenance/hashkv`, request)
+    expect(response.status).toBe(200)
+    return ((await response.json()) as { hash: number }).hash
+  }
+  const hashes = await eventually(() => Promise.all(endpoints.map(hashOf)))
+  expect(new Set(hashes).size).toBe(1)
+}
+
+export function testRollingUpgrade(protocol: string): void {
+  test.runIf(hasCommit(firstRelease))(
+    `a rolling upgrade of ${protocol} from 0.2.0 fails no request, and ends by locking old nodes out (needs the git history)`,
+    async () => {
+      const versions = ['old', 'old', 'old']
+      const cluster = await Supervisor.start({
+        protocol,
+        nodes: 3,
+        parameters: snapshotsEvery(30, protocol),
+        program: programOfBothVersions(firstRelease),
+        flags: (node) => [versions[node] as string],
+      })
+      const client = cluster.connect({ timeoutMs: 60_000 })
+      onTestFinished(async () => {
+        await client.close()
+        await cluster.stop()
+      })
+      const lock = await client.lock('job', { ttlSeconds: 60 })
+      const changes = await client.watch('count')
+      let count = 0
+      let isRunning = true
+      const load = (async () => {
+        for (; isRunning; count += 1) {
+          const expected = count === 0 ? undefined : String(count)
+          expect(await client.compareAndSet('count', expected, String(count + 1))).toBe(true)
+          expect((await changes.next()).value?.value).toBe(String(count + 1))
+          await (await client.lease(60)).revoke()
+        }
+      })()
+      const progress = async () => {
+        const goal = count + 20
+        await Promise.race([load, eventually(() => expect(count).toBeGreaterThan(goal))])
+      }
+      const upgraded = () =>
+        cluster.nodes.map((node) => isUpgradedDirectory(cluster.directoryOf(node)))
+      const runAs = async (node: number, version: string) => {
+        await cluster.stopNode(node)
+        await progress()
+        versions[node] = version
+        await cluster.startNode(node)
+        await expectEqualHashes(cluster, client)
+      }
+
+      const backup: Uint8Array[] = []
+      for await (const chunk of client.backupFile()) backup.push(chunk)
+      expect(readBackup(backup).info).toEqual({ cluster: '', isLocal: false })
+      await runAs(0, 'new')
+      await runAs(1, 'new')
+      // Until the last node is upgraded, any node can go back.
+      await runAs(0, 'old')
+      await runAs(2, 'new')
+      expect(upgraded()).toEqual([false, false, false])
+      await runAs(0, 'new')
+      await eventually(() => expect(upgraded()).toEqual([true, true, true]))
+      await expect(runAs(1, 'old')).rejects.toThrow('has format 3')
+      isRunning = false
+      await load
+      expect(lock.signal.aborted).toBe(false)
+    },
+  )
+}
+
+export function testMixedVersions(protocol: string): void {
+  test.runIf(hasCommit(previousRelease))(
+    `a cluster of ${protocol} with nodes of ${previousRelease} applies each write once, whichever version leads (needs the git history)`,
+    async () => {
+      const versions = ['old', 'old', 'old']
+      const cluster = await Supervisor.start({
+        protocol,
+        nodes: 3,
+        parameters: snapshotsEvery(100, protocol),
+        program: programOfBothVersions(previousRelease),
+        flags: (node) => [versions[node] as string],
+      })
+      const client = cluster.connect({ timeoutMs: 60_000 })
+      onTestFinished(async () => {
+        await client.close()
+        await cluster.stop()
+      })
+      let count = 0
+      let isRunning = true
+      const load = Promise.all(
+        Array.from({ length: 8 }, async () => {
+          // The pause leaves a starting node some processor time, and keeps the history short enough to hash.
+          for (; isRunning; count += 1) await Promise.all([client.put('count', ''), sleep(50)])
+        }),
+      )
+      const leader = async () =>
+        (await client.status()).findIndex((node) => node.error === undefined && node.isLeader)
+      /** Over HTTP a node uses its own sessions, and forwards to the leader. */
+      const putThrough = async (endpoint: string) =>
+        expect((await fetch(`http://${endpoint}/kv/http`, { method: 'PUT' })).status).toBe(200)
+
+      const runAs = async (node: number, version: string) => {
+        await cluster.stopNode(node)
+        versions[node] = version
+        await cluster.startNode(node)
+        await expectEqualHashes(cluster, client)
+      }
+      /** Runs node 0 as a follower of one version, and the other two as the other version. */
+      const leadWith = async (leading: string, following: string) => {
+        for (const node of cluster.nodes) if (versions[node] !== leading) await runAs(node, leading)
+        await runAs(0, following)
+        while ((await leader()) === 0) await runAs(0, following)
+        const goal = count + 100
+        await Promise.race([load, eventually(() => expect(count).toBeGreaterThan(goal))])
+        for (const endpoint of cluster.endpoints) await eventually(() => putThrough(endpoint))
+        await expectEqualHashes(cluster, client)
+      }
+
+      await leadWith('old', 'new')
+      await leadWith('new', 'old')
+      isRunning = false
+      await load
+      expect((await client.entry('count'))?.version).toBe(count)
+    },
+  )
+}
