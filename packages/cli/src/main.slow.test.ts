@@ -52,7 +52,7 @@ describe('quorate', () => {
   })
 
   test.skipIf(!existsSync('/dev/full'))(
-    'uses a distinct exit code if the result could not be written',
+    'uses a distinct exit code if the result could not be written (needs /dev/full)',
     () => {
       const { status, stderr } = shell('quorate list > /dev/full')
       expect(status).toBe(2)

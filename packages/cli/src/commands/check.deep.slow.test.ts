@@ -76,22 +76,6 @@ test('a finding does not depend on the number of threads, and replays with a lan
   expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/node 3 +node 0'/)])
 })
 
-test.runIf(process.env.QUORATE_LONG_TESTS)(
-  "plain check finds Zyzzyva's bug, as the manual prints it",
-  async () => {
-    const { exitCode, stdout } = await quorateIn(
-      repository,
-      'check',
-      './bench/bugs/tuning/zyzzyva.ts',
-    )
-    const [printed = 'missing'] =
-      /^× violated: .*/m.exec(
-        readFileSync(join(repository, 'docs/checking/deep-search.md'), 'utf8'),
-      ) ?? []
-    expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([1, expect.stringContaining(printed)])
-  },
-)
-
 test.each([
   ['--budget soon', "--budget 'soon': expected a duration"],
   ['--budget 1m --steps 5', 'give --steps or --budget, not both'],

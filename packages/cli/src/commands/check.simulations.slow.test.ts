@@ -1,22 +1,11 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { quorateIn } from '../testing/command.ts'
+import { folderWithLog, withBrokenRestore } from './testing/edited-log.ts'
 
 const repository = join(import.meta.dirname, '../../../..')
 const mistakes = './bench/bugs/everyday-mistakes.ts'
-
-/** A folder with a copy of the benchmark's correct log, in which `from` is replaced. */
-function folderWithLog(from: string, to: string): string {
-  const text = readFileSync(join(repository, 'bench/bugs/correct/snapshot-log.ts'), 'utf8')
-  expect(text).toContain(from)
-  const folder = temporaryFolder()
-  writeFileSync(join(folder, 'log.ts'), text.replace(from, to))
-  return folder
-}
-
-/** A follower takes a snapshot's index, but not its state. */
-const withBrokenRestore = () => folderWithLog('this.host.application.restore(state)', '')
 
 test.each([
   ['second-write-dropped', 'linearizability'],
@@ -42,20 +31,6 @@ test('a failed simulation names its small counts, is drawn, and replays', async 
   const replayed = await quorateIn(folder, 'replay', 'bug.trace')
   expect([replayed.exitCode, replayed.stdout]).toEqual([1, expect.stringContaining('snapshots')])
 })
-
-test.runIf(process.env.QUORATE_LONG_TESTS)(
-  'a mistake in catching up is found with small counts, whatever the threads',
-  async () => {
-    const folder = withBrokenRestore()
-    const found = async (threads: string) => {
-      const flags = ['--threads', threads, '--trace', threads]
-      const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', ...flags)
-      expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/snapshotEntries=\d\b/)])
-      return readFileSync(join(folder, threads))
-    }
-    expect(await found('2')).toEqual(await found('1'))
-  },
-)
 
 test("the user's --param stays, and the verdict says that lines never ran", async () => {
   const flags = ['--param', 'snapshotEntries=10000', '--steps', '400000']

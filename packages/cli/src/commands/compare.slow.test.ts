@@ -1,16 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import {
-  launcher,
-  quorate,
-  quorateIn,
-  quorateJson,
-  start,
-  temporaryFolder,
-} from '../testing/command.ts'
+import { launcher, quorate, quorateIn, quorateJson, temporaryFolder } from '../testing/command.ts'
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url))
 const small = ['--nodes', '4', '--network', 'lan', '--clients', '4,16']
@@ -61,17 +54,6 @@ test('the default report begins with a warning, leaves out what does not fit, an
   expect(stdout).toMatch(/\nwithout Tokyo .* continues; \d+ min\n/)
   expect(stdout).toMatch(/\nthroughput +[\d,]+\/s +6\.7\/s\n/)
 })
-
-test.runIf(process.env.QUORATE_LONG_TESTS)(
-  'without arguments, it prints the overview of the manual, in at most 30 lines of 80 columns',
-  async () => {
-    const { exitCode, stdout } = await start(['compare'], { npm_command: 'start' }).result
-    const lines = stdout.trimEnd().split('\n')
-    expect([exitCode, lines.filter((line) => line.length > 80)]).toEqual([0, []])
-    expect(lines.length).toBeLessThanOrEqual(30)
-    expect(readFileSync(join(root, 'docs/comparing.md'), 'utf8')).toContain(`text\n${stdout}\`\`\``)
-  },
-)
 
 test('--place chooses the regions, for a protocol that is named by its system', async () => {
   const args = [
@@ -125,18 +107,6 @@ test('the README’s comparison runs as printed', async () => {
   const { exitCode, stdout } = await quorateIn(temporaryFolder(), ...command.split(' '))
   expect(exitCode).toBe(0)
   for (const part of shown.split(/^\.\.\.\n/m)) expect(stdout).toContain(part)
-})
-
-test.runIf(process.env.QUORATE_LONG_TESTS)('the manual’s commands run with its files', async () => {
-  const page = readFileSync(join(root, 'docs/comparing.md'), 'utf8')
-  const folder = temporaryFolder()
-  for (const copy of ['docs/round-trips.csv', 'round-trips.csv'])
-    cpSync(join(root, 'docs/round-trips.csv'), join(folder, copy))
-  writeFileSync(join(folder, 'deployment.yaml'), /```yaml\n([^`]+)```/.exec(page)?.[1] ?? '')
-  const commands = [...page.matchAll(/^npx quorate (.*)$/gm)].map(([, command = '']) => command)
-  expect(commands).toHaveLength(3)
-  for (const command of commands)
-    expect((await quorateIn(folder, ...command.split(' '))).exitCode, command).toBe(0)
 })
 
 test('the book’s table of trade-offs has the figures of its command', async () => {
@@ -211,13 +181,23 @@ test('the reports name the best leader and every assumption, and keep names as t
 
 const hasTaskset = spawnSync('taskset', ['--version']).status === 0
 
-test.runIf(hasTaskset)('the result does not depend on the number of processors', async () => {
-  const args = ['compare', 'raft', 'multi-paxos', ...small]
-  const [cpu = '0'] =
-    /(?<=Cpus_allowed_list:\s*)\d+/.exec(readFileSync('/proc/self/status', 'utf8')) ?? []
-  const onOne = execFileSync('taskset', ['-c', cpu, process.execPath, launcher, ...args, '--json'])
-  expect(JSON.parse(onOne.toString()).protocols).toEqual((await quorateJson(...args)).protocols)
-})
+test.runIf(hasTaskset)(
+  'the result does not depend on the number of processors (needs taskset)',
+  async () => {
+    const args = ['compare', 'raft', 'multi-paxos', ...small]
+    const [cpu = '0'] =
+      /(?<=Cpus_allowed_list:\s*)\d+/.exec(readFileSync('/proc/self/status', 'utf8')) ?? []
+    const onOne = execFileSync('taskset', [
+      '-c',
+      cpu,
+      process.execPath,
+      launcher,
+      ...args,
+      '--json',
+    ])
+    expect(JSON.parse(onOne.toString()).protocols).toEqual((await quorateJson(...args)).protocols)
+  },
+)
 
 test.each([
   [['raft', '--regions', 'Dallas=2,Tokio=1'], "--regions: unknown region 'Tokio'"],

@@ -62,28 +62,31 @@ describe('a reader that has gone does not change the exit code', () => {
   })
 })
 
-describe.runIf(existsSync('/dev/full'))('a result that is not written whole is an error', () => {
-  const inShell = (script: string, cwd: string) =>
-    spawnSync('sh', ['-c', script], {
-      cwd,
-      env: { NODE: process.execPath, LAUNCHER: launcher },
-      encoding: 'utf8',
+describe.runIf(existsSync('/dev/full'))(
+  'a result that is not written whole is an error (needs /dev/full)',
+  () => {
+    const inShell = (script: string, cwd: string) =>
+      spawnSync('sh', ['-c', script], {
+        cwd,
+        env: { NODE: process.execPath, LAUNCHER: launcher },
+        encoding: 'utf8',
+      })
+
+    test.each(commands)('on a full disk: %s', (command) => {
+      const { status, stderr } = inShell(
+        `"$NODE" "$LAUNCHER" ${command} > /dev/full`,
+        folderWithHistories(),
+      )
+      expect([status, stderr]).toEqual([2, expect.stringContaining('cannot write the result')])
     })
 
-  test.each(commands)('on a full disk: %s', (command) => {
-    const { status, stderr } = inShell(
-      `"$NODE" "$LAUNCHER" ${command} > /dev/full`,
-      folderWithHistories(),
-    )
-    expect([status, stderr]).toEqual([2, expect.stringContaining('cannot write the result')])
-  })
-
-  test('if only its beginning fits', () => {
-    const script = 'ulimit -f 1; "$NODE" "$LAUNCHER" list --json > list.json'
-    const { status, stderr } = inShell(script, temporaryFolder())
-    expect([status, stderr]).toEqual([2, expect.stringContaining('cannot write the result')])
-  })
-})
+    test('if only its beginning fits', () => {
+      const script = 'ulimit -f 1; "$NODE" "$LAUNCHER" list --json > list.json'
+      const { status, stderr } = inShell(script, temporaryFolder())
+      expect([status, stderr]).toEqual([2, expect.stringContaining('cannot write the result')])
+    })
+  },
+)
 
 test.each([
   ['linearizable -', staleRead, 1, 'not linearizable'],

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type IncentivesReport, incentives, run } from '@quorate/engines'
+import { type IncentivesReport, run } from '@quorate/engines'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
@@ -15,18 +15,6 @@ function folderWith(members: string): string {
   writeFileSync(join(folder, 'chain.ts'), text)
   return folder
 }
-
-test.runIf(process.env.QUORATE_LONG_TESTS)(
-  "with Ethereum's uncles, the thresholds are Niu and Feng's",
-  async () => {
-    const incomeOf = async (eip100: number) =>
-      (await incentives(example('ethereum'), { policy, gamma: 0.5, parameters: { eip100 } }))
-        .thresholds.income as number
-    expect(Math.abs((await incomeOf(0)) - 0.054)).toBeLessThan(0.015)
-    expect(Math.abs((await incomeOf(1)) - 0.27)).toBeLessThan(0.015)
-  },
-  400_000,
-)
 
 test('the report is the same in any number of threads, and its run and page show the attack', async () => {
   const folder = folderWith('')

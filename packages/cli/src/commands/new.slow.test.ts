@@ -11,7 +11,7 @@ const languages = [
 
 for (const { language, isInstalled } of languages) {
   test.skipIf(!isInstalled)(
-    `a new node in ${language} passes echo in virtual and in real time, and loses an element in a partition (skipped without ${language})`,
+    `a new node in ${language} passes echo in virtual and in real time, and loses an element in a partition (needs ${language})`,
     async () => {
       const folder = temporaryFolder()
       const { stdout } = await quorateIn(folder, 'new', 'my-node', '--node', language)

@@ -3,7 +3,7 @@ import { freePorts } from '@quorate/cluster'
 import { expect, test } from 'vitest'
 import { runInShell, shellBlocksOf } from '../testing/page-shell.ts'
 
-// The README's blocks whose commands depend on each other. Those of the store are in service-pages.test.ts.
+// The README's blocks whose commands depend on each other. Those of the store are in service-pages.slow.test.ts.
 
 function blockWith(text: string): string {
   return shellBlocksOf('README.md').find((block) => block.includes(text)) ?? 'false'

@@ -8,7 +8,7 @@ const pythonFound = spawnSync('python3', ['--version']).status === 0
 const separator = '--- end of a step ---'
 
 test.skipIf(!pythonFound)(
-  'each step of the tutorial prints the lines that follow it (skipped without python3)',
+  'each step of the tutorial prints the lines that follow it (needs python3)',
   async () => {
     const steps = page.split(/^```sh\n/m).slice(1)
     const script = steps.map((step) => `${step.split('```')[0]}echo '${separator}'`)

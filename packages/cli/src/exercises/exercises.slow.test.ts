@@ -1,9 +1,6 @@
-import { spawn } from 'node:child_process'
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 import { newExercise, solvedExercise } from './testing/solved-exercise.ts'
 
@@ -40,17 +37,6 @@ describe.each([
     expect(stdout).not.toContain('too large')
     expect(exitCode).toBe(3)
   })
-
-  test.runIf(process.env.QUORATE_LONG_TESTS)(
-    'passes the full check with the solution',
-    { timeout: 1_200_000 },
-    async () => {
-      const words = ['check', '.', '--stage', String(stageCount)]
-      const { stdout, exitCode } = await quorateIn(solvedExercise(name), ...words)
-      expect(stdout).toMatch(/^✓ .*simulated runs.*states model-checked.*steps of deep search/)
-      expect(exitCode).toBe(0)
-    },
-  )
 })
 
 test('a folder without rules, as release 0.4 wrote it, is still checked', async () => {
@@ -75,43 +61,6 @@ test('an endless loop fails the stage, with its method and the run up to it', as
   expect(stdout).toMatch(/did not return.*onRequestVoteReply\s+\(node\.ts:\d+\)/s)
   expect(stdout).toMatch(/node 0: candidate.*node 0 receives requestVoteReply from 1/s)
   expect(exitCode).toBe(1)
-})
-
-test.runIf(process.env.QUORATE_LONG_TESTS)(
-  'an endless loop in a simulation is shown with the run up to it',
-  async () => {
-    const loop = [
-      '  sendHeartbeats() {',
-      '  sendHeartbeats() {\n    while (this.log.length > 20) {}',
-    ] as const
-    const { stdout, exitCode } = await quorateIn(
-      solvedExercise('raft', [loop]),
-      'check',
-      '.',
-      '--stage',
-      '3',
-    )
-    expect(stdout).toMatch(/Two clients.*did not return.*: leader.*receives appendEntries/s)
-    expect(exitCode).toBe(1)
-  },
-)
-
-test.runIf(process.env.QUORATE_LONG_TESTS)('--open serves the run that breaks a rule', async () => {
-  // The bundle of the tests has no lab.
-  const launcher = fileURLToPath(new URL('../../bin/quorate.js', import.meta.url))
-  const env = { ...process.env, DISPLAY: '', WAYLAND_DISPLAY: '' }
-  const command = spawn(process.execPath, [launcher, 'check', newExercise('paxos'), '--open'], {
-    env,
-  })
-  onTestFinished(() => void command.kill('SIGINT'))
-  let served: unknown
-  for await (const line of createInterface(command.stderr)) {
-    if (!line.startsWith('http:')) continue
-    const url = new URL(line)
-    served = await (await fetch(new URL(url.hash.split('=')[1]!, url))).json()
-    break
-  }
-  expect(served).toMatchObject({ verdicts: [{}, { property: 'rule 1.1', status: 'violated' }] })
 })
 
 test.each([

@@ -70,16 +70,13 @@ test('a simulation that stalls is drawn, and the lab replays its scenario', asyn
   expect(run.replay.kind).toBe('run')
 })
 
-test.runIf(process.env.QUORATE_LONG_TESTS)(
-  'a simulation whose messages never stop is drawn, and its end is recorded for the lab',
-  async () => {
-    const twice: Edit = [echo[0], `${echo[1]}; ${echo[1]}`]
-    const { text, recording } = await failureOf(await withoutRules('scenario', twice), 1)
-    expect(text).toMatch(/stopped after 200,000 events.* receives appendEntries/)
-    expect(recording?.steps.length).toBeGreaterThan(100)
-    expect(recording?.verdicts).toMatchObject([{ status: 'violated' }])
-  },
-)
+test('a simulation whose messages never stop is drawn, and its end is recorded for the lab', async () => {
+  const twice: Edit = [echo[0], `${echo[1]}; ${echo[1]}`]
+  const { text, recording } = await failureOf(await withoutRules('scenario', twice), 1)
+  expect(text).toMatch(/stopped after 200,000 events.* receives appendEntries/)
+  expect(recording?.steps.length).toBeGreaterThan(100)
+  expect(recording?.verdicts).toMatchObject([{ status: 'violated' }])
+})
 
 test('a broken rule is shown in a counterexample if a world has one', async () => {
   const exercise = await loadExercise(solvedExercise('raft', [without('isFree && ')]))

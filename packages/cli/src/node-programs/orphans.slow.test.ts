@@ -17,7 +17,7 @@ while True: pass`,
 const contentsOf = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : '')
 
 test.runIf(process.platform === 'linux').each(Object.entries(spinners))(
-  'a spinning %s ends when the harness is killed',
+  'a spinning %s ends when the harness is killed (needs Linux)',
   async (name, text) => {
     const { bin, directory } = commandFor(name, text)
     const idFile = join(directory, 'id')

@@ -113,7 +113,7 @@ test.for([
 })
 
 test.runIf(process.platform === 'linux')(
-  'Ctrl-C ends a search, and leaves no process and no temporary file',
+  'Ctrl-C ends a search, and leaves no process and no temporary file (needs Linux)',
   async () => {
     const temporary = temporaryFolder()
     const marker = `search-${process.pid}`

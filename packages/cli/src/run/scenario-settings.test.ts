@@ -57,7 +57,7 @@ const asides: readonly SettingField[] = ['title', 'expect', '$schema']
 
 describe.each(settingFields)('the setting %s', (field) => {
   const scenario: Scenario = { protocol: 'raft', ...examples[field] }
-  const named = Object.keys(scenario).every((key) => nameOf(key as SettingField) !== undefined)
+  const hasFlags = Object.keys(scenario).every((key) => nameOf(key as SettingField) !== undefined)
 
   test('round-trips through a file', () => {
     const path = join(temporaryFolder(), 'scenario.json')
@@ -65,22 +65,23 @@ describe.each(settingFields)('the setting %s', (field) => {
     expect(scenarioOf(path, {})).toEqual(scenario)
   })
 
-  test.runIf(named)('means the same as a flag and in a URL', () => {
-    const { protocol, ...others } = scenario
-    const texts = Object.entries(others).flatMap(([key, value]) =>
-      settingTexts(key as SettingField, value).map(
-        (text): Setting => [nameOf(key as SettingField) as string, text],
-      ),
-    )
-    const words = texts.flatMap(([name, text]) =>
-      text === '' ? [`--${name}`] : [`--${name}`, text],
-    )
-    // If only a protocol is given, chaos chooses the other settings, identically in both cases.
-    const whole = withDrawnSettings(scenario)
-    expect(byFlags([protocol, ...words])).toEqual(whole)
-    const fragment = fragmentOf([['protocol', protocol], ...texts])
-    expect(scenarioAt(settingsOf(`#${fragment}`))).toEqual(whole)
-  })
+  if (hasFlags)
+    test('means the same as a flag and in a URL', () => {
+      const { protocol, ...others } = scenario
+      const texts = Object.entries(others).flatMap(([key, value]) =>
+        settingTexts(key as SettingField, value).map(
+          (text): Setting => [nameOf(key as SettingField) as string, text],
+        ),
+      )
+      const words = texts.flatMap(([name, text]) =>
+        text === '' ? [`--${name}`] : [`--${name}`, text],
+      )
+      // If only a protocol is given, chaos chooses the other settings, identically in both cases.
+      const whole = withDrawnSettings(scenario)
+      expect(byFlags([protocol, ...words])).toEqual(whole)
+      const fragment = fragmentOf([['protocol', protocol], ...texts])
+      expect(scenarioAt(settingsOf(`#${fragment}`))).toEqual(whole)
+    })
 
   test('round-trips through the rerun command', () => {
     const script = `quorate() { printf '%s\\0' "$@"; }; ${replayCommand(scenario)}`

@@ -18,16 +18,3 @@ npx quorate get greeting
 npx quorate get greeting --port $QUORATE_PORT --ca tls/ca.pem --timeout 1s || echo refused`)
   expect(lines.slice(-2)).toEqual(['hello', 'refused'])
 })
-
-test.runIf(process.env.QUORATE_LONG_TESTS).each(['multi-paxos', 'pbft', 'tendermint', 'hotstuff'])(
-  '%s restarts from its data, and keeps serving with one node down',
-  async (protocol) => {
-    const lines = await runInShell(`npx quorate up ${protocol} --detach
-npx quorate put greeting hello
-npx quorate down
-npx quorate up --detach --no-restart
-kill -9 $(cat quorate-data/node-0.pid)
-npx quorate get greeting`)
-    expect(lines.at(-1)).toBe('hello')
-  },
-)

@@ -73,7 +73,7 @@ const opensslFound = (() => {
   }
 })()
 
-const unlessOpenssl = opensslFound ? unlessRedis : ', unless there is no openssl'
+const unlessOpenssl = opensslFound ? unlessRedis : ' (needs openssl)'
 
 describe.skipIf(!opensslFound || !redisFound)(`a server over TLS${unlessOpenssl}`, () => {
   test('with a self-signed certificate is used only if that certificate is given', async () => {

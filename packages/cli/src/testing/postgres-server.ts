@@ -15,7 +15,7 @@ const programs = [
 export const postgresFound = programs !== undefined
 
 /** Added to the name of tests that need the server. */
-export const unlessPostgres = postgresFound ? '' : ', unless there is no PostgreSQL'
+export const unlessPostgres = postgresFound ? '' : ' (needs PostgreSQL)'
 
 const nobody = 65_534
 

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Exercise, StageCase } from '@quorate/engines/exercises/exercise'
+import { type Exercise, loadExercise, type StageCase } from '@quorate/engines/exercises/exercise'
 import { temporaryFolder } from '../../testing/command.ts'
 import { type ExerciseName, writeExercise } from '../write-exercise.ts'
 import { type Edit, edited } from './edits.ts'
@@ -29,4 +29,9 @@ export function withCases(exercise: Exercise, ...kinds: string[]): Exercise {
   const isKept = (one: StageCase) => kinds.some((kind) => kind in one)
   const stages = exercise.stages.map((stage) => ({ ...stage, cases: stage.cases.filter(isKept) }))
   return { ...exercise, stages }
+}
+
+/** Loads an exercise with only its scripted cases, which are the cheap ones. */
+export async function onlyScripts(folder: string): Promise<Exercise> {
+  return withCases(await loadExercise(folder), 'script')
 }

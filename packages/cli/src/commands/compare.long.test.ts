@@ -1,0 +1,29 @@
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { expect, test } from 'vitest'
+import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+
+const root = fileURLToPath(new URL('../../../../', import.meta.url))
+
+test('without arguments, it prints the overview of the manual, in at most 30 lines of 80 columns', async () => {
+  const { exitCode, stdout } = await start(['compare'], { npm_command: 'start' }).result
+  const lines = stdout.trimEnd().split('\n')
+  expect([exitCode, lines.filter((line) => line.length > 80)]).toEqual([0, []])
+  expect(lines.length).toBeLessThanOrEqual(30)
+  expect(readFileSync(join(root, 'docs/comparing.md'), 'utf8')).toContain(`text\n${stdout}\`\`\``)
+})
+
+test('the manual’s commands run with its files', async () => {
+  const page = readFileSync(join(root, 'docs/comparing.md'), 'utf8')
+  const folder = temporaryFolder()
+  for (const copy of ['docs/round-trips.csv', 'round-trips.csv'])
+    cpSync(join(root, 'docs/round-trips.csv'), join(folder, copy))
+  writeFileSync(join(folder, 'deployment.yaml'), /```yaml\n([^`]+)```/.exec(page)?.[1] ?? '')
+  const commands = [...page.matchAll(/^npx quorate (.*)$/gm)].map(([, command = '']) => command)
+  // The command without a file is also the README's, which compare.slow.test.ts runs.
+  const withFiles = commands.filter((command) => /\.(csv|yaml)\b/.test(command))
+  expect([commands.length, withFiles.length]).toEqual([3, 2])
+  for (const command of withFiles)
+    expect((await quorateIn(folder, ...command.split(' '))).exitCode, command).toBe(0)
+})

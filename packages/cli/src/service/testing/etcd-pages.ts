@@ -1,0 +1,13 @@
+import { spawnSync } from 'node:child_process'
+import { runInShell, shellBlocksOf } from '../../testing/page-shell.ts'
+
+export const lacksPrograms = ['etcdctl', 'curl'].some(
+  (program) => spawnSync(program, ['--help']).error,
+)
+export const page = (name: string) => shellBlocksOf(`docs/service/${name}.md`).join('')
+
+/** Runs a script on a free port, with long timeouts. */
+export async function outputOf(script: string): Promise<string> {
+  const longTimeouts = 'export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s\n'
+  return (await runInShell(longTimeouts + script.replaceAll(':2379', ':$QUORATE_PORT'))).join('\n')
+}
