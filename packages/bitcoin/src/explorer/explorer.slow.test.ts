@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { coin, eventually, someone, start } from '../testing/started.ts'
 
 const executablePath = process.env.CHROMIUM ?? '/usr/bin/chromium'
-const missing = existsSync(executablePath) ? '' : `, skipped without Chromium at ${executablePath}`
+const missing = existsSync(executablePath) ? '' : ` (needs Chromium at ${executablePath})`
 
 test.for([
   ['0', 200, 'Block 0 has 1 confirmation'],
@@ -78,22 +78,19 @@ describe.skipIf(missing !== '')(`the explorer in a browser${missing}`, () => {
     expect(await page.getByRole('link', { name: 'stale' }).count()).toBe(2)
   })
 
-  test.runIf(process.env.QUORATE_LONG_TESTS)(
-    'shows a fork as it happens, keeps the focus, and reports when the node is down',
-    async () => {
-      const [one, other] = [await start({ seed: 1 }), await start({ seed: 2 })]
-      await Promise.all([one.mine(2), other.mine(2)])
-      const page = await open(one.url)
-      await page.getByRole('link', { name: 'Block 2,' }).focus()
-      one.connect(other)
-      await moment(page).toContain('The chain has forked after block 0')
-      await other.mine()
-      await moment(page).toContain('left 2 blocks stale')
-      expect(await page.locator(':focus').textContent()).toMatch(/Block 2,.*stale/s)
-      await one.stop()
-      await eventually(() => page.getByRole('alert').textContent()).toContain('does not answer')
-    },
-  )
+  test('shows a fork as it happens, keeps the focus, and reports when the node is down', async () => {
+    const [one, other] = [await start({ seed: 1 }), await start({ seed: 2 })]
+    await Promise.all([one.mine(2), other.mine(2)])
+    const page = await open(one.url)
+    await page.getByRole('link', { name: 'Block 2,' }).focus()
+    one.connect(other)
+    await moment(page).toContain('The chain has forked after block 0')
+    await other.mine()
+    await moment(page).toContain('left 2 blocks stale')
+    expect(await page.locator(':focus').textContent()).toMatch(/Block 2,.*stale/s)
+    await one.stop()
+    await eventually(() => page.getByRole('alert').textContent()).toContain('does not answer')
+  })
 
   test('has no accessibility violations and does not scroll sideways, on a desktop and a phone', async () => {
     const regtest = await start()
@@ -102,9 +99,7 @@ describe.skipIf(missing !== '')(`the explorer in a browser${missing}`, () => {
     await regtest.mine(2)
     regtest.node.mine({ parent: regtest.node.tip.ancestor(103) })
     const page = await open(regtest.url)
-    const others = process.env.QUORATE_LONG_TESTS
-      ? ['/', '/block/103', `/address/${someone}`, '/block/999']
-      : []
+    const others = ['/', '/block/103', `/address/${someone}`, '/block/999']
     for (const path of [`/tx/${payment}`, ...others]) {
       await page.goto(regtest.url + path)
       await page.evaluate(axe.source)

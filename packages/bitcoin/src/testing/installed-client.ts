@@ -9,7 +9,7 @@ const folder = fileURLToPath(new URL('../../clients/', import.meta.url))
 export function missingClients(...names: readonly string[]): string {
   const missing = names.filter((name) => !existsSync(`${folder}node_modules/${name}/package.json`))
   if (missing.length === 0) return ''
-  return `, skipped without ${missing.join(' and ')}: npm ci --prefix packages/bitcoin/clients`
+  return ` (needs ${missing.join(' and ')}: npm ci --prefix packages/bitcoin/clients)`
 }
 
 /** Loads an npm client, with the types that the test declares for it. */

@@ -10,7 +10,7 @@ const python = `${folder}.venv/bin/python`
 /** The suffix for a test's name if the Python clients are not installed; empty if they are. */
 export const withoutPythonClients = existsSync(python)
   ? ''
-  : ', skipped without packages/bitcoin/clients/.venv: install requirements.txt there'
+  : ' (needs packages/bitcoin/clients/.venv, with requirements.txt installed)'
 
 export interface PythonClient {
   write(line: string): void

@@ -47,17 +47,14 @@ describe.skipIf(realHeaders === undefined)(`real headers ${ifPresent}`, () => {
     expect(later).toMatchObject({ verified: 3_033, broken: undefined })
   })
 
-  test.for(process.env.QUORATE_LONG_TESTS ? [0, 1, 4] : [4])(
-    'fail at the right height if any bit of header %i is flipped',
-    (index) => {
-      const few = headers.subarray(0, 5 * headerBytes)
-      for (let bit = 0; bit < 8 * headerBytes; bit += 1) {
-        const { broken } = verify(flipped(few, 8 * headerBytes * index + bit), { from })
-        expect(broken?.height).toBe(from + index)
-        expect(['previous-block', 'proof-of-work', 'target-range']).toContain(broken?.rule)
-      }
-    },
-  )
+  test.for([0, 1, 4])('fail at the right height if any bit of header %i is flipped', (index) => {
+    const few = headers.subarray(0, 5 * headerBytes)
+    for (let bit = 0; bit < 8 * headerBytes; bit += 1) {
+      const { broken } = verify(flipped(few, 8 * headerBytes * index + bit), { from })
+      expect(broken?.height).toBe(from + index)
+      expect(['previous-block', 'proof-of-work', 'target-range']).toContain(broken?.rule)
+    }
+  })
 
   test('give the same result as text, on one line or many', () => {
     const few = headers.subarray(0, 20 * headerBytes)

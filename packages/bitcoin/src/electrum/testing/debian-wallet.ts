@@ -10,7 +10,7 @@ export const withoutElectrum = (process.env.PATH ?? '')
   .split(delimiter)
   .some((folder) => existsSync(join(folder, 'electrum')))
   ? ''
-  : ', skipped without electrum: apt-get install electrum'
+  : ' (needs electrum: apt-get install electrum)'
 
 const login = { user: 'user', password: 'password' }
 

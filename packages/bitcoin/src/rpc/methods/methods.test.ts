@@ -1,3 +1,4 @@
+import { scaled } from '@quorate/core/testing/scaled'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { withChecksum } from '../../descriptors/checksum.ts'
@@ -146,7 +147,7 @@ test('given arbitrary arguments, every method returns a result or an argument er
         /undefined|Cannot read|is not a function|not iterable|array length|call stack/,
       )
     }),
-    { numRuns: process.env.QUORATE_LONG_TESTS ? 20_000 : 1_000 },
+    { numRuns: scaled(1_000) },
   )
 })
 

@@ -13,12 +13,10 @@ export function cases(file: string): readonly (readonly unknown[])[] | undefined
   return vectors<unknown[][]>(file)?.filter(({ length }) => length > 1)
 }
 
-/**
- * The rows for `test.each`, with their indices. Without the file there are as many placeholders, so that
- * the tests count as skipped.
- */
+/** The rows for `test.each`, with their indices. Without the file there is one placeholder, to be skipped. */
 export function numbered<Row>(rows: readonly Row[] | undefined, count: number): [number, Row][] {
-  if (rows !== undefined && rows.length !== count)
+  if (rows === undefined) return [[0, undefined as Row]]
+  if (rows.length !== count)
     throw new Error(`expected ${count} vectors, found ${rows.length}: run 'npm run data'`)
-  return Array.from({ length: count }, (_, index) => [index, rows?.[index] as Row])
+  return rows.map((row, index) => [index, row])
 }

@@ -144,45 +144,37 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     expect(notices).toMatch(/does not answer: trying again\n(.|\n)*answers again\n/)
   })
 
-  test
-    .runIf(process.env.QUORATE_LONG_TESTS)
-    .concurrent('is as well served by a cluster', async ({ expect }) => {
-      const servers = await redisCluster()
-      stops.push(async () => void (await Promise.all(servers.map((each) => each.stop()))))
-      const scenario = { protocol: 'paxos', chaos: true }
-      const plan = new SweepPlan({ scenario, vary: {}, seeds: '501-530', drawSettings: true })
-      const { url } = servers[0] as RedisServer
-      await serve(plan, url)
-      expect(await collected(plan, newFile(), never, url)).toEqual(await alone(plan))
-    })
+  test.concurrent('is as well served by a cluster', async ({ expect }) => {
+    const servers = await redisCluster()
+    stops.push(async () => void (await Promise.all(servers.map((each) => each.stop()))))
+    const scenario = { protocol: 'paxos', chaos: true }
+    const plan = new SweepPlan({ scenario, vary: {}, seeds: '501-530', drawSettings: true })
+    const { url } = servers[0] as RedisServer
+    await serve(plan, url)
+    expect(await collected(plan, newFile(), never, url)).toEqual(await alone(plan))
+  })
 
-  test
-    .runIf(process.env.QUORATE_LONG_TESTS)
-    .concurrent(
-      'goes on when another server takes the place of one that takes no writes any more',
-      async ({ expect }) => {
-        // A replica leaves a file behind.
-        const options = ['--dir', folder]
-        const first = await RedisServer.begun(undefined, options)
-        const second = await RedisServer.begun(undefined, options)
-        const address = await addressOf(first)
-        stops.push(async () => void (await Promise.all([first.stop(), second.stop()])))
-        const plan = planOf(
-          { protocol: 'raft', for: '5s', clients: 2, thinkTime: '50ms' },
-          '601-660',
-        )
-        const path = newFile()
-        await serve(plan, address.url)
-        const report = collected(plan, path, never, address.url)
-        await until(() => resultsIn(path) >= 10)
-        address.leadTo(second)
-        const old = new Redis(first.url)
-        await old.replicaof('127.0.0.1', new URL(second.url).port)
-        old.disconnect()
-        expect((await report).runsHash).toBe((await alone(plan)).runsHash)
-        expect(resultsIn(path)).toBe(60)
-      },
-    )
+  test.concurrent('goes on when another server takes the place of one that takes no writes any more', async ({
+    expect,
+  }) => {
+    // A replica leaves a file behind.
+    const options = ['--dir', folder]
+    const first = await RedisServer.begun(undefined, options)
+    const second = await RedisServer.begun(undefined, options)
+    const address = await addressOf(first)
+    stops.push(async () => void (await Promise.all([first.stop(), second.stop()])))
+    const plan = planOf({ protocol: 'raft', for: '5s', clients: 2, thinkTime: '50ms' }, '601-660')
+    const path = newFile()
+    await serve(plan, address.url)
+    const report = collected(plan, path, never, address.url)
+    await until(() => resultsIn(path) >= 10)
+    address.leadTo(second)
+    const old = new Redis(first.url)
+    await old.replicaof('127.0.0.1', new URL(second.url).port)
+    old.disconnect()
+    expect((await report).runsHash).toBe((await alone(plan)).runsHash)
+    expect(resultsIn(path)).toBe(60)
+  })
 
   test.concurrent('retries the runs of crashed workers one by one, and reports the run that crashes them', async ({
     expect,
@@ -199,31 +191,29 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     expect(await dying).toBe(4)
   })
 
-  test
-    .runIf(process.env.QUORATE_LONG_TESTS)
-    .concurrent('is not confused by what else is put into its queue', async ({ expect }) => {
-      const plan = planOf({ protocol: 'paxos' }, '21-40')
-      const queue = new Queue(queueName(queueOf(plan)), {
-        connection: client,
-        prefix: keyPrefix,
-      })
-      const scenario = { protocol: 'paxos', seed: 21 }
-      const batch = { kind: 'run', runs: [0], scenario }
-      await queue.add('run', batch, { jobId: 'named-otherwise' })
-      await queue.add('run', { ...batch, scenario: { protocol: 7 } }, { jobId: 'bad' })
-      await queue.add('run', { ...batch, runs: [9] }, { jobId: 'another-number' })
-      await queue.add('run', 'no task', { jobId: 'none' })
-      // The jobs must be active: a sweep removes waiting jobs before it begins.
-      const other = new Worker(queue.name, null, { connection: client, prefix: keyPrefix })
-      for (const token of ['1', '2', '3', '4']) {
-        const job = (await other.getNextJob(token, { block: false })) as Job
-        const forged = { kind: 'run', row: { ...sweepRun(0, scenario), decisions: 7 } }
-        await job.moveToCompleted({ buildId: build.id, answer: [forged] }, token, false)
-      }
-      await serve(plan)
-      expect(await collected(plan)).toEqual(await alone(plan))
-      await other.close()
+  test.concurrent('is not confused by what else is put into its queue', async ({ expect }) => {
+    const plan = planOf({ protocol: 'paxos' }, '21-40')
+    const queue = new Queue(queueName(queueOf(plan)), {
+      connection: client,
+      prefix: keyPrefix,
     })
+    const scenario = { protocol: 'paxos', seed: 21 }
+    const batch = { kind: 'run', runs: [0], scenario }
+    await queue.add('run', batch, { jobId: 'named-otherwise' })
+    await queue.add('run', { ...batch, scenario: { protocol: 7 } }, { jobId: 'bad' })
+    await queue.add('run', { ...batch, runs: [9] }, { jobId: 'another-number' })
+    await queue.add('run', 'no task', { jobId: 'none' })
+    // The jobs must be active: a sweep removes waiting jobs before it begins.
+    const other = new Worker(queue.name, null, { connection: client, prefix: keyPrefix })
+    for (const token of ['1', '2', '3', '4']) {
+      const job = (await other.getNextJob(token, { block: false })) as Job
+      const forged = { kind: 'run', row: { ...sweepRun(0, scenario), decisions: 7 } }
+      await job.moveToCompleted({ buildId: build.id, answer: [forged] }, token, false)
+    }
+    await serve(plan)
+    expect(await collected(plan)).toEqual(await alone(plan))
+    await other.close()
+  })
 
   test.concurrent('serves one command at a time; an interrupted one has partial results, and the next resumes', async ({
     expect,

@@ -29,7 +29,7 @@ func main() {
 }
 `
 
-describe.skipIf(!goFound)('Go (skipped if go is not on the PATH)', () => {
+describe.skipIf(!goFound)('Go (needs go)', () => {
   test('a program runs as WebAssembly, in threads that outlive their nodes', async () => {
     const program = await programOf(commandFor('main.go', source, ['argument']))
     const run = (line: string) => transcriptOf(program, { 5: line })

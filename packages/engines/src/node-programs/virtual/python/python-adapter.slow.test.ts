@@ -12,7 +12,7 @@ const prepare = (text: string) =>
 const run = async (text: string, inputs: Record<number, string> = {}) =>
   await transcriptOf(await prepare(text), inputs)
 
-describe.skipIf(!pythonFound)('Python (skipped if python3 is not on the PATH)', () => {
+describe.skipIf(!pythonFound)('Python (needs python3)', () => {
   test('threads, queues, executors and clocks follow virtual time', async () => {
     const transcript = await run(`
 import concurrent.futures, datetime, logging, queue, threading, time
@@ -166,12 +166,15 @@ first.close()`)
     expect(await run(text)).toEqual({ lines: [], stderr: '', escape: action })
   })
 
-  test.runIf(process.platform === 'linux')('a native thread is an escape', async () => {
-    const transcript = await run(`
+  test.runIf(process.platform === 'linux')(
+    'a native thread is an escape (needs Linux)',
+    async () => {
+      const transcript = await run(`
 import ctypes
 libc = ctypes.CDLL(None)
 libc.pthread_create(ctypes.byref(ctypes.c_ulong()), None, libc.pause, None)
 input()`)
-    expect(transcript.escape).toBe('started a native thread')
-  })
+      expect(transcript.escape).toBe('started a native thread')
+    },
+  )
 })

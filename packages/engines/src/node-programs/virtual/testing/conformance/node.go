@@ -1,4 +1,4 @@
-// Runs the action that each line of input names. adapters.test.ts says what each must do.
+// Runs the action that each line of input names. adapters.slow.test.ts says what each must do.
 package main
 
 import (

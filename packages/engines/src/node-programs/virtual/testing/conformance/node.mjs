@@ -1,4 +1,4 @@
-// Runs the action that each line of input names. adapters.test.ts says what each must do.
+// Runs the action that each line of input names. adapters.slow.test.ts says what each must do.
 import { randomUUID } from 'node:crypto'
 import fs from 'node:fs'
 import { createServer } from 'node:net'
