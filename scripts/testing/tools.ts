@@ -14,7 +14,7 @@ const patterns = {
   h2spec: /h2spec/,
   'kube-apiserver': /kube-apiserver/,
   'node-versions': /Node\.js 20 to 24/,
-  openssl: /no openssl/,
+  openssl: /needs openssl/,
   'outside-data': /outside data/,
   postgresql: /PostgreSQL/,
   python3: /^(needs|without|if) python/,
