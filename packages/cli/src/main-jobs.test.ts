@@ -27,7 +27,7 @@ test('the lab is built, and serves its page', async () => {
   })
   onTestFinished(() => void lab.kill('SIGINT'))
   const lines = createInterface({ input: lab.stdout })[Symbol.asyncIterator]()
-  const { value: address } = await lines.next()
+  const { value: address = '' } = await lines.next()
   expect(await (await fetch(address)).text()).toContain('consensus')
 })
 
