@@ -33,26 +33,6 @@ Examples:
   quorate list raft`,
   )
 
-// Loads the protocols that are in files, before a command looks them up.
-program.hook('preAction', async (_program, command) => {
-  if (!commands[command.name()]?.loadsProtocols) return
-  const { protocol = [] } = command.opts<{ readonly protocol?: string | string[] }>()
-  const named = command.args.concat(protocol)
-  const { loadedFiles, loadProtocols, protocolsNamedBy } = await import(
-    '@quorate/engines/user-files/user-protocol'
-  )
-  const { printNotice } = await import('./process/terminal-job.ts')
-  await loadProtocols(protocolsNamedBy(named), printNotice)
-  // `check` repeats steps, so it finds such a call by itself.
-  const unchecked = command.name() === 'check' ? [] : loadedFiles()
-  for (const file of unchecked) {
-    const warning = (await import('./user-files/impure-calls.ts')).impureCallWarning(file)
-    if (warning) printNotice(warning)
-  }
-  // A protocol that uses its own promises or timers can throw outside of any step.
-  if (loadedFiles().length > 0) process.on('uncaughtException', exitWith)
-})
-
 stripControlSequences(process.stdout)
 stripControlSequences(process.stderr)
 guardStandardStreams((error) =>
@@ -81,6 +61,9 @@ let isExiting = false
 
 const words = process.argv.slice(2)
 const called = words.find((word) => !word.startsWith('-') && word !== 'help')
+
+// A protocol that uses its own promises or timers can throw outside of any step.
+if (commands[called ?? '']?.loadsProtocols) process.on('uncaughtException', exitWith)
 
 try {
   await addCommands(program, (name) => name === called)

@@ -18,6 +18,7 @@ import { worldText } from '@quorate/engines/check/world-text'
 import { isExerciseFolder } from '@quorate/engines/exercises/exercise'
 import { withoutRedisPassword } from '@quorate/engines/queue/redis-address'
 import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
+import { loadProtocols } from '@quorate/engines/user-files/user-protocol'
 import type { Command } from 'commander'
 import { checkText } from '../check/check-text.ts'
 import { addSearchFlags, type SearchFlags } from '../check/search-flags.ts'
@@ -31,7 +32,7 @@ import {
 import { checkExercise } from '../exercises/check-exercise.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { foundViolation, openFlag, showFound } from '../lab/found.ts'
-import { untilInterrupted } from '../process/terminal-job.ts'
+import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { withWatchdog } from '../process/watchdog.ts'
 import { integerFlag } from '../run/run-flags.ts'
 import { checkEngine } from '../sweep/engine-flags.ts'
@@ -134,6 +135,8 @@ function checkFlagsApply(command: Command, isExercise: boolean): void {
 }
 
 async function check(name: string | undefined, flags: CheckFlags): Promise<number> {
+  // A check repeats steps, so it finds impure calls without a warning.
+  if (name !== undefined) await loadProtocols([name], printNotice)
   if (flags.worlds && name !== undefined) return listWorlds(name, flags.json ?? false)
   checkEngine(flags)
   const choice = searchChoice(flags)

@@ -28,6 +28,7 @@ import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, withProgress } from '../process/terminal-job.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
+import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 const examples = `
 Without arguments or flags, it shows an overview of four protocols.
@@ -136,6 +137,7 @@ async function showOverview(): Promise<number> {
 async function compare(words: readonly string[], flags: CompareFlags): Promise<number> {
   const { options, unused } = comparisonOptions(words, flags)
   const { settings, leftOut } = settingsOf(options, printNotice)
+  await loadNamedProtocols(settings.protocols)
   checkSettings(settings)
   if (unused.length > 0)
     process.stderr.write(

@@ -5,6 +5,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { flpText } from '../flp/flp-text.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { integerFlag } from '../run/run-flags.ts'
+import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 /** The flags of `quorate run flp`. */
 export interface FlpFlags {
@@ -50,6 +51,7 @@ export async function flp(flags: FlpFlags): Promise<number> {
     )
   }
   const { protocol = 'paxos', nodes, steps, seed } = flags
+  await loadNamedProtocols([protocol])
   const demonstration = new FlpDemonstration(
     flpSettings({
       protocol,

@@ -23,6 +23,7 @@ import {
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
+import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 export function addList(program: Command): void {
   program
@@ -36,7 +37,8 @@ export function addList(program: Command): void {
       'after',
       '\nExamples:\n  quorate list\n  quorate list raft\n  quorate list faults\n  quorate list --json',
     )
-    .action((name: string | undefined, flags: { json?: boolean }) => {
+    .action(async (name: string | undefined, flags: { json?: boolean }) => {
+      if (name !== undefined) await loadNamedProtocols([name])
       const columns = columnsOf(process.stdout)
       process.stdout.write(flags.json ? json(listed(name)) : text(name, columns))
       process.exitCode = exitCodes.held

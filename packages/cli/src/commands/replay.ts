@@ -34,6 +34,7 @@ import { momentOf, momentText } from '../run/moment.ts'
 import { partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
 import { runText } from '../run/run-text.ts'
 import { openSource } from '../run/trace-input.ts'
+import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 interface ReplayFlags extends TraceDiagramFlags {
   readonly to?: string
@@ -90,7 +91,7 @@ Examples:
       const source = open(path)
       const text = textOf(source)
       process.exitCode = looksLikeCounterexample(text)
-        ? counterexample(path, text, flags)
+        ? await counterexample(path, text, flags)
         : await replay(traceIn(source, path), flags)
     })
 }
@@ -110,7 +111,7 @@ function textOf(source: TraceSource): string {
   return Buffer.from(source.read(0, source.length)).toString()
 }
 
-function counterexample(path: string, text: string, flags: ReplayFlags): number {
+function counterexample(path: string, text: string, flags: ReplayFlags): Promise<number> {
   for (const mode of ['events', 'past', 'order', 'concurrency'] as const) {
     if (flags[mode] !== undefined)
       throw new UsageError(`--${mode}: a counterexample has steps, and no events: give it a trace`)
@@ -138,6 +139,7 @@ async function replay(recorded: RecordedRun, flags: ReplayFlags): Promise<number
     throw new UsageError(
       `${modes.map((mode) => `--${mode}`).join(' and ')} cannot be used together`,
     )
+  await loadNamedProtocols([recorded.scenario.protocol])
   if (wantsDiagram(flags) && modes.every((mode) => mode === 'past' || mode === 'diagram'))
     return diagram(recorded, flags)
   if (flags.svg !== undefined || flags.html !== undefined)

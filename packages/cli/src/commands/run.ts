@@ -78,7 +78,7 @@ Examples:
         return
       }
       refuseFlpFlags(flags)
-      const given = givenScenario(subject, flags)
+      const given = await givenScenario(subject, flags)
       process.exitCode = await run(drawnAround(given, subject), given, flags, subject)
     })
 }

@@ -84,7 +84,7 @@ Examples:
 
 async function sweep(subject: string, flags: Flags): Promise<number> {
   checkEngine(flags)
-  const plan = new SweepPlan(sweepOf(subject, flags))
+  const plan = new SweepPlan(await sweepOf(subject, flags))
   const path = flags.results ?? defaultPath(plan)
   const page = flags.html === undefined ? undefined : new OutputFile(flags.html)
   try {

@@ -6,11 +6,13 @@ import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
+import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 interface WorkerFlags {
   readonly redis: string
   readonly threads?: number
   readonly sweep?: string
+  readonly protocol?: string[]
 }
 
 export function addWorker(program: Command): void {
@@ -29,7 +31,6 @@ export function addWorker(program: Command): void {
       '--sweep <hash>',
       'serve only the sweep with this hash or hash prefix (default: any sweep or check)',
     )
-    // The program loads it before this command begins.
     .option(
       '--protocol <file>',
       'serve your own protocol instead of the built-in ones, by the same path as in the sweep or check, such as ./mine.ts (repeatable)',
@@ -53,6 +54,7 @@ Examples:
   quorate worker --redis redis://127.0.0.1:6379 --protocol ./mine.ts`,
     )
     .action(async (flags: WorkerFlags) => {
+      await loadNamedProtocols(flags.protocol ?? [])
       process.exitCode = await serve(flags)
     })
 }

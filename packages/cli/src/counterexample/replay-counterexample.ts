@@ -11,6 +11,7 @@ import { displayNameIn } from '@quorate/engines/output/display-names'
 import { writeDiagram } from '@quorate/engines/pictures/diagram-files'
 import { UsageError } from '@quorate/engines/usage-error'
 import { exitCodes } from '../exit-codes.ts'
+import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 import { counterexampleText, worldName } from './counterexample-text.ts'
 import { stepMoment, stepMomentText } from './step-moment.ts'
 
@@ -27,8 +28,13 @@ export interface CounterexampleFlags {
  * Replays the steps of a counterexample file, and shows them.
  * @throws UsageError with one line, if the file is not a counterexample or does not replay
  */
-export function showCounterexample(path: string, text: string, flags: CounterexampleFlags): number {
+export async function showCounterexample(
+  path: string,
+  text: string,
+  flags: CounterexampleFlags,
+): Promise<number> {
   const found = within(path, () => decodeCounterexample(text))
+  await loadNamedProtocols([found.protocol])
   const to = flags.to === undefined ? undefined : stepCount(flags.to, found)
   const replayed = within(path, () => replaySteps(found))
   if (!replayed.broken) {

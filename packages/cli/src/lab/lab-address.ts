@@ -7,7 +7,6 @@ import { protocolFile } from '@quorate/core/user-protocols'
 import { checkHistoryFile, defaultCheck } from '@quorate/engines/linearizable/check-history'
 import type { HistoryReport } from '@quorate/engines/linearizable/history-report'
 import { UsageError } from '@quorate/engines/usage-error'
-import { protocolsNamedBy } from '@quorate/engines/user-files/user-protocol'
 import { firstSettings, fragmentOf, openedPath, recordingSetting, settingsIn } from '@quorate/lab'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import {
@@ -18,6 +17,7 @@ import {
   isName,
   type RunFlags,
 } from '../run/run-flags.ts'
+import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 import type { ServedFiles } from './lab-server.ts'
 import { recordedIn } from './opened-file.ts'
 import { serveUserProtocol } from './user-protocols.ts'
@@ -32,7 +32,7 @@ export async function subjectAddress(
 ): Promise<string> {
   const recorded = isName(subject) || isInline(subject) ? undefined : await recordedIn(subject)
   if (recorded === undefined) {
-    const scenario = givenScenario(subject, flags)
+    const scenario = await givenScenario(subject, flags)
     // Reject an invalid scenario before opening the browser.
     const { name, shape } = planOf(drawnAround(scenario, subject)).protocol
     const isBuiltIn = isName(subject) && protocolFile(subject) === undefined
@@ -43,15 +43,12 @@ export async function subjectAddress(
   }
   const [flag] = givenWords(flags)
   if (flag !== undefined)
-    throw new UsageError(`${flag}: ${subject} is a ${recorded}, so it takes no scenario flags`)
-  if (recorded === 'history')
+    throw new UsageError(`${flag}: ${subject} is a ${recorded.kind}, so it takes no scenario flags`)
+  if (recorded.kind === 'history')
     return historyAddress(files, await checkHistoryFile(subject, defaultCheck, untilInterrupted))
-  return fileAddress(
-    files,
-    basename(subject),
-    () => readFileSync(subject),
-    protocolsNamedBy([subject]),
-  )
+  // A file that cannot be loaded is reported here, before the browser opens.
+  await loadNamedProtocols([recorded.protocol])
+  return fileAddress(files, basename(subject), () => readFileSync(subject), [recorded.protocol])
 }
 
 /** @param isDrawn whether a chaos run draws the missing settings from its seed, as it does in an address */

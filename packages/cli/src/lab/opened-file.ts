@@ -11,8 +11,10 @@ import { UsageError } from '@quorate/engines/usage-error'
 /** The largest file that the page can open. */
 const maxBytes = 100_000_000
 
-/** The kinds of file that the lab opens directly. */
-export type Recorded = 'trace' | 'counterexample' | 'history'
+/** A file that the lab opens directly. */
+export type Recorded =
+  | { readonly kind: 'trace' | 'counterexample'; readonly protocol: string }
+  | { readonly kind: 'history' }
 
 /**
  * Detects the kind of a file. Returns undefined for a scenario.
@@ -22,14 +24,10 @@ export async function recordedIn(path: string): Promise<Recorded | undefined> {
   const bytes = bytesOf(path)
   const text = bytes.toString('utf8')
   try {
-    if (text.startsWith('quorate trace')) {
-      decodeTraceFile(bytes)
-      return 'trace'
-    }
-    if (looksLikeCounterexample(text)) {
-      decodeCounterexample(text)
-      return 'counterexample'
-    }
+    if (text.startsWith('quorate trace'))
+      return { kind: 'trace', protocol: decodeTraceFile(bytes).scenario.protocol }
+    if (looksLikeCounterexample(text))
+      return { kind: 'counterexample', protocol: decodeCounterexample(text).protocol }
   } catch (error) {
     throw new UsageError(`${path}: ${(error as Error).message}`)
   }
@@ -53,7 +51,7 @@ async function history(path: string): Promise<Recorded> {
   const text = await historyText(path, new MemoryLimit(undefined))
   try {
     readHistory(text, guessedFormat(text))
-    return 'history'
+    return { kind: 'history' }
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error
     throw new UsageError(

@@ -27,11 +27,11 @@ function written(name: string, content: unknown): string {
   return path
 }
 
-test('includes the scenario file and the extra flags, whatever their names', () => {
+test('includes the scenario file and the extra flags, whatever their names', async () => {
   const faults = Array.from({ length: 10_000 }, (_, i) => `loss:1%@${i}ms`)
   const path = written(`it's "my" $(scenario) \\ 1.json`, { protocol: 'raft', faults })
   const flags: RunFlags = { seed: 7, fault: ['crash:0,1@1s'], chaos: true, network: 'wan' }
-  const command = rerunCommand(path, flags, givenScenario(path, flags))
+  const command = rerunCommand(path, flags, await givenScenario(path, flags))
   expect(command.length).toBeLessThan(300)
   expect(wordsOf(command)).toEqual([
     'run',
@@ -46,9 +46,9 @@ test('includes the scenario file and the extra flags, whatever their names', () 
   ])
 })
 
-test('includes the network file, with flags or with a scenario that flags cannot express', () => {
+test('includes the network file, with flags or with a scenario that flags cannot express', async () => {
   const path = written('my network.json', network)
-  const scenario = givenScenario('raft', { network: path, nodes: 3 })
+  const scenario = await givenScenario('raft', { network: path, nodes: 3 })
   expect(wordsOf(rerunCommand('raft', {}, planOf(scenario).scenario))).toEqual([
     'run',
     'raft',

@@ -7,15 +7,11 @@ import { expect, test } from 'vitest'
 import { addScenarioFlags, type RunFlags, scenarioOf } from './run-flags.ts'
 
 /** The scenario that `quorate run` builds from these arguments. */
-function scenarioBy(words: readonly string[]): Scenario {
-  let scenario: Scenario | undefined
+function scenarioBy(words: readonly string[]): Promise<Scenario> {
   const command = addScenarioFlags(new Command('run').argument('<subject>'))
     .exitOverride()
-    .action((subject: string, flags: RunFlags) => {
-      scenario = scenarioOf(subject, flags)
-    })
-  command.parse([...words], { from: 'user' })
-  return scenario as Scenario
+    .parse([...words], { from: 'user' })
+  return scenarioOf(command.args[0] as string, command.opts<RunFlags>())
 }
 
 /** Splits each command line into arguments with a shell. */
@@ -86,7 +82,7 @@ const scenario: fc.Arbitrary<Scenario> = fc
     }
   })
 
-test('the command in a report reproduces the run, for any scenario', () => {
+test('the command in a report reproduces the run, for any scenario', async () => {
   const scenarios = fc.sample(scenario, 300)
   const plans = scenarios.map((data) => planOf(data))
   const lines = plans.map((plan) => replayCommand(plan.scenario))
@@ -95,7 +91,7 @@ test('the command in a report reproduces the run, for any scenario', () => {
   expect(lines.length - inline).toBeGreaterThan(20)
   for (const [i, words] of shellWords(lines).entries()) {
     expect(words.slice(0, 2)).toEqual(['quorate', 'run'])
-    const again = planOf(scenarioBy(words.slice(2)))
+    const again = planOf(await scenarioBy(words.slice(2)))
     expect({ ...again, scenario: undefined }, lines[i]).toEqual({
       ...plans[i],
       scenario: undefined,
@@ -103,13 +99,13 @@ test('the command in a report reproduces the run, for any scenario', () => {
   }
 })
 
-test("the command in a report also reproduces runs just outside each protocol's assumptions", () => {
+test("the command in a report also reproduces runs just outside each protocol's assumptions", async () => {
   const plans = catalogue.flatMap(({ name, brokenAssumptions }) =>
     brokenAssumptions.map((step) => planOf({ ...step.scenario, protocol: name, seed: 3 })),
   )
   const lines = plans.map((plan) => replayCommand(plan.scenario))
   for (const [i, words] of shellWords(lines).entries()) {
-    const again = planOf(scenarioBy(words.slice(2)))
+    const again = planOf(await scenarioBy(words.slice(2)))
     expect({ ...again, scenario: undefined }, lines[i]).toEqual({
       ...plans[i],
       scenario: undefined,
@@ -117,8 +113,8 @@ test("the command in a report also reproduces runs just outside each protocol's 
   }
 })
 
-test('a name is never mistaken for a file in the current folder', () => {
-  expect(scenarioBy(['packages', '--network', 'docs'])).toEqual({
+test('a name is never mistaken for a file in the current folder', async () => {
+  expect(await scenarioBy(['packages', '--network', 'docs'])).toEqual({
     protocol: 'packages',
     network: 'docs',
   })

@@ -22,6 +22,7 @@ import {
 } from '@quorate/engines/run/scenario-file'
 import { withUsageErrors } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
+import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 type CamelCase<Name extends string> = Name extends `${infer First}-${infer Rest}`
   ? `${First}${Capitalize<CamelCase<Rest>>}`
@@ -78,8 +79,8 @@ export function addScenarioFlags(command: Command): Command {
 }
 
 /** The scenario to run: the given settings, and those that the seed draws. */
-export function scenarioOf(subject: string, flags: RunFlags): Scenario {
-  return drawnAround(givenScenario(subject, flags), subject)
+export async function scenarioOf(subject: string, flags: RunFlags): Promise<Scenario> {
+  return drawnAround(await givenScenario(subject, flags), subject)
 }
 
 /**
@@ -90,9 +91,9 @@ export function drawnAround(given: Scenario, subject: string): Scenario {
   return isName(subject) ? withDrawnSettings(given) : given
 }
 
-/** A scenario file or a protocol, changed by the flags. */
-export function givenScenario(subject: string, flags: RunFlags): Scenario {
-  return withFlags(baseOf(subject, flags), flags)
+/** A scenario file or a protocol, changed by the flags. A protocol in a user's file is loaded. */
+export async function givenScenario(subject: string, flags: RunFlags): Promise<Scenario> {
+  return withFlags(await baseOf(subject, flags), flags)
 }
 
 /** A scenario, changed by the flags. */
@@ -148,13 +149,18 @@ function camelCase(name: string): string {
  * The subject is the name of a protocol, a scenario's file, or a scenario itself, as `quorate run`
  * prints it.
  */
-function baseOf(subject: string, { regions }: RunFlags): Scenario {
-  if (isName(subject)) return { protocol: read('protocol', subject, 'protocol') as string }
+async function baseOf(subject: string, { regions }: RunFlags): Promise<Scenario> {
+  const load = (protocol: string) => loadNamedProtocols([protocol])
+  if (isName(subject)) {
+    const protocol = read('protocol', subject, 'protocol') as string
+    await load(protocol)
+    return { protocol }
+  }
   const complete =
     regions === undefined ? undefined : (scenario: Scenario) => withFlags(scenario, { regions })
   return isInline(subject)
-    ? scenarioIn(subject, 'the scenario', complete)
-    : readScenarioFile(subject, complete)
+    ? scenarioIn(subject, 'the scenario', { load, complete })
+    : readScenarioFile(subject, { load, complete })
 }
 
 /** Whether the subject is the name of a protocol rather than a scenario. */

@@ -38,8 +38,8 @@ test.each<[string, string | Uint8Array]>([
   ['tabs', text.replace('  - ', '\t-\t')],
   ['accents of their own', text.normalize('NFD')],
   ['the fence of a page', `\`\`\`yaml\n${text}\`\`\`\n`],
-])('a scenario file in %s is parsed correctly', (_, content) => {
-  expect(readScenarioFile(written('scenario.yaml', content))).toEqual(scenario)
+])('a scenario file in %s is parsed correctly', async (_, content) => {
+  expect(await readScenarioFile(written('scenario.yaml', content))).toEqual(scenario)
 })
 
 test.each<[string, string | Uint8Array, RegExp]>([
@@ -61,8 +61,8 @@ test.each<[string, string | Uint8Array, RegExp]>([
   ['mine.ts', 'export class Mine {}', /mine\.ts is a program, not a scenario: /],
   ['mine.mjs', 'export class Mine {}', /mine\.mjs is a program, not a scenario: /],
   ['net.csv', ',a\na,0', /net\.csv is a table, not a scenario: .* --network /],
-])('%s gets a one-line error with the location and the reason', (name, content, reason) => {
-  expect(() => readScenarioFile(written(name, content))).toThrow(reason)
+])('%s gets a one-line error with the location and the reason', async (name, content, reason) => {
+  await expect(readScenarioFile(written(name, content))).rejects.toThrow(reason)
 })
 
 test('a file that is too large is refused before it is read', () => {
@@ -87,7 +87,7 @@ test('errors in a network file are reported, and it may have at most 1,000 regio
   )
 })
 
-test('a network file may have any name, and a scenario may refer to it', () => {
+test('a network file may have any name, and a scenario may refer to it', async () => {
   const table = ',a,b\na,0,5\nb,5,0\n'
   const network = {
     regions: ['a', 'b'],
@@ -105,5 +105,8 @@ test('a network file may have any name, and a scenario may refer to it', () => {
   const folder = temporaryFolder()
   writeFileSync(join(folder, 'Net.csv'), table)
   writeFileSync(join(folder, 'scenario.yaml'), 'protocol: raft\nnetwork: Net.csv\n')
-  expect(readScenarioFile(join(folder, 'scenario.yaml'))).toEqual({ protocol: 'raft', network })
+  expect(await readScenarioFile(join(folder, 'scenario.yaml'))).toEqual({
+    protocol: 'raft',
+    network,
+  })
 })

@@ -59,14 +59,14 @@ describe.each(settingFields)('the setting %s', (field) => {
   const scenario: Scenario = { protocol: 'raft', ...examples[field] }
   const hasFlags = Object.keys(scenario).every((key) => nameOf(key as SettingField) !== undefined)
 
-  test('round-trips through a file', () => {
+  test('round-trips through a file', async () => {
     const path = join(temporaryFolder(), 'scenario.json')
     writeFileSync(path, JSON.stringify(scenario))
-    expect(scenarioOf(path, {})).toEqual(scenario)
+    expect(await scenarioOf(path, {})).toEqual(scenario)
   })
 
   if (hasFlags)
-    test('means the same as a flag and in a URL', () => {
+    test('means the same as a flag and in a URL', async () => {
       const { protocol, ...others } = scenario
       const texts = Object.entries(others).flatMap(([key, value]) =>
         settingTexts(key as SettingField, value).map(
@@ -78,26 +78,22 @@ describe.each(settingFields)('the setting %s', (field) => {
       )
       // If only a protocol is given, chaos chooses the other settings, identically in both cases.
       const whole = withDrawnSettings(scenario)
-      expect(byFlags([protocol, ...words])).toEqual(whole)
+      expect(await byFlags([protocol, ...words])).toEqual(whole)
       const fragment = fragmentOf([['protocol', protocol], ...texts])
       expect(scenarioAt(settingsOf(`#${fragment}`))).toEqual(whole)
     })
 
-  test('round-trips through the rerun command', () => {
+  test('round-trips through the rerun command', async () => {
     const script = `quorate() { printf '%s\\0' "$@"; }; ${replayCommand(scenario)}`
     const output = execFileSync('sh', ['-c', script], { encoding: 'utf8' })
-    const again = byFlags(output.split('\0').slice(1, -1))
+    const again = await byFlags(output.split('\0').slice(1, -1))
     expect(again).toEqual(asides.includes(field) ? { protocol: 'raft' } : scenario)
   })
 })
 
-function byFlags(words: readonly string[]): Scenario | undefined {
-  let scenario: Scenario | undefined
-  addScenarioFlags(new Command('run').argument('<subject>'))
+function byFlags(words: readonly string[]): Promise<Scenario> {
+  const command = addScenarioFlags(new Command('run').argument('<subject>'))
     .exitOverride()
-    .action((subject: string, flags: RunFlags) => {
-      scenario = scenarioOf(subject, flags)
-    })
     .parse([...words], { from: 'user' })
-  return scenario
+  return scenarioOf(command.args[0] as string, command.opts<RunFlags>())
 }

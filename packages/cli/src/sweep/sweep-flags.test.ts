@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { temporaryFolder } from '../testing/command.ts'
 import { type SweepFlags, sweepOf } from './sweep-flags.ts'
 
-test("varied values are parsed by the setting's type: numbers, booleans, lists, strings", () => {
+test("varied values are parsed by the setting's type: numbers, booleans, lists, strings", async () => {
   const vary = [
     'nodes=3,5',
     'param.heartbeatMs=20,50.5',
@@ -15,7 +15,7 @@ test("varied values are parsed by the setting's type: numbers, booleans, lists, 
     'fault=none;partition:0,1|2@1s+1s',
     'hash-power=3,1,1;1,1,1',
   ]
-  expect(sweepOf('raft', { vary }).vary).toEqual({
+  expect((await sweepOf('raft', { vary })).vary).toEqual({
     nodes: [3, 5],
     'parameters.heartbeatMs': [20, 50.5],
     chaos: [true, false],
@@ -29,23 +29,26 @@ test("varied values are parsed by the setting's type: numbers, booleans, lists, 
   })
 })
 
-test('a varied network may be a file, and is labelled with the name in that file', () => {
+test('a varied network may be a file, and is labelled with the name in that file', async () => {
   const file = join(temporaryFolder(), 'mine.yaml')
   const text = 'name: mine\nunit: ms\nregions: [a]\noneWayLatencyMs: [[1]]\n'
   writeFileSync(file, text)
-  const plan = new SweepPlan(sweepOf('raft', { vary: [`network=lan,${file}`] }))
+  const plan = new SweepPlan(await sweepOf('raft', { vary: [`network=lan,${file}`] }))
   expect(plan.points.map(({ label }) => label)).toEqual(['network lan', 'network mine'])
 })
 
-test('a varied fault comes after the faults common to all runs', () => {
+test('a varied fault comes after the faults common to all runs', async () => {
   const flags = { fault: ['crash:0@1s'], vary: ['fault=none;crash:1@2s'] }
-  expect(sweepOf('raft', flags).vary.faults).toEqual([['crash:0@1s'], ['crash:0@1s', 'crash:1@2s']])
+  expect((await sweepOf('raft', flags)).vary.faults).toEqual([
+    ['crash:0@1s'],
+    ['crash:0@1s', 'crash:1@2s'],
+  ])
 })
 
-test('seeds start at 1 by default', () => {
-  expect(sweepOf('raft', {}).seeds).toBe('1-100')
-  expect(sweepOf('raft', { runs: 7 }).seeds).toBe('1-7')
-  expect(sweepOf('raft', { seeds: '5-9' }).seeds).toBe('5-9')
+test('seeds start at 1 by default', async () => {
+  expect((await sweepOf('raft', {})).seeds).toBe('1-100')
+  expect((await sweepOf('raft', { runs: 7 })).seeds).toBe('1-7')
+  expect((await sweepOf('raft', { seeds: '5-9' })).seeds).toBe('5-9')
 })
 
 test.each<[string, SweepFlags, RegExp]>([
@@ -65,6 +68,7 @@ test.each<[string, SweepFlags, RegExp]>([
   ['raft', { vary: ['colour=red'] }, /'colour' cannot be varied/],
   ['raft', { vary: ['fault=crash:9@1s'] }, /at faults crash:9@1s: /],
   ['raft', { runs: 2_000_000 }, /at most 1,000,000/],
-])('quorate sweep %s with %j is refused', (subject, flags, message) => {
-  expect(() => new SweepPlan(sweepOf(subject, flags))).toThrow(message)
+])('quorate sweep %s with %j is refused', async (subject, flags, message) => {
+  const plan = sweepOf(subject, flags).then((sweep) => new SweepPlan(sweep))
+  await expect(plan).rejects.toThrow(message)
 })

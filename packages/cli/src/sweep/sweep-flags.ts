@@ -6,6 +6,7 @@ import { looksLikeFile, readDataFile, settingsIn } from '@quorate/engines/run/sc
 import { withVariedNetworkFiles } from '@quorate/engines/sweep/sweep'
 import { UsageError } from '@quorate/engines/usage-error'
 import { givenScenario, isName, networkOf, type RunFlags, withFlags } from '../run/run-flags.ts'
+import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 /** The flags that say what is swept. */
 export interface SweepFlags extends RunFlags {
@@ -14,20 +15,23 @@ export interface SweepFlags extends RunFlags {
   readonly vary?: string[]
 }
 
-/** The sweep to run: from a sweep's file, a scenario's file or a protocol, changed by the flags. */
-export function sweepOf(subject: string, flags: SweepFlags): Sweep {
+/** The sweep to run: from a sweep's file, a scenario's file or a protocol, changed by the flags. Its protocols are loaded. */
+export async function sweepOf(subject: string, flags: SweepFlags): Promise<Sweep> {
   if (flags.seed !== undefined)
     throw new UsageError('a sweep has no single --seed: write --seeds 1-1000, or --runs 1000')
   if (flags.seeds !== undefined && flags.runs !== undefined)
     throw new UsageError('give either --seeds or --runs, not both')
   const base = baseOf(subject)
-  const scenario = base ? withFlags(base.scenario, flags) : givenScenario(subject, flags)
+  if (base) await loadNamedProtocols([base.scenario.protocol])
+  const scenario = base ? withFlags(base.scenario, flags) : await givenScenario(subject, flags)
   const varied = (flags.vary ?? []).map((text) => variationOf(text, scenario))
   const [twice] = varied.map(([field]) => field).filter((field, i, all) => all.indexOf(field) < i)
   if (twice !== undefined)
     throw new UsageError(`--vary has ${twice} twice: give all its values at once`)
   const given = flags.seeds ?? (flags.runs === undefined ? undefined : `1-${flags.runs}`)
   const vary = { ...base?.vary, ...Object.fromEntries(varied) }
+  // The sweep's plan refuses a protocol that is not a text.
+  await loadNamedProtocols((vary.protocol ?? []).filter((name) => typeof name === 'string'))
   const inChaos = scenario.chaos || vary.chaos?.includes(true)
   return {
     scenario,

@@ -1,6 +1,5 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { protocolsNamedBy } from '@quorate/engines/user-files/user-protocol'
 import { describe, expect, test } from 'vitest'
 import { quorate, quorateIn, quorateJson, temporaryFolder } from '../testing/command.ts'
 
@@ -117,16 +116,6 @@ export default defineProtocol({
     const said = stderr.slice('quorate: '.length, -1).replaceAll(path, 'PATH')
     expect(said).toEqual(typeof message === 'string' ? message : expect.stringMatching(message))
   })
-})
-
-test("user protocols are found in a command's arguments and in the files that they name", () => {
-  const file = join(temporaryFolder(), 'scenario.yaml')
-  writeFileSync(file, 'title: mine\nprotocol: ./mine.ts+bug # so\nseed: 3\n')
-  expect(protocolsNamedBy(['raft', './a b.ts', file, '{"protocol":"./c.mjs","seed":1}'])).toEqual([
-    './a b.ts',
-    './mine.ts+bug',
-    './c.mjs',
-  ])
 })
 
 test('a report names the file of the protocol, not only its name', async () => {

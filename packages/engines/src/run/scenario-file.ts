@@ -22,25 +22,37 @@ import { otherFile } from '../input/other-files.ts'
 import { canBeReadAgain, readText } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
 
-type Completion = (scenario: Scenario) => Scenario
+/** What a scenario needs from its reader before it can be checked. */
+export interface ScenarioContext {
+  /** Loads the protocol that the scenario names, which may be in a user's file. */
+  readonly load?: (protocol: string) => Promise<void>
+  /** Adds the settings that the file may rely on, such as the regions of a network with gaps. */
+  readonly complete?: ((scenario: Scenario) => Scenario) | undefined
+}
 
 /**
  * Reads a scenario from a file in YAML or JSON.
- * @param complete adds the settings that the file may rely on, such as the regions of a network with gaps
  * @throws UsageError that names the file, and says what is wrong in it
  */
-export function readScenarioFile(path: string, complete?: Completion): Scenario {
-  return scenarioIn(readTyped(path), path, complete)
+export async function readScenarioFile(path: string, context?: ScenarioContext): Promise<Scenario> {
+  return scenarioIn(readTyped(path), path, context)
 }
 
 /** @param location names the text in errors: the path of its file. Other files are found relative to it. */
-export function scenarioIn(text: string, location: string, complete?: Completion): Scenario {
-  return within(location, text, () => {
-    const scenario = scenarioFrom(settingsIn(dataIn(text), [dirname(location)]))
-    // Checked here, before flags are added, so that an error names the file.
+export async function scenarioIn(
+  text: string,
+  location: string,
+  { load, complete }: ScenarioContext = {},
+): Promise<Scenario> {
+  const scenario = within(location, text, () =>
+    scenarioFrom(settingsIn(dataIn(text), [dirname(location)])),
+  )
+  await load?.(scenario.protocol)
+  // Checked here, before flags are added, so that an error names the file.
+  within(location, text, () => {
     if (!complete || !isValid(() => complete(scenario))) planOf(scenario)
-    return scenario
   })
+  return scenario
 }
 
 function isValid(scenarioOf: () => Scenario): boolean {

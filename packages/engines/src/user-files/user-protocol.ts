@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { closeSync, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
 import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
 import { userProtocols } from '@quorate/core/user-protocols/registry'
@@ -54,30 +54,6 @@ export async function loadForThreads(names: readonly string[], notify: Notify): 
     throw new UsageError(
       `this job runs in threads, which load a protocol from its file: give a path such as './${protocol.name}.ts'`,
     )
-  }
-}
-
-/** The protocols that a command names: as an argument, in a scenario, or in a recorded run. */
-export function protocolsNamedBy(words: readonly string[]): string[] {
-  return words.flatMap((word) => {
-    if (protocolFile(word) !== undefined) return [word]
-    const text = word.startsWith('{') ? word : beginningOf(word)
-    const named = text.matchAll(/\bprotocol["']?\s*:\s*(?:"([^"\n]+)"|'([^'\n]+)'|([^\s,}]+))/g)
-    return [...named].map(([, ...names]) => names.find((name) => name !== undefined) ?? '')
-  })
-}
-
-/** The protocol is named within this many bytes of a file: what may be long comes after it. */
-const beginningBytes = 1 << 16
-
-function beginningOf(path: string): string {
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return ''
-  const file = openSync(path, 'r')
-  try {
-    const bytes = Buffer.alloc(beginningBytes)
-    return bytes.toString('utf8', 0, readSync(file, bytes))
-  } finally {
-    closeSync(file)
   }
 }
 
