@@ -158,7 +158,7 @@ test('wrong options are refused before any work', async () => {
   await expect(check('paxos', { search: 'bitstate', threads: 2 })).rejects.toThrow(
     'goes with --search depth-first',
   )
-  await expect(testProgram({ bin: 'none', rate: -1 })).rejects.toThrow('settings.rate')
+  await expect(testProgram({ bin: 'none', rate: -1 })).rejects.toThrow('rate must be at least 0')
 })
 
 test.for<[string, () => Promise<unknown>]>([

@@ -4,7 +4,8 @@
  */
 
 export { assertHeld } from './assert-held.ts'
-export { type CheckOptions, check } from './check/check.ts'
+export { check } from './check/check.ts'
+export type { CheckOptions } from './check/check-options.ts'
 export type { CheckReport } from './check/check-report.ts'
 export { compare } from './comparison/compare.ts'
 export type { ComparisonOptions } from './comparison/comparison-options.ts'

@@ -1,116 +1,96 @@
-import { type CheckWorld, worldFrom } from '@quorate/core/model-checker'
+import type { CheckWorld } from '@quorate/core/model-checker'
+import { checkOptions } from '@quorate/engines/check/check-options'
 import { dataIn } from '@quorate/engines/input/data-text'
+import { text as anyText, repeatedText, wholeNumber } from '@quorate/engines/input/option-types'
 import { UsageError } from '@quorate/engines/usage-error'
-import type { Command } from 'commander'
-import { collect, integerFlag } from '../run/run-flags.ts'
+import { type GivenOptions, givenFlagNames } from '../input/table-flags.ts'
 
 type WorldCommand = NonNullable<CheckWorld['commands']>[number]
 
-/** The flags that describe a new world, or change one of the protocol's. */
-export interface WorldFlags {
-  readonly nodes?: number
-  readonly param?: string[]
-  readonly write?: string[]
-  readonly propose?: string[]
-  readonly read?: string[]
-  readonly command?: string[]
-  readonly timeouts?: string
-  readonly crashes?: string
-  readonly losses?: string
-  readonly duplications?: number
-  readonly blocks?: number
-  readonly atMost?: string[]
-  readonly twin?: string[]
-  readonly disk?: string
-  readonly ignored?: string
-  readonly property?: string[]
-  readonly draws?: string
-  readonly depth?: number
-  readonly states?: number
+/** The flags that describe a new world, or change one of the protocol's. A program gives a whole world instead. */
+export const worldFlags = {
+  nodes: { type: wholeNumber(1, 64), flag: '--nodes <n>', help: 'number of nodes' },
+  parameters: checkOptions.parameters,
+  write: {
+    type: repeatedText,
+    flag: '--write <value[@node]>',
+    help: 'add a client that writes this value (repeatable)',
+  },
+  propose: {
+    type: repeatedText,
+    flag: '--propose <value[@node]>',
+    help: 'add a client that proposes this value (repeatable)',
+  },
+  read: {
+    type: repeatedText,
+    flag: '--read <node>',
+    help: 'add a client that reads at this node, or at "any" (repeatable)',
+  },
+  command: {
+    type: repeatedText,
+    flag: '--command <yaml[@node]>',
+    help: "add any command of the protocol, such as '{kind: transfer}@0' (repeatable)",
+  },
+  timeouts: {
+    type: anyText,
+    flag: '--timeouts <n>',
+    help: 'max timeouts, in total or per timer: election=2,heartbeat=1',
+  },
+  crashes: {
+    type: anyText,
+    flag: '--crashes <n>',
+    help: 'max crashes; a crashed node may restart at any moment',
+  },
+  losses: { type: anyText, flag: '--losses <n>', help: 'max lost messages' },
+  duplications: {
+    type: wholeNumber(),
+    flag: '--duplications <n>',
+    help: 'max duplicated messages',
+  },
+  blocks: { type: wholeNumber(), flag: '--blocks <n>', help: 'max mined blocks' },
+  atMost: {
+    type: repeatedText,
+    flag: '--at-most <field=n>',
+    help: 'upper bound on a state field, such as currentTerm=2 (repeatable)',
+  },
+  twin: {
+    type: repeatedText,
+    flag: '--twin <node:others>',
+    help: 'make a node equivocate as two twins, such as 3:1,2; its requests go to them in turn (repeatable)',
+  },
+  disk: {
+    type: anyText,
+    flag: '--disk <model>',
+    help: 'instant, or asynchronous: a crash may come before a write is durable',
+  },
+  ignored: {
+    type: anyText,
+    flag: '--ignored <how>',
+    help: 'whether messages that change nothing are kept in flight or consumed',
+  },
+  draws: {
+    type: anyText,
+    flag: '--draws <values>',
+    help: 'possible results of host.random(), such as 0.25,0.75',
+  },
+  property: {
+    type: repeatedText,
+    flag: '--property <name>',
+    help: 'check only this property (repeatable)',
+  },
 }
 
-export function addWorldFlags(command: Command): Command {
-  return command
-    .option('--nodes <n>', 'number of nodes', integerFlag('nodes', 1, 64))
-    .option('--param <name=value>', 'set a protocol parameter (repeatable)', collect)
-    .option('--write <value[@node]>', 'add a client that writes this value (repeatable)', collect)
-    .option(
-      '--propose <value[@node]>',
-      'add a client that proposes this value (repeatable)',
-      collect,
-    )
-    .option(
-      '--read <node>',
-      'add a client that reads at this node, or at "any" (repeatable)',
-      collect,
-    )
-    .option(
-      '--command <yaml[@node]>',
-      "add any command of the protocol, such as '{kind: transfer}@0' (repeatable)",
-      collect,
-    )
-    .option('--timeouts <n>', 'max timeouts, in total or per timer: election=2,heartbeat=1')
-    .option('--crashes <n>', 'max crashes; a crashed node may restart at any moment')
-    .option('--losses <n>', 'max lost messages')
-    .option('--duplications <n>', 'max duplicated messages', integerFlag('duplications'))
-    .option('--blocks <n>', 'max mined blocks', integerFlag('blocks'))
-    .option(
-      '--at-most <field=n>',
-      'upper bound on a state field, such as currentTerm=2 (repeatable)',
-      collect,
-    )
-    .option(
-      '--twin <node:others>',
-      'make a node equivocate as two twins, such as 3:1,2; its requests go to them in turn (repeatable)',
-      collect,
-    )
-    .option(
-      '--disk <model>',
-      'instant, or asynchronous: a crash may come before a write is durable',
-    )
-    .option(
-      '--ignored <how>',
-      'whether messages that change nothing are kept in flight or consumed',
-    )
-    .option('--draws <values>', 'possible results of host.random(), such as 0.25,0.75')
-    .option('--property <name>', 'check only this property (repeatable)', collect)
-    .option('--depth <n>', 'max search depth, in events', integerFlag('depth'))
-    .option('--states <n>', 'max unique states', integerFlag('states', 1))
-}
+type WorldFlags = GivenOptions<typeof worldFlags>
 
-/** The flags that change the world itself, and not only how far it is explored. */
-const worldFlagNames = {
-  nodes: '--nodes',
-  param: '--param',
-  write: '--write',
-  propose: '--propose',
-  read: '--read',
-  command: '--command',
-  timeouts: '--timeouts',
-  crashes: '--crashes',
-  losses: '--losses',
-  duplications: '--duplications',
-  blocks: '--blocks',
-  atMost: '--at-most',
-  twin: '--twin',
-  disk: '--disk',
-  ignored: '--ignored',
-  draws: '--draws',
-} as const satisfies {
-  readonly [F in Exclude<keyof WorldFlags, 'property' | 'depth' | 'states'>]: string
-}
-
-type WorldFlag = keyof typeof worldFlagNames
-
-/** Those of the given flags that change the world itself, as they are typed. */
-export function worldFlagsIn(flags: WorldFlags): string[] {
-  const names = Object.keys(worldFlagNames) as WorldFlag[]
-  return names.filter((name) => flags[name] !== undefined).map((name) => worldFlagNames[name])
+/** The given flags that describe a new world. Parameters and properties apply to all the worlds of a protocol. */
+export function newWorldFlags(flags: WorldFlags): string[] {
+  const { parameters: _parameters, property: _property, ...describing } = worldFlags
+  return givenFlagNames(describing, flags)
 }
 
 /**
- * A world as the flags change it.
- * @throws UsageError if there can be no such world
+ * A world as the flags change it. The check adds the parameters, and validates the result.
+ * @throws UsageError for a flag that cannot be parsed
  */
 export function worldWith(base: CheckWorld, flags: WorldFlags): CheckWorld {
   const commands = [
@@ -119,14 +99,13 @@ export function worldWith(base: CheckWorld, flags: WorldFlags): CheckWorld {
     ...(flags.read ?? []).map(readOf),
     ...(flags.command ?? []).map(commandOf),
   ] satisfies WorldCommand[]
-  const { nodes, disk, ignored, draws, param, atMost, twin, property } = flags
+  const { nodes, disk, ignored, draws, atMost, twin, property } = flags
   const twins = twin?.map(twinOf)
   const given = {
     nodes,
     disk,
     ignored,
     commands: commands.length > 0 ? alternating(commands, twins ?? base.twins ?? []) : undefined,
-    parameters: param && { ...base.parameters, ...numbersOf('param', param) },
     atMost: atMost && { ...base.atMost, ...numbersOf('at-most', atMost) },
     twins,
     draws: draws?.split(',').map((text) => numberOf('draws', text)),
@@ -134,12 +113,7 @@ export function worldWith(base: CheckWorld, flags: WorldFlags): CheckWorld {
     bounds: boundsWith(base.bounds, flags),
   }
   const set = Object.entries(given).filter(([, value]) => value !== undefined)
-  try {
-    return worldFrom({ ...base, ...Object.fromEntries(set) })
-  } catch (error) {
-    if (error instanceof RangeError) throw new UsageError(error.message)
-    throw error
-  }
+  return { ...base, ...Object.fromEntries(set) }
 }
 
 /** The requests to a twin go to its copies in turn. If one copy got them all, it would not equivocate. */
@@ -155,15 +129,13 @@ function alternating(
 }
 
 function boundsWith(base: CheckWorld['bounds'], flags: WorldFlags): CheckWorld['bounds'] {
-  const { timeouts, crashes, losses, duplications, blocks, depth, states } = flags
+  const { timeouts, crashes, losses, duplications, blocks } = flags
   const given = {
     timeouts: timeouts === undefined ? undefined : timeoutsOf(timeouts),
     crashes: crashes === undefined ? undefined : boundOf('crashes', crashes),
     losses: losses === undefined ? undefined : boundOf('losses', losses),
     duplications,
     blocks,
-    depth,
-    states,
   }
   const set = Object.entries(given).filter(([, value]) => value !== undefined)
   return { ...base, ...Object.fromEntries(set) }

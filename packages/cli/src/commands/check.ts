@@ -1,17 +1,13 @@
 import { shellWord } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
+import { prepareCheck } from '@quorate/engines/check/check'
 import {
   CounterexampleFiles,
   foundCounterexample,
 } from '@quorate/engines/check/check-counterexample'
 import { checkWorlds } from '@quorate/engines/check/check-stages'
-import {
-  type CheckSubject,
-  modelSubject,
-  protocolSubject,
-  worldsFor,
-} from '@quorate/engines/check/check-subject'
+import { modelSubject, worldsFor } from '@quorate/engines/check/check-subject'
 import { searchChoice } from '@quorate/engines/check/search-choice'
 import { limitsOf } from '@quorate/engines/check/search-limits'
 import { worldText } from '@quorate/engines/check/world-text'
@@ -20,35 +16,16 @@ import { withoutRedisPassword } from '@quorate/engines/queue/redis-address'
 import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import { loadProtocols } from '@quorate/engines/user-files/user-protocol'
 import type { Command } from 'commander'
+import { type CheckFlags, checkFlags } from '../check/check-flags.ts'
 import { checkText } from '../check/check-text.ts'
-import { addSearchFlags, type SearchFlags } from '../check/search-flags.ts'
-import {
-  addWorldFlags,
-  numbersOf,
-  type WorldFlags,
-  worldFlagsIn,
-  worldWith,
-} from '../check/world-flags.ts'
+import { newWorldFlags, numbersOf, worldWith } from '../check/world-flags.ts'
 import { checkExercise } from '../exercises/check-exercise.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { foundViolation, openFlag, showFound } from '../lab/found.ts'
+import { addFlags, givenFlagNames, givenOptions } from '../input/table-flags.ts'
+import { foundViolation, showFound } from '../lab/found.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { withWatchdog } from '../process/watchdog.ts'
-import { integerFlag } from '../run/run-flags.ts'
 import { checkEngine } from '../sweep/engine-flags.ts'
-
-interface CheckFlags extends WorldFlags, SearchFlags {
-  readonly world?: string
-  readonly worlds?: boolean
-  readonly model?: string
-  readonly liveness?: boolean
-  readonly stage?: number
-  readonly trace?: string
-  readonly svg?: string
-  readonly html?: string
-  readonly open?: boolean
-  readonly json?: boolean
-}
 
 const help = `
 Run it after each edit. It uses three searches, gives each a few seconds before
@@ -98,33 +75,19 @@ export function addCheck(program: Command): void {
       '[protocol]',
       'a protocol name or file, optionally with +PLANTED-BUG; or an exercise’s folder',
     )
-    .option(
-      '--model <name>',
-      'check a reference model with a published state count, such as paxos-register',
-    )
-    .option('--world <name|number|file>', 'check only this world of the protocol, or a world file')
-    .option('--worlds', 'list the default worlds of the protocol')
-    .option('--liveness', 'also check that each fair run reaches the goal, from every state')
-    .option('--stage <n>', 'check only this stage of an exercise', integerFlag('stage', 1, 1_000))
-    .option('--trace <file>', 'save the counterexample for quorate replay')
-    .option('--svg <file>', 'draw the counterexample as an SVG diagram')
-    .option('--html <file>', 'write the counterexample as an HTML page')
-  addSearchFlags(addWorldFlags(command))
-    .option(...openFlag)
-    .option('--json', 'print the result as JSON')
+  addFlags(command, checkFlags)
     .addHelpText('after', help)
-    .action(async (name: string | undefined, flags: CheckFlags) => {
+    .action(async (name: string | undefined) => {
+      const flags = givenOptions(command, checkFlags)
       const isExercise = name !== undefined && isExerciseFolder(name)
-      checkFlagsApply(command, isExercise)
+      checkFlagsApply(flags, isExercise)
       process.exitCode = await (isExercise ? checkExercise(name, flags) : check(name, flags))
     })
 }
 
 /** The stages of an exercise fix their own worlds and searches. */
-function checkFlagsApply(command: Command, isExercise: boolean): void {
-  const given = command.options
-    .filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
-    .map(({ long }) => long)
+function checkFlagsApply(flags: CheckFlags, isExercise: boolean): void {
+  const given = givenFlagNames(checkFlags, flags)
   if (!isExercise && given.includes('--stage'))
     throw new UsageError(
       '--stage needs the folder of an exercise: quorate check ./my-raft --stage 2',
@@ -135,12 +98,9 @@ function checkFlagsApply(command: Command, isExercise: boolean): void {
 }
 
 async function check(name: string | undefined, flags: CheckFlags): Promise<number> {
-  // A check repeats steps, so it finds impure calls without a warning.
-  if (name !== undefined) await loadProtocols([name], printNotice)
   if (flags.worlds && name !== undefined) return listWorlds(name, flags.json ?? false)
   checkEngine(flags)
-  const choice = searchChoice(flags)
-  const subject = subjectOf(name, flags)
+  const { subject, choice } = await prepare(name, flags)
   const files = new CounterexampleFiles(flags)
   try {
     const { report, interrupted } = await untilInterrupted(async (job) => ({
@@ -175,23 +135,23 @@ function labCommand({ trace }: CheckFlags): string {
   return (trace === undefined ? again : ['quorate', 'lab', trace]).map(shellWord).join(' ')
 }
 
-function subjectOf(name: string | undefined, flags: CheckFlags): CheckSubject {
-  const { model, world, liveness = false } = flags
-  if (model !== undefined) {
+async function prepare(
+  name: string | undefined,
+  flags: CheckFlags,
+): ReturnType<typeof prepareCheck> {
+  const parameters = flags.parameters && numbersOf('param', flags.parameters)
+  if (flags.model !== undefined) {
+    const choice = searchChoice(flags)
     if (name !== undefined) throw new UsageError(`give a protocol or a --model, not both`)
     checkModelFlags(flags)
-    return modelSubject(model, numbersOf('param', flags.param ?? []), limitsOf(flags))
+    return { subject: modelSubject(flags.model, parameters ?? {}, limitsOf(flags)), choice }
   }
-  if (name !== undefined) {
-    // Parameters alone change the protocol, in all its worlds.
-    const isCustom = worldFlagsIn(flags).some((flag) => flag !== '--param')
-    return protocolSubject(name, {
-      world,
-      isCustom,
-      change: (base) => worldWith(base, flags),
-      liveness,
+  // A check repeats steps, so it finds a protocol's impure calls and needs no warning of them.
+  if (name !== undefined)
+    return prepareCheck(name, { ...flags, parameters }, printNotice, {
+      isCustom: newWorldFlags(flags).length > 0,
+      apply: (world) => worldWith(world, flags),
     })
-  }
   const names = catalogue.map((known) => known.name).join(', ')
   throw new UsageError(`check what? The protocols are ${names}; or give a --model`)
 }
@@ -200,7 +160,7 @@ function subjectOf(name: string | undefined, flags: CheckFlags): CheckSubject {
 function checkModelFlags(flags: CheckFlags): void {
   const { world, worlds, liveness } = flags
   const given = [
-    ...worldFlagsIn(flags).filter((flag) => flag !== '--param'),
+    ...newWorldFlags(flags),
     ...(world === undefined ? [] : ['--world']),
     ...(worlds ? ['--worlds'] : []),
     ...(liveness ? ['--liveness'] : []),
@@ -211,7 +171,8 @@ function checkModelFlags(flags: CheckFlags): void {
   )
 }
 
-function listWorlds(name: string, asJson: boolean): number {
+async function listWorlds(name: string, asJson: boolean): Promise<number> {
+  await loadProtocols([name], printNotice)
   const variant = withUsageErrors(() => variantNamed(name))
   const { protocol } = variant
   const worlds = worldsFor(variant)

@@ -2,16 +2,14 @@ import { diagramOfRun } from '@quorate/core/diagram'
 import {
   Experiment,
   planOf,
-  type RunReport,
   type Scenario,
   type Shrunk,
   traceFilePieces,
 } from '@quorate/core/experiments'
 import { displayNameIn } from '@quorate/engines/output/display-names'
 import { OutputFile } from '@quorate/engines/output/output-file'
-import { runReport, runToVerdict } from '@quorate/engines/run/run-to-end'
+import { runPlan } from '@quorate/engines/run/run'
 import { scenarioBytes } from '@quorate/engines/run/scenario-file'
-import { shrinkToEnd } from '@quorate/engines/run/shrink-to-end'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { diagramText } from '../counterexample/counterexample-text.ts'
@@ -100,29 +98,32 @@ async function run(
     shrunkFile?.discard()
   }
   try {
-    const { experiment, ended } = await withWatchdog(scenario.protocol, discardFiles, async () => {
-      const experiment = new Experiment(plan, { recordTrace: flags.trace !== undefined })
-      return { experiment, ended: await untilInterrupted((job) => runToVerdict(experiment, job)) }
+    const replay = rerunCommand(subject, flags, plan.scenario)
+    const { result, interrupted } = await runPlan(plan, {
+      shrink: wantsShrinking(flags),
+      shrinkFrom: scenario,
+      recordTrace: file !== undefined,
+      withJob: (act) => withWatchdog(scenario.protocol, discardFiles, () => untilInterrupted(act)),
+      onVerdict(report, experiment) {
+        if (!flags.json)
+          process.stdout.write(
+            runText({ ...report, replay }, experiment) + drawnText(given, scenario),
+          )
+        if (!flags.json && report.verdict === 'violated' && isName(subject))
+          process.stdout.write(libraryText(libraryCall(given, true)))
+        file?.write(traceFilePieces(scenario, experiment.world.trace, experiment.isOver))
+      },
     })
-    const { interrupted } = ended
-    const replay = rerunCommand(subject, flags, experiment.plan.scenario)
-    const report = { ...runReport(experiment, ended), replay }
-    if (!flags.json) process.stdout.write(runText(report, experiment) + drawnText(given, scenario))
-    if (!flags.json && report.verdict === 'violated' && isName(subject))
-      process.stdout.write(libraryText(libraryCall(given, true)))
-    file?.write(traceFilePieces(scenario, experiment.world.trace, experiment.isOver))
-    const { shrunk, interrupted: shrinkInterrupted } =
-      !interrupted && isToBeShrunk(report, flags)
-        ? await untilInterrupted((job) => shrinkToEnd(scenario, job))
-        : nothingToShrink
-    if (flags.json) process.stdout.write(`${JSON.stringify({ ...report, shrunk }, null, 2)}\n`)
+    const { shrunk } = result
+    if (flags.json) process.stdout.write(`${JSON.stringify({ ...result, replay }, null, 2)}\n`)
     else if (shrunk) process.stdout.write(shrunkText(shrunk, flags.shrunk) + shrunkDiagram(shrunk))
-    if (!flags.json && report.asExpected === false)
+    if (!flags.json && result.asExpected === false)
       process.stderr.write(`quorate: ${unexpected(scenario)}\n`)
     if (shrunk && flags.shrunk !== undefined)
       shrunkFile?.write(scenarioBytes(shrunk.scenario, flags.shrunk))
-    if (!interrupted) await showFound(foundRun(replay, given, isName(subject)), flags)
-    return interrupted || shrinkInterrupted ? exitCodes.interrupted : exitCodeOf(report)
+    if (interrupted !== 'simulation')
+      await showFound(foundRun(replay, given, isName(subject)), flags)
+    return interrupted ? exitCodes.interrupted : exitCodeOf(result)
   } finally {
     discardFiles()
   }
@@ -150,15 +151,10 @@ interface ShrinkFlags {
   readonly open?: boolean
 }
 
-const nothingToShrink = { shrunk: undefined, interrupted: false } as const
-
-/**
- * A scenario that expects its violation is often shrunk already, so it is only shrunk if --shrunk
- * asks for it.
- */
-function isToBeShrunk({ verdict, asExpected }: RunReport, flags: ShrinkFlags): boolean {
-  if (verdict !== 'violated' || !flags.shrink) return false
-  return asExpected !== true || flags.shrunk !== undefined
+/** Undefined if no flag says, so that it depends on whether the scenario expects its violation. */
+function wantsShrinking({ shrink, shrunk }: ShrinkFlags): boolean | undefined {
+  if (!shrink) return false
+  return shrunk === undefined ? undefined : true
 }
 
 function unexpected({ protocol, expect }: Scenario): string {

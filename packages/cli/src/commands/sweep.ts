@@ -6,11 +6,12 @@ import { sweepCsv } from '@quorate/engines/sweep/sweep-csv'
 import { sweepPage } from '@quorate/engines/sweep/sweep-page'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
+import { addFlags } from '../input/table-flags.ts'
 import { type Found, showFound } from '../lab/found.ts'
 import { csvOption } from '../output/csv-flag.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { addScenarioFlags, collect, integerFlag } from '../run/run-flags.ts'
-import { addEngineFlags, checkEngine, type EngineFlags } from '../sweep/engine-flags.ts'
+import { checkEngine, type EngineFlags, engineFlags } from '../sweep/engine-flags.ts'
 import { type SweepFlags, sweepOf } from '../sweep/sweep-flags.ts'
 import { sweepText } from '../sweep/sweep-text.ts'
 
@@ -43,7 +44,7 @@ export function addSweep(program: Command): void {
     .option('--open', 'open the first failure in the lab')
     .option('--json', 'print the result as JSON')
     .addOption(csvOption())
-  addEngineFlags(command).option(
+  addFlags(command, engineFlags).option(
     '--threads <n>',
     'number of threads (default: one per core)',
     integerFlag('threads', 1, maxSweepThreads),

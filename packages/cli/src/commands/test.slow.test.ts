@@ -211,7 +211,7 @@ test.for([
   ['--bin node.js -w echo --fault clock:1:+1s@0s --real-time', 'needs virtual time'],
   ['--bin node.js -w echo --store node.js', "cannot write to 'node.js'"],
   ['--bin node.js --plan node.js', 'node.js: '],
-  ['--bin node.js --plan plan.json', 'plan.json: settings is missing'],
+  ['--bin node.js --plan plan.json', "plan.json: the plan has no 'settings'"],
   ['--bin node.js --plan plan.json --rate 5', '--rate has no effect beside --plan'],
   ['--bin broken -w echo', 'cannot run'],
 ])('%s is refused in one line', async ([words = '', why = '']) => {

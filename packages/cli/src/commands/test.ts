@@ -2,22 +2,43 @@ import { shellWord } from '@quorate/core/experiments'
 import { type RunListeners, recordingOfTest } from '@quorate/core/maelstrom'
 import { planCommand, testProgram } from '@quorate/engines/node-programs/test'
 import { testJson } from '@quorate/engines/node-programs/test-document'
-import { defaultTestOptions, withDefaults } from '@quorate/engines/node-programs/test-options'
+import {
+  type TestEntry,
+  type TestOptions,
+  testOptions,
+  withDefaults,
+} from '@quorate/engines/node-programs/test-options'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
-import { type Found, showFound } from '../lab/found.ts'
-import { addTestFlags, flagsBesidePlan, type TestFlags } from '../node-programs/test-flags.ts'
+import { addFlags, givenFlagNames, givenOptions } from '../input/table-flags.ts'
+import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { testText } from '../node-programs/test-text.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 
+/** What the command prints and opens. */
+interface Output {
+  readonly logStderr?: boolean
+  readonly logNetSend?: boolean
+  readonly logNetRecv?: boolean
+  readonly open?: boolean
+  readonly json?: boolean
+}
+
+/** The command stores each run, whereas the function stores nothing unless it is asked to. */
+const defaultStore = 'store'
+
 export function addTest(program: Command): void {
-  addTestFlags(
-    program
-      .command('test')
-      .argument('[args...]', 'arguments for the program; put -- before them if they begin with -'),
-  )
+  const command = program
+    .command('test')
+    .argument('[args...]', 'arguments for the program; put -- before them if they begin with -')
+  addFlags(command, { ...testOptions, store: { ...testOptions.store, default: defaultStore } })
+    .option('--log-stderr', 'print what the nodes write to standard error')
+    .option('--log-net-send', 'print each message when it is sent')
+    .option('--log-net-recv', 'print each message when it arrives')
+    .option(...openFlag)
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -35,44 +56,38 @@ Examples:
   quorate test --bin ./raft --node-count 3 --budget 10m --junit junit.xml
   quorate test --bin node.js --plan store/latest/shrunk.json --open`,
     )
-    .action(async (args: string[], flags: TestFlags, command: Command) => {
-      if (flags.plan !== undefined) checkFlagsBesidePlan(command)
-      // The engine applies its own defaults, some of which depend on the budget.
-      const isDefault = (name: string) =>
-        name in defaultTestOptions && command.getOptionValueSource(name) === 'default'
-      const given = Object.entries(flags).filter(([name]) => !isDefault(name))
-      process.exitCode = await test({ ...(Object.fromEntries(given) as TestFlags), args })
+    .action(async (args: string[], output: Output) => {
+      const given = givenOptions(command, testOptions)
+      if (given.plan !== undefined) checkFlagsBesidePlan(given)
+      process.exitCode = await test({ store: defaultStore, ...given, args }, output)
     })
 }
 
-function checkFlagsBesidePlan(command: Command): void {
-  const other = command.options.find(
-    (option) =>
-      !flagsBesidePlan.includes(option.attributeName()) &&
-      command.getOptionValueSource(option.attributeName()) === 'cli',
-  )
-  if (other)
+function checkFlagsBesidePlan(given: TestOptions): void {
+  const replaced = Object.entries<TestEntry>(testOptions).filter(([, entry]) => !entry.besidePlan)
+  const [flag] = givenFlagNames(Object.fromEntries(replaced), given)
+  if (flag !== undefined)
     throw new UsageError(
-      `${other.long} has no effect beside --plan, which describes the whole run: edit that file instead`,
+      `${flag} has no effect beside --plan, which describes the whole run: edit that file instead`,
     )
 }
 
-async function test(flags: TestFlags): Promise<number> {
+async function test(options: TestOptions, output: Output): Promise<number> {
   const replayOf = (seed: number, ...more: string[]) =>
     commandWith(
       (flag) => ['--seed', '--test-count', '--junit'].includes(flag),
       [
         '--seed',
         String(seed),
-        ...(flags.budget === undefined ? [] : ['--test-count', '1']),
+        ...(options.budget === undefined ? [] : ['--test-count', '1']),
         ...more,
       ],
     )
-  const listeners = listenersOf(flags)
-  const isLogged = withDefaults(flags).testCount > 1 && flags.plan === undefined
+  const listeners = listenersOf(output)
+  const isLogged = withDefaults(options).testCount > 1 && options.plan === undefined
   const tested = await untilInterrupted((job) =>
     testProgram(
-      flags,
+      options,
       { replayOf, listeners },
       isLogged ? withLoggedProgress(job, printNotice) : job,
     ),
@@ -83,32 +98,32 @@ async function test(flags: TestFlags): Promise<number> {
   }
   const { finding } = tested
   const { shown, shrunk, storePath } = finding
-  process.stdout.write(flags.json ? testJson(finding) : testText(finding))
+  process.stdout.write(output.json ? testJson(finding) : testText(finding))
   tested.store()
   if (finding.interrupted) return exitCodes.interrupted
-  if (flags.open || finding.isReplayable) {
+  if (output.open || finding.isReplayable) {
     const address: Found['address'] = async (files) =>
       (await import('../lab/lab-address.ts')).recordingAddress(
         files,
-        flags.bin,
+        options.bin,
         recordingOfTest(shrunk ?? shown),
       )
     const command =
       shrunk && storePath
-        ? planCommand(flags, storePath, '--open')
+        ? planCommand(options, storePath, '--open')
         : replayOf(shown.report.seed, '--open')
-    await showFound({ command, address }, flags)
+    await showFound({ command, address }, output)
   }
   return exitCodes[shown.report.verdict]
 }
 
-function listenersOf(flags: TestFlags): RunListeners {
+function listenersOf(output: Output): RunListeners {
   return {
-    logged: flags.logStderr
+    logged: output.logStderr
       ? (node, text) => printNotice(text.trimEnd().replace(/^/gm, `${node}: `))
       : undefined,
-    sent: flags.logNetSend ? (line) => printNotice(`send ${line}`) : undefined,
-    received: flags.logNetRecv ? (line) => printNotice(`recv ${line}`) : undefined,
+    sent: output.logNetSend ? (line) => printNotice(`send ${line}`) : undefined,
+    received: output.logNetRecv ? (line) => printNotice(`recv ${line}`) : undefined,
   }
 }
 

@@ -1,6 +1,5 @@
 import { dirname } from 'node:path'
 import {
-  type ComparisonSettings,
   defaultComparison,
   planOf,
   type Scenario,
@@ -8,46 +7,22 @@ import {
   shellWord,
 } from '@quorate/core/experiments'
 import type { ComparisonOptions } from '@quorate/engines/comparison/comparison-options'
-import { readDataFile, settingsIn } from '@quorate/engines/run/scenario-file'
+import { comparisonOptions, optionsInScenario } from '@quorate/engines/comparison/comparison-table'
+import { flagWords } from '@quorate/engines/input/option-table'
+import { readDataFile, settingsIn, withNetworkFile } from '@quorate/engines/run/scenario-file'
 import { UsageError } from '@quorate/engines/usage-error'
-import { givenWords, isName, type RunFlags, withFlags } from '../run/run-flags.ts'
-
-/** The settings that a comparison shares with a scenario. */
-const sharedFields: readonly string[] = [
-  'nodes',
-  'seed',
-  'network',
-  'regions',
-  'bandwidth',
-  'reads',
-  'requestSize',
-  'parameters',
-  'disk',
-  'rate',
-] satisfies (keyof Scenario & keyof ComparisonSettings)[]
+import type { GivenOptions } from '../input/table-flags.ts'
+import { isName } from '../run/run-flags.ts'
 
 const descriptiveFields: readonly string[] = ['title', '$schema']
 
-export type CompareFlags = Omit<RunFlags, 'clients' | 'rate'> & {
-  readonly place?: number
-  readonly candidates?: string
-  readonly clientsIn?: string
-  readonly cores?: number
-  readonly rate?: number
-  readonly details?: boolean
-  readonly leader?: string
-  readonly clients?: number[]
-  readonly risk?: number
-  readonly attacker?: number
-  readonly html?: string
-  readonly csv?: boolean
-}
+export type CompareFlags = GivenOptions<typeof comparisonOptions>
 
 /**
  * The options of a comparison: those of the scenario file among the arguments, if there is one, changed by
  * the flags. `unused` names the file's settings that a comparison has no use for.
  */
-export function comparisonOptions(
+export function optionsFrom(
   words: readonly string[],
   flags: CompareFlags,
 ): { readonly options: ComparisonOptions; readonly unused: readonly string[] } {
@@ -57,47 +32,31 @@ export function comparisonOptions(
     throw new UsageError(
       `'${path}' and '${second}' are both read as scenario files: give one, and a network with --network`,
     )
-  const { clients, rate, ...runFlags } = flags
-  const { protocol, ...scenario } = withFlags(scenarioAt(path), runFlags)
+  const { protocol, ...scenario } = scenarioAt(path)
+  const protocols = named.length > 0 || protocol === '' ? named : [protocol]
+  // --regions also gives the number of nodes, and flags override the scenario.
+  const shared = Object.entries(scenario).filter(
+    ([field]) =>
+      optionsInScenario.includes(field) && (field !== 'nodes' || flags.regions === undefined),
+  )
+  const options: ComparisonOptions = withNetworkFile({
+    ...Object.fromEntries(shared),
+    ...flags,
+    ...(flags.parameters && { parameters: { ...scenario.parameters, ...flags.parameters } }),
+    ...(protocols.length > 0 && { protocols }),
+  })
   // The settings always have a number of nodes, so only here can a given one contradict the regions.
-  const { nodes, regions, network = defaultComparison.network } = scenario
+  const { nodes, regions, network = defaultComparison.network } = options
   if (nodes !== undefined && regions !== undefined)
     planOf({ protocol: 'raft', nodes, regions, network })
-  const entries = Object.entries(scenario)
-  const protocols = named.length > 0 || protocol === '' ? named : [protocol]
-  const { leader, risk, attacker: attackerShare, place, candidates, clientsIn, cores } = flags
-  const options: ComparisonOptions = {
-    ...Object.fromEntries(entries.filter(([field]) => sharedFields.includes(field))),
-    ...(protocols.length > 0 && { protocols }),
-    ...(rate !== undefined && { rate }),
-    leader,
-    clients,
-    risk,
-    attackerShare,
-    place,
-    candidates,
-    clientsIn,
-    cores,
-  }
-  const used = [...sharedFields, ...descriptiveFields]
+  const used = [...optionsInScenario, ...descriptiveFields]
   return { options, unused: Object.keys(scenario).filter((field) => !used.includes(field)) }
 }
 
 /** The command that repeats a comparison, without the flags that choose its output. */
 export function comparisonCommand(words: readonly string[], flags: CompareFlags): string {
-  const { clients, leader, risk, attacker, rate, ...runFlags } = flags
-  const own = Object.entries({
-    place: flags.place?.toString(),
-    candidates: flags.candidates,
-    'clients-in': flags.clientsIn,
-    cores: flags.cores?.toString(),
-    rate: rate?.toString(),
-    leader,
-    clients: clients?.join(','),
-    risk: percentage(risk),
-    attacker: percentage(attacker),
-  }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${shellWord(value)}`]))
-  return ['npx quorate compare', ...words.map(shellWord), ...givenWords(runFlags), ...own].join(' ')
+  const command = ['npx', 'quorate', 'compare', ...words, ...flagWords(comparisonOptions, flags)]
+  return command.map(shellWord).join(' ')
 }
 
 /** A file that only describes a deployment needs no protocol. Its protocol is then empty. */
@@ -109,8 +68,4 @@ function scenarioAt(path: string | undefined): Scenario {
       throw new UsageError('it is not a scenario; give a table of round-trip times with --network')
     return scenarioFrom({ protocol: '', ...settings })
   })
-}
-
-function percentage(share: number | undefined): string | undefined {
-  return share === undefined ? undefined : `${Number((share * 100).toPrecision(12))}%`
 }

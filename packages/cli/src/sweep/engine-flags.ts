@@ -1,21 +1,19 @@
+import { text } from '@quorate/engines/input/option-types'
+import { redisOption } from '@quorate/engines/queue/redis-option'
 import { UsageError } from '@quorate/engines/usage-error'
-import type { Command } from 'commander'
+import type { GivenOptions } from '../input/table-flags.ts'
 
 /** The flags that choose between threads and workers. */
-export interface EngineFlags {
-  readonly engine?: string | undefined
-  readonly redis?: string | undefined
-  readonly threads?: number | undefined
+export const engineFlags = {
+  engine: {
+    type: text,
+    flag: '--engine <name>',
+    help: 'threads, or bullmq for workers on any machine (default: threads)',
+  },
+  redis: redisOption,
 }
 
-export function addEngineFlags(command: Command): Command {
-  return command
-    .option('--engine <name>', 'threads, or bullmq for workers on any machine (default: threads)')
-    .option(
-      '--redis <url>',
-      'Redis or Valkey server for --engine bullmq, such as redis://127.0.0.1:6379 (password: in the URL or QUORATE_REDIS_PASSWORD)',
-    )
-}
+export type EngineFlags = GivenOptions<typeof engineFlags> & { readonly threads?: number }
 
 /** @throws UsageError for flags that do not go together */
 export function checkEngine({ engine = 'threads', redis, threads }: EngineFlags): void {

@@ -3,47 +3,17 @@ import { type CheckWorld, worldFrom } from '@quorate/core/model-checker'
 import { protocolNamed } from '@quorate/core/protocols'
 import { defineProtocol } from '@quorate/core/user-protocols'
 import { parseFlagValue } from '../input/flag-values.ts'
-import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
-import { type JobOptions, runJob } from '../job.ts'
+import { tableShapes } from '../input/option-table.ts'
+import { jobOptionShapes, validOptions } from '../input/options.ts'
+import { type Job, runJob } from '../job.ts'
 import { withUsageErrors } from '../usage-error.ts'
 import { loadForThreads, loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
+import { type CheckOptions, checkOptions } from './check-options.ts'
 import type { CheckReport } from './check-report.ts'
 import { checkWorlds } from './check-stages.ts'
-import { protocolSubject } from './check-subject.ts'
-import { maxSearchThreads, type SearchOptions, searchChoice } from './search-choice.ts'
+import { type CheckSubject, protocolSubject } from './check-subject.ts'
+import { type SearchChoice, searchChoice } from './search-choice.ts'
 import { limitsOf } from './search-limits.ts'
-
-/** The options of `check`. */
-export interface CheckOptions extends SearchOptions, JobOptions {
-  /** A world, or its name, number or file (default: all the protocol's worlds). */
-  readonly world?: CheckWorld | string | number | undefined
-  /** Values for the protocol's parameters, in every world: `{ heartbeatMs: 20 }` or `'heartbeatMs=20'`. */
-  readonly parameters?: { readonly [name: string]: number } | string | readonly string[] | undefined
-  /** Also checks that each fair run reaches the protocol's goal, from every state. */
-  readonly liveness?: boolean | undefined
-  /** The max search depth, in events. */
-  readonly depth?: number | undefined
-  /** The max number of unique states in each world. */
-  readonly states?: number | undefined
-}
-
-const optionShapes: OptionShapes<CheckOptions> = {
-  world: { type: ['string', 'integer', 'object'] },
-  parameters: { type: ['object', 'string', 'array'], items: { type: 'string' } },
-  liveness: { type: 'boolean' },
-  depth: { type: 'integer' },
-  states: { type: 'integer' },
-  search: { type: 'string' },
-  threads: { type: 'integer', minimum: 1, maximum: maxSearchThreads },
-  memory: { type: 'string' },
-  seed: { type: 'integer', minimum: 0 },
-  steps: { type: 'integer', minimum: 0 },
-  budget: { type: 'string' },
-  redis: { type: 'string' },
-  symmetry: { type: ['boolean', 'array', 'string'], items: { type: 'integer' } },
-  reduction: { type: 'string' },
-  ...jobOptionShapes,
-}
 
 /**
  * Simulates and model-checks a protocol, as `quorate check` does. If the check is aborted, its verdict is inconclusive.
@@ -53,31 +23,54 @@ export async function check<N extends AnyNode>(
   protocol: string | Protocol<N>,
   options: CheckOptions = {},
 ): Promise<CheckReport> {
-  const { world, parameters: given, liveness = false } = validOptions(options, optionShapes)
-  const parameters = parseFlagValue('parameters', given) as CheckWorld['parameters']
+  validOptions(options, { ...tableShapes(checkOptions), ...jobOptionShapes })
+  return runJob(options, async (job) => {
+    const { subject, choice } = await prepareCheck(protocol, options, job.notify)
+    return checkWorlds(subject, choice, job)
+  })
+}
+
+/** Changes to the worlds that only the command's flags can express. */
+interface WorldEdit {
+  /** Whether they describe a new world, unless the options name one. */
+  readonly isCustom: boolean
+  /** The edited world, which has not been validated yet. */
+  apply(world: CheckWorld): CheckWorld
+}
+
+const noEdit: WorldEdit = { isCustom: false, apply: (world) => world }
+
+/** Loads the protocol, and chooses the worlds and the search. The command also needs these for its text. */
+export async function prepareCheck<N extends AnyNode>(
+  protocol: string | Protocol<N>,
+  options: CheckOptions,
+  notify: Job['notify'],
+  edit = noEdit,
+): Promise<{ readonly subject: CheckSubject; readonly choice: SearchChoice }> {
+  const { world, liveness = false } = options
+  const parameters = parseFlagValue('parameters', options.parameters) as CheckWorld['parameters']
   const choice = searchChoice(options)
   const name = typeof protocol === 'string' ? protocol : registeredName(protocol)
   const usesThreads =
     (choice.name === 'depth-first' && choice.threads > 1) || choice.redis !== undefined
-  return runJob(options, async (job) => {
-    if (usesThreads) await loadForThreads([name], job.notify)
-    else if (typeof protocol === 'string') await loadProtocols([name], job.notify)
-    else pinProtocol(name, job.notify)
-    const subject = protocolSubject(name, {
-      world: typeof world === 'number' ? String(world) : world,
-      isCustom: false,
-      change: (base) =>
-        withUsageErrors(() =>
-          worldFrom({
-            ...base,
-            ...(parameters && { parameters: { ...base.parameters, ...parameters } }),
-            bounds: { ...base.bounds, ...limitsOf(options) },
-          }),
-        ),
-      liveness,
+  if (usesThreads) await loadForThreads([name], notify)
+  else if (typeof protocol === 'string') await loadProtocols([name], notify)
+  else pinProtocol(name, notify)
+  const change = (base: CheckWorld) => {
+    const edited = edit.apply(base)
+    return worldFrom({
+      ...edited,
+      ...(parameters && { parameters: { ...edited.parameters, ...parameters } }),
+      bounds: { ...edited.bounds, ...limitsOf(options) },
     })
-    return checkWorlds(subject, choice, job)
+  }
+  const subject = protocolSubject(name, {
+    world: typeof world === 'number' ? String(world) : world,
+    isCustom: edit.isCustom,
+    change: (base) => withUsageErrors(() => change(base)),
+    liveness,
   })
+  return { subject, choice }
 }
 
 /** Reports and counterexamples name their protocol, so it must be the one that is registered under its name. */

@@ -6,8 +6,6 @@ import { UsageError } from '../usage-error.ts'
 const searchNames = ['breadth-first', 'depth-first', 'bitstate', 'deep'] as const
 type SearchName = (typeof searchNames)[number]
 
-export const maxSearchThreads = 64
-
 /** How a world is searched. */
 export interface SearchOptions {
   /**

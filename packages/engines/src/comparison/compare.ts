@@ -23,18 +23,29 @@ export async function compare(
   options: JobOptions = {},
 ): Promise<Comparison> {
   validOptions(options, jobOptionShapes)
-  return runJob(options, async (job) => {
-    const { settings, leftOut } = settingsOf(given, job.notify)
-    await loadForThreads(settings.protocols, job.notify)
-    checkSettings(settings)
-    return compareAll(settings, leftOut, job)
-  })
+  return runJob(options, async (job) => compareAll(await prepareComparison(given, job.notify), job))
 }
 
-/** Runs a comparison whose settings are valid, as many protocols at once as there are cores. */
+/** A comparison whose settings are valid, and whose protocols are loaded. */
+interface PreparedComparison {
+  readonly settings: ComparisonSettings
+  readonly leftOut: NonNullable<Comparison['leftOut']>
+}
+
+/** Does all that can refuse a comparison, so that the command can wait with its files until then. */
+export async function prepareComparison(
+  given: ComparisonOptions,
+  notify: Job['notify'],
+): Promise<PreparedComparison> {
+  const prepared = settingsOf(given, notify)
+  await loadForThreads(prepared.settings.protocols, notify)
+  checkSettings(prepared.settings)
+  return prepared
+}
+
+/** Runs a comparison, as many protocols at once as there are cores. */
 export async function compareAll(
-  given: ComparisonSettings,
-  leftOut: NonNullable<Comparison['leftOut']>,
+  { settings: given, leftOut }: PreparedComparison,
   job: Job,
   measurements: Measurements = 'all',
 ): Promise<Comparison> {

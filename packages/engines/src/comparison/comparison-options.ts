@@ -7,9 +7,11 @@ import {
 import { protocolNamed } from '@quorate/core/protocols'
 import { shareIn } from '@quorate/core/simulator'
 import { parseRegions, totalNodes } from '@quorate/core/simulator/network/regions'
-import { type OptionShapes, validOptions } from '../input/options.ts'
+import { tableShapes } from '../input/option-table.ts'
+import { validOptions } from '../input/options.ts'
 import { withNetworkFile } from '../run/scenario-file.ts'
 import { UsageError } from '../usage-error.ts'
+import { comparisonOptions } from './comparison-table.ts'
 
 /** The settings of a comparison, each of which may also be written as its flag takes it: `reads: '90%'`, `clients: '16,256'`. */
 export interface ComparisonOptions
@@ -18,37 +20,6 @@ export interface ComparisonOptions
   readonly risk?: number | string | undefined
   readonly attackerShare?: number | string | undefined
   readonly clients?: readonly number[] | number | string | undefined
-}
-
-export const maxComparedClients = 1_000_000
-export const maxCores = 64
-export const maxRate = 100_000_000
-
-const regionList = {
-  type: ['string', 'array', 'object'],
-  items: { type: 'string' },
-  additionalProperties: { type: 'number' },
-}
-const optionShapes: OptionShapes<ComparisonSettings> = {
-  protocols: { type: 'array', items: { type: 'string' } },
-  nodes: { type: 'integer' },
-  network: { type: ['string', 'object'] },
-  seed: { type: 'integer' },
-  clients: { type: 'array', items: { type: 'integer', minimum: 1, maximum: maxComparedClients } },
-  risk: { type: 'number', minimum: 0, maximum: 1 },
-  attackerShare: { type: 'number', minimum: 0, maximum: 0.5 },
-  regions: { type: ['string', 'object'] },
-  place: { type: 'integer', minimum: 1, maximum: 100 },
-  candidates: regionList,
-  clientsIn: regionList,
-  cores: { type: 'integer', minimum: 1, maximum: maxCores },
-  rate: { type: 'number', minimum: 0.001, maximum: maxRate },
-  leader: { type: 'string' },
-  requestSize: { type: 'string' },
-  reads: { type: 'number' },
-  bandwidth: { type: 'string' },
-  disk: { type: 'string' },
-  parameters: { type: 'object' },
 }
 
 /** Systems that people know better than their protocols. */
@@ -62,7 +33,7 @@ const protocolsOfSystems = new Map([
  * @throws UsageError for an option of the wrong type. `checkSettings` checks the rest, once the protocols are loaded.
  */
 export function settingsOf(options: ComparisonOptions, notify: (sentence: string) => void) {
-  const given = validOptions(asNumbers(options), optionShapes)
+  const given = validOptions(asNumbers(options), tableShapes(comparisonOptions))
   if (given.place !== undefined && given.nodes !== undefined)
     throw new UsageError('place: it gives the number of nodes, so leave the other number out')
   const settings: ComparisonSettings = withNetworkFile({ ...defaultComparison, ...given })

@@ -18,7 +18,7 @@ export const jobOptionShapes: OptionShapes<JobOptions> = {
  */
 export function validOptions<Options extends object>(
   given: Options,
-  shapes: OptionShapes<Options>,
+  shapes: NoInfer<OptionShapes<Options>>,
 ): Options {
   const options = Object.fromEntries(
     Object.entries(given).filter(([, value]) => value !== undefined),

@@ -1,6 +1,32 @@
-import { nemeses, type TestSettings, workloadNamed } from '@quorate/core/maelstrom'
+import {
+  latencyDistributions,
+  nemeses,
+  type TestSettings,
+  workloads,
+} from '@quorate/core/maelstrom'
 import { fileSystems } from '@quorate/core/maelstrom/harness/settings'
-import { type OptionShapes, validOptions } from '../input/options.ts'
+import {
+  type OptionEntry,
+  type TableOf,
+  tableDefaults,
+  tableShapes,
+} from '../input/option-table.ts'
+import {
+  commaSeparated,
+  decimal,
+  joinWithCommas,
+  type OptionType,
+  oneOf,
+  onOrOff,
+  parseDecimal,
+  parsedByJob,
+  repeatedText,
+  splitAtCommas,
+  stricterAsFlag,
+  text,
+  wholeNumber,
+} from '../input/option-types.ts'
+import { validOptions } from '../input/options.ts'
 import { UsageError } from '../usage-error.ts'
 
 /** The flags of `quorate test`, in camel case. Times are in seconds, and latencies in milliseconds. */
@@ -76,25 +102,8 @@ export interface TestOptions {
   readonly store?: string
 }
 
-export const defaultTestOptions = {
-  workload: 'lin-kv',
-  timeLimit: 60,
-  rate: 5,
-  latency: 0,
-  latencyDist: 'constant',
-  nemesisInterval: 10,
-  topology: 'grid',
-  keyCount: 10,
-  maxTxnLength: 4,
-  maxWritesPerKey: 16,
-  seed: 1,
-  testCount: 1,
-  shrink: true,
-  shrinkSeconds: 60,
-} as const satisfies Partial<TestOptions>
-
 /** A search needs many short runs, with requests in flight when a fault strikes. */
-export const defaultsWithBudget = {
+const defaultsWithBudget = {
   timeLimit: 30,
   rate: 30,
   shrinkSeconds: 180,
@@ -102,124 +111,279 @@ export const defaultsWithBudget = {
 } as const
 
 /** Any edit of a program can change its timing, so a stored plan holds only if it does under this many seeds. */
-export const schedulesPerPlan = 20
+const schedulesPerPlan = 20
+
+export const maxNodes = 1_000
+
+/** How an option relates to a plan. */
+interface PlanRole {
+  /** The setting of the plan that gets the option's value. */
+  readonly setting?: keyof TestSettings
+  /** What a stored plan may have as that setting, if earlier releases accepted more there than as an option. */
+  readonly storedType?: OptionType<unknown>
+  /** Whether the option goes with a stored plan, because it does not describe the requests and faults. */
+  readonly besidePlan?: true
+}
+
+export type TestEntry = OptionEntry & PlanRole
+
+const seconds = stricterAsFlag(decimal(), decimal(0.001, 1e6))
+
+const shareOrTotal: OptionType<number> = {
+  ...decimal(0, 1),
+  parse: (argument, flag) => (argument === 'total' ? 1 : parseDecimal(argument, flag, 0, 1)),
+}
+
+const nemesisList: OptionType<TestSettings['nemeses']> = {
+  shape: { type: 'array', items: { enum: nemeses } },
+  parse(list, flag, earlier = []) {
+    const named = splitAtCommas(list).map((name) => {
+      const nemesis = nemeses.find((known) => known === name)
+      if (nemesis) return nemesis
+      throw new RangeError(
+        `${flag} has '${name}': it takes ${nemeses.join(', ')}; --fault has more kinds`,
+      )
+    })
+    return [...new Set([...earlier, ...named])]
+  },
+  format: joinWithCommas,
+}
+
+/** The options of a test. Its flags, its validation, a plan's settings and the replay command follow from this table. */
+export const testOptions = {
+  bin: {
+    type: text,
+    flag: '--bin <program>',
+    help: 'the program that is one node',
+    required: true,
+    besidePlan: true,
+  },
+  args: { type: repeatedText },
+  workload: {
+    type: text,
+    flag: '-w, --workload <name>',
+    help: `${workloads.map(({ name }) => name).join(', ')}, or a file such as ./bank.ts`,
+    default: 'lin-kv',
+    setting: 'workload',
+  },
+  nodeCount: {
+    type: wholeNumber(1, maxNodes),
+    flag: '--node-count <n>',
+    help: 'number of nodes, n0 and up (default: five, n1 to n5)',
+  },
+  concurrency: {
+    type: parsedByJob({ type: ['string', 'integer'] }),
+    flag: '--concurrency <n>',
+    help: 'number of clients; 2n is two per node (default: 1n; 2n for lin-kv)',
+  },
+  timeLimit: {
+    type: seconds,
+    flag: '--time-limit <seconds>',
+    help: 'how long clients send requests',
+    default: 60,
+    setting: 'timeLimitSeconds',
+  },
+  rate: {
+    type: stricterAsFlag(decimal(), decimal(0, 1e6)),
+    flag: '--rate <n>',
+    help: 'requests per second, of all clients together',
+    default: 5,
+    setting: 'rate',
+  },
+  topology: {
+    type: text,
+    flag: '--topology <name>',
+    help: 'for broadcast: grid, line, total, tree, tree2, tree3 or tree4',
+    default: 'grid',
+    setting: 'topology',
+  },
+  consistencyModels: {
+    type: commaSeparated,
+    flag: '--consistency-models <models>',
+    help: 'for transactions, with commas (default: strict-serializable)',
+    default: ['strict-serializable'],
+    setting: 'consistencyModels',
+  },
+  keyCount: {
+    type: wholeNumber(1),
+    flag: '--key-count <n>',
+    help: 'keys in use at a time',
+    default: 10,
+    setting: 'keyCount',
+    storedType: wholeNumber(),
+  },
+  maxTxnLength: {
+    type: stricterAsFlag(wholeNumber(1), wholeNumber(1, 10_000)),
+    flag: '--max-txn-length <n>',
+    help: 'max reads and writes in a transaction',
+    default: 4,
+    setting: 'maxTxnLength',
+    storedType: wholeNumber(),
+  },
+  maxWritesPerKey: {
+    type: wholeNumber(1),
+    flag: '--max-writes-per-key <n>',
+    help: 'writes after which a key is retired',
+    default: 16,
+    setting: 'maxWritesPerKey',
+    storedType: wholeNumber(),
+  },
+  latency: {
+    heading: 'The network and its faults:',
+    type: stricterAsFlag(decimal(), decimal(0, 1e6)),
+    flag: '--latency <ms>',
+    help: 'mean latency between nodes',
+    default: 0,
+    setting: 'latencyMs',
+  },
+  latencyDist: {
+    type: oneOf(latencyDistributions),
+    flag: '--latency-dist <name>',
+    help: 'distribution of latencies',
+    default: 'constant',
+    setting: 'latencyDistribution',
+  },
+  orderedLinks: {
+    type: onOrOff,
+    flag: '--ordered-links',
+    help: 'keep the order of the messages on each link, as TCP does',
+    setting: 'orderedLinks',
+    besidePlan: true,
+  },
+  fileSystem: {
+    type: oneOf(fileSystems),
+    flag: '--file-system <name>',
+    help: 'what a power loss may do: all that POSIX allows (default), or only what ext4 does',
+    setting: 'fileSystem',
+    besidePlan: true,
+  },
+  nemesis: {
+    type: nemesisList,
+    flag: '--nemesis <faults>',
+    help: `random faults, with commas: ${nemeses.join(', ')}`,
+    default: [],
+    setting: 'nemeses',
+    storedType: repeatedText,
+  },
+  nemesisInterval: {
+    type: seconds,
+    flag: '--nemesis-interval <seconds>',
+    help: 'mean time between a nemesis’s actions',
+    default: 10,
+    setting: 'nemesisIntervalSeconds',
+  },
+  fault: {
+    type: repeatedText,
+    flag: '--fault <spec>',
+    help: "a fault as in quorate run, such as loss:5%@0s, 'cut:0>1@2s+5s' or power-loss:leader@5s,sync+3s (repeatable)",
+    default: [],
+    setting: 'faults',
+  },
+  availability: {
+    heading: 'Pass marks:',
+    type: stricterAsFlag(decimal(), shareOrTotal),
+    flag: '--availability <share>',
+    help: 'total, or the share of operations that must succeed',
+    setting: 'availability',
+  },
+  maxMsgsPerOp: {
+    type: decimal(),
+    flag: '--max-msgs-per-op <n>',
+    help: 'max messages between nodes per operation',
+    setting: 'maxMessagesPerOperation',
+  },
+  maxMedianLatency: {
+    type: decimal(),
+    flag: '--max-median-latency <ms>',
+    help: 'max median of the stable latencies',
+    setting: 'maxMedianLatencyMs',
+  },
+  maxLatency: {
+    type: decimal(),
+    flag: '--max-latency <ms>',
+    help: 'max stable latency',
+    setting: 'maxLatencyMs',
+  },
+  seed: {
+    heading: 'Seeds and replay:',
+    type: wholeNumber(),
+    flag: '--seed <s>',
+    help: 'random seed',
+    default: 1,
+    besidePlan: true,
+  },
+  testCount: {
+    type: wholeNumber(1),
+    flag: '--test-count <n>',
+    help: 'run this many seeds, from --seed on',
+    default: 1,
+    besidePlan: true,
+  },
+  budget: {
+    type: text,
+    flag: '--budget <time>',
+    help: `search on all cores until a seed fails, such as 10m; each seed has its own latency and mix of faults (defaults then: all nemeses but disk-loss and clock, none for echo, --time-limit ${defaultsWithBudget.timeLimit}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds})`,
+  },
+  threads: {
+    type: wholeNumber(1, 1_024),
+    flag: '--threads <n>',
+    help: 'number of threads of a search (default: one per core)',
+    besidePlan: true,
+  },
+  realTime: {
+    type: onOrOff,
+    flag: '--real-time',
+    help: 'use the real clock, even if the program could run in virtual time',
+    besidePlan: true,
+  },
+  plan: {
+    type: text,
+    flag: '--plan <file>',
+    help: `run the requests and faults of a shrunk.json; if they hold, under up to ${schedulesPerPlan} seeds`,
+    besidePlan: true,
+  },
+  shrink: {
+    type: onOrOff,
+    flag: '--no-shrink',
+    help: 'do not shrink a failing run',
+    default: true,
+    besidePlan: true,
+  },
+  shrinkSeconds: {
+    type: decimal(),
+    flag: '--shrink-seconds <n>',
+    help: 'max time for shrinking',
+    default: 60,
+    besidePlan: true,
+  },
+  store: {
+    heading: 'Output:',
+    type: text,
+    flag: '--store <directory>',
+    help: 'where each run leaves its history, logs and report',
+    besidePlan: true,
+  },
+  junit: {
+    type: text,
+    flag: '--junit <file>',
+    help: 'write a JUnit report, with one test case per seed',
+    besidePlan: true,
+  },
+} as const satisfies TableOf<TestOptions, PlanRole>
 
 export function withDefaults(given: TestOptions) {
   const ofPlan = given.plan !== undefined && { testCount: schedulesPerPlan }
   return {
-    ...defaultTestOptions,
+    ...tableDefaults(testOptions),
     ...(given.budget !== undefined && defaultsWithBudget),
     ...ofPlan,
     ...given,
   }
 }
 
-export const maxNodes = 1_000
-export const maxClients = 100_000
-
-const text = { type: 'string' }
-const texts = { type: 'array', items: text }
-const amount = { type: 'number' }
-const count = { type: 'integer', minimum: 1 }
-
-/** `checkSettings` checks the other ranges, which also apply to a stored plan. */
-const optionShapes: OptionShapes<TestOptions> = {
-  bin: text,
-  args: texts,
-  workload: text,
-  nodeCount: { ...count, maximum: maxNodes },
-  concurrency: { type: ['string', 'integer'] },
-  timeLimit: amount,
-  rate: amount,
-  latency: amount,
-  latencyDist: text,
-  orderedLinks: { type: 'boolean' },
-  fileSystem: { enum: fileSystems },
-  threads: { ...count, maximum: 1_024 },
-  nemesis: { type: 'array', items: { enum: nemeses } },
-  nemesisInterval: amount,
-  fault: texts,
-  topology: text,
-  consistencyModels: texts,
-  keyCount: count,
-  maxTxnLength: count,
-  maxWritesPerKey: count,
-  availability: amount,
-  maxMsgsPerOp: amount,
-  maxMedianLatency: amount,
-  maxLatency: amount,
-  seed: { type: 'integer', minimum: 0 },
-  testCount: count,
-  budget: text,
-  junit: text,
-  realTime: { type: 'boolean' },
-  plan: text,
-  shrink: { type: 'boolean' },
-  shrinkSeconds: { ...amount, minimum: 0 },
-  store: text,
-}
-
 /** @throws UsageError that names a missing or unknown option, or one with a wrong type or value */
 export function validTestOptions(given: TestOptions): TestOptions {
-  const options = validOptions(given, optionShapes)
+  const options = validOptions(given, tableShapes(testOptions))
   if (options.bin === undefined) throw new UsageError('bin is missing: give the program to test')
   return options
-}
-
-/** @throws RangeError for an unknown workload */
-export function settingsOf(given: TestOptions): TestSettings {
-  const options = withDefaults(given)
-  const {
-    workload,
-    nodeCount,
-    topology,
-    keyCount,
-    maxTxnLength,
-    maxWritesPerKey,
-    rate,
-    availability,
-  } = options
-  const nodeIds = Array.from(
-    { length: nodeCount ?? 5 },
-    (_, node) => `n${nodeCount === undefined ? node + 1 : node}`,
-  )
-  return {
-    workload,
-    nodeIds,
-    concurrency: concurrencyOf(
-      String(options.concurrency ?? `${workloadNamed(workload).clientsPerNode ?? 1}n`),
-      nodeIds.length,
-    ),
-    timeLimitSeconds: options.timeLimit,
-    rate,
-    latencyMs: options.latency,
-    latencyDistribution: options.latencyDist,
-    ...modelsOf(given),
-    nemeses: options.nemesis ?? [],
-    nemesisIntervalSeconds: options.nemesisInterval,
-    faults: options.fault ?? [],
-    topology,
-    consistencyModels: options.consistencyModels ?? ['strict-serializable'],
-    keyCount,
-    maxTxnLength,
-    maxWritesPerKey,
-    availability,
-    maxMessagesPerOperation: options.maxMsgsPerOp,
-    maxMedianLatencyMs: options.maxMedianLatency,
-    maxLatencyMs: options.maxLatency,
-  }
-}
-
-/** The settings that may also be given beside a stored plan. */
-export function modelsOf({ orderedLinks, fileSystem }: TestOptions): Partial<TestSettings> {
-  return { ...(orderedLinks && { orderedLinks }), ...(fileSystem && { fileSystem }) }
-}
-
-function concurrencyOf(text: string, nodes: number): number {
-  const [, count = '0', perNode] = /^(\d+)(n)?$/.exec(text) ?? []
-  const clients = Number(count) * (perNode ? nodes : 1)
-  if (clients >= 1 && clients <= maxClients) return clients
-  throw new UsageError(
-    `--concurrency is '${text}': it must be 1 to ${maxClients} clients, written as 4, or as 2n for two per node`,
-  )
 }

@@ -1,8 +1,9 @@
 import { drawPlan, nemeses, type TestPlan } from '@quorate/core/maelstrom'
 import { drawSwarmPlan } from '@quorate/core/maelstrom/harness/swarm'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
-import { checkSettings, readPlan } from './plan-file.ts'
-import { modelsOf, settingsOf, type TestOptions, withDefaults } from './test-options.ts'
+import { checkGivenFaults, readPlan } from './plan-file.ts'
+import { type TestOptions, withDefaults } from './test-options.ts'
+import { settingsBesidePlan, settingsOf } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
 
 /** The plan of the run with this index. */
@@ -13,7 +14,7 @@ export async function plansOf(given: TestOptions): Promise<Plans> {
   if (given.plan !== undefined) {
     if (given.budget !== undefined) throw new UsageError('give --plan or --budget, not both')
     const plan = await readPlan(given.plan)
-    const settings = { ...plan.settings, ...modelsOf(given) }
+    const settings = { ...plan.settings, ...settingsBesidePlan(given) }
     return (index) => ({ ...plan, settings, seed: (given.seed ?? plan.seed) + index })
   }
   const { workload, seed } = withDefaults(given)
@@ -25,7 +26,7 @@ export async function plansOf(given: TestOptions): Promise<Plans> {
   return (index, isVirtual) =>
     withUsageErrors(() => {
       const settings = settingsOf(given)
-      checkSettings(settings)
+      checkGivenFaults(settings)
       if (given.budget === undefined) return drawPlan(settings, seed + index)
       const chosen =
         given.nemesis ??

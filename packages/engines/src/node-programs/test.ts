@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { shellWord } from '@quorate/core/experiments'
 import { type RunListeners, workloadNamed } from '@quorate/core/maelstrom'
+import { flagWords } from '../input/option-table.ts'
 import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { budgetSecondsOf } from '../input/time-budget.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
@@ -9,7 +10,7 @@ import { junitReport } from './junit-report.ts'
 import { planText } from './plan-file.ts'
 import { ProgramRunner } from './program-runner.ts'
 import { type TestResult, testJson, testResult } from './test-document.ts'
-import { type TestOptions, validTestOptions, withDefaults } from './test-options.ts'
+import { type TestOptions, testOptions, validTestOptions, withDefaults } from './test-options.ts'
 import { testPage } from './test-page.ts'
 import { droppedInRealTime, plansOf } from './test-plans.ts'
 import { runTests } from './test-session.ts'
@@ -111,23 +112,9 @@ export function planCommand(options: TestOptions, storePath: string, ...flags: s
 
 /** The command that has these options as its flags, for one seed. */
 function commandOf(options: TestOptions, seed: number): string {
-  const {
-    bin: _bin,
-    args: _args,
-    testCount: _count,
-    shrink: _shrink,
-    junit: _junit,
-    ...rest
-  } = options
+  const { bin: _bin, testCount: _count, shrink: _shrink, junit: _junit, ...rest } = options
   const ofSeed = { ...rest, seed, ...(rest.budget !== undefined && { testCount: 1 }) }
-  const flags = Object.entries(ofSeed).flatMap(([name, value]) => {
-    const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
-    if (typeof value === 'boolean') return value ? [flag] : []
-    const values = [value].flat().map(String)
-    if (name === 'fault') return values.flatMap((fault) => [flag, fault])
-    return values.length === 0 ? [] : [flag, values.join(',')]
-  })
-  return command(flags, options)
+  return command(flagWords(testOptions, ofSeed), options)
 }
 
 function command(flags: readonly string[], { bin, args = [] }: TestOptions): string {

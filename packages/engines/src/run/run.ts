@@ -1,5 +1,6 @@
 import {
   Experiment,
+  type Plan,
   planOf,
   type RunReport,
   type Scenario,
@@ -8,7 +9,7 @@ import {
 } from '@quorate/core/experiments'
 import { parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
-import { type JobOptions, runJob } from '../job.ts'
+import { type Job, type JobOptions, runJob } from '../job.ts'
 import { loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
 import { runReport, runToVerdict } from './run-to-end.ts'
 import { withNetworkFile } from './scenario-file.ts'
@@ -54,12 +55,39 @@ export async function run(
       options.drawSettings ? withDrawnSettings({ ...given, protocol: name() }) : given,
     )
     if (typeof protocol !== 'string') pinProtocol(plan.protocol.name, job.notify)
-    const experiment = new Experiment(plan)
-    const ended = await runToVerdict(experiment, job)
-    const report = runReport(experiment, ended)
-    const { shrink = report.asExpected !== true } = options
-    if (ended.interrupted || report.verdict !== 'violated' || !shrink) return report
-    const { shrunk } = await shrinkToEnd(report.scenario, job)
-    return { ...report, ...(shrunk && { shrunk }) }
+    const { result } = await runPlan(plan, { shrink: options.shrink, withJob: (act) => act(job) })
+    return result
   })
+}
+
+/** What the command and the function do differently in a run. */
+interface RunCaller extends Pick<RunOptions, 'shrink'> {
+  readonly recordTrace?: boolean
+  /** Where the shrinking starts (default: the plan's scenario, which also has the settings that a planted bug needs). */
+  readonly shrinkFrom?: Scenario
+  /** Provides a job for the simulation, and another for the shrinking. */
+  withJob<T>(act: (job: Job) => Promise<T>): Promise<T>
+  /** Called before the shrinking, which may take long. */
+  onVerdict?(report: RunReport, experiment: Experiment): void
+}
+
+/** Simulates a plan, and shrinks its violation. A scenario that expects its violation is often shrunk already. */
+export async function runPlan(
+  plan: Plan,
+  caller: RunCaller,
+): Promise<{ readonly result: RunResult; readonly interrupted?: 'simulation' | 'shrinking' }> {
+  const { experiment, ended } = await caller.withJob(async (job) => {
+    const experiment = new Experiment(plan, { recordTrace: caller.recordTrace ?? false })
+    return { experiment, ended: await runToVerdict(experiment, job) }
+  })
+  const report = runReport(experiment, ended)
+  caller.onVerdict?.(report, experiment)
+  if (ended.interrupted) return { result: report, interrupted: 'simulation' }
+  const { shrink = report.asExpected !== true, shrinkFrom = plan.scenario } = caller
+  if (report.verdict !== 'violated' || !shrink) return { result: report }
+  const { shrunk, interrupted } = await caller.withJob((job) => shrinkToEnd(shrinkFrom, job))
+  return {
+    result: { ...report, ...(shrunk && { shrunk }) },
+    ...(interrupted && { interrupted: 'shrinking' }),
+  }
 }

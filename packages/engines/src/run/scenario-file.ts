@@ -23,7 +23,7 @@ import { canBeReadAgain, readText } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
 
 /** What a scenario needs from its reader before it can be checked. */
-export interface ScenarioContext {
+interface ScenarioContext {
   /** Loads the protocol that the scenario names, which may be in a user's file. */
   readonly load?: (protocol: string) => Promise<void>
   /** Adds the settings that the file may rely on, such as the regions of a network with gaps. */

@@ -1,0 +1,38 @@
+import { checkOptions } from '@quorate/engines/check/check-options'
+import { onOrOff, text, wholeNumber } from '@quorate/engines/input/option-types'
+import type { GivenOptions } from '../input/table-flags.ts'
+import { openFlag } from '../lab/found.ts'
+import { engineFlags } from '../sweep/engine-flags.ts'
+import { worldFlags } from './world-flags.ts'
+
+// The help shows these options of the function among the flags that only the command has.
+const { world, liveness, redis: _redis, symmetry, reduction, ...otherOptions } = checkOptions
+
+/** The flags of `quorate check`, in the order of its help. */
+export const checkFlags = {
+  model: {
+    type: text,
+    flag: '--model <name>',
+    help: 'check a reference model with a published state count, such as paxos-register',
+  },
+  world,
+  worlds: { type: onOrOff, flag: '--worlds', help: 'list the default worlds of the protocol' },
+  liveness,
+  stage: {
+    type: wholeNumber(1, 1_000),
+    flag: '--stage <n>',
+    help: 'check only this stage of an exercise',
+  },
+  trace: { type: text, flag: '--trace <file>', help: 'save the counterexample for quorate replay' },
+  svg: { type: text, flag: '--svg <file>', help: 'draw the counterexample as an SVG diagram' },
+  html: { type: text, flag: '--html <file>', help: 'write the counterexample as an HTML page' },
+  ...worldFlags,
+  ...otherOptions,
+  ...engineFlags,
+  symmetry,
+  reduction,
+  open: { type: onOrOff, flag: openFlag[0], help: openFlag[1] },
+  json: { type: onOrOff, flag: '--json', help: 'print the result as JSON' },
+}
+
+export type CheckFlags = GivenOptions<typeof checkFlags>

@@ -1,0 +1,93 @@
+import type { CheckWorld } from '@quorate/core/model-checker'
+import type { TableOf } from '../input/option-table.ts'
+import {
+  onOrOff,
+  parsedByJob,
+  repeatedText,
+  stricterAsFlag,
+  text,
+  wholeNumber,
+} from '../input/option-types.ts'
+import type { JobOptions } from '../job.ts'
+import { redisOption } from '../queue/redis-option.ts'
+import type { SearchOptions } from './search-choice.ts'
+
+/** The options of `check`. */
+export interface CheckOptions extends SearchOptions, JobOptions {
+  /** A world, or its name, number or file (default: all the protocol's worlds). */
+  readonly world?: CheckWorld | string | number | undefined
+  /** Values for the protocol's parameters, in every world: `{ heartbeatMs: 20 }` or `'heartbeatMs=20'`. */
+  readonly parameters?: { readonly [name: string]: number } | string | readonly string[] | undefined
+  /** Also checks that each fair run reaches the protocol's goal, from every state. */
+  readonly liveness?: boolean | undefined
+  /** The max search depth, in events. */
+  readonly depth?: number | undefined
+  /** The max number of unique states in each world. */
+  readonly states?: number | undefined
+}
+
+/** The options of a check. Its flags and its validation follow from this table. */
+export const checkOptions = {
+  world: {
+    type: parsedByJob({ type: ['string', 'integer', 'object'] }),
+    flag: '--world <name|number|file>',
+    help: 'check only this world of the protocol, or a world file',
+  },
+  liveness: {
+    type: onOrOff,
+    flag: '--liveness',
+    help: 'also check that each fair run reaches the goal, from every state',
+  },
+  parameters: {
+    type: { ...repeatedText, shape: { type: ['object', 'string', 'array'], items: text.shape } },
+    flag: '--param <name=value>',
+    help: 'set a protocol parameter (repeatable)',
+  },
+  depth: { type: wholeNumber(), flag: '--depth <n>', help: 'max search depth, in events' },
+  states: {
+    type: stricterAsFlag(wholeNumber(), wholeNumber(1)),
+    flag: '--states <n>',
+    help: 'max unique states',
+  },
+  search: {
+    type: parsedByJob<NonNullable<CheckOptions['search']>>(),
+    flag: '--search <kind>',
+    help: 'run only one search: breadth-first, depth-first (parallel), bitstate or deep (default: simulations, breadth-first and deep)',
+  },
+  threads: {
+    type: wholeNumber(1, 64),
+    flag: '--threads <n>',
+    help: 'threads for the simulations and a depth-first or deep search (default: one per core)',
+  },
+  memory: {
+    type: text,
+    flag: '--memory <size>',
+    help: 'max memory for visited states, such as 512MB',
+  },
+  seed: {
+    type: wholeNumber(),
+    flag: '--seed <s>',
+    help: 'random seed of the simulations and the deep search (default: 1)',
+  },
+  steps: {
+    type: wholeNumber(),
+    flag: '--steps <n>',
+    help: 'steps of the deep search; 0 skips it and the simulations (default: about a minute of one core)',
+  },
+  budget: {
+    type: text,
+    flag: '--budget <time>',
+    help: 'go on with the deep search for this long, such as 1h',
+  },
+  redis: redisOption,
+  symmetry: {
+    type: parsedByJob({ type: ['boolean', 'array', 'string'], items: { type: 'integer' } }),
+    flag: '--symmetry [nodes]',
+    help: 'symmetry reduction: treat all nodes, or these nodes, as interchangeable',
+  },
+  reduction: {
+    type: parsedByJob<NonNullable<CheckOptions['reduction']>>(),
+    flag: '--reduction <kind>',
+    help: 'partial-order: visit fewer states to save memory, in up to twice the time',
+  },
+} as const satisfies TableOf<Omit<CheckOptions, keyof JobOptions>>

@@ -1,0 +1,178 @@
+import { type ComparisonSettings, defaultComparison } from '@quorate/core/experiments'
+import { settings as scenarioSettings, settingFrom, settingTexts } from '@quorate/core/settings'
+import { shareIn } from '@quorate/core/simulator'
+import type { TableOf } from '../input/option-table.ts'
+import {
+  decimal,
+  joinWithCommas,
+  likeSetting,
+  type OptionType,
+  parsedByJob,
+  repeatedText,
+  stricterAsFlag,
+  text,
+  wholeNumber,
+} from '../input/option-types.ts'
+
+const maxClients = 1_000_000
+
+type Network = ComparisonSettings['network']
+
+/** A name stays as it was typed, since it may be that of a file. */
+const network: OptionType<Network> = {
+  shape: { type: ['string', 'object'] },
+  parse: (argument, flag) =>
+    argument.startsWith('{') ? (settingFrom('network', argument, flag) as Network) : argument,
+  format: (value) => settingTexts('network', value),
+}
+
+/** `checkComparison` checks the number that is used in the end, which may be that of the regions. */
+const nodeCount = stricterAsFlag({ shape: { type: 'integer' } }, wholeNumber(1, 1_000))
+
+const regionList = parsedByJob({
+  type: ['string', 'array', 'object'],
+  items: { type: 'string' },
+  additionalProperties: { type: 'number' },
+})
+
+const clientCounts: OptionType<readonly number[]> = {
+  shape: { type: 'array', items: wholeNumber(1, maxClients).shape },
+  parse(list, flag) {
+    const counts = list.split(',').map(Number)
+    if (counts.every((count) => Number.isInteger(count) && count >= 1 && count <= maxClients))
+      return counts
+    throw new RangeError(
+      `${flag} is '${list}': write ascending numbers from 1 to ${maxClients}, such as 16,256,2048`,
+    )
+  },
+  format: joinWithCommas,
+}
+
+/** A probability. Its flag takes a percentage, such as 0.1%, and refuses both ends of the range. */
+function shareUpTo(maximum: number): OptionType<number> {
+  return {
+    shape: decimal(0, maximum).shape,
+    parse(percentage, flag) {
+      const share = shareIn(percentage)
+      if (share !== undefined && share > 0 && share < maximum) return share
+      throw new RangeError(
+        `${flag} is '${percentage}': it must be more than 0% and less than ${maximum * 100}%, such as 0.1%`,
+      )
+    },
+    format: asPercentage,
+  }
+}
+
+function asPercentage(share: number): string[] {
+  return [`${Number((share * 100).toPrecision(12))}%`]
+}
+
+/** The options of a comparison. Its flags, its validation and the command that repeats it follow from this table. */
+export const comparisonOptions = {
+  protocols: { type: repeatedText },
+  network: {
+    type: network,
+    flag: '--network <name|file>',
+    help: `lan, zones, wan, bitcoin, or a file of round-trip times (default: ${defaultComparison.network})`,
+    inScenario: true,
+  },
+  regions: {
+    type: parsedByJob({ type: ['string', 'object'] }),
+    flag: '--regions <name=n,...>',
+    help: scenarioSettings.regions.what,
+    inScenario: true,
+  },
+  nodes: {
+    type: nodeCount,
+    flag: '--nodes <n>',
+    help: `number of nodes, which take the regions in turn (default: ${defaultComparison.nodes})`,
+    inScenario: true,
+  },
+  place: {
+    type: wholeNumber(1, 100),
+    flag: '--place <n>',
+    help: 'choose regions for n nodes of the first protocol: the lowest mean latency that survives the loss of any region',
+  },
+  candidates: {
+    type: regionList,
+    flag: '--candidates <regions>',
+    help: 'the regions that --place may choose (default: all)',
+  },
+  clientsIn: {
+    type: regionList,
+    flag: '--clients-in <regions>',
+    help: 'where the clients are, with optional weights: Frankfurt=3,Tokyo=1 (default: evenly in the regions in use, or in the candidates)',
+  },
+  rate: {
+    type: decimal(0.001, 100_000_000),
+    flag: '--rate <n>',
+    help: 'also measure the latency at this many requests per second',
+    inScenario: true,
+  },
+  cores: {
+    type: wholeNumber(1, 64),
+    flag: '--cores <n>',
+    help: 'cores of a node, for signatures (default: 1)',
+  },
+  leader: {
+    type: text,
+    flag: '--leader <region>',
+    help: 'the region of a stable leader (default: the best one)',
+  },
+  requestSize: {
+    type: text,
+    flag: '--request-size <size>',
+    help: 'size of a write, such as 4kB (default: 512B)',
+    inScenario: true,
+  },
+  reads: {
+    type: { ...likeSetting<number>('reads', { type: 'number' }), format: asPercentage },
+    flag: '--reads <share>',
+    help: 'share of requests that are reads, such as 90% (default: 0)',
+    inScenario: true,
+  },
+  bandwidth: {
+    type: text,
+    flag: '--bandwidth <rate>',
+    help: 'each node’s bandwidth, such as 100Mbit (default: that of the network, or 1Gbit)',
+    inScenario: true,
+  },
+  disk: {
+    type: likeSetting<string>('disk', text.shape),
+    flag: '--disk <time>',
+    help: 'duration of one fsync, such as 2ms, or none (default: 0.2ms)',
+    inScenario: true,
+  },
+  parameters: {
+    type: likeSetting<{ readonly [name: string]: number }>('parameters', { type: 'object' }),
+    flag: '--param <name=value>',
+    help: 'fix a parameter of every protocol that has it, or of one: pbft.maxBatch=256 (repeatable)',
+    inScenario: true,
+  },
+  seed: {
+    type: wholeNumber(),
+    flag: '--seed <s>',
+    help: 'random seed (default: 1)',
+    inScenario: true,
+  },
+  clients: {
+    type: clientCounts,
+    flag: '--clients <list>',
+    help: 'client counts at which to measure throughput (default: as many as saturate each protocol)',
+  },
+  risk: {
+    type: shareUpTo(1),
+    flag: '--risk <share>',
+    help: 'a block counts as final once a reorg is at most this likely (default: 0.1%)',
+  },
+  attackerShare: {
+    type: shareUpTo(0.5),
+    flag: '--attacker <share>',
+    help: 'share of the hash power or stake that the attacker in --risk has (default: 10%)',
+  },
+} as const satisfies TableOf<ComparisonSettings, { readonly inScenario?: true }>
+
+/** The options that a scenario file may give, because it has settings of the same names. */
+export const optionsInScenario: readonly string[] = Object.entries(comparisonOptions)
+  .filter(([, entry]) => 'inScenario' in entry)
+  .map(([name]) => name)

@@ -1,0 +1,84 @@
+import type { JsonShape } from '@quorate/core/base/json-shape'
+import { type TestSettings, workloadNamed } from '@quorate/core/maelstrom'
+import type { ValueOf } from '../input/option-table.ts'
+import { text, wholeNumber } from '../input/option-types.ts'
+import { UsageError } from '../usage-error.ts'
+import { type TestEntry, type TestOptions, testOptions, withDefaults } from './test-options.ts'
+
+const maxClients = 100_000
+
+type Table = typeof testOptions
+
+/** The settings that are copies of options. The compiler checks them against `TestSettings`. */
+type CopiedSettings = {
+  readonly [Name in keyof Table as Table[Name] extends { setting: infer Setting extends string }
+    ? Setting
+    : never]: ValueOf<Table[Name]>
+}
+
+const copiedOptions = Object.entries<TestEntry>(testOptions).flatMap(([name, entry]) =>
+  entry.setting === undefined
+    ? []
+    : [{ ...entry, name: name as keyof TestOptions, setting: entry.setting }],
+)
+
+/** The settings of a stored plan. */
+export const storedSettingsShape: JsonShape = {
+  type: 'object',
+  required: ['workload', 'nodeIds', 'concurrency'],
+  additionalProperties: false,
+  properties: {
+    nodeIds: { type: 'array', items: text.shape },
+    concurrency: wholeNumber(1, maxClients).shape,
+    ...Object.fromEntries(
+      copiedOptions.map(({ setting, type, storedType = type }) => [setting, storedType.shape]),
+    ),
+  },
+}
+
+/** A plan has no value for an option that was added after it was stored. */
+export function withDefaultSettings(stored: TestSettings): TestSettings {
+  const defaults = copiedOptions.flatMap((entry) =>
+    entry.default === undefined ? [] : [[entry.setting, entry.default]],
+  )
+  return { ...Object.fromEntries(defaults), ...stored }
+}
+
+/** @throws RangeError for an unknown workload */
+export function settingsOf(given: TestOptions): TestSettings {
+  const options = withDefaults(given)
+  const { workload, nodeCount } = options
+  const nodeIds = Array.from(
+    { length: nodeCount ?? 5 },
+    (_, node) => `n${nodeCount === undefined ? node + 1 : node}`,
+  )
+  const clients = options.concurrency ?? `${workloadNamed(workload).clientsPerNode ?? 1}n`
+  return {
+    ...(copySettings(options, copiedOptions) as CopiedSettings),
+    nodeIds,
+    concurrency: concurrencyOf(String(clients), nodeIds.length),
+  }
+}
+
+/** The settings that replace those of a stored plan. */
+export function settingsBesidePlan(given: TestOptions): Partial<TestSettings> {
+  return copySettings(
+    given,
+    copiedOptions.filter(({ besidePlan }) => besidePlan),
+  )
+}
+
+/** An option that is off has no setting, so it does not turn off what a stored plan has turned on. */
+function copySettings(options: TestOptions, entries: typeof copiedOptions): object {
+  const settings = entries.map(({ name, setting }) => [setting, options[name]])
+  return Object.fromEntries(settings.filter(([, value]) => value !== undefined && value !== false))
+}
+
+function concurrencyOf(written: string, nodes: number): number {
+  const [, count = '0', perNode] = /^(\d+)(n)?$/.exec(written) ?? []
+  const clients = Number(count) * (perNode ? nodes : 1)
+  if (clients >= 1 && clients <= maxClients) return clients
+  throw new UsageError(
+    `--concurrency is '${written}': it must be 1 to ${maxClients} clients, written as 4, or as 2n for two per node`,
+  )
+}
