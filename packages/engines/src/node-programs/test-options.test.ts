@@ -66,6 +66,7 @@ describe('a stored plan', () => {
 
   test.for<[object, string]>([
     [{ rate: -1 }, 'settings.rate must be at least 0, not -1'],
+    [{ nemesisIntervalSeconds: 0 }, 'the nemesis interval is 0'],
     [{ concurrency: 0 }, 'settings.concurrency must be at least 1, not 0'],
     [{ workload: undefined }, "settings has no 'workload'"],
     [{ latency: 5 }, "settings has the unknown field 'latency'"],

@@ -40,6 +40,9 @@ export function plannedFaults(
  */
 export function nemesisFaults(settings: TestSettings, faultRandom: Random): TestFault[] {
   const { nemeses } = settings
+  // Time would never advance in the loop below.
+  if (settings.nemesisIntervalSeconds === 0 && settings.timeLimitSeconds > 0)
+    throw new RangeError('the nemesis interval is 0: it must be more than 0 seconds')
   const random = faultRandom.split(nemeses.join())
   const nodes = settings.nodeIds.map(numberOf)
   const gapMicros = () =>
