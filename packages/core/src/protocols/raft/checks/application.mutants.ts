@@ -86,7 +86,8 @@ export const raftApplicationMutants: readonly Mutant<Raft>[] = [
   {
     name: 'old-result-repeated',
     bug: 'a session keeps the result of its first request, and returns it when a later request is retried (§6.3)',
-    breaks: ['linearizability'],
+    // A client ignores a result of another kind of command as malformed, and then retries forever.
+    breaks: ['linearizability', 'progress'],
     node: AnswersWithTheFirstResult,
   },
   {
