@@ -153,10 +153,13 @@ const machineHost: HostUnderTest = {
 }
 
 /** Tests that need no particular ability, and still do not apply. */
-const notApplicable: readonly (readonly [name: RegExp, reason: string])[] = [
-  [/who it is/, 'the node is always 0, and its peers are slots'],
-  [/sender itself/, 'it hosts only Nakamoto, which sends only to its peers'],
-  [/declared/, 'it hosts only Nakamoto, whose timer names the compiler checks'],
+const notApplicable = [
+  // The node is always 0, and its peers are slots.
+  /who it is/,
+  // It hosts only Nakamoto, which sends only to its peers.
+  /sender itself/,
+  // The compiler checks the names of Nakamoto's timers.
+  /declared/,
 ]
 
 describe('the regtest host', () => {
@@ -175,11 +178,7 @@ describe('the regtest host', () => {
     vi.useRealTimers()
   })
 
-  for (const { name, skipped, run } of hostConformance(machineHost)) {
-    const reason = skipped ?? notApplicable.find(([pattern]) => pattern.test(name))?.[1]
-    it.skipIf(reason !== undefined)(
-      reason === undefined ? name : `${name} (skipped: ${reason})`,
-      run,
-    )
+  for (const { name, run } of hostConformance(machineHost)) {
+    if (!notApplicable.some((pattern) => pattern.test(name))) it(name, run)
   }
 })

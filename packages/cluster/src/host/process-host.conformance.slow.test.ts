@@ -3,10 +3,5 @@ import { describe, it } from 'vitest'
 import { clusterUnderTest } from '../testing/cluster-under-test.ts'
 
 describe('the process host', () => {
-  for (const { name, skipped, run } of hostConformance(clusterUnderTest)) {
-    it.skipIf(skipped !== undefined)(
-      skipped === undefined ? name : `${name} (skipped: ${skipped})`,
-      run,
-    )
-  }
+  for (const { name, run } of hostConformance(clusterUnderTest)) it(name, run)
 })

@@ -3,10 +3,5 @@ import { hostConformance } from './testing/host-conformance.ts'
 import { modelCheckerHost } from './testing/model-checker-host.ts'
 
 describe('the model checker as a host', () => {
-  for (const { name, skipped, run } of hostConformance(modelCheckerHost)) {
-    it.skipIf(skipped !== undefined)(
-      skipped === undefined ? name : `${name} (skipped: ${skipped})`,
-      run,
-    )
-  }
+  for (const { name, run } of hostConformance(modelCheckerHost)) it(name, run)
 })

@@ -3,10 +3,5 @@ import { hostConformance } from './testing/host-conformance.ts'
 import { simulatedHost } from './testing/simulated-host.ts'
 
 describe('the simulator as a host', () => {
-  for (const { name, skipped, run } of hostConformance(simulatedHost)) {
-    it.skipIf(skipped !== undefined)(
-      skipped === undefined ? name : `${name} (skipped: ${skipped})`,
-      run,
-    )
-  }
+  for (const { name, run } of hostConformance(simulatedHost)) it(name, run)
 })

@@ -9,8 +9,6 @@ import type { DutyTest, HostUnderTest } from './host-under-test.ts'
 export interface HostTest {
   /** The title: the duty, and the expected behaviour of the host. */
   readonly name: string
-  /** Why this host cannot be tested for it; undefined if it can. */
-  readonly skipped: string | undefined
   run(): Promise<void>
 }
 
@@ -24,17 +22,12 @@ export const dutyTests: readonly DutyTest[] = [
 ]
 
 /**
- * The host conformance suite, for any test runner. It checks the six duties that `Host` states. The suite runs probes on the host. It knows only what they report, and nothing of how the
- * host works.
+ * The host conformance suite, for any test runner. It checks the six duties that `Host` states.
+ * The suite runs probes on the host. It knows only what they report, and nothing of how the host works.
+ * It leaves out the tests that need a capability which the host lacks.
  */
 export function hostConformance(host: HostUnderTest): HostTest[] {
-  return dutyTests.map((test) => {
-    const missing = test.needs.find((ability) => host.cannot[ability] !== undefined)
-    const why = missing && `${host.name} has no ${missing}: ${host.cannot[missing]}`
-    return {
-      name: `duty ${test.duty}: it ${test.name}`,
-      skipped: why,
-      run: () => test.run(host),
-    }
-  })
+  return dutyTests
+    .filter(({ needs }) => needs.every((ability) => host.cannot[ability] === undefined))
+    .map((test) => ({ name: `duty ${test.duty}: it ${test.name}`, run: () => test.run(host) }))
 }

@@ -48,7 +48,7 @@ export interface HostListener {
 /** A host on which the suite can build systems. */
 export interface HostUnderTest {
   readonly name: string
-  /** The capabilities that it lacks, each with the reason. Tests that need them are skipped. */
+  /** The capabilities that it lacks, each with the reason. Tests that need them are left out. */
   readonly cannot: { readonly [A in Ability]?: string }
   /** Starts a system of nodes of this class. */
   start(
