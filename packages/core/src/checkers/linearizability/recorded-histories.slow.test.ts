@@ -35,22 +35,21 @@ function inRegisterStructs(log: string): PorcupineOperation[] {
   })
 }
 
-describe.for(etcdLogs)(`Jepsen's $file ${ifPresent}`, ({ text, linearizable }) => {
-  const expected = linearizable ? 'linearizable' : 'violated'
-
-  it.skipIf(text === undefined)(`is ${expected}`, () => {
-    const { history, model } = modelled(text as string, 'jepsen', 'register')
-    expect(history.length).toBeGreaterThan(50)
-    const result = checkLinearizability(history, model)
-    expect(result.verdict).toBe(expected)
-    if (result.verdict === 'violated') expect(result.certainty.kind).toBe('exact')
-  })
-
-  it.skipIf(text === undefined)(`is ${expected} in porcupine’s structs`, () => {
-    const texts = porcupineTexts(inRegisterStructs(text as string))
-    expect(new Set(texts.map((text) => verdict(text)))).toEqual(new Set([expected]))
-  })
-})
+it.runIf(etcdLogs.every(({ text }) => text))(
+  `Jepsen's histories of etcd get porcupine's verdicts, as logs and in its structs ${ifPresent}`,
+  () => {
+    for (const { file, text = '', linearizable } of etcdLogs) {
+      const expected = linearizable ? 'linearizable' : 'violated'
+      const { history, model } = modelled(text, 'jepsen', 'register')
+      expect(history.length, file).toBeGreaterThan(50)
+      const result = checkLinearizability(history, model)
+      expect(result.verdict, file).toBe(expected)
+      if (result.verdict === 'violated') expect(result.certainty.kind, file).toBe('exact')
+      const inStructs = porcupineTexts(inRegisterStructs(text)).map((structs) => verdict(structs))
+      expect(new Set(inStructs), file).toEqual(new Set([expected]))
+    }
+  },
+)
 
 const correct = outsideText('kv-c10-ok.txt')
 const faulty = outsideText('kv-c10-bad.txt')

@@ -53,20 +53,21 @@ function checkOutside(file: string, { skip }: TestContext) {
 }
 
 describe(`other projects' histories ${ifPresent}`, () => {
-  test.for(arangodb)("ArangoDB's $name gets Elle's verdicts", (published, context) => {
-    const { name, transactions, isSnapshotIsolated } = published
-    // Elle misses this violation. T511 and T524 append to key 74, and nobody reads those elements. Both
-    // orders give a forbidden cycle.
-    const isMissed = name === 'rate-nemesis-10'
-    expect(checkOutside(`arangodb/${name}.edn.gz`, context)).toMatchObject({
-      counts: { transactions },
-      levels: {
-        serializable: 'violated',
-        'snapshot-isolation': isSnapshotIsolated && !isMissed ? 'held' : 'violated',
-        'read-committed': 'held',
-        'read-uncommitted': 'held',
-      },
-    })
+  test("those of ArangoDB get Elle's verdicts", (context) => {
+    for (const { name, transactions, isSnapshotIsolated } of arangodb) {
+      // Elle misses this violation. T511 and T524 append to key 74, and nobody reads those elements. Both
+      // orders give a forbidden cycle.
+      const isMissed = name === 'rate-nemesis-10'
+      expect(checkOutside(`arangodb/${name}.edn.gz`, context), name).toMatchObject({
+        counts: { transactions },
+        levels: {
+          serializable: 'violated',
+          'snapshot-isolation': isSnapshotIsolated && !isMissed ? 'held' : 'violated',
+          'read-committed': 'held',
+          'read-uncommitted': 'held',
+        },
+      })
+    }
   })
 
   test.for(['edn', 'json'])(
