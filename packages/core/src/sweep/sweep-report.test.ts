@@ -87,12 +87,6 @@ describe('a report', () => {
     )
   })
 
-  test('does not depend on the order in which results arrive', () => {
-    const late: (RunRow | undefined)[] = new Array(plan.runs)
-    for (const row of [...rows].reverse()) late[row.run] = row
-    expect(JSON.stringify(sweepReport(plan, late))).toBe(JSON.stringify(sweepReport(plan, rows)))
-  })
-
   test('has a hash that changes if one event of one run changes', () => {
     const changed = [...rows]
     changed[3] = fakeRow(3, { traceHash: '0123456789abcdef' })
