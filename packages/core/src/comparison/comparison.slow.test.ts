@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import { longestGap } from '../experiments/metrics/longest-gap.ts'
 import { planOf } from '../experiments/plan/plan-of.ts'
-import { catalogue } from '../protocols/catalogue.ts'
 import { checkComparison } from './check-comparison.ts'
 import { compared } from './comparison.ts'
 import { defaultComparison } from './comparison-settings.ts'
 import { decisionCostOf } from './decision-cost.ts'
 import { finalityByDepth } from './finality.ts'
+import { sampleProtocols, testDeclaredAxes } from './testing/declared-axes.ts'
 
 const settings = { ...defaultComparison, nodes: 4, network: 'lan', clients: [4, 32] }
 
@@ -93,30 +93,7 @@ describe('a comparison', () => {
   })
 })
 
-describe('what is measured agrees with the declared axes', () => {
-  const comparable = catalogue.filter(({ shape }) => shape === 'log' || shape === 'chain')
-  // One of each kind: a majority, two thirds, and a chain.
-  const sample = comparable.filter(({ name }) => ['raft', 'hotstuff', 'praos'].includes(name))
-  test.each(process.env.QUORATE_LONG_TESTS ? comparable : sample)(
-    '$name',
-    ({ name, axes, shape }) => {
-      const column = compared(name, { ...defaultComparison, clients: [16] })
-      const { evenSplit, offline, inclusionMs, latencyMs } = column
-      expect(column.because).toBeUndefined()
-      const forks = evenSplit.sidesIncluding === 2 && evenSplit.undoneBlocks > 0
-      expect([forks, evenSplit.sidesFinalising]).toEqual(
-        { halts: [false, 0], forks: [true, 2], 'forks, finality halts': [true, 0] }[
-          axes?.evenSplit ?? 'halts'
-        ],
-      )
-      expect(offline.finalises).toBe(
-        axes?.agreement === 'majority quorum' || axes?.agreement === 'heaviest chain',
-      )
-      expect(inclusionMs.p50 < latencyMs.p50).toBe(shape === 'chain')
-      expect(column.busiestNodeBytes).toBeGreaterThan(0)
-    },
-  )
-})
+testDeclaredAxes(sampleProtocols)
 
 test('the longest gap may touch the start or the end of the run', () => {
   expect(longestGap([], 3, 10)).toBe(7)

@@ -1,27 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { type ComparisonSettings, defaultComparison } from './comparison-settings.ts'
-import { deploymentOf, withLeaderIn } from './deployment.ts'
-import { measureLoad } from './load.ts'
-import { logFigures } from './log-figures.ts'
-
-const isLong = Boolean(process.env.QUORATE_LONG_TESTS)
-const logs = [
-  'raft',
-  'multi-paxos',
-  'pbft',
-  'tendermint',
-  'hotstuff',
-  'simplex',
-  'minimmit',
-  'mysticeti',
-]
-
-function figuresOf(protocol: string, changed: Partial<ComparisonSettings>) {
-  const settings = { ...defaultComparison, nodes: protocol === 'minimmit' ? 6 : 4, ...changed }
-  const deployment = deploymentOf(protocol, settings)
-  const { leader } = settings
-  return logFigures(leader ? withLeaderIn(deployment, leader) : deployment, settings, () => {})
-}
+import { figuresOf, testScaledRuns } from './testing/throughput-tests.ts'
 
 describe('the throughput and its limit', () => {
   test.each([
@@ -87,45 +65,10 @@ describe('the throughput and its limit', () => {
 })
 
 describe('a run at a smaller scale agrees with the full run within 5%', () => {
-  const cases = [
+  testScaledRuns([
     ['raft', 2048, 500, { bandwidth: '50Mbit' }],
     ['hotstuff', 1024, 1_000, { bandwidth: '20Mbit' }],
     ['pbft', 1024, 90, { network: 'zones' }],
     ['pbft', 8, 1_200, { requestSize: '128kB', bandwidth: '20Mbit' }],
-    ...(isLong ? logs.map((name) => [name, 8192, 800, {}] as const) : []),
-    // With 8,192 clients Raft is at three quarters of its maximum.
-    ...(isLong ? ([['raft', 32_768, 800, {}]] as const) : []),
-  ] as const
-  test.each(cases)(
-    '%s with %i clients, about %i ms and %j',
-    (protocol, clients, latencyMs, changed) => {
-      const nodes = protocol === 'minimmit' ? 6 : 4
-      const deployment = deploymentOf(protocol, { ...defaultComparison, nodes, ...changed })
-      const load = { clients, pipelinedShare: 1, expectedMicros: 1_000 * latencyMs, isHeavy: true }
-      const [scaled, full] = [true, false].map((isScaled) =>
-        measureLoad(deployment, load, isScaled),
-      )
-      expect(scaled).not.toEqual(full)
-      expect((scaled?.perSecond ?? 0) / (full?.perSecond ?? 0)).toBeCloseTo(1, 1)
-    },
-  )
-})
-
-describe('four times or a quarter of a tuned parameter adds at most 10%', () => {
-  const deployments = [{}, { bandwidth: '20Mbit' }, { network: 'zones', disk: '5ms', reads: 0.5 }]
-  const cases = logs.flatMap((protocol) =>
-    deployments.map((changed) => [protocol, changed] as const),
-  )
-  test.runIf(isLong).each(cases)('%s with %j', { timeout: 900_000 }, (protocol, changed) => {
-    const { perSecond, parameters } = figuresOf(protocol, changed).throughput
-    expect(Object.keys(parameters)).not.toEqual([])
-    for (const [name, value] of Object.entries(parameters)) {
-      const { maximum = Number.POSITIVE_INFINITY } =
-        deploymentOf(protocol, defaultComparison).protocol.node.schema.parameters[name] ?? {}
-      for (const other of [Math.ceil(value / 4), Math.min(maximum, 4 * value)]) {
-        const { throughput } = figuresOf(protocol, { ...changed, parameters: { [name]: other } })
-        expect(throughput.perSecond / perSecond, `${name}=${other}`).toBeLessThan(1.1)
-      }
-    }
-  })
+  ])
 })

@@ -1,8 +1,9 @@
 import { describe, it } from 'vitest'
 import { catalogue } from '../protocols/catalogue.ts'
+import { scaled } from '../testing/scaled.ts'
 import { declaredModelTests } from './testing/declared-model.ts'
 
-const seeds = process.env.QUORATE_LONG_TESTS ? [1, 2, 3, 4, 5] : [1, 2]
+const seeds = Array.from({ length: scaled(2) }, (_, i) => i + 1)
 
 for (const protocol of catalogue) {
   const tests = declaredModelTests(protocol, seeds)

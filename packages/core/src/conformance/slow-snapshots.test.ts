@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { campaignScenario, Experiment, planOf } from '../experiments/index.ts'
+import { scaled } from '../testing/scaled.ts'
 
 /** A snapshot is almost always being written, so crashes and elections interrupt one. */
 const slow = {
@@ -12,7 +13,7 @@ const slow = {
   },
   'multi-paxos': { snapshotMs: 150, snapshotSlots: 10, trailingSlots: 0 },
 }
-const seeds = process.env.QUORATE_LONG_TESTS ? 200 : 5
+const seeds = scaled(5)
 
 test.for(Object.entries(slow))(
   '%s is correct under chaos with slow snapshots',

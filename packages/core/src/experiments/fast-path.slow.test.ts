@@ -4,6 +4,7 @@ import { RelayFastPath } from '../protocols/nakamoto/fast-path/relay-fast-path.t
 import { nakamoto } from '../protocols/nakamoto/nakamoto.protocol.ts'
 import { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'
 import type { Disk } from '../simulator/node/disk.ts'
+import { scaled } from '../testing/scaled.ts'
 import { Experiment, type ExperimentOptions } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
 import type { Scenario } from './scenario/scenario.ts'
@@ -112,8 +113,7 @@ const settings: { readonly [name: string]: Partial<Scenario> } = {
 
 describe('the fast path gives the same run as the protocol class', () => {
   test.each(Object.entries(settings))('with %s', (_name, setting) => {
-    const seeds = process.env.QUORATE_LONG_TESTS ? 40 : 1
-    for (let seed = 1; seed <= seeds; seed++) compare(scenarioWith({ ...setting, seed }))
+    for (let seed = 1; seed <= scaled(1); seed++) compare(scenarioWith({ ...setting, seed }))
   })
 
   test('in the data for diagrams', () => {

@@ -144,19 +144,13 @@ test('the same seed gives the same report', () => {
   expect(shown(options)).toEqual(shown(options))
 })
 
-test.runIf(process.env.QUORATE_LONG_TESTS)(
-  'DLS is also kept from deciding, and decides if delays are bounded',
-  () => {
-    const report = shown({ protocol: 'dls', steps: 30 })
-    expect(report).toMatchObject({ verdict: 'held', nodes: 4, bounded: { verdict: 'held' } })
-    const proposals = report.initial[report.start ?? 0]?.proposals ?? []
-    const path = report.stages.flatMap(({ before, event }) => [
-      ...before,
-      ...(event ? [event] : []),
-    ])
-    expect(decisions(replaySteps(report, proposals, path))).toEqual([])
-  },
-)
+test('DLS is also kept from deciding, and decides if delays are bounded', () => {
+  const report = shown({ protocol: 'dls', steps: 30 })
+  expect(report).toMatchObject({ verdict: 'held', nodes: 4, bounded: { verdict: 'held' } })
+  const proposals = report.initial[report.start ?? 0]?.proposals ?? []
+  const path = report.stages.flatMap(({ before, event }) => [...before, ...(event ? [event] : [])])
+  expect(decisions(replaySteps(report, proposals, path))).toEqual([])
+})
 
 describe('protocols to which the theorem does not apply', () => {
   test('a protocol that tolerates no crash has no bivalent initial configuration', () => {

@@ -1,11 +1,5 @@
-import { expect, test } from 'vitest'
-import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
-import { mean } from '../sweep/intervals.ts'
-import type { PolicyChoices } from '../user-chains/built-in-policies.ts'
 import type { ChainRules } from '../user-chains/declaration.ts'
-import { defineChain } from '../user-chains/define-chain.ts'
-import { difference } from './revenue.ts'
-import { Study } from './study.ts'
+import { testAgainstSimulator } from './testing/against-simulator.ts'
 
 const uncles: ChainRules = {
   uncles: (parent, { children }) =>
@@ -16,64 +10,4 @@ const uncles: ChainRules = {
   ],
 }
 
-/** Heights decide, so the attacker's late timestamps give its own branch easier blocks. */
-const heightWithRetargeting: ChainRules = {
-  difficulty: ({ difficulty, timeMs, parent }) =>
-    difficulty / (1 + ((timeMs - parent.timeMs) / 10_000 - 1) / 20),
-  valid: ({ timeMs, parent }, { nowMs }) => timeMs > parent.timeMs && timeMs <= nowMs + 60_000,
-  head: (current, added) => (added.height > current.height ? added : current),
-}
-
-const lowestHash: ChainRules = {
-  head: (current, added) =>
-    (added.work - current.work || current.hash - added.hash) > 0 ? added : current,
-}
-
-const fastAttacker = {
-  regions: ['attacker', 'honest'],
-  roundTripMs: [
-    [0.01, 0.01],
-    [0.01, 1],
-  ],
-}
-
-const cases: [string, ChainRules, Partial<PolicyChoices>, number][] = [
-  ['citing only its own uncles', uncles, { attackUncles: 1 }, 0],
-  ['trailing', {}, { attackTrail: 1 }, 0],
-  ['stubborn mining with γ', {}, { attackLeadStubborn: 1, attackEqualFork: 1 }, 0.5],
-  ['late timestamps', heightWithRetargeting, { attackTimestamps: 2 }, 0],
-  ['withholding good hashes', lowestHash, { attackTieOdds: 0.5 }, 0],
-]
-
-test.each(process.env.QUORATE_LONG_TESTS ? cases : cases.slice(0, 1))(
-  'the loop and the simulator agree on %s',
-  (_, rules, parameters, gamma) => {
-    const chain = { name: 'agreement-of-engines', ...rules }
-    const { name: protocol } = defineChain(chain)
-    const scenario: Scenario = {
-      protocol,
-      ...(gamma > 0
-        ? { network: fastAttacker, regions: 'attacker=1,honest=2' }
-        : { network: 'lan', nodes: 3 }),
-      hashPower: [35, 32.5, 32.5],
-      byzantine: ['0=cheating'],
-      parameters: { ...parameters, attackGamma: gamma },
-      workload: 'none',
-      until: 2_000,
-      properties: ['chain growth'],
-    }
-    const shares = Array.from({ length: 12 }, (_, seed) => {
-      const { chain: report } = new Experiment(planOf({ ...scenario, seed })).complete().report(0)
-      return report?.rewardShares?.[0] as number
-    })
-    const { value, high } = mean(shares)
-    const study = new Study(chain, { parameters: { intervalMs: 10_000 }, gamma, seed: 1 })
-    const inLoop = study.revenue(
-      study.runs({ attack: 'cheating', parameters }, 0.35, 'test', 24),
-      'share',
-    )
-    const gap = difference({ value, margin: (high as number) - value }, inLoop)
-    expect(gap.margin).toBeLessThan(0.02)
-    expect(Math.abs(gap.value)).toBeLessThan(1.5 * gap.margin)
-  },
-)
+testAgainstSimulator([['citing only its own uncles', uncles, { attackUncles: 1 }, 0]])

@@ -43,16 +43,13 @@ test.each([
   },
 )
 
-test.runIf(process.env.QUORATE_LONG_TESTS)(
-  'just below the threshold, none of 20 seeds claims a profit',
-  () => {
-    const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
-    const claims = seeds.filter(
-      (seed) => new StrategySearch(studyOf({}, 0.5, seed), 0.245).best('share').pays,
-    )
-    expect(claims).toEqual([])
-  },
-)
+test('just below the threshold, none of 20 seeds claims a profit', () => {
+  const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
+  const claims = seeds.filter(
+    (seed) => new StrategySearch(studyOf({}, 0.5, seed), 0.245).best('share').pays,
+  )
+  expect(claims).toEqual([])
+})
 
 test('at a constant difficulty, no strategy raises the income', () => {
   const search = new StrategySearch(studyOf({}, 0.5), 0.35)

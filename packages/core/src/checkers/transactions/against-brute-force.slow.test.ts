@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Random } from '../../base/random.ts'
+import { scaled } from '../../testing/scaled.ts'
 import { cycleTypes, orders } from './anomalies.ts'
 import type { TransactionModel, TransactionReport } from './report.ts'
 import { edgesBetween } from './testing/brute-force.ts'
@@ -13,7 +14,7 @@ import {
 } from './testing/small-histories.ts'
 import { checkTransactions } from './transaction-checker.ts'
 
-const runs = process.env.QUORATE_LONG_TESTS ? 100_000 : 1000
+const runs = scaled(1000)
 
 const levels = [
   'snapshot-isolation',

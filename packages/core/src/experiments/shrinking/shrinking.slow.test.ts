@@ -172,20 +172,17 @@ test('under synchrony, shrinking withholds no message and stays within the Byzan
   expect(to.byzantine).toBeLessThanOrEqual(protocol.resilience.maximumFaulty(to.nodes))
 })
 
-test.runIf(process.env.QUORATE_LONG_TESTS)(
-  'a run outside the fault model may shrink to another such run',
-  () => {
-    const beyond: Scenario = {
-      protocol: 'pbft',
-      nodes: 4,
-      byzantine: ['0=twins', '1=twins'],
-      allowExcessFaults: true,
-      for: '5s',
-    }
-    const seed = [1, 2, 3, 4, 5, 6, 7, 8].find((tried) => shrink({ ...beyond, seed: tried }))
-    expect(seed).toBeDefined()
-  },
-)
+test('a run outside the fault model may shrink to another such run', () => {
+  const beyond: Scenario = {
+    protocol: 'pbft',
+    nodes: 4,
+    byzantine: ['0=twins', '1=twins'],
+    allowExcessFaults: true,
+    for: '5s',
+  }
+  const seed = [1, 2, 3, 4, 5, 6, 7, 8].find((tried) => shrink({ ...beyond, seed: tried }))
+  expect(seed).toBeDefined()
+})
 
 test('an intervention becomes a fault at its time', () => {
   const { shrunk } = shrunkRunOf('raft+vote-not-persisted')

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { AnyNode } from '../../model/machine.ts'
+import { scaled } from '../../testing/scaled.ts'
 import { FingerprintTable } from '../fingerprints/fingerprint-table.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { randomWorld } from '../testing/random-world.ts'
@@ -31,7 +32,7 @@ function searched(options: ExploreOptions) {
 
 test('searches count the same states and transitions as those that build every transition', () => {
   let saved = 0
-  for (let seed = 1; seed <= (process.env.QUORATE_LONG_TESTS ? 1000 : 60); seed += 1) {
+  for (let seed = 1; seed <= scaled(60); seed += 1) {
     const world = { ...randomWorld(seed), invariants: [], settled: [] }
     const plain = searched({ ...world, constraint: () => true })
     const quick = searched(world)

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { AnyNode } from '../../model/machine.ts'
+import { scaled } from '../../testing/scaled.ts'
 import { Exploration } from '../search/exploration.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { randomWorld } from '../testing/random-world.ts'
@@ -24,7 +25,7 @@ function searched(options: ExploreOptions) {
 
 test('a search finds the same states in the same order as one that builds every transition', () => {
   let saved = 0
-  for (let seed = 1; seed <= (process.env.QUORATE_LONG_TESTS ? 600 : 40); seed += 1) {
+  for (let seed = 1; seed <= scaled(40); seed += 1) {
     const quick = searched(randomWorld(seed))
     const plain = searched({ ...randomWorld(seed), constraint: () => true })
     expect(plain.saved).toBe(0)

@@ -4,11 +4,6 @@ import { DeepSearch, sampleSettings } from '../deep/deep-search.ts'
 import { explore, worldOptions } from '../index.ts'
 import { exploreWorld, shortestCounterexample, type WorldCounts } from './small-worlds.ts'
 
-/** Worlds that generate more states run only in `npm run campaign:conformance`. */
-const maxGeneratedStates = 300_000
-
-const isCampaign = process.env.QUORATE_LONG_TESTS !== undefined
-
 /**
  * Tests that a protocol's worlds hold in every order of events, and that no world is missing here. The
  * counts are exact. If you change what a node remembers or sends, they change too: update them once you are sure that the change is intended. Large worlds are sampled, as `quorate check` does.
@@ -20,10 +15,7 @@ export function testWorlds<N extends AnyNode>(
   counts: readonly [name: string, counts: WorldCounts][],
   worlds: readonly CheckWorld[] = protocol.worlds ?? [],
 ): void {
-  const now = counts.filter(
-    ([, { generatedStates }]) => isCampaign || generatedStates <= maxGeneratedStates,
-  )
-  test.for(now)('%s', ([name, expected]) => {
+  test.for(counts)('%s', ([name, expected]) => {
     expect(exploreWorld(protocol, name)).toEqual(expected)
   })
 
@@ -39,16 +31,12 @@ export function testWorlds<N extends AnyNode>(
   })
 }
 
-/**
- * Tests which property each of these planted bugs breaks first, and in how few steps. Those marked `long` are
- * for `npm run campaign:conformance`.
- */
+/** Tests which property each of these planted bugs breaks first, and in how few steps. */
 export function testShortestCounterexamples<N extends AnyNode>(
   protocol: Protocol<N>,
-  bugs: readonly (readonly [name: string, property: string, steps: number, length?: 'long'])[],
+  bugs: readonly (readonly [name: string, property: string, steps: number])[],
 ): void {
-  const now = bugs.filter(([, , , length]) => isCampaign || length !== 'long')
-  test.for(now)('%s', ([name, property, steps]) => {
+  test.for(bugs)('%s', ([name, property, steps]) => {
     expect(shortestCounterexample(protocol, name)).toEqual({ property, steps })
   })
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../base/random.ts'
 import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
+import { scaled } from '../../testing/scaled.ts'
 import { hotStuffAttacks } from './checks/hotstuff.attacks.ts'
 import type { HotStuff } from './hotstuff.ts'
 import { ScriptedCluster } from './testing/scripted-cluster.ts'
@@ -108,7 +109,7 @@ function runWithCuts(settings: Scenario, seed: number) {
 
 describe('after twenty power cuts of all nodes', () => {
   const parameters = { checkpointBlocks: 10, maxRequestsPerBlock: 2 }
-  const seeds = process.env.QUORATE_LONG_TESTS ? 5 : 1
+  const seeds = scaled(1)
 
   test.each([4, 5, 7, 10])('nothing is lost among %d nodes', (nodes) => {
     for (let seed = 1; seed <= seeds; seed += 1) {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { Random, toHex } from '../../model/index.ts'
+import { scaled } from '../../testing/scaled.ts'
 import * as plantedRules from './checks/wrong-commit-rules.ts'
 import { CommitRule, type SlotStatus } from './commit-rule.ts'
 import type { Dag } from './dag.ts'
@@ -112,14 +113,12 @@ describe('partial views of random DAGs', () => {
     )
   }
 
-  const scale = process.env.QUORATE_LONG_TESTS ? 20 : 1
-
   test.each([
     [4, 500],
     [5, 100],
     [7, 100],
   ])('of %i nodes never decide a slot differently', (nodes, dags) => {
-    for (let seed = 1; seed <= dags * scale; seed += 1) {
+    for (let seed = 1; seed <= scaled(dags); seed += 1) {
       expect(disagree(CommitRule, viewsOf(seed, nodes), nodes), `seed ${seed}`).toBe(false)
     }
   })

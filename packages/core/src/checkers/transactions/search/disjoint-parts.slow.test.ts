@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Random } from '../../../base/random.ts'
+import { scaled } from '../../../testing/scaled.ts'
 import type { TransactionEvent } from '../event-recorder.ts'
 import { transactionModels } from '../report.ts'
 import { type DefinedModel, definitions, hasExecution } from '../testing/executions.ts'
@@ -8,7 +9,7 @@ import { concurrent, session } from '../testing/notation.ts'
 import { eventsOf, replicatedHistory, smallHistory } from '../testing/small-histories.ts'
 import { checkTransactions } from '../transaction-checker.ts'
 
-const runs = process.env.QUORATE_LONG_TESTS ? 500 : 10
+const runs = scaled(10)
 
 const verdictOf = (events: TransactionEvent[], model: string, maxSearchSteps: number) =>
   checkTransactions(events, { consistencyModels: [model], maxSearchSteps }).verdict

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../../base/random.ts'
+import { scaled } from '../../../testing/scaled.ts'
 import type { TransactionEvent } from '../event-recorder.ts'
 import { type AnomalyCase, transactionModels } from '../report.ts'
 import { type DefinedModel, definitions, hasExecution } from '../testing/executions.ts'
@@ -14,7 +15,7 @@ import {
 } from '../testing/small-histories.ts'
 import { checkTransactions, type TransactionOptions } from '../transaction-checker.ts'
 
-const runs = process.env.QUORATE_LONG_TESTS ? 1000 : 40
+const runs = scaled(40)
 const models = Object.keys(definitions) as DefinedModel[]
 
 const check = (events: Iterable<TransactionEvent>, model: string, options?: TransactionOptions) =>

@@ -71,7 +71,7 @@ describe('a planted bug of oral messages is found by a shortest counterexample',
   testShortestCounterexamples(byzantineGenerals, [
     ['one-round-fewer', 'IC1', 9],
     ['commander-believed', 'IC1', 19],
-    ['tie-to-own-value', 'IC1', 28, 'long'],
+    ['tie-to-own-value', 'IC1', 28],
     ['own-value-left-out', 'IC1', 19],
     ['sender-unchecked', 'IC2', 18],
     ['one-attack-suffices', 'IC2', 18],

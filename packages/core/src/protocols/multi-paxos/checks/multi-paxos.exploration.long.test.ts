@@ -2,6 +2,6 @@ import { describe } from 'vitest'
 import { testShortestCounterexamples } from '../../../model-checker/testing/world-tests.ts'
 import { multiPaxos } from '../multi-paxos.protocol.ts'
 
-describe('a planted bug of Multi-Paxos is found by a shortest counterexample, which takes long', () => {
+describe('a planted bug of Multi-Paxos is found by a shortest counterexample, in a large search', () => {
   testShortestCounterexamples(multiPaxos, [['lowest-ballot', 'chosen values stay', 14]])
 })

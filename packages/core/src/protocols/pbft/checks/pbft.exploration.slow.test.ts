@@ -111,8 +111,6 @@ describe('a planted bug of PBFT is found by a shortest counterexample', () => {
     ['one-checkpoint-believed', 'certificates have a quorum', 8],
     ['digest-unchecked', 'replicated state agrees', 3],
     ['client-signature-unchecked', 'validity', 13],
-    ['watermarks-ignored', 'prepared certificates agree', 5, 'long'],
-    ['prepared-not-persisted', 'committed entries last', 16, 'long'],
   ])
 
   test.for([

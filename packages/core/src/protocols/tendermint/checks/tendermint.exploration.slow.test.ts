@@ -25,7 +25,6 @@ describe('Tendermint, every interleaving', () => {
 // those that need real time (timeouts, values that are not proposed again).
 describe('a planted bug of Tendermint is found by a shortest counterexample', () => {
   testShortestCounterexamples(tendermint, [
-    ['lock-ignored', 'one precommitted value a height', 11, 'long'],
     ['quorum-of-2f', 'certificates have a quorum', 1],
     ['precommit-without-polka', 'certificates have a quorum', 1],
     ['own-vote-counted-early', 'committed entries last', 4],

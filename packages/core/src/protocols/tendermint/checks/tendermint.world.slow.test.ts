@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { campaignScenario, Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
+import { scaled } from '../../../testing/scaled.ts'
 
 function runOf(scenario: Scenario) {
   return new Experiment(planOf(scenario), { verifyFold: true }).complete().report(0)
@@ -30,9 +31,9 @@ describe('no committed entry is lost', () => {
     ['all at once, while one of them is Byzantine', ['3=leaves-one-decided']],
     ['all at once, while one of them equivocates', ['0=equivocates']],
   ])('when validators crash and restart 150 times, %s', (_, byzantine) => {
-    const crashPeriods = process.env.QUORATE_LONG_TESTS ? [61, 67, 71, 83, 97] : [67]
-    for (const [seed, everyMs] of crashPeriods.entries()) {
-      const faults = powerCuts(everyMs)
+    const crashPeriodsMs = [67, 61, 71, 83, 97]
+    for (let seed = 0; seed < scaled(1); seed += 1) {
+      const faults = powerCuts(crashPeriodsMs[seed % crashPeriodsMs.length] as number)
       const world = { protocol: 'tendermint', seed, disk: '3ms', faults, byzantine, parameters }
       const { verdict, because, metrics } = runOf({ ...world, for: '30s', clients: 3 })
       expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })

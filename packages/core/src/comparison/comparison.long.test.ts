@@ -1,0 +1,3 @@
+import { otherProtocols, testDeclaredAxes } from './testing/declared-axes.ts'
+
+testDeclaredAxes(otherProtocols)

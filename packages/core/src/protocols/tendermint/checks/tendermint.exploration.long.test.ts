@@ -1,0 +1,7 @@
+import { describe } from 'vitest'
+import { testShortestCounterexamples } from '../../../model-checker/testing/world-tests.ts'
+import { tendermint } from '../tendermint.protocol.ts'
+
+describe('a planted bug of Tendermint is found by a shortest counterexample, in a large search', () => {
+  testShortestCounterexamples(tendermint, [['lock-ignored', 'one precommitted value a height', 11]])
+})
