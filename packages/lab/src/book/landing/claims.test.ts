@@ -1,6 +1,7 @@
 // What the introduction says about each scene must hold on every path through it, not only on the intended one.
 
 import { Random } from '@quorate/core/base/random'
+import { scaled } from '@quorate/core/testing/scaled'
 import { expect, test } from 'vitest'
 import { chosenValue } from '../games/paxos/flp.ts'
 import { decisionOf } from '../games/paxos/paxos-nodes.ts'
@@ -44,7 +45,7 @@ function checkClaims<State>(
       isWon || (depth > 0 && game.moves(state).some((move) => canWin([...moves, move], depth - 1)))
     )
   }
-  for (let count = 0; count < playthroughs * (process.env.QUORATE_LONG_TESTS ? 20 : 1); count += 1)
+  for (let count = 0; count < scaled(playthroughs); count += 1)
     playRandomly(game, switched, random, ({ state, moves, address }) => {
       if (checked.has(address)) return
       checked.add(address)

@@ -1,11 +1,12 @@
 import { Random } from '@quorate/core/base/random'
+import { scaled } from '@quorate/core/testing/scaled'
 import { expect, test } from 'vitest'
 import type { Game } from '../kit/game.ts'
 import { Playthrough } from '../kit/playthrough.ts'
 import { played } from './played.ts'
 import { playRandomly, seed } from './random-play.ts'
 
-const playthroughs = process.env.QUORATE_LONG_TESTS ? 500 : 6
+const playthroughs = scaled(6)
 
 /** Declares the tests that every game must pass. */
 export function testGame(name: string, game: Game<unknown>): void {

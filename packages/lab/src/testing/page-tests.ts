@@ -1,0 +1,96 @@
+import { expect, test } from 'vitest'
+import { chapterOfLesson } from '../lesson-addresses.ts'
+import { settingsOf } from '../scenario-address.ts'
+import { broken, hashHere, twoLeaders } from './addresses.ts'
+import type { LabInBrowser } from './lab-in-browser.ts'
+
+/** Declares the tests of what a visitor must be able to do with the mouse alone, and with the keyboard alone. */
+export function testInteractions({ open }: LabInBrowser, way: 'mouse' | 'keyboard'): void {
+  test('the leader crashes, another is elected, the network is partitioned, and a shared link reproduces the run', async () => {
+    const user = await open(twoLeaders, way)
+    expect(await user.barriers()).toEqual([])
+    await user.press(/^4 leads term 2 ?,/)
+    await user.press('crash')
+    await user.find('4 down').waitFor()
+    await user.press('a new leader')
+    await user.find(/^\d leads term 3 ?,/).waitFor()
+    await user.press('partition')
+    await user.find('heal the network').waitFor()
+    await user.press('Share')
+    await user.sees('This link works only on this computer')
+    await user.press('Copy the link')
+    await user.sees('Link copied')
+    const { hash } = new URL(await user.page.evaluate(() => navigator.clipboard.readText()))
+    const other = await open(hash)
+    expect(await other.read('.clock, .moment')).toBe(await user.read('.clock, .moment'))
+    expect(await other.traceHash()).toBe(hashHere(hash))
+  })
+
+  test('dropping a message can be undone, redone and removed', async () => {
+    const user = await open(twoLeaders, way)
+    await user.press(/from 4 to 2$/)
+    await user.press('drop')
+    expect(await user.read('.fault-list')).toContain('drop appendEntries from node 4 to node 2')
+    await user.press('Undo')
+    expect(await user.read('.fault-list')).not.toContain('drop')
+    await user.press('Redo')
+    expect(await user.traceHash()).toBe(hashHere(user.fragment))
+    await user.press(/^Remove: drop/)
+    expect(user.fragment).not.toContain('intervene')
+  })
+
+  test('a violation links to its events, and the shrunk run opens beside it', async () => {
+    const user = await open(broken, way)
+    const [first = '', last = ''] = (await user.read('.verdicts')).match(/Step \d+/g) ?? []
+    await user.press(first)
+    expect(await user.read('.verdicts .all, .where')).toContain(`Violated later\n${first}\n`)
+    await user.press('Go there')
+    expect(await user.read('.verdicts .all, .where')).toContain(`Violated\n${last}\n`)
+    await user.press('Shrink it')
+    await user.sees(/^2 nodes, 1 fault, \d\d events/)
+    expect(await user.barriers()).toEqual([])
+    await user.press('Open it alone', 'link')
+    await user.find('Shrink it').waitFor()
+    expect(await user.traceHash()).toBe(hashHere(user.fragment))
+  })
+
+  test('a violation outside of the assumptions is shown as one, with a note', async () => {
+    const user = await open(
+      '#protocol=pbft&nodes=4&network=wan&clients=2&reads=0&allow-excess-faults&byzantine=0=equivocates&byzantine=3=equivocates&at=4s',
+      way,
+    )
+    await user.sees('beyond what PBFT assumes')
+    expect(await user.read('.verdicts')).toMatch(/^Violated.*“state-machine safety”/s)
+    expect(await user.barriers()).toEqual([])
+  })
+
+  test('protocols side by side share a cursor and injected faults', async () => {
+    const user = await open('#compare=raft,pbft&for=4s&at=2s', way)
+    await user.press(/^3 /)
+    await user.press('crash')
+    await user.press('Add a protocol')
+    const down = user.page.getByRole('button', { name: '3 down' })
+    expect(await down.count()).toBe(3)
+    expect(await user.read('.results')).toMatch(/Raft\s+PBFT\s+Nakamoto.*verdict\s+\w+/s)
+    expect(await user.barriers()).toEqual([])
+    await user.page.keyboard.press('Home')
+    expect(await down.count()).toBe(0)
+  })
+}
+
+/** Tests that each address of an earlier release opens the same chapter, challenge or run. */
+export function testReleasedAddresses(lab: LabInBrowser, addresses: readonly string[]): void {
+  test.for(addresses)('the released address %s opens', async (address) => {
+    const user = await lab.open(lab.site.siteUrl + address)
+    const [[kind, name] = []] = settingsOf(address)
+    const path = kind === 'learn' ? `book/${chapterOfLesson.get(name ?? '')}.html` : 'lab.html'
+    await user.page.waitForURL(({ pathname }) => pathname.endsWith(path))
+    if (kind === 'learn') return
+    await user.page
+      .locator(kind === 'challenge' ? '.task' : '.clock')
+      .first()
+      .waitFor()
+    await user.settle()
+    if (kind === 'protocol') expect(await user.traceHash()).toBe(hashHere(address))
+  })
+}
