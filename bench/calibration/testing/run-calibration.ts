@@ -1,0 +1,9 @@
+import { spawnSync } from 'node:child_process'
+import { join } from 'node:path'
+
+export function runCalibration(...flags: string[]) {
+  const program = join(import.meta.dirname, '../../calibration.bench.ts')
+  return spawnSync(process.execPath, ['--conditions=quorate-source', program, ...flags], {
+    encoding: 'utf8',
+  })
+}
