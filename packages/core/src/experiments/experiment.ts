@@ -37,7 +37,7 @@ import { missedFaults } from './verdict/missed-faults.ts'
 import { Progress } from './verdict/progress.ts'
 import { chainsOf, isSelected, propertiesOf } from './verdict/properties.ts'
 import { RunEvidence } from './verdict/run-evidence.ts'
-import { demandProgress, extensionMicros, livenessOf } from './verdict/stalls.ts'
+import { Stalls } from './verdict/stalls.ts'
 import {
   assertionReportOf,
   type Ending,
@@ -80,14 +80,13 @@ export class Experiment {
   readonly faults: FaultDriver
   /** @internal Undefined if the scenario scripts no request. */
   readonly requests: ScriptedRequests | undefined
-  /** @internal */
-  readonly progress: Progress
-  /** @internal */
-  readonly chains: Chains | undefined
+  private readonly progress: Progress
+  private readonly stalls: Stalls
+  private readonly chains: Chains | undefined
   /** The greatest index that any node has committed. */
   private committedIndex = 0
-  /** @internal The decisions of the correct nodes, in any incarnation. */
-  readonly decided = new Decisions()
+  /** The decisions of the correct nodes, in any incarnation. */
+  private readonly decided = new Decisions()
   private nextIntervention = 0
   /** The number of timed interventions that are still to come. */
   private interventionsLeft = 0
@@ -132,6 +131,14 @@ export class Experiment {
     if (this.chains) observers.unshift(this.chains)
     if (this.clients.store) this.clients.store.triggers = triggers
     this.world = new World(worldOptionsOf(plan, observers, options), this.clients.all)
+    this.stalls = new Stalls(
+      plan,
+      this.world,
+      this.clients,
+      this.chains,
+      this.decided,
+      this.progress,
+    )
     this.world.onOutput = this.output.bind(this)
     this.world.transmission.conflicts = this.evidence?.conflicts
     this.faults = new FaultDriver(this.world, [...plan.faults, ...chaosOf(plan, this.world)], {
@@ -165,7 +172,7 @@ export class Experiment {
     const { sinceMicros } = progress
     world.at(sinceMicros, () => {
       if (progress.sinceMicros !== sinceMicros) return
-      demandProgress(this)
+      this.stalls.demandProgress()
       this.stopOnceAllDecided()
     })
   }
@@ -266,13 +273,13 @@ export class Experiment {
   /** At the time limit, extends the run a little if it is still waiting for progress. */
   private atLimit(): void {
     const isDemanded = this.plan.chaos && this.obstacle() === undefined
-    const micros = isDemanded ? extensionMicros(this, this.limitMicros) : 0
+    const micros = isDemanded ? this.stalls.extensionMicros(this.limitMicros, this.isComplete) : 0
     if (micros > 0) this.limitMicros += micros
     else this.end()
   }
 
-  /** @internal Whether the run has reached the scenario's `until`. */
-  get isComplete(): boolean {
+  /** Whether the run has reached the scenario's `until`. */
+  private get isComplete(): boolean {
     return this.plan.until !== undefined && this.decisions >= this.plan.until
   }
 
@@ -409,7 +416,7 @@ export class Experiment {
     const linearizability = withLinearizability && this.clientCheck?.report
     if (linearizability) reports.push(linearizability)
     const whyNot = this.stoppedBy ? endedByViolation : this.obstacle()
-    for (const [name, liveness] of livenessOf(this))
+    for (const [name, liveness] of this.stalls.liveness(this.isComplete))
       if (isSelected(plan, name)) reports.push(this.progress.report(name, liveness, whyNot))
     return merged(reports)
   }

@@ -15,18 +15,6 @@ import type { Plan } from '../plan/plan.ts'
 import type { Liveness, Progress, Stall } from './progress.ts'
 import { standardPropertiesIn } from './properties.ts'
 
-/** The parts of a run that show whether it has stalled. */
-export interface Run {
-  readonly plan: Plan
-  readonly world: World
-  readonly clients: Clients
-  readonly chains: Chains | undefined
-  readonly decided: Decisions
-  readonly progress: Progress
-  /** Whether the run has reached the scenario's `until`. */
-  readonly isComplete: boolean
-}
-
 // Somebody is always waiting when a run ends. That is a stall only if the wait is much longer than the others
 // were, and longer than two timeouts of a client or than chance allows between two blocks.
 const stallFactor = 3
@@ -36,77 +24,108 @@ const minStallIntervals = 12
 const minExtensionMicros = 100_000
 const extensionsPerInterval = 300
 
-/** The state of each standard liveness property. A run that lists its steps has none. */
-export function livenessOf(run: Run): [name: string, Liveness][] {
-  const rows = run.plan.steps ? [] : standardPropertiesIn(run.plan)
-  return rows.flatMap(({ kind, name }) =>
-    kind === 'liveness' ? [[name, livenessIn[name](run)]] : [],
-  )
-}
+/** Watches a run for stalls, which are violations of the standard liveness properties. */
+export class Stalls {
+  readonly #plan: Plan
+  readonly #world: World
+  readonly #clients: Clients
+  readonly #chains: Chains | undefined
+  readonly #decided: Decisions
+  readonly #progress: Progress
 
-/** How much longer a run must go on, while a stall is undecided. One stall may follow another, so there is a limit. */
-export function extensionMicros(run: Run, limitMicros: Micros): Micros {
-  const { sinceMicros, boundMicros, marked } = run.progress
-  if (!marked || limitMicros >= Math.max(run.plan.endMicros, sinceMicros) + 2 * boundMicros)
-    return 0
-  const stalls = livenessOf(run).flatMap(([, { stall }]) => stall ?? [])
-  if (stalls.length === 0 || stalls.some(({ micros }) => micros >= boundMicros)) return 0
-  return Math.max(
-    minExtensionMicros,
-    Math.round((blockIntervalOf(run.plan) ?? 0) / extensionsPerInterval),
-  )
-}
+  constructor(
+    plan: Plan,
+    world: World,
+    clients: Clients,
+    chains: Chains | undefined,
+    decided: Decisions,
+    progress: Progress,
+  ) {
+    this.#plan = plan
+    this.#world = world
+    this.#clients = clients
+    this.#chains = chains
+    this.#decided = decided
+    this.#progress = progress
+  }
 
-/** Starts to measure all waits, now that the faults are over. */
-export function demandProgress({ clients, chains, progress, world }: Run): void {
-  clients.progressing?.markProgress()
-  clients.progressing?.unanswered.restart(world.nowMicros)
-  chains?.growth.restart(world.nowMicros)
-  progress.mark(world.nowMicros)
-}
+  /** Starts to measure all waits, now that the faults are over. */
+  demandProgress(): void {
+    const { nowMicros } = this.#world
+    this.#clients.progressing?.markProgress()
+    this.#clients.progressing?.unanswered.restart(nowMicros)
+    this.#chains?.growth.restart(nowMicros)
+    this.#progress.mark(nowMicros)
+  }
 
-/** Finds the stall that a liveness property forbids, if the run has one. */
-const livenessIn: { readonly [name in PropertyName<'liveness'>]: (run: Run) => Liveness } = {
-  termination({ world, decided, progress, isComplete }) {
-    const correct = [...world.correct().keys()]
-    const waiting = isComplete ? 0 : correct.filter((id) => !decided.has(id)).length
+  /**
+   * The state of each standard liveness property. A run that lists its steps has none.
+   * @param isComplete whether the run has reached the scenario's `until`
+   */
+  liveness(isComplete: boolean): [name: string, Liveness][] {
+    const checks: { readonly [name in PropertyName<'liveness'>]: () => Liveness } = {
+      termination: () => this.#termination(isComplete),
+      progress: () => this.#clientProgress(isComplete),
+      'chain growth': () => this.#chainGrowth(isComplete),
+      convergence: () => this.#convergence(),
+    }
+    const rows = this.#plan.steps ? [] : standardPropertiesIn(this.#plan)
+    return rows.flatMap(({ kind, name }) => (kind === 'liveness' ? [[name, checks[name]()]] : []))
+  }
+
+  /** How much longer a run must go on, while a stall is undecided. One stall may follow another, so there is a limit. */
+  extensionMicros(limitMicros: Micros, isComplete: boolean): Micros {
+    const { sinceMicros, boundMicros, marked } = this.#progress
+    if (!marked || limitMicros >= Math.max(this.#plan.endMicros, sinceMicros) + 2 * boundMicros)
+      return 0
+    const stalls = this.liveness(isComplete).flatMap(([, { stall }]) => stall ?? [])
+    if (stalls.length === 0 || stalls.some(({ micros }) => micros >= boundMicros)) return 0
+    return Math.max(
+      minExtensionMicros,
+      Math.round((blockIntervalOf(this.#plan) ?? 0) / extensionsPerInterval),
+    )
+  }
+
+  #termination(isComplete: boolean): Liveness {
+    const correct = [...this.#world.correct().keys()]
+    const waiting = isComplete ? 0 : correct.filter((id) => !this.#decided.has(id)).length
     const symptom = `${waiting} of ${correct.length} correct nodes had not decided`
-    const stall = waiting > 0 ? progress.stall(symptom, 0, world.nowMicros) : undefined
-    return { examined: examined(decided.count, 'decision'), stall }
-  },
+    const stall = waiting > 0 ? this.#progress.stall(symptom, 0, this.#world.nowMicros) : undefined
+    return { examined: examined(this.#decided.count, 'decision'), stall }
+  }
 
-  progress(run) {
-    const { plan, world, clients, progress, isComplete } = run
-    const { unanswered, completedSinceMark } = clients.progressing as NonNullable<
+  #clientProgress(isComplete: boolean): Liveness {
+    const progress = this.#progress
+    const { unanswered, completedSinceMark } = this.#clients.progressing as NonNullable<
       Clients['progressing']
     >
-    const symptom = (count: number) => `${count} of ${plan.clients} clients had no answer`
+    const symptom = (count: number) => `${count} of ${this.#plan.clients} clients had no answer`
     const unserved = completedSinceMark.filter((count) => count === 0 || !progress.marked).length
     return {
       examined: examined(unanswered.ended, 'answer'),
       stall:
         unserved > 0 && !isComplete
-          ? progress.stall(symptom(unserved), 0, world.nowMicros)
-          : stallAmong(unanswered, symptom, run),
+          ? progress.stall(symptom(unserved), 0, this.#world.nowMicros)
+          : this.#stallAmong(unanswered, symptom, isComplete),
     }
-  },
+  }
 
-  'chain growth'(run) {
-    const { growth, height } = run.chains as Chains
-    const { protocol, clients } = run.plan
-    const hasInterval = blockIntervalOf(run.plan) !== undefined
+  #chainGrowth(isComplete: boolean): Liveness {
+    const { growth, height } = this.#chains as Chains
+    const { protocol, clients } = this.#plan
+    const hasInterval = blockIntervalOf(this.#plan) !== undefined
     const symptom = () =>
       `the chain of height ${height} ${hasInterval ? '' : '(it declares no blockIntervalMicros) '}did not grow`
     const mayRest = clients === 0 && mayGrowOnDemand(protocol)
     return {
       examined: examined(growth.ended, 'block'),
-      stall: mayRest ? undefined : stallAmong(growth, symptom, run),
+      stall: mayRest ? undefined : this.#stallAmong(growth, symptom, isComplete),
     }
-  },
+  }
 
-  convergence(run) {
-    const { world, progress } = run
-    const chains = run.chains as Chains
+  #convergence(): Liveness {
+    const world = this.#world
+    const chains = this.#chains as Chains
     const nodes = [...world.correct().keys()].filter((id) => !world.hosts[id]?.paused)
     const all = nodes.map((node) => chains.of(node).ids)
     const differing = (height: number) => all.findIndex((ids) => ids[height] !== all[0]?.[height])
@@ -117,38 +136,47 @@ const livenessIn: { readonly [name in PropertyName<'liveness'>]: (run: Run) => L
     )
     const other = nodes[differing(common + 1)]
     const isStalled =
-      world.nowMicros - sinceMicros > stallMicrosOf(run.plan) || (common === 0 && chains.height > 1)
+      world.nowMicros - sinceMicros > stallMicrosOf(this.#plan) ||
+      (common === 0 && chains.height > 1)
     const evidence = compared(
       nodes.map(() => common),
       'common block',
     )
     if (other === undefined || !isStalled) return { examined: evidence }
     const symptom = `${nodesText([nodes[0] as number, other])} did not agree on a block at height ${common + 1}`
-    return { examined: evidence, stall: progress.stall(symptom, sinceMicros, world.nowMicros) }
-  },
-}
-
-/** @param symptom takes the number of parties that have stalled */
-function stallAmong(waits: Waits, symptom: (count: number) => string, run: Run): Stall | undefined {
-  const { plan, progress } = run
-  const { nowMicros } = run.world
-  if (waits.maxMicros >= progress.boundMicros)
-    return { symptom: symptom(1), micros: waits.maxMicros }
-  const isChain = plan.protocol.shape === 'chain'
-  // Finality takes so long that a chain's few waits may all have begun during the faults.
-  const normalMicros = stallFactor * (isChain ? waits.maxMicros : waits.maxUndisturbedMicros)
-  const waitingFor = (minMicros: Micros) => {
-    const micros = Math.min(Math.max(minMicros, normalMicros), progress.boundMicros)
-    return [...waits.sinceMicros].filter((since) => nowMicros - since >= micros)
+    return {
+      examined: evidence,
+      stall: this.#progress.stall(symptom, sinceMicros, world.nowMicros),
+    }
   }
-  // A short run has also stalled if all of its clients wait throughout its second half.
-  const late = isChain || !progress.marked ? [] : waitingFor((nowMicros - progress.sinceMicros) / 2)
-  const stalled =
-    late.length === waits.sinceMicros.length && !run.isComplete
-      ? late
-      : waitingFor(stallMicrosOf(plan))
-  if (stalled.length === 0) return undefined
-  return progress.stall(symptom(stalled.length), minOf(stalled), nowMicros)
+
+  /** @param symptom takes the number of parties that have stalled */
+  #stallAmong(
+    waits: Waits,
+    symptom: (count: number) => string,
+    isComplete: boolean,
+  ): Stall | undefined {
+    const progress = this.#progress
+    const { nowMicros } = this.#world
+    if (waits.maxMicros >= progress.boundMicros)
+      return { symptom: symptom(1), micros: waits.maxMicros }
+    const isChain = this.#plan.protocol.shape === 'chain'
+    // Finality takes so long that a chain's few waits may all have begun during the faults.
+    const normalMicros = stallFactor * (isChain ? waits.maxMicros : waits.maxUndisturbedMicros)
+    const waitingFor = (minMicros: Micros) => {
+      const micros = Math.min(Math.max(minMicros, normalMicros), progress.boundMicros)
+      return [...waits.sinceMicros].filter((since) => nowMicros - since >= micros)
+    }
+    // A short run has also stalled if all of its clients wait throughout its second half.
+    const late =
+      isChain || !progress.marked ? [] : waitingFor((nowMicros - progress.sinceMicros) / 2)
+    const stalled =
+      late.length === waits.sinceMicros.length && !isComplete
+        ? late
+        : waitingFor(stallMicrosOf(this.#plan))
+    if (stalled.length === 0) return undefined
+    return progress.stall(symptom(stalled.length), minOf(stalled), nowMicros)
+  }
 }
 
 function stallMicrosOf(plan: Plan): Micros {
