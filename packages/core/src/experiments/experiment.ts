@@ -37,7 +37,7 @@ import { missedFaults } from './verdict/missed-faults.ts'
 import { Progress } from './verdict/progress.ts'
 import { chainsOf, isSelected, propertiesOf } from './verdict/properties.ts'
 import { RunEvidence } from './verdict/run-evidence.ts'
-import { Stalls } from './verdict/stalls.ts'
+import { StallDetector } from './verdict/stalls.ts'
 import {
   assertionReportOf,
   type Ending,
@@ -81,7 +81,7 @@ export class Experiment {
   /** @internal Undefined if the scenario scripts no request. */
   readonly requests: ScriptedRequests | undefined
   private readonly progress: Progress
-  private readonly stalls: Stalls
+  private readonly stalls: StallDetector
   private readonly chains: Chains | undefined
   /** The greatest index that any node has committed. */
   private committedIndex = 0
@@ -131,7 +131,7 @@ export class Experiment {
     if (this.chains) observers.unshift(this.chains)
     if (this.clients.store) this.clients.store.triggers = triggers
     this.world = new World(worldOptionsOf(plan, observers, options), this.clients.all)
-    this.stalls = new Stalls(
+    this.stalls = new StallDetector(
       plan,
       this.world,
       this.clients,

@@ -25,7 +25,7 @@ const minExtensionMicros = 100_000
 const extensionsPerInterval = 300
 
 /** Watches a run for stalls, which are violations of the standard liveness properties. */
-export class Stalls {
+export class StallDetector {
   readonly #plan: Plan
   readonly #world: World
   readonly #clients: Clients
