@@ -1,6 +1,6 @@
 /**
  * Packs the built packages of the library as for publishing, installs them into an empty project, and
- * checks that every import works there, in Node.js and in TypeScript. `install.test.ts` does the same
+ * checks that every import works there, in Node.js and in TypeScript. `install.slow.test.ts` does the same
  * for the command.
  */
 import { spawnSync } from 'node:child_process'
