@@ -62,7 +62,10 @@ export default defineConfig({
       // Many slow tests wait for timeouts and other processes, so it takes a third worker to keep two cores busy.
       // Vitest needs a separate group for another number of workers.
       ...tier('slow', '*.slow.test.ts', { maxWorkers: 3, sequence: { groupOrder: 1 } }),
-      ...tier('long', '*.long.test.ts', { testTimeout: 20 * minuteMs, sequence: { groupOrder: 2 } }),
+      ...tier('long', '*.long.test.ts', {
+        testTimeout: 20 * minuteMs,
+        sequence: { groupOrder: 2 },
+      }),
     ],
   },
 })

@@ -3,7 +3,7 @@ name: Long tests
 
 on:
   schedule:
-    - cron: '17 3 * * 0'
+    - cron: "17 3 * * 0"
   workflow_dispatch:
 
 permissions:

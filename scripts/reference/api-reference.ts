@@ -52,7 +52,11 @@ const partsOfMain = [
     about: 'How the lab draws a protocol.',
   },
   { name: 'schemas', files: /model\/schema\//, about: 'The types of messages, records and state.' },
-  { name: 'nodes', files: /(base|model)\//, about: 'A protocol’s class, and the host that runs it.' },
+  {
+    name: 'nodes',
+    files: /(base|model)\//,
+    about: 'A protocol’s class, and the host that runs it.',
+  },
 ]
 
 const options: TypeDocOptions & PluginOptions = {

@@ -75,9 +75,7 @@ export function sourcesHash(core = new URL('../../core/', import.meta.url)): str
   const paths = ['src', 'data', '../engines/src'].flatMap((part) =>
     readdirSync(join(folder, part), { recursive: true, encoding: 'utf8' })
       .map((path) => `${part}/${path.replaceAll('\\', '/')}`)
-      .filter(
-        (path) => /\.(ts|json)$/.test(path) && !/\/testing\/|\.test\.ts$/.test(path),
-      ),
+      .filter((path) => /\.(ts|json)$/.test(path) && !/\/testing\/|\.test\.ts$/.test(path)),
   )
   const hash = createHash('sha256')
   for (const path of paths.sort()) {
