@@ -72,3 +72,8 @@ test('an error points to the line with the quoted text or the named setting', ()
   expect(lineMeant('faults[1] must be a string, not 5', text)).toBe(5)
   expect(lineMeant('nothing of the kind', text)).toBeUndefined()
 })
+
+test('JSON may have comments anywhere outside its strings', () => {
+  const text = '/* a\n b */ { // c\n"path": "a//b/*c*/", // d\n"nodes": 3 // e\n}'
+  expect(dataIn(text)).toEqual({ path: 'a//b/*c*/', nodes: 3 })
+})

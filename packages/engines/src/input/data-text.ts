@@ -18,7 +18,7 @@ const maxJsonDepth = 1_000
 export function dataIn(typed: string): unknown {
   // Neither JSON nor YAML has comments that begin like this, and editors write them.
   const text = typed.replace(/^[ \t]*\/\/.*$/gm, '')
-  const json = jsonIn(text)
+  const json = jsonIn(text) ?? jsonIn(withoutComments(typed))
   if (json) return json.data
   if (text.length < longText) return yamlIn(text)
   const taken = withoutRows(text)
@@ -39,6 +39,14 @@ function jsonIn(text: string): { readonly data: unknown } | undefined {
   } catch {
     return undefined
   }
+}
+
+/** Strings are matched too, because they may contain what looks like a comment. */
+function withoutComments(json: string): string {
+  if (!/^\s*[{[/]/.test(json)) return json
+  return json.replace(/"(?:\\.|[^"\\\n])*"|\/\/.*|\/\*[\s\S]*?\*\//g, (found) =>
+    found.startsWith('"') ? found : ' ',
+  )
 }
 
 function isDeeperThan(data: unknown, depth: number): boolean {
