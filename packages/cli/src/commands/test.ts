@@ -3,7 +3,7 @@ import { type RunListeners, recordingOfTest } from '@quorate/core/maelstrom'
 import { planCommand, testProgram } from '@quorate/engines/node-programs/test'
 import { testJson } from '@quorate/engines/node-programs/test-document'
 import {
-  type TestEntry,
+  optionsReplacedByPlan,
   type TestOptions,
   testOptions,
   withDefaults,
@@ -58,13 +58,13 @@ Examples:
     )
     .action(async (args: string[], output: Output) => {
       const given = givenOptions(command, testOptions)
-      if (given.plan !== undefined) checkFlagsBesidePlan(given)
+      checkFlagsBesidePlan(given)
       process.exitCode = await test({ store: defaultStore, ...given, args }, output)
     })
 }
 
 function checkFlagsBesidePlan(given: TestOptions): void {
-  const replaced = Object.entries<TestEntry>(testOptions).filter(([, entry]) => !entry.besidePlan)
+  const replaced = optionsReplacedByPlan(given).map((name) => [name, testOptions[name]])
   const [flag] = givenFlagNames(Object.fromEntries(replaced), given)
   if (flag !== undefined)
     throw new UsageError(

@@ -5,7 +5,12 @@ import { describe, expect, test } from 'vitest'
 import { flagWords } from '../input/option-table.ts'
 import { temporaryFolder } from '../testing/temporary-folder.ts'
 import { planText, readPlan } from './plan-file.ts'
-import { type TestOptions, testOptions, validTestOptions } from './test-options.ts'
+import {
+  optionsReplacedByPlan,
+  type TestOptions,
+  testOptions,
+  validTestOptions,
+} from './test-options.ts'
 import { settingsBesidePlan, settingsOf } from './test-settings.ts'
 
 const bin = 'node.js'
@@ -40,6 +45,12 @@ test.for<Partial<TestOptions>>([
 test('only the models of the network and the disk replace the settings of a stored plan', () => {
   const given: TestOptions = { bin, rate: 9, seed: 2, fileSystem: 'ext4', orderedLinks: false }
   expect(settingsBesidePlan(given)).toEqual({ fileSystem: 'ext4' })
+})
+
+test('a stored plan replaces the options that describe requests and faults', () => {
+  const given: TestOptions = { bin, args: ['a'], workload: 'echo', nodeCount: 2, seed: 2 }
+  expect(optionsReplacedByPlan(given)).toEqual([])
+  expect(optionsReplacedByPlan({ ...given, plan: 'plan.json' })).toEqual(['workload', 'nodeCount'])
 })
 
 describe('a stored plan', () => {

@@ -387,3 +387,12 @@ export function validTestOptions(given: TestOptions): TestOptions {
   if (options.bin === undefined) throw new UsageError('bin is missing: give the program to test')
   return options
 }
+
+/** The given options that have no effect, because a stored plan describes the whole run. */
+export function optionsReplacedByPlan(given: TestOptions): (keyof TestOptions)[] {
+  if (given.plan === undefined) return []
+  return (Object.keys(testOptions) as (keyof TestOptions)[]).filter((name) => {
+    const { flag, besidePlan }: TestEntry = testOptions[name]
+    return given[name] !== undefined && flag !== undefined && !besidePlan
+  })
+}

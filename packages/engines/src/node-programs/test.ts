@@ -10,7 +10,13 @@ import { junitReport } from './junit-report.ts'
 import { planText } from './plan-file.ts'
 import { ProgramRunner } from './program-runner.ts'
 import { type TestResult, testJson, testResult } from './test-document.ts'
-import { type TestOptions, testOptions, validTestOptions, withDefaults } from './test-options.ts'
+import {
+  optionsReplacedByPlan,
+  type TestOptions,
+  testOptions,
+  validTestOptions,
+  withDefaults,
+} from './test-options.ts'
 import { testPage } from './test-page.ts'
 import { droppedInRealTime, plansOf } from './test-plans.ts'
 import { runTests } from './test-session.ts'
@@ -26,6 +32,9 @@ export async function test(given: TestOptions, options: JobOptions = {}): Promis
   validOptions(options, jobOptionShapes)
   const valid = validTestOptions(given)
   return runJob(options, async (job) => {
+    // The command refuses these, but programs have always been able to give them.
+    for (const name of optionsReplacedByPlan(valid))
+      job.notify(`${name} has no effect beside plan, which describes the whole run`)
     const tested = await testProgram(valid, { replayOf: (seed) => commandOf(valid, seed) }, job)
     if (tested === undefined) throw job.signal.reason
     tested.store()
@@ -114,7 +123,9 @@ export function planCommand(options: TestOptions, storePath: string, ...flags: s
 function commandOf(options: TestOptions, seed: number): string {
   const { bin: _bin, testCount: _count, shrink: _shrink, junit: _junit, ...rest } = options
   const ofSeed = { ...rest, seed, ...(rest.budget !== undefined && { testCount: 1 }) }
-  return command(flagWords(testOptions, ofSeed), options)
+  const replaced: readonly string[] = optionsReplacedByPlan(options)
+  const effective = Object.entries(ofSeed).filter(([name]) => !replaced.includes(name))
+  return command(flagWords(testOptions, Object.fromEntries(effective)), options)
 }
 
 function command(flags: readonly string[], { bin, args = [] }: TestOptions): string {
