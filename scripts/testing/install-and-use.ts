@@ -100,6 +100,7 @@ export async function installAndUse(
 async function testNodes(project: string): Promise<void> {
   const command = join(project, 'node_modules/.bin/quorate')
   const languages = [
+    ['js', 'mjs', process.execPath],
     ['python', 'py', 'python3'],
     ['go', 'go', 'go'],
   ] as const

@@ -239,10 +239,11 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
 
   test.concurrent('yields to a command that has taken over the sweep', async ({ expect }) => {
     const plan = planOf({ protocol: 'paxos' }, '301-310')
-    const sweep = collected(plan)
+    // The sweep may fail before the reply to SET arrives, so its failure is caught from the start.
+    const failure = collected(plan).catch(String)
     await until(async () => (await client.exists(collectorKey(queueOf(plan).hash))) === 1)
     await client.set(collectorKey(queueOf(plan).hash), 'somebody else')
-    await expect(sweep).rejects.toThrow(/has taken over this sweep/)
+    expect(await failure).toMatch(/has taken over this sweep/)
     expect(await client.get(collectorKey(queueOf(plan).hash))).toBe('somebody else')
   })
 
