@@ -20,7 +20,8 @@ export default [Kind, a, b]`,
   const files: ServedFiles = new Map()
   serveUserProtocol(files, join(folder, 'mine.ts'))
   const [protocol] = files.values()
-  expect(String(await protocol?.()).split('\n')).toEqual([
+  const served = typeof protocol === 'function' ? await protocol() : protocol
+  expect(String(served).split('\n')).toEqual([
     expect.stringMatching(/^import \{ Kind \} from '\/.*index\.ts'$/),
     expect.stringMatching(/^import a from "\/.*a\.json" with \{ type: 'json' \}$/),
     expect.stringMatching(/^import b from '\/.*a\.json' with \{ type: 'json' \}$/),
