@@ -25,10 +25,11 @@ export function javaScriptAdapter(
       unsupported: `Virtual time needs Node.js 20.19, or 22.3 or later, and this is ${version}.`,
     }
   }
-  const groups = new ProcessGroups()
   const options = [...loaderOptions(launch), '--import', preload.href, ...launch.options]
   const args = [...options, launch.script, ...launch.args]
   const command = { executable: process.execPath, args, env: { ...launch.env, ...nodeVariables } }
+  // This comes after `loaderOptions`, which may throw: groups that are never closed keep the process alive.
+  const groups = new ProcessGroups()
   const boot = () => new LinkedProcess(groups, command, settings.directory)
 
   // Once a node has been stopped, more runs are likely, so each start boots a spare for the next run.
