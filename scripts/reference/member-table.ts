@@ -31,8 +31,12 @@ ${members}
 /** The text of docs/protocol-reference.md, with its table of properties rewritten. */
 export function withPropertyTable(page: string): string {
   const rows = standardProperties.map(
-    ({ shape, name, kind, what, family, request }: StandardProperty) => {
-      const needs = [family && `the family \`${family}\``, request && `\`requests.${request}\``]
+    ({ shape, name, kind, what, family, request, simulatedOnly }: StandardProperty) => {
+      const needs = [
+        family && `the family \`${family}\``,
+        request && `\`requests.${request}\``,
+        simulatedOnly && 'simulations',
+      ]
       return [
         `\`${shape}\``,
         displayName(undefined, name),

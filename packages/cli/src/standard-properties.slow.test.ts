@@ -64,6 +64,7 @@ test('the matrix has every row of the table', () => {
 
 describe.for(pairs)('a %s %s', ([family, shape]) => {
   const rows = standardPropertiesOf(smallProtocol(family, shape))
+  const checkedRows = rows.filter(({ simulatedOnly }) => !simulatedOnly)
 
   test('holds, and both engines exercise all of its properties', async () => {
     const simulated = await simulate(smallProtocol(family, shape))
@@ -73,10 +74,12 @@ describe.for(pairs)('a %s %s', ([family, shape]) => {
       'held',
     ])
     expect(exercised(simulated)).toEqual(rows.map(({ name }) => name).sort())
-    expect(exercised(checked)).toEqual(rows.map(({ name, checkedAs }) => checkedAs ?? name).sort())
+    expect(exercised(checked)).toEqual(
+      checkedRows.map(({ name, checkedAs }) => checkedAs ?? name).sort(),
+    )
   })
 
-  test.for(rows)('both engines name $name if it is broken', async ({ name, checkedAs }) => {
+  test.for(checkedRows)('both engines name $name if it is broken', async ({ name, checkedAs }) => {
     const simulated = await simulate(smallProtocol(family, shape, name))
     const checked = await modelCheck(smallProtocol(family, shape, name))
     expect(simulated.properties.flatMap((one) => (one.witness ? one.name : []))).toContain(name)
@@ -119,6 +122,7 @@ test('a protocol without a shape holds only by an invariant that was exercised',
 test.for([
   ['wrong result', 'linearizability'],
   ['old snapshot', 'prefix order'],
+  ['from 0', 'prefix order'],
   ['other no-ops', 'committed entries last'],
 ])('check finds the bug %s of a log with one write', async ([bug, property]) => {
   const { worlds } = await modelCheck(smallProtocol('crash', 'log', bug), {
@@ -141,6 +145,23 @@ test('a broken property that is not checked hides no other', async () => {
     properties: ['linearizability'],
   })
   expect(report.worlds[0]?.counterexample?.property).toBe('linearizability')
+})
+
+describe('only simulations check that replicas catch up', () => {
+  const stuck = smallProtocol('crash', 'log', 'replicas catch up')
+
+  test('a short run says how long it must be', async () => {
+    const short = await simulate(stuck, { for: '10s' })
+    expect(short.verdict).toBe('inconclusive')
+    const advised = short.because?.match(/--for (\w+) to decide/)?.[1] ?? ''
+    expect((await simulate(stuck, { for: advised })).because).toMatch(
+      /^replicas catch up: node 1 stayed at index 1 while others committed/,
+    )
+  })
+
+  test('the model checker does not call it undecided', async () => {
+    expect((await modelCheck(stuck)).verdict).toBe('held')
+  })
 })
 
 describe('progress lasts until the run ends', () => {

@@ -32,6 +32,15 @@ test('a failed simulation names its small counts, is drawn, and replays', async 
   expect([replayed.exitCode, replayed.stdout]).toEqual([1, expect.stringContaining('snapshots')])
 })
 
+test('followers that stop committing are found', async () => {
+  const folder = folderWithLog('Math.min(leaderCommit, index)', 'Math.min(leaderCommit, index, 1)')
+  const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', '--json')
+  expect([exitCode, JSON.parse(stdout).because]).toEqual([
+    1,
+    expect.stringMatching(/replicas catch up: node \d stayed at index 1 /),
+  ])
+})
+
 test("the user's --param stays, and the verdict says that lines never ran", async () => {
   const flags = ['--param', 'snapshotEntries=10000', '--steps', '400000']
   const { exitCode, stdout } = await quorateIn(withBrokenRestore(), 'check', './log.ts', ...flags)

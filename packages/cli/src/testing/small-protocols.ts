@@ -95,11 +95,12 @@ function logNode(bug: string) {
     }
     receive(_from: number, message: Infer<typeof logSchema.message>) {
       const { host } = this
+      if (bug === 'replicas catch up' && host.self !== 0 && this.applied > 0) return
       this.entries.set(message.index, message.entry)
       while (this.entries.has(this.applied + 1)) {
         const { body: command, request } = this.entries.get(++this.applied) as Infer<typeof Entry>
         this.results.set(`${request.client} ${request.sequence}`, host.application.apply(command))
-        const index = bug === 'prefix order' ? 2 * this.applied : this.applied
+        const index = (bug === 'prefix order' ? 2 : 1) * this.applied - (bug === 'from 0' ? 1 : 0)
         const term = bug === 'state-machine safety' ? host.self : 0
         const entry =
           bug === 'other no-ops'

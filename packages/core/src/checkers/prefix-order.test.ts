@@ -22,7 +22,7 @@ function checkerAfter(...outputs: (Output | 'crash')[]): PrefixOrder {
   return checker
 }
 
-test('accepts a log without gaps, from any first index and across snapshots', () => {
+test('accepts a log without gaps, from index 1 or a snapshot, and across snapshots', () => {
   expect(checkerAfter(committed(1), committed(2), committed(3)).violation).toBeUndefined()
   expect(
     checkerAfter(committed(6), restored(9), committed(10), restored(30)).violation,
@@ -42,6 +42,14 @@ test('a gap, a repetition and a step back are violations that name the node and 
   expect(checkerAfter(committed(2), committed(1)).violation?.events).toEqual([10, 20])
   expect(checkerAfter(restored(5), committed(7)).violation?.events).toEqual([10, 20])
   expect(checkerAfter(committed(5), restored(5)).violation?.events).toEqual([10, 20])
+})
+
+test('no entry has index 0, even after a restart', () => {
+  expect(checkerAfter(committed(0), committed(1)).violation).toMatchObject({
+    message: 'node 4 committed index 0, but a log begins at index 1',
+    events: [10],
+  })
+  expect(checkerAfter(committed(1), 'crash', committed(0)).violation?.events).toEqual([30])
 })
 
 test('after a crash a node may commit the same entries again', () => {

@@ -3,7 +3,7 @@ import { type Examined, examined } from '../model/verdict.ts'
 
 /**
  * Prefix order: every node commits its log in order and without gaps. Between restarts, the next index is the
- * previous one plus one, or follows a snapshot.
+ * previous one plus one, or follows a snapshot. No entry has an index below 1.
  */
 export class PrefixOrder implements Checker {
   readonly property = 'prefix order'
@@ -22,12 +22,13 @@ export class PrefixOrder implements Checker {
     const latest = this.latest[node]
     const { index } = output
     this.commits++
-    if (latest && !isInOrder(latest.index, output)) {
+    const flaw = orderFlaw(latest?.index, output)
+    if (flaw) {
       this.violation ??= {
         property: this.property,
-        message: `node ${node} went from index ${latest.index} to index ${index}`,
+        message: `node ${node} ${flaw}`,
         nodes: [node],
-        events: [latest.event, moment.event],
+        events: latest ? [latest.event, moment.event] : [moment.event],
       }
     }
     if (!latest) this.latest[node] = { index, event: moment.event }
@@ -42,9 +43,18 @@ export class PrefixOrder implements Checker {
   }
 }
 
-export function isInOrder(
-  lastIndex: number,
+/**
+ * How an output breaks prefix order, if it does.
+ * @param lastIndex undefined if this is the node's first output since it started. A node may start from a snapshot of
+ * its own, which it does not output, so any index of the log may come first.
+ */
+export function orderFlaw(
+  lastIndex: number | undefined,
   { kind, index }: Extract<Output, { index: number }>,
-): boolean {
-  return kind === 'committed' ? index === lastIndex + 1 : index > lastIndex
+): string | undefined {
+  if (kind === 'committed' && index < 1)
+    return `committed index ${index}, but a log begins at index 1`
+  if (lastIndex === undefined) return undefined
+  const isInOrder = kind === 'committed' ? index === lastIndex + 1 : index > lastIndex
+  return isInOrder ? undefined : `went from index ${lastIndex} to index ${index}`
 }

@@ -33,6 +33,9 @@ interface Replica {
  * Once the faults are over, a correct replica that is behind another one keeps making progress.
  * Clients do not notice one that is stuck, because a quorum serves them without it. The bound is on
  * each stall, since the time to catch up in full depends on the backlog and the load.
+ *
+ * Every log has this property with the general bound of liveness (`LaggingReplicas`). A protocol adds this checker to
+ * demand a far shorter bound, which needs a view of its state transfers.
  */
 export class ReplicasCatchUp<N extends AnyNode> implements Checker<N> {
   readonly property = 'replicas catch up'

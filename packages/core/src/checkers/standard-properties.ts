@@ -13,6 +13,8 @@ interface Row {
   readonly name: string
   /** Its identifier in the model checker's files and JSON, where that differs. */
   readonly checkedAs?: string
+  /** Only simulations check it, because the few requests of a world cannot show it. */
+  readonly simulatedOnly?: true
   /** The definition in the manual. */
   readonly what: string
 }
@@ -36,13 +38,15 @@ export const standardProperties = [
   { shape: 'log', kind: 'safety', name: 'state-machine safety', checkedAs: 'committed entries last',
     what: 'No two nodes commit different entries at one index.' },
   { shape: 'log', kind: 'safety', name: 'prefix order',
-    what: 'A node commits in order and without gaps, and a snapshot never takes it back.' },
+    what: 'A node commits in order from index 1 without gaps, and a snapshot never takes it back.' },
   { shape: 'log', kind: 'safety', name: 'exactly once',
     what: 'A request runs at one index only, however often it is retried.' },
   { shape: 'log', kind: 'safety', name: 'linearizability', request: 'write',
     what: 'Each request seems to take effect at one moment between its call and its reply.' },
   { shape: 'log', kind: 'liveness', name: 'progress', request: 'write',
     what: 'Every request is answered.' },
+  { shape: 'log', kind: 'liveness', name: 'replicas catch up', request: 'write', simulatedOnly: true,
+    what: 'A replica does not stay at one index while the others go on committing.' },
   { shape: 'chain', kind: 'safety', name: 'finalised blocks agree',
     what: 'No two nodes finalise different blocks at one height.' },
   { shape: 'chain', kind: 'safety', name: 'the head extends the finalised block',

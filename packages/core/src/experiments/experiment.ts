@@ -198,6 +198,7 @@ export class Experiment {
   private output(node: NodeId, output: Output): void {
     this.evidence?.output(node, output, this.world)
     this.chain?.output(node, output, this.world.nowMicros)
+    this.stalls.output(node, output)
     if (this.chain) this.decisions = this.chain.height
     else if (output.kind === 'decided') this.recordDecision(node, output.value)
     else if (output.kind === 'committed' && output.index > this.committedIndex) {
@@ -416,7 +417,7 @@ export class Experiment {
     const linearizability = withLinearizability && this.clientCheck?.report
     if (linearizability) reports.push(linearizability)
     const whyNot = this.stoppedBy ? endedByViolation : this.obstacle()
-    for (const [name, liveness] of this.stalls.liveness(this.isComplete))
+    for (const [name, liveness] of this.stalls.liveness(this.isComplete, whyNot === undefined))
       if (isSelected(plan, name)) reports.push(this.progress.report(name, liveness, whyNot))
     return merged(reports)
   }

@@ -36,6 +36,7 @@ const workloadsOf: { readonly [name in StandardProperty['name']]?: readonly Plan
   termination: ['proposals'],
   linearizability: ['key-value'],
   progress: ['key-value', 'store', 'transactions'],
+  'replicas catch up': ['key-value'],
 }
 
 /** The standard properties of a run. Clients demand their answers from a protocol of any shape. */
@@ -43,7 +44,9 @@ export function standardPropertiesIn({ protocol, workload }: Plan): StandardProp
   const declared = standardPropertiesOf(protocol)
   const ofClients = standardProperties.filter(
     ({ name, shape }) =>
-      shape === 'log' && workloadsOf[name] && !declared.some((one) => one.name === name),
+      shape === 'log' &&
+      (name === 'linearizability' || name === 'progress') &&
+      !declared.some((one) => one.name === name),
   )
   const needsNoProposal = protocol.node.schema.command.kinds.length === 0
   return [...declared, ...ofClients].filter(

@@ -5,13 +5,14 @@ import { mayGrowOnDemand } from '../../checkers/standard-properties.ts'
 import type { Waits } from '../../checkers/waits.ts'
 import { blockIntervalOf } from '../../model/block-interval.ts'
 import { nodesText } from '../../model/caption-text.ts'
-import { type Micros, microsPerSecond, minOf } from '../../model/index.ts'
+import { type Micros, microsPerSecond, minOf, type NodeId, type Output } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import type { World } from '../../simulator/world.ts'
 import type { Clients } from '../clients/clients.ts'
 import type { Decisions } from '../metrics/decisions.ts'
 import type { Plan } from '../plan/plan.ts'
+import { LaggingReplicas, maxCommitGapMicros } from './lagging-replicas.ts'
 import type { Liveness, Progress, Stall } from './progress.ts'
 import { standardPropertiesIn } from './properties.ts'
 
@@ -32,6 +33,8 @@ export class StallDetector {
   readonly #chains: Chains | undefined
   readonly #decided: Decisions
   readonly #progress: Progress
+  /** Undefined unless the replicas must catch up. */
+  readonly #replicas: LaggingReplicas | undefined
 
   constructor(
     plan: Plan,
@@ -47,6 +50,14 @@ export class StallDetector {
     this.#chains = chains
     this.#decided = decided
     this.#progress = progress
+    const hasReplicas = standardPropertiesIn(plan).some(({ name }) => name === 'replicas catch up')
+    this.#replicas = hasReplicas && !changesMembers(plan) ? new LaggingReplicas(world) : undefined
+  }
+
+  output(node: NodeId, output: Output): void {
+    if (output.kind !== 'committed' && output.kind !== 'restored') return
+    const { byzantine } = this.#plan
+    if (byzantine.size === 0 || !byzantine.has(node)) this.#replicas?.reached(node, output.index)
   }
 
   /** Starts to measure all waits, now that the faults are over. */
@@ -55,17 +66,20 @@ export class StallDetector {
     this.#clients.progressing?.markProgress()
     this.#clients.progressing?.unanswered.restart(nowMicros)
     this.#chains?.growth.restart(nowMicros)
+    this.#replicas?.restart()
     this.#progress.mark(nowMicros)
   }
 
   /**
    * The state of each standard liveness property. A run that lists its steps has none.
    * @param isComplete whether the run has reached the scenario's `until`
+   * @param mustCatchUp whether a lagging replica counts as a stall
    */
-  liveness(isComplete: boolean): [name: string, Liveness][] {
+  liveness(isComplete: boolean, mustCatchUp: boolean): [name: string, Liveness][] {
     const checks: { readonly [name in PropertyName<'liveness'>]: () => Liveness } = {
       termination: () => this.#termination(isComplete),
       progress: () => this.#clientProgress(isComplete),
+      'replicas catch up': () => this.#catchUp(mustCatchUp),
       'chain growth': () => this.#chainGrowth(isComplete),
       convergence: () => this.#convergence(),
     }
@@ -78,7 +92,7 @@ export class StallDetector {
     const { sinceMicros, boundMicros, marked } = this.#progress
     if (!marked || limitMicros >= Math.max(this.#plan.endMicros, sinceMicros) + 2 * boundMicros)
       return 0
-    const stalls = this.liveness(isComplete).flatMap(([, { stall }]) => stall ?? [])
+    const stalls = this.liveness(isComplete, false).flatMap(([, { stall }]) => stall ?? [])
     if (stalls.length === 0 || stalls.some(({ micros }) => micros >= boundMicros)) return 0
     return Math.max(
       minExtensionMicros,
@@ -108,6 +122,25 @@ export class StallDetector {
           ? progress.stall(symptom(unserved), 0, this.#world.nowMicros)
           : this.#stallAmong(unanswered, symptom, isComplete),
     }
+  }
+
+  /** A replica may be behind for good reasons, so a run in which it need not catch up is not even inconclusive. */
+  #catchUp(mustCatchUp: boolean): Liveness {
+    const progress = this.#progress
+    const { nowMicros } = this.#world
+    const replicas = this.#replicas
+    if (!replicas) return { examined: { count: 0, text: 'the members change in this run' } }
+    const lag = replicas.longest()
+    const halfMicros = Math.min((nowMicros - progress.sinceMicros) / 2, progress.boundMicros / 2)
+    if (!lag || lag.micros <= Math.max(2 * maxCommitGapMicros, halfMicros))
+      return { examined: replicas.examined }
+    const symptom = `node ${lag.node} stayed at index ${lag.index} while others committed`
+    // To decide this, a chaos run would have to go on, and its seed would get another trace hash.
+    const isTooShort = this.#plan.chaos && lag.micros < progress.boundMicros
+    if (!mustCatchUp || isTooShort)
+      return { examined: { count: 0, text: `node ${lag.node} was still behind at the end` } }
+    const stall = progress.stall(symptom, nowMicros - lag.micros, nowMicros)
+    return { examined: replicas.examined, stall }
   }
 
   #chainGrowth(isComplete: boolean): Liveness {
@@ -177,6 +210,11 @@ export class StallDetector {
     if (stalled.length === 0) return undefined
     return progress.stall(symptom(stalled.length), minOf(stalled), nowMicros)
   }
+}
+
+/** A removed member may still get answers from the others, so it would look like a replica that is stuck. */
+function changesMembers({ membershipChanges, requests = [] }: Plan): boolean {
+  return membershipChanges || requests.some(({ command }) => command.startsWith('configure'))
 }
 
 function stallMicrosOf(plan: Plan): Micros {

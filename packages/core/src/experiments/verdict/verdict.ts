@@ -130,7 +130,9 @@ export function merged(reports: readonly PropertyReport[]): PropertyReport[] {
   const byName = new Map<string, PropertyReport>()
   for (const report of reports) {
     const known = byName.get(report.name)
-    if (!known || known.held || (report.witness && !known.witness)) byName.set(report.name, report)
+    const isIdle = report.held && report.examined?.count === 0
+    if (!known || (known.held && !isIdle) || (report.witness && !known.witness))
+      byName.set(report.name, report)
   }
   return [...byName.values()]
 }

@@ -14,8 +14,8 @@ import type { Progress } from './stalls.ts'
 /** The names of a protocol's liveness properties: its own goal, or else the standard ones. */
 export function livenessPropertiesOf(protocol: Protocol): string[] {
   if (protocol.eventually) return [protocol.eventually.property]
-  return standardPropertiesOf(protocol).flatMap(({ kind, name }) =>
-    kind === 'liveness' ? name : [],
+  return standardPropertiesOf(protocol).flatMap(({ kind, name, simulatedOnly }) =>
+    kind === 'liveness' && !simulatedOnly ? name : [],
   )
 }
 
@@ -73,7 +73,7 @@ export function progressOf<N extends AnyNode>(
   const isOnDemand = shape === 'chain' && mayGrowOnDemand(protocol)
   if (waiting.length === 0 && (isOnDemand || property === 'progress')) return undefined
   const height = maxOf(past.map(heightOf), 0)
-  switch (property as PropertyName<'liveness'>) {
+  switch (property as Exclude<PropertyName<'liveness'>, 'replicas catch up'>) {
     case 'termination': {
       if (setting.commands.length === 0 || past.some(decides)) return undefined
       const missed = `no correct node has decided, and in ${run} none does`

@@ -1,6 +1,6 @@
 import { toHex } from '../../base/hex.ts'
 import { compared } from '../../checkers/compared.ts'
-import { isInOrder } from '../../checkers/prefix-order.ts'
+import { orderFlaw } from '../../checkers/prefix-order.ts'
 import { valueText } from '../../checkers/value-text.ts'
 import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { Output, Reply } from '../../model/output.ts'
@@ -82,10 +82,10 @@ export function finalOutputsHistory({ shape, byzantine, asked, replyFlaw }: Fina
         const last = byNode[node]
         byNode[node] = output.kind === 'decided' ? 0 : output.index
         if (output.kind !== 'restored') addOutput(first, output, asked, lasting, fail)
-        if (last === undefined) continue
-        if (output.kind === 'decided') fail('integrity', `decided ${valueText(output.value)} twice`)
-        else if (!isInOrder(last, output))
-          fail('prefix order', `went from index ${last} to index ${output.index}`)
+        if (output.kind !== 'decided') {
+          const flaw = orderFlaw(last, output)
+          if (flaw) fail('prefix order', flaw)
+        } else if (last !== undefined) fail('integrity', `decided ${valueText(output.value)} twice`)
       }
       if (hasOwnApplication) return
       for (const flaw of replies.flatMap((one) => replyFlaw?.(one) ?? []))
