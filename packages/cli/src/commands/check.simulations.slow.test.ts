@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { quorateIn } from '../testing/command.ts'
@@ -66,20 +66,37 @@ test('a named world or search gets no simulations', async () => {
 })
 
 test.each([
-  ['messages that cause each other', 'if (last <= after) return []', 'return []'],
+  [
+    'messages that cause each other',
+    'if (last <= after) return []',
+    'return []',
+    "'appendEntries' messages multiply",
+  ],
   [
     'timers in the wrong unit',
     'Math.floor(electionMicros * (',
     'Math.floor((electionMicros / 2000) * (',
+    'it decided nothing',
   ],
-])('%s make the check inconclusive at once', async (_, from, to) => {
+])('%s make the check inconclusive at once', async (_, from, to, cause) => {
   const folder = folderWithLog(from, to)
   const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', '--json')
   const { because, deepSearch } = JSON.parse(stdout)
   expect([exitCode, deepSearch]).toEqual([3, undefined])
   expect(because).toMatch(
-    /^a simulation was given up, since it decided nothing.*quorate run \.\/log\.ts/,
+    new RegExp(`^a simulation was given up, since ${cause}.*quorate run ./log.ts`),
   )
+})
+
+test('many slow steps are not taken for a method that never returns', async () => {
+  const slow =
+    'for (const end = Date.now() + (Date.now() < slowUntil ? 100 : 0); Date.now() < end; );'
+  const returns = 'if (last <= after) return []'
+  const folder = folderWithLog(returns, `${slow}\n${returns}`)
+  appendFileSync(join(folder, 'log.ts'), '\nconst slowUntil = Date.now() + 7000\n')
+  const { stdout, stderr } = await quorateIn(folder, 'run', './log.ts', '--for', '2s')
+  expect(stderr).not.toContain('did not return')
+  expect(stdout).toContain('trace hash')
 })
 
 test.each(['check', 'run'])('%s names a method that never returns', async (command) => {

@@ -4,6 +4,7 @@ import type { Checker, Micros, NodeId, Output, Violation } from '../model/index.
 import type { Fault } from '../simulator/faults/fault.ts'
 import { FaultDriver } from '../simulator/faults/fault-driver.ts'
 import { LatencyHistogram } from '../simulator/latency-histogram.ts'
+import { stormDescription } from '../simulator/network/backlog.ts'
 import { World } from '../simulator/world.ts'
 import { ClientHistoryCheck } from './clients/client-history-check.ts'
 import { Clients } from './clients/clients.ts'
@@ -52,6 +53,7 @@ export type { ExperimentOptions }
 
 /** Why liveness cannot be demanded of such a run. */
 const endedByViolation = 'the run ended with a violation'
+const endedByStorm = 'the run ended in a message storm'
 const withReplay = lateProperty('replay')
 
 /**
@@ -292,6 +294,7 @@ export class Experiment {
 
   /** Why progress cannot be required; undefined if it can. */
   private obstacle(): string | undefined {
+    if (this.world.backlog.storm) return endedByStorm
     return obstacleOf(this.plan, this.world, this.faults)
   }
 
@@ -383,10 +386,11 @@ export class Experiment {
   private ending(): Ending {
     const { plan, decisions, halted, isOver } = this
     const reached = `${decisions} of ${plan.until} ${this.chain ? 'blocks' : 'decisions'}`
+    const { storm } = this.world.backlog
     return endingOf({
       nowMicros: this.world.nowMicros,
-      isOver,
-      halted,
+      isOver: isOver && !storm,
+      halted: storm ? stormDescription(storm) : halted,
       maxOperations: this.clients.served?.reachedLimit,
       missed: decisions < (plan.until ?? 0) ? reached : undefined,
     })

@@ -13,6 +13,7 @@ import { mix, mixBytes, mixNumber, mixText } from '../model/index.ts'
 import type { ByzantineStrategy } from './adversary.ts'
 import { Adversary, classOf } from './adversary.ts'
 import { Causes, noEvent } from './causes.ts'
+import { eventCounter } from './event-counter.ts'
 import { queuedKind } from './event-queue/queued-kind.ts'
 import type { ScheduledEvent } from './event-queue/scheduled-event.ts'
 import { type Timer, TimingWheel } from './event-queue/timing-wheel.ts'
@@ -23,6 +24,7 @@ import type { MessageName } from './in-flight/message-name.ts'
 import { lyingNodesOf } from './lies/lying-nodes.ts'
 import { Lottery } from './mining/lottery.ts'
 import { Mining } from './mining/mining.ts'
+import { Backlog } from './network/backlog.ts'
 import { Network } from './network/network.ts'
 import type { Packet } from './network/packets.ts'
 import { type Request, type SentReply, Transmission } from './network/transmission.ts'
@@ -57,6 +59,8 @@ export class World {
   readonly network: Network
   readonly transmission: Transmission
   readonly flights: InFlight
+  /** @internal */
+  readonly backlog: Backlog
   readonly mining: Mining
   readonly signatures: IdealSignatures
   readonly observers: Observers
@@ -139,6 +143,8 @@ export class World {
     this.fastPathDriver = protocol.fastPath && fastPathDriverOf(this)
     this.#allHosts = hostsOf(this, random, this.#adversary, this.#unobserved)
     this.hosts = this.#allHosts.slice(0, nodes)
+    const inboxes = this.#allHosts.map(({ cpu }) => cpu)
+    this.backlog = new Backlog(wheel, inboxes, node.schema.message.kinds)
     if (this.#adversary && [...byzantine.values()].some(({ kind }) => kind === 'lying'))
       this.#adversary.lies = lyingNodesOf(this, this.#adversary, random.split('lies'))
     for (const [byzantineNode, strategy] of byzantine) {
@@ -174,8 +180,8 @@ export class World {
   }
 
   /**
-   * Runs until the time `limitMicros`, for at most `maxEvents` events, or until a finished workload or a
-   * violation stops the world.
+   * Runs until the time `limitMicros`, for at most `maxEvents` events, or until a finished workload, a
+   * violation or a message storm stops the world.
    */
   advance(
     limitMicros: Micros,
@@ -211,9 +217,13 @@ export class World {
 
   /** Runs after every event. */
   endEvent(): void {
+    ;(eventCounter[0] as number)++
     this.mining.settle(this.nowMicros)
     this.observers.poll()
     if (this.observers.violation) this.stopped = true
+    const { messages } = this.transmission
+    if (messages >= this.backlog.dueAtMessages && this.backlog.inspect(messages))
+      this.stopped = true
   }
 
   /** Each queued event is one step of one node, one of the clients, or one action. */
@@ -223,9 +233,11 @@ export class World {
         if (this.fastPathDriver) return this.fastPathDriver.deliver(node, a, payload as Packet)
         return this.hostAt(node).arrivePacket(a, payload as Packet)
       case queuedKind.request:
+        this.backlog.inputs++
         this.#adversary?.lies?.requested((payload as Request).command)
         return this.hostAt(node).arriveRequest(payload as Request)
       case queuedKind.timeout:
+        this.backlog.inputs++
         return this.hostAt(node).timeout(a)
       case queuedKind.turn:
         return this.hostAt(node).begin(a)

@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { realpathSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
+import { eventCounter } from '@quorate/core/simulator/event-counter'
 import { threadArguments } from './thread-arguments.ts'
 import { workerFile } from './thread-pool.ts'
 import type { WatchdogOptions } from './watchdog-worker.ts'
@@ -9,6 +10,8 @@ import type { WatchdogOptions } from './watchdog-worker.ts'
 const intervalMs = 50
 /** A correct method returns within microseconds. */
 const limitSeconds = 3
+/** The watchdog evaluates expressions in the global scope, so the counter of events needs a global name. */
+const counterKey = 'quorate.eventCounter'
 
 /** A method of a user's node that does not return. */
 export interface EndlessLoop {
@@ -28,9 +31,11 @@ export async function unlessEndlessLoop<T>(
   onLoop: (loop: EndlessLoop) => T,
 ): Promise<T> {
   if (!process.features.inspector) return work()
+  Reflect.set(globalThis, Symbol.for(counterKey), eventCounter)
   const heartbeats = new Int32Array(new SharedArrayBuffer(4))
   const workerData: WatchdogOptions = {
     heartbeats,
+    counterKey,
     nodeFile: realpathSync(file),
     intervalMs,
     maxSamples: (limitSeconds * 1000) / intervalMs,

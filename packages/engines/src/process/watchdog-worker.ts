@@ -10,13 +10,15 @@ import { parentPort, workerData } from 'node:worker_threads'
 export interface WatchdogOptions {
   /** A counter that the main thread increments as long as its event loop runs. */
   readonly heartbeats: Int32Array
+  /** The key of the global symbol under which the main thread counts its simulated events. */
+  readonly counterKey: string
   readonly nodeFile: string
   readonly intervalMs: number
-  /** The main thread is stuck once this many consecutive samples of its stack are inside `nodeFile`. */
+  /** The main thread is stuck once this many consecutive samples of its stack are inside `nodeFile`, in one event. */
   readonly maxSamples: number
 }
 
-const { heartbeats, nodeFile, intervalMs, maxSamples } = workerData as WatchdogOptions
+const { heartbeats, counterKey, nodeFile, intervalMs, maxSamples } = workerData as WatchdogOptions
 
 /** The default of ten frames may not reach the user's code, if its loop calls the host. */
 const stackExpression = `{
@@ -40,14 +42,25 @@ async function callsInNodeFile(session: Session): Promise<string[]> {
     })
 }
 
-/** Samples the main thread until it is stuck or runs its event loop again. Terminates what it runs if it is stuck. */
+async function simulatedEvents(session: Session): Promise<unknown> {
+  const expression = `globalThis[Symbol.for('${counterKey}')][0]`
+  return (await session.post('Runtime.evaluate', { expression })).result.value
+}
+
+/**
+ * Samples the main thread until it is stuck, ends a simulated event or runs its event loop again. Terminates what it
+ * runs if it is stuck.
+ */
 async function stuckCalls(heartbeat: number): Promise<string[] | undefined> {
   const session = new Session()
   session.connectToMainThread()
   try {
+    const events = await simulatedEvents(session)
     for (let samples = 1; ; samples++) {
       const calls = await callsInNodeFile(session)
       if (calls.length === 0 || Atomics.load(heartbeats, 0) !== heartbeat) return undefined
+      // Slow methods that do return, as in a message storm, also fill every sample.
+      if ((await simulatedEvents(session)) !== events) return undefined
       if (samples === maxSamples) {
         await session.post('Runtime.terminateExecution')
         return calls

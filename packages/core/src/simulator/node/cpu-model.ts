@@ -47,6 +47,16 @@ export class CpuModel {
     return !this.busy && this.#inbox.size === 0
   }
 
+  /** @internal The number of messages and requests in the inbox. */
+  get waiting(): number {
+    return this.#inbox.size
+  }
+
+  /** @internal */
+  waitingMessages(): Extract<Arrival, { kind: 'message' }>[] {
+    return this.#inbox.toArray().filter((arrival) => arrival.kind === 'message')
+  }
+
   /** Starts a step, which preempts whatever the node is busy with. */
   beginStep(): void {
     this.departureMicros = this.#world.nowMicros

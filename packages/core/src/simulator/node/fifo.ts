@@ -30,6 +30,12 @@ export class Fifo<T> {
     return element
   }
 
+  /** @internal The elements, oldest first. */
+  toArray(): T[] {
+    const mask = this.#slots.length - 1
+    return Array.from({ length: this.size }, (_, i) => this.#slots[(this.#first + i) & mask] as T)
+  }
+
   clear(): void {
     this.#slots.fill(undefined)
     this.#first = 0

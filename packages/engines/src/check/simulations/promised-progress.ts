@@ -10,6 +10,8 @@ export class PromisedProgress {
   events = 0
   /** The sets of nodes without which the protocol does not even start. */
   readonly neededNodes = new Set<string>()
+  /** The control runs whose safety has not been judged yet. The caller removes them. */
+  readonly controls: Experiment[] = []
   readonly #needs = new Map<string, boolean>()
 
   /** Whether the protocol had to make progress at the end of this run. */
@@ -51,12 +53,14 @@ export class PromisedProgress {
     return isNeeded
   }
 
-  #control({ scenario: { protocol }, nodes, parameters }: Plan, absent: readonly NodeId[]) {
+  #control({ scenario, nodes, parameters }: Plan, absent: readonly NodeId[]) {
+    const { protocol, properties } = scenario
     const faults = absent.map((node) => `crash:${node}@0s`)
     const plan = planOf({
       protocol,
       nodes,
       parameters,
+      ...(properties && { properties }),
       network: 'lan',
       faults,
       until: 10,
@@ -73,6 +77,7 @@ export class PromisedProgress {
     })
     control.advance(controlEvents)
     this.events += control.world.trace.length
+    this.controls.push(control)
     return { sent, hasProgressed: control.decisions > 0 }
   }
 }

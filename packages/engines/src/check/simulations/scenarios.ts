@@ -68,35 +68,37 @@ function withLoadOrFaults(
   return hasOutage ? withOutage(given, protocol, random) : withChaos(given, protocol, random)
 }
 
+/** Such clients send their next request at once, so on a fast network they must be paced, or the run is too long. */
+function hasKeyValueClients({ shape, requests }: Protocol): boolean {
+  return Boolean(requests.write && (requests.read || shape === 'log'))
+}
+
 /** A run without faults. */
-function plainSettings({ shape, requests, defaultNodes = 3 }: Protocol, isLong: boolean) {
-  switch (shape) {
-    case 'log': {
-      const load = isLong
-        ? { for: '5s', thinkTime: '20ms', clients: 5 }
-        : { for: '3s', thinkTime: '100ms', clients: 2 }
-      return {
-        ...load,
-        network: 'zones',
-        ...(requests.write && requests.read && { variedRequests: true }),
-      }
+function plainSettings(protocol: Protocol, isLong: boolean) {
+  const { shape, requests, defaultNodes = 3 } = protocol
+  if (shape === 'log' || hasKeyValueClients(protocol)) {
+    const load = isLong
+      ? { for: '5s', thinkTime: '20ms', clients: 5 }
+      : { for: '3s', thinkTime: '100ms', clients: 2 }
+    return {
+      ...load,
+      network: 'zones',
+      ...(requests.write && requests.read && { variedRequests: true }),
     }
-    case 'chain':
-      return { network: 'zones', ...(!isLong && { until: 20 }) }
-    // One decision ends a run, so only a larger cluster makes it longer.
-    default:
-      return { for: '10s', ...(isLong && { nodes: defaultNodes + 3 }) }
   }
+  if (shape === 'chain') return { network: 'zones', ...(!isLong && { until: 20 }) }
+  // One decision ends a run, so only a larger cluster makes it longer.
+  return { for: '10s', ...(isLong && { nodes: defaultNodes + 3 }) }
 }
 
 function withChaos(given: Scenario, protocol: Protocol, random: Random): Scenario {
-  const { shape, requests, synchrony, defaultParameters } = protocol
+  const { requests, synchrony, defaultParameters } = protocol
   const usesPayments = requests.pay && random.bernoulli(0.5)
   const chaos = { ...given, chaos: true, ...(usesPayments && { workload: 'payments' }) }
   // Fixed rounds or slots cannot suit every network.
   const isTimed = synchrony === 'synchronous' && !defaultParameters
   const drawn = withDrawnSettings(isTimed ? { ...chaos, network: 'lan' } : chaos)
-  if (shape !== 'log' || !requests.write) return drawn
+  if (!hasKeyValueClients(protocol)) return drawn
   const isPaced = (drawn.thinkTime ?? drawn.rate) !== undefined
   const thinkMs = random.pick(drawn.network === 'wan' ? [1, 1, 50] : [50, 150, 400])
   const changesMembers = (requests.configure ?? requests.transfer) && random.bernoulli(0.3)

@@ -1,5 +1,6 @@
 import {
   Experiment,
+  type Plan,
   type PropertyReport,
   planOf,
   type RunReport,
@@ -7,10 +8,12 @@ import {
   ScenarioError,
 } from '@quorate/core/experiments'
 import { faultsEndOf, progressBoundOf } from '@quorate/core/experiments/plan/derived-settings'
+import { explicitScenario } from '@quorate/core/experiments/shrinking/explicit-scenario'
 import { mainViolation } from '@quorate/core/experiments/verdict/verdict'
 import type { Evidence } from '@quorate/core/model'
 import type { Examined } from '@quorate/core/model/verdict'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
+import type { BacklogSummary } from '@quorate/core/simulator/network/backlog'
 import { atLeast } from '@quorate/core/sweep/rates'
 import { PromisedProgress } from './promised-progress.ts'
 import { drawScenario, type SimulationSubject } from './scenarios.ts'
@@ -31,16 +34,19 @@ export interface FailedRun {
   readonly workPerEvent: number
 }
 
-/** A run that was given up, because its nodes kept each other busy and decided nothing. */
+/** A run that was given up, because its messages multiplied, or its nodes kept each other busy and decided nothing. */
 export interface MessageStorm {
   readonly scenario: Scenario
   /** Since the last decision or fault. */
   readonly events: number
-  readonly timeMicros: number
+  /** Present if the messages multiplied. */
+  readonly backlog?: BacklogSummary
 }
 
 export interface SimulationResult {
   readonly runs: number
+  /** The runs that were stopped before their end. Only their safety was judged. */
+  readonly cutShort: number
   readonly events: number
   /** For each property, the most that a run examined. */
   readonly examined: readonly (Pick<PropertyReport, 'name' | 'kind'> & Examined)[]
@@ -54,10 +60,12 @@ export interface SimulationResult {
 /** Setting a run up, and this many bytes of messages, each cost as much as so many events. */
 const setupWork = 500
 const bytesPerWork = 150
-/** A run that needs more is given up. */
+/** A run that needs more is cut short. */
 const maxRunWork = 150_000
 /** No log or decision needs this many events per node for its next decision. */
 const stormEventsPerNode = 15_000
+/** A run that is cut short with this many messages in flight has sent far more than it has handled. */
+const stormMessages = 50_000
 const eventsPerSlice = 2_000
 /** A property that may fail by chance is violated once its failures are less likely than this. */
 const significance = 1e-4
@@ -72,9 +80,14 @@ export class SimulationBatch {
   readonly #violations = new Map<string, number>()
   #drawn = 0
   #runs = 0
+  #cutShort = 0
+  /** The simulations and the control runs. */
+  #judged = 0
   #events = 0
   #work = 0
   #running: Experiment | undefined
+  /** A run that has stopped, while its linearizability is decided. A control run does not count as a simulation. */
+  #stopped: { readonly experiment: Experiment; readonly isControl: boolean } | undefined
   /** The running experiment at its last decision or fault. */
   #progress = { decisions: 0, events: 0 }
   #failure: FailedRun | undefined
@@ -86,16 +99,20 @@ export class SimulationBatch {
 
   /** Does a few milliseconds of work. Returns whether the batch is over. */
   advance(): boolean {
-    const running = this.#running
-    if (!running) {
-      if (this.#failure || this.#storm || this.#work + this.#promised.events >= this.#task.work)
-        return true
-      this.#begin(() => drawScenario(this.#task, this.#task.first + this.#drawn++))
-    } else if (running.advance(eventsPerSlice)) {
-      if (running.decide()) this.#end(running)
-    } else {
-      this.#noteProgress(running)
-      if (workOf(running) > maxRunWork) this.#end(running)
+    if (this.#stopped) {
+      const { experiment, isControl } = this.#stopped
+      if (!experiment.decide()) return false
+      this.#stopped = undefined
+      if (this.#failure) this.#preferIfFailing(experiment, this.#failure)
+      else if (isControl) this.#judge(experiment, safetyOf(experiment))
+      else this.#end(experiment)
+    } else if (this.#running) this.#advanceRun(this.#running)
+    else if (this.#failure) return true
+    else {
+      const control = this.#promised.controls.shift()
+      if (control) this.#stop(control, true)
+      else if (this.#storm || this.#work + this.#promised.events >= this.#task.work) return true
+      else this.#begin(() => drawScenario(this.#task, this.#task.first + this.#drawn++))
     }
     return false
   }
@@ -103,6 +120,7 @@ export class SimulationBatch {
   result(): SimulationResult {
     return {
       runs: this.#runs,
+      cutShort: this.#cutShort,
       events: this.#events,
       examined: [...this.#examined.values()],
       evidence: [...this.#evidence].map(([name, reached]) => ({ name, reached })),
@@ -123,24 +141,60 @@ export class SimulationBatch {
     }
   }
 
-  #end(experiment: Experiment): void {
-    const { plan, world, isOver } = experiment
+  #advanceRun(experiment: Experiment): void {
+    if (!experiment.advance(eventsPerSlice)) {
+      this.#noteProgress(experiment)
+      if (workOf(experiment) <= maxRunWork) return
+    }
     this.#running = undefined
+    this.#stop(experiment, false)
+  }
+
+  #stop(experiment: Experiment, isControl: boolean): void {
+    // Some checkers look only at the final state.
+    if (!experiment.isOver) experiment.world.finish()
+    this.#stopped = { experiment, isControl }
+  }
+
+  #end(experiment: Experiment): void {
+    const { world } = experiment
+    const isCutShort = !experiment.isOver || world.backlog.storm !== undefined
     this.#runs += 1
+    if (isCutShort) this.#cutShort += 1
     this.#events += world.trace.length
     this.#work += workOf(experiment)
     for (const { name, reached } of experiment.evidence?.report() ?? [])
       this.#evidence.set(name, reached || this.#evidence.get(name) === true)
-    if (!isOver) return this.#noteStorm(experiment)
-    const report = experiment.report(0)
+    const report = isCutShort ? safetyOf(experiment) : experiment.report(0)
     for (const { name, kind, held, examined } of report.properties)
       if (held && examined && examined.count > (this.#examined.get(name)?.count ?? -1))
         this.#examined.set(name, { name, kind, ...examined })
-    const property = mainViolation(report.properties)
-    if (property && this.#isBug(property, report, experiment)) {
-      const workPerEvent = workOf(experiment) / Math.max(1, world.trace.length)
-      this.#failure = { scenario: plan.scenario, property, workPerEvent }
-    } else if (!property) this.#extendIfStalled(experiment, report)
+    this.#judge(experiment, report)
+    if (this.#failure) return
+    if (isCutShort) this.#noteStorm(experiment)
+    else if (!mainViolation(report.properties)) this.#extendIfStalled(experiment, report)
+  }
+
+  /** Looks at every violation, since one that is excused must not hide one that is not. */
+  #judge(experiment: Experiment, report: RunReport): void {
+    this.#judged += 1
+    const bugOf = (kind: PropertyReport['kind']) =>
+      report.properties.find(
+        (one) => one.kind === kind && one.witness && this.#isBug(one, report, experiment),
+      )
+    const property = bugOf('safety') ?? bugOf('liveness')
+    if (!property) return
+    this.#failure = failedRun(experiment, property)
+    if (!experiment.isOver) this.#begin(() => scenarioUntilNow(experiment))
+  }
+
+  /**
+   * A failing run that was cut short is repeated with a scenario that ends there, since shrinking, drawing and
+   * replaying all run a scenario to its end. The original stays if the shorter one does not show the violation.
+   */
+  #preferIfFailing(shorter: Experiment, { property: { name } }: FailedRun): void {
+    const property = shorter.properties().find((one) => one.name === name && one.witness)
+    if (property) this.#failure = failedRun(shorter, property)
   }
 
   #noteProgress({ plan, world, decisions }: Experiment): void {
@@ -148,14 +202,18 @@ export class SimulationBatch {
       this.#progress = { decisions, events: world.trace.length }
   }
 
-  /** Such a run would take too long to reach the time bound of liveness. */
   #noteStorm(experiment: Experiment): void {
-    const { plan, world } = experiment
+    const { plan, world, isOver } = experiment
     const { shape, requests } = plan.protocol
     const events = world.trace.length - this.#progress.events
+    const backlog = world.backlog.storm ?? world.backlog.summary()
+    // Chaos draws its faults from the length of the run.
+    const scenario = isOver || plan.chaos ? plan.scenario : scenarioFor(plan, world.nowMicros)
     const mustDecide = shape === 'decision' || (shape === 'log' && requests.write)
-    if (mustDecide && events >= stormEventsPerNode * plan.nodes && this.#promised.isDue(experiment))
-      this.#storm = { scenario: plan.scenario, events, timeMicros: world.nowMicros }
+    // Such a run would take too long to reach the time bound of liveness.
+    const isStalled = mustDecide && events >= stormEventsPerNode * plan.nodes
+    if (isOver || backlog.messages >= stormMessages) this.#storm = { scenario, events, backlog }
+    else if (isStalled && this.#promised.isDue(experiment)) this.#storm = { scenario, events }
   }
 
   #isBug({ name, kind }: PropertyReport, { outside }: RunReport, experiment: Experiment): boolean {
@@ -164,7 +222,7 @@ export class SimulationBatch {
     if (!bound) return kind === 'safety' || this.#promised.isDue(experiment)
     const count = (this.#violations.get(name) ?? 0) + 1
     this.#violations.set(name, count)
-    return atLeast(count, this.#runs, bound.maxRate) < significance
+    return atLeast(count, this.#judged, bound.maxRate) < significance
   }
 
   /** Only a chaos run goes on by itself until a stall is decided. */
@@ -175,10 +233,37 @@ export class SimulationBatch {
     const isLongEnough =
       plan.endMicros >= faultsEndOf(plan) + boundMicros + 1_000_000 && !plan.until
     if (!isStalled || plan.chaos || isLongEnough || !this.#promised.isDue(experiment)) return
-    const { until: _, ...scenario } = plan.scenario
     const seconds = Math.ceil((world.nowMicros + boundMicros) / 1_000_000) + 1
-    this.#begin(() => ({ ...scenario, for: formatDuration(seconds * 1_000_000) }))
+    this.#begin(() => scenarioFor(plan, seconds * 1_000_000))
   }
+}
+
+/** The report of a run without its liveness, which only a run that has reached its end can violate. */
+function safetyOf(experiment: Experiment): RunReport {
+  const report = experiment.report(0)
+  return { ...report, properties: report.properties.filter(({ kind }) => kind === 'safety') }
+}
+
+function failedRun(experiment: Experiment, property: PropertyReport): FailedRun {
+  const { plan, world } = experiment
+  // Shrinking follows a run's main violation, so the scenario must not check another one that comes first.
+  const isMain = mainViolation(experiment.properties())?.name === property.name
+  return {
+    scenario: isMain ? plan.scenario : { ...plan.scenario, properties: [property.name] },
+    property,
+    workPerEvent: workOf(experiment) / Math.max(1, world.trace.length),
+  }
+}
+
+/** The scenario with another duration, rounded up to a millisecond. */
+function scenarioFor({ scenario: { until: _, ...scenario } }: Plan, micros: number): Scenario {
+  return { ...scenario, for: formatDuration(Math.ceil(micros / 1000) * 1000) }
+}
+
+/** It leaves out the current microsecond, which never ends if a node keeps sending messages to itself at no cost. */
+function scenarioUntilNow(experiment: Experiment): Scenario {
+  const endMicros = Math.max(1, experiment.world.nowMicros - 1)
+  return { ...explicitScenario(experiment), for: formatDuration(endMicros) }
 }
 
 function workOf({ world }: Experiment): number {

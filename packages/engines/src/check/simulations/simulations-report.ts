@@ -1,7 +1,7 @@
 import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import { formatInteger, replayCommand, type Scenario, type Shrunk } from '@quorate/core/experiments'
 import { displayName, type Protocol } from '@quorate/core/model'
-import { formatDuration } from '@quorate/core/simulator/faults/units'
+import { stormDescription } from '@quorate/core/simulator/network/backlog'
 import type { Job } from '../../job.ts'
 import { displayedCommand } from '../../output/display-names.ts'
 import { shrinkToEnd } from '../../run/shrink-to-end.ts'
@@ -11,6 +11,8 @@ import type { FailedRun, SimulationResult } from './simulation-batch.ts'
 /** What the simulations of a check have done. They prove nothing. */
 export interface SimulationsReport {
   readonly runs: number
+  /** The runs that were stopped at their limit of work, or in a message storm. Only their safety was checked. */
+  readonly cutShort: number
   readonly events: number
   /** No progress was demanded while one of these sets of nodes was down or Byzantine, as with a fixed leader. */
   readonly neededNodes: readonly string[]
@@ -60,6 +62,7 @@ export function simulationsReport(
 ): SimulationsReport {
   const totals = {
     runs: batches.reduce((sum, { runs }) => sum + runs, 0),
+    cutShort: batches.reduce((sum, { cutShort }) => sum + cutShort, 0),
     events: batches.reduce((sum, { events }) => sum + events, 0),
     neededNodes: [...new Set(batches.flatMap(({ neededNodes }) => neededNodes))].sort(),
   }
@@ -78,12 +81,11 @@ export function simulationsReport(
 export function stormText({ batches }: SimulationsOutcome): string | undefined {
   const storm = batches.find((one) => one.storm)?.storm
   if (!storm) return undefined
-  const { scenario, events, timeMicros } = storm
-  // Chaos draws its faults from the length of the run.
-  const short = scenario.chaos
-    ? scenario
-    : { ...scenario, for: formatDuration(Math.ceil(timeMicros / 1000) * 1000) }
-  return `a simulation was given up, since it decided nothing in ${formatInteger(events)} events: look for messages that cause each other without end, or for a timer that is far too short. See it with ${displayedCommand(replayCommand(short))} --open`
+  const { scenario, events, backlog } = storm
+  const cause = backlog
+    ? stormDescription(backlog)
+    : `it decided nothing in ${formatInteger(events)} events: look for messages that cause each other without end, or for a timer that is far too short`
+  return `a simulation was given up, since ${cause}. See it with ${displayedCommand(replayCommand(scenario))} --open`
 }
 
 /** The properties that the simulations have exercised, under the model checker's identifiers. */
