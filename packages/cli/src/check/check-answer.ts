@@ -1,3 +1,4 @@
+import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
 import { pluralize } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
 import { listText } from '@quorate/core/model/caption-text'
@@ -11,7 +12,10 @@ export function checkAnswer(report: CheckReport, subject: CheckSubject): [string
     case 'violated':
       return violation(report, subject)
     case 'held':
-      return [`${subject.title} broke none of the properties that were checked.`, coverage(report)]
+      return [
+        `${subject.title} broke none of the properties that were checked${report.unexercised ? `, but ${unexercisedText(report.unexercised)}` : ''}.`,
+        coverage(report),
+      ]
     case 'inconclusive':
       return [
         `the check found no violation in ${subject.title}, but that proves nothing yet.`,

@@ -106,6 +106,8 @@ export function worldWith(base: CheckWorld, flags: WorldFlags): CheckWorld {
     disk,
     ignored,
     commands: commands.length > 0 ? alternating(commands, twins ?? base.twins ?? []) : undefined,
+    // The given requests replace the clients' own choices.
+    clients: commands.length > 0 && base.clients ? [] : undefined,
     atMost: atMost && { ...base.atMost, ...numbersOf('at-most', atMost) },
     twins,
     draws: draws?.split(',').map((text) => numberOf('draws', text)),

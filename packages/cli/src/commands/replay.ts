@@ -5,6 +5,7 @@ import {
   readTraceFile,
   type TraceSource,
 } from '@quorate/core/experiments'
+import { scenarioAsRecorded } from '@quorate/core/experiments/trace-file/earlier-traces'
 import { maxOf } from '@quorate/core/model'
 import { looksLikeCounterexample } from '@quorate/core/model-checker'
 import { plainReason } from '@quorate/engines/input/text-file'
@@ -131,7 +132,7 @@ function traceIn(source: TraceSource, path: string): RecordedRun {
   }
 }
 
-async function replay(recorded: RecordedRun, flags: ReplayFlags): Promise<number> {
+async function replay(stored: RecordedRun, flags: ReplayFlags): Promise<number> {
   const modes = (['to', 'events', 'past', 'order', 'concurrency', 'diagram'] as const).filter(
     (mode) => flags[mode] !== undefined,
   )
@@ -139,7 +140,8 @@ async function replay(recorded: RecordedRun, flags: ReplayFlags): Promise<number
     throw new UsageError(
       `${modes.map((mode) => `--${mode}`).join(' and ')} cannot be used together`,
     )
-  await loadNamedProtocols([recorded.scenario.protocol])
+  await loadNamedProtocols([stored.scenario.protocol])
+  const recorded = { ...stored, scenario: scenarioAsRecorded(stored) }
   if (wantsDiagram(flags) && modes.every((mode) => mode === 'past' || mode === 'diagram'))
     return diagram(recorded, flags)
   if (flags.svg !== undefined || flags.html !== undefined)

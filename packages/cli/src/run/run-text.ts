@@ -1,4 +1,5 @@
 import { styleText } from 'node:util'
+import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
 import type { ChainReport, Experiment, PropertyReport, RunReport } from '@quorate/core/experiments'
 import {
   byteCount,
@@ -54,8 +55,11 @@ function heading(report: RunReport, { plan }: Experiment, columns: number): stri
   const because = becauseOf(report, shown)
   const isOutside = report.verdict !== 'held' && report.outside !== undefined
   const where = isOutside ? `, outside the assumptions of ${plan.protocol.title}` : ''
+  const { unexercised } = report
+  const doubt =
+    report.verdict === 'held' && unexercised ? `, but ${unexercisedText(unexercised)}` : ''
   const [verdict = '', ...more] = wrapped(
-    `${verdictWords[report.verdict]}${where}${because === undefined ? '' : `: ${because}`}`,
+    `${verdictWords[report.verdict]}${where}${doubt}${because === undefined ? '' : `: ${because}`}`,
     columns,
   )
   const word = verdictWords[report.verdict]

@@ -1,4 +1,5 @@
 import { styleText } from 'node:util'
+import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
 import {
   type CrashedRun,
   type FailureReport,
@@ -65,12 +66,12 @@ function head({ sweep, points, plannedRuns, doneRuns, complete, hash }: SweepRep
   return `${styleText('bold', displayNameIn(protocol, protocol))}: ${runs}, ${what} (sweep ${hash})`
 }
 
-function verdictLines({ verdicts, failed, doneRuns, sweep }: SweepReport): string[] {
+function verdictLines({ verdicts, failed, doneRuns, sweep, unexercised }: SweepReport): string[] {
   const lines = (['held', 'violated', 'inconclusive'] as const)
     .filter((verdict) => verdicts[verdict] > 0)
     .map((verdict) => {
       const word = styledAs(verdict, verdictWords[verdict])
-      return `  ${word}  ${formatInteger(verdicts[verdict])}`
+      return `  ${word}  ${formatInteger(verdicts[verdict])}${verdict === 'held' && unexercised ? `, but ${unexercisedText(unexercised)}` : ''}`
     })
   const expected = sweep.scenario.expect
   if (expected)

@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { Checker } from '../model/index.ts'
-import { Agreement } from './agreement.ts'
-import { Integrity } from './integrity.ts'
-import { ProposedValue } from './proposed-value.ts'
+import { decisionChecker } from './specification/decision-monitors.ts'
 import { Unanimity } from './unanimity.ts'
 import { valueText } from './value-text.ts'
 
@@ -30,12 +28,21 @@ function after<C extends Checker>(checker: C, ...inputs: CheckerInput[]): C {
 
 describe('agreement', () => {
   test('holds while all nodes decide the same value', () => {
-    const { violation } = after(new Agreement(), ['decided', 0, 'a'], ['decided', 1, 'a'])
+    const { violation } = after(
+      decisionChecker('agreement'),
+      ['decided', 0, 'a'],
+      ['decided', 1, 'a'],
+    )
     expect(violation).toBeUndefined()
   })
 
   test('is broken by two nodes that decide different values, even if one has crashed since', () => {
-    const checker = after(new Agreement(), ['decided', 2, 'a'], ['crashed', 2], ['decided', 1, 'b'])
+    const checker = after(
+      decisionChecker('agreement'),
+      ['decided', 2, 'a'],
+      ['crashed', 2],
+      ['decided', 1, 'b'],
+    )
     expect(checker.violation).toEqual({
       property: 'agreement',
       message: "node 2 decided 'a' and node 1 decided 'b'",
@@ -47,14 +54,24 @@ describe('agreement', () => {
 
 describe('integrity', () => {
   test('lets a node repeat its decision after a crash', () => {
-    const checker = after(new Integrity(), ['decided', 0, 'a'], ['crashed', 0], ['decided', 0, 'a'])
+    const checker = after(
+      decisionChecker('integrity'),
+      ['decided', 0, 'a'],
+      ['crashed', 0],
+      ['decided', 0, 'a'],
+    )
     expect(checker.violation).toBeUndefined()
   })
 
   test('is violated by a second decision without a restart, and by a different one at any time', () => {
-    const twice = after(new Integrity(), ['decided', 0, 'a'], ['decided', 0, 'a'])
+    const twice = after(decisionChecker('integrity'), ['decided', 0, 'a'], ['decided', 0, 'a'])
     expect(twice.violation?.message).toBe("node 0 decided 'a' twice")
-    const other = after(new Integrity(), ['decided', 0, 'a'], ['crashed', 0], ['decided', 0, 'b'])
+    const other = after(
+      decisionChecker('integrity'),
+      ['decided', 0, 'a'],
+      ['crashed', 0],
+      ['decided', 0, 'b'],
+    )
     expect(other.violation?.message).toBe("node 0 decided 'a', and then 'b'")
     expect(other.violation?.events).toEqual([10, 30])
   })
@@ -62,9 +79,17 @@ describe('integrity', () => {
 
 describe('validity', () => {
   test('under crash faults, a decided value was proposed', () => {
-    const held = after(new ProposedValue(proposalOf), ['proposed', 0, 'a'], ['decided', 1, 'a'])
+    const held = after(
+      decisionChecker('validity', proposalOf),
+      ['proposed', 0, 'a'],
+      ['decided', 1, 'a'],
+    )
     expect(held.violation).toBeUndefined()
-    const broken = after(new ProposedValue(proposalOf), ['proposed', 0, 'a'], ['decided', 1, 'b'])
+    const broken = after(
+      decisionChecker('validity', proposalOf),
+      ['proposed', 0, 'a'],
+      ['decided', 1, 'b'],
+    )
     expect(broken.violation?.message).toBe("node 1 decided 'b', which nobody proposed")
   })
 

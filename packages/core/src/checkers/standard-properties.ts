@@ -1,14 +1,16 @@
 import { hasBlockInterval } from '../model/block-interval.ts'
 import type { Protocol } from '../model/index.ts'
 
-type Declaration = Pick<Protocol, 'shape' | 'family' | 'requests'>
+type Declaration = Pick<Protocol, 'shape' | 'family' | 'requests' | 'model' | 'monitors' | 'goals'>
 
 interface Row {
-  readonly shape: Protocol['shape']
+  readonly shape: Protocol['shape'] | 'any'
   /** Only this family has the property (default: all). */
   readonly family?: Protocol['family']
   /** Only a protocol that takes this request has the property. */
   readonly request?: keyof Protocol['requests']
+  /** Only a protocol that declares a sequential model has the property. */
+  readonly model?: true
   readonly kind: 'safety' | 'liveness'
   readonly name: string
   /** Its identifier in the model checker's files and JSON, where that differs. */
@@ -21,7 +23,7 @@ interface Row {
 
 /**
  * The properties that a protocol has by its declaration. Every engine takes its list from here, and the manual's
- * table is generated from it. A protocol's own `checkers` and `invariants` add to them, and replace none.
+ * table is generated from it. A protocol's own properties add to them, unless a monitor or a goal `replaces` one.
  */
 // biome-ignore format: a table is easier to read with one row for each property
 export const standardProperties = [
@@ -31,6 +33,8 @@ export const standardProperties = [
     what: 'No two nodes decide different values, even if one of them has crashed since.' },
   { shape: 'decision', kind: 'safety', name: 'integrity',
     what: 'A node decides once. After a restart it may repeat its decision.' },
+  { shape: 'decision', kind: 'safety', name: 'replies match the decision', request: 'propose',
+    what: 'If the result in a reply is a proposed value, it is the decided one.' },
   { shape: 'decision', kind: 'liveness', name: 'termination',
     what: 'Every correct node decides.' },
   { shape: 'log', kind: 'safety', name: 'validity',
@@ -59,6 +63,14 @@ export const standardProperties = [
     what: 'Every block ends up on the chains of all nodes, or of none.' },
   { shape: 'chain', kind: 'liveness', name: 'progress', request: 'submit',
     what: 'Every transaction gets its receipt.' },
+  { shape: 'any', kind: 'safety', name: 'linearizability', request: 'read',
+    what: 'As for a log, if the protocol also takes writes.' },
+  { shape: 'any', kind: 'liveness', name: 'progress', request: 'read',
+    what: 'As for a log, if the protocol also takes writes.' },
+  { shape: 'any', kind: 'safety', name: 'linearizability', model: true,
+    what: 'Each request seems to take effect at one moment, with the result that the model gives.' },
+  { shape: 'any', kind: 'liveness', name: 'progress', model: true, simulatedOnly: true,
+    what: 'Every client gets results.' },
 ] as const satisfies readonly Row[]
 
 export type StandardProperty = Row & (typeof standardProperties)[number]
@@ -75,12 +87,28 @@ export const finality: readonly PropertyName<'safety'>[] = [
   'the head extends the finalised block',
 ]
 
-export function standardPropertiesOf({ shape, family, requests }: Declaration): StandardProperty[] {
-  return standardProperties.filter(
+/** The first row of each name that fits a declaration, including those that it replaces. */
+export function standardRowsOf({
+  shape,
+  family,
+  requests,
+  model,
+}: Declaration): StandardProperty[] {
+  const rows = standardProperties.filter(
     (row: Row) =>
-      row.shape === shape &&
+      (row.shape === shape || row.shape === 'any') &&
       (row.family ?? family) === family &&
-      (!row.request || requests[row.request]),
+      (!row.request || (requests[row.request] && (row.request !== 'read' || requests.write))) &&
+      (!row.model || model),
+  )
+  return rows.filter((row) => rows.find(({ name }) => name === row.name) === row)
+}
+
+export function standardPropertiesOf(declaration: Declaration): StandardProperty[] {
+  const { monitors = [], goals = [] } = declaration
+  const own = [...monitors, ...goals]
+  return standardRowsOf(declaration).filter(
+    ({ name }) => !own.some(({ replaces }) => replaces === name),
   )
 }
 
@@ -96,5 +124,5 @@ export const ifUnexercised = {
   log: "no correct node ever commits a request: check that the protocol gets writes and outputs 'committed'",
   chain:
     "no correct node ever adopts a block: check that the protocol makes blocks and outputs 'adopted'",
-  none: "no property was exercised: a protocol of the shape 'none' needs invariants, and nodes that change their state",
+  none: "no property was exercised: a protocol of the shape 'none' needs a model, monitors, goals or invariants, and nodes that do something",
 } as const

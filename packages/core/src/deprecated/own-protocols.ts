@@ -1,6 +1,6 @@
 /** `quorate/own-protocols`, the earlier name of `quorate/user-protocols`. */
 
-import { completeProtocol, type DefinedProtocol } from '../model/complete-protocol.ts'
+import { type DefinedProtocol, withDerivedMembers } from '../model/complete-protocol.ts'
 import { withCurrentMembers } from '../model/deprecated-members.ts'
 import type { AnyNode, Protocol } from '../model/index.ts'
 import { withOwnVariants } from '../user-protocols/copied-variants.ts'
@@ -15,6 +15,6 @@ export {
 /** @deprecated Use `defineProtocol`. */
 export function makeKnown<N extends AnyNode>(protocol: Protocol<N>): Protocol<N> {
   return registerProtocol(
-    completeProtocol(withOwnVariants(withCurrentMembers(protocol) as DefinedProtocol<N>)),
+    withDerivedMembers(withOwnVariants(withCurrentMembers(protocol) as DefinedProtocol<N>)),
   )
 }

@@ -1,5 +1,7 @@
+import { maxOf } from '../base/long-lists.ts'
 import type { Chains } from '../checkers/chain/finalised-blocks.ts'
 import { ExactlyOnce } from '../checkers/exactly-once.ts'
+import { unexercisedIn } from '../checkers/specification/declared-checks.ts'
 import type { Checker, Micros, NodeId, Output, Violation } from '../model/index.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
 import { FaultDriver } from '../simulator/faults/fault-driver.ts'
@@ -32,11 +34,12 @@ import type { PropertyReport, RunReport } from './report.ts'
 import { replayCommand } from './scenario/replay-command.ts'
 import { RememberedForms } from './scenario/request-text.ts'
 import { brokenAssumptionsOf } from './verdict/broken-assumptions.ts'
+import { type GoalWatcher, goalWatchersOf } from './verdict/goal-watcher.ts'
 import { withLemmas } from './verdict/lemma-checker.ts'
 import { obstacleOf } from './verdict/liveness-premise.ts'
 import { missedFaults } from './verdict/missed-faults.ts'
 import { Progress } from './verdict/progress.ts'
-import { chainsOf, isSelected, propertiesOf } from './verdict/properties.ts'
+import { chainsOf, isSelected, propertiesOf, standardPropertiesIn } from './verdict/properties.ts'
 import { RunEvidence } from './verdict/run-evidence.ts'
 import { StallDetector } from './verdict/stalls.ts'
 import {
@@ -54,6 +57,7 @@ export type { ExperimentOptions }
 /** Why liveness cannot be demanded of such a run. */
 const endedByViolation = 'the run ended with a violation'
 const endedByStorm = 'the run ended in a message storm'
+const goalSliceMicros = 100_000
 const withReplay = lateProperty('replay')
 
 /**
@@ -84,6 +88,7 @@ export class Experiment {
   readonly requests: ScriptedRequests | undefined
   private readonly progress: Progress
   private readonly stalls: StallDetector
+  private readonly goals: readonly GoalWatcher[]
   private readonly chains: Chains | undefined
   /** The greatest index that any node has committed. */
   private committedIndex = 0
@@ -120,6 +125,8 @@ export class Experiment {
     this.clients = new Clients(plan, onLatency, this.asked?.forms, maxOperations)
     if (this.clients.proposals) this.clients.proposals.onAnswer = this.stopOnceAllDecided.bind(this)
     if (this.clients.keyValue) this.clients.keyValue.mustRetry = this.hasServedSince.bind(this)
+    if (this.clients.commands && plan.protocol.shape === 'none')
+      this.clients.commands.onResult = this.countResult.bind(this)
     const all = propertiesOf(plan, () => this.progress.sinceMicros, this.clients, this.chains)
     this.checkers = withLemmas(
       all.filter(({ property }) => isSelected(plan, property)),
@@ -129,7 +136,9 @@ export class Experiment {
     const triggers = triggerWatcherOf(plan)
     this.evidence = options.collectEvidence ? new RunEvidence(plan) : undefined
     const conditions = this.evidence?.conditions ?? []
-    const observers = [...this.checkers, ...conditions, ...(triggers ? [triggers] : [])]
+    this.goals = goalWatchersOf(plan, this.progress, () => this.world)
+    const ofGoals = this.goals.flatMap((goal) => goal.observers)
+    const observers = [...this.checkers, ...conditions, ...ofGoals, ...(triggers ? [triggers] : [])]
     if (this.chains) observers.unshift(this.chains)
     if (this.clients.store) this.clients.store.triggers = triggers
     this.world = new World(worldOptionsOf(plan, observers, options), this.clients.all)
@@ -213,6 +222,12 @@ export class Experiment {
     if (this.isComplete) this.world.stopped = true
   }
 
+  /** A protocol without outputs has nothing else to count. */
+  private countResult(): void {
+    this.decisions++
+    if (this.isComplete) this.world.stopped = true
+  }
+
   private recordDecision(node: NodeId, value: Uint8Array): void {
     if (this.plan.byzantine.has(node)) return
     this.decided.add(node, value)
@@ -246,7 +261,7 @@ export class Experiment {
         continue
       }
       const ended = world.advance(this.limitMicros, until)
-      if (ended === 'stopped') this.end()
+      if (ended === 'stopped') this.endUnlessGoalsAreOpen()
       else if (ended === 'time') this.atLimit()
     }
     return this.isOver || this.halted !== undefined
@@ -278,7 +293,23 @@ export class Experiment {
     const isDemanded = this.plan.chaos && this.obstacle() === undefined
     const micros = isDemanded ? this.stalls.extensionMicros(this.limitMicros, this.isComplete) : 0
     if (micros > 0) this.limitMicros += micros
-    else this.end()
+    else this.endUnlessGoalsAreOpen()
+  }
+
+  /** While a goal is open, the run goes on in short slices, and its clients start nothing new. */
+  private endUnlessGoalsAreOpen(): void {
+    const { world, goals } = this
+    const isDemanded = goals.length > 0 && !world.violation && this.obstacle() === undefined
+    const micros = isDemanded
+      ? maxOf(
+          goals.map((goal) => goal.remainingMicros()),
+          0,
+        )
+      : 0
+    if (micros === 0) return this.end()
+    this.clients.stop()
+    world.stopped = false
+    this.limitMicros = world.nowMicros + Math.min(micros, goalSliceMicros)
   }
 
   /** Whether the run has reached the scenario's `until`. */
@@ -319,9 +350,11 @@ export class Experiment {
 
   /** The check of the client history so far. It is reused until the history grows. */
   private historyCheck(): ClientHistoryCheck | undefined {
-    const { keyValue, listed } = this.clients
-    const clients = keyValue ?? (this.plan.workload === 'key-value' ? listed : undefined)
-    if (!clients || !isSelected(this.plan, 'linearizability')) return undefined
+    const { keyValue, listed, commands } = this.clients
+    const clients =
+      keyValue ?? commands ?? (this.plan.workload === 'key-value' ? listed : undefined)
+    const isChecked = standardPropertiesIn(this.plan).some(({ name }) => name === 'linearizability')
+    if (!clients || !isChecked || !isSelected(this.plan, 'linearizability')) return undefined
     if (this.clientCheck?.revision !== clients.history.revision) {
       const log = this.checkers.find((checker) => checker instanceof ExactlyOnce)
       this.clientCheck = new ClientHistoryCheck(clients, log)
@@ -358,6 +391,7 @@ export class Experiment {
       ...verdict,
       ...(outside.length > 0 ? { outside } : {}),
       ...(missed.length > 0 ? { missed } : {}),
+      ...this.unexercised(properties),
       ...(this.requests ? { requests: this.requests.report() } : {}),
       ...(expect && { asExpected: isAsExpected(plan, expect, verdict.verdict, properties) }),
       properties,
@@ -367,7 +401,7 @@ export class Experiment {
         messagesPerDecision: decisions === 0 ? null : world.transmission.messages / decisions,
         bytes: world.transmission.bytes,
         latencyMs: latencyMetrics(latency),
-        givenUp: clients.served?.givenUp ?? 0,
+        givenUp: (clients.served ?? clients.commands)?.givenUp ?? 0,
         stillWaiting,
         longestOutageMs: latency.count === 0 ? null : outageMicros / 1000,
         faults: this.faults.injected.length,
@@ -381,6 +415,13 @@ export class Experiment {
     }
     // Computed lazily: it takes longer than a short run, and sweeps rarely need it.
     return withReplay(report, () => replayCommand(plan.scenario))
+  }
+
+  private unexercised(properties: readonly PropertyReport[]): Pick<RunReport, 'unexercised'> {
+    const { plan, clients } = this
+    if (properties.some(({ witness }) => witness)) return {}
+    const found = unexercisedIn(plan.protocol, properties, [...(clients.commands?.sentKinds ?? [])])
+    return found.length > 0 ? { unexercised: found.map(({ what }) => what) } : {}
   }
 
   private ending(): Ending {
@@ -423,6 +464,8 @@ export class Experiment {
     const whyNot = this.stoppedBy ? endedByViolation : this.obstacle()
     for (const [name, liveness] of this.stalls.liveness(this.isComplete, whyNot === undefined))
       if (isSelected(plan, name)) reports.push(this.progress.report(name, liveness, whyNot))
+    for (const goal of this.goals)
+      reports.push(this.progress.report(goal.property, goal.liveness(), whyNot))
     return merged(reports)
   }
 }

@@ -95,6 +95,8 @@ export interface RunReport {
    * there are none.
    */
   readonly missed?: readonly string[]
+  /** What the protocol declares and the run has not exercised, such as `the goal 'totality'`; absent if there is nothing. */
+  readonly unexercised?: readonly string[]
   /** The outcome of each scripted request, one line each. */
   readonly requests?: readonly string[]
   readonly properties: readonly PropertyReport[]

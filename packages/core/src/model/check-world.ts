@@ -31,6 +31,14 @@ export interface WorldCommand {
   readonly sequence?: number
 }
 
+/** A client that chooses its commands as the protocol's `commands` and `nextCommand` say. */
+export interface WorldClient {
+  /** How many requests it may send, including those that repeat an earlier one. */
+  readonly requests: number
+  /** The node that receives them (default: any node, and each choice is explored). */
+  readonly node?: NodeId
+}
+
 /**
  * A scripted event before the search begins. It does not count against the bounds, and is not a step of a
  * counterexample. Records that it writes are durable at once.
@@ -69,6 +77,8 @@ export interface CheckWorld {
    */
   readonly winners?: readonly (readonly NodeId[])[]
   readonly commands?: readonly WorldCommand[]
+  /** Clients that send the protocol's own commands, one after the other. Each choice of a command is explored. */
+  readonly clients?: readonly WorldClient[]
   /** How often each kind of event may happen (default: never). `any` means without limit. */
   readonly bounds?: WorldBounds
   /**

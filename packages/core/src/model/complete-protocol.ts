@@ -1,3 +1,4 @@
+import { markAsBuiltIn } from './built-in-parts.ts'
 import {
   addDeprecatedMembers,
   type DeprecatedMember,
@@ -15,11 +16,17 @@ type Defaulted = 'defaultNodes' | 'brokenAssumptions' | 'swarmSettings'
 export type DefinedProtocol<N extends AnyNode = AnyNode> = Protocol<N> &
   Required<Pick<Protocol<N>, Defaulted>>
 
-/** Adds the derived members to a protocol. Users call `defineProtocol`, which also validates it and fills in defaults. */
-export function completeProtocol<N extends AnyNode>(
-  members: Omit<DefinedProtocol<N>, DeprecatedMember | 'narrate'> &
-    Partial<Pick<Protocol<N>, 'narrate'>>,
-): DefinedProtocol<N> {
+type Members<N extends AnyNode> = Omit<DefinedProtocol<N>, DeprecatedMember | 'narrate'> &
+  Partial<Pick<Protocol<N>, 'narrate'>>
+
+/** Completes a built-in protocol. Users call `defineProtocol`, which also validates it and fills in defaults. */
+export function completeProtocol<N extends AnyNode>(members: Members<N>): DefinedProtocol<N> {
+  markAsBuiltIn(members.node)
+  if (members.eventually) markAsBuiltIn(members.eventually)
+  return withDerivedMembers(members)
+}
+
+export function withDerivedMembers<N extends AnyNode>(members: Members<N>): DefinedProtocol<N> {
   const narrate = members.narrate ?? narrationOf(members.presentation)
   const presentation = members.presentation && withDeprecatedFields(members.presentation)
   for (const variant of [...members.attacks, ...members.mutants])

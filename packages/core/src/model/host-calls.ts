@@ -52,12 +52,28 @@ const outputType = union({
   mined: { block: text, height: natural },
   adopted: { tip: text, height: natural, disconnected: natural, connected: list(text) },
   finalised: { block: text, height: natural },
+  custom: { name: text },
 }) as Type<unknown>
 
 export function checkOutput(output: Output): void {
+  if (output?.kind === 'custom') return checkCustomOutput(output)
   checkMatches(outputType, output, 'output(event): event')
   if (output.kind === 'adopted' && (output.connected.at(-1) ?? output.tip) !== output.tip)
     throw new RangeError('output(event): connected must end with the tip')
+}
+
+function checkCustomOutput({ value, ...named }: Extract<Output, { kind: 'custom' }>): void {
+  checkMatches(outputType, named, 'output(event): event')
+  JSON.stringify(value, (_, part) => {
+    if (
+      !['bigint', 'function'].includes(typeof part) &&
+      !(part instanceof Set || part instanceof Map)
+    )
+      return part
+    throw new RangeError(
+      'output(event): event.value may hold only numbers, strings, booleans, bytes, arrays and objects',
+    )
+  })
 }
 
 const outcomeType = union({

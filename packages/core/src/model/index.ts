@@ -8,6 +8,7 @@ export type {
   OpeningEvent,
   WorldBound,
   WorldBounds,
+  WorldClient,
   WorldCommand,
 } from './check-world.ts'
 export type { Checker, CheckerContext, Invariant, Moment, Violation } from './checker.ts'
@@ -91,6 +92,15 @@ export { requestId } from './request-id.ts'
 export * from './schema/index.ts'
 export { microsUntilSlot, slotAt } from './slots.ts'
 export type { SnapshotHandle, SnapshotHead, SnapshotStore } from './snapshot-store.ts'
+export type {
+  ClientContext,
+  CommandModel,
+  GoalView,
+  LivenessGoal,
+  Monitor,
+  MonitorEvent,
+  RequestEvent,
+} from './specification.ts'
 export { stakeShare, stakesOf } from './stake.ts'
 export type { StateMachine } from './state-machine.ts'
 export { successionDelay } from './succession.ts'

@@ -34,6 +34,9 @@ export type Output =
     }
   /** This block of the node's chain and all its ancestors are final: the node will never disconnect them. */
   | { readonly kind: 'finalised'; readonly block: string; readonly height: number }
+  /** An event of the protocol's own, such as a delivery or an election. Only its monitors and goals interpret it. */
+  // biome-ignore lint/suspicious/noExplicitAny: only the protocol knows the type, and its monitors read the value
+  | { readonly kind: 'custom'; readonly name: string; readonly value?: any }
 
 /**
  * The reply to one client request.

@@ -12,11 +12,12 @@ import type { AnyNode, AnyNodeClass } from './machine.ts'
 import type { ParameterValues } from './parameters.ts'
 import type { FaultState, Presentation } from './presentation.ts'
 import type { SnapshotHandle } from './snapshot-store.ts'
+import type { ClientSpecification, LivenessGoal, Monitor } from './specification.ts'
 import type { Trigger } from './trigger.ts'
 import type { OfferedLoad } from './tuning.ts'
 
 /** A protocol's declaration: its guarantees, and everything that hosts, checkers, the command and the lab know about it. */
-export interface Protocol<N extends AnyNode = AnyNode> {
+export interface Protocol<N extends AnyNode = AnyNode> extends ClientSpecification {
   /** The name on the command line: `raft`. */
   readonly name: string
   /** The name in prose: `Raft`. */
@@ -182,9 +183,11 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   readonly invariants: readonly Invariant<N>[]
   /** Conditions that some state should satisfy. If one is never reached, the verdict is inconclusive. */
   readonly sometimes?: readonly SometimesCondition<N>[]
-  /**
-   * The liveness goal that the model checker checks.
-   */
+  /** Safety properties with a state of their own, which see requests, replies, outputs, crashes and the time. */
+  readonly monitors?: readonly Monitor[]
+  /** Liveness properties: "eventually B", or "whenever A, eventually B". */
+  readonly goals?: readonly LivenessGoal<N>[]
+  /** One goal without `whenever`. A built-in protocol restates its standard liveness property here, for small worlds. */
   readonly eventually?: Goal<N>
   /** The default worlds of the model checker, smallest first. */
   readonly worlds?: readonly CheckWorld[]

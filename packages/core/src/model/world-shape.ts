@@ -67,6 +67,15 @@ export const worldShape: JsonShape = {
         },
       },
     },
+    clients: {
+      type: 'array',
+      items: {
+        type: 'object',
+        required: ['requests'],
+        additionalProperties: false,
+        properties: { requests: count, node: nodeNumber },
+      },
+    },
     bounds: {
       type: 'object',
       additionalProperties: false,

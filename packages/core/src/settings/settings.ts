@@ -144,6 +144,7 @@ export const settings = {
       'proposals',
       'payments',
       'transactions',
+      'commands',
       'none',
       'store',
       'store+bursts',
@@ -151,7 +152,7 @@ export const settings = {
       'store+unanimous-first-election',
       ...storeBugs.map((bug) => `store+${bug}`),
     ],
-    what: 'client workload: key-value, store, proposals, payments, transactions or none',
+    what: 'client workload: key-value, store, proposals, payments, transactions, commands or none',
   },
   clients: {
     kind: 'whole',

@@ -26,6 +26,8 @@ export interface RunRow {
   readonly violated?: readonly string[]
   /** The properties that were inconclusive. */
   readonly undecided?: readonly string[]
+  /** What the protocol declares and the run has not exercised; absent if there is nothing. */
+  readonly unexercised?: readonly string[]
   /** How many cases each property examined; absent in older rows. */
   readonly examined?: { readonly [property: string]: number }
   readonly virtualSeconds: number
@@ -86,6 +88,7 @@ function rowOf(run: number, report: RunReport): RunRow {
     ...(report.asExpected === undefined ? {} : { asExpected: report.asExpected }),
     ...(violated.length > 0 ? { violated } : {}),
     ...(undecided.length > 0 ? { undecided } : {}),
+    ...(report.unexercised && { unexercised: report.unexercised }),
     examined: Object.fromEntries(
       properties.flatMap(({ name, examined }) => (examined ? [[name, examined.count]] : [])),
     ),
@@ -134,6 +137,7 @@ const rowShape: JsonShape = record(
     asExpected: { type: 'boolean' },
     violated: names,
     undecided: names,
+    unexercised: names,
     examined: { type: 'object', additionalProperties: count },
     latencyMs: record({ p50: measure, p99: measure, max: measure }),
     givenUp: count,

@@ -9,7 +9,7 @@ import type { RunRow } from './run-row.ts'
 import type { ShrunkRow } from './shrunk-row.ts'
 import type { Sweep, SweepPlan, SweepPoint } from './sweep.ts'
 import { commonPlacement, placementAt } from './sweep-placement.ts'
-import { evidenceOf, sweepVerdictOf } from './sweep-verdict.ts'
+import { evidenceOf, sweepVerdictOf, unexercisedOf } from './sweep-verdict.ts'
 
 /** One metric, over the runs of a point that report it. */
 export interface Measure {
@@ -88,6 +88,8 @@ export interface SweepReport {
   readonly evidence?: readonly Evidence[]
   /** For each property, the number of runs that exercised it. */
   readonly exercised?: readonly Evidence[]
+  /** What the protocol declares and no run has exercised, such as `the goal 'totality'`; absent if there is nothing. */
+  readonly unexercised?: readonly string[]
   readonly verdicts: { readonly [verdict in Verdict]: number }
   /**
    * The runs that failed: they have a violation, or not the verdict that the scenario expects. A violation
@@ -208,6 +210,7 @@ export function sweepReport(
     ...sweepVerdictOf(plan, done, failed, evidence),
     evidence,
     exercised: evidenceOf(done, 'examined'),
+    ...unexercisedOf(done),
     verdicts: {
       held: countOf(done, 'held'),
       violated: countOf(done, 'violated'),

@@ -17,6 +17,16 @@ export function evidenceOf(rows: readonly RunRow[], of: 'evidence' | 'examined')
   return [...counts].map(([name, runs]) => ({ name, reached: runs > 0, runs }))
 }
 
+/** What none of the runs has exercised. */
+export function unexercisedOf(rows: readonly RunRow[]): {
+  readonly unexercised?: readonly string[]
+} {
+  const unexercised = rows[0]?.unexercised?.filter((what) =>
+    rows.every((row) => row.unexercised?.includes(what)),
+  )
+  return unexercised?.length ? { unexercised } : {}
+}
+
 /**
  * The verdict on a whole sweep, and why it is inconclusive if it is.
  * @param rows the runs that are done

@@ -23,6 +23,17 @@ const fields = <M extends Member>(
   properties: Record<KeyOf<NonNullable<Protocol[M]>>, JsonShape>,
   ...required: string[]
 ): JsonShape => ({ ...object, properties, required, additionalProperties: false })
+const observer = {
+  property: text,
+  replaces: text,
+  initial: {},
+  requested: callback,
+  replied: callback,
+  refused: callback,
+  output: callback,
+  crashed: callback,
+  restarted: callback,
+}
 const axes = Object.fromEntries(
   Object.entries(designAxes).map(([axis, { answers }]) => [axis, { enum: answers }]),
 )
@@ -53,10 +64,17 @@ export const declarationTable: Record<Member, Row> = {
   requests: [fields<'requests'>({ propose: callback, write: callback, read: callback, submit: callback, pay: callback, configure: callback, transfer: callback }), "functions that turn a workload's requests into your commands", '`propose`, `write` and `read`, as above'],
   clients: [fields<'clients'>({ asks: oneOf('one', 'all'), matchingReplies: callback, signs: flag }, 'matchingReplies'), 'how clients [protect themselves from Byzantine nodes](#clients-of-a-byzantine-log)', 'a client asks one node, accepts its reply, and does not sign'],
   proposedValues: [list(text), 'the values that clients may propose', 'any text'],
+  commands: [{ type: ['array', 'function'] }, '[what clients send](specifications.md#commands): examples, or a function that draws a command', 'drawn from the schema'],
+  nextCommand: [callback, "the command that follows from a client's previous `{ command, result }`, such as an unlock"],
+  retries: [flag, 'whether those clients repeat a request under the same id until it has a result', 'they give up'],
+  result: [{ type: ['object', 'function'] }, '[the schema type](specifications.md#results) in which the results of replies are encoded', 'results are bytes'],
+  model: [fields<'model'>({ initial: {}, step: callback, partition: callback }, 'initial'), '[a sequential model](specifications.md#a-sequential-model), with respect to which replies must be linearizable'],
   invariants: [list(fields<'invariants'>({ property: text, broken: callback, stable: flag }, 'property')), "predicates over the live nodes: `broken(nodes)` returns `{ nodes, message }` or `undefined`. The model checker checks them in every state, and the simulator after each of a run's first 1,000 steps and then at growing intervals"],
   sometimes: [list(fields<'sometimes'>({ property: text, holds: callback })), 'conditions that some state should satisfy, such as a second view: `holds({ nodes })` returns a boolean. They are tested in the same states as invariants. If one is [never reached](questions/sweeps.md#what-the-runs-reached), the verdict is inconclusive'],
-  eventually: [fields<'eventually'>({ property: text, reached: callback }, 'property'), 'the goal for `check --liveness` and [the deep search](checking/deep-search.md#liveness): `reached(nodes)` returns a boolean', 'in the deep search, the standard liveness properties'],
-  checkers: [callback, 'a function that returns [checkers](reference/quorate.properties.md#checker) of further properties, for one simulated run. `check` does not use them'],
+  monitors: [list(fields<'monitors'>(observer, 'property')), '[safety properties with a state of their own](specifications.md#monitors), which see requests, replies, outputs, crashes and the time'],
+  goals: [list(fields<'goals'>({ ...observer, whenever: callback, eventually: callback }, 'property')), '[liveness properties](specifications.md#goals): "eventually B", or "whenever A, eventually B"'],
+  eventually: [fields<'eventually'>({ property: text, reached: callback }, 'property'), 'an older way to declare one goal: `reached(nodes)` returns a boolean'],
+  checkers: [callback, 'a function that returns [checkers](reference/quorate.properties.md#checker) of further properties, for one simulated run. The model checker does not use them, so prefer `monitors`'],
   lemmas: [list(text), "the properties that are only steps of the proof. Outside the protocol's assumptions, their violation does not end a run"],
   rateBounds: [list(fields<'rateBounds'>({ property: text, maxRate: share }, 'property', 'maxRate')), 'the properties that hold only [with high probability](questions/sweeps.md#properties-that-hold-with-high-probability)'],
   executedBatches: [callback, 'how many batches and entries a node has executed, so that state-machine safety compares both'],

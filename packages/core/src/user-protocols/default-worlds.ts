@@ -1,10 +1,17 @@
+import {
+  type CommandDeclaration,
+  hasOnlyOwnCommands,
+  hasOwnCommands,
+} from '../checkers/specification/own-commands.ts'
 import type { CheckWorld, Protocol } from '../model/index.ts'
 import { positionsFor } from '../model/world-positions.ts'
 import type { ChainDeclaration } from './chain-assumptions.ts'
 import { defaultChainWorlds } from './default-chain-worlds.ts'
 
 /** The members of a protocol from which its worlds are derived. */
-type Declaration = ChainDeclaration & Pick<Protocol, 'shape' | 'proposedValues'>
+type Declaration = ChainDeclaration &
+  CommandDeclaration &
+  Pick<Protocol, 'shape' | 'proposedValues'>
 
 /** Larger clusters have too many states. This size is enough for n > 5f. */
 const maxNodes = 6
@@ -14,16 +21,65 @@ const maxRounds = 4
 /** The worlds of a protocol that declares none. */
 export function defaultWorlds(declaration: Declaration): CheckWorld[] {
   if (declaration.shape === 'chain') return defaultChainWorlds(declaration)
-  const worlds = [...worldsWithCrashes(declaration), ...worldsWithReads(declaration)]
-  const more =
-    declaration.family === 'byzantine'
-      ? worldsWithTwins(declaration)
-      : worldsWithTwoTimeouts(declaration)
-  return [...worlds, ...more].map((world) => ({
+  const standard = hasOnlyOwnCommands(declaration) ? [] : worldsWithRequests(declaration)
+  return [...standard, ...worldsWithClients(declaration)].map((world) => ({
     ...(needsLockstep(declaration) ? inLockstep(world) : world),
     ...positionsFor(declaration.node),
     capped: true,
   }))
+}
+
+function worldsWithRequests(declaration: Declaration): CheckWorld[] {
+  const { shape, family } = declaration
+  const withReads = worldsWithReads(declaration)
+  // Without outputs, only a read can show that a write went wrong.
+  if (shape === 'none' && withReads.length > 0) return withReads
+  const more =
+    family === 'byzantine' ? worldsWithTwins(declaration) : worldsWithTwoTimeouts(declaration)
+  return [...worldsWithCrashes(declaration), ...withReads, ...more]
+}
+
+/** The worlds in which clients send the protocol's own commands. */
+function worldsWithClients(declaration: Declaration): CheckWorld[] {
+  if (!hasOwnCommands(declaration)) return []
+  const { family, resilience } = declaration
+  const isByzantine = family === 'byzantine'
+  const nodes = (isByzantine && tolerantSizes(resilience)[0]) || 3
+  const timeouts = timeoutsOf(declaration)
+  const isLossy = !needsLockstep(declaration)
+  const [one, two] = [{ requests: 1 }, { requests: 2 }]
+  const worlds: Omit<CheckWorld, 'nodes'>[] = [
+    { name: 'one client, one request', clients: [one], bounds: { timeouts } },
+    { name: 'one client, two requests', clients: [two], bounds: { timeouts } },
+    { name: 'two clients', clients: [one, one], bounds: { timeouts } },
+    {
+      name: `two clients, a crash${isLossy ? ', a message lost' : ''}`,
+      clients: [one, one],
+      bounds: { timeouts, crashes: 1, ...(isLossy && { losses: 1 }) },
+    },
+    {
+      name: 'two clients, three requests',
+      clients: [two, one],
+      bounds: { timeouts: 2 * timeouts },
+    },
+  ]
+  const second = Array.from({ length: Math.floor((nodes - 1) / 2) }, (_, i) => nodes - 1 - i)
+  const withTwins = {
+    name: 'two clients, node 0 equivocates',
+    twins: [{ node: 0, second, hears: 'at once' }],
+    clients: [
+      { ...one, node: 0 },
+      { ...one, node: 0 },
+    ],
+  } as const
+  return [...worlds, ...(isByzantine ? [withTwins] : [])].map((world) => ({ ...world, nodes }))
+}
+
+/** The sizes of the clusters that tolerate a fault, smallest first. */
+function tolerantSizes(resilience: Declaration['resilience']): number[] {
+  return Array.from({ length: maxNodes - 2 }, (_, i) => i + 3).filter(
+    (nodes) => resilience.maximumFaulty(nodes) > 0,
+  )
 }
 
 /** A synchronous protocol may assume that no message is late or lost. */
@@ -65,8 +121,8 @@ function worldsWithTwoTimeouts(declaration: Declaration): CheckWorld[] {
 }
 
 function worldsWithReads(declaration: Declaration): CheckWorld[] {
-  const { shape, requests } = declaration
-  if (shape !== 'log' || !requests.write || !requests.read) return []
+  const { requests } = declaration
+  if (!requests.write || !requests.read) return []
   const timeouts = timeoutsOf(declaration)
   const commands = [{ write: 'a' }, { read: true }] as const
   return [
@@ -88,9 +144,7 @@ function worldsWithReads(declaration: Declaration): CheckWorld[] {
 function worldsWithTwins({ resilience, requests, proposedValues = [] }: Declaration): CheckWorld[] {
   const [a = 'a', b = 'b'] = proposedValues
   if (!requests.propose && !requests.write) return []
-  const sizes = Array.from({ length: maxNodes - 2 }, (_, i) => i + 3)
-    .filter((nodes) => resilience.maximumFaulty(nodes) > 0)
-    .slice(0, 2)
+  const sizes = tolerantSizes(resilience).slice(0, 2)
   const ask = (text: string) => (requests.propose ? { propose: text } : { write: text })
   return sizes.flatMap((nodes) =>
     [0, 1].map((node): CheckWorld => {

@@ -1,26 +1,31 @@
 import { checkDeclared, type UnknownField } from '../base/json-shape.ts'
 import { longestOutageSpacings } from '../checkers/chain/longest-outage.ts'
+import { declaresCommands } from '../checkers/specification/own-commands.ts'
 import { finality } from '../checkers/standard-properties.ts'
 import { blockIntervalOf } from '../model/block-interval.ts'
-import { completeProtocol } from '../model/complete-protocol.ts'
+import { withDerivedMembers } from '../model/complete-protocol.ts'
 import { type DeprecatedMember, withCurrentMembers } from '../model/deprecated-members.ts'
 import { witnesses } from '../model/evidence.ts'
 import {
   type AnyNode,
   type DefinedProtocol,
   encode,
+  type LivenessGoal,
+  type Monitor,
   microsPerSecond,
   type ParameterDeclaration,
   type Protocol,
   type RequestForms,
   type Type,
 } from '../model/index.ts'
+import type { ClientSpecification, Unchecked } from '../model/specification.ts'
 import { checkWorldValues } from '../model/world-shape.ts'
 import { withOwnVariants } from './copied-variants.ts'
 import { declarationShape, families, shapes } from './declaration-table.ts'
 import { defaultSwarmSettings } from './default-swarm-settings.ts'
 import { defaultWorlds } from './default-worlds.ts'
 import { guardedCallbacks } from './guarded-callbacks.ts'
+import { guardedSpecification } from './guarded-specification.ts'
 import { InvariantChecker } from './invariant-checker.ts'
 import { registerProtocol } from './registry.ts'
 import { unknownKeys } from './unknown-keys.ts'
@@ -29,17 +34,35 @@ import { unknownKeys } from './unknown-keys.ts'
  * The argument of `defineProtocol`. The name, fault model, shape and class are required. Every other
  * member of `Protocol` has a default.
  */
-export type ProtocolDeclaration<N extends AnyNode = AnyNode> = Partial<Protocol<N>> &
-  Pick<Protocol<N>, 'name' | 'family' | 'shape' | 'node'>
+export type ProtocolDeclaration<
+  N extends AnyNode = AnyNode,
+  Result = Unchecked,
+  ModelState = Unchecked,
+> = Omit<Partial<Protocol<N>>, keyof Specification<N, Result, ModelState>> &
+  Pick<Protocol<N>, 'name' | 'family' | 'shape' | 'node'> &
+  Specification<N, Result, ModelState>
+
+/** The commands of a class, as its method `propose` takes them. */
+type CommandOf<N extends AnyNode> = unknown extends Parameters<N['propose']>[0]
+  ? Unchecked
+  : Parameters<N['propose']>[0] extends undefined
+    ? Unchecked
+    : Parameters<N['propose']>[0]
+
+interface Specification<N extends AnyNode, Result, ModelState>
+  extends ClientSpecification<CommandOf<N>, Result, ModelState> {
+  readonly monitors?: readonly Monitor<Unchecked, CommandOf<N>, Result>[]
+  readonly goals?: readonly LivenessGoal<N, Unchecked, CommandOf<N>, Result>[]
+}
 
 /**
  * Validates a user's protocol, fills in the defaults and registers it, so that scenarios can name it.
  * @throws RangeError for what is missing or wrong, in one line
  */
-export function defineProtocol<N extends AnyNode>(
-  declared: ProtocolDeclaration<N>,
+export function defineProtocol<N extends AnyNode, Result = Uint8Array, ModelState = unknown>(
+  declared: ProtocolDeclaration<N, Result, ModelState>,
 ): DefinedProtocol<N> {
-  const declaration = withCurrentMembers(declared)
+  const declaration = withCurrentMembers(declared as ProtocolDeclaration<N>)
   checkRequired(declaration)
   // JavaScript programs also write null for a member that they leave out.
   const given = Object.entries(declaration).filter(([, one]) => one !== undefined && one !== null)
@@ -76,9 +99,10 @@ export function defineProtocol<N extends AnyNode>(
     ...(family === 'proof-of-work' && shape === 'chain' && miningDefaults(members)),
   }
   const defined = { ...defaults, ...members, requests, ...guardedCallbacks(declaration) }
+  Object.assign(defined, guardedSpecification(defined as never))
   const worlds = defined.worlds ?? defaultWorlds(defined)
   return registerProtocol(
-    completeProtocol(withOwnVariants({ ...defined, worlds, checkers: withInvariants(defined) })),
+    withDerivedMembers(withOwnVariants({ ...defined, worlds, checkers: withInvariants(defined) })),
   )
 }
 
@@ -147,16 +171,20 @@ function checkMembers(members: Partial<ProtocolDeclaration>): UnknownField[] {
  * The requests for which the class has a command: `propose: { value }`, `write` and `read: { body
  * }`.
  */
-function requestsOf({ name, node }: ProtocolDeclaration): RequestForms {
+function requestsOf(declaration: ProtocolDeclaration): RequestForms {
+  const { name, node } = declaration
+  const isOwn = declaresCommands(declaration)
   const type = node.schema.command as Type<unknown> & { readonly kinds: readonly string[] }
   const form = (kind: string, field: string) => {
-    if (!type.kinds.includes(kind)) return undefined
+    // The author's clients, and not those of a key-value store, decide what a read and a write mean.
+    if (!type.kinds.includes(kind) || (isOwn && kind !== 'propose')) return undefined
     const command = (content: Uint8Array) => ({ kind, [field]: content })
     try {
       encode(type, command(new Uint8Array(1)))
     } catch {
+      if (isOwn) return undefined
       throw new RangeError(
-        `${name}: its command ${kind} has fields other than ${field}: declare in requests how to build it`,
+        `${name}: its command ${kind} has fields other than ${field}: declare a model or commands for it, or say in requests how to build it`,
       )
     }
     return command

@@ -9,17 +9,27 @@ export function droppedProperties(protocol: Declared): string | undefined {
   )
   if (request)
     return `no client uses the unknown key '${request.path}'${didYouMean(request.name, request.known)}`
+  // Without a misspelt method or condition, a monitor or a goal would check something else.
+  const member = protocol[unknownKeys]?.find(
+    ({ path, name, value, known }) =>
+      (/^(monitors|goals|model)[.[]/.test(path) && typeof value === 'function') ||
+      (path === name &&
+        didYouMean(name, ['commands', 'nextCommand']) !== '' &&
+        known.includes('commands')),
+  )
+  if (member)
+    return `the unknown key '${member.path}' was ignored: rename or remove it${didYouMean(member.name, member.known)}`
   const dropped = protocol[unknownKeys]?.find(looksLikeProperty)
   if (!dropped) return undefined
-  return `the unknown key '${dropped.path}' looks like a property, and was not checked: move it to the protocol's invariants, sometimes, eventually or checkers, or remove it`
+  return `the unknown key '${dropped.path}' looks like a property, and was not checked: move it to the protocol's invariants, monitors, goals or sometimes, or remove it`
 }
 
 const propertyWords =
-  'invariants properties checkers sometimes eventually always never safety liveness goals assertions'
+  'invariants properties checkers sometimes eventually always never safety liveness goals monitors model assertions specification'
 
 function looksLikeProperty({ path, name, value }: UnknownField): boolean {
   // A property is checked whatever other fields it has.
-  if (/^(invariants|sometimes|eventually)[.[]/.test(path)) return false
+  if (/^(invariants|sometimes|eventually|monitors|goals)[.[]/.test(path)) return false
   const isProperty = (one: unknown) =>
     ['property', 'broken', 'holds', 'reached'].some((key) => key in Object(one))
   return (

@@ -1,3 +1,4 @@
+import { isBuiltIn } from '../model/built-in-parts.ts'
 import { checkerObservations } from '../model/checker.ts'
 import type {
   AnyNode,
@@ -11,13 +12,8 @@ import type {
   Type,
   Violation,
 } from '../model/index.ts'
-import { ProtocolError, thrownText } from '../model/protocol-error.ts'
 import { checkMatches, describeValue } from '../model/schema/mismatch.ts'
-
-type Callback = (...given: never[]) => unknown
-
-/** Throws a RangeError if a callback's result is not what its caller needs. */
-type ResultCheck = (result: unknown) => void
+import { Guard, isOfType, type ResultCheck, wrongResult } from './guard.ts'
 
 /** The callbacks of a declaration, and the type of their results. `checkParameters` throws by design. */
 const resultTypes = {
@@ -71,7 +67,7 @@ export function guardedCallbacks<N extends AnyNode>(
     )
   if (declaration.brokenByFaulty)
     guarded.brokenByFaulty = guard.method(declaration, 'brokenByFaulty', 'brokenByFaulty')
-  if (eventually) {
+  if (eventually && !isBuiltIn(eventually)) {
     const reached = guard.method(eventually, 'reached', 'eventually.reached')
     guarded.eventually = { ...eventually, property: eventually.property, reached }
   }
@@ -82,46 +78,6 @@ export function guardedCallbacks<N extends AnyNode>(
   }
   if (requests) guarded.requests = guardedRequests(requests, node.schema.command, guard)
   return guarded
-}
-
-/** Wraps the callbacks of one protocol. */
-class Guard {
-  readonly #protocol: string
-
-  constructor(protocol: string) {
-    this.#protocol = protocol
-  }
-
-  /** @param what the method as an error message names it */
-  method(owner: object, name: string, what: string, check?: ResultCheck): Callback {
-    const method = (owner as { readonly [name: string]: unknown } | undefined)?.[name]
-    if (typeof method !== 'function')
-      throw new RangeError(`${this.#protocol}: ${what} must be a function`)
-    return (...given) => {
-      try {
-        const result = method.apply(owner, given)
-        check?.(result)
-        return result
-      } catch (error) {
-        throw error instanceof ProtocolError ? error : this.failure(what, thrownText(error))
-      }
-    }
-  }
-
-  failure(what: string, cause: string): ProtocolError {
-    return new ProtocolError(`${this.#protocol}: ${what} failed: ${cause}`)
-  }
-}
-
-function wrongResult(result: unknown, expected: string): RangeError {
-  return new RangeError(`it returned ${describeValue(result)}, but must return ${expected}`)
-}
-
-function isOfType(type: 'string' | 'number' | 'boolean' | 'object'): ResultCheck {
-  return (result) => {
-    if (typeof result !== type || result === null || Number.isNaN(result))
-      throw wrongResult(result, type === 'object' ? 'an object' : `a ${type}`)
-  }
 }
 
 function checkCheckers(result: unknown): void {

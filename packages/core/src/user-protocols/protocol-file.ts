@@ -1,4 +1,4 @@
-import { completeProtocol } from '../model/complete-protocol.ts'
+import { withDerivedMembers } from '../model/complete-protocol.ts'
 import { defineProtocol, type ProtocolDeclaration } from './define-protocol.ts'
 import { registerProtocol } from './registry.ts'
 
@@ -17,7 +17,7 @@ export function registerProtocolFile(
     throw new RangeError(`${file} exports no protocol: write ${example}`)
   }
   try {
-    registerProtocol(completeProtocol({ ...defineProtocol(protocol), name: file }))
+    registerProtocol(withDerivedMembers({ ...defineProtocol(protocol), name: file }))
     return protocol.name
   } catch (error) {
     if (error instanceof RangeError) throw new RangeError(`${file}: ${error.message}`)

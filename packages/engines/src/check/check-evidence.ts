@@ -1,3 +1,8 @@
+import {
+  type Unexercised,
+  unexercisedIn,
+} from '@quorate/core/checkers/specification/declared-checks'
+import { goalsOf } from '@quorate/core/checkers/specification/goals'
 import { ifUnexercised, standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import type { Evidence } from '@quorate/core/model'
 import { witnesses } from '@quorate/core/model/evidence'
@@ -6,6 +11,7 @@ import type { CheckWorld } from '@quorate/core/model-checker'
 import { livenessPropertiesOf } from '@quorate/core/model-checker/liveness/progress'
 import { maxExamined } from '@quorate/core/model-checker/world/history'
 import type { CheckSubject } from './check-subject.ts'
+import { commandKindsIn } from './not-covered.ts'
 import type { DeepOutcome } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'
 import { type SimulationsOutcome, simulatedProperties } from './simulations/simulations-report.ts'
@@ -27,7 +33,9 @@ export function mergedProperties(
   const ofTrials = maxExamined(results.flatMap((result) => Object.entries(result.examined ?? {})))
   const isSelection = planned.every(({ data }) => (data as CheckWorld).properties)
   // A declared goal is decided in the worlds themselves.
-  const isAsked = search?.plan.liveness && !protocol?.eventually
+  const declared = protocol ? goalsOf(protocol).map(({ property }) => property) : []
+  const isAsked = (name: string) =>
+    search?.plan.liveness && !protocol?.eventually && !declared.includes(name)
   const safety = (protocol ? standardPropertiesOf(protocol) : []).flatMap((row) =>
     row.kind === 'safety' ? (row.checkedAs ?? row.name) : [],
   )
@@ -48,11 +56,11 @@ export function mergedProperties(
       .filter((name) => !isSelection || ofTrials[name])
       .map((name): CheckedProperty => {
         const kind = goals.includes(name) ? 'liveness' : 'safety'
-        const none =
-          kind === 'safety'
-            ? 'world that checks it'
-            : `fair run with progress${isAsked ? '' : ' (see --liveness)'}`
-        const isOpen = isAsked && kind === 'liveness' && !ofTrials[name]
+        const noFairRun = declared.includes(name)
+          ? 'state that demands it'
+          : `fair run with progress${isAsked(name) ? '' : ' (see --liveness)'}`
+        const none = kind === 'safety' ? 'world that checks it' : noFairRun
+        const isOpen = isAsked(name) && kind === 'liveness' && !ofTrials[name]
         const found = ofTrials[name] ?? examined(0, '', none)
         return {
           name,
@@ -94,8 +102,10 @@ export function evidenceOf(
 ): Evidence[] {
   if (!protocol) return []
   // A log's worlds without writes check other things.
-  const hasWrites = searched.some(({ world }) =>
-    (world.data as CheckWorld).commands?.some(({ write }) => write !== undefined),
+  const hasWrites = searched.some(
+    ({ world }) =>
+      (world.data as CheckWorld).commands?.some(({ write }) => write !== undefined) ||
+      (world.data as CheckWorld).clients?.length,
   )
   const mustDecide = protocol.shape === 'log' ? hasWrites : protocol.shape !== 'none'
   const results = [...searched.map((one) => one.searched), ...(deep?.trials ?? [])]
@@ -114,6 +124,31 @@ export function evidenceOf(
       .filter(({ kind }) => kind === 'sometimes')
       .map(({ name, held }) => ({ name, reached: held || isReached(name) })),
   ]
+}
+
+/** What the protocol declares, and no search has exercised. */
+export function unexercisedBy(
+  { protocol }: CheckSubject,
+  searched: readonly SearchedWorld[],
+  properties: readonly CheckedProperty[],
+  deep: DeepOutcome | undefined,
+  simulations: SimulationsOutcome | undefined,
+): Unexercised[] {
+  if (!protocol) return []
+  const batches = simulations?.batches ?? []
+  const sentKinds = [
+    ...commandKindsIn(searched.map(({ world, searched: { result } }) => ({ world, result }))),
+    ...(deep?.trials ?? []).flatMap(({ result }) => result.commandKinds ?? []),
+    ...batches.flatMap(({ commandKinds }) => commandKinds),
+  ]
+  // The report lists a checker only if a simulation has exercised it.
+  const simulated = new Map(
+    batches.flatMap(({ examined }) => examined).map((one) => [one.name, one]),
+  )
+  const unlisted = [...simulated.values()]
+    .filter(({ name }) => !properties.some((one) => one.name === name))
+    .map((one) => ({ name: one.name, examined: one }))
+  return unexercisedIn(protocol, [...properties, ...unlisted], sentKinds)
 }
 
 /** Properties of decisions hold trivially if there is none. */

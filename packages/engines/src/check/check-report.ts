@@ -1,9 +1,11 @@
+import type { Unexercised } from '@quorate/core/checkers/specification/declared-checks'
 import { ifUnexercised } from '@quorate/core/checkers/standard-properties'
 import { displayName, type Evidence, maxOf } from '@quorate/core/model'
 import { doubt, type Finding, findingOf, judge } from '@quorate/core/model/verdict'
+import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
 import { droppedProperties } from '@quorate/core/user-protocols/dropped-properties'
 import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
-import { evidenceOf, mergedProperties, vacuity } from './check-evidence.ts'
+import { evidenceOf, mergedProperties, unexercisedBy, vacuity } from './check-evidence.ts'
 import type { CheckSubject } from './check-subject.ts'
 import { type DeepSearchReport, deepSearchReport, searchedWorlds } from './deep-report.ts'
 import { drawsIn, type ExploredWorld, notCoveredBy } from './not-covered.ts'
@@ -45,6 +47,8 @@ export interface CheckReport
   readonly skipped: readonly SkippedWorld[]
   /** What was reached: a decision, the situations that a protocol must survive, and its `sometimes` conditions. */
   readonly evidence: readonly Evidence[]
+  /** What the protocol declares and no search has exercised, such as `the goal 'totality'`; absent if there is nothing. */
+  readonly unexercised?: readonly string[]
   /** The values that `host.random()` returned in any search, in ascending order. */
   readonly draws?: readonly number[]
   /** Absent if there were none. If one finds a violation, it is their `failure`, and no world has a counterexample. */
@@ -84,22 +88,18 @@ export function checkReport(
   const worlds = searched.map((one) => worldReport(one.world, one.searched))
   const ofDeep = deepWorlds.map((one) => worldReport(one.world, one.searched))
   const properties = mergedProperties(subject, [...worlds, ...ofDeep], deep, simulations)
-  const evidence = evidenceOf(
-    subject,
-    [...exhaustive, ...deepWorlds],
-    properties,
-    deep,
-    simulations,
-  )
+  const results = [[...exhaustive, ...deepWorlds], properties, deep, simulations] as const
+  const evidence = evidenceOf(subject, ...results)
+  const unexercised = unexercisedBy(subject, ...results)
+  // Whoever chooses the worlds or the properties may leave some out on purpose.
+  const idle = simulations && !isSelection(subject) ? unexercised[0] : undefined
   const simulated =
     simulations && subject.protocol && simulationsReport(subject.protocol, simulations)
   const storm = simulations && stormText(simulations)
-  const sum = (of: (world: CheckedWorldReport) => number) =>
-    worlds.reduce((total, world) => total + of(world), 0)
   const ignoresSamples = !interrupted && worlds.some(({ sampled }) => !sampled)
   const verdict = verdictOf(
     subject,
-    { worlds, properties, evidence },
+    { worlds, properties, evidence, idle },
     [{ violation: simulated?.failure?.because, examined: { count: 0 } }, doubt(storm)],
     interrupted,
   )
@@ -107,30 +107,26 @@ export function checkReport(
     ({ complete, sampled, verdict }) =>
       complete || (sampled && verdict !== 'violated' && ignoresSamples),
   )
-  const seconds = sum((world) => world.seconds)
-  const uniqueStates = sum((world) => world.uniqueStates)
+  const { seconds, ...totals } = totalsOf(worlds)
   return {
     schema: 'quorate.check/1',
     subject: subject.name,
     search,
     ...verdict,
-    uniqueStates,
-    generatedStates: sum((world) => world.generatedStates),
-    depth: maxOf(
-      worlds.map((world) => world.depth),
-      0,
-    ),
+    ...totals,
     complete:
       isExplored &&
       !(simulated?.failure ?? storm) &&
       subject.worlds.every(({ name }) => exhaustive.some(({ world }) => world.name === name)),
     properties,
     seconds,
-    statesPerSecond: perSecond(uniqueStates, seconds),
+    statesPerSecond: perSecond(totals.uniqueStates, seconds),
     worlds,
     draws: drawsIn([...exhaustive.map((one) => one.searched), ...(deep?.trials ?? [])]),
     skipped,
     evidence,
+    ...(unexercised.length > 0 &&
+      verdict.verdict !== 'violated' && { unexercised: unexercised.map(({ what }) => what) }),
     ...(simulated && { simulations: simulated }),
     ...(deep && { deepSearch: deepSearchReport(deep) }),
     ...(linesNeverRun && { linesNeverRun }),
@@ -143,6 +139,36 @@ export function checkReport(
   }
 }
 
+function totalsOf(worlds: readonly CheckedWorldReport[]) {
+  const sum = (of: (world: CheckedWorldReport) => number) =>
+    worlds.reduce((total, world) => total + of(world), 0)
+  return {
+    uniqueStates: sum((world) => world.uniqueStates),
+    generatedStates: sum((world) => world.generatedStates),
+    depth: maxOf(
+      worlds.map((world) => world.depth),
+      0,
+    ),
+    seconds: sum((world) => world.seconds),
+  }
+}
+
+function isSelection({ deep }: CheckSubject): boolean {
+  return deep !== undefined && userSettingsOf(deep.plan).properties !== undefined
+}
+
+/** Samples prove nothing, so `held` needs a world that is explored in full, and that has exercised a property. */
+function unproved(
+  worlds: CheckReport['worlds'],
+  properties: CheckReport['properties'],
+): string | undefined {
+  if (worlds.some(({ verdict, sampled }) => verdict === 'held' && !sampled)) return undefined
+  if (worlds.some(({ sampled }) => sampled))
+    return 'no violation was found, but every world that exercises a property is too large to explore in full: declare a smaller one in worlds'
+  if (properties.every(({ examined }) => !examined?.count)) return undefined
+  return 'no violation was found, but only random runs have exercised a property: for a proof, declare a model, a monitor, a goal or an invariant, and a world that exercises it'
+}
+
 function exploredWorlds(searched: CheckOutcome['searched']): ExploredWorld[] {
   return searched
     .filter((one) => one.searched.result.complete)
@@ -151,7 +177,14 @@ function exploredWorlds(searched: CheckOutcome['searched']): ExploredWorld[] {
 
 function verdictOf(
   subject: CheckSubject,
-  { worlds, properties, evidence }: Pick<CheckReport, 'worlds' | 'properties' | 'evidence'>,
+  {
+    worlds,
+    properties,
+    evidence,
+    idle,
+  }: Pick<CheckReport, 'worlds' | 'properties' | 'evidence'> & {
+    readonly idle: Unexercised | undefined
+  },
   ofSimulations: readonly Finding[],
   interrupted: boolean,
 ) {
@@ -164,10 +197,6 @@ function verdictOf(
     .map(({ name, verdict, because }) =>
       findingOf({ verdict, because: `${displayName(protocol, name)}: ${because}` }),
     )
-  // Samples prove nothing, so `held` needs a world that is explored in full.
-  const unproved = worlds.every(({ sampled }) => sampled)
-    ? 'no violation was found, but every world is too large to explore in full: declare a smaller one in worlds'
-    : undefined
   const open = properties.find(({ undecided, searched }) => undecided && searched)
   return judge(
     [
@@ -178,7 +207,9 @@ function verdictOf(
           ? `interrupted${worlds.length >= subject.worlds.length ? ' during the deep search' : ''}; no violation so far`
           : undefined,
       ),
-      doubt((protocol && droppedProperties(protocol)) ?? vacuity(subject, evidence) ?? unproved),
+      doubt((protocol && droppedProperties(protocol)) ?? vacuity(subject, evidence)),
+      doubt(idle && `${idle.what} was not exercised: ${idle.advice}`),
+      doubt(unproved(worlds, properties)),
       doubt(
         open &&
           `${open.name} was not checked: it needs the deep search, in a world that makes progress from its initial state; try quorate run`,

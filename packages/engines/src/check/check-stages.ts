@@ -79,13 +79,22 @@ function deepStepsOf({ deep, worlds }: CheckSubject, choice: SearchChoice): numb
   if (worlds.some(hasLimit)) return 0
   const isSmall = worlds.every(({ options }) => options.nodes <= maxSlots / 2)
   if (!onlyOwnWorlds) return defaultDeepSteps(protocol)
-  return !isSmall ? 0 : liveness && !protocol.eventually ? livenessSteps : evidenceSteps
+  return !isSmall
+    ? 0
+    : liveness && !protocol.eventually && !protocol.goals?.length
+      ? livenessSteps
+      : evidenceSteps
 }
 
 /** Liveness needs the whole graph of states, which only a plain breadth-first search keeps. */
 function checkGoals(subject: CheckSubject, { name, symmetry, reduction }: SearchChoice): void {
   const plain = name === 'breadth-first' && symmetry === 'none' && reduction === 'none'
-  if (plain || name === 'deep' || !subject.worlds.some(({ goal, asked }) => goal && asked)) return
+  if (
+    plain ||
+    name === 'deep' ||
+    !subject.worlds.some(({ goal, goals, asked }) => (goal ?? goals) && asked)
+  )
+    return
   throw new UsageError(
     '--liveness needs the whole state graph: leave out --search, --symmetry and --reduction',
   )

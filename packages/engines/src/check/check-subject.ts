@@ -1,4 +1,6 @@
+import { goalsOf } from '@quorate/core/checkers/specification/goals'
 import { pluralize } from '@quorate/core/experiments'
+import type { LivenessGoal } from '@quorate/core/model'
 import { displayName, type Goal, type Protocol } from '@quorate/core/model'
 import {
   type CheckWorld,
@@ -9,7 +11,10 @@ import {
 } from '@quorate/core/model-checker'
 import { hasDerivedWorlds } from '@quorate/core/model-checker/deep/deep-worlds'
 import type { TrialPlan } from '@quorate/core/model-checker/deep/trials'
+import { withClocksIfRead } from '@quorate/core/model-checker/deep/trials'
+import { livenessPropertiesOf } from '@quorate/core/model-checker/liveness/progress'
 import { settingOf } from '@quorate/core/model-checker/setup/setting'
+import { hasSafetyProperty } from '@quorate/core/model-checker/setup/world-options'
 import { type Variant, variantNamed } from '@quorate/core/protocols'
 import { didYouMean } from '@quorate/core/settings'
 import { readDataFile } from '../run/scenario-file.ts'
@@ -30,8 +35,10 @@ export interface CheckedWorld {
    * model does not.
    */
   readonly limits?: SearchLimits
-  /** The goal that must eventually be reached; undefined if liveness is not checked. */
+  /** A built-in protocol's goal; undefined if liveness is not checked. */
   readonly goal?: Goal
+  /** The goals that the protocol declares, unless the world is exempt from them. */
+  readonly goals?: readonly LivenessGoal[]
   /** Whether the user asked for liveness, rather than the world's own declaration. */
   readonly asked?: boolean
   /** Set for a large world that was not asked for by name: it is sampled, not explored in full. */
@@ -81,16 +88,18 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
   const given = worldsOf(variant, choice)
   const worlds = given.map((world): CheckedWorld => {
     const checked = change(world)
+    // It is built for all worlds before the first is explored, so that an error comes at once.
+    const options = withUsageErrors(() => worldOptions(protocol, checked, variant.node))
     // Such a world has more faults than liveness tolerates.
     const isExempt = checked.liveness === false && !isExplicit
     return {
       name: checked.name,
       what: worldText(protocol, checked),
       data: checked,
-      ...optionsOf(variant, checked),
+      options,
       ...(checked.large && wanted === undefined
         ? { sampled: true }
-        : goalOf(variant, checked, liveness && !isExempt)),
+        : goalOf(protocol, checked, options, liveness && !isExempt)),
       ...(checked.capped && !isExplicit && { capped: true }),
       ...(mutant && !checked.capped && { mayShowBug: true }),
     }
@@ -112,7 +121,10 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
     change,
     liveness,
   }
-  return { name: identifier, title, protocol, worlds, deep: { name: identifier, plan } }
+  const useful = worlds.filter(
+    ({ options, goal, goals }) => isExplicit || goal || goals?.length || hasSafetyProperty(options),
+  )
+  return { name: identifier, title, protocol, worlds: useful, deep: { name: identifier, plan } }
 }
 
 /** A further world for the subject's protocol. Undefined if the protocol refuses it, such as for its size. */
@@ -122,7 +134,13 @@ export function derivedWorld({ deep }: CheckSubject, world: CheckWorld): Checked
   try {
     const options = worldOptions(protocol, world, node)
     settingOf(options)
-    return { name: world.name, what: worldText(protocol, world), data: world, options }
+    return {
+      name: world.name,
+      what: worldText(protocol, world),
+      data: world,
+      options,
+      ...goalOf(protocol, world, options, false),
+    }
   } catch (error) {
     if (error instanceof RangeError) return undefined
     throw error
@@ -164,8 +182,8 @@ export function modelSubject(
 }
 
 /** The worlds that a protocol comes with. For a planted bug, the world that shows it comes first. */
-export function worldsFor({ protocol, mutant }: Variant): readonly CheckWorld[] {
-  const own = protocol.worlds ?? []
+export function worldsFor({ protocol, mutant, node }: Variant): readonly CheckWorld[] {
+  const own = withClocksIfRead(protocol, node, protocol.worlds ?? [])
   return mutant?.world ? [mutant.world, ...own] : own
 }
 
@@ -207,23 +225,25 @@ function shapedWorld(data: unknown): CheckWorld {
   return withUsageErrors(() => worldFrom(data))
 }
 
+/** @param isAsked whether the user has asked for liveness */
 function goalOf(
-  { protocol }: Variant,
+  protocol: Protocol,
   world: CheckWorld,
-  liveness: boolean,
-): Pick<CheckedWorld, 'goal' | 'asked'> {
-  if (!liveness && !world.liveness) return {}
-  const hasGoal =
-    protocol.shape === 'chain' ||
-    (protocol.shape !== 'none' && protocol.synchrony !== 'synchronous')
-  if (!protocol.eventually && !world.liveness && hasGoal) return {}
-  if (!protocol.eventually) {
-    throw new UsageError(`${protocol.title} declares no liveness goal`)
+  { properties }: ExploreOptions,
+  isAsked: boolean,
+): Pick<CheckedWorld, 'goal' | 'goals' | 'asked'> {
+  const { eventually, shape, synchrony, title } = protocol
+  const declared = goalsOf(protocol)
+  if (declared.length > 0) {
+    const chosen = declared.filter(({ property }) => properties?.includes(property) ?? true)
+    if (isAsked) return { goals: chosen.length > 0 ? chosen : declared, asked: true }
+    return world.liveness === false ? {} : { goals: chosen }
   }
-  return { goal: protocol.eventually, asked: liveness }
-}
-
-/** Called for all worlds before the first is explored, so that an error comes at once. */
-function optionsOf({ protocol, node }: Variant, world: CheckWorld): Pick<CheckedWorld, 'options'> {
-  return { options: withUsageErrors(() => worldOptions(protocol, world, node)) }
+  if (!isAsked && !world.liveness) return {}
+  if (eventually) return { goal: eventually, asked: isAsked }
+  // The deep search checks the standard properties.
+  const hasStandard =
+    livenessPropertiesOf(protocol).length > 0 && (shape === 'chain' || synchrony !== 'synchronous')
+  if (hasStandard && !world.liveness) return {}
+  throw new UsageError(`${title} declares no liveness goal`)
 }

@@ -58,7 +58,7 @@ export function searchedWorlds(
         wallSeconds: wallSeconds / last.length,
         interrupted,
         result,
-        liveness: undefined,
+        liveness: [],
       },
     }
   })

@@ -123,7 +123,12 @@ export function hasLimit({ options: { bounds } }: CheckedWorld): boolean {
   return bounds?.states !== undefined || bounds?.depth !== undefined
 }
 
-function asSample({ goal: _goal, asked: _asked, ...world }: CheckedWorld): CheckedWorld {
+function asSample({
+  goal: _goal,
+  goals: _goals,
+  asked: _asked,
+  ...world
+}: CheckedWorld): CheckedWorld {
   return { ...world, sampled: true }
 }
 

@@ -1,3 +1,4 @@
+import { kindOfCommand } from '@quorate/core/checkers/specification/own-commands'
 import { pluralize } from '@quorate/core/experiments'
 import type { Protocol } from '@quorate/core/model'
 import type { CheckWorld, ExplorationResult } from '@quorate/core/model-checker'
@@ -71,10 +72,10 @@ function untriedDraws(explored: readonly ExploredWorld[]): string[] {
   ].slice(0, draws.length)
 }
 
-function hasTwinWithTwoRequests({ twins = [], commands = [] }: CheckWorld): boolean {
+function hasTwinWithTwoRequests({ twins = [], commands = [], clients = [] }: CheckWorld): boolean {
   const mayReachSecondCopy = ({ node = 'any', copy }: (typeof commands)[number]) =>
     node === 'any' || copy === 'second'
-  return twins.length > 0 && commands.some(mayReachSecondCopy)
+  return twins.length > 0 && (clients.length > 0 || commands.some(mayReachSecondCopy))
 }
 
 function listed(what: string, names: readonly string[]): string[] {
@@ -99,7 +100,11 @@ function sizeText(worlds: readonly CheckWorld[]): string {
   }
   const limits = [
     ...limit(({ nodes }) => nodes, 'node'),
-    ...limit(({ commands = [] }) => commands.length, 'request'),
+    ...limit(
+      ({ commands = [], clients = [] }) =>
+        clients.reduce((sum, one) => sum + one.requests, commands.length),
+      'request',
+    ),
     ...limit(timeoutsOf, 'timeout'),
     ...limit(({ bounds }) => count(bounds?.crashes), 'crash', 'crashes'),
     ...limit(({ bounds }) => count(bounds?.blocks), 'block'),
@@ -111,15 +116,18 @@ function mayFire({ bounds: { timeouts } = {} }: CheckWorld, timer: string): bool
   return Boolean(typeof timeouts === 'object' ? timeouts[timer] : timeouts)
 }
 
+/** The kinds of command that these searches have sent. */
+export function commandKindsIn(explored: readonly ExploredWorld[]): string[] {
+  return explored.flatMap(({ world, result }) => [
+    ...(world.options.commands ?? []).map(({ command }) => kindOfCommand(command)),
+    ...(result.commandKinds ?? []),
+  ])
+}
+
 function unusedCommands(protocol: Protocol, explored: readonly ExploredWorld[]): string[] {
   const { node, requests, shape } = protocol
-  const kindOf = (command: unknown) => (command as { readonly kind: string }).kind
-  const used = explored
-    .flatMap(({ world }) => world.options.commands ?? [])
-    .map(({ command }) => command)
-  const unused = kindsOf(node.schema.command).filter(
-    (kind) => !used.some((one) => kindOf(one) === kind),
-  )
+  const used = commandKindsIn(explored)
+  const unused = kindsOf(node.schema.command).filter((kind) => !used.includes(kind))
   if (!requests.read || shape !== 'log' || unused.includes('read')) return unused
   // Reads and lease reads need not be separate kinds.
   const checked = explored.filter(({ world }) => world.options.application !== undefined)

@@ -46,7 +46,7 @@ export async function runSearch(search: Search, name: string, job: Job): Promise
 
 /** Checks liveness on the states of a finished exploration. */
 export async function runLiveness(
-  check: LivenessCheck<AnyNode>,
+  check: Pick<LivenessCheck<AnyNode>, 'advance' | 'progress' | 'result'>,
   name: string,
   job: Job,
 ): Promise<Ended & { readonly result: LivenessResult }> {

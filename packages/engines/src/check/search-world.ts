@@ -1,4 +1,5 @@
 import { totalmem } from 'node:os'
+import type { AnyNode, Protocol } from '@quorate/core/model'
 import { displayName, type View } from '@quorate/core/model'
 import {
   bitstate,
@@ -9,6 +10,7 @@ import {
   type LivenessResult,
 } from '@quorate/core/model-checker'
 import { DeepSearch, sampleSettings } from '@quorate/core/model-checker/deep/deep-search'
+import { GoalCheck } from '@quorate/core/model-checker/liveness/goal-check'
 import type { Ended, Job } from '../job.ts'
 import { withUsageErrors } from '../usage-error.ts'
 import type { CheckedWorld } from './check-subject.ts'
@@ -19,8 +21,8 @@ import type { SearchChoice } from './search-choice.ts'
 /** The outcome of the search of one world. */
 export interface Searched extends Ended {
   readonly result: ExplorationResult
-  /** Undefined if liveness was not to be checked, or the search did not see all states. */
-  readonly liveness: LivenessResult | undefined
+  /** One for each goal, up to the first that is violated. Empty if the search did not see all states. */
+  readonly liveness: readonly LivenessResult[]
 }
 
 export interface SearchedWorld {
@@ -30,6 +32,9 @@ export interface SearchedWorld {
 
 /** By default, a breadth-first search may use this share of the machine's memory for its states. */
 const defaultMemoryShare = 0.5
+
+/** The steps of the runs that continue a chosen world beyond its bounds, for one goal. */
+const maxGoalSteps = 200_000
 
 const modelSteps = 1_000_000
 /** A model is searched in one trial, whose cached steps must fit into memory. */
@@ -64,7 +69,7 @@ export async function searchWorld(
   const plainSearch = async (create: () => Search): Promise<Searched> => {
     const search = withUsageErrors(create)
     const ended = await runSearch(search, displayName(world.options.protocol, world.name), job)
-    return { ...ended, result: search.result(), liveness: undefined }
+    return { ...ended, result: search.result(), liveness: [] }
   }
   const steps = Math.min(sampleSettings.steps, maxWork?.states ?? Number.POSITIVE_INFINITY)
   if (world.sampled) return plainSearch(() => new DeepSearch(options, { ...sampleSettings, steps }))
@@ -109,19 +114,32 @@ async function breadthFirst(
   )
   const result = search.result()
   const isGraph = symmetry === 'none' && reduction === 'none'
-  if (!world.goal || !isGraph || !result.complete || ended.interrupted) {
-    return { ...ended, result, liveness: undefined }
+  const checks = isGraph && result.complete ? livenessChecks(search, world, maxWork) : []
+  const results: LivenessResult[] = []
+  let { wallSeconds, interrupted } = ended
+  for (const create of checks) {
+    if (interrupted || results.at(-1)?.violation) break
+    const next = await runLiveness(
+      withUsageErrors(create),
+      displayName(world.options.protocol, world.name),
+      job,
+    )
+    results.push(next.result)
+    wallSeconds += next.wallSeconds
+    interrupted = next.interrupted
   }
-  const check = withUsageErrors(
-    () => new LivenessCheck(search, world.goal as NonNullable<typeof world.goal>),
-  )
-  const second = await runLiveness(check, displayName(world.options.protocol, world.name), job)
-  return {
-    wallSeconds: ended.wallSeconds + second.wallSeconds,
-    interrupted: second.interrupted,
-    result,
-    liveness: second.result,
-  }
+  return { wallSeconds, interrupted, result, liveness: results }
+}
+
+function livenessChecks(
+  search: Exploration<AnyNode>,
+  { goal, goals = [], asked, options: { protocol } }: CheckedWorld,
+  maxWork: Work | undefined,
+): (() => LivenessCheck<AnyNode> | GoalCheck<AnyNode>)[] {
+  if (goal) return [() => new LivenessCheck(search, goal)]
+  // The deep search and the simulations check the goals too, so only `--liveness` waits for a proof.
+  const maxSteps = asked ? undefined : (maxWork?.runs ?? maxGoalSteps)
+  return goals.map((one) => () => new GoalCheck(search, protocol as Protocol, one, maxSteps))
 }
 
 function capped(search: Search, max: Work): Search {
@@ -156,5 +174,5 @@ async function inThreads(
     },
   )
   const wallSeconds = job.wallSeconds - before
-  return { wallSeconds, interrupted: job.signal.aborted, result, liveness: undefined }
+  return { wallSeconds, interrupted: job.signal.aborted, result, liveness: [] }
 }

@@ -82,15 +82,20 @@ interface CounterexampleReport {
 }
 
 export function worldReport(world: CheckedWorld, searched: Searched): CheckedWorldReport {
-  const { result, liveness, wallSeconds: seconds } = searched
-  const properties = [...propertiesOf(world.options, result), ...livenessOf(world, liveness)]
+  const { result, wallSeconds: seconds } = searched
+  const goals = decidedGoals(world, searched)
+  const liveness =
+    goals.find(({ verdict }) => verdict === 'violated') ??
+    goals.find(({ verdict }) => verdict === 'inconclusive') ??
+    goals[0]
+  const properties = [...propertiesOf(world.options, result), ...livenessOf(world, goals)]
   const counterexample = counterexampleOf(result, liveness)
   const findings = [
     {
       violation: faultOf(world, result, properties),
       examined: { count: world.expectedStates ?? 0 },
     },
-    doubt(reservation(searched)),
+    doubt(reservation(searched, liveness)),
     ...properties.map(evidenceFor),
   ]
   return {
@@ -142,7 +147,10 @@ function faultOf(
 }
 
 /** Why the search does not prove that the world holds, if it does not. */
-function reservation({ result, liveness, interrupted }: Searched): string | undefined {
+function reservation(
+  { result, interrupted }: Searched,
+  liveness: LivenessResult | undefined,
+): string | undefined {
   const { verdict, bounds, certainty, uniqueStates, endedBy } = result
   if (interrupted) return 'interrupted before the search was complete; no violation so far'
   if (verdict === 'held' && liveness?.verdict !== 'inconclusive') return undefined
@@ -160,29 +168,34 @@ function reservation({ result, liveness, interrupted }: Searched): string | unde
   return `${seen}${within}, ${rest}`
 }
 
+/** Unless the user has asked for liveness, a goal that the search could not decide is left to the other searches. */
+function decidedGoals(
+  { goals, asked }: CheckedWorld,
+  { liveness }: Searched,
+): readonly LivenessResult[] {
+  return liveness.filter(({ verdict }) => verdict !== 'inconclusive' || asked || !goals)
+}
+
 function livenessOf(
-  { goal, asked }: CheckedWorld,
-  liveness: LivenessResult | undefined,
+  { goal, goals = [], asked }: CheckedWorld,
+  results: readonly LivenessResult[],
 ): CheckedProperty[] {
-  if (!liveness) {
-    // Liveness can only be decided once all states have been seen.
-    const name = goal?.property
-    return asked && name ? [{ name, kind: 'liveness', held: false, undecided: true }] : []
-  }
-  const { property: name, verdict, violation } = liveness
-  const said = violation ? { steps: violation.path.length, message: violation.message } : {}
-  const held = verdict === 'held'
-  const undecided = verdict === 'inconclusive' ? { undecided: true as const } : {}
-  return [
-    {
+  // Liveness can only be decided once all states have been seen.
+  if (results.length === 0 && asked)
+    return (goal ? [goal] : goals).map(({ property: name }) => ({
       name,
       kind: 'liveness',
-      held,
-      examined: examined(liveness.states, 'state'),
-      ...undecided,
-      ...said,
-    },
-  ]
+      held: false,
+      undecided: true,
+    }))
+  return results.map(({ property: name, verdict, violation, states }) => ({
+    name,
+    kind: 'liveness',
+    held: verdict === 'held',
+    examined: examined(states, 'state', states === 0 ? 'state that demands it' : undefined),
+    ...(verdict === 'inconclusive' && { undecided: true }),
+    ...(violation && { steps: violation.path.length, message: violation.message }),
+  }))
 }
 
 function counterexampleOf(

@@ -7,6 +7,7 @@ export function worldText(protocol: Protocol, world: CheckWorld): string {
   const parts = [
     pluralize(world.nodes, 'node'),
     ...commandWords(world),
+    ...clientWords(world),
     ...twinWords(world),
     ...attackerWords(protocol, world),
   ]
@@ -45,6 +46,12 @@ function commandWords({ commands = [] }: CheckWorld): string[] {
   return [...new Set(nouns)].map((noun) =>
     pluralize(nouns.filter((one) => one === noun).length, noun),
   )
+}
+
+function clientWords({ clients = [] }: CheckWorld): string[] {
+  if (clients.length === 0) return []
+  const requests = clients.reduce((sum, one) => sum + one.requests, 0)
+  return [`${pluralize(clients.length, 'client')} with ${pluralize(requests, 'request')}`]
 }
 
 function twinWords({ twins = [] }: CheckWorld): string[] {

@@ -8,6 +8,7 @@ import {
   repeatedKey,
 } from '@quorate/core/checkers'
 import { decodeTraceFile, Experiment, planOf, scenarioFrom } from '@quorate/core/experiments'
+import { scenarioAsRecorded } from '@quorate/core/experiments/trace-file/earlier-traces'
 import {
   decodeCounterexample,
   looksLikeCounterexample,
@@ -44,8 +45,10 @@ function scenarioInJson(text: string): Opened {
 }
 
 async function trace(bytes: Uint8Array): Promise<Opened> {
-  const { scenario, complete, traceHash } = decodeTraceFile(bytes)
-  await loadAnyProtocol(scenario.protocol)
+  const recorded = decodeTraceFile(bytes)
+  const { complete, traceHash } = recorded
+  await loadAnyProtocol(recorded.scenario.protocol)
+  const scenario = scenarioAsRecorded(recorded)
   if (complete && new Experiment(planOf(scenario)).complete().world.trace.hash !== traceHash) {
     throw new RangeError(
       'the replay does not match the trace: another version recorded it, or the file was changed',

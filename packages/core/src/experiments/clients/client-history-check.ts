@@ -1,5 +1,10 @@
+import { formatInteger } from '../../base/quantity.ts'
 import type { ExactlyOnce } from '../../checkers/exactly-once.ts'
+import { linearizabilityCheck } from '../../checkers/linearizability/linearizability.ts'
+import type { CompiledModel } from '../../checkers/specification/command-model.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
+import { formatDuration } from '../../simulator/faults/units.ts'
+import { CommandWorkload } from '../../simulator/workload/commands.ts'
 import type { PropertyReport } from '../report.ts'
 import {
   type ClientObservations,
@@ -14,6 +19,9 @@ const defaultLimits: SearchLimits = {
   maxBytes: 1 << 29,
   maxSteps: 100_000_000,
 }
+
+/** A step of a user's model takes far longer than one of the key-value store. */
+const maxModelStates = 200_000
 
 /**
  * Checks whether the client history of a run is linearizable, in slices of a few milliseconds.
@@ -32,9 +40,16 @@ export class ClientHistoryCheck {
   private readonly work: Generator<string, PropertyReport, void>
 
   /** @param log gives each write's index in the log; undefined if there is no log */
-  constructor(clients: ClientObservations, log: ExactlyOnce | undefined, limits = defaultLimits) {
+  constructor(
+    clients: ClientObservations | CommandWorkload,
+    log: ExactlyOnce | undefined,
+    limits = defaultLimits,
+  ) {
     this.revision = clients.history.revision
-    this.work = decide(clients, log, limits)
+    this.work =
+      clients instanceof CommandWorkload
+        ? decideByModel(clients, limits)
+        : decide(clients, log, limits)
   }
 
   /** Works for one slice. Returns true once the check is decided. */
@@ -61,6 +76,30 @@ function* decide(
     ? { ...linearizability, held: true }
     : yield* searchHistory(clients, log, limits)
   return { ...report, examined: examinedIn(clients) }
+}
+
+/** The history of clients that send a protocol's own commands, against its model. */
+function* decideByModel(
+  { history, answers, model }: CommandWorkload,
+  limits: SearchLimits,
+): Generator<string, PropertyReport, void> {
+  const compiled = model as CompiledModel
+  const evidence = { examined: examined(history.returned().length, 'result') }
+  const check = linearizabilityCheck(history.history(), compiled.sequential, {
+    ...limits,
+    maxStates: Math.min(limits.maxStates, maxModelStates),
+  })
+  let next = check.next()
+  for (; !next.done; next = check.next())
+    yield `looking for a linearization, ${formatInteger(next.value.states)} states`
+  const found = next.value
+  if (found.verdict === 'linearizable') return { ...linearizability, held: true, ...evidence }
+  if (found.verdict === 'inconclusive') return undecided(found.reason)
+  const { client, call } = found.unplaced
+  const from = answers.to(client, call)
+  const message = compiled.violationText(found, ` at ${formatDuration(call)}`)
+  const witness = { message, nodes: from ? [from.node] : [], events: from ? [from.event] : [] }
+  return { ...linearizability, held: false, witness, ...evidence }
 }
 
 /** A write returns a result too. Without any write, every order gives the same results. */

@@ -2,6 +2,7 @@ import { blockIntervalOf } from '../../model/block-interval.ts'
 import type { Micros, RequestForms } from '../../model/index.ts'
 import { Administrator } from '../../simulator/workload/administrator.ts'
 import { ClientGroups } from '../../simulator/workload/client-groups.ts'
+import { CommandWorkload } from '../../simulator/workload/commands.ts'
 import { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
 import {
   defaultKeyValueSettings,
@@ -21,6 +22,9 @@ import { ListedClients } from './listed-clients.ts'
 
 /** Proposals are made within this time from the start, unless nodes begin in lockstep. */
 const proposalSpreadMicros = 10_000
+
+/** The mean pause of a client that sends a protocol's own commands. */
+const commandThinkMicros = 50_000
 
 /** With few keys, a read that misses a write is likely to be of the key that was written. */
 const variedKeys = 3
@@ -55,6 +59,7 @@ export class Clients {
   readonly proposals: ProposalWorkload | undefined
   readonly payments: PaymentWorkload | undefined
   readonly transactions: TransactionWorkload | undefined
+  readonly commands: CommandWorkload | undefined
   /** Sends the scripted requests that do not read or write keys. */
   scripted: ScriptedCommands | undefined
   /** Turns requests into the protocol's commands. */
@@ -68,6 +73,7 @@ export class Clients {
     | ProposalWorkload
     | PaymentWorkload
     | TransactionWorkload
+    | CommandWorkload
     | undefined
   /** All of them together; undefined if there are none. */
   readonly all: Workload | undefined
@@ -134,7 +140,11 @@ export class Clients {
       this.transactions = new TransactionWorkload(settings, submit)
     }
     if (plan.workload === 'store') this.store = new StoreWorkload(plan, maxOperations)
-    const ofWorkload = this.served ?? this.proposals ?? this.payments ?? this.transactions
+    if (plan.workload === 'commands') {
+      const { protocol, clients, thinkMicros = commandThinkMicros } = plan
+      this.commands = new CommandWorkload(protocol, { clients, thinkMicros })
+    }
+    const ofWorkload = this.progressing ?? this.proposals ?? this.payments
     if (ofWorkload) ofWorkload.onLatency = onLatency
     this.measured = ofWorkload
     this.all = this.together(plan, ofWorkload, requests)
@@ -146,8 +156,19 @@ export class Clients {
   }
 
   /** The clients that must all make progress once the faults are over. */
-  get progressing(): KeyValueWorkload | StoreWorkload | TransactionWorkload | undefined {
-    return this.served ?? this.transactions
+  get progressing():
+    | KeyValueWorkload
+    | StoreWorkload
+    | TransactionWorkload
+    | CommandWorkload
+    | undefined {
+    return this.served ?? this.transactions ?? this.commands
+  }
+
+  /** From now on, clients only finish what they have begun. */
+  stop(): void {
+    const workload = this.keyValue ?? this.transactions ?? this.commands
+    if (workload) workload.isStopping = true
   }
 
   /** For each unanswered operation, how long its client has waited so far. */

@@ -1,3 +1,4 @@
+import { declaresCommands, hasOwnCommands } from '../../checkers/specification/own-commands.ts'
 import { blockIntervalOf } from '../../model/block-interval.ts'
 import {
   type Awaited,
@@ -164,7 +165,8 @@ export function whyNotToWithhold({
   workload,
 }: Pick<Plan, 'protocol'> & Partial<Plan>): string | undefined {
   if (workload === 'store') return 'steps cannot list the watches and leases of the workload store'
-  if (workload === 'transactions') return 'steps cannot list the workload transactions'
+  if (workload === 'transactions' || workload === 'commands')
+    return `steps cannot list the workload ${workload}`
   if (protocol.synchrony === 'synchronous' || protocol.longestOutageMicros)
     return `${protocol.title} needs every message to arrive in time, but steps withhold those that they do not list`
   return undefined
@@ -184,6 +186,7 @@ function blockParameters(
 function workloadOf(scenario: Scenario, protocol: Protocol): WorkloadName {
   const { write, read, propose, pay, submit } = protocol.requests
   const possible: WorkloadName[] = ['none']
+  if (hasOwnCommands(protocol)) possible.unshift('commands')
   if (pay) possible.unshift('payments')
   if (submit) possible.unshift('transactions')
   if (propose) possible.unshift('proposals')
@@ -192,7 +195,9 @@ function workloadOf(scenario: Scenario, protocol: Protocol): WorkloadName {
     protocol.shape === 'log' && protocol.leader !== undefined && !protocol.clients
   if (write && read && hasTrustedLeader) possible.unshift('store')
   if (write && (read || protocol.shape === 'log')) possible.unshift('key-value')
-  const defaultWorkload = possible.find((name) => name !== 'payments') as WorkloadName
+  const defaultWorkload = declaresCommands(protocol)
+    ? 'commands'
+    : (possible.find((name) => name !== 'payments') as WorkloadName)
   const workload = (scenario.workload?.split('+')[0] ?? defaultWorkload) as WorkloadName
   if (!possible.includes(workload)) {
     throw new ScenarioError(
@@ -210,6 +215,7 @@ function defaultClients(workload: WorkloadName, nodes: number): number {
       return nodes
     case 'payments':
     case 'transactions':
+    case 'commands':
       return 3
     case 'key-value':
     case 'store':

@@ -89,6 +89,7 @@ export type WorkloadName =
   | 'proposals'
   | 'payments'
   | 'transactions'
+  | 'commands'
   | 'none'
 
 /** Whether the clients of a workload read. Its name may carry a planted bug, as in `store+BUG`. */

@@ -7,6 +7,7 @@ import {
 } from '../../simulator/trace.ts'
 import { type Scenario, ScenarioError, scenarioFrom } from '../scenario/scenario.ts'
 import { Checksum } from './checksum.ts'
+import { hasSpecification } from './earlier-traces.ts'
 import { currentNames, type EventNames, firstFormatNames, namesFrom } from './event-names.ts'
 import { Fields, sourceOf, type TraceSource, TruncatedError } from './trace-source.ts'
 
@@ -25,6 +26,8 @@ export interface RecordedRun {
   readonly scenario: Scenario
   /** The names of the protocol's messages, commands and timers at the time of recording. */
   readonly names: EventNames
+  /** @internal Set if the protocol has commands or goals of its own, and the run has followed them. */
+  readonly followsSpecification?: boolean
   /** False for a run that was interrupted. */
   readonly complete: boolean
   readonly events: number
@@ -45,7 +48,8 @@ export function* traceFilePieces(
   const head = new Writer()
   head.raw(encode(text, `${magic}${latestVersion}\n`).subarray(1))
   head.text(JSON.stringify(scenario))
-  head.text(JSON.stringify(currentNames(scenario.protocol)))
+  const marker = hasSpecification(scenario.protocol) && { followsSpecification: true }
+  head.text(JSON.stringify({ ...currentNames(scenario.protocol), ...marker }))
   head.natural(complete ? 1 : 0)
   head.natural(trace.length)
   const checksum = new Checksum(head.length + trace.length * traceEventBytes + hashBytes)
@@ -119,7 +123,8 @@ function versionOf(source: TraceSource): number {
 function readRun(source: TraceSource, version: number): RecordedRun {
   const fields = new Fields(source, magic.length + String(version).length + 1)
   const scenario = scenarioFrom(JSON.parse(fields.text()))
-  const names = version === 1 ? firstFormatNames(scenario.protocol) : namesFrom(fields.text())
+  const namesJson = version === 1 ? undefined : fields.text()
+  const names = namesJson === undefined ? firstFormatNames(scenario.protocol) : namesFrom(namesJson)
   const complete = fields.natural() === 1
   const events = fields.natural()
   const { at: start } = fields
@@ -131,6 +136,8 @@ function readRun(source: TraceSource, version: number): RecordedRun {
   return {
     scenario,
     names,
+    ...(namesJson &&
+      JSON.parse(namesJson).followsSpecification === true && { followsSpecification: true }),
     complete,
     events,
     traceHash,

@@ -1,4 +1,3 @@
-import { Agreement } from '../../checkers/agreement.ts'
 import { BatchedStateMachineSafety } from '../../checkers/batched-state-machine-safety.ts'
 import {
   Chains,
@@ -7,19 +6,20 @@ import {
 } from '../../checkers/chain/finalised-blocks.ts'
 import { TrueReceipts } from '../../checkers/chain/true-receipts.ts'
 import { ExactlyOnce } from '../../checkers/exactly-once.ts'
-import { Integrity } from '../../checkers/integrity.ts'
 import { PrefixOrder } from '../../checkers/prefix-order.ts'
-import { ProposedValue } from '../../checkers/proposed-value.ts'
-import { meaningOf } from '../../checkers/request-meaning.ts'
 import { SentRequests } from '../../checkers/sent-requests.ts'
+import { decisionChecker, proposalsBy } from '../../checkers/specification/decision-monitors.ts'
+import { goalsOf } from '../../checkers/specification/goals.ts'
+import { MonitorChecker } from '../../checkers/specification/monitor-checker.ts'
+import { hasOnlyOwnCommands } from '../../checkers/specification/own-commands.ts'
 import {
   type PropertyName,
   type StandardProperty,
-  standardProperties,
   standardPropertiesOf,
 } from '../../checkers/standard-properties.ts'
 import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
 import { StoreCheckers } from '../../checkers/store/store-checkers.ts'
+import type { CheckerContext } from '../../model/checker.ts'
 import { isNameOf } from '../../model/display-name.ts'
 import type { Checker, Protocol } from '../../model/index.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
@@ -39,21 +39,16 @@ const workloadsOf: { readonly [name in StandardProperty['name']]?: readonly Plan
   'replicas catch up': ['key-value'],
 }
 
-/** The standard properties of a run. Clients demand their answers from a protocol of any shape. */
+/** The standard properties of a run. */
 export function standardPropertiesIn({ protocol, workload }: Plan): StandardProperty[] {
-  const declared = standardPropertiesOf(protocol)
-  const ofClients = standardProperties.filter(
-    ({ name, shape }) =>
-      shape === 'log' &&
-      (name === 'linearizability' || name === 'progress') &&
-      !declared.some((one) => one.name === name),
-  )
-  const needsNoProposal = protocol.node.schema.command.kinds.length === 0
-  return [...declared, ...ofClients].filter(
-    ({ name }) =>
-      (name === 'termination' && needsNoProposal) ||
-      (workloadsOf[name]?.includes(workload) ?? true),
-  )
+  return standardPropertiesOf(protocol).filter(({ name }) => {
+    if (name === 'termination' && protocol.node.schema.command.kinds.length === 0) return true
+    if (workload !== 'commands' || !workloadsOf[name])
+      return workloadsOf[name]?.includes(workload) ?? true
+    if (name === 'termination') return hasOnlyOwnCommands(protocol)
+    // Without a model, a command need not have a result.
+    return protocol.model !== undefined && (name === 'linearizability' || name === 'progress')
+  })
 }
 
 /**
@@ -66,17 +61,19 @@ export function propertiesOf(
   clients?: Clients,
   chains = chainsOf(plan),
 ): Checker[] {
-  const nodes = Array.from({ length: plan.nodes }, (_, node) => node)
   const context = {
-    nodes,
+    ...membersOf(plan),
     parameters: plan.parameters,
     stakes: plan.stakes,
     honestClass: plan.protocol.node,
-    byzantine: new Set(plan.byzantine.keys()),
     boundMicros: defaultDelayBound(plan.network),
     hasLastingFaults: hasLastingFaults(plan),
   }
-  const own = plan.protocol.checkers(withSettledMicros(context, settled))
+  const { monitors = [] } = plan.protocol
+  const own = [
+    ...plan.protocol.checkers(withSettledMicros(context, settled)),
+    ...monitors.map((monitor) => new MonitorChecker(monitor, plan.protocol, context)),
+  ]
   const standard = standardPropertiesIn(plan).flatMap((row) =>
     row.kind === 'safety' ? checkerOf(row.name, plan, clients, chains as Chains) : [],
   )
@@ -94,11 +91,11 @@ function checkerOf(
   const { protocol } = plan
   switch (name) {
     case 'validity':
-      return validityOf(plan, clients)
     case 'agreement':
-      return new Agreement()
     case 'integrity':
-      return new Integrity()
+    case 'replies match the decision':
+      if (protocol.shape === 'log') return sentRequestsOf(plan, clients)
+      return decisionChecker(name, proposalsBy(protocol))
     case 'state-machine safety':
       return stateMachineSafetyOf(protocol)
     case 'prefix order':
@@ -117,17 +114,19 @@ function checkerOf(
   }
 }
 
-function validityOf(plan: Plan, clients: Clients | undefined): Checker {
+function sentRequestsOf(plan: Plan, clients: Clients | undefined): Checker {
   const { protocol, byzantine } = plan
-  if (protocol.shape === 'log') {
-    const senders = byzantine.size === 0 || protocol.clients?.signs ? clients?.keyValue : undefined
-    const endpoints = clientsOf(plan)
-    return new SentRequests((request) => senders?.wasSent(request, endpoints))
+  const senders = byzantine.size === 0 || protocol.clients?.signs ? clients?.keyValue : undefined
+  const endpoints = clientsOf(plan)
+  return new SentRequests((request) => senders?.wasSent(request, endpoints))
+}
+
+/** The nodes of a run, as monitors and goals know them. */
+export function membersOf({ nodes, byzantine }: Plan): Pick<CheckerContext, 'nodes' | 'byzantine'> {
+  return {
+    nodes: Array.from({ length: nodes }, (_, node) => node),
+    byzantine: new Set(byzantine.keys()),
   }
-  return new ProposedValue((command) => {
-    const { kind, body } = meaningOf(protocol, command)
-    return kind === 'propose' ? body : undefined
-  })
 }
 
 /** The observer that the properties of a chain read. Undefined for other shapes. */
@@ -155,7 +154,8 @@ function stateMachineSafetyOf(protocol: Protocol): Checker {
 export function propertiesKnown(plan: Plan): string[] {
   const checked = propertiesOf(plan).map(({ property }) => property)
   const standard = standardPropertiesIn(plan).map(({ name }) => name)
-  return [...new Set([...checked, ...standard, ...Object.values(hostProperties)])]
+  const goals = goalsOf(plan.protocol).map(({ property }) => property)
+  return [...new Set([...checked, ...standard, ...goals, ...Object.values(hostProperties)])]
 }
 
 /** Whether a scenario checks this property. One that names no properties checks all. */

@@ -69,8 +69,8 @@ export function verdictOf(
   { interrupted, shortfall }: Partial<Ending> = {},
 ): Judgement {
   const violated = mainViolation(properties)
-  const standard: string[] = standardPropertiesOf(protocol).flatMap(({ name, request }) =>
-    request ? [] : name,
+  const standard: string[] = standardPropertiesOf(protocol).flatMap(({ name, request, model }) =>
+    request || model ? [] : name,
   )
   // Replies and a protocol's own properties can be right without any output, so they do not suffice.
   const isSelection = Boolean(scenario.properties?.length)

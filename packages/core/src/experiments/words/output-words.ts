@@ -1,4 +1,5 @@
 import { toHex } from '../../base/hex.ts'
+import { plainValueWords } from '../../checkers/specification/request-text.ts'
 import { hexText } from '../../checkers/value-text.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import type { ReadBytes } from './view-words.ts'
@@ -23,6 +24,8 @@ export function outputText(output: Output, read: ReadBytes = hexText): string {
       const undone = output.disconnected === 0 ? '' : `, undoing ${output.disconnected}`
       return `adopts ${hexEnd(output.tip)} at height ${output.height}${undone}`
     }
+    case 'custom':
+      return `outputs ${output.name}${output.value === undefined ? '' : ` ${plainValueWords(output.value)}`}`
     case 'finalised':
       return `finalises ${hexEnd(output.block)} at height ${output.height}`
   }

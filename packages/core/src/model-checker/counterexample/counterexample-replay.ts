@@ -1,3 +1,4 @@
+import { goalNamed } from '../../checkers/specification/goals.ts'
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
 import type { Protocol } from '../../model/protocol.ts'
@@ -9,16 +10,15 @@ import {
   type LoopingSteps,
 } from '../liveness/fair-continuation.ts'
 import { situationOf } from '../liveness/fair-run.ts'
-import { livenessPropertiesOf, progressOf } from '../liveness/progress.ts'
+import { demandOf, livenessPropertiesOf } from '../liveness/progress.ts'
 import { Stalls } from '../liveness/stalls.ts'
 import { referenceModels } from '../models/reference-models.ts'
-import { none } from '../node/local-state.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { worldOptions } from '../setup/world-options.ts'
 import { envelopeView, stepView } from '../states/step-view.ts'
 import type { Step } from '../world/step.ts'
 import type { Counterexample } from './counterexample.ts'
-import { type ReplayedStep, takeSteps } from './replay.ts'
+import { type ReplayedStep, takeSteps, timeIn } from './replay.ts'
 
 interface Conflict {
   readonly nodes: readonly NodeId[]
@@ -122,8 +122,10 @@ function brokenBy(
     const broken = invariant.property === property ? invariant.broken(honest) : undefined
     if (broken) return broken
   }
+  // Files of version 0.5 and earlier name agreement where one node has changed its decision.
+  const names = property === 'decisions last' ? [property, 'integrity'] : [property]
   for (const invariant of options.history?.always ?? []) {
-    const broken = invariant.property === property ? invariant.broken(history) : undefined
+    const broken = names.includes(invariant.property) ? invariant.broken(history) : undefined
     if (broken) return broken
   }
   return undefined
@@ -137,21 +139,24 @@ function unreached(
 ): Pick<CounterexampleReplay, 'broken' | 'continuation'> {
   const { replay, setting, space, state } = taken
   const { steps } = replay
-  const ofCorrect = steps.filter(({ step }) => !setting.byzantine.includes(nodeOf(step)))
-  const progress = progressOf(protocol, property, setting, ofCorrect)
-  if (!progress) return { broken: undefined }
+  const past = steps
+    .map(({ step, outputs, replies }) => ({ node: nodeOf(step), outputs, replies }))
+    .filter(({ node }) => !setting.byzantine.includes(node))
   const start = situationOf(setting, space, state)
-  const { kind } = protocol.eventually
-    ? new FairContinuation(setting, progress.isState, defaultMaxSteps).from(start)
-    : { kind: 'long' }
+  const progress = demandOf(protocol, property, setting)(start, () => past)
+  if (!progress) return { broken: undefined }
+  // `LivenessCheck` judges by the round-robin run alone, and its counterexamples may have a cycle.
+  const isOfEventually = protocol.eventually?.property === property
+  const { kind } =
+    isOfEventually && (lasso !== undefined || !goalNamed(protocol, property))
+      ? new FairContinuation(setting, progress.isState, defaultMaxSteps).from(start)
+      : { kind: 'long' }
   const broken = { nodes: [], message: progress.missed }
   if (lasso !== undefined) {
     const isGoal = (step: ReplayedStep<AnyNode>) =>
-      progress.isState(
-        (slot) => setting.nodes[slot]?.fieldsOf(space.local(step.state, slot)) ?? none,
-      )
+      progress.isState(situationOf(setting, space, step.state))
     const isLoop = isCyclic(steps, lasso) && !steps.slice(lasso).some(isGoal)
-    return { broken: isLoop && protocol.eventually && kind !== 'reached' ? broken : undefined }
+    return { broken: isLoop && isOfEventually && kind !== 'reached' ? broken : undefined }
   }
   if (kind === 'reached') return { broken: undefined }
   const loop =
@@ -181,6 +186,7 @@ function continuedRun(
     nodes: liveNodes(locals),
     // States beyond the bounds have no id.
     state: -1,
+    ...timeIn(setting, locals),
   }))
   return { steps: replayed, lasso }
 }

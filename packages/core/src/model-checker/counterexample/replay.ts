@@ -1,6 +1,8 @@
-import type { NodeId } from '../../model/identity.ts'
+import { maxOf } from '../../base/long-lists.ts'
+import type { Micros, NodeId } from '../../model/identity.ts'
 import { decode, fromHex } from '../../model/index.ts'
 import type { AnyNode } from '../../model/machine.ts'
+import { situationOf } from '../liveness/fair-run.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { type Setting, settingOf } from '../setup/setting.ts'
@@ -17,6 +19,8 @@ export interface ReplayedStep<N extends AnyNode> extends StepEffects {
   readonly thrown: string | undefined
   /** The nodes that are up, by id. They are read-only. */
   readonly nodes: ReadonlyMap<NodeId, N>
+  /** The latest time that a clock shows after the step. Absent in a world whose clocks stand still. */
+  readonly timeMicros?: Micros
   /** The id of the global state. Equal states have equal ids, and the initial state is 0. */
   readonly state: number
 }
@@ -79,7 +83,8 @@ export function takeSteps<N extends AnyNode>(
         : transitionOf(space, state, step)
     state = next
     const nodes = nodesIn(setting.nodes, space, state)
-    return { step, sent, outputs, replies, thrown, nodes, state }
+    const time = timeIn(setting, situationOf(setting, space, state).locals)
+    return { step, sent, outputs, replies, thrown, nodes, state, ...time }
   })
   const nodes = nodesIn(setting.nodes, space, state)
   const applications = new Map<NodeId, Uint8Array>()
@@ -89,6 +94,20 @@ export function takeSteps<N extends AnyNode>(
   }
   const history = setting.histories?.at(space.history(state))
   return { replay: { opening, steps, nodes, applications, history }, setting, space, state }
+}
+
+/** The time of a state, as a part of a replayed step. */
+export function timeIn<N extends AnyNode>(
+  { world, nodes }: Setting<N>,
+  locals: readonly number[],
+): Pick<ReplayedStep<N>, 'timeMicros'> {
+  if (world.clock === 'still') return {}
+  return {
+    timeMicros: maxOf(
+      nodes.map((node, slot) => node.stateOf(locals[slot] as number).clockMicros),
+      0,
+    ),
+  }
 }
 
 function initialState<N extends AnyNode>(space: StateSpace<N>): number {
@@ -183,7 +202,7 @@ function nodesIn<N extends AnyNode>(
   const nodes = new Map<NodeId, N>()
   for (const [slot, one] of explored.entries()) {
     if (slot !== one.self) continue
-    const node = one.node(space.local(state, slot))
+    const node = one.inspected(space.local(state, slot))
     if (node) nodes.set(one.self, node)
   }
   return nodes

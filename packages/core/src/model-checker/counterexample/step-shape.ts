@@ -2,14 +2,21 @@ import type { Step } from '../world/step.ts'
 
 /** The allowed types of a step's fields. */
 type Shape = 'number' | 'text' | 'view' | Optional
-type Optional = 'draws' | 'copy'
+type Optional = 'draws' | 'copy' | 'request'
 
 const shapes: { readonly [K in Step['kind']]: { readonly [field: string]: Shape } } = {
   deliver: { from: 'number', to: 'number', message: 'view', copy: 'copy', drawn: 'draws' },
   lose: { from: 'number', to: 'number', message: 'view', copy: 'copy' },
   duplicate: { from: 'number', to: 'number', message: 'view', copy: 'copy' },
   timeout: { node: 'number', timer: 'text', copy: 'copy', drawn: 'draws' },
-  propose: { node: 'number', place: 'number', command: 'view', copy: 'copy', drawn: 'draws' },
+  propose: {
+    node: 'number',
+    place: 'number',
+    command: 'view',
+    request: 'request',
+    copy: 'copy',
+    drawn: 'draws',
+  },
   mine: { node: 'number', copy: 'copy', drawn: 'draws' },
   sync: { node: 'number', copy: 'copy', drawn: 'draws' },
   restart: { node: 'number', copy: 'copy', drawn: 'draws' },
@@ -22,6 +29,7 @@ const descriptions: { readonly [S in Shape]: string } = {
   text: 'a text',
   view: 'the contents of the message or command',
   draws: 'a list of numbers',
+  request: '{ client, sequence }, or left out',
   copy: "'second', or left out",
 }
 
@@ -53,7 +61,7 @@ export function stepFrom(data: { readonly [name: string]: unknown }, location: s
 }
 
 function isOptional(shape: Shape): shape is Optional {
-  return shape === 'draws' || shape === 'copy'
+  return shape === 'draws' || shape === 'copy' || shape === 'request'
 }
 
 function isShaped(value: unknown, shape: Shape): boolean {
@@ -66,6 +74,8 @@ function isShaped(value: unknown, shape: Shape): boolean {
       return value !== undefined
     case 'draws':
       return Array.isArray(value) && value.every((draw) => typeof draw === 'number')
+    case 'request':
+      return isShaped(Object(value).client, 'number') && isShaped(Object(value).sequence, 'number')
     case 'copy':
       return value === 'second'
   }

@@ -1,7 +1,8 @@
+import { goalNamed } from '../../checkers/specification/goals.ts'
 import type { AnyNode, Protocol } from '../../model/index.ts'
 import type { Situation } from '../liveness/fair-run.ts'
-import { progressOf } from '../liveness/progress.ts'
-import { type Effort, type Progress, Stalls } from '../liveness/stalls.ts'
+import { type Demand, demandOf, isDeclaredGoal } from '../liveness/progress.ts'
+import { type Progress, quickEffort, Stalls } from '../liveness/stalls.ts'
 import {
   argumentOf,
   crash,
@@ -13,8 +14,6 @@ import {
 import { envelopeOf, type Run, senderOf } from './run.ts'
 import type { Runner } from './runner.ts'
 
-/** Enough to make progress from nearly every state that is not stuck. */
-const quickEffort: Effort = { stepsByDeadline: 400, randomRuns: 3, stepsAtRandom: 200 }
 /** A step of a fair run mostly runs the protocol's code. */
 const stepsPerFairStep = 5
 
@@ -24,13 +23,19 @@ export class Healing<N extends AnyNode> {
   states = 0
   /** The work of `seemsDeadlocked`, in the runner's steps. */
   idleSteps = 0
+  /** Set if the protocol may never decide in this world. Termination then applies only after a first decision. */
+  needsDecision = false
   readonly property: string
+  readonly isDeclared: boolean
+  readonly #demand: Demand
   readonly #runner: Runner<N>
   readonly #protocol: Protocol<N>
   readonly #stalls: Stalls<N>
 
   constructor(runner: Runner<N>, protocol: Protocol<N>, property: string) {
     this.property = property
+    this.isDeclared = isDeclaredGoal(protocol, property)
+    this.#demand = demandOf(protocol, property, runner.setting)
     this.#runner = runner
     this.#protocol = protocol
     this.#stalls = new Stalls(runner.setting)
@@ -78,7 +83,11 @@ export class Healing<N extends AnyNode> {
     if (this.#dependsOnStoppedNodes(run)) return false
     return this.#test(run, (start, progress) => {
       const stall = this.#stalls.from(start, progress)
-      const hasStarted = run !== this.#runner.initial || this.property === 'convergence'
+      // A goal has a time bound instead.
+      const hasStarted =
+        run !== this.#runner.initial ||
+        this.property === 'convergence' ||
+        goalNamed(this.#protocol, this.property) !== undefined
       return stall !== undefined && (stall.isExact || hasStarted)
     })
   }
@@ -98,7 +107,8 @@ export class Healing<N extends AnyNode> {
   /** Without a declared goal, a protocol need not outlast a node that it cannot even start without: a fixed leader. */
   #dependsOnStoppedNodes(run: Run): boolean {
     const runner = this.#runner
-    if (this.#protocol.eventually || runner.setting.bounds.restarts !== 0 || run.crashed === 0)
+    const hasDecided = this.property === 'termination' && run.decision !== 0
+    if (this.isDeclared || hasDecided || runner.setting.bounds.restarts !== 0 || run.crashed === 0)
       return false
     const control = runner.initial.copy()
     for (const slot of run.locals.keys())
@@ -110,15 +120,19 @@ export class Healing<N extends AnyNode> {
   #test(run: Run, isStalled: (start: Situation, progress: Progress) => boolean): boolean {
     const runner = this.#runner
     const { world, byzantine, histories } = runner.setting
-    if (histories?.isExcluded(run.history)) return false
+    if (histories?.isExcluded(run.history) || (this.needsDecision && run.decision === 0))
+      return false
     // A protocol without a disk may never recover once more nodes have crashed than it tolerates.
     const faulty = world.nodes.filter(
       (node) => byzantine.includes(node) || run.crashed & (1 << node),
     )
     if (faulty.length > this.#protocol.resilience.maximumFaulty(world.nodes.length)) return false
     const moves = run.moves()
-    const past = moves.flatMap(({ slot, outcome }) => (runner.isCorrect(slot) ? outcome : []))
-    const progress = progressOf(this.#protocol, this.property, runner.setting, past)
+    const progress = this.#demand(run, () =>
+      moves.flatMap(({ slot, outcome: { outputs, replies } }) =>
+        runner.isCorrect(slot) ? { node: slot, outputs, replies } : [],
+      ),
+    )
     if (!progress) return false
     // The run has forgotten some messages, but none of them is lost.
     const inFlight = runner.initial.pending.map(envelopeOf)
@@ -128,7 +142,7 @@ export class Healing<N extends AnyNode> {
       for (const envelope of outcome.sent) inFlight.push(envelope)
     }
     const before = this.steps
-    const result = isStalled({ locals: run.locals, inFlight }, progress)
+    const result = isStalled({ locals: run.locals, inFlight, history: run.history }, progress)
     runner.countSteps(this.steps - before)
     this.states += 1
     return result

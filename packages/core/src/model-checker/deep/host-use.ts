@@ -1,10 +1,13 @@
+import { goalsOf } from '../../checkers/specification/goals.ts'
 import { type AnyNode, Random } from '../../model/index.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
+import { GoalConditions } from '../liveness/goal-conditions.ts'
 import { highestDraw } from '../node/draws.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { settingOf } from '../setup/setting.ts'
 import { Rounds } from './rounds.ts'
+import type { Run } from './run.ts'
 import { Runner } from './runner.ts'
 import { calmGroup } from './strategies.ts'
 
@@ -48,7 +51,14 @@ export function hostUseOf<N extends AnyNode>(options: ExploreOptions<N>): HostUs
 function afterRuns<N extends AnyNode>(options: ExploreOptions<N>, isTrusted: boolean): SharedWorld {
   const runner = new Runner(settingOf(options, isTrusted))
   const rounds = new Rounds(runner, new Random(1), 1, () => {})
+  const goals = goalsOf(options.protocol ?? {}).map(
+    (goal) => new GoalConditions(runner.setting, goal),
+  )
+  // A goal may read the clock too.
+  const inspect = (run: Run) => {
+    for (const goal of goals) goal.at(run)
+  }
   for (let run = 0; run < runs && !runner.broken; run += 1)
-    rounds.continue(runner.initial.copy(), 10, calmGroup, () => {})
+    rounds.continue(runner.initial.copy(), 10, calmGroup, inspect)
   return runner.setting.world
 }

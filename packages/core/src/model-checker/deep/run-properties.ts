@@ -49,7 +49,7 @@ export class RunProperties<N extends AnyNode> {
     const { end } = this.#combinations
     for (let i = 0; i < correct.length; i += 1) {
       const node = correct[i] as NodeId
-      words[end + i] = nodes[node]?.fieldsOf(run.locals[node] as number) as number
+      words[end + i] = nodes[node]?.appearanceOf(run.locals[node] as number) as number
     }
     const id = this.#combinations.enter(correct.length)
     if (this.#combinations.added) this.#evaluate(run, id)
@@ -70,7 +70,7 @@ export class RunProperties<N extends AnyNode> {
     this.evaluations += 1
     const live = new Map<NodeId, N>()
     for (const self of this.#correct) {
-      const node = nodes[self]?.node(run.locals[self] as number)
+      const node = nodes[self]?.inspected(run.locals[self] as number)
       if (node) live.set(self, node)
     }
     const broken = firstBroken(invariants, live)

@@ -1,3 +1,4 @@
+import { hasOnlyOwnCommands, hasOwnCommands } from '../../checkers/specification/own-commands.ts'
 import type { Protocol } from '../../model/index.ts'
 import { hasDefaultGoal, hasDerivedWorlds, isSupported, type WorldKind } from './deep-worlds.ts'
 
@@ -78,8 +79,14 @@ export function trialMixOf(protocol: Protocol): { safety: Entry[]; liveness: Ent
   const fitting = (entries: readonly Entry[]) =>
     entries.filter(([kind]) => hasDerivedWorlds(protocol) && isSupported(protocol, kind))
   const liveness = isByzantine ? livenessWithTwins : livenessWithCrashes
+  const standard = fitting(isByzantine ? withTwins : withCrashes)
+  // A protocol with both kinds of command gets its own in further worlds.
+  const isMixed = hasOwnCommands(protocol) && !hasOnlyOwnCommands(protocol)
+  const own = standard
+    .slice(0, isMixed ? 4 : 0)
+    .map(([kind, strategy, weight]): Entry => [{ ...kind, ownCommands: true }, strategy, weight])
   return {
-    safety: fitting(isByzantine ? withTwins : withCrashes),
+    safety: [...standard, ...own],
     liveness: hasDefaultGoal(protocol) ? fitting(liveness) : [],
   }
 }

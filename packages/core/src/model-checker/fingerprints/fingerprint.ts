@@ -1,12 +1,12 @@
 import { sha256 } from '../../base/sha256.ts'
 import type { AnyNode } from '../../model/machine.ts'
+import { writePlain } from '../../model/plain-content.ts'
 import { finish, mix } from '../../model/schema/hash.ts'
 import type { FieldObject, Type } from '../../model/schema/type.ts'
 import { Writer } from '../../model/schema/writer.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { Setting } from '../setup/setting.ts'
 import { layoutOf, type StateLayout } from '../world/state-layout.ts'
-import { writePlain } from './plain-content.ts'
 
 /** The size of a fingerprint in bits. */
 export const fingerprintBits = 64

@@ -3,6 +3,7 @@ import type { AnyNode } from '../../model/machine.ts'
 import type { Setting } from '../setup/setting.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import { type ContinuedStep, FairRun, type Situation, type Turn, turnsOf } from './fair-run.ts'
+import type { VisibleState } from './goal-conditions.ts'
 
 /** A run that has neither reached the goal nor repeated a state after this many steps decides nothing. */
 export const defaultMaxSteps = 10_000
@@ -35,7 +36,7 @@ export interface LoopingSteps {
  */
 export class FairContinuation<N extends AnyNode> {
   readonly #setting: Setting<N>
-  readonly #isGoal: (fields: (slot: number) => number) => boolean
+  readonly #isGoal: (state: VisibleState) => boolean
   readonly #maxSteps: number
   readonly #turns: readonly Turn[]
   /** Interns the quiescent states, in which nothing is in flight. */
@@ -44,11 +45,7 @@ export class FairContinuation<N extends AnyNode> {
   readonly #distances: (number | undefined)[] = []
   #isRoundRobinFirst = true
 
-  constructor(
-    setting: Setting<N>,
-    isGoal: (fields: (slot: number) => number) => boolean,
-    maxSteps: number,
-  ) {
+  constructor(setting: Setting<N>, isGoal: (state: VisibleState) => boolean, maxSteps: number) {
     this.#setting = setting
     this.#isGoal = isGoal
     this.#maxSteps = maxSteps
@@ -89,9 +86,9 @@ export class FairContinuation<N extends AnyNode> {
     const passed = new Map<number, number>()
     let nextTurn = 0
     for (let steps = 0; steps <= this.#maxSteps; steps += 1) {
-      if (this.#isGoal(run.fieldsOf)) return this.#reached(passed, steps)
+      if (this.#isGoal(run)) return this.#reached(passed, steps)
       if (!run.bringAbout()) {
-        const id = this.#quiescentId(run.locals, nextTurn)
+        const id = this.#quiescentId(run, nextTurn)
         onQuiescent?.(id)
         const distance = this.#distances[id]
         if (distance !== undefined) return this.#reached(passed, steps + distance)
@@ -107,7 +104,7 @@ export class FairContinuation<N extends AnyNode> {
   /** @returns the number of steps to the goal, if it was reached */
   #randomRun(run: FairRun<N>, random: Random): number | undefined {
     for (let steps = 0; steps < this.#maxSteps / randomRuns; steps += 1) {
-      if (this.#isGoal(run.fieldsOf)) return steps
+      if (this.#isGoal(run)) return steps
       if (!run.bringAbout()) this.#takeTurn(run, Math.floor(random.next() * this.#turns.length))
       if (run.thrown !== undefined) return undefined
     }
@@ -132,10 +129,11 @@ export class FairContinuation<N extends AnyNode> {
   }
 
   /** Interns a quiescent state, with everything that determines the rest of the run. */
-  #quiescentId(locals: readonly number[], nextTurn: number): number {
-    const words = this.#quiescent.reserve(locals.length + 1)
+  #quiescentId({ locals, history }: FairRun<N>, nextTurn: number): number {
+    const words = this.#quiescent.reserve(locals.length + 2)
     words.set(locals, this.#quiescent.end)
     words[this.#quiescent.end + locals.length] = nextTurn
-    return this.#quiescent.enter(locals.length + 1)
+    words[this.#quiescent.end + locals.length + 1] = this.#setting.specification ? history : 0
+    return this.#quiescent.enter(locals.length + 2)
   }
 }

@@ -2,6 +2,7 @@ import { addAll } from '../../model/index.ts'
 import type { AnyNode } from '../../model/machine.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import {
+  argumentOf,
   deliver,
   kindOf,
   type LocalEvent,
@@ -21,6 +22,8 @@ export interface Situation {
   /** The local state in each slot. */
   readonly locals: readonly number[]
   readonly inFlight: readonly number[]
+  /** The id of the history. Only the clients and the goals of a protocol's own specification need it. */
+  readonly history?: number
 }
 
 export function situationOf<N extends AnyNode>(
@@ -31,6 +34,7 @@ export function situationOf<N extends AnyNode>(
   return {
     locals: nodes.map((_, slot) => space.local(state, slot)),
     inFlight: space.inFlight(state),
+    history: space.history(state),
   }
 }
 
@@ -38,6 +42,8 @@ export function situationOf<N extends AnyNode>(
 export interface Turn {
   readonly slot: number
   readonly event: LocalEvent
+  /** Set if this client of the world's `clients` chooses the request. */
+  readonly client?: number
 }
 
 /** A step of a fair run, and the local state in each slot after it. */
@@ -46,12 +52,16 @@ export interface ContinuedStep extends Turn {
   readonly locals: readonly number[]
 }
 
+/** A client gives up on a request only after this many timeouts, or once no timer is set. */
+const patienceTimeouts = 8
+
 /**
  * A run without faults and without bounds. Byzantine nodes are silent. Crashed nodes restart, unless crashes are
  * permanent. Messages are delivered in FIFO order, and disks sync. The caller chooses the turns.
  */
 export class FairRun<N extends AnyNode> {
   readonly locals: number[]
+  history: number
   /** The error that the protocol threw. */
   thrown: string | undefined = undefined
   /** Called for each step that has an effect, and for each delivery. */
@@ -60,30 +70,35 @@ export class FairRun<N extends AnyNode> {
   choose: (outcomes: number) => number = () => 0
   readonly #setting: Setting<N>
   readonly #queue: number[]
+  #timeouts = 0
+  /** By client: the value of `#timeouts` at its latest request. */
+  readonly #askedAt: number[] = []
 
-  constructor(setting: Setting<N>, { locals, inFlight }: Situation) {
+  constructor(setting: Setting<N>, { locals, inFlight, history = 0 }: Situation) {
+    this.history = history
     this.#setting = setting
     this.locals = [...locals]
     this.#queue = [...inFlight]
   }
-
-  /** The id of the protocol's fields in a slot. */
-  readonly fieldsOf = (slot: number): number =>
-    this.#node(slot).fieldsOf(this.locals[slot] as number)
 
   /** Performs the next delivery, sync or restart. Returns false if there is none. */
   bringAbout(): boolean {
     return this.#restartOne() || this.#deliverNext() || this.#syncOne()
   }
 
-  isEnabled({ slot, event }: Turn): boolean {
-    if (kindOf(event) === 'propose') return this.#isUp(slot)
+  isEnabled(turn: Turn): boolean {
+    const { slot, event } = turn
+    if (kindOf(event) === 'propose') return this.#isUp(slot) && this.#eventOf(turn) !== undefined
     return this.#node(slot)
       .ownEvents(this.locals[slot] as number)
       .includes(event)
   }
 
-  take({ slot, event }: Turn): void {
+  take(turn: Turn): void {
+    const { slot, client } = turn
+    const event = this.#eventOf(turn) as LocalEvent
+    if (client !== undefined) this.#askedAt[client] = this.#timeouts
+    else if (kindOf(event) === 'timeout') this.#timeouts += 1
     const outcomes = this.#node(slot).step(this.locals[slot] as number, event)
     const outcome = outcomes[outcomes.length > 1 ? this.choose(outcomes.length) : 0] as StepOutcome
     const { next, sent, outputs, replies } = outcome
@@ -93,8 +108,27 @@ export class FairRun<N extends AnyNode> {
     this.locals[slot] = next
     this.#setting.globalClock?.advance(this.#setting.nodes, this.locals, 0, slot, before)
     addAll(this.#queue, sent)
+    const { specification, histories } = this.#setting
+    if (specification && histories && this.thrown === undefined) {
+      const received = kindOf(event) === 'deliver' ? argumentOf(event) : -1
+      this.history = histories.after(this.history, this.#node(slot).self, received, outcome)
+    }
     if (hasEffect || kindOf(event) === 'deliver')
       this.onStep?.({ slot, event, outcome, locals: [...this.locals] })
+  }
+
+  #eventOf({ event, client }: Turn): LocalEvent | undefined {
+    if (client === undefined) return event
+    const hasTimers = this.locals.some(
+      (local, slot) =>
+        this.#isCorrect(slot) &&
+        this.#node(slot)
+          .ownEvents(local)
+          .some((one) => kindOf(one) === 'timeout'),
+    )
+    const mayGiveUp =
+      !hasTimers || this.#timeouts - (this.#askedAt[client] ?? 0) >= patienceTimeouts
+    return this.#setting.clients?.finishing(client, this.history, mayGiveUp)
   }
 
   #restartOne(): boolean {
@@ -136,18 +170,30 @@ export class FairRun<N extends AnyNode> {
   }
 }
 
-/** The timers and blocks of the correct nodes, and then each request at each of them. */
-export function turnsOf<N extends AnyNode>({ world, byzantine }: Setting<N>): Turn[] {
+/** The timers and blocks of the correct nodes, and then each request and each client at each of them. */
+export function turnsOf<N extends AnyNode>({
+  world,
+  byzantine,
+  clients,
+  isRetried,
+}: Setting<N>): Turn[] {
   // A correct node's slot is its id.
   const slots = world.nodes.filter((node) => !byzantine.includes(node))
   const own = [...world.timers.map((_, timer) => localEvent(timeout, timer)), localEvent(mine, 0)]
   const requests = world.commands.map(({ request }) => `${request.client} ${request.sequence}`)
   // The other commands with the same id are retries.
-  const commands = [...requests.keys()].filter((i) => requests.indexOf(requests[i] as string) === i)
+  const commands = [...requests.keys()].filter(
+    (i) =>
+      requests.indexOf(requests[i] as string) === i &&
+      isRetried?.(world.asked(i).command) !== false,
+  )
   return [
     ...slots.flatMap((slot) => own.map((event) => ({ slot, event }))),
     ...commands.flatMap((command) =>
       slots.map((slot) => ({ slot, event: localEvent(propose, command) })),
+    ),
+    ...(clients?.ids ?? []).flatMap((client) =>
+      slots.map((slot) => ({ slot, event: localEvent(propose, 0), client })),
     ),
   ]
 }

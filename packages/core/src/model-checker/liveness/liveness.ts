@@ -5,13 +5,14 @@ import { verdictOfSearch } from '../../model/verdict.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { argumentOf, kindOf } from '../node/local-event.ts'
 import type { Exploration } from '../search/exploration.ts'
+import type { Setting } from '../setup/setting.ts'
 import type { StateGraph } from '../states/state-graph.ts'
-import { VectorTable } from '../tables/vector-table.ts'
+import type { StateSpace } from '../states/state-space.ts'
 import type { Step } from '../world/step.ts'
 import { type Component, Components } from './components.ts'
 import { type Continuation, defaultMaxSteps, FairContinuation } from './fair-continuation.ts'
 import { situationOf } from './fair-run.ts'
-import { goalTest } from './progress.ts'
+import { goalTest } from './goal-conditions.ts'
 
 /**
  * The fairness assumption behind "the goal is eventually reached". If every transition is strongly fair, a
@@ -91,9 +92,6 @@ export class LivenessCheck<N extends AnyNode> {
   /** Undefined if the exploration is incomplete, in which case the check is inconclusive. */
   readonly #components: Components | undefined
   readonly #continuation: FairContinuation<N>
-  /** Caches whether the goal holds, by the fields of the live correct nodes. */
-  readonly #projections = new VectorTable()
-  readonly #checked: boolean[] = []
   #isWhole = false
   #continued = 0
   #longest = 0
@@ -108,15 +106,16 @@ export class LivenessCheck<N extends AnyNode> {
         'liveness checking needs the full state graph: turn off symmetry and partial-order reduction',
       )
     }
+    const isReached = goalTest(setting, goal)
     const isGoal = (state: number) =>
-      this.#isGoal((slot) => this.#node(slot).fieldsOf(space.local(state, slot)))
+      isReached({ locals: setting.world.nodes.map((slot) => space.local(state, slot)) })
     const successors = (state: number, visit: (next: number) => void): void => {
       if (this.#graph.isExplored(state)) this.#expandFairly(state, visit)
     }
     this.#components = exploration.result().complete
       ? new Components(space.states.count, successors, isGoal)
       : undefined
-    this.#continuation = new FairContinuation(setting, (fields) => this.#isGoal(fields), maxSteps)
+    this.#continuation = new FairContinuation(setting, isReached, maxSteps)
   }
 
   /** Visits up to this many states, or continues up to this many runs. Returns whether work remains. */
@@ -180,39 +179,11 @@ export class LivenessCheck<N extends AnyNode> {
 
   /** Visits the successors by the transitions that a fair run cannot avoid. */
   #expandFairly(state: number, visit: (next: number) => void): void {
-    const { space } = this.#graph
+    const { setting, space } = this.#graph
     const reached = (next: number) => {
-      if (!this.#needsByzantineNode()) visit(next)
+      if (!needsByzantineNode(setting, space)) visit(next)
     }
     space.expand(state, { reached, threw: () => {} })
-  }
-
-  /** Whether the transition being visited is a step of a Byzantine node, or delivers a message from one. */
-  #needsByzantineNode(): boolean {
-    const { byzantine, world } = this.#graph.setting
-    if (byzantine.nodes.length === 0) return false
-    const [slot, event] = this.#graph.space.localStep()
-    if (typeof event === 'string') return false
-    if (byzantine.includes(this.#node(slot).self)) return true
-    return (
-      kindOf(event) === 'deliver' && byzantine.includes(world.envelopes.from(argumentOf(event)))
-    )
-  }
-
-  #isGoal(fields: (slot: number) => number): boolean {
-    const { setting } = this.#graph
-    const { nodes } = setting
-    const words = this.#projections.reserve(nodes.length)
-    for (let slot = 0; slot < nodes.length; slot += 1) {
-      words[this.#projections.end + slot] = fields(slot)
-    }
-    const projection = this.#projections.enter(nodes.length)
-    if (this.#projections.added) this.#checked.push(goalTest(setting, this.#goal)(fields))
-    return this.#checked[projection] as boolean
-  }
-
-  #node(slot: number): ExploredNode<N> {
-    return this.#graph.setting.nodes[slot] as ExploredNode<N>
   }
 
   #violation(): LivenessViolation | undefined {
@@ -278,4 +249,16 @@ function describe({ kind, steps, thrown }: Continuation, cycle: readonly Step[])
     return `${within}, and a fair run beyond them throws after ${steps} steps: ${thrown}`
   const outcome = kind === 'long' ? 'has not reached it' : 'repeats itself'
   return `${within}, and a fair run beyond them ${outcome} after ${steps} steps`
+}
+
+/** Whether the transition being visited is a step of a Byzantine node, or delivers a message from one. */
+export function needsByzantineNode<N extends AnyNode>(
+  { byzantine, world, nodes }: Setting<N>,
+  space: StateSpace<N>,
+): boolean {
+  if (byzantine.nodes.length === 0) return false
+  const [slot, event] = space.localStep()
+  if (typeof event === 'string') return false
+  if (byzantine.includes((nodes[slot] as ExploredNode<N>).self)) return true
+  return kindOf(event) === 'deliver' && byzantine.includes(world.envelopes.from(argumentOf(event)))
 }

@@ -1,25 +1,46 @@
 import { maxOf } from '../../base/long-lists.ts'
+import { goalNamed, goalsOf } from '../../checkers/specification/goals.ts'
 import {
   mayGrowOnDemand,
   type PropertyName,
   standardPropertiesOf,
 } from '../../checkers/standard-properties.ts'
-import type { AnyNode, Goal, NodeId, Protocol } from '../../model/index.ts'
-import { none } from '../node/local-state.ts'
+import { isBuiltIn } from '../../model/built-in-parts.ts'
+import type { AnyNode, NodeId, Protocol } from '../../model/index.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import type { Setting } from '../setup/setting.ts'
+import { initialStateOf } from '../states/initial-state.ts'
 import type { ContinuedStep } from './fair-run.ts'
+import { GoalConditions, goalTest, type VisibleState } from './goal-conditions.ts'
 import type { Progress } from './stalls.ts'
 
-/** The names of a protocol's liveness properties: its own goal, or else the standard ones. */
+/** The names of the liveness properties that the model checker knows: the standard ones, and then the goals. */
 export function livenessPropertiesOf(protocol: Protocol): string[] {
-  if (protocol.eventually) return [protocol.eventually.property]
-  return standardPropertiesOf(protocol).flatMap(({ kind, name, simulatedOnly }) =>
-    kind === 'liveness' && !simulatedOnly ? name : [],
-  )
+  const { eventually } = protocol
+  const standard =
+    eventually && isBuiltIn(eventually)
+      ? [eventually.property]
+      : standardPropertiesOf(protocol).flatMap(({ kind, name, simulatedOnly }) =>
+          kind === 'liveness' && !simulatedOnly ? name : [],
+        )
+  return [...new Set([...standard, ...goalsOf(protocol).map(({ property }) => property)])]
+}
+
+/** Whether the protocol states this property itself, and so promises it whichever nodes fail. */
+export function isDeclaredGoal<N extends AnyNode>(
+  protocol: Protocol<N>,
+  property: string,
+): boolean {
+  return protocol.eventually?.property === property || goalNamed(protocol, property) !== undefined
 }
 
 type Results = Pick<StepOutcome, 'outputs' | 'replies'>
+
+/** A step of a correct node, in the run so far. */
+export type PastStep = Results & { readonly node: NodeId }
+
+/** As in a simulation, a goal has this long. */
+const goalBoundMicros = 60_000_000
 
 const chainRunSteps = 400
 const minNewBlocks = 4
@@ -44,27 +65,59 @@ const answeredClients = ({ replies }: Results) =>
 const committedClients = ({ outputs }: Results) =>
   outputs.flatMap((one) => (one.kind === 'committed' && one.request ? one.request.client : []))
 
-/**
- * What a run must achieve. Without a declared goal, the least will do, such as one more decision. Undefined if there
- * is nothing left to achieve.
- * @param past the steps of the correct nodes so far
- */
-export function progressOf<N extends AnyNode>(
+function fairRunWords<N extends AnyNode>({ byzantine }: Setting<N>): string {
+  return `a fair run from there${byzantine.nodes.length > 0 ? ', in which the Byzantine nodes are silent,' : ''}`
+}
+
+/** What a run must achieve once a goal is demanded. */
+export function progressTowards<N extends AnyNode>(
+  conditions: GoalConditions<N>,
+  setting: Setting<N>,
+): Progress {
+  return {
+    isState: (state) => conditions.at(state).eventually,
+    watch: () => () => false,
+    missed: `the goal has not been reached, and ${fairRunWords(setting)} does not reach it`,
+    minMicros: goalBoundMicros,
+  }
+}
+
+/** Tells what a run must achieve from its current state. Undefined if there is nothing left to achieve. */
+export type Demand = (state: VisibleState, past: () => readonly PastStep[]) => Progress | undefined
+
+export function demandOf<N extends AnyNode>(
   protocol: Protocol<N>,
   property: string,
   setting: Setting<N>,
-  past: readonly Results[],
+): Demand {
+  const goal = goalNamed(protocol, property)
+  const { eventually } = protocol
+  if (goal) {
+    const conditions = new GoalConditions(setting, goal)
+    const progress = progressTowards(conditions, setting)
+    return (state) => (conditions.at(state).whenever ? progress : undefined)
+  }
+  if (eventually?.property === property) {
+    const missed = `the goal has not been reached, and ${fairRunWords(setting)} does not reach it`
+    const progress = { isState: goalTest(setting, eventually), watch: () => () => false, missed }
+    return () => progress
+  }
+  return (state, past) => standardProgress(protocol, property, setting, state, past())
+}
+
+/** For all but termination the least will do, such as one more committed request. */
+function standardProgress<N extends AnyNode>(
+  protocol: Protocol<N>,
+  property: string,
+  setting: Setting<N>,
+  state: VisibleState,
+  past: readonly PastStep[],
 ): Progress | undefined {
-  const { eventually, shape } = protocol
-  const run = `a fair run from there${setting.byzantine.nodes.length > 0 ? ', in which the Byzantine nodes are silent,' : ''}`
-  if (eventually)
-    return {
-      isState: goalTest(setting, eventually),
-      watch: () => () => false,
-      missed: `the goal has not been reached, and ${run} does not reach it`,
-    }
+  if (property === 'termination') return termination(setting, state, past)
+  const { shape } = protocol
+  const run = fairRunWords(setting)
   const base = { isState: () => false, ...(shape === 'chain' && chainRunLimits(setting)) }
-  const clientsOf = shape === 'chain' ? answeredClients : committedClients
+  const clientsOf = shape === 'log' ? committedClients : answeredClients
   const served = new Set([undefined, ...past.flatMap(clientsOf)])
   const waiting = setting.commands
     .flatMap((one) => ('kind' in one && !served.has(one.request?.client) ? [one.kind] : []))
@@ -73,15 +126,10 @@ export function progressOf<N extends AnyNode>(
   const isOnDemand = shape === 'chain' && mayGrowOnDemand(protocol)
   if (waiting.length === 0 && (isOnDemand || property === 'progress')) return undefined
   const height = maxOf(past.map(heightOf), 0)
-  switch (property as Exclude<PropertyName<'liveness'>, 'replicas catch up'>) {
-    case 'termination': {
-      if (setting.commands.length === 0 || past.some(decides)) return undefined
-      const missed = `no correct node has decided, and in ${run} none does`
-      return { ...base, watch: () => (step) => decides(step.outcome), missed }
-    }
+  switch (property as Exclude<PropertyName<'liveness'>, 'termination' | 'replicas catch up'>) {
     case 'progress': {
       if (shape !== 'chain') {
-        const missed = `a client waits for its write, and ${run} commits nothing more`
+        const missed = `a client waits for its write, and ${run} ${shape === 'log' ? 'commits nothing more' : 'answers no request'}`
         return { ...base, watch: () => serves, missed }
       }
       const kind = waiting.includes('included') ? 'adopted' : 'finalised'
@@ -99,6 +147,40 @@ export function progressOf<N extends AnyNode>(
       return { ...base, watch: () => commonBlockTest(setting), missed }
     }
   }
+}
+
+/** Every correct node that is up must decide. */
+function termination<N extends AnyNode>(
+  setting: Setting<N>,
+  { locals }: VisibleState,
+  past: readonly PastStep[],
+): Progress | undefined {
+  const { world, byzantine, nodes, bounds, commands } = setting
+  const deciders = [...openingDeciders(setting), ...past.filter(decides).map(({ node }) => node)]
+  const waiting = world.nodes.filter(
+    (node) =>
+      !byzantine.includes(node) &&
+      !deciders.includes(node) &&
+      (bounds.restarts !== 0 || nodes[node]?.isUp(locals[node] as number)),
+  )
+  if (waiting.length === 0 || (commands.length === 0 && deciders.length === 0)) return undefined
+  const run = fairRunWords(setting)
+  const missed =
+    deciders.length === 0
+      ? `no correct node has decided, and in ${run} not all of them do`
+      : `node ${deciders[0]} has decided, but in ${run} not all of the others do`
+  const watch = () => {
+    const left = new Set(waiting)
+    return ({ slot, outcome }: ContinuedStep) =>
+      decides(outcome) && left.delete(slot) && left.size === 0
+  }
+  return { isState: () => false, watch, missed }
+}
+
+/** The correct nodes that decide before the first step of a run. */
+function openingDeciders<N extends AnyNode>(setting: Setting<N>): readonly NodeId[] {
+  const first = initialStateOf(setting)
+  return 'thrown' in first ? [] : first.deciders.filter((node) => !setting.byzantine.includes(node))
 }
 
 /** The states of a chain grow with every block, so its fair runs must be shorter. */
@@ -145,19 +227,4 @@ function commonBlockTest<N extends AnyNode>({ world, byzantine, nodes }: Setting
           (id) => slots.has(id) || byzantine.includes(id) || !nodes[id]?.isUp(locals[id] as number),
         )
       })
-}
-
-/** Whether the correct nodes that are up have reached a goal. */
-export function goalTest<N extends AnyNode>(
-  { world, byzantine, nodes }: Setting<N>,
-  goal: Goal<N>,
-): Progress['isState'] {
-  return (fields) => {
-    const live = new Map<NodeId, N>()
-    for (const self of world.nodes) {
-      if (byzantine.includes(self) || fields(self) === none) continue
-      live.set(self, nodes[self]?.fieldsAt(fields(self)) as N)
-    }
-    return goal.reached(live)
-  }
 }

@@ -4,11 +4,11 @@ import type { Setting } from '../setup/setting.ts'
 import { Deadlines } from './deadlines.ts'
 import { FairContinuation, type LoopingSteps } from './fair-continuation.ts'
 import { type ContinuedStep, FairRun, type Situation, type Turn, turnsOf } from './fair-run.ts'
+import type { VisibleState } from './goal-conditions.ts'
 
 /** What a run must achieve once the network has healed: a state of the nodes, or an output. */
 export interface Progress {
-  /** @param fields gives the id of the protocol's fields in a slot */
-  isState(fields: (slot: number) => number): boolean
+  isState(state: VisibleState): boolean
   /** Returns the test for the steps of one fair run, in order. */
   watch(): (step: ContinuedStep) => boolean
   /** The message if it is not achieved. */
@@ -33,6 +33,8 @@ export interface Effort {
   readonly stepsAtRandom: number
 }
 
+/** Enough to make progress from nearly every state that is not stuck. */
+export const quickEffort: Effort = { stepsByDeadline: 400, randomRuns: 3, stepsAtRandom: 200 }
 const fullEffort: Effort = { stepsByDeadline: 5_000, randomRuns: 30, stepsAtRandom: 600 }
 /** A run that needs more steps to last for `minMicros` decides nothing. */
 const maxPatientSteps = 30_000
@@ -50,6 +52,8 @@ const timeoutsPerRetry = 8
 export class Stalls<N extends AnyNode> {
   /** The steps taken so far. */
   steps = 0
+  /** The steps of the longest run that has made progress. */
+  longestRun = 0
   readonly #setting: Setting<N>
   readonly #timers: readonly Turn[]
   readonly #retries: readonly Turn[]
@@ -73,8 +77,17 @@ export class Stalls<N extends AnyNode> {
 
   /** A fair run that never makes progress, up to the end of its first loop. Undefined if there is no stall. */
   from(start: Situation, progress: Progress): Stall | undefined {
-    if (this.mayProgress(start, progress, fullEffort) || this.#mayBeSlow(start, progress))
-      return undefined
+    const outcome = this.outcomeFrom(start, progress)
+    return typeof outcome === 'string' ? undefined : outcome
+  }
+
+  /** Like `from`, but tells progress from a run that neither makes any nor repeats itself. */
+  outcomeFrom(start: Situation, progress: Progress): Stall | 'progress' | 'undecided' {
+    if (this.mayProgress(start, progress, fullEffort)) return 'progress'
+    const { minMicros } = progress
+    const patient =
+      minMicros === undefined ? 'stall' : this.#try(start, progress, maxPatientSteps, 0, minMicros)
+    if (patient !== 'stall') return patient === 'progress' ? patient : 'undecided'
     const fair = new FairContinuation(
       this.#setting,
       progress.isState,
@@ -82,17 +95,9 @@ export class Stalls<N extends AnyNode> {
     )
     const { kind, steps, lasso } = fair.stepsFrom(start)
     this.steps += steps.length
-    if (steps.some(progress.watch())) return undefined
+    if (kind === 'reached' || steps.some(progress.watch())) return 'progress'
     if (kind === 'endless') return { steps, lasso, isExact: true }
-    return kind === 'long' ? this.#firstLoop(steps) : undefined
-  }
-
-  #mayBeSlow(start: Situation, progress: Progress): boolean {
-    const { minMicros } = progress
-    return (
-      minMicros !== undefined &&
-      this.#try(start, progress, maxPatientSteps, 0, minMicros) !== 'stall'
-    )
+    return (kind === 'long' && this.#firstLoop(steps)) || 'undecided'
   }
 
   /** @param seed 0 for timers that fire by their deadlines */
@@ -107,15 +112,16 @@ export class Stalls<N extends AnyNode> {
     const random = new Random(seed)
     const run = new FairRun(this.#setting, start)
     const deadlines = new Deadlines(this.#setting, start.locals)
-    let hasProgress = progress.isState(run.fieldsOf)
+    let hasProgress = progress.isState(run)
     run.choose = (outcomes) => random.below(outcomes)
     run.onStep = (step) => {
       deadlines.note(step)
-      hasProgress ||= isProgress(step) || progress.isState(run.fieldsOf)
+      hasProgress ||= isProgress(step) || progress.isState(run)
     }
     let retries = [...this.#retries]
     let timeouts = 0
-    let idleLocals = ''
+    let idleState = ''
+    const before = this.steps
     for (let steps = 0; steps < maxSteps && !hasProgress && run.thrown === undefined; steps += 1) {
       this.steps += 1
       if (run.bringAbout()) continue
@@ -130,20 +136,23 @@ export class Stalls<N extends AnyNode> {
       }
       // Without timers only retries can help, so the run is over once they change nothing.
       if (armed.length === 0 && timeouts % timeoutsPerRetry === 0) {
-        if (idleLocals === run.locals.join()) return 'stall'
-        idleLocals = run.locals.join()
+        if (idleState === `${run.locals} ${run.history}`) return 'stall'
+        idleState = `${run.locals} ${run.history}`
       }
       if (armed.length > 0) run.take(seed === 0 ? deadlines.next(armed) : random.pick(armed))
       timeouts += 1
       if (timeouts % timeoutsPerRetry === 0) retries = [...this.#retries]
     }
+    if (hasProgress) this.longestRun = Math.max(this.longestRun, this.steps - before)
     return hasProgress || run.thrown !== undefined ? 'progress' : 'out of steps'
   }
 
   /** Finds the shortest sequence of events that the second half of the run repeats, whatever their contents. */
   #firstLoop(steps: readonly ContinuedStep[]): Stall | undefined {
-    const { envelopes } = this.#setting.world
+    const { envelopes, commands } = this.#setting.world
     const events = steps.map(({ slot, event }) => {
+      // Each request that a client chooses is a new event.
+      if (kindOf(event) === 'propose' && argumentOf(event) >= commands.length) return mix(slot, -1)
       if (kindOf(event) !== 'deliver') return mix(slot, event)
       const envelope = argumentOf(event)
       return mixText(mix(slot, envelopes.from(envelope)), envelopes.kindOf(envelope))

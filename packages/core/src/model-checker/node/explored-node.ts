@@ -123,6 +123,22 @@ export class ExploredNode<N extends AnyNode> {
     return this.#states.node(local)
   }
 
+  /** Like `node`, for a property: its host shows the clock of that state. */
+  inspected(local: number): N | undefined {
+    const node = this.node(local)
+    const { clockMicros } = this.stateOf(local)
+    if (!node || clockMicros === 0) return node
+    const host = ModelCheckerHost.readOnly(this.self, this.#world, this.#draws, clockMicros)
+    return Object.assign(Object.create(Object.getPrototypeOf(node)), node, { host })
+  }
+
+  /** Equal for states that look the same to the properties: their fields decide, until a property has read a clock. */
+  appearanceOf(local: number): number {
+    return this.#world.isClockInspected && this.isUp(local)
+      ? none - 1 - local
+      : this.fieldsOf(local)
+  }
+
   /** The fields with this id, as a read-only node. */
   fieldsAt(fields: number): N {
     return this.#states.fields(fields)
@@ -161,10 +177,9 @@ export class ExploredNode<N extends AnyNode> {
   #learn(local: number, event: LocalEvent): readonly StepOutcome[] {
     const ways = this.#ways(local, event)
     const kind = kindOf(event)
-    const invoked = kind === 'propose' ? this.#world.asked(argumentOf(event)).request : undefined
-    const outcomes = ways.map((way) =>
-      outcomeOf(way, this.#world.nextOutcome(), invoked, kind === 'crash'),
-    )
+    const asked = kind === 'propose' ? this.#world.asked(argumentOf(event)) : undefined
+    const outcomes = ways.map((way) => outcomeOf(way, this.#world.nextOutcome(), kind, asked))
+    if (asked) this.#world.commandKinds.add((asked.command as { readonly kind: string }).kind)
     this.#outcomes[local] ??= new Map()
     this.#outcomes[local].set(event, outcomes)
     this.#world.hasDecided ||= !this.#world.byzantine.includes(this.self) && ways.some(decides)

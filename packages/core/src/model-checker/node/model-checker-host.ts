@@ -10,6 +10,7 @@ import {
 } from '../../model/host-calls.ts'
 import type { LogPosition, Micros, NodeId, RequestId } from '../../model/identity.ts'
 import type { Outcome, Output, Reply } from '../../model/output.ts'
+import { copyPlain } from '../../model/plain-content.ts'
 import { checkMatches } from '../../model/schema/mismatch.ts'
 import type { Type } from '../../model/schema/type.ts'
 import type { StateMachine } from '../../model/state-machine.ts'
@@ -76,8 +77,14 @@ export class ModelCheckerHost implements AttackerHost<unknown, unknown, string> 
    * The host of a node that is only inspected, or only applies records. It reports the node's identity, and
    * throws if the node tries to act.
    */
-  static readOnly(self: NodeId, world: SharedWorld, draws: Draws): ModelCheckerHost {
+  static readOnly(
+    self: NodeId,
+    world: SharedWorld,
+    draws: Draws,
+    clockMicros: Micros = 0,
+  ): ModelCheckerHost {
     const host = new ModelCheckerHost(self, world, unreachableMachine, draws)
+    host.clockMicros = clockMicros
     for (const collected of [host.deadlines, host.unsynced, host.outbox]) Object.freeze(collected)
     for (const collected of [host.sent, host.outputs, host.replies]) Object.freeze(collected)
     Object.freeze(host)
@@ -122,6 +129,8 @@ export class ModelCheckerHost implements AttackerHost<unknown, unknown, string> 
 
   now(): Micros {
     this.#world.hasReadClock = true
+    if (this.application === unreachableMachine && this.#world.clock !== 'still')
+      this.#world.isClockInspected = true
     return this.clockMicros
   }
 
@@ -183,7 +192,8 @@ export class ModelCheckerHost implements AttackerHost<unknown, unknown, string> 
 
   output(event: Output): void {
     checkOutput(event)
-    this.outputs.push(event)
+    // The node may go on to change a value of its own.
+    this.outputs.push(event.kind === 'custom' ? copyPlain(event) : event)
   }
 
   reply(request: RequestId, outcome: Outcome): void {

@@ -6,6 +6,7 @@ import type { AnyNodeClass } from '../../model/machine.ts'
 import type { Reply } from '../../model/output.ts'
 import {
   checkNothingForgotten,
+  encode,
   equalBytes,
   mix,
   mixBytes,
@@ -122,10 +123,14 @@ export class SharedWorld {
   hasChangedState = false
   /** Whether a node has called `now`. */
   hasReadClock = false
+  /** @internal Whether a property has read a clock that advances. */
+  isClockInspected = false
   /** The most calls of `random` in one step. */
   maxDraws = 0
   /** Whether the outcome of a step has depended on its draws. */
   hasBranched = false
+  /** @internal The kinds of command that nodes have received. */
+  readonly commandKinds = new Set<string>()
   /** The values that `random` has returned. */
   readonly draws = new Set<number>()
   readonly isTrusted: boolean
@@ -133,6 +138,9 @@ export class SharedWorld {
   readonly #record: Type<unknown>
   readonly #records: ValueTable<unknown>
   readonly #sealOfCommand: (command: unknown) => number
+  /** The requests that clients have chosen. Their indexes follow those of `commands`. */
+  readonly #chosen: SharedWorld['commands'][number][] = []
+  readonly #chosenIndexes = new Map<string, number>()
   /** By command: the hash of its contents, once it has been submitted. */
   readonly #commandSeals: number[] = []
 
@@ -174,15 +182,27 @@ export class SharedWorld {
 
   /** The command at this index, to be submitted to a node. */
   asked(index: number): SharedWorld['commands'][number] {
-    const asked = this.commands[index]
+    const asked = this.commands[index] ?? this.#chosen[index - this.commands.length]
     if (!asked) throw new RangeError(`no command ${index}`)
     this.#commandSeals[index] ??= this.#sealOfCommand(asked.command)
     return asked
   }
 
+  /** @internal The index of a request that a client has chosen. */
+  internRequest(command: unknown, request: RequestId): number {
+    const bytes = encode(this.schema.command as Type<unknown>, command)
+    const key = `${request.client} ${request.sequence} ${toHex(bytes)}`
+    if (!this.#chosenIndexes.has(key))
+      this.#chosenIndexes.set(
+        key,
+        this.commands.length + this.#chosen.push({ command, request }) - 1,
+      )
+    return this.#chosenIndexes.get(key) as number
+  }
+
   /** Whether no node has mutated a command. Byte arrays cannot be frozen, so this must be checked. */
   isCommandUnchanged(index: number): boolean {
-    return this.#sealOfCommand(this.commands[index]?.command) === this.#commandSeals[index]
+    return this.#sealOfCommand(this.asked(index).command) === this.#commandSeals[index]
   }
 
   timerIndex(timer: string): number {

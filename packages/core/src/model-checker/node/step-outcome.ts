@@ -1,5 +1,6 @@
 import type { Micros, RequestId } from '../../model/identity.ts'
 import type { Output, Reply } from '../../model/output.ts'
+import type { LocalEventKind } from './local-event.ts'
 
 /** The effect of one step of one node, for one combination of random draws. */
 export interface StepWay {
@@ -22,7 +23,11 @@ export interface StepOutcome extends StepWay {
   readonly number: number
   /** The client's request that the step handed to the node, if any. */
   readonly invoked: RequestId | undefined
+  /** @internal That request's command. */
+  readonly command?: unknown
   readonly isCrash?: boolean
+  /** @internal Whether the step is a start or a restart. */
+  readonly isStart?: boolean
 }
 
 /** Outcomes are never freed and most of their lists are empty, so they share one empty list. */
@@ -32,13 +37,15 @@ const compact = <T>(list: readonly T[]): readonly T[] => (list.length === 0 ? em
 export function outcomeOf(
   way: StepWay,
   number: number,
-  invoked: RequestId | undefined,
-  isCrash = false,
+  kind: LocalEventKind,
+  asked?: { readonly request: RequestId; readonly command: unknown },
 ): StepOutcome {
   return {
     number,
-    invoked,
-    isCrash,
+    invoked: asked?.request,
+    command: asked?.command,
+    isCrash: kind === 'crash',
+    isStart: kind === 'restart',
     next: way.next,
     sent: compact(way.sent),
     outputs: compact(way.outputs),

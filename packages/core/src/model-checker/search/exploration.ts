@@ -62,6 +62,8 @@ export interface ExplorationResult {
   readonly draws?: readonly number[]
   /** The kinds of messages that were sent. Only the breadth-first search reports them. */
   readonly messageKinds?: readonly string[]
+  /** The kinds of command that clients have sent. Absent if the search does not track them. */
+  readonly commandKinds?: readonly string[]
   /** Whether any correct node decided a value, committed a client's request or adopted a block. */
   readonly hasDecided?: boolean
   /** Whether a node's fields ever changed, other than in a start or a crash. If not, no invariant was exercised. */
@@ -204,6 +206,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
       envelopes: world.envelopes.count,
       ...evidenceIn(this.#setting),
       messageKinds: world.envelopes.kinds(),
+      commandKinds: [...world.commandKinds],
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),
       sometimes: this.#setting.sometimes.map(({ property }, i) => ({
         property,

@@ -208,7 +208,7 @@ export class PropertyChecker<N extends AnyNode> {
     const { nodes } = this.#setting
     const words = this.#projections.reserve(nodes.length)
     for (let node = 0; node < nodes.length; node += 1) {
-      const fields = nodes[node]?.fieldsOf(state[start + node] as number) ?? none
+      const fields = nodes[node]?.appearanceOf(state[start + node] as number) ?? none
       words[this.#projections.end + node] = fields
     }
     return this.#projections.enter(nodes.length)
@@ -220,7 +220,7 @@ export class PropertyChecker<N extends AnyNode> {
     for (let slot = 0; slot < nodes.length; slot += 1) {
       const node = nodes[slot] as ExploredNode<N>
       if (byzantine.includes(node.self)) continue
-      const fields = node.node(vector[slot] as number)
+      const fields = node.inspected(vector[slot] as number)
       if (fields) live.set(node.self, fields)
     }
     return live

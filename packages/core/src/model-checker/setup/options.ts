@@ -1,4 +1,4 @@
-import type { OpeningEvent } from '../../model/check-world.ts'
+import type { OpeningEvent, WorldClient } from '../../model/check-world.ts'
 import type { Invariant } from '../../model/checker.ts'
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
@@ -9,6 +9,7 @@ import type { SymmetryOption } from '../symmetry/symmetry.ts'
 import type { Bounds } from '../world/bounds.ts'
 import type { Attacker } from '../world/byzantine-nodes.ts'
 import type { Envelope, HistoryVariable } from '../world/history.ts'
+import type { SpecificationHistory } from '../world/specification-history.ts'
 import type { Twin } from '../world/twins.ts'
 
 /**
@@ -88,6 +89,12 @@ export interface ExploreOptions<N extends AnyNode = AnyNode> {
   readonly winners?: readonly (readonly NodeId[])[]
   /** The commands that clients submit, each at most once, at any moment and in any order. At most 31. */
   readonly commands?: readonly ExploredCommand[]
+  /** @internal The history that the protocol's own specification needs. It is the first part of `history`. */
+  readonly specification?: SpecificationHistory
+  /** @internal Clients that choose their commands. They need `specification`. */
+  readonly clients?: readonly WorldClient[]
+  /** @internal The only properties to check, by their identifiers. The lists of safety properties have only those. */
+  readonly properties?: readonly string[]
   /** The maximum numbers of timeouts, crashes and other faults. */
   readonly bounds?: Bounds
   /** Invariants over the live nodes, checked in every state. Default: the protocol's invariants. */

@@ -1,3 +1,4 @@
+import { isRetried } from '../../checkers/specification/own-commands.ts'
 import { blockIntervalOf } from '../../model/block-interval.ts'
 import type { Invariant } from '../../model/checker.ts'
 import { microsPerSecond, type NodeId } from '../../model/identity.ts'
@@ -13,9 +14,11 @@ import type { SymmetricWorld } from '../symmetry/permutation.ts'
 import { Symmetry, type SymmetryOption } from '../symmetry/symmetry.ts'
 import { type Bounds, Budgets } from '../world/bounds.ts'
 import { ByzantineNodes } from '../world/byzantine-nodes.ts'
+import { ExploredClients } from '../world/clients.ts'
 import { CommandList } from '../world/command-list.ts'
 import { GlobalClock } from '../world/global-clock.ts'
 import { Histories } from '../world/history.ts'
+import type { SpecificationHistory } from '../world/specification-history.ts'
 import { layoutOf } from '../world/state-layout.ts'
 import { Twins } from '../world/twins.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
@@ -50,6 +53,12 @@ export interface Setting<N extends AnyNode> {
   readonly constraint: ((nodes: ReadonlyMap<NodeId, N>) => boolean) | undefined
   readonly sometimes: readonly Sometimes<N>[]
   readonly histories: Histories<unknown> | undefined
+  /** @internal */
+  readonly specification?: SpecificationHistory | undefined
+  /** @internal Undefined if the world has no clients that choose their commands. */
+  readonly clients?: ExploredClients | undefined
+  /** @internal Whether a client may send one of the world's `commands` again (default: it may). */
+  readonly isRetried?: ((command: unknown) => boolean) | undefined
   readonly network: NetworkModel
   readonly opening: Opening
   readonly startChoices?: readonly number[] | undefined
@@ -105,8 +114,8 @@ export function settingOf<N extends AnyNode>(
     draws: options.draws ?? (protocol && userProtocolNamed(protocol.name) ? bothEnds : [0]),
     reversed: options.containers === 'reversed',
   }
-  const hasOwnApplication = !(parts.application() instanceof CommandList)
   const nodes = nodesOf(world, twins, byzantine, parts)
+  const histories = historiesOf(options, world, nodes)
   const setting: Setting<N> = {
     nodeClass,
     world,
@@ -124,7 +133,8 @@ export function settingOf<N extends AnyNode>(
     settled: options.settled ?? [],
     constraint: options.constraint,
     sometimes: options.sometimes ?? [],
-    histories: options.history && new Histories(options.history, world, hasOwnApplication, nodes),
+    histories,
+    ...clientsOf(options, world, histories),
     startChoices: options.startChoices,
     network: options.network ?? 'multiset',
     opening: options.opening ?? 'started',
@@ -134,6 +144,43 @@ export function settingOf<N extends AnyNode>(
     reduction: options.reduction ?? 'none',
   }
   return symmetry === 'none' ? setting : { ...setting, symmetry: symmetryOf(setting, symmetry) }
+}
+
+function historiesOf<N extends AnyNode>(
+  { history, application }: ExploreOptions<N>,
+  world: SharedWorld,
+  nodes: readonly ExploredNode<N>[],
+): Histories<unknown> | undefined {
+  const hasOwnApplication = application !== undefined && !(application() instanceof CommandList)
+  return history && new Histories(history, world, hasOwnApplication, nodes)
+}
+
+function clientsOf<N extends AnyNode>(
+  {
+    protocol,
+    specification,
+    clients = [],
+    symmetry = 'none',
+    reduction = 'none',
+  }: ExploreOptions<N>,
+  world: SharedWorld,
+  histories: Histories<unknown> | undefined,
+): Pick<Setting<N>, 'specification' | 'clients' | 'isRetried'> {
+  const rule = protocol && {
+    isRetried: (command: unknown) => isRetried(protocol as never, command),
+  }
+  if (!specification || !protocol || !histories) return { ...rule }
+  if (symmetry !== 'none' || reduction !== 'none') {
+    throw new UnsoundReduction(
+      'symmetry and partial-order reduction do not work with clients, a model, monitors or goals with a state',
+    )
+  }
+  if (clients.length === 0) return { ...rule, specification }
+  return {
+    ...rule,
+    specification,
+    clients: new ExploredClients(protocol as never, clients, world, histories),
+  }
 }
 
 function nodesOf<N extends AnyNode>(

@@ -1,21 +1,19 @@
 import { didYouMean } from '../../base/nearest-name.ts'
+import { goalsOf } from '../../checkers/specification/goals.ts'
 import { standardPropertiesOf } from '../../checkers/standard-properties.ts'
 import type { CheckWorld, WorldBound, WorldBounds } from '../../model/check-world.ts'
 import type { Invariant } from '../../model/checker.ts'
 import { displayName, isNameOf } from '../../model/display-name.ts'
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
+import { parameterValues } from '../../model/parameters.ts'
 import type { Protocol } from '../../model/protocol.ts'
 import type { Bounds } from '../world/bounds.ts'
 import type { Attacker } from '../world/byzantine-nodes.ts'
-import { chainOutputsHistory } from '../world/chain-outputs.ts'
-import { CommandList } from '../world/command-list.ts'
-import { type FinalOutputOptions, finalOutputsHistory, requestKey } from '../world/final-outputs.ts'
-import { bothHistories, type HistoryVariable } from '../world/history.ts'
-import { linearizabilityHistory, wrongWriteResult } from '../world/linearizability.ts'
-import { pendingRequestsHistory } from '../world/pending-requests.ts'
+import type { HistoryVariable } from '../world/history.ts'
 import type { ExploreOptions } from './options.ts'
-import { requestsOf, type WorldRequest } from './world-requests.ts'
+import { worldHistory } from './world-history.ts'
+import { requestsOf } from './world-requests.ts'
 
 /**
  * Builds the options for checking a world. They include the protocol's invariants, and its standard safety
@@ -46,19 +44,19 @@ export function worldOptions<N extends AnyNode>(
   const constraint =
     atMost || only ? (nodes: ReadonlyMap<NodeId, N>) => isWithin(nodes, world) : undefined
   const requests = requestsOf(protocol, world)
-  const { history, application } = watched(protocol, world, requests)
+  const { history, ...watched } = worldHistory(protocol as never, world, requests)
   const demands = { invariants: protocol.invariants, ...(history && { history }) }
   return {
     ...rest,
     protocol,
     nodeClass,
     commands: requests,
-    ...(application && { application }),
+    ...watched,
     bounds: { ...(protocol.crashes === 'stop' ? { restarts: 0 } : {}), ...boundsOf(bounds) },
     ...(protocol.sometimes && { sometimes: protocol.sometimes }),
     ...(constraint ? { constraint } : {}),
     ...(attackers ? { attackers: attackers.map((one) => attackerOf(protocol, one)) } : {}),
-    ...(wanted ? propertiesOf(demands, wanted, protocol) : demands),
+    ...(wanted ? propertiesOf(demands, wanted, protocol, world.nodes) : demands),
   }
 }
 
@@ -66,26 +64,34 @@ export function worldOptions<N extends AnyNode>(
 interface Demands<N extends AnyNode> {
   readonly invariants: readonly Invariant<N>[]
   readonly history?: HistoryVariable<unknown>
+  readonly properties?: readonly string[]
 }
 
-/** Keeps only the properties with these names. */
+/** Keeps only the properties with these names. A name may also belong to another world, or to the simulations. */
 function propertiesOf<N extends AnyNode>(
   { invariants, history }: Demands<N>,
   names: readonly string[],
   protocol: Protocol<N>,
+  nodes: number,
 ): Demands<N> {
-  const all = [...invariants, ...(history?.always ?? []), ...(history?.settled ?? [])]
-  const known = [...new Set(all.map(({ property }) => displayName(protocol, property)))]
+  const all = [
+    ...[...invariants, ...(history?.always ?? []), ...(history?.settled ?? [])].map(
+      ({ property }) => property,
+    ),
+    ...propertyNamesOf(protocol, nodes),
+  ]
+  const known = [...new Set(all.map((property) => displayName(protocol, property)))]
   const unknownName = names.find(
-    (name) => !all.some(({ property }) => isNameOf(protocol, property, name)),
+    (name) => !all.some((property) => isNameOf(protocol, property, name)),
   )
   if (unknownName !== undefined)
     throw new RangeError(
-      `${protocol.title} has no property '${unknownName}' here: it has ${known.join(', ')}${didYouMean(unknownName, known)}`,
+      `${protocol.title} has no property '${unknownName}': it has ${known.join(', ')}${didYouMean(unknownName, known)}`,
     )
   const isWanted = ({ property }: { readonly property: string }) =>
     names.some((name) => isNameOf(protocol, property, name))
   return {
+    properties: all.filter((property) => isWanted({ property })),
     invariants: invariants.filter(isWanted),
     ...(history
       ? {
@@ -97,6 +103,38 @@ function propertiesOf<N extends AnyNode>(
         }
       : {}),
   }
+}
+
+/** The properties that some world or some simulation of a protocol checks. */
+function propertyNamesOf<N extends AnyNode>(protocol: Protocol<N>, count: number): string[] {
+  const { monitors = [], eventually, node } = protocol
+  const nodes = Array.from({ length: count }, (_, id) => id)
+  const parameters = parameterValues(node.schema.parameters)
+  const checkers = protocol.checkers({ nodes, parameters, byzantine: new Set() })
+  return [
+    ...standardPropertiesOf(protocol as never).map(({ name, checkedAs }) => checkedAs ?? name),
+    ...[...monitors, ...goalsOf(protocol), ...(eventually ? [eventually] : []), ...checkers].map(
+      ({ property }) => property,
+    ),
+  ]
+}
+
+/** Whether a world has any property but liveness. A search of one that has none could only find exceptions. */
+export function hasSafetyProperty({
+  invariants,
+  history,
+  settled,
+  sometimes,
+  protocol,
+}: ExploreOptions): boolean {
+  const lists = [
+    invariants ?? protocol?.invariants,
+    history?.always,
+    history?.settled,
+    settled,
+    sometimes,
+  ]
+  return lists.some((list) => list?.length)
 }
 
 function attackerOf<N extends AnyNode>(
@@ -120,64 +158,6 @@ function silent<N extends AnyNode>(nodeClass: AnyNodeClass<N>): AnyNodeClass<N> 
     propose(): void {}
   }
   return Silent as unknown as AnyNodeClass<N>
-}
-
-/** The history that a world keeps, and the state machine that its reads need. */
-function watched(
-  protocol: Protocol,
-  { twins = [], attackers = [], answered, bounds, properties, finality }: CheckWorld,
-  requests: readonly WorldRequest[],
-): Pick<ExploreOptions, 'history' | 'application'> {
-  const { shape, clients } = protocol
-  if (shape === 'none')
-    return answered ? { history: pendingRequestsHistory as HistoryVariable<unknown> } : {}
-  const byzantine = new Set([...twins, ...attackers].map(({ node }) => node))
-  const standard: string[] = standardPropertiesOf(protocol).map(
-    ({ name, checkedAs }) => checkedAs ?? name,
-  )
-  // A node that lies can make up a request, unless clients sign theirs.
-  const hasValidity = standard.includes('validity') && !(bounds?.lies && !clients?.signs)
-  const outputs = (
-    shape === 'chain'
-      ? chainOutputsHistory(protocol, requests, byzantine, finality === 'assumed')
-      : finalOutputsHistory({
-          shape,
-          byzantine,
-          asked: hasValidity ? validValues(shape, requests) : undefined,
-          replyFlaw: (reply) => wrongWriteResult(requests, reply),
-        })
-  ) as HistoryVariable<unknown>
-  const readBodies = requests.filter(({ kind }) => kind === 'read').map(({ body }) => body)
-  const hasReads = shape === 'log' && readBodies.length > 0
-  // Whoever asks for linearizability by name expects reads to be checked.
-  const isChecked = (name: string) =>
-    standard.includes(name) && (name !== 'linearizability' || hasReads || !properties)
-  const histories = [
-    { ...outputs, always: outputs.always.filter(({ property }) => isChecked(property)) },
-    ...(hasReads ? [linearizabilityHistory(requests, byzantine)] : []),
-    ...(answered ? [pendingRequestsHistory] : []),
-  ] as HistoryVariable<unknown>[]
-  return {
-    history: histories.reduce(
-      (first, second) => bothHistories(first, second) as HistoryVariable<unknown>,
-    ),
-    ...(hasReads && { application: () => new CommandList(readBodies) }),
-  }
-}
-
-/** Returns the values that may be decided or committed, or undefined if they are not known. */
-function validValues(
-  shape: 'decision' | 'log',
-  requests: readonly WorldRequest[],
-): FinalOutputOptions['asked'] {
-  if (shape === 'decision') {
-    const isKnown = requests.every(({ kind }) => kind !== 'other')
-    return isKnown ? new Set(requests.map(({ body }) => requestKey(body))) : undefined
-  }
-  // For any other command the protocol chooses what the log holds, so only the request id must match.
-  const isAskedBy = (key: string, { kind, body, request }: WorldRequest) =>
-    kind === 'other' ? key.endsWith(requestKey(body, request)) : key === requestKey(body, request)
-  return { has: (key) => requests.some((request) => isAskedBy(key, request)) }
 }
 
 function boundsOf(bounds: WorldBounds = {}): Bounds {

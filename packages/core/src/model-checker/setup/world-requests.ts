@@ -52,7 +52,7 @@ function commandOf(
   request: RequestId,
   path: string,
 ): Pick<WorldRequest, 'kind' | 'body' | 'command'> {
-  const { requests, clients, title, shape } = protocol
+  const { requests, clients, title } = protocol
   const { write, propose, read, submit, awaits = 'included', command } = given
   if ([write, propose, read, submit, command].filter((one) => one !== undefined).length !== 1) {
     throw new RangeError(
@@ -77,8 +77,7 @@ function commandOf(
     return { kind: 'write', body, command: requests.write(body, sign(body)) }
   }
   if (read !== undefined) {
-    if (!requests.read || shape !== 'log')
-      throw new RangeError(`${title} has no linearizable reads`)
+    if (!requests.read) throw new RangeError(`${title} has no linearizable reads`)
     return {
       kind: 'read',
       body: readBody,

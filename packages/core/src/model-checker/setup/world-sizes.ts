@@ -4,12 +4,22 @@ const same = (left: unknown, right: unknown) => JSON.stringify(left) === JSON.st
 
 /** Whether a world differs from another only by further requests and higher bounds, so that it has all its runs. */
 export function containsWorld(large: CheckWorld, small: CheckWorld): boolean {
-  const { name: _, commands = [], bounds = {}, ...rest } = large
-  const { name: __, commands: fewer = [], bounds: lower = {}, ...others } = small
+  const { name: _, commands = [], clients = [], bounds = {}, ...rest } = large
+  const {
+    name: __,
+    commands: fewer = [],
+    clients: fewerClients = [],
+    bounds: lower = {},
+    ...others
+  } = small
   const limits: { readonly [kind: string]: unknown } = { ...bounds }
   return (
     same(rest, others) &&
     same(commands.slice(0, fewer.length), fewer) &&
+    fewerClients.every(
+      ({ requests, node }, i) =>
+        requests <= (clients[i]?.requests ?? 0) && node === clients[i]?.node,
+    ) &&
     Object.entries(lower).every(
       ([kind, limit]) => same(limit, limits[kind]) || Number(limit) <= Number(limits[kind]),
     )
@@ -25,7 +35,11 @@ export function smallerWorlds({ node }: Protocol, world: CheckWorld): CheckWorld
   // In lockstep the timeouts are the rounds, and a chain needs them for its blocks.
   const needsTimeouts = world.timing === 'lockstep' || world.commands?.length === 0
   const { timeouts: ___, ...withoutTimeouts } = world.bounds ?? {}
-  const atNode0 = { commands: (world.commands ?? []).map((one) => ({ ...one, node: 0 })) }
+  const { commands, clients } = world
+  const atNode0 = {
+    ...(commands && { commands: commands.map((one) => ({ ...one, node: 0 })) }),
+    ...(clients && { clients: clients.map((one) => ({ ...one, node: 0 })) }),
+  }
   const openings = node.schema.timers.map((timeout) => {
     const opening: OpeningEvent[] = [{ timeout, node: 0 }, { settle: 'all' }]
     return [`after node 0's ${timeout} timeout`, { ...atNode0, opening }] as const

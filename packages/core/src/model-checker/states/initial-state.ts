@@ -23,6 +23,8 @@ export interface InitialState {
   readonly history: number
   /** A bit for each command that was submitted. */
   readonly put: number
+  /** The nodes that have decided. */
+  readonly deciders: readonly NodeId[]
 }
 
 interface Thrown {
@@ -41,6 +43,7 @@ class Beginning<N extends AnyNode> {
   #inFlight: number[] = []
   #history = 0
   #put = 0
+  readonly #deciders: NodeId[] = []
 
   constructor(setting: Setting<N>) {
     this.#setting = setting
@@ -56,7 +59,13 @@ class Beginning<N extends AnyNode> {
     if (thrown) return thrown
     const sorted = this.#inFlight.sort((left, right) => left - right)
     const inFlight = network === 'set' ? [...new Set(sorted)] : sorted
-    return { locals: this.#locals, inFlight, history: this.#history, put: this.#put }
+    return {
+      locals: this.#locals,
+      inFlight,
+      history: this.#history,
+      put: this.#put,
+      deciders: this.#deciders,
+    }
   }
 
   #open(opening: Opening): Thrown | undefined {
@@ -177,6 +186,7 @@ class Beginning<N extends AnyNode> {
     this.#locals[slot] = outcome.next
     if (before !== undefined) globalClock?.advance(nodes, this.#locals, 0, slot, before)
     addAll(this.#inFlight, outcome.sent)
+    if (outcome.outputs.some(({ kind }) => kind === 'decided')) this.#deciders.push(node)
     this.#history = histories?.after(this.#history, node, received, outcome) ?? 0
     return undefined
   }

@@ -14,6 +14,7 @@ import type { Setting } from '../setup/setting.ts'
 import type { StateStore } from '../tables/state-store.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import type { Budget } from '../world/bounds.ts'
+import type { ExploredClients } from '../world/clients.ts'
 import { layoutOf } from '../world/state-layout.ts'
 import type { Step, StepEffects } from '../world/step.ts'
 import { BoundedEvents, unbounded } from './bounded-events.ts'
@@ -127,6 +128,12 @@ export class StateSpace<N extends AnyNode> {
     return this.states.wordsOf(state)[this.states.start(state) + this.#historyWord] as number
   }
 
+  /** @internal How much of a bound a state has used; 0 if the state does not count that. */
+  used(state: number, { word }: Budget): number {
+    if (word === undefined) return 0
+    return this.states.wordsOf(state)[this.states.start(state) + this.#budgetWords + word] as number
+  }
+
   /** The ids of the envelopes in flight in a state, in ascending order. */
   inFlight(state: number): readonly number[] {
     const start = this.states.start(state) + this.#envelopeWords
@@ -153,6 +160,7 @@ export class StateSpace<N extends AnyNode> {
     for (let command = 0; command < this.#setting.commands.length; command += 1) {
       this.#proposeAnywhere(command)
     }
+    if (this.#setting.clients) this.#sendRequests(this.#setting.clients)
     this.#disturbNetwork()
     return this.#moved
   }
@@ -257,6 +265,19 @@ export class StateSpace<N extends AnyNode> {
       const local = this.#words[this.#start + node] as number
       if (nodes[node]?.isUp(local)) {
         this.#step(node, localEvent(propose, command), absent, unbounded, command)
+      }
+    }
+  }
+
+  #sendRequests(clients: ExploredClients): void {
+    const { nodes } = this.#setting
+    for (const { event, node: wanted } of clients.enabled(
+      this.#words[this.#start + this.#historyWord] as number,
+    )) {
+      for (const [slot, node] of nodes.entries()) {
+        const isAsked = (wanted ?? node.self) === node.self && !this.#isLeftOut(slot)
+        if (isAsked && node.isUp(this.#words[this.#start + slot] as number))
+          this.#step(slot, event, absent, unbounded, absent)
       }
     }
   }

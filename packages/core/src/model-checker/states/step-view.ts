@@ -25,8 +25,12 @@ export function stepView<N extends AnyNode>(
       return { kind, node, timer: world.timers[argument] as string, ...more }
     case 'propose': {
       const type = nodeClass.schema.command as Type<unknown>
-      const command = type.view(world.commands[argument]?.command)
-      return { kind, node, place: argument, command, ...more }
+      const { command, request } = world.asked(argument)
+      const { length } = world.commands
+      // The index of a chosen request depends on the order of the search.
+      const chosen = argument >= length && { request: { ...request } }
+      const place = Math.min(argument, length)
+      return { kind, node, place, command: type.view(command), ...chosen, ...more }
     }
     case 'crash':
       return { kind, node, survivors: argument }

@@ -1,21 +1,26 @@
+import { decisionMonitors } from '../../checkers/specification/decision-monitors.ts'
+import { RunningMonitor } from '../../checkers/specification/running-monitor.ts'
 import { benOr } from '../../protocols/ben-or/ben-or.protocol.ts'
 import { paxos } from '../../protocols/paxos/paxos.protocol.ts'
 import { raft } from '../../protocols/raft/raft.protocol.ts'
 import type { ExploreOptions, HistoryVariable } from '../index.ts'
 import { referenceModels } from '../models/reference-models.ts'
 import { finalOutputsHistory } from '../world/final-outputs.ts'
+import { standardMonitorHistory } from '../world/monitor-history.ts'
 import { allOutputs } from './all-outputs.ts'
 import { GossipChain } from './gossip-chain.ts'
 import { Vote } from './vote.ts'
 
 const anyTime = Number.POSITIVE_INFINITY
 export const vote = { nodeClass: Vote, invariants: [] }
-export const decisions = finalOutputsHistory({
-  shape: 'decision',
-  byzantine: new Set(),
-  asked: undefined,
-}) as HistoryVariable<unknown>
-const commits = finalOutputsHistory({ shape: 'log', byzantine: new Set(), asked: undefined })
+const { agreement, integrity } = decisionMonitors(() => undefined, [])
+export const decisions = standardMonitorHistory(
+  [{ ...agreement, property: 'decisions last' }, integrity].map(
+    (one) => new RunningMonitor(one, {}),
+  ),
+  { nodes: [], byzantine: [], trueMicros: undefined },
+) as HistoryVariable<unknown>
+const commits = finalOutputsHistory({ byzantine: new Set(), asked: undefined })
 export const asked = (...nodes: readonly number[]) =>
   nodes.map((node) => ({ node, command: { kind: 'stand' } }))
 export const proposes = (node: number, value = node) => ({

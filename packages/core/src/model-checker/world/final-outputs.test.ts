@@ -21,7 +21,7 @@ test('the history of final outputs is the same in every order, or violated in ev
       applied: fc.boolean(),
     }),
   )
-  const said = finalOutputsHistory({ shape: 'log', byzantine: new Set(), asked: new Set(['01']) })
+  const said = finalOutputsHistory({ byzantine: new Set(), asked: new Set(['01']) })
   let same = 0
   let broken = 0
   fc.assert(

@@ -1,4 +1,4 @@
-import type { NodeId, RequestId } from '../../model/identity.ts'
+import type { Micros, NodeId, RequestId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import { mix } from '../../model/schema/hash.ts'
@@ -26,6 +26,12 @@ export interface Observation {
   readonly invoked?: RequestId | undefined
   /** Whether the step is a crash. */
   readonly isCrash?: boolean
+  /** @internal Whether the step is a start or a restart. */
+  readonly isStart?: boolean
+  /** @internal The command of the request that is `invoked`. */
+  readonly command?: unknown
+  /** @internal Reads the node's clock after the step. */
+  readonly clockMicros?: () => Micros
   /** @internal Set unless the nodes run a `CommandList`, whose results are known. */
   readonly hasOwnApplication?: boolean
   /** @internal Returns the fields of a correct node after the step. */
@@ -136,7 +142,7 @@ export class Histories<H> {
   readonly #variable: HistoryVariable<H>
   readonly #world: SharedWorld
   readonly #hasOwnApplication: boolean
-  readonly #nodes: readonly Pick<ExploredNode<AnyNode>, 'node'>[]
+  readonly #nodes: readonly Pick<ExploredNode<AnyNode>, 'node' | 'stateOf'>[]
   readonly #table: ValueTable<H>
   /**
    * By outcome id: maps the id of a history to the id of the next one. Null if the outcome changes no
@@ -150,7 +156,7 @@ export class Histories<H> {
     variable: HistoryVariable<H>,
     world: SharedWorld,
     hasOwnApplication = false,
-    nodes: readonly Pick<ExploredNode<AnyNode>, 'node'>[] = [],
+    nodes: readonly Pick<ExploredNode<AnyNode>, 'node' | 'stateOf'>[] = [],
   ) {
     this.#nodes = nodes
     this.#hasOwnApplication = hasOwnApplication
@@ -251,12 +257,18 @@ export class Histories<H> {
   }
 
   #observation(node: NodeId, envelope: number, outcome: StepOutcome): Observation {
-    const { invoked, isCrash = false, sent, outputs, replies } = outcome
+    const { invoked, command, isCrash = false, isStart = false, sent, outputs, replies } = outcome
     return {
       node,
       received: envelope < 0 ? undefined : this.#envelope(envelope),
       invoked,
+      command,
       isCrash,
+      isStart,
+      clockMicros: () => {
+        this.#world.hasReadClock = true
+        return this.#nodes[node]?.stateOf(outcome.next).clockMicros ?? 0
+      },
       hasOwnApplication: this.#hasOwnApplication,
       stateAfter: () => this.#nodes[node]?.node(outcome.next),
       sent: sent.map((id) => this.#envelope(id)),

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/identity.ts'
+import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import type { View } from '../../model/schema/type.ts'
 
@@ -39,6 +39,8 @@ type StepEvent =
       /** The command's index in the list of commands. */
       readonly place: number
       readonly command: View
+      /** Set if one of the world's `clients` has chosen the command. `place` is then the length of the list. */
+      readonly request?: RequestId
     }
   /** `mine`: a miner finds a block. `sync`: the oldest record that was not durable becomes durable. `restart`: a crashed node restarts. */
   | { readonly kind: 'mine' | 'sync' | 'restart'; readonly node: NodeId }

@@ -105,6 +105,8 @@ export class KeyValueWorkload implements Workload {
   readonly unanswered: Waits
   /** @internal Whether a client must go on with a request that it has been retrying since this time. */
   mustRetry: (sinceMicros: Micros) => boolean = () => false
+  /** @internal Once it is set, clients begin no new operation. */
+  isStopping = false
   /** The node and event of each reply, so that a violation can name them. */
   readonly answers = new Answers()
   /** Called with each operation's latency, when it completes or is given up. */
@@ -252,7 +254,7 @@ export class KeyValueWorkload implements Workload {
     }
     const random = world.workloadRandom
     const submission = state.submitted?.shift()
-    if (state.submitted && !submission) return
+    if ((state.submitted || this.isStopping) && !submission) return
     const { command, body } = submission
       ? { command: submission.command, body: encodeCommand(submission.command) }
       : this.commands.draw(random)

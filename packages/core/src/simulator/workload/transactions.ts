@@ -34,6 +34,8 @@ export class TransactionWorkload implements Workload {
   readonly completedSinceMark: number[]
   /** @internal How long each client goes without an answer. */
   readonly unanswered: Waits
+  /** @internal Once it is set, clients submit no new transaction. */
+  isStopping = false
   readonly #settings: TransactionSettings
   readonly #submit: NonNullable<RequestForms['submit']>
   readonly #clients: ClientState[]
@@ -58,6 +60,7 @@ export class TransactionWorkload implements Workload {
   woken(world: World, client: number): void {
     const state = this.#clients[client] as ClientState
     if (state.calledMicros === undefined) {
+      if (this.isStopping) return
       state.sequence++
       this.unanswered.begin(client, world.nowMicros)
       state.calledMicros = world.nowMicros

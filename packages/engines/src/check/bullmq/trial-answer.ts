@@ -41,6 +41,7 @@ const resultShape = record(
   {
     draws: list({ type: 'number' }),
     messageKinds: list(text),
+    commandKinds: list(text),
     hasDecided: flag,
     hasChangedState: flag,
     examined: { type: 'object', additionalProperties: record({ count, text }) },

@@ -1,5 +1,7 @@
+import { goalsOf } from '@quorate/core/checkers/specification/goals'
 import { Experiment, type Plan, planOf } from '@quorate/core/experiments'
 import type { NodeId, Type } from '@quorate/core/model'
+import { isBuiltIn } from '@quorate/core/model/built-in-parts'
 
 /** Enough to see whether a cluster gets going. */
 const controlEvents = 20_000
@@ -14,8 +16,11 @@ export class PromisedProgress {
   readonly controls: Experiment[] = []
   readonly #needs = new Map<string, boolean>()
 
-  /** Whether the protocol had to make progress at the end of this run. */
-  isDue({ plan, faults, world }: Experiment): boolean {
+  /**
+   * Whether the protocol had to make progress at the end of this run.
+   * @param property the liveness property that it has missed, if that is known
+   */
+  isDue({ plan, faults, world, decisions }: Experiment, property?: string): boolean {
     const { protocol, byzantine, nodes, network } = plan
     // The declaration has no bound on delays, and fixed timeouts may be shorter than a round trip around the world.
     if (network.name === 'wan' && !protocol.defaultParameters && protocol.shape !== 'chain')
@@ -29,7 +34,13 @@ export class PromisedProgress {
     )
       return false
     const absent = world.hosts.filter(({ node, self }) => !node || byzantine.has(self))
-    if (absent.length === 0 || protocol.eventually) return true
+    const { eventually } = protocol
+    const isPromised =
+      (eventually && isBuiltIn(eventually)) ||
+      goalsOf(protocol).some((goal) => goal.property === (property ?? goal.property)) ||
+      // Even without its fixed leader, a decision must reach every correct node.
+      (protocol.shape === 'decision' && decisions > 0)
+    if (absent.length === 0 || isPromised) return true
     return !this.#isNeeded(
       plan,
       absent.map(({ self }) => self),
@@ -78,7 +89,12 @@ export class PromisedProgress {
     control.advance(controlEvents)
     this.events += control.world.trace.length
     this.controls.push(control)
-    return { sent, hasProgressed: control.decisions > 0 }
+    return {
+      sent,
+      hasProgressed:
+        control.decisions > 0 ||
+        (plan.protocol.shape === 'none' && Boolean(control.clients.progressing?.unanswered.ended)),
+    }
   }
 }
 

@@ -1,4 +1,10 @@
 import { Random } from '@quorate/core/base/random'
+import { goalsOf } from '@quorate/core/checkers/specification/goals'
+import {
+  declaresCommands,
+  hasOnlyOwnCommands,
+  hasOwnCommands,
+} from '@quorate/core/checkers/specification/own-commands'
 import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import { planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
 import type { Protocol } from '@quorate/core/model'
@@ -45,8 +51,9 @@ export function drawScenario(subject: SimulationSubject, index: number): Scenari
     seed,
     ...(Object.keys(parameters).length > 0 && { parameters }),
     ...(properties && { properties }),
+    ...workloadFor(protocol, index),
   }
-  if (index === 0) return { ...given, ...plainSettings(protocol, false) }
+  if (index === 0) return { ...given, ...plainSettings(protocol, given, false) }
   const scenario = withLoadOrFaults(given, protocol, index, random)
   // Every other run gets small limits, such as a short checkpoint interval, so that it reaches the code behind them.
   if (index % 2 === 0) return scenario
@@ -63,9 +70,27 @@ function withLoadOrFaults(
   index: number,
   random: Random,
 ): Scenario {
-  if (index === 1) return { ...given, ...plainSettings(protocol, true) }
+  if (index === 1) return { ...given, ...plainSettings(protocol, given, true) }
   const hasOutage = index % outageEvery === outageEvery - 1
   return hasOutage ? withOutage(given, protocol, random) : withChaos(given, protocol, random)
+}
+
+/** A protocol with both standard commands and its own gets the clients of the latter in one run of three. */
+function workloadFor(protocol: Protocol, index: number): Pick<Scenario, 'workload'> {
+  if (!hasOwnCommands(protocol) || hasOnlyOwnCommands(protocol)) return {}
+  if (index % 3 === 2) return { workload: 'commands' }
+  if (!declaresCommands(protocol)) return {}
+  return {
+    workload: hasKeyValueClients(protocol)
+      ? 'key-value'
+      : protocol.requests.submit
+        ? 'transactions'
+        : 'commands',
+  }
+}
+
+function sendsOwnCommands(protocol: Protocol, { workload }: Scenario): boolean {
+  return workload === 'commands' || hasOnlyOwnCommands(protocol)
 }
 
 /** Such clients send their next request at once, so on a fast network they must be paced, or the run is too long. */
@@ -74,8 +99,10 @@ function hasKeyValueClients({ shape, requests }: Protocol): boolean {
 }
 
 /** A run without faults. */
-function plainSettings(protocol: Protocol, isLong: boolean) {
+function plainSettings(protocol: Protocol, given: Scenario, isLong: boolean) {
   const { shape, requests, defaultNodes = 3 } = protocol
+  if (shape !== 'chain' && sendsOwnCommands(protocol, given))
+    return { for: isLong ? '5s' : '3s', thinkTime: isLong ? '20ms' : '100ms', network: 'zones' }
   if (shape === 'log' || hasKeyValueClients(protocol)) {
     const load = isLong
       ? { for: '5s', thinkTime: '20ms', clients: 5 }
@@ -93,11 +120,15 @@ function plainSettings(protocol: Protocol, isLong: boolean) {
 
 function withChaos(given: Scenario, protocol: Protocol, random: Random): Scenario {
   const { requests, synchrony, defaultParameters } = protocol
-  const usesPayments = requests.pay && random.bernoulli(0.5)
+  const usesPayments = !given.workload && requests.pay && random.bernoulli(0.5)
   const chaos = { ...given, chaos: true, ...(usesPayments && { workload: 'payments' }) }
   // Fixed rounds or slots cannot suit every network.
   const isTimed = synchrony === 'synchronous' && !defaultParameters
   const drawn = withDrawnSettings(isTimed ? { ...chaos, network: 'lan' } : chaos)
+  if (protocol.shape !== 'chain' && sendsOwnCommands(protocol, given)) {
+    const thinkTime = `${random.pick([10, 50, 150, 400])}ms`
+    return { thinkTime, clients: random.pick([2, 3, 3, 5]), ...drawn }
+  }
   if (!hasKeyValueClients(protocol)) return drawn
   const isPaced = (drawn.thinkTime ?? drawn.rate) !== undefined
   const thinkMs = random.pick(drawn.network === 'wan' ? [1, 1, 50] : [50, 150, 400])
@@ -119,15 +150,13 @@ function withOutage(given: Scenario, protocol: Protocol, random: Random): Scenar
   const { shape, channels, crashes, synchrony, resilience, defaultNodes = 3 } = protocol
   const nodes = defaultNodes + random.pick([0, 0, 1, 2])
   const order = random.shuffle(Array.from({ length: nodes }, (_, id) => id))
+  const hasLiveness =
+    goalsOf(protocol).length > 0 ||
+    standardPropertiesOf(protocol).some(({ kind }) => kind === 'liveness')
   const count = Math.min(resilience.maximumFaulty(nodes), nodes - 1)
-  if (
-    count === 0 ||
-    shape === 'none' ||
-    synchrony === 'synchronous' ||
-    protocol.longestOutageMicros
-  )
+  if (count === 0 || !hasLiveness || synchrony === 'synchronous' || protocol.longestOutageMicros)
     return withChaos(given, protocol, random)
-  const base = { ...given, ...plainSettings(protocol, false), nodes }
+  const base = { ...given, ...plainSettings(protocol, given, false), nodes }
   const crashesAt = (micros: number) =>
     order.slice(0, count).map((node) => `crash:${node}@${formatDuration(Math.round(micros))}`)
   if (shape === 'decision')

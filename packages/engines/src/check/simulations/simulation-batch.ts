@@ -51,6 +51,8 @@ export interface SimulationResult {
   /** For each property, the most that a run examined. */
   readonly examined: readonly (Pick<PropertyReport, 'name' | 'kind'> & Examined)[]
   readonly evidence: readonly Evidence[]
+  /** The kinds of the protocol's own commands that clients have sent. */
+  readonly commandKinds: readonly string[]
   /** The sets of nodes without which no progress was demanded. */
   readonly neededNodes: readonly string[]
   readonly failure?: FailedRun
@@ -76,6 +78,7 @@ export class SimulationBatch {
   readonly #promised = new PromisedProgress()
   readonly #examined = new Map<string, SimulationResult['examined'][number]>()
   readonly #evidence = new Map<string, boolean>()
+  readonly #commandKinds = new Set<string>()
   /** The violations so far of each property that may fail by chance. */
   readonly #violations = new Map<string, number>()
   #drawn = 0
@@ -124,6 +127,7 @@ export class SimulationBatch {
       events: this.#events,
       examined: [...this.#examined.values()],
       evidence: [...this.#evidence].map(([name, reached]) => ({ name, reached })),
+      commandKinds: [...this.#commandKinds],
       neededNodes: [...this.#promised.neededNodes],
       ...(this.#failure && { failure: this.#failure }),
       ...(this.#storm && { storm: this.#storm }),
@@ -165,6 +169,7 @@ export class SimulationBatch {
     this.#work += workOf(experiment)
     for (const { name, reached } of experiment.evidence?.report() ?? [])
       this.#evidence.set(name, reached || this.#evidence.get(name) === true)
+    for (const kind of experiment.clients.commands?.sentKinds ?? []) this.#commandKinds.add(kind)
     const report = isCutShort ? safetyOf(experiment) : experiment.report(0)
     for (const { name, kind, held, examined } of report.properties)
       if (held && examined && examined.count > (this.#examined.get(name)?.count ?? -1))
@@ -219,7 +224,7 @@ export class SimulationBatch {
   #isBug({ name, kind }: PropertyReport, { outside }: RunReport, experiment: Experiment): boolean {
     if (outside) return false
     const bound = experiment.plan.protocol.rateBounds?.find(({ property }) => property === name)
-    if (!bound) return kind === 'safety' || this.#promised.isDue(experiment)
+    if (!bound) return kind === 'safety' || this.#promised.isDue(experiment, name)
     const count = (this.#violations.get(name) ?? 0) + 1
     this.#violations.set(name, count)
     return atLeast(count, this.#judged, bound.maxRate) < significance

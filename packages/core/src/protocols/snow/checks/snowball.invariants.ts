@@ -1,4 +1,4 @@
-import { ProposedValue } from '../../../checkers/proposed-value.ts'
+import { decisionChecker } from '../../../checkers/specification/decision-monitors.ts'
 import type { Checker, CheckerContext, Invariant } from '../../../model/index.ts'
 import type { Poll } from '../polls.ts'
 import { rules } from '../snow.parameters.ts'
@@ -29,7 +29,10 @@ function votesIn({ answers }: Poll, colour: string): number {
 
 export function snowballCheckers({ byzantine }: CheckerContext): Checker<Snowball>[] {
   // A Byzantine node may colour a node with its query.
-  const validity = new ProposedValue((command) => (command as { value: Uint8Array }).value)
+  const validity = decisionChecker(
+    'validity',
+    (command) => (command as { value: Uint8Array }).value,
+  )
   return [
     fairPollsChecker(),
     new PollChecker<Snowball, Outcomes>(

@@ -1,4 +1,4 @@
-import { Agreement } from '@quorate/core/checkers/agreement'
+import { decisionChecker } from '@quorate/core/checkers/specification/decision-monitors'
 import type { NodeId } from '@quorate/core/model'
 import {
   BenOr,
@@ -40,7 +40,7 @@ export class BenOrRounds {
       nodeClass: BenOr,
       nodes: startingBits.length,
       parameters: { commonCoin: Number(hasCommonCoin) },
-      checkers: [new Agreement()],
+      checkers: [decisionChecker('agreement')],
       seed,
     })
     for (const [id, bit] of startingBits.entries())

@@ -1,4 +1,4 @@
-import { Agreement } from '@quorate/core/checkers/agreement'
+import { decisionChecker } from '@quorate/core/checkers/specification/decision-monitors'
 import type { NodeId } from '@quorate/core/model'
 import { Dls, type DlsMessage, type Lock } from '@quorate/core/protocols/dls/dls'
 import { type Step, stepOf } from '@quorate/core/protocols/dls/phase'
@@ -32,7 +32,7 @@ export class DlsBallots {
   readonly cluster = new Cluster<Dls, DlsMessage>({
     nodeClass: Dls,
     nodes: startingValues.length,
-    checkers: [new Agreement()],
+    checkers: [decisionChecker('agreement')],
   })
   /** The rounds of this ballot that have begun, with each node's message. */
   rounds: { [step in Step]?: Map<NodeId, ShownMessage> } = {}

@@ -1,4 +1,4 @@
-import { Agreement } from '@quorate/core/checkers/agreement'
+import { decisionChecker } from '@quorate/core/checkers/specification/decision-monitors'
 import type { AnyNodeClass, NodeId } from '@quorate/core/model'
 import { Paxos, type PaxosMessage, type PaxosRecord } from '@quorate/core/protocols/paxos/paxos'
 import { Cluster } from '../../kit/cluster.ts'
@@ -7,7 +7,7 @@ import { bytesOf, type Value, valueIn } from '../../kit/values.ts'
 export type PaxosCluster = Cluster<Paxos, PaxosMessage>
 
 export function paxosCluster(nodes: number, nodeClass: AnyNodeClass<Paxos> = Paxos): PaxosCluster {
-  return new Cluster({ nodeClass, nodes, checkers: [new Agreement()] })
+  return new Cluster({ nodeClass, nodes, checkers: [decisionChecker('agreement')] })
 }
 
 /** Lets a node start a ballot: for a client that wants `value`, or again because its timer has run out. */

@@ -1,5 +1,5 @@
 import { utf8Bytes } from '@quorate/core/base/utf8'
-import { Agreement } from '@quorate/core/checkers/agreement'
+import { decisionChecker } from '@quorate/core/checkers/specification/decision-monitors'
 import type { NodeId } from '@quorate/core/model'
 import { Snowball, type SnowballMessage } from '@quorate/core/protocols/snow/snowball'
 import { Cluster } from '../../kit/cluster.ts'
@@ -37,7 +37,7 @@ export class Population {
   lie: Value | undefined
 
   constructor(options: PopulationOptions) {
-    const checkers = [new Agreement()]
+    const checkers = [decisionChecker('agreement')]
     this.cluster = new Mailboxes({ ...options, nodeClass: Snowball, nodes: nodeCount, checkers })
     this.correct = [...this.cluster.living.keys()]
     for (const id of this.correct) {

@@ -1,4 +1,5 @@
-import { Writer } from '../../model/schema/writer.ts'
+import { toHex } from '../base/hex.ts'
+import { Writer } from './schema/writer.ts'
 
 const kinds = {
   undefined: 0,
@@ -95,4 +96,28 @@ function compareBytes(left: Uint8Array, right: Uint8Array): number {
     if (difference !== 0) return difference
   }
   return left.length - right.length
+}
+
+/** A text that two values share exactly if they are equal. */
+export function plainKey(value: unknown): string {
+  const writer = new Writer()
+  writePlain(writer, value)
+  return toHex(writer.finish())
+}
+
+/**
+ * A deep copy of plain data. Bytes are never modified, so they are shared.
+ * @throws RangeError for a function, a symbol or an instance of a class
+ */
+export function copyPlain<T>(value: T): T {
+  if (typeof value === 'function' || typeof value === 'symbol')
+    throw new RangeError(`a ${typeof value} is not plain data`)
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
+  if (Array.isArray(value)) return value.map(copyPlain) as T
+  if (value instanceof Set) return new Set([...value].map(copyPlain)) as T
+  if (value instanceof Map) return new Map([...value].map(copyPlain)) as T
+  const prototype = Object.getPrototypeOf(value)
+  if (prototype !== null && Object.getPrototypeOf(prototype) !== null)
+    throw new RangeError(`an instance of ${prototype.constructor.name} is not plain data`)
+  return Object.fromEntries(Object.entries(value).map(copyPlain)) as T
 }

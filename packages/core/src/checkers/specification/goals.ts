@@ -1,0 +1,23 @@
+import { isBuiltIn } from '../../model/built-in-parts.ts'
+import type { AnyNode, Protocol } from '../../model/index.ts'
+import type { LivenessGoal } from '../../model/specification.ts'
+
+/**
+ * The goals that every engine checks. The `eventually` of a built-in protocol is not among them: it restates the
+ * standard liveness property for the model checker's small worlds.
+ */
+export function goalsOf<N extends AnyNode>({
+  goals = [],
+  eventually,
+}: Pick<Protocol<N>, 'goals' | 'eventually'>): readonly LivenessGoal<N>[] {
+  if (!eventually || isBuiltIn(eventually)) return goals
+  const { property } = eventually
+  return [{ property, eventually: ({ nodes }) => eventually.reached(nodes) }, ...goals]
+}
+
+export function goalNamed<N extends AnyNode>(
+  protocol: Pick<Protocol<N>, 'goals' | 'eventually'>,
+  name: string,
+): LivenessGoal<N> | undefined {
+  return goalsOf(protocol).find(({ property }) => property === name)
+}

@@ -1,0 +1,100 @@
+import type { NodeId, Outcome, Protocol, RequestId } from '../../model/index.ts'
+import { copyPlain, plainKey } from '../../model/plain-content.ts'
+import type { Renaming } from '../../model/schema/rename.ts'
+import {
+  type Monitor,
+  type MonitorEvent,
+  type ObserverMethod,
+  observerMethods,
+  type Unchecked,
+} from '../../model/specification.ts'
+import { type Examined, examined } from '../../model/verdict.ts'
+import { decodedResult, kindOfCommand } from './own-commands.ts'
+import { resultWords } from './request-text.ts'
+
+/** A monitor of a standard property. It sees results as bytes, and its result does not depend on the order of events. */
+export interface StandardMonitor<State = Unchecked> extends Monitor<State> {
+  readonly isStandard: true
+  examined?(state: State): Examined
+  /** The state after the nodes are renumbered, if it names any. */
+  rename?(state: State, renaming: Renaming): State
+}
+
+/** Why a property is violated. */
+export interface Conflict {
+  readonly message: string
+  readonly nodes: readonly NodeId[]
+}
+
+/** Faults need not happen in every run, so a monitor counts as exercised without them. */
+const usualMethods: readonly ObserverMethod[] = ['requested', 'replied', 'output']
+const nouns = {
+  requested: ['request'],
+  replied: ['reply', 'replies'],
+  refused: ['refusal'],
+  output: ['output'],
+  crashed: ['crash', 'crashes'],
+  restarted: ['restart'],
+} as const satisfies Record<ObserverMethod, readonly [string, string?]>
+
+/** Calls the methods of a monitor, or of a goal, and notes what it has examined. The caller keeps the state. */
+export class RunningMonitor {
+  readonly monitor: Monitor & Partial<StandardMonitor>
+  readonly #protocol: Pick<Protocol, 'result'>
+  readonly #calls = new Map<ObserverMethod, number>()
+  /** The key of the initial state, until a method has changed the state. Undefined if there is no state. */
+  #unchangedKey: string | undefined
+
+  constructor(monitor: Monitor & Partial<StandardMonitor>, protocol: Pick<Protocol, 'result'>) {
+    this.monitor = monitor
+    this.#protocol = monitor.isStandard ? {} : protocol
+    const key = plainKey(this.initialState())
+    this.#unchangedKey = key === plainKey({}) || monitor.isStandard ? undefined : key
+  }
+
+  initialState(): unknown {
+    return copyPlain(this.monitor.initial ?? {})
+  }
+
+  notify(state: unknown, method: ObserverMethod, event: MonitorEvent): Conflict | undefined {
+    if (!this.monitor[method]) return undefined
+    this.#calls.set(method, (this.#calls.get(method) ?? 0) + 1)
+    const verdict = this.monitor[method](state, event as never)
+    if (this.#unchangedKey !== undefined && plainKey(state) !== this.#unchangedKey)
+      this.#unchangedKey = undefined
+    if (!verdict) return undefined
+    return typeof verdict === 'string' ? { message: verdict, nodes: [event.node] } : verdict
+  }
+
+  /** @param event is completed and passed on, so that the time is read only if the monitor reads it */
+  notifyOfReply(
+    state: unknown,
+    event: MonitorEvent & RequestId & { readonly command: unknown },
+    outcome: Outcome,
+  ): Conflict | undefined {
+    if (outcome.kind === 'refused')
+      return this.notify(state, 'refused', Object.assign(event, { reason: outcome.reason }))
+    if (!this.monitor.replied) return undefined
+    const result = decodedResult(this.#protocol, outcome.result)
+    if (result) return this.notify(state, 'replied', Object.assign(event, { result: result.value }))
+    const words = resultWords(this.#protocol, outcome.result)
+    const message = `node ${event.node} answers ${kindOfCommand(event.command)} with ${words}`
+    return { message, nodes: [event.node] }
+  }
+
+  examined(state: unknown): Examined {
+    if (this.monitor.examined) return this.monitor.examined(state)
+    const declared = observerMethods.filter((method) => this.monitor[method])
+    const usual = declared.filter((method) => usualMethods.includes(method))
+    const counts = (usual.length > 0 ? usual : declared).map((method) =>
+      examined(this.#calls.get(method) ?? 0, ...(nouns[method] as readonly [string, string])),
+    )
+    const missing = counts.find(({ count }) => count === 0)
+    if (missing) return missing
+    if (this.#unchangedKey !== undefined) return examined(0, '', 'change of its state')
+    return {
+      count: counts.reduce((sum, { count }) => sum + count, 0),
+      text: counts.map(({ text }) => text).join(' and '),
+    }
+  }
+}

@@ -1,0 +1,158 @@
+import type { AnyNode, LivenessGoal, Protocol } from '../../model/index.ts'
+import { verdictOfSearch } from '../../model/verdict.ts'
+import { kindOf } from '../node/local-event.ts'
+import type { Exploration } from '../search/exploration.ts'
+import type { StateGraph } from '../states/state-graph.ts'
+import { Components } from './components.ts'
+import { situationOf } from './fair-run.ts'
+import { GoalConditions } from './goal-conditions.ts'
+import {
+  fairness,
+  type LivenessResult,
+  type LivenessViolation,
+  needsByzantineNode,
+} from './liveness.ts'
+import { progressTowards } from './progress.ts'
+import { type Progress, quickEffort, Stalls } from './stalls.ts'
+
+/** A dead end takes about as long as this many states of the graph. */
+const statesPerDeadEnd = 100
+
+/**
+ * Checks a declared goal in every state of a finished exploration. A state is open if it satisfies `whenever` and
+ * not `eventually`. From each, some run without faults must reach the goal. The graph shows that for most. The
+ * others lead to a dead end, from which the run is continued beyond the bounds, as the deep search continues its runs.
+ */
+export class GoalCheck<N extends AnyNode> {
+  readonly #goal: LivenessGoal<N>
+  readonly #protocol: Protocol<N>
+  readonly #graph: StateGraph<N>
+  readonly #conditions: GoalConditions<N>
+  readonly #components: Components
+  readonly #stalls: Stalls<N>
+  readonly #progress: Progress
+  readonly #maxSteps: number
+  /** The states in which the goal is demanded. */
+  #demanding = 0
+  #isWhole = false
+  #continued = 0
+  #isUndecided = false
+  #violation: LivenessViolation | undefined = undefined
+
+  /** @param maxSteps the limit on the steps of all runs beyond the bounds */
+  constructor(
+    exploration: Exploration<N>,
+    protocol: Protocol<N>,
+    goal: LivenessGoal<N>,
+    maxSteps = Number.POSITIVE_INFINITY,
+  ) {
+    this.#goal = goal
+    this.#protocol = protocol
+    this.#maxSteps = maxSteps
+    this.#graph = exploration.graph()
+    const { setting, space } = this.#graph
+    this.#conditions = new GoalConditions(setting, goal)
+    this.#stalls = new Stalls(setting)
+    this.#progress = progressTowards(this.#conditions, setting)
+    this.#components = new Components(
+      space.states.count,
+      (state, visit) => this.#expand(state, visit),
+      (state) => {
+        const { whenever, eventually } = this.#valuesAt(state)
+        if (whenever) this.#demanding += 1
+        return eventually || !whenever
+      },
+    )
+  }
+
+  /** Does about this much work, in states. Returns whether work remains. */
+  advance(states: number): boolean {
+    const { deadEnds } = this.#components
+    if (!this.#isWhole) {
+      this.#isWhole = !this.#components.advance(states)
+      if (this.#isWhole) deadEnds.sort((left, right) => left.first - right.first)
+      return true
+    }
+    for (let done = 0; done < states; done += statesPerDeadEnd) {
+      const deadEnd = deadEnds[this.#continued]
+      this.#isUndecided ||= deadEnd !== undefined && this.#stalls.steps > this.#maxSteps
+      if (!deadEnd || this.#violation || this.#isUndecided) return false
+      this.#continueFrom(deadEnd.first)
+      this.#continued += 1
+    }
+    return true
+  }
+
+  progress(): { readonly visited: number; readonly states: number } {
+    return { visited: this.#components.visited, states: this.#graph.space.states.count }
+  }
+
+  result(): LivenessResult {
+    const { goals, hopeless, count, deadEnds, detours } = this.#components
+    const isDone = this.#isWhole && this.#continued === deadEnds.length && !this.#isUndecided
+    return {
+      property: this.#goal.property,
+      verdict: verdictOfSearch(this.#violation, isDone, this.#graph.space.states.count),
+      ...(this.#isUndecided && { stepLimit: this.#stalls.steps }),
+      assumption: fairness,
+      states: this.#demanding,
+      goalStates: goals,
+      statesWithoutGoal: hopeless,
+      components: count,
+      deadEnds: { count: deadEnds.length, longestContinuation: this.#stalls.longestRun },
+      detours: { count: detours.length, example: undefined },
+      violation: this.#violation,
+    }
+  }
+
+  #continueFrom(state: number): void {
+    const { setting, space } = this.#graph
+    const start = situationOf(setting, space, state)
+    if (this.#stalls.mayProgress(start, this.#progress, quickEffort)) return
+    const outcome = this.#stalls.outcomeFrom(start, this.#progress)
+    if (outcome === 'progress') return
+    if (outcome === 'undecided') this.#isUndecided = true
+    else {
+      const { property } = this.#goal
+      const path = this.#graph.pathTo(state)
+      this.#violation = { property, message: this.#progress.missed, nodes: [], path, cycle: [] }
+    }
+  }
+
+  #valuesAt(state: number) {
+    const { setting, space } = this.#graph
+    const locals = setting.world.nodes.map((slot) => space.local(state, slot))
+    const { whenever, eventually } = this.#conditions.at({ locals, history: space.history(state) })
+    return { whenever: whenever && this.#isWithinModel(state, locals), eventually }
+  }
+
+  /** A world may have more faults than the protocol promises to outlast, since they do not concern safety. */
+  #isWithinModel(state: number, locals: readonly number[]): boolean {
+    const { space, setting } = this.#graph
+    const { budgets, byzantine, nodes } = setting
+    const { channels, resilience } = this.#protocol
+    if (channels === 'reliable' && space.used(state, budgets.losses) > 0) return false
+    const down = locals.filter((local, slot) => !nodes[slot]?.isUp(local)).length
+    const crashed = Math.max(down, space.used(state, budgets.crashes))
+    return crashed + byzantine.nodes.length <= resilience.maximumFaulty(locals.length)
+  }
+
+  /** Visits the successors of an open state that are open too or satisfy the goal, by events that cannot be withheld. */
+  #expand(state: number, visit: (next: number) => void): void {
+    const { setting, space } = this.#graph
+    const { whenever, eventually } = this.#valuesAt(state)
+    if (!whenever || eventually || !this.#graph.isExplored(state)) return
+    const successors: number[] = []
+    const reached = (next: number) => {
+      const [, event] = space.localStep()
+      if (typeof event === 'string' || needsByzantineNode(setting, space)) return
+      // Clients start nothing new. What they must finish is left to the runs beyond the bounds.
+      if (kindOf(event) !== 'crash' && kindOf(event) !== 'propose') successors.push(next)
+    }
+    space.expand(state, { reached, threw: () => {} })
+    for (const next of successors) {
+      const values = this.#valuesAt(next)
+      if (values.whenever || values.eventually) visit(next)
+    }
+  }
+}

@@ -1,0 +1,15 @@
+/** The classes and goals of the built-in protocols. A user's protocol may copy them, but has not declared them. */
+const builtInParts = new WeakSet<object>()
+
+export function markAsBuiltIn(part: object): void {
+  builtInParts.add(part)
+}
+
+export function isBuiltIn(part: object): boolean {
+  return builtInParts.has(part)
+}
+
+/** Whether a class is that of a built-in protocol, or extends one. */
+export function extendsBuiltIn(node: object | null): boolean {
+  return node !== null && (isBuiltIn(node) || extendsBuiltIn(Object.getPrototypeOf(node)))
+}

@@ -1,0 +1,223 @@
+import { toHex } from '../../base/hex.ts'
+import { HistoryRecorder } from '../../checkers/history.ts'
+import { CompiledModel } from '../../checkers/specification/command-model.ts'
+import { kindOfCommand, OwnCommands } from '../../checkers/specification/own-commands.ts'
+import { Waits } from '../../checkers/waits.ts'
+import type { ClientContext, Micros, NodeId, Outcome, Protocol, Reply } from '../../model/index.ts'
+import type { Workload, World } from '../world.ts'
+import { Answers } from './answers.ts'
+import { MatchingAnswers } from './matching-answers.ts'
+
+interface CommandSettings {
+  readonly clients: number
+  /** The mean pause between a result and the next request. */
+  readonly thinkMicros: Micros
+}
+
+const timeoutMicros = 2_000_000
+/** A client that retries can afford to do so sooner. */
+const retryMicros = 500_000
+const maxRefusals = 5
+const backoffMicros = 50_000
+/** The probability that a client sends its next request to another node. */
+const switchShare = 0.3
+
+/** A request that has no result yet. */
+interface Pending {
+  readonly sequence: number
+  readonly command: unknown
+  readonly calledMicros: Micros
+  /** Its number in the history, if there is a model. */
+  readonly operation: number | undefined
+  readonly answers: MatchingAnswers
+}
+
+interface ClientState {
+  readonly client: number
+  sequence: number
+  node: NodeId
+  /** The request that the client waits for. */
+  current: Pending | undefined
+  /** The command that it must send next, if the previous request has decided that. */
+  next: unknown
+  /** How often that command was refused. */
+  refusals: number
+  /** By sequence number. A request that the client has given up stays here, since its reply still tells the checker something. */
+  readonly pending: Map<number, Pending>
+}
+
+/** Clients that send a protocol's own commands, each one at a time. `docs/specifications.md` describes what they do. */
+export class CommandWorkload implements Workload {
+  /** Undefined if the protocol declares no model. */
+  readonly model: CompiledModel | undefined
+  readonly history = new HistoryRecorder<string, string>()
+  readonly answers = new Answers()
+  readonly sentKinds = new Set<string>()
+  /** For each client, the results since `markProgress`. */
+  readonly completedSinceMark: number[]
+  /** How long each client goes without a result. */
+  readonly unanswered: Waits
+  givenUp = 0
+  /** Once it is set, clients only finish what they have begun. */
+  isStopping = false
+  onLatency: ((micros: Micros, isGivenUp?: boolean) => void) | undefined = undefined
+  /** Called with each result. */
+  onResult: (() => void) | undefined = undefined
+  readonly #protocol: Protocol
+  readonly #settings: CommandSettings
+  readonly #commands: OwnCommands
+  readonly #clients: ClientState[]
+
+  constructor(protocol: Protocol, settings: CommandSettings) {
+    this.#protocol = protocol
+    this.#settings = settings
+    this.#commands = new OwnCommands(protocol)
+    this.model = protocol.model && new CompiledModel(protocol)
+    this.#clients = Array.from({ length: settings.clients }, (_, client) => ({
+      client,
+      sequence: 0,
+      node: 0,
+      current: undefined,
+      next: undefined,
+      refusals: 0,
+      pending: new Map(),
+    }))
+    this.unanswered = new Waits(settings.clients)
+    this.completedSinceMark = this.#clients.map(() => 0)
+  }
+
+  start(world: World): void {
+    for (const state of this.#clients) {
+      state.node = state.client % world.options.nodes
+      this.#wait(world, state, this.#settings.thinkMicros)
+    }
+  }
+
+  woken(world: World, client: number): void {
+    const state = this.#clients[client] as ClientState
+    const { current } = state
+    if (!current) return this.#begin(world, state)
+    state.node = world.workloadRandom.below(world.options.nodes)
+    if (this.#commands.retries) return this.#send(world, state, current)
+    this.#giveUp(world, state, current)
+  }
+
+  replied(world: World, client: number, { request, outcome }: Reply, from: NodeId): void {
+    const state = this.#clients[client] as ClientState
+    const pending = state.pending.get(request.sequence)
+    if (!pending || request.client !== client) return
+    // Without a rule that protects clients, the model checker ignores a Byzantine node's replies too.
+    if (!this.#protocol.clients && world.options.byzantine.has(from)) return
+    if (!pending.answers.note(from, outcome)) return
+    if (outcome.kind === 'done') this.#complete(world, state, pending, outcome.result, from)
+    else this.#refuse(world, state, pending, outcome)
+  }
+
+  markProgress(): void {
+    this.completedSinceMark.fill(0)
+  }
+
+  /** How long each outstanding request has waited so far. */
+  *waits({ nowMicros }: World): Generator<Micros, void> {
+    for (const { current } of this.#clients) if (current) yield nowMicros - current.calledMicros
+  }
+
+  #begin(world: World, state: ClientState): void {
+    const { client, next } = state
+    if (next === undefined && this.isStopping) return
+    const command = next ?? this.#commands.draw(this.#contextOf(world, state))
+    const { nowMicros, options } = world
+    state.next = undefined
+    state.sequence += 1
+    state.current = {
+      sequence: state.sequence,
+      command,
+      calledMicros: nowMicros,
+      operation: this.model && this.history.call(client, nowMicros, this.model.commandKey(command)),
+      answers: new MatchingAnswers(this.#protocol.clients?.matchingReplies(options.nodes) ?? 1),
+    }
+    state.pending.set(state.sequence, state.current)
+    this.sentKinds.add(kindOfCommand(command))
+    this.unanswered.begin(client, nowMicros)
+    this.#send(world, state, state.current)
+  }
+
+  #send(
+    world: World,
+    { client, node }: ClientState,
+    { command, sequence, answers }: Pending,
+  ): void {
+    const asksAll = this.#protocol.clients?.asks === 'all' || answers.hasAny
+    for (const to of asksAll ? world.hosts.map(({ self }) => self) : [node])
+      world.request(client, to, command, { client, sequence })
+    world.wakeAt(world.nowMicros + (this.#commands.retries ? retryMicros : timeoutMicros), client)
+  }
+
+  #complete(world: World, state: ClientState, pending: Pending, result: Uint8Array, from: NodeId) {
+    const { client } = state
+    const { nowMicros, workloadRandom: random } = world
+    state.pending.delete(pending.sequence)
+    if (pending.operation !== undefined) {
+      this.history.return(pending.operation, nowMicros, toHex(result))
+      this.answers.note(client, pending.calledMicros, from, world.moment().event)
+    }
+    this.completedSinceMark[client] = (this.completedSinceMark[client] as number) + 1
+    this.unanswered.end(client, nowMicros)
+    this.onResult?.()
+    if (pending !== state.current) return
+    this.onLatency?.(nowMicros - pending.calledMicros)
+    if (random.bernoulli(switchShare)) state.node = random.below(world.options.nodes)
+    this.#goOn(world, state, pending, result)
+  }
+
+  #refuse(
+    world: World,
+    state: ClientState,
+    pending: Pending,
+    { leader }: Extract<Outcome, { kind: 'refused' }>,
+  ): void {
+    const { retries } = this.#commands
+    // Another attempt under the same id may still take effect.
+    if (!retries) {
+      state.pending.delete(pending.sequence)
+      if (pending.operation !== undefined) this.history.refuse(pending.operation)
+    }
+    if (pending !== state.current) return
+    const isRedirected = leader !== undefined && leader !== state.node
+    state.node = isRedirected ? leader : world.workloadRandom.below(world.options.nodes)
+    state.refusals += 1
+    if (retries) {
+      if (isRedirected) this.#send(world, state, pending)
+      else this.#wait(world, state, backoffMicros)
+    } else if (state.refusals >= maxRefusals) this.#giveUp(world, state, pending)
+    else {
+      state.current = undefined
+      state.next = pending.command
+      this.#wait(world, state, isRedirected ? 0 : backoffMicros)
+    }
+  }
+
+  #giveUp(world: World, state: ClientState, pending: Pending): void {
+    this.givenUp += 1
+    this.onLatency?.(world.nowMicros - pending.calledMicros, true)
+    this.#goOn(world, state, pending, undefined)
+  }
+
+  #goOn(world: World, state: ClientState, { command }: Pending, result: Uint8Array | undefined) {
+    state.current = undefined
+    state.refusals = 0
+    state.next = this.#commands.after(this.#contextOf(world, state), command, result)
+    this.#wait(world, state, this.#settings.thinkMicros)
+  }
+
+  #contextOf(world: World, { client, sequence }: ClientState): ClientContext {
+    const nodes = world.hosts.map(({ self }) => self)
+    return { client, sequence: sequence + 1, nodes, random: world.workloadRandom }
+  }
+
+  /** The pause varies around its mean, so that clients overlap in many ways. */
+  #wait(world: World, { client }: ClientState, meanMicros: Micros): void {
+    const micros = Math.round(world.workloadRandom.uniform(0, 2 * meanMicros))
+    world.wakeAt(world.nowMicros + Math.max(1, micros), client)
+  }
+}

@@ -1,0 +1,47 @@
+import { ProtocolError, thrownText } from '../model/protocol-error.ts'
+import { describeValue } from '../model/schema/mismatch.ts'
+
+type Callback = (...given: never[]) => unknown
+
+/** Throws a RangeError if a callback's result is not what its caller needs. */
+export type ResultCheck = (result: unknown) => void
+
+/** Wraps the callbacks of one protocol. */
+export class Guard {
+  readonly #protocol: string
+
+  constructor(protocol: string) {
+    this.#protocol = protocol
+  }
+
+  /** @param what the method as an error message names it */
+  method(owner: object, name: string, what: string, check?: ResultCheck): Callback {
+    const method = (owner as { readonly [name: string]: unknown } | undefined)?.[name]
+    if (typeof method !== 'function')
+      throw new RangeError(`${this.#protocol}: ${what} must be a function`)
+    return (...given) => {
+      try {
+        const result = method.apply(owner, given)
+        check?.(result)
+        return result
+      } catch (error) {
+        throw error instanceof ProtocolError ? error : this.failure(what, thrownText(error))
+      }
+    }
+  }
+
+  failure(what: string, cause: string): ProtocolError {
+    return new ProtocolError(`${this.#protocol}: ${what} failed: ${cause}`)
+  }
+}
+
+export function wrongResult(result: unknown, expected: string): RangeError {
+  return new RangeError(`it returned ${describeValue(result)}, but must return ${expected}`)
+}
+
+export function isOfType(type: 'string' | 'number' | 'boolean' | 'object'): ResultCheck {
+  return (result) => {
+    if (typeof result !== type || result === null || Number.isNaN(result))
+      throw wrongResult(result, type === 'object' ? 'an object' : `a ${type}`)
+  }
+}
