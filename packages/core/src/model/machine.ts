@@ -1,6 +1,10 @@
 import type { Host } from './host.ts'
 import type { LogPosition } from './identity.ts'
-import type { ParameterDeclarations, ParameterValues } from './parameters.ts'
+import {
+  type ParameterDeclarations,
+  type ParameterValues,
+  withoutUnknownNames,
+} from './parameters.ts'
 import type { ProtocolNode } from './protocol-node.ts'
 import type { ImmutableFields } from './schema/fields.ts'
 import {
@@ -126,7 +130,7 @@ export function machine<
 
     constructor(host: Host<Message, Record, T>, parameters: ParameterValues<P>) {
       this.host = host
-      this.parameters = parameters
+      this.parameters = withoutUnknownNames(parameters)
       // The class that is made may have more fields than this one: see `withFields`.
       ;(new.target as unknown as { readonly state: StateOperations }).state.define(this)
       Object.preventExtensions(this)

@@ -1,4 +1,6 @@
+import { inspect } from 'node:util'
 import { describe, expect, test } from 'vitest'
+import { machine, union } from './index.ts'
 import { parameterValues } from './parameters.ts'
 
 const declared = {
@@ -26,5 +28,42 @@ describe('parameters', () => {
     [{ entries: 2.5 }, 'parameter entries is 2.5: it must be a whole number (entries)'],
   ])('%j: %s', (given, reason) => {
     expect(() => parameterValues(declared, given)).toThrow(reason)
+  })
+})
+
+describe("a node's parameters", () => {
+  const none = union({})
+  const schema = { state: {}, message: none, record: none, command: none, timers: [] }
+  class Node extends machine({ ...schema, parameters: declared }) {}
+  const values = parameterValues(declared)
+  const { parameters } = new Node(undefined as never, values)
+
+  test('throw for a name that is not declared', () => {
+    expect(() => Reflect.get(parameters, 'entrys')).toThrow(
+      "there is no parameter 'entrys': the parameters are timeoutMs, entries (Did you mean entries?)",
+    )
+  })
+
+  test('otherwise behave like a plain object', async () => {
+    expect(JSON.stringify(parameters)).toBe(JSON.stringify(values))
+    expect({ ...parameters }).toStrictEqual(values)
+    expect(structuredClone(parameters)).toStrictEqual(values)
+    expect(['entries' in parameters, 'entrys' in parameters]).toEqual([true, false])
+    expect(await Promise.resolve(parameters)).toBe(parameters)
+    expect(Reflect.get(parameters, Symbol.iterator)).toBeUndefined()
+    expect(inspect(parameters)).toContain('entries: 10')
+  })
+
+  test('can be compared, and shown when they differ', () => {
+    expect(parameters).toEqual(values)
+    expect(values).toStrictEqual(parameters)
+    expect({ parameters }).toMatchObject({ parameters: { entries: 10 } })
+    expect(parameters).toMatchInlineSnapshot(`
+      {
+        "entries": 10,
+        "timeoutMs": 150,
+      }
+    `)
+    expect(() => expect(parameters).toEqual({})).toThrow(/to deeply equal/)
   })
 })

@@ -60,3 +60,34 @@ export function parameterValues<P extends ParameterDeclarations>(
   }
   return values as ParameterValues<P>
 }
+
+/** The names that `await`, JSON, Node.js's `inspect` and test libraries read from any object, to learn what it is. */
+const probedNames =
+  /^([$@_].*|then|toJSON|href|inspect|length|asymmetricMatch|nodeType|tagName|hasAttribute)$/
+
+/**
+ * Only a name that an object lacks reaches its prototype, so reading a declared parameter costs nothing more. All
+ * values share this prototype, so that V8 gives those of one protocol the same shape.
+ */
+const refusingPrototype = new Proxy(Object.prototype, {
+  get(target, name, values) {
+    if (typeof name === 'symbol' || name in target || probedNames.test(name))
+      return Reflect.get(target, name, values)
+    const known = Object.keys(values)
+    throw new RangeError(
+      `there is no parameter '${name}': the parameters are ${known.join(', ') || 'none'}${didYouMean(name, known)}`,
+    )
+  },
+})
+
+/** The nodes of a run share one copy, and the model checker constructs millions of them. */
+const refusingCopies = new WeakMap<object, object>()
+
+/** A copy that throws when an undeclared name is read. A misspelt parameter would otherwise silently be undefined. */
+export function withoutUnknownNames<V extends object>(values: V): V {
+  const known = refusingCopies.get(values)
+  if (known) return known as V
+  const copy: V = Object.setPrototypeOf({ ...values }, refusingPrototype)
+  refusingCopies.set(values, copy).set(copy, copy)
+  return copy
+}

@@ -1,5 +1,5 @@
-import { didYouMean } from '../base/nearest-name.ts'
 import type { NodeId, ParameterValues } from '../model/index.ts'
+import { withoutUnknownNames } from '../model/parameters.ts'
 import { thrownText } from '../model/protocol-error.ts'
 import { describeValue } from '../model/schema/mismatch.ts'
 import { type Block, LinkedBlock, noBlocks } from './block.ts'
@@ -129,23 +129,6 @@ export class Rules implements ChainContext {
       throw ruleFailure('the rule reward', block.height, error)
     }
   }
-}
-
-/** A misspelt parameter would be undefined, and silently disable its rule. Known names never reach the proxy. */
-function withoutUnknownNames(values: ParameterValues): ParameterValues {
-  const refusing = new Proxy(
-    {},
-    {
-      get(target, name) {
-        if (typeof name === 'symbol' || name in target || name === 'toJSON')
-          return Reflect.get(target, name)
-        throw new RangeError(
-          `there is no parameter '${name}'${didYouMean(name, Object.keys(values))}`,
-        )
-      },
-    },
-  )
-  return Object.setPrototypeOf({ ...values }, refusing)
 }
 
 function isPayment(payment: unknown): boolean {
