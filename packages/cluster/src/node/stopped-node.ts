@@ -20,8 +20,9 @@ import { replayingLog } from '../storage/log-replay.ts'
 import { logOwnerOf } from '../storage/node-storage.ts'
 import { NumberedFiles } from '../storage/numbered-files.ts'
 import { readLog } from '../storage/segmented-log.ts'
-import { handleOf, numberOf } from '../storage/snapshot-format.ts'
+import { numberOf } from '../storage/snapshot-format.ts'
 import { holdsNodeData, readMaxSessions } from './max-sessions-file.ts'
+import { salvagedLog } from './salvaged-log.ts'
 
 /** How far a recovery raises the revision: more than a cluster writes in a day at 10,000 writes per second. */
 export const recoveryRevisionBump = 1_000_000_000
@@ -64,8 +65,10 @@ export class StoppedNode {
         damage ??= error.damage
       }
       await readLog({ disk, directory, owner: logOwnerOf(protocol, node, directory) }).catch(note)
+      const isLogDamaged = damage !== undefined
       const identity = await Promise.resolve(directory).then(readIdentity).catch(note)
-      const log = withNewestSnapshot(protocol.storedLogOf(node), snapshotsIn(directory), damage)
+      const stored = protocol.storedLogOf(node)
+      const log = isLogDamaged ? salvagedLog(stored, snapshotsIn(directory)) : stored
       return new StoppedNode(directory, protocol, identity, log, damage, readMaxSessions(directory))
     } finally {
       lock?.release()
@@ -142,17 +145,4 @@ async function ownerOf(disk: Disk, directory: string): Promise<{ protocol: strin
 
 function snapshotsIn(directory: string): NumberedFiles {
   return new NumberedFiles(new Disk(), directory, 'snapshot')
-}
-
-/** The readable part of a damaged log may end before the record of the only snapshot that still exists. */
-function withNewestSnapshot(
-  log: StoredLog,
-  snapshots: NumberedFiles,
-  damage: string | undefined,
-): StoredLog {
-  const numbers = snapshots.numbers()
-  const newest = numbers.at(-1)
-  const isUsable = log.snapshot !== undefined && numbers.includes(numberOf(log.snapshot))
-  if (damage === undefined || newest === undefined || isUsable) return log
-  return { snapshot: handleOf(newest), snapshotIndex: 0, entries: [], lastTerm: 0 }
 }

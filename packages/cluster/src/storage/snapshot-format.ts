@@ -33,17 +33,22 @@ export function snapshotFile(
   return withChecksum(content())
 }
 
+export function headOf(content: Iterable<Uint8Array>): SnapshotHead {
+  return readHead(new PieceReader(content))
+}
+
+function readHead(reader: PieceReader): SnapshotHead {
+  // Copies, since a view would keep a whole piece in memory.
+  return { sessions: new Uint8Array(reader.bytes()), addressBook: new Uint8Array(reader.bytes()) }
+}
+
 /** Parses a snapshot incrementally, and returns a function that installs it in the state machine. */
 export function* preparing(
   machine: StateMachine,
   content: Iterable<Uint8Array>,
 ): Generator<void, () => SnapshotHead> {
   const reader = new PieceReader(content)
-  // Copies, since a view would keep a whole piece in memory.
-  const head = {
-    sessions: new Uint8Array(reader.bytes()),
-    addressBook: new Uint8Array(reader.bytes()),
-  }
+  const head = readHead(reader)
   const install = machine.restoring
     ? yield* machine.restoring(reader.rest())
     : () => machine.restore(joinPieces([...reader.rest()]))
