@@ -15,12 +15,17 @@ import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
 import { diagramText } from '../counterexample/counterexample-text.ts'
 import { checkAnswer } from './check-answer.ts'
 import { failedSimulationLines, simulationLines } from './simulations-text.ts'
+import { stallLines } from './stall-text.ts'
 
-/** An exploration, for a person to read: the answer, the steps that break a property, each world and the properties. */
+/**
+ * An exploration, for a person to read: the answer, the steps that break a property, each world and the properties.
+ * @param typed the words of the command that was run
+ */
 export function checkText(
   report: CheckReport,
   subject: CheckSubject,
   found: FoundCounterexample | undefined,
+  typed: readonly string[],
   columns = columnsOf(process.stdout),
 ): string {
   const shown: Shown = (identifier) => displayName(subject.protocol, identifier)
@@ -49,6 +54,7 @@ export function checkText(
     assumptionLines(report, shown, columns),
     found ? [] : evidenceLines(report, columns),
     leftOutLines(report, shown, columns),
+    stallLines(report, subject, typed, columns),
   ]
   const printed = paragraphs.filter((lines) => lines.length > 0)
   return `${printed.map((lines) => lines.join('\n')).join('\n\n')}\n`

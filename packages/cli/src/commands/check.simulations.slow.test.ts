@@ -1,7 +1,7 @@
-import { appendFileSync, readFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { quorateIn } from '../testing/command.ts'
+import { quorateIn, temporaryFolder } from '../testing/command.ts'
 import { folderWithLog, withBrokenRestore } from './testing/edited-log.ts'
 
 const repository = join(import.meta.dirname, '../../../..')
@@ -55,6 +55,33 @@ test('the simulations check only the --property that is named', async () => {
   expect(await simulated('prefix order')).toMatchObject({ failure: { property: 'prefix order' } })
   const { runs, failure } = await simulated('validity')
   expect([runs > 2, failure]).toEqual([true, undefined])
+})
+
+test('after a stall, the report has a command that checks safety alone', async () => {
+  const folder = temporaryFolder()
+  writeFileSync(
+    join(folder, 'mute.ts'),
+    `import { bytes, defineProtocol, machine, union } from 'quorate'
+const none = union({})
+const command = union({ propose: { value: bytes } })
+class Mute extends machine({ state: {}, message: none, record: none, command, timers: [], parameters: {} }) {
+  start() {}
+  apply() {}
+  timeout() {}
+  receive() {}
+  propose() {}
+}
+export default defineProtocol({ name: 'mute', family: 'crash', shape: 'decision', node: Mute })`,
+  )
+  const stalled = await quorateIn(folder, 'check', './mute.ts', '--steps', '1000')
+  expect([stalled.exitCode, stalled.stdout]).toEqual([
+    1,
+    expect.stringContaining("replaces: 'termination'"),
+  ])
+  const [, command = ''] = /safety alone:\n\s*quorate (.*)/.exec(stalled.stdout) ?? []
+  expect(command).toMatch(/^check \.\/mute\.ts --steps 1000 .*--property agreement/)
+  const { exitCode, stdout } = await quorateIn(folder, ...command.split(' '))
+  expect([exitCode, stdout]).toEqual([3, expect.not.stringContaining('safety alone')])
 })
 
 test('a named world or search gets no simulations', async () => {

@@ -113,7 +113,9 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
     }))
     const found = foundCounterexample(report)
     process.stdout.write(
-      flags.json ? `${JSON.stringify(report, null, 2)}\n` : checkText(report, subject, found),
+      flags.json
+        ? `${JSON.stringify(report, null, 2)}\n`
+        : checkText(report, subject, found, typedWords()),
     )
     if (found) files.write(found)
     else if (files.areWanted) {
@@ -129,9 +131,13 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
   }
 }
 
+function typedWords(): string[] {
+  return ['quorate', ...process.argv.slice(2).map(withoutRedisPassword)]
+}
+
 /** If a violation is in no file, the same check has to find it again. */
 function labCommand({ trace }: CheckFlags): string {
-  const again = ['quorate', ...process.argv.slice(2).map(withoutRedisPassword), '--open']
+  const again = [...typedWords(), '--open']
   return (trace === undefined ? again : ['quorate', 'lab', trace]).map(shellWord).join(' ')
 }
 
