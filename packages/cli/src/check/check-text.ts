@@ -208,12 +208,12 @@ function livenessLines({ liveness }: CheckedWorldReport, columns: number): strin
     ...(deadEnds.count === 0
       ? []
       : [
-          `the bounds cut ${pluralize(deadEnds.count, 'run')} off before it; continued fairly, each reaches it in at most ${pluralize(deadEnds.longestContinuation, 'step')} more`,
+          `the bounds cut ${pluralize(deadEnds.count, 'run')} off before the goal; continued fairly, each reaches it in at most ${pluralize(deadEnds.longestContinuation, 'step')} more`,
         ]),
     ...(detours.example === undefined
       ? []
       : [
-          `an unfair or unlucky schedule can avoid it for ever: after ${pluralize(detours.example.path.length, 'event')}, the same ${pluralize(detours.example.cycle.length, 'event')} again and again`,
+          `an unfair or unlucky schedule can avoid the goal for ever: after ${pluralize(detours.example.path.length, 'event')}, the same ${pluralize(detours.example.cycle.length, 'event')} again and again`,
         ]),
   ]
   return sentences.map((sentence) => labelled('', 2, sentence, columns))

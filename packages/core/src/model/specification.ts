@@ -12,6 +12,14 @@ import type { Type } from './schema/index.ts'
 // biome-ignore lint/suspicious/noExplicitAny: these types are both passed to callbacks and returned by them
 export type Unchecked = any
 
+declare const noValue: unique symbol
+
+/**
+ * No value has this type. As an alternative in a callback's return type, it stops TypeScript from widening
+ * `{ kind: 'read' }` to `{ kind: string }` before it has inferred the protocol's commands.
+ */
+type Literals = ('' | { readonly [field: string]: Literals }) & { readonly [noValue]: never }
+
 /** What a client knows when it chooses its next command. */
 export interface ClientContext {
   /** The client's number, from 0. */
@@ -42,7 +50,7 @@ export interface CommandModel<State = Unchecked, Command = Unchecked, Result = U
     state: State,
     command: Command,
     client: number,
-  ): readonly [NoInfer<State>, NoInfer<Result>] | undefined
+  ): readonly [NoInfer<State>, NoInfer<Result> | Literals] | undefined
   /** The key that a command uses. Each key has a state of its own, which makes long histories faster to check. */
   partition?(command: Command): unknown
 }
@@ -123,9 +131,9 @@ export interface LivenessGoal<
 /** The members of a declaration that say what clients send, and what they may expect. */
 export interface ClientSpecification<Command = Unchecked, Result = Unchecked, State = Unchecked> {
   /** The commands that clients send: examples, or a function that draws one (default: drawn from the schema). */
-  readonly commands?: readonly Command[] | ((context: ClientContext) => Command)
+  readonly commands?: readonly Command[] | ((context: ClientContext) => Command | Literals)
   /** The command with which a client goes on after a request, such as an unlock. Undefined lets it choose freely. */
-  nextCommand?(previous: PreviousRequest<Command, Result>): Command | undefined
+  nextCommand?(previous: PreviousRequest<Command, Result>): Command | Literals | undefined
   /** Whether a client repeats a request under the same id until it has a result. By default it gives up instead. */
   readonly retries?: boolean
   /** The type in which the results of replies are encoded. Without it, a result is its bytes. */

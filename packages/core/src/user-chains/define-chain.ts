@@ -38,6 +38,8 @@ export function defineChain<Name extends string = never>(
   )
   // A rule that reads the head is meant to finalise. If it never does, the checks are inconclusive.
   const isFinal = depthAt(parameterValues(parameters)) !== undefined || Boolean(chain.final?.length)
+  const ofKind = chain.signAtMs ? signed(chain, parameters) : mined(chain, parameters, depthAt)
+  if (chain.final?.length) Object.assign(ofKind.node, { hasFinalRule: true })
   return defineProtocol({
     ...chainDeclaration,
     name,
@@ -48,7 +50,7 @@ export function defineChain<Name extends string = never>(
     blockIntervalMicros: intervalMicrosOf,
     rewardsOf,
     presentation: chainPresentation,
-    ...(chain.signAtMs ? signed(chain, parameters) : mined(chain, parameters, depthAt)),
+    ...ofKind,
     ...(!isFinal && { finality: 'none' }),
     ...Object.fromEntries(members),
   })

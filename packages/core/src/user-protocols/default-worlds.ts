@@ -11,7 +11,7 @@ import { defaultChainWorlds } from './default-chain-worlds.ts'
 /** The members of a protocol from which its worlds are derived. */
 type Declaration = ChainDeclaration &
   CommandDeclaration &
-  Pick<Protocol, 'shape' | 'proposedValues'>
+  Pick<Protocol, 'shape' | 'proposedValues' | 'channels' | 'defaultNodes'>
 
 /** Larger clusters have too many states. This size is enough for n > 5f. */
 const maxNodes = 6
@@ -32,6 +32,12 @@ export function defaultWorlds(declaration: Declaration): CheckWorld[] {
 function worldsWithRequests(declaration: Declaration): CheckWorld[] {
   const { shape, family } = declaration
   const withReads = worldsWithReads(declaration)
+  if (
+    Object.keys(declaration.requests).length === 0 &&
+    timeoutsOf(declaration) > 0 &&
+    !needsLockstep(declaration)
+  )
+    return worldsWithoutRequests
   // Without outputs, only a read can show that a write went wrong.
   if (shape === 'none' && withReads.length > 0) return withReads
   const more =
@@ -39,15 +45,27 @@ function worldsWithRequests(declaration: Declaration): CheckWorld[] {
   return [...worldsWithCrashes(declaration), ...withReads, ...more]
 }
 
+/** The worlds of a protocol that only timers drive, such as an election. */
+const worldsWithoutRequests: CheckWorld[] = [
+  { name: 'one timeout', nodes: 3, bounds: { timeouts: 1 } },
+  { name: 'two timeouts', nodes: 3, bounds: { timeouts: 2 } },
+  {
+    name: 'two timeouts, a crash, a message lost',
+    nodes: 3,
+    bounds: { timeouts: 2, crashes: 1, losses: 1 },
+  },
+  { name: 'four timeouts', nodes: 3, bounds: { timeouts: 4 } },
+]
+
 /** The worlds in which clients send the protocol's own commands. */
 function worldsWithClients(declaration: Declaration): CheckWorld[] {
   if (!hasOwnCommands(declaration)) return []
-  const { family, resilience } = declaration
+  const { family, resilience, channels, nextCommand, defaultNodes = 3 } = declaration
   const isByzantine = family === 'byzantine'
-  const nodes = (isByzantine && tolerantSizes(resilience)[0]) || 3
+  const nodes = (isByzantine && tolerantSizes(resilience)[0]) || Math.min(defaultNodes, 3)
   const timeouts = timeoutsOf(declaration)
-  const isLossy = !needsLockstep(declaration)
-  const [one, two] = [{ requests: 1 }, { requests: 2 }]
+  const isLossy = channels === 'lossy' && !needsLockstep(declaration)
+  const [one, two, three] = [{ requests: 1 }, { requests: 2 }, { requests: 3 }]
   const worlds: Omit<CheckWorld, 'nodes'>[] = [
     { name: 'one client, one request', clients: [one], bounds: { timeouts } },
     { name: 'one client, two requests', clients: [two], bounds: { timeouts } },
@@ -62,6 +80,16 @@ function worldsWithClients(declaration: Declaration): CheckWorld[] {
       clients: [two, one],
       bounds: { timeouts: 2 * timeouts },
     },
+    // A session such as lock, use and unlock takes three requests.
+    ...(nextCommand
+      ? [
+          {
+            name: 'two clients, six requests, a crash',
+            clients: [three, three],
+            bounds: { timeouts: 2 * timeouts, crashes: 1 },
+          },
+        ]
+      : []),
   ]
   const second = Array.from({ length: Math.floor((nodes - 1) / 2) }, (_, i) => nodes - 1 - i)
   const withTwins = {

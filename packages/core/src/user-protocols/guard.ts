@@ -19,7 +19,7 @@ export class Guard {
     const method = (owner as { readonly [name: string]: unknown } | undefined)?.[name]
     if (typeof method !== 'function')
       throw new RangeError(`${this.#protocol}: ${what} must be a function`)
-    return (...given) => {
+    const guarded: Callback = (...given) => {
       try {
         const result = method.apply(owner, given)
         check?.(result)
@@ -28,6 +28,8 @@ export class Guard {
         throw error instanceof ProtocolError ? error : this.failure(what, thrownText(error))
       }
     }
+    // Coverage finds a callback in its file by its source.
+    return Object.assign(guarded, { toString: () => String(method) })
   }
 
   failure(what: string, cause: string): ProtocolError {

@@ -51,7 +51,9 @@ function commandWords({ commands = [] }: CheckWorld): string[] {
 function clientWords({ clients = [] }: CheckWorld): string[] {
   if (clients.length === 0) return []
   const requests = clients.reduce((sum, one) => sum + one.requests, 0)
-  return [`${pluralize(clients.length, 'client')} with ${pluralize(requests, 'request')}`]
+  return [
+    `${pluralize(clients.length, 'client')} with ${pluralize(requests, 'request')}${clients.length > 1 ? ' in all' : ''}`,
+  ]
 }
 
 function twinWords({ twins = [] }: CheckWorld): string[] {

@@ -4,6 +4,7 @@ import { relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { maxOf } from '@quorate/core/model'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
+import { userProtocolNamed } from '@quorate/core/user-protocols/registry'
 import { compile } from './compile.ts'
 import type { LinesNeverRun } from './lines-never-run.ts'
 import { coveredQuery } from './module-copies.ts'
@@ -47,10 +48,11 @@ export async function startCoverage(): Promise<TakeCoverage> {
     })
     return scripts.filter(({ url }) => url.endsWith(coveredQuery))
   }
+  const properties = loadedFiles().flatMap(propertySources)
   const files = take().map(
     (script): CoveredFile => ({
       url: script.url,
-      lines: notRunIn(script, codeLinesOf(fileURLToPath(script.url))),
+      lines: notRunIn(script, codeLinesOf(fileURLToPath(script.url), properties)),
     }),
   )
   return () => {
@@ -80,9 +82,20 @@ function notRunIn(
   return lines.filter(({ offsets }) => !offsets.some((offset) => ran[offset]))
 }
 
-/** The lines that have more than punctuation, comments, types and empty methods. */
-function codeLinesOf(path: string): CodeLine[] {
-  const { code } = compile(path, readFileSync(path, 'utf8'))
+/** The source of a protocol's invariants and monitors. The lines that report a violation never run if it is correct. */
+function propertySources(file: string): string[] {
+  const { invariants = [], monitors = [] } = userProtocolNamed(file) ?? {}
+  return [...invariants, ...monitors]
+    .flatMap((property) => Object.values(property))
+    .flatMap((member) => (typeof member === 'function' ? String(member) : []))
+}
+
+/** The lines that have more than punctuation, comments, types, empty methods and these properties. */
+function codeLinesOf(path: string, properties: readonly string[]): CodeLine[] {
+  const code = properties.reduce(
+    (text, source) => text.replace(source, blanked),
+    compile(path, readFileSync(path, 'utf8')).code,
+  )
   let start = 0
   return withoutComments(code)
     .split('\n')
@@ -102,9 +115,9 @@ const word = /[\p{L}\d_$]+/gu
 const commentOrString =
   /\/\/.*|\/\*[\s\S]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`/g
 
-/** Replaces comments by spaces, so that all offsets stay the same. */
+/** Spaces in place of a text, so that all offsets stay the same. */
+const blanked = (text: string) => text.replace(/[^\n]/g, ' ')
+
 function withoutComments(code: string): string {
-  return code.replace(commentOrString, (found) =>
-    found.startsWith('/') ? found.replace(/[^\n]/g, ' ') : found,
-  )
+  return code.replace(commentOrString, (found) => (found.startsWith('/') ? blanked(found) : found))
 }

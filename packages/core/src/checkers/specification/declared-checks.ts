@@ -59,8 +59,8 @@ function declarationOf(protocol: Protocol, name: string): Unexercised | undefine
   if (extendsBuiltIn(node)) return undefined
   if (invariants.some(isNamed))
     return { what: `the invariant ${shown}`, advice: 'check that the nodes do something' }
-  const isFinal = shape === 'chain' && (finality === 'delayed' || finality === 'immediate')
-  if (isFinal && name === 'the head extends the finalised block')
+  const isFinal = finality === 'delayed' || finality === 'immediate' || 'hasFinalRule' in node
+  if (shape === 'chain' && isFinal && name === 'the head extends the finalised block')
     return {
       what: 'the rule for finality',
       advice: "check that it selects a block of a long chain, or declare finality: 'none'",

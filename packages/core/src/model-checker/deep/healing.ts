@@ -28,6 +28,7 @@ export class Healing<N extends AnyNode> {
   readonly property: string
   readonly isDeclared: boolean
   readonly #demand: Demand
+  readonly #isConditional: boolean
   readonly #runner: Runner<N>
   readonly #protocol: Protocol<N>
   readonly #stalls: Stalls<N>
@@ -36,6 +37,7 @@ export class Healing<N extends AnyNode> {
     this.property = property
     this.isDeclared = isDeclaredGoal(protocol, property)
     this.#demand = demandOf(protocol, property, runner.setting)
+    this.#isConditional = goalNamed(protocol, property)?.whenever !== undefined
     this.#runner = runner
     this.#protocol = protocol
     this.#stalls = new Stalls(runner.setting)
@@ -44,6 +46,12 @@ export class Healing<N extends AnyNode> {
   /** The other work so far, in the runner's steps. */
   get steps(): number {
     return this.#stalls.steps * stepsPerFairStep - this.idleSteps
+  }
+
+  /** Whether something has happened that obliges the other nodes: a decision, or a state that satisfies `whenever`. */
+  isTriggered(run: Run): boolean {
+    if (this.#isConditional) return this.#demand(run, () => [])?.isState(run) === false
+    return this.property === 'termination' && !this.isDeclared && run.decision !== 0
   }
 
   /** Like `seemsStalled` for the growth of a chain, but cheap unless no node can make the next block by itself. */

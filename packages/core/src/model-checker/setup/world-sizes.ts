@@ -33,7 +33,7 @@ export function containsWorld(large: CheckWorld, small: CheckWorld): boolean {
 export function smallerWorlds({ node }: Protocol, world: CheckWorld): CheckWorld[] {
   const { capped: _, twins: __, ...given } = world
   // In lockstep the timeouts are the rounds, and a chain needs them for its blocks.
-  const needsTimeouts = world.timing === 'lockstep' || world.commands?.length === 0
+  const needsTimeouts = world.timing === 'lockstep' || (!world.commands?.length && !world.clients)
   const { timeouts: ___, ...withoutTimeouts } = world.bounds ?? {}
   const { commands, clients } = world
   const atNode0 = {
