@@ -94,10 +94,12 @@ async function bundle() {
 /** The files that modules look for beside themselves: the templates of `quorate new`, the job queue, and the adapters for Python and Rust. */
 function copyDataFiles() {
   copyFileSync(join(cli, 'src/commands/first-come.ts'), join(target, 'first-come.ts'))
-  cpSync(join(root, 'examples/chains'), join(target, 'chains'), {
-    recursive: true,
-    filter: (path) => !path.endsWith('.json'),
-  })
+  for (const folder of ['chains', 'protocols']) {
+    cpSync(join(root, 'examples', folder), join(target, 'examples', folder), {
+      recursive: true,
+      filter: (path) => !path.endsWith('.json'),
+    })
+  }
   cpSync(join(root, 'examples/job-queue'), join(target, 'job-queue'), {
     recursive: true,
     filter: (path) => !path.endsWith('tsconfig.json'),

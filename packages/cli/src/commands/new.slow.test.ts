@@ -47,3 +47,22 @@ test('a node is not written in an unknown language, or over an existing file', a
     stderr: expect.stringContaining('there is a file a.mjs already'),
   })
 })
+
+test.for(['register', 'lease-lock', 'broadcast'])(
+  'a copy of the example %s holds, with a world that is explored in full',
+  async (example) => {
+    const folder = temporaryFolder()
+    await quorateIn(folder, 'new', 'mine', '--example', example)
+    const flags = ['--steps', '200000', '--threads', '1']
+    const { stdout } = await quorateIn(folder, 'check', './mine.ts', ...flags)
+    expect(stdout).toMatch(/^✓ held.*: mine broke none .*\n.* every interleaving in [1-9]/)
+  },
+)
+
+test('--chain refuses an example that is no chain', async () => {
+  const words = ['new', 'mine', '--chain', '--example', 'register']
+  expect(await quorateIn(temporaryFolder(), ...words)).toMatchObject({
+    exitCode: 2,
+    stderr: 'quorate: the example register is not a chain: leave out --chain\n',
+  })
+})

@@ -9,6 +9,7 @@ const nodeExtensions = { python: 'py', js: 'mjs', go: 'go' }
 
 type Language = keyof typeof nodeExtensions
 
+const exampleProtocols = ['register', 'lease-lock', 'broadcast']
 const exampleChains = ['bitcoin', 'ghost', 'ethereum', 'per-block', 'clique', 'aura']
 
 interface NewFlags {
@@ -25,12 +26,14 @@ export function addNew(program: Command): void {
     'write an exercise with staged checks instead',
   )
   const chain = new Option('--chain', 'write the rules of a blockchain instead')
-  const example = new Option('--example <chain>', 'start from the rules of this chain')
+  const example = new Option('--example <name>', 'start from this protocol or chain')
   program
     .command('new')
     .argument('<name>', 'name of the protocol, chain, node or exercise, such as my-protocol')
     .addOption(chain.conflicts(['node', 'exercise']))
-    .addOption(example.choices(exampleChains).conflicts(['node', 'exercise']))
+    .addOption(
+      example.choices([...exampleProtocols, ...exampleChains]).conflicts(['node', 'exercise']),
+    )
     .addOption(node.choices(Object.keys(nodeExtensions)))
     .addOption(exercise.choices(exerciseNames).conflicts('node'))
     .addHelpText(
@@ -38,6 +41,9 @@ export function addNew(program: Command): void {
       `
 The file contains a complete protocol: the nodes agree on one value, as long as
 node 0 does not crash. Change it, and let Quorate try to break it.
+
+With --example, the file is a known protocol or chain. The register (ABD), the
+lock and the broadcast (Bracha's) each declare a specification of their own.
 
 With --chain, the file has the rules of a proof-of-work chain in which the
 heaviest branch wins.
@@ -54,6 +60,9 @@ Examples:
   quorate new my-protocol
   quorate check ./my-protocol.ts
 
+  quorate new my-lock --example lease-lock
+  quorate check ./my-lock.ts
+
   quorate new my-chain --chain
   quorate incentives ./my-chain.ts
 
@@ -69,7 +78,8 @@ Examples:
         throw new UsageError(`the name is '${name}': it must have ${rule}`)
       }
       if (options.exercise !== undefined) startExercise(name, options.exercise)
-      else if (options.chain || options.example) writeChain(name, options.example ?? 'heaviest')
+      else if (options.example !== undefined) writeExample(name, options.example, options.chain)
+      else if (options.chain) writeChain(name, 'heaviest')
       else if (options.node === undefined) writeProtocol(name)
       else writeNode(name, options.node)
       process.exitCode = exitCodes.held
@@ -91,14 +101,25 @@ To simulate it many times with crashes, message loss and partitions:
 `)
 }
 
+function writeExample(name: string, example: string, wantsChain = false): void {
+  if (exampleChains.includes(example)) return writeChain(name, example)
+  if (wantsChain) throw new UsageError(`the example ${example} is not a chain: leave out --chain`)
+  const path = `${name}.ts`
+  writeNewFile(path, exampleText('protocols', example, name))
+  process.stdout.write(`Created ${path}. To model-check it:
+
+  npx quorate check ./${path}
+
+To watch it in the browser:
+
+  npx quorate lab ./${path}
+`)
+}
+
 function writeChain(name: string, example: string): void {
   const path = `${name}.ts`
-  // The examples are beside the bundle, or at the top of a checkout.
-  const template = ['./chains', '../../../../examples/chains']
-    .map((folder) => new URL(`${folder}/${example}.ts`, import.meta.url))
-    .find((url) => existsSync(url)) as URL
-  const text = readFileSync(template, 'utf8')
-  writeNewFile(path, text.replace(/name: '.*'/, `name: '${name}'`))
+  const text = exampleText('chains', example, name)
+  writeNewFile(path, text)
   const next = text.includes('signAtMs')
     ? `To model-check it:\n\n  npx quorate check ./${path}`
     : `To find the hash power at which cheating pays:\n\n  npx quorate incentives ./${path}`
@@ -143,7 +164,16 @@ function writeNewFile(path: string, text: string): void {
   }
 }
 
-/** The example, under another name. */
+/** A file of `examples`, under another name. */
+function exampleText(folder: 'protocols' | 'chains', example: string, name: string): string {
+  // The examples are beside the bundle, or at the top of a checkout.
+  const template = ['.', '../../../..']
+    .map((root) => new URL(`${root}/examples/${folder}/${example}.ts`, import.meta.url))
+    .find((url) => existsSync(url)) as URL
+  return readFileSync(template, 'utf8').replace(/^ {2}name: '.*'/m, `  name: '${name}'`)
+}
+
+/** The starter, under another name. */
 function protocolText(name: string): string {
   const example = readFileSync(new URL('./first-come.ts', import.meta.url), 'utf8')
   const className = name.replace(/(?:^|-)(\w)/g, (_, letter: string) => letter.toUpperCase())
