@@ -31,14 +31,16 @@ ${members}
 /** The text of docs/protocol-reference.md, with its table of properties rewritten. */
 export function withPropertyTable(page: string): string {
   const rows = standardProperties.map(
-    ({ shape, name, kind, what, family, request, simulatedOnly }: StandardProperty) => {
+    ({ shape, name, kind, what, family, request, model, simulatedOnly }: StandardProperty) => {
       const needs = [
         family && `the family \`${family}\``,
+        request === 'read' && '`requests.write`',
         request && `\`requests.${request}\``,
+        model && 'a `model`',
         simulatedOnly && 'simulations',
       ]
       return [
-        `\`${shape}\``,
+        shape === 'any' ? shape : `\`${shape}\``,
         displayName(undefined, name),
         kind,
         what,

@@ -92,8 +92,8 @@ export class Experiment {
   private readonly chains: Chains | undefined
   /** The greatest index that any node has committed. */
   private committedIndex = 0
-  /** The decisions of the correct nodes, in any incarnation. */
-  private readonly decided = new Decisions()
+  /** @internal The decisions of the correct nodes, in any incarnation. */
+  readonly decided = new Decisions()
   private nextIntervention = 0
   /** The number of timed interventions that are still to come. */
   private interventionsLeft = 0

@@ -129,7 +129,7 @@ describe('a scenario that names its properties', () => {
 
   test('is refused if one is unknown', () => {
     expect(() => planOf({ protocol: 'fickle', properties: ['speed'] })).toThrow(
-      "property: there is no 'speed': this run has validity, agreement, integrity, termination,",
+      "property: there is no 'speed': this run has validity, agreement, integrity, replies match the decision, termination,",
     )
   })
 })

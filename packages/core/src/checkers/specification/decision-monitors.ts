@@ -100,7 +100,7 @@ function validity(proposed: Proposed): StandardMonitor<Proposals & { deciders: S
   }
 }
 
-/** No two nodes decide different values. Decisions of nodes that crashed later count too (uniform agreement). */
+/** No two decisions differ. Those of nodes that crashed later count too (uniform agreement). */
 function agreement(
   proposed: Proposed,
 ): StandardMonitor<Proposals & { decided: Map<NodeId, Uint8Array> }> {
@@ -113,9 +113,10 @@ function agreement(
       if (output.kind !== 'decided') return undefined
       const { value } = output
       if (!decided.has(node)) decided.set(node, value)
-      // A node that changes its own decision breaks integrity instead.
-      const other = [...decided].find(([id, its]) => id !== node && !equalBytes(its, value))
+      const other = [...decided].find(([, its]) => !equalBytes(its, value))
       if (!other) return undefined
+      if (other[0] === node)
+        return `node ${node} decided ${valueText(other[1])}, and then ${valueText(value)}`
       const message = `node ${other[0]} decided ${valueText(other[1])} and node ${node} decided ${valueText(value)}`
       return { message, nodes: [other[0], node] }
     },

@@ -21,3 +21,11 @@ export function goalNamed<N extends AnyNode>(
 ): LivenessGoal<N> | undefined {
   return goalsOf(protocol).find(({ property }) => property === name)
 }
+
+/** Whether a node that has restarted no longer counts as faulty for a goal. Without a disk it has forgotten everything. */
+export function recoversFromDisk({
+  crashes,
+  node,
+}: Pick<Protocol, 'crashes'> & { readonly node: Pick<Protocol['node'], 'schema'> }): boolean {
+  return crashes === 'recover' && node.schema.record.kinds.length > 0
+}

@@ -66,7 +66,7 @@ describe('data that is not a scenario gets a one-line error', () => {
     [raft({ network: ['lan'] }), 'network must be a string or an object, not ["lan"]'],
     [
       raft({ workload: 'email' }),
-      'workload must be one of key-value, proposals, payments, transactions, none, store',
+      'workload must be one of key-value, proposals, payments, transactions, commands, none, store',
     ],
     [
       raft({ passing: 'by mail' }),

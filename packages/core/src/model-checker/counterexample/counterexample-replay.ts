@@ -122,10 +122,8 @@ function brokenBy(
     const broken = invariant.property === property ? invariant.broken(honest) : undefined
     if (broken) return broken
   }
-  // Files of version 0.5 and earlier name agreement where one node has changed its decision.
-  const names = property === 'decisions last' ? [property, 'integrity'] : [property]
   for (const invariant of options.history?.always ?? []) {
-    const broken = names.includes(invariant.property) ? invariant.broken(history) : undefined
+    const broken = invariant.property === property ? invariant.broken(history) : undefined
     if (broken) return broken
   }
   return undefined

@@ -1,4 +1,4 @@
-import { goalNamed } from '../../checkers/specification/goals.ts'
+import { goalNamed, recoversFromDisk } from '../../checkers/specification/goals.ts'
 import type { AnyNode, Protocol } from '../../model/index.ts'
 import type { Situation } from '../liveness/fair-run.ts'
 import { type Demand, demandOf, isDeclaredGoal } from '../liveness/progress.ts'
@@ -28,6 +28,7 @@ export class Healing<N extends AnyNode> {
   readonly property: string
   readonly isDeclared: boolean
   readonly #demand: Demand
+  readonly #isGoal: boolean
   readonly #isConditional: boolean
   readonly #runner: Runner<N>
   readonly #protocol: Protocol<N>
@@ -37,7 +38,9 @@ export class Healing<N extends AnyNode> {
     this.property = property
     this.isDeclared = isDeclaredGoal(protocol, property)
     this.#demand = demandOf(protocol, property, runner.setting)
-    this.#isConditional = goalNamed(protocol, property)?.whenever !== undefined
+    const goal = goalNamed(protocol, property)
+    this.#isGoal = goal !== undefined
+    this.#isConditional = goal?.whenever !== undefined
     this.#runner = runner
     this.#protocol = protocol
     this.#stalls = new Stalls(runner.setting)
@@ -51,7 +54,7 @@ export class Healing<N extends AnyNode> {
   /** Whether something has happened that obliges the other nodes: a decision, or a state that satisfies `whenever`. */
   isTriggered(run: Run): boolean {
     if (this.#isConditional) return this.#demand(run, () => [])?.isState(run) === false
-    return this.property === 'termination' && !this.isDeclared && run.decision !== 0
+    return this.property === 'termination' && !this.isDeclared && run.deciders !== 0
   }
 
   /** Like `seemsStalled` for the growth of a chain, but cheap unless no node can make the next block by itself. */
@@ -93,9 +96,7 @@ export class Healing<N extends AnyNode> {
       const stall = this.#stalls.from(start, progress)
       // A goal has a time bound instead.
       const hasStarted =
-        run !== this.#runner.initial ||
-        this.property === 'convergence' ||
-        goalNamed(this.#protocol, this.property) !== undefined
+        run !== this.#runner.initial || this.property === 'convergence' || this.#isGoal
       return stall !== undefined && (stall.isExact || hasStarted)
     })
   }
@@ -115,7 +116,8 @@ export class Healing<N extends AnyNode> {
   /** Without a declared goal, a protocol need not outlast a node that it cannot even start without: a fixed leader. */
   #dependsOnStoppedNodes(run: Run): boolean {
     const runner = this.#runner
-    const hasDecided = this.property === 'termination' && run.decision !== 0
+    // Even without a fixed leader, the decision of a node that is still up must reach the others.
+    const hasDecided = this.property === 'termination' && run.deciders !== 0
     if (this.isDeclared || hasDecided || runner.setting.bounds.restarts !== 0 || run.crashed === 0)
       return false
     const control = runner.initial.copy()
@@ -128,11 +130,13 @@ export class Healing<N extends AnyNode> {
   #test(run: Run, isStalled: (start: Situation, progress: Progress) => boolean): boolean {
     const runner = this.#runner
     const { world, byzantine, histories } = runner.setting
-    if (histories?.isExcluded(run.history) || (this.needsDecision && run.decision === 0))
+    if (histories?.isExcluded(run.history) || (this.needsDecision && run.deciders === 0))
       return false
     // A protocol without a disk may never recover once more nodes have crashed than it tolerates.
+    const recovers =
+      this.#isGoal && recoversFromDisk(this.#protocol) && runner.setting.bounds.restarts !== 0
     const faulty = world.nodes.filter(
-      (node) => byzantine.includes(node) || run.crashed & (1 << node),
+      (node) => byzantine.includes(node) || (!recovers && run.crashed & (1 << node)),
     )
     if (faulty.length > this.#protocol.resilience.maximumFaulty(world.nodes.length)) return false
     const moves = run.moves()

@@ -1,3 +1,4 @@
+import { recoversFromDisk } from '../../checkers/specification/goals.ts'
 import type { AnyNode, LivenessGoal, Protocol } from '../../model/index.ts'
 import { verdictOfSearch } from '../../model/verdict.ts'
 import { kindOf } from '../node/local-event.ts'
@@ -133,7 +134,8 @@ export class GoalCheck<N extends AnyNode> {
     const { channels, resilience } = this.#protocol
     if (channels === 'reliable' && space.used(state, budgets.losses) > 0) return false
     const down = locals.filter((local, slot) => !nodes[slot]?.isUp(local)).length
-    const crashed = Math.max(down, space.used(state, budgets.crashes))
+    const recovers = recoversFromDisk(this.#protocol) && setting.bounds.restarts !== 0
+    const crashed = recovers ? 0 : Math.max(down, space.used(state, budgets.crashes))
     return crashed + byzantine.nodes.length <= resilience.maximumFaulty(locals.length)
   }
 

@@ -41,7 +41,7 @@ describe('a small world as data', () => {
     expect(demanded('election safety', 'validity')?.property).toBe('election safety')
     // A node's own assertions are always checked.
     expect(demanded('quorum on disk', 'validity')?.property).toBe('assertion')
-    expect(() => demanded('election safty')).toThrow("no property 'election safty' here")
+    expect(() => demanded('election safty')).toThrow("no property 'election safty'")
   })
 
   test('is rejected if it names something that the protocol lacks', () => {

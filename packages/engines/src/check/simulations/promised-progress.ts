@@ -1,4 +1,4 @@
-import { goalsOf } from '@quorate/core/checkers/specification/goals'
+import { goalsOf, recoversFromDisk } from '@quorate/core/checkers/specification/goals'
 import { Experiment, type Plan, planOf } from '@quorate/core/experiments'
 import type { NodeId, Type } from '@quorate/core/model'
 import { isBuiltIn } from '@quorate/core/model/built-in-parts'
@@ -20,26 +20,27 @@ export class PromisedProgress {
    * Whether the protocol had to make progress at the end of this run.
    * @param property the liveness property that it has missed, if that is known
    */
-  isDue({ plan, faults, world, decisions }: Experiment, property?: string): boolean {
+  isDue({ plan, faults, world, decided }: Experiment, property?: string): boolean {
     const { protocol, byzantine, nodes, network } = plan
     // The declaration has no bound on delays, and fixed timeouts may be shorter than a round trip around the world.
     if (network.name === 'wan' && !protocol.defaultParameters && protocol.shape !== 'chain')
       return false
     const crashed = faults.injected.flatMap((one) => (one.action.kind === 'crash' ? one.nodes : []))
     const failed = new Set([...byzantine.keys(), ...crashed])
+    const isGoal = goalsOf(protocol).some((goal) => goal.property === (property ?? goal.property))
+    const isOwn = isGoal || plan.workload === 'commands'
+    const recovers = isOwn ? recoversFromDisk(protocol) : hasBytes(protocol.node.schema.record)
     // A node without its values on disk recovers them from the others, so enough of those must keep running.
-    if (
-      failed.size > protocol.resilience.maximumFaulty(nodes) &&
-      !hasBytes(protocol.node.schema.record)
-    )
-      return false
+    if (failed.size > protocol.resilience.maximumFaulty(nodes) && !recovers) return false
     const absent = world.hosts.filter(({ node, self }) => !node || byzantine.has(self))
     const { eventually } = protocol
     const isPromised =
       (eventually && isBuiltIn(eventually)) ||
-      goalsOf(protocol).some((goal) => goal.property === (property ?? goal.property)) ||
-      // Even without its fixed leader, a decision must reach every correct node.
-      (protocol.shape === 'decision' && decisions > 0)
+      isGoal ||
+      // A decision must reach every correct node even without a fixed leader, unless that leader may yet restart.
+      (protocol.shape === 'decision' &&
+        [...world.correct().keys()].some((node) => decided.has(node)) &&
+        (protocol.crashes === 'stop' || absent.every(({ self }) => byzantine.has(self))))
     if (absent.length === 0 || isPromised) return true
     return !this.#isNeeded(
       plan,
