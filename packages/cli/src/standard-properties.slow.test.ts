@@ -49,6 +49,8 @@ function modelCheck(protocol: Protocol, more: Partial<CheckWorld> = {}) {
   return check(protocol, { world, liveness: protocol.shape !== 'none', threads: 1, steps: 50_000 })
 }
 
+const register = (bug = '') => smallProtocol('crash', 'log', bug, { shape: 'none' })
+
 const exercised = ({
   properties,
 }: {
@@ -59,7 +61,45 @@ test('the matrix has every row of the table', () => {
   const rows = pairs.flatMap(([family, shape]) =>
     standardPropertiesOf(smallProtocol(family, shape)),
   )
-  expect(new Set(rows)).toEqual(new Set(standardProperties))
+  // `own-specification.slow.test.ts` has the rows of a model.
+  const others = standardProperties.filter((row) => !('model' in row))
+  expect(new Set([...rows, ...standardPropertiesOf(register())])).toEqual(new Set(others))
+})
+
+describe('a register without a shape', () => {
+  const world = { commands: [{ write: 'a' }, { write: 'b' }, { read: true }] } as const
+  const reports = async (bug: string) => {
+    const simulated = await simulate(register(bug), { thinkTime: '500ms', variedRequests: true })
+    const checked = await check(register(bug), {
+      world: { name: 'small', nodes: 2, ...world },
+      liveness: true,
+      threads: 1,
+      steps: 50_000,
+    })
+    return [simulated, checked]
+  }
+
+  test('holds, and both engines exercise its properties', async () => {
+    for (const report of await reports('')) {
+      expect(report.verdict).toBe('held')
+      expect(exercised(report)).toEqual(['linearizability', 'progress'])
+    }
+  })
+
+  test.for(['linearizability', 'progress'])(
+    'both engines name %s if it is broken',
+    async (name) => {
+      for (const report of await reports(name)) expect(report.because).toContain(`${name}: `)
+    },
+  )
+
+  test('gets only default worlds with reads', async () => {
+    const { worlds } = await check(register(), { steps: 0 })
+    expect(worlds.map(({ name, verdict }) => [name, verdict])).toEqual([
+      ['a write and a read', 'held'],
+      ['a write and a read, a crash', 'violated'],
+    ])
+  })
 })
 
 describe.for(pairs)('a %s %s', ([family, shape]) => {
@@ -223,7 +263,10 @@ test('outputs that are missing, or of another shape, are no evidence', async () 
     /outputs 'committed'/,
   )
   const misdeclared = smallProtocol('crash', 'log', '', { shape: 'decision' })
-  expect((await check(misdeclared, { steps: 0 })).verdict).toBe('inconclusive')
+  // The world has no crash, in which this log would break the linearizability that any shape gets.
+  expect((await check(misdeclared, { world: 'two requests', steps: 0 })).verdict).toBe(
+    'inconclusive',
+  )
 })
 
 test('liveness that was asked for and not checked is inconclusive', async () => {

@@ -3,7 +3,6 @@
  * fault. `bug` names the property that a variant breaks; `idle` does nothing.
  */
 import {
-  bool,
   bytes,
   defineProtocol,
   type Infer,
@@ -28,22 +27,26 @@ function decisionNode(bug: string) {
   const Message = union({ offer: { value: bytes }, decide: { value: bytes } })
   return class extends machine({
     ...plain,
-    state: { value: option(bytes), hasDecided: bool },
+    state: { value: option(bytes), decision: option(bytes) },
     message: Message,
     command: union({ propose: { value: bytes } }),
     timers: ['collect'],
   }) {
     start() {}
     apply() {}
-    propose({ value }: { value: Uint8Array }) {
+    propose({ value }: { value: Uint8Array }, request: RequestId) {
       if (bug === 'idle') return
+      if (this.decision) {
+        const result = bug === 'replies match the decision' ? value : this.decision
+        return this.host.reply(request, { kind: 'done', result })
+      }
       if (bug === 'agreement') this.receive(0, { kind: 'decide', value })
       else this.host.send(0, { kind: 'offer', value })
     }
     receive(_from: number, { kind, value }: Infer<typeof Message>) {
-      if (this.hasDecided) return
+      if (this.decision) return
       if (kind === 'decide') {
-        this.hasDecided = true
+        this.decision = value
         this.host.output({ kind: 'decided', value })
         if (bug === 'integrity') this.host.output({ kind: 'decided', value })
       } else if (this.value === undefined) {

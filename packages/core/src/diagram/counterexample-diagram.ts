@@ -1,3 +1,4 @@
+import { hasNarration } from '../model/complete-protocol.ts'
 import { displayName } from '../model/display-name.ts'
 import { stepsWithLoop } from '../model-checker/counterexample/counterexample-replay.ts'
 import { hostStatesOf } from '../model-checker/counterexample/host-states.ts'
@@ -38,7 +39,9 @@ export function diagramOfCounterexample(
       ? { violation: { nodes: broken.nodes, text: `${property}: ${broken.message}` } }
       : {}),
     ...(lasso === undefined ? {} : { lasso }),
-    ...(protocol ? { narrate: (live) => protocol.narrate(live, { byzantine }) } : {}),
+    ...(protocol?.result && { result: protocol.result }),
+    ...(protocol &&
+      hasNarration(protocol) && { narrate: (live) => protocol.narrate(live, { byzantine }) }),
   })
   return effectsOf(found, replay, drawn, byzantine).addedTo(diagram)
 }

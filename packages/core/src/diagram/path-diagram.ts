@@ -1,8 +1,9 @@
+import { timeSpan } from '../base/quantity.ts'
 import { commandWords } from '../checkers/value-text.ts'
 import { outputText, replyText } from '../experiments/words/output-words.ts'
 import type { NodeId } from '../model/identity.ts'
 import type { AnyNode } from '../model/machine.ts'
-import type { View } from '../model/schema/type.ts'
+import type { Type, View } from '../model/schema/type.ts'
 import type { EnvelopeView, Opening, ReplayedStep, Step } from '../model-checker/index.ts'
 import { withCommandLists } from './command-lists.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
@@ -29,6 +30,8 @@ export interface DrawnPath {
   readonly lasso?: number
   /** The index of the first step of a fair run beyond the bounds of the world. */
   readonly beyondBounds?: number
+  /** The type in which the results of replies are encoded, if the protocol declares one. */
+  readonly result?: Type<unknown>
   /** Describes the current state in one sentence, which is shown whenever it changes. */
   readonly narrate?: (nodes: ReadonlyMap<NodeId, AnyNode>) => string
 }
@@ -62,9 +65,13 @@ export function diagramOfPath(path: DrawnPath): MessageDiagram {
   for (const lane of lanes.keys()) builder.mark(lane, 'start', '')
   builder.note('narration', openingText(path.opening))
   let lastNarration = ''
+  let lastMicros = 0
   for (const [i, replayed] of path.steps.entries()) {
     builder.begin(i + 1)
-    addStep(builder, replayed, copies)
+    addStep(builder, replayed, copies, path)
+    const { timeMicros = 0 } = replayed
+    if (timeMicros > lastMicros) builder.note('narration', `the time is ${timeSpan(timeMicros)}`)
+    lastMicros = timeMicros
     const now = path.narrate?.(replayed.nodes) ?? ''
     if (now !== '' && now !== lastNarration) builder.note('narration', now)
     lastNarration = now
@@ -125,12 +132,13 @@ function addStep(
   builder: DiagramBuilder,
   replayed: ReplayedStep<AnyNode>,
   copies: CopyLanes,
+  path: DrawnPath,
 ): void {
   const { step, sent, outputs, replies, thrown } = replayed
   const lane = copies.of('node' in step ? step.node : step.to, step.copy)
   addEvent(builder, step, lane, copies)
   for (const output of outputs) builder.mark(lane, 'output', outputText(output, commandWords))
-  for (const reply of replies) builder.mark(lane, 'reply', replyText(reply))
+  for (const reply of replies) builder.mark(lane, 'reply', replyText(reply, path))
   if (thrown !== undefined) builder.mark(lane, 'violation', `throws an exception: ${thrown}`)
   for (const envelope of sent) {
     const { to, copy, message } = envelope
@@ -164,7 +172,8 @@ function addEvent(builder: DiagramBuilder, step: Step, lane: number, copies: Cop
     case 'propose': {
       const { label, detail } = wordsOf(step.command)
       const command = detail === '' ? label : `${label}, ${detail}`
-      return builder.mark(lane, 'command', `is asked: ${command}${drawn}`)
+      const by = step.request ? ` by client ${step.request.client}` : ''
+      return builder.mark(lane, 'command', `is asked${by}: ${command}${drawn}`)
     }
     case 'mine':
       return builder.mark(lane, 'mined', `finds a block${drawn}`)

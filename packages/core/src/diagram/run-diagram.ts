@@ -271,7 +271,7 @@ class RunDrawing {
   #reply({ event, node, peer }: TraceEvent, { outcome, request }: Reply): void {
     const sentIn = this.#watched.experiment.world.causes?.of(event) ?? noEvent
     this.builder.add({
-      ...answerWords(outcome),
+      ...answerWords(outcome, this.#watched.experiment.plan.protocol),
       fromLane: this.#lanes.node(node),
       toLane: this.#lanes.client(peer),
       sent: this.#places.get(sentIn),

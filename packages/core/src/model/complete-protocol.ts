@@ -41,11 +41,18 @@ export function withDerivedMembers<N extends AnyNode>(members: Members<N>): Defi
 }
 
 function narrationOf<N extends AnyNode>(presentation?: Presentation<N>): Protocol<N>['narrate'] {
-  return (nodes, faults) => {
-    if (presentation?.caption)
-      return presentation.caption(nodes, { ...visibleFaults(nodes), ...faults }).title
-    return nodes.size === 1 ? 'One node is up.' : `${nodes.size} nodes are up.`
-  }
+  if (!presentation?.caption) return countOfNodes
+  return (nodes, faults) =>
+    presentation.caption(nodes, { ...visibleFaults(nodes), ...faults }).title
+}
+
+function countOfNodes({ size }: ReadonlyMap<NodeId, unknown>): string {
+  return size === 1 ? 'One node is up.' : `${size} nodes are up.`
+}
+
+/** Whether `narrate` says more than a diagram's lanes show. */
+export function hasNarration({ narrate }: Pick<Protocol, 'narrate'>): boolean {
+  return narrate !== countOfNodes
 }
 
 /** The live nodes reveal only which nodes are down, so this assumes that there is no other fault. */

@@ -1,5 +1,6 @@
 import { toHex } from '../base/hex.ts'
 import { answerText } from '../checkers/operation-text.ts'
+import { resultWords } from '../checkers/specification/request-text.ts'
 import { commandWords } from '../checkers/value-text.ts'
 import type { Plan } from '../experiments/index.ts'
 import { decodeResult } from '../machines/key-value-command.ts'
@@ -17,7 +18,7 @@ export function eventTitle(
   { kind, node, peer, detail }: TraceEvent,
   content: unknown,
   message: string,
-  { node: { schema } }: Plan,
+  { node: { schema }, protocol }: Plan,
   clients: number,
 ): string {
   const client = clients > 0 ? peer % clients : peer
@@ -33,7 +34,7 @@ export function eventTitle(
     case 'propose':
       return `Client ${client} asks node ${node}: ${requestText(schema.command as unknown as Type<unknown>, content)}`
     case 'reply':
-      return `Node ${node} ${answer(content as Reply, client)}`
+      return `Node ${node} ${answer(content as Reply, client, protocol)}`
     case 'mined':
       return `Node ${node} finds a block`
     case 'crash':
@@ -58,8 +59,10 @@ function requestText(type: Type<unknown>, command: unknown): string {
     : viewInWords(type.view(command))
 }
 
-function answer({ outcome }: Reply, client: number): string {
+function answer({ outcome }: Reply, client: number, protocol: Plan['protocol']): string {
   if (outcome.kind === 'refused') return `refuses client ${client}: ${outcome.reason}`
+  if (protocol.result)
+    return `replies to client ${client}: ${resultWords(protocol, outcome.result)}`
   try {
     const text = answerText(decodeResult(outcome.result))
     return `replies to client ${client}${text.startsWith('that ') ? '' : ':'} ${text}`

@@ -1,7 +1,8 @@
 import { toHex } from '../../base/hex.ts'
-import { plainValueWords } from '../../checkers/specification/request-text.ts'
+import { plainValueWords, resultWords } from '../../checkers/specification/request-text.ts'
 import { hexText } from '../../checkers/value-text.ts'
 import type { Output, Reply } from '../../model/output.ts'
+import type { Protocol } from '../../model/protocol.ts'
 import type { ReadBytes } from './view-words.ts'
 
 /** Describes a node's output, as the text after the node's name: `decides 02`. */
@@ -31,18 +32,22 @@ export function outputText(output: Output, read: ReadBytes = hexText): string {
   }
 }
 
-export function replyText({ request, outcome }: Reply): string {
+/** How a protocol's results are encoded. */
+export type ResultType = Pick<Protocol, 'result'>
+
+export function replyText({ request, outcome }: Reply, protocol?: ResultType): string {
   const whose = `client ${request.client}'s request ${request.sequence}`
-  return `answers ${whose}: ${outcomeText(outcome)}`
+  return `answers ${whose}: ${outcomeText(outcome, protocol)}`
 }
 
 /** `done`, or why not. */
-export function outcomeText(outcome: Reply['outcome']): string {
+export function outcomeText(outcome: Reply['outcome'], protocol: ResultType = {}): string {
   if (outcome.kind === 'refused') {
     return outcome.leader === undefined
       ? outcome.reason
       : `${outcome.reason}, ask node ${outcome.leader}`
   }
+  if (protocol.result) return resultWords(protocol, outcome.result)
   return outcome.result.length === 0 ? 'done' : `done, ${hexText(toHex(outcome.result))}`
 }
 

@@ -1,12 +1,18 @@
 import { answerText } from '../../checkers/operation-text.ts'
 import { decodeResult } from '../../machines/key-value-command.ts'
 import type { Outcome } from '../../model/output.ts'
-import { outcomeText } from './output-words.ts'
+import { outcomeText, type ResultType } from './output-words.ts'
 import type { ViewWords } from './view-words.ts'
 
 /** Describes a reply to a client. */
-export function answerWords(outcome: Outcome): ViewWords {
+export function answerWords(outcome: Outcome, protocol: ResultType): ViewWords {
   if (outcome.kind === 'refused') return { label: 'no', detail: outcomeText(outcome) }
+  if (protocol.result) {
+    // An arrow has room only for the kind of a result.
+    const [, label = '', detail = ''] =
+      /^([^(]*)\(?(.*?)\)?$/s.exec(outcomeText(outcome, protocol)) ?? []
+    return { label, detail }
+  }
   try {
     return { label: answerText(decodeResult(outcome.result)), detail: '' }
   } catch {

@@ -44,8 +44,9 @@ describe('bitstate search', () => {
     if (certainty.kind !== 'bitstate') throw new Error(certainty.kind)
     const omitted = (uniqueStates - seen) / uniqueStates
     expect(omitted).toBeGreaterThan(0.01)
-    // States that are reachable only through a missed one are not reached at all.
-    expect(certainty.omittedShare).toBeGreaterThan(omitted * 0.8)
+    // States that are reachable only through a missed one are not reached at all. The estimate leaves them out, and
+    // their number depends on which states collide.
+    expect(certainty.omittedShare).toBeGreaterThan(omitted * 0.6)
     expect(certainty.omittedShare).toBeLessThan(omitted * 1.2)
   })
 

@@ -1,0 +1,48 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
+import {
+  bigNatural,
+  bool,
+  bytes,
+  decode,
+  encode,
+  int,
+  list,
+  natural,
+  nodeId,
+  oneOf,
+  option,
+  requestId,
+  shared,
+  struct,
+  type Type,
+  text,
+  union,
+} from '../../model/index.ts'
+import { drawFields } from './drawn-values.ts'
+
+const fields = {
+  natural,
+  int,
+  bigNatural,
+  bool,
+  text,
+  bytes,
+  nodeId,
+  requestId,
+  colour: oneOf('red', 'blue'),
+  nested: list(option(union({ point: { at: shared('Point', { x: int }) }, nothing: {} }))),
+}
+
+test('drawn fields are values of their types', () => {
+  const type = struct(fields) as Type<unknown>
+  fc.assert(
+    fc.property(fc.nat(), (seed) => {
+      const drawn = drawFields(fields as never, new Random(seed), [0, 1])
+      expect(type.equal(decode(type, encode(type, drawn)), drawn)).toBe(true)
+      expect([0, 1]).toContain((drawn as { nodeId: number }).nodeId)
+    }),
+    { seed: 1 },
+  )
+})

@@ -1,0 +1,77 @@
+import { expect, test } from 'vitest'
+import { Experiment, planOf } from '../experiments.ts'
+import { droppedProperties } from './dropped-properties.ts'
+import { type OfficeDeclaration, ticketOffice } from './testing/ticket-office.ts'
+
+const replied = () => undefined
+const reached = () => true
+
+test.for<[object, string]>([
+  [{ commands: [] }, 'commands needs at least one example'],
+  [{ commands: [{ kind: 'tak' }] }, 'commands[0]'],
+  [{ commands: [{ kind: 'giveBack' }] }, 'commands[0].ticket is undefined'],
+  [{ result: { ticket: 1 } }, 'result must be a schema type'],
+  [{ model: { initial: 0 } }, 'model.step must be a function'],
+  [{ model: { initial: new Date(0), step: replied } }, 'an instance of Date is not plain data'],
+  [{ monitors: [{ property: 'p' }] }, "the monitor 'p' observes nothing"],
+  [{ monitors: [{ property: 'p', initial: 0, replied }] }, 'use an object, such as { count: 0 }'],
+  [
+    { goals: [{ property: 'p', whenever: reached }] },
+    "eventually() of the goal 'p' must be a function",
+  ],
+  [
+    { monitors: [{ property: 'p', replied }], goals: [{ property: 'p', eventually: reached }] },
+    "two properties have the name 'p'",
+  ],
+  [
+    { shape: 'decision', goals: [{ property: 'termination', eventually: reached }] },
+    "add replaces: 'termination'",
+  ],
+  [
+    { shape: 'decision', goals: [{ property: 'p', replaces: 'terminaton', eventually: reached }] },
+    "there is no standard property 'terminaton' to replace",
+  ],
+])('the declaration %j is refused', ([members, message]) => {
+  expect(() => ticketOffice(members)).toThrow(message)
+})
+
+test.for<[string, object, string]>([
+  [
+    'a drawn command is not in the schema',
+    { commands: () => ({ kind: 'tak' }) },
+    'commands failed',
+  ],
+  ['nextCommand returns no command', { nextCommand: () => 'take' }, 'nextCommand failed'],
+  [
+    'a model returns only its state',
+    { model: { initial: 0, step: () => 1 } },
+    'must return [state, result]',
+  ],
+  [
+    'a model has values for results, and no result type',
+    { result: undefined, model: { initial: 0, step: () => [0, 1] } },
+    'declare their type, as in result: natural',
+  ],
+  [
+    'a monitor returns its next state',
+    { monitors: [{ property: 'p', replied: () => ({ count: 1 }) }] },
+    "replied() of the monitor 'p' failed",
+  ],
+  [
+    'a condition returns no boolean',
+    { goals: [{ property: 'p', eventually: () => undefined }] },
+    'must return a boolean',
+  ],
+])('a run has no verdict if %s', ([, members, message]) => {
+  const plan = planOf({ protocol: ticketOffice(members).name, for: '1s' })
+  expect(() => new Experiment(plan).complete().report(0)).toThrow(message)
+})
+
+test.for<[OfficeDeclaration | object, string]>([
+  [{ monitors: [{ property: 'p', replied, onCrash: replied }] }, 'monitors[0].onCrash'],
+  [{ goals: [{ property: 'p', when: reached, eventually: reached }] }, 'goals[0].when'],
+  [{ command: [{ kind: 'take' }] }, 'command'],
+  [{ monitor: { property: 'p', replied } }, 'monitor'],
+])('the misspelt key in %j prevents held', ([members, path]) => {
+  expect(droppedProperties(ticketOffice(members))).toContain(`'${path}'`)
+})
