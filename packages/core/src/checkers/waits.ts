@@ -1,4 +1,15 @@
-import type { Micros } from '../model/index.ts'
+import type { Micros, NodeId, RequestId } from '../model/index.ts'
+
+/** The latest request of a client that waits, so that the report of a stall can name it. */
+export interface LastRequest {
+  readonly request: RequestId
+  /** In words: `put k0 = v5`. */
+  readonly command: string
+  /** When the client first sent it. */
+  readonly calledMicros: Micros
+  /** The node that it first went to. Undefined if it went to all. */
+  readonly node: NodeId | undefined
+}
 
 /** Measures how long each of several parties waits, for liveness. Only the time after `restart` counts. */
 export class Waits {

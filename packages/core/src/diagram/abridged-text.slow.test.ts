@@ -59,6 +59,13 @@ describe('a run in which a node forgets its vote', () => {
     )
   })
 
+  test('explains the symbols that it uses, and no others', () => {
+    expect(abridged(diagram).at(-1)).toMatch(
+      /^Legend: ┬.start, ◇.timeout, ▪.sync, ╳.crash, ○.restart, /,
+    )
+    expect(text).not.toContain('duplicate')
+  })
+
   test('escapes control characters in values', () => {
     const fields = { 'a\u001b': 'b\u001b' }
     const hostile: MessageDiagram = {
@@ -134,6 +141,11 @@ describe('a long run', () => {
       /fault: cut:1>0.*receives appendEntriesRejected.*× progress.*At the end.*nextIndex.*timers: .*heartbeat/,
     )
     expect(lines.at(-1)).toMatch(/^\d{5} of \d{5} events are left out/)
+    const [, client, command] =
+      /× progress: .*?; (client \d) .*?request \d+.*? \((\w+ \w+)/.exec(prose(lines)) ?? []
+    expect(prose(lines)).toMatch(
+      new RegExp(`» node \\d is asked \\w+ by ${client}[^»]*?'${command}`),
+    )
   })
 
   test('with a stale read keeps that read and its reply, under the name that the violation uses', () => {
@@ -143,6 +155,17 @@ describe('a long run', () => {
       /× linearizability: .*?(client \d+) asked at \S+ to get (\w+)/.exec(text) ?? []
     expect(text).toMatch(
       new RegExp(`is asked read by ${client}( \\(id \\d+\\))?: body 'get ${key}'`),
+    )
+    expect(text).toMatch(new RegExp(`${client}( \\(id \\d+\\))? is told`))
+  })
+
+  test('with a stale read names and draws the operation that it contradicts', () => {
+    const diagram = diagramOf({ protocol: 'raft+read-without-quorum', chaos: true, seed: 7 })
+    const text = prose(abridged(diagram))
+    const [, client, command] =
+      /before that, (client \d+) asked at \S+ to (.*?) and node/.exec(text) ?? []
+    expect(text).toMatch(
+      new RegExp(`» node \\d is asked \\w+ by ${client}[^»]*?: body '${command}'`),
     )
     expect(text).toMatch(new RegExp(`${client}( \\(id \\d+\\))? is told`))
   })

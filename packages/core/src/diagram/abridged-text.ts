@@ -4,6 +4,7 @@ import { isEssential, isStalledRun, rankedRows } from './row-ranking.ts'
 import { rowWords, type Wording } from './row-words.ts'
 import { stateWords } from './state-words.ts'
 import { headLines, type Layout, layoutOf, paragraph, rowDrawer, section } from './text-layout.ts'
+import { legendOf } from './text-legend.ts'
 
 /** A shorter gap shows only in the numbers of the steps, since a line for it would save little. */
 const minGap = 8
@@ -93,6 +94,7 @@ function drawn(
     ...headLines(diagram, layout),
     ...body,
     ...stateLines(diagram, layout, maxLines * shareOfStates),
+    ...(layout.laneWidth === 0 ? [] : paragraph(legendOf(rows, layout.glyphs, wording), layout)),
     ...(left === 0 ? [] : paragraph(omitted, layout)),
   ]
 }

@@ -22,6 +22,7 @@ export interface Row {
   readonly notes: DiagramMoment['notes']
   readonly changes: readonly FieldChange[]
   readonly isWitness: boolean
+  readonly request: DiagramMoment['request']
 }
 
 /**
@@ -56,7 +57,7 @@ export function singleRowsOf({ moments, arrows }: MessageDiagram): Row[] {
     ended[arrow.ended ?? -1]?.push(arrow)
     if (arrow.sent !== arrow.ended && !arrow.copy) sent[arrow.sent ?? -1]?.push(arrow)
   }
-  return moments.map(({ marks, notes, changes = [], witness = false, sends }, index) => {
+  return moments.map(({ marks, notes, changes = [], witness = false, sends, request }, index) => {
     const received = ended[index]?.find(({ fate }) => fate === 'delivered')
     const leaving = sent[index] ?? []
     const actor = marks.find(({ kind }) => kind !== 'start' && kind !== 'violation')
@@ -70,6 +71,7 @@ export function singleRowsOf({ moments, arrows }: MessageDiagram): Row[] {
       notes,
       changes,
       isWitness: witness,
+      request,
     }
   })
 }
@@ -122,6 +124,7 @@ function joined(previous: Row, row: Row): Row {
     ...row,
     moments: [...previous.moments, ...row.moments],
     ended: [...previous.ended, ...row.ended],
+    request: row.request ?? previous.request,
     changes: netChanges([...previous.changes, ...row.changes]),
   }
 }

@@ -69,6 +69,8 @@ export interface DiagramMoment {
   readonly sends?: readonly Sending[]
   /** Whether the violation names this event. */
   readonly witness?: true
+  /** Set if a request that the violation is about reaches a node in this event, or is handled in it. */
+  readonly request?: 'arrival' | 'step'
 }
 
 export type MarkKind =

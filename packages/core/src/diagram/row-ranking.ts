@@ -18,6 +18,8 @@ const markScores: { readonly [K in MarkKind]: number } = {
 }
 const scores = {
   essential: 100,
+  /** A request that the violation is about reaches a node. */
+  arrival: 20,
   fault: 10,
   /** In a stall, every message between nodes counts, since the cause is often one that is ignored. */
   stalledStep: 7,
@@ -31,6 +33,8 @@ const bonuses = {
   cause: 6,
   /** For a row with a hash, key or value that the violation names. */
   mention: 6,
+  /** For a step that handles a request which the violation is about. */
+  request: 4,
   /** For a step of a node that the violation names. */
   blame: 1,
   /** For the last row. Earlier ones get less. */
@@ -55,9 +59,12 @@ export function rankedRows(diagram: MessageDiagram, rows: readonly Row[]): Row[]
     (causes?.get(row) ?? 0) +
     (isMentioned(row) ? bonuses.mention : 0) +
     (blamed.some(({ lane }) => lane === row.lane) ? bonuses.blame : 0) +
-    (bonuses.recency * position) / rows.length -
-    repeatPenalty(onItsNode[position]) -
-    repeatPenalty(onAnyNode[position]) * (isStall ? 2 : 1)
+    (bonuses.recency * position) / rows.length +
+    // Every request takes much the same steps, so the repeats say nothing against those of the one that failed.
+    (row.request
+      ? bonuses.request
+      : -repeatPenalty(onItsNode[position]) -
+        repeatPenalty(onAnyNode[position]) * (isStall ? 2 : 1))
   return rows
     .map((row, position) => ({ row, score: scoreOf(row, position) }))
     .sort((left, right) => right.score - left.score)
@@ -80,13 +87,14 @@ export function isEssential({ isWitness, notes }: Row): boolean {
 
 function ownScore(row: Row, isStall: boolean, isByzantine: boolean): number {
   if (isEssential(row)) return scores.essential
+  if (row.request === 'arrival') return scores.arrival
   const { marks, notes, ended, sent, changes, lane } = row
   const fault = notes.find(({ kind }) => kind === 'fault')
   // A stall comes after all faults, so it matters little when each of them ended.
   if (fault) return isStall && fault.text.startsWith('end of') ? scores.sending : scores.fault
   const isClient = ended.some(({ client }) => client !== undefined)
   const isSync = marks.some(({ kind }) => kind === 'durable')
-  if (isClient && isStall) return scores.change
+  if (isClient && isStall && !row.request) return scores.change
   return Math.max(
     maxOf(
       marks.map(({ kind }) => markScores[kind]),

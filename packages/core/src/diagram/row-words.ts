@@ -15,7 +15,7 @@ const maxMarks = 3
 export interface Wording {
   /** Of the changes of a step. */
   readonly maxLength: number
-  /** Whether an event and its effects share a paragraph. */
+  /** Whether an event and its effects share a paragraph. The steps of the request that failed are then marked. */
   readonly isDense: boolean
 }
 
@@ -48,7 +48,8 @@ export function rowWords(
       ...actions,
     ]
     const notes = row.notes.map(({ kind, text }) => (kind === 'violation' ? `× ${text}` : text))
-    const head = detail === '' ? event : `${event}: ${fields}`
+    const marked = isDense && row.request ? `»\u00a0${event}` : event
+    const head = detail === '' ? marked : `${marked}: ${fields}`
     const body = effects.filter((text) => text !== '').join('; ')
     const isObservedReceipt =
       row.ended.length > 0 && diagram.moments[row.index]?.changes !== undefined

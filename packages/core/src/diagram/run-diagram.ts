@@ -12,7 +12,8 @@ import type { TraceEvent } from '../simulator/trace.ts'
 import type { World } from '../simulator/world.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
 import { rowsOf } from './diagram-rows.ts'
-import type { MessageDiagram, Sending } from './message-diagram.ts'
+import type { DiagramMoment, MessageDiagram, Sending } from './message-diagram.ts'
+import { type RequestEvents, requestEventsOf } from './request-events.ts'
 import { rankedRows } from './row-ranking.ts'
 import { advanceTo, effectsOfRun, noteTimers } from './run-effects.ts'
 import { RunLanes } from './run-lanes.ts'
@@ -56,17 +57,29 @@ export function diagramOfRun(
   const { shown, most, maxEvents = most } = options
   const conflicting = shown || maxEvents !== undefined ? undefined : broken?.witness?.events
   const limit = maxEvents ?? defaultMaxEvents
+  const requests = requestEventsOf(world, conflicting && broken?.witness)
   const selection = conflicting
-    ? candidateEvents(world, conflicting)
+    ? candidateEvents(world, conflicting, requests)
     : selectEvents(world, shown ?? defaultEvents(world.trace.length, broken, limit), limit)
   const watched = new WatchedRun(experiment.plan, selection.events)
   const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
   if (conflicting && broken?.kind === 'liveness') noteTimers(effects, watched.experiment)
-  const diagram = effects.addedTo(diagramOfWatched(watched, selection, broken))
+  const diagramOf = (chosen: Selection) =>
+    withRequests(effects.addedTo(diagramOfWatched(watched, chosen, broken)), requests)
+  const diagram = diagramOf(selection)
   if (!conflicting || diagram.moments.length <= defaultMaxEvents) return diagram
   const events = relevantEvents(diagram, world, selection.events)
   const omitted = `${events.length} of ${(events.at(-1) ?? 0) + 1} events: those that say most about the violation.`
-  return effects.addedTo(diagramOfWatched(watched, { events, omitted }, broken))
+  return diagramOf({ events, omitted })
+}
+
+/** Marks the moments of the requests that the violation is about. */
+function withRequests(diagram: MessageDiagram, { arrivals, steps }: RequestEvents): MessageDiagram {
+  const moments = diagram.moments.map((moment): DiagramMoment => {
+    if (arrivals.has(moment.number)) return { ...moment, request: 'arrival' }
+    return steps.has(moment.number) ? { ...moment, request: 'step' } : moment
+  })
+  return { ...diagram, moments }
 }
 
 /** Returns the events of a run that its diagram shows. */

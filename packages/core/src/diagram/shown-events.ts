@@ -2,6 +2,7 @@ import { causalOrderOf } from '../causality/index.ts'
 import { maxOf } from '../model/index.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import type { World } from '../simulator/world.ts'
+import type { RequestEvents } from './request-events.ts'
 
 /** Selects the events of a run to draw. */
 export type ShownEvents =
@@ -47,10 +48,15 @@ export function selectEvents(world: World, shown: ShownEvents, maxEvents: number
 
 /**
  * The events that may explain a violation: all of a short run, and the violation's causal past in a longer
- * one. Of a very long past, it takes the beginning, the end, and what surrounds faults and conflicting events.
+ * one. Of a very long past, it takes the beginning, the end, and what surrounds faults and conflicting events, and
+ * the events of the requests that the violation is about.
  * @param conflicting the events that the violation names; none for a stall
  */
-export function candidateEvents(world: World, conflicting: readonly number[]): Selection {
+export function candidateEvents(
+  world: World,
+  conflicting: readonly number[],
+  { arrivals, steps }: RequestEvents,
+): Selection {
   const { trace } = world
   const length = conflicting.length === 0 ? trace.length : maxOf(conflicting) + 1
   const { events, omitted } =
@@ -67,7 +73,8 @@ export function candidateEvents(world: World, conflicting: readonly number[]): S
     if (!centres.has(event)) continue
     for (const near of events.slice(Math.max(0, i - eventsAround), i + eventsAround)) kept.add(near)
   }
-  const isKept = (event: number) => kept.has(event) || startsOrStops(trace.at(event))
+  const isKept = (event: number) =>
+    kept.has(event) || arrivals.has(event) || steps.has(event) || startsOrStops(trace.at(event))
   return { events: events.filter(isKept), omitted }
 }
 

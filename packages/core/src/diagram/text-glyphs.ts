@@ -67,6 +67,7 @@ export const asciiGlyphs: Glyphs = {
       .replaceAll('…', '...')
       .replaceAll('→', '->')
       .replaceAll('⇒', '=>')
+      .replaceAll('»', '>>')
       .replace(/[^\x20-\x7e\u00a0]/gu, '?'),
   marks: {
     start: '+',

@@ -312,8 +312,8 @@ describe('progress', () => {
       clients: 2,
     })
     expect(report.verdict).toBe('violated')
-    expect(report.because).toBe(
-      'progress: 2 of 2 clients had no answer within 1min after the start',
+    expect(report.because).toMatch(
+      /^progress: 2 of 2 clients had no answer within 1min after the start; client 0 has waited since 48us, .* sent request 13 of id 2 \(get k6\) to node 2 at /,
     )
   })
 

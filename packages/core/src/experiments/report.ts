@@ -14,7 +14,10 @@ export interface PropertyReport {
   /** What was examined. If its `count` is 0, the property was not exercised, and `held` is no evidence. */
   readonly examined?: Examined
   /** The violation, if there is one: a message, and the nodes and events involved. */
-  readonly witness?: Pick<Violation, 'message' | 'nodes' | 'events'>
+  readonly witness?: Pick<Violation, 'message' | 'nodes' | 'events'> & {
+    /** If clients still wait at the end of a stall: the one that has waited longest, and since when. */
+    readonly stalled?: { readonly client: number; readonly sinceMicros: number }
+  }
   /** Why the property is inconclusive: a limit was reached, or the premise of a liveness property was not met. */
   readonly undecided?: string
   /**

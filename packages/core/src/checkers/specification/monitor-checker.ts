@@ -18,6 +18,8 @@ import { type Conflict, RunningMonitor } from './running-monitor.ts'
 interface SeenRequest {
   readonly command: unknown
   readonly results: string[]
+  /** The event in which it first reached a node. */
+  readonly event: number
 }
 
 /** Runs a monitor in a simulation. */
@@ -53,7 +55,7 @@ export class MonitorChecker implements Checker {
 
   proposed(node: NodeId, command: unknown, request: RequestId, moment: Moment): void {
     if (!this.#requests || this.#requests.has(keyOf(request))) return
-    this.#requests.set(keyOf(request), { command, results: [] })
+    this.#requests.set(keyOf(request), { command, results: [], event: moment.event })
     const event = { ...this.#eventAt(node, moment), ...request, command }
     this.#note(this.#running.notify(this.state, 'requested', event), node, moment)
   }
@@ -67,7 +69,7 @@ export class MonitorChecker implements Checker {
       seen.results.push(result)
     }
     const event = { ...this.#eventAt(node, moment), ...request, command: seen.command }
-    this.#note(this.#running.notifyOfReply(this.state, event, outcome), node, moment)
+    this.#note(this.#running.notifyOfReply(this.state, event, outcome), node, moment, seen)
   }
 
   output(node: NodeId, output: Output, moment: Moment): void {
@@ -90,13 +92,21 @@ export class MonitorChecker implements Checker {
     return { node, nowMicros: timeMicros, nodes: this.#nodes, byzantine: this.#byzantine }
   }
 
-  #note(conflict: Conflict | undefined, node: NodeId, { event }: Moment): void {
+  /** @param answered the request that the event replies to, if any */
+  #note(
+    conflict: Conflict | undefined,
+    node: NodeId,
+    { event }: Moment,
+    answered?: SeenRequest,
+  ): void {
     if (conflict && !this.violation) {
       const isAlone = conflict.nodes.length === 1
       const earlier = conflict.nodes
         .filter((one) => one !== node || (isAlone && this.#running.monitor.isStandard))
         .flatMap((one) => this.#latestEvents[one] ?? [])
-      const events = [...new Set([...earlier, event])].sort((left, right) => left - right)
+      const events = [...new Set([...earlier, answered?.event ?? event, event])].sort(
+        (left, right) => left - right,
+      )
       this.violation = { ...conflict, property: this.property, events }
     }
     this.#latestEvents[node] = event

@@ -98,7 +98,10 @@ function* decideByModel(
   const { client, call } = found.unplaced
   const from = answers.to(client, call)
   const message = compiled.violationText(found, ` at ${formatDuration(call)}`)
-  const witness = { message, nodes: from ? [from.node] : [], events: from ? [from.event] : [] }
+  const earlier = found.longestOrder.findLast((one) => (one.return ?? call) < call)
+  const replies = [earlier && answers.to(earlier.client, earlier.call), from]
+  const events = replies.flatMap((one) => one?.event ?? [])
+  const witness = { message, nodes: from ? [from.node] : [], events }
   return { ...linearizability, held: false, witness, ...evidence }
 }
 

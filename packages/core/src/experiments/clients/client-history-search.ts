@@ -13,6 +13,7 @@ import {
 import { unexplainedByLog } from '../../checkers/linearizability/log-order.ts'
 import { stepsPerSlice } from '../../checkers/linearizability/search.ts'
 import { answerText, commandText } from '../../checkers/operation-text.ts'
+import type { NodeId } from '../../model/index.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
 import type { PropertyReport } from '../report.ts'
@@ -96,16 +97,46 @@ function reportOf(
     case 'inconclusive':
       return undecided(result.reason)
     case 'violated': {
-      const { client, call, command, result: answer } = result.unplaced
-      const from = clients.answers.to(client, call)
-      const message = `${result.part}: client ${client} asked at ${formatDuration(call)} to ${commandText(command)} and got ${answerText(answer)}, which no order of the ${pluralize(result.longestOrder.length + 1, 'operation')} allows`
-      return {
-        ...linearizability,
-        held: false,
-        witness: { message, nodes: from ? [from.node] : [], events: from ? [from.event] : [] },
-      }
+      const { part, unplaced, longestOrder } = result
+      const earlier = contradictedBy(unplaced, longestOrder)
+      const answerTo = ({ client, call }: KeyValueOperation) => clients.answers.to(client, call)
+      const textOf = (one: KeyValueOperation) => operationText(one, answerTo(one)?.node)
+      const count = pluralize(longestOrder.length + 1, 'operation')
+      const before = earlier ? `; before that, ${textOf(earlier)}` : ''
+      const message = `${part}: ${textOf(unplaced)}, which no order of the ${count} allows${before}`
+      const answers = [earlier, unplaced].flatMap((one) => (one && answerTo(one)) ?? [])
+      const from = answerTo(unplaced)
+      const nodes = from ? [from.node] : []
+      const events = answers.map(({ event }) => event)
+      return { ...linearizability, held: false, witness: { message, nodes, events } }
     }
   }
+}
+
+/**
+ * The operation that a wrong reply contradicts. It is the last write that had returned before the call, or a read
+ * that had returned with the value of a later write. Undefined if nothing had returned.
+ * @param order a linearization of the other operations
+ */
+function contradictedBy(
+  { call }: KeyValueOperation,
+  order: readonly KeyValueOperation[],
+): KeyValueOperation | undefined {
+  const hasReturned = (one: KeyValueOperation) => (one.return ?? call) < call
+  const before = order.slice(0, order.findLastIndex(hasReturned) + 1)
+  const write = before.findLast(
+    ({ command, result }) =>
+      command.kind !== 'get' && (result?.kind !== 'compareAndSwap' || result.swapped),
+  )
+  return write && hasReturned(write) ? write : before.at(-1)
+}
+
+function operationText(
+  { client, call, command, result }: KeyValueOperation,
+  node: NodeId | undefined,
+): string {
+  const got = node === undefined ? 'got' : `node ${node} answered`
+  return `client ${client} asked at ${formatDuration(call)} to ${commandText(command)} and ${got} ${answerText(result)}`
 }
 
 /** The history that the clients of a run observed. `points` and `writes` may make the search unnecessary. */

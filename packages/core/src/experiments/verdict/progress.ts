@@ -1,5 +1,6 @@
 import { timeSpan } from '../../base/quantity.ts'
-import type { Micros } from '../../model/index.ts'
+import type { LastRequest } from '../../checkers/waits.ts'
+import type { Micros, NodeId } from '../../model/index.ts'
 import type { Examined } from '../../model/verdict.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { PropertyReport } from '../report.ts'
@@ -18,6 +19,17 @@ export interface Stall {
   readonly micros: Micros
   /** When it began, if it still lasts. */
   readonly sinceMicros?: Micros
+  /** The node that is stuck, if a single one is. */
+  readonly node?: NodeId
+  /** Of the clients that still wait, the one that has waited longest. */
+  readonly waiting?: WaitingClient
+}
+
+interface WaitingClient {
+  readonly client: number
+  readonly sinceMicros: Micros
+  /** Undefined if its workload does not tell. */
+  readonly last: LastRequest | undefined
 }
 
 /** The state of a liveness property in a run. */
@@ -89,7 +101,7 @@ export class Progress {
       const message = isLate
         ? `${late}, and the bound is ${bound}`
         : `${symptom} within ${bound} after ${this.disruption}`
-      return { ...property, witness: { message, nodes: [], events: [] } }
+      return { ...property, witness: witnessOf(message, stall) }
     }
     const seconds = Math.ceil(
       (Math.max(sinceMicros ?? 0, this.sinceMicros) + this.boundMicros) / 1_000_000,
@@ -99,4 +111,27 @@ export class Progress {
       : `the run ended too soon after ${this.disruption}: ${symptom}`
     return { ...property, undecided: `${what}; run it with --for ${seconds}s to decide` }
   }
+}
+
+function witnessOf(message: string, { node, waiting }: Stall) {
+  const witness = { message, nodes: node === undefined ? [] : [node], events: [] }
+  if (!waiting) return witness
+  const { client, sinceMicros } = waiting
+  return {
+    ...witness,
+    message: `${message}; ${waitText(waiting)}`,
+    stalled: { client, sinceMicros },
+  }
+}
+
+function waitText({ client, sinceMicros, last }: WaitingClient): string {
+  const since = `client ${client} has waited since ${formatDuration(sinceMicros)}`
+  if (!last) return since
+  const { request, command, calledMicros, node } = last
+  const id = request.client === client ? '' : ` of id ${request.client}`
+  const to = node === undefined ? 'all nodes' : `node ${node}`
+  const what = `request ${request.sequence}${id} (${command}) to ${to} at ${formatDuration(calledMicros)}`
+  return calledMicros > sinceMicros
+    ? `${since}, got no result for an earlier request, and then sent ${what}`
+    : `client ${client} sent ${what}`
 }

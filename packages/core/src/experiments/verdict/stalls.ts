@@ -2,7 +2,7 @@ import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
 import { compared } from '../../checkers/compared.ts'
 import type { PropertyName } from '../../checkers/standard-properties.ts'
 import { mayGrowOnDemand } from '../../checkers/standard-properties.ts'
-import type { Waits } from '../../checkers/waits.ts'
+import type { LastRequest, Waits } from '../../checkers/waits.ts'
 import { blockIntervalOf } from '../../model/block-interval.ts'
 import { nodesText } from '../../model/caption-text.ts'
 import { type Micros, microsPerSecond, minOf, type NodeId, type Output } from '../../model/index.ts'
@@ -24,6 +24,14 @@ const minStallIntervals = 12
 
 const minExtensionMicros = 100_000
 const extensionsPerInterval = 300
+
+/** A workload whose clients must all get answers once the faults are over. */
+interface ProgressingClients {
+  readonly unanswered: Waits
+  readonly completedSinceMark: readonly number[]
+  /** Without it, the report of a stall names the client but not its request. */
+  lastRequestOf?(client: number): LastRequest | undefined
+}
 
 /** Watches a run for stalls, which are violations of the standard liveness properties. */
 export class StallDetector {
@@ -110,17 +118,17 @@ export class StallDetector {
 
   #clientProgress(isComplete: boolean): Liveness {
     const progress = this.#progress
-    const { unanswered, completedSinceMark } = this.#clients.progressing as NonNullable<
-      Clients['progressing']
-    >
+    const clients = this.#clients.progressing as ProgressingClients
+    const { unanswered, completedSinceMark } = clients
     const symptom = (count: number) => `${count} of ${this.#plan.clients} clients had no answer`
     const unserved = completedSinceMark.filter((count) => count === 0 || !progress.marked).length
+    const stall =
+      unserved > 0 && !isComplete
+        ? progress.stall(symptom(unserved), 0, this.#world.nowMicros)
+        : this.#stallAmong(unanswered, symptom, isComplete)
     return {
       examined: examined(unanswered.ended, 'answer'),
-      stall:
-        unserved > 0 && !isComplete
-          ? progress.stall(symptom(unserved), 0, this.#world.nowMicros)
-          : this.#stallAmong(unanswered, symptom, isComplete),
+      stall: stall && withWaitingClient(stall, clients),
     }
   }
 
@@ -140,7 +148,7 @@ export class StallDetector {
     if (!mustCatchUp || isTooShort)
       return { examined: { count: 0, text: `node ${lag.node} was still behind at the end` } }
     const stall = progress.stall(symptom, nowMicros - lag.micros, nowMicros)
-    return { examined: replicas.examined, stall }
+    return { examined: replicas.examined, stall: { ...stall, node: lag.node } }
   }
 
   #chainGrowth(isComplete: boolean): Liveness {
@@ -210,6 +218,15 @@ export class StallDetector {
     if (stalled.length === 0) return undefined
     return progress.stall(symptom(stalled.length), minOf(stalled), nowMicros)
   }
+}
+
+/** Adds the client that has waited longest, unless the stall has ended. */
+function withWaitingClient(stall: Stall, clients: ProgressingClients): Stall {
+  const starts = [...clients.unanswered.sinceMicros]
+  const sinceMicros = minOf(starts)
+  if (stall.sinceMicros === undefined || !Number.isFinite(sinceMicros)) return stall
+  const client = starts.indexOf(sinceMicros)
+  return { ...stall, waiting: { client, sinceMicros, last: clients.lastRequestOf?.(client) } }
 }
 
 /** A removed member may still get answers from the others, so it would look like a replica that is stuck. */

@@ -2,7 +2,8 @@ import { toHex } from '../../base/hex.ts'
 import { HistoryRecorder } from '../../checkers/history.ts'
 import { CompiledModel } from '../../checkers/specification/command-model.ts'
 import { kindOfCommand, OwnCommands } from '../../checkers/specification/own-commands.ts'
-import { Waits } from '../../checkers/waits.ts'
+import { plainValueWords } from '../../checkers/specification/request-text.ts'
+import { type LastRequest, Waits } from '../../checkers/waits.ts'
 import type { ClientContext, Micros, NodeId, Outcome, Protocol, Reply } from '../../model/index.ts'
 import type { Workload, World } from '../world.ts'
 import { Answers } from './answers.ts'
@@ -27,6 +28,7 @@ interface Pending {
   readonly sequence: number
   readonly command: unknown
   readonly calledMicros: Micros
+  readonly firstNode: NodeId
   /** Its number in the history, if there is a model. */
   readonly operation: number | undefined
   readonly answers: MatchingAnswers
@@ -38,6 +40,8 @@ interface ClientState {
   node: NodeId
   /** The request that the client waits for. */
   current: Pending | undefined
+  /** Its latest request, even if that has ended. */
+  last: Pending | undefined
   /** The command that it must send next, if the previous request has decided that. */
   next: unknown
   /** How often that command was refused. */
@@ -78,6 +82,7 @@ export class CommandWorkload implements Workload {
       sequence: 0,
       node: 0,
       current: undefined,
+      last: undefined,
       next: undefined,
       refusals: 0,
       pending: new Map(),
@@ -122,6 +127,14 @@ export class CommandWorkload implements Workload {
     for (const { current } of this.#clients) if (current) yield nowMicros - current.calledMicros
   }
 
+  lastRequestOf(client: number): LastRequest | undefined {
+    const { last } = this.#clients[client] as ClientState
+    if (!last) return undefined
+    const { sequence, command, calledMicros, firstNode } = last
+    const node = this.#protocol.clients?.asks === 'all' ? undefined : firstNode
+    return { request: { client, sequence }, command: plainValueWords(command), calledMicros, node }
+  }
+
   #begin(world: World, state: ClientState): void {
     const { client, next } = state
     if (next === undefined && this.isStopping) return
@@ -133,9 +146,11 @@ export class CommandWorkload implements Workload {
       sequence: state.sequence,
       command,
       calledMicros: nowMicros,
+      firstNode: state.node,
       operation: this.model && this.history.call(client, nowMicros, this.model.commandKey(command)),
       answers: new MatchingAnswers(this.#protocol.clients?.matchingReplies(options.nodes) ?? 1),
     }
+    state.last = state.current
     state.pending.set(state.sequence, state.current)
     this.sentKinds.add(kindOfCommand(command))
     this.unanswered.begin(client, nowMicros)

@@ -3,7 +3,8 @@ import {
   LinearizationPoints,
   type OpenOperation,
 } from '../../checkers/linearizability/linearization-points.ts'
-import { Waits } from '../../checkers/waits.ts'
+import { commandText } from '../../checkers/operation-text.ts'
+import { type LastRequest, Waits } from '../../checkers/waits.ts'
 import {
   encodeCommand,
   type KeyValueCommand,
@@ -49,6 +50,8 @@ interface ClientState {
   reads: number
   /** The outstanding operation; undefined during the think time. */
   pending: Pending | undefined
+  /** Its latest operation, even if it has ended. */
+  last: Pending | undefined
   /** In an open loop, when its next operation is due. */
   dueMicros: Micros
   /** The node that it sends requests to: the presumed leader. */
@@ -70,6 +73,7 @@ interface Pending {
   readonly request: RequestId
   readonly answers: MatchingAnswers
   readonly calledMicros: Micros
+  readonly firstNode: NodeId
   /** The time from which its latency counts. */
   readonly dueMicros: Micros
   attempt: number
@@ -142,6 +146,7 @@ export class KeyValueWorkload implements Workload {
       writes: 0,
       reads: 0,
       pending: undefined,
+      last: undefined,
       dueMicros: 0,
       node: 0,
       isBackingOff: false,
@@ -187,6 +192,15 @@ export class KeyValueWorkload implements Workload {
 
   markProgress(): void {
     this.completedSinceMark.fill(0)
+  }
+
+  /** @internal */
+  lastRequestOf(client: number): LastRequest | undefined {
+    const last = this.clients[client]?.last
+    if (!last) return undefined
+    const { request, open, calledMicros, firstNode } = last
+    const node = this.rule.asks === 'one' ? firstNode : undefined
+    return { request, command: commandText(open.command), calledMicros, node }
   }
 
   /** @internal Whether a client has sent this request. Undefined if it belongs to another workload of the run. */
@@ -284,6 +298,7 @@ export class KeyValueWorkload implements Workload {
       request,
       answers: new MatchingAnswers(this.rule.matchingReplies(world.options.nodes)),
       calledMicros: world.nowMicros,
+      firstNode: state.node,
       dueMicros:
         this.settings.operationsPerSecond === undefined || submission
           ? world.nowMicros
@@ -291,6 +306,7 @@ export class KeyValueWorkload implements Workload {
       attempt: 1,
       uncertain: false,
     }
+    state.last = state.pending
     this.send(world, state, state.pending)
   }
 
