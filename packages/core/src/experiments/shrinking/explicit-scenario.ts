@@ -15,7 +15,8 @@ import type { Scenario } from '../scenario/scenario.ts'
  * for event, up to its end. But chaos no longer heals the run, so progress is required once the last fault is
  * over.
  */
-export function explicitScenario({ plan, faults, requests, world }: Experiment): Scenario {
+export function explicitScenario(experiment: Experiment): Scenario {
+  const { plan, requests, world } = experiment
   const { scenario } = plan
   const { until: _until, interventions: _interventions, ...rest } = scenario
   return withoutEmptySettings(
@@ -24,9 +25,7 @@ export function explicitScenario({ plan, faults, requests, world }: Experiment):
       seed: plan.seed,
       nodes: plan.nodes,
       ...(typeof scenario.network === 'object' ? {} : { network: plan.network.name }),
-      faults: faults.injected
-        .flatMap((injection) => explicitFaults(injection, plan))
-        .map(formatFault),
+      faults: explicitFaultsOf(experiment).map(formatFault),
       ...(requests && { requests: requests.explicit() }),
       chaos: false,
       byzantine: byzantineOf(plan),
@@ -37,6 +36,11 @@ export function explicitScenario({ plan, faults, requests, world }: Experiment):
     },
     plan,
   )
+}
+
+/** The faults of a run as they were injected. */
+export function explicitFaultsOf({ plan, faults }: Experiment): Fault[] {
+  return faults.injected.flatMap((injection) => explicitFaults(injection, plan))
 }
 
 /**

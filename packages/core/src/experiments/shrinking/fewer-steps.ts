@@ -7,7 +7,7 @@ import { scriptedClientsOf } from '../clients/clients.ts'
 import { type RecordedStep, recordedSteps } from './recorded-steps.ts'
 import type { FailingRun } from './reduction.ts'
 import { type Candidate, edited, fewest, type Reductions, type Search } from './reduction.ts'
-import { categoriesOf, happensMicros, inOrder } from './step-categories.ts'
+import { categoriesOf, happensMicros, inOrder, isToItself } from './step-categories.ts'
 
 /** Each round divides the chunk length by this. */
 const pieceDivisor = 4
@@ -36,8 +36,12 @@ export class FewerSteps {
   *listed(): Reductions {
     const { search } = this
     if (!(yield { scenario: search.best().scenario, recordSendings: true })) return
-    const recorded = recordedSteps(search.best().experiment)
+    const all = recordedSteps(search.best().experiment)
+    const recorded = all.filter(({ step }) => !isToItself(step))
     const past = stepsIn(recorded, pastOfViolation(search.best()))
+    const lists = [past, stepsIn(recorded, undefined)]
+    // Unless it is listed, a node's message to itself overtakes the messages that waited while the node was busy.
+    if (all.length > recorded.length) lists.push(stepsIn(all, undefined))
     // The steps give each message's arrival time, so message faults are no longer needed.
     const { plan } = search.best()
     const faults = plan.faults.filter(
@@ -48,7 +52,7 @@ export class FewerSteps {
       requests: [],
       clients: plan.clients + scriptedClientsOf(plan),
     }
-    for (const steps of [past, stepsIn(recorded, undefined)]) {
+    for (const steps of lists) {
       const changes = { steps: texts(steps), faults: faults.map(formatFault), ...clients }
       const candidate = edited(search.best(), changes)
       if (yield { ...candidate, recordSendings: true }) return
@@ -107,7 +111,10 @@ export class FewerSteps {
   private *keepPast(): Reductions {
     const { experiment } = this.search.best()
     if (!experiment.world.journal) return
-    const recorded = recordedSteps(experiment)
+    const listed = new Set(texts(this.list.filter(isToItself)))
+    const recorded = recordedSteps(experiment).filter(
+      ({ step }) => !isToItself(step) || (listed.size > 0 && listed.has(formatStep(step))),
+    )
     const past = stepsIn(recorded, pastOfViolation(this.search.best()))
     const { length } = this.list
     const others = recorded.length - past.length

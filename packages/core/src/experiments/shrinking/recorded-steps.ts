@@ -135,8 +135,7 @@ function stepOf(
   const sentIn = world.causes?.of(event)
   switch (kind) {
     case 'deliver': {
-      const found =
-        node === peer ? undefined : sent(`${sentIn} ${detail} ${peer}>${node} ${payload}`)
+      const found = sent(`${sentIn} ${detail} ${peer}>${node} ${payload}`)
       if (!found) return undefined
       const message = plan.node.schema.message.kinds[detail] as string
       const takesMicros = timeMicros - found.sentMicros

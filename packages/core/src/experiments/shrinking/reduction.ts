@@ -1,4 +1,4 @@
-import { maxOf } from '../../model/index.ts'
+import { type Micros, maxOf } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { Experiment } from '../experiment.ts'
@@ -50,20 +50,19 @@ export function edited({ scenario, plan }: FailingRun, changes: Partial<Scenario
 
 /** Truncates the run at the violation. */
 export function* untilViolation(search: Search): Reductions {
-  const { experiment, property, plan } = search.best()
+  const endMicros = violationMicrosOf(search.best())
+  if (endMicros < search.best().plan.endMicros)
+    yield edited(search.best(), { for: formatDuration(endMicros) })
+}
+
+/** The time by which a run shows its violation. */
+export function violationMicrosOf({ experiment, property, plan }: FailingRun): Micros {
   const { trace, nowMicros } = experiment.world
   const events = property.witness?.events ?? []
   const sawAll = events.length > 0 && events.every((event) => event < trace.length)
-  const endMicros =
-    property.kind === 'liveness'
-      ? faultsEndOf(plan) + progressBoundOf(plan)
-      : sawAll
-        ? maxOf(
-            events.map((event) => trace.at(event).timeMicros),
-            1,
-          )
-        : nowMicros
-  if (endMicros < plan.endMicros) yield edited(search.best(), { for: formatDuration(endMicros) })
+  if (property.kind === 'liveness') return faultsEndOf(plan) + progressBoundOf(plan)
+  const times = sawAll ? events.map((event) => trace.at(event).timeMicros) : [nowMicros]
+  return maxOf(times, 1)
 }
 
 /** Shrinks one list of the scenario by delta debugging. */

@@ -3,12 +3,14 @@ import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { definitionOf } from '../../simulator/faults/fault-table.ts'
+import { formatDuration } from '../../simulator/faults/units.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
 import { byzantineOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 import { whyNotToWithhold } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { failsLate } from './condensed-runs.ts'
 import { explicitScenario } from './explicit-scenario.ts'
 import { leastNamed, withoutNodes } from './fewer-nodes.ts'
 import { FewerSteps } from './fewer-steps.ts'
@@ -21,6 +23,7 @@ import {
   type Reductions,
   type Search,
   untilViolation,
+  violationMicrosOf,
 } from './reduction.ts'
 import { ReseededRuns } from './reseeded-runs.ts'
 import { shorterLiveness } from './shorter-liveness.ts'
@@ -28,6 +31,7 @@ import { TimeTable } from './time-table.ts'
 
 /** The budget share for removing nodes and clients, which re-randomises the run. */
 const smallerWorldBudgetShare = 0.7
+const maxRepeatedEvents = 100_000
 
 /**
  * Applies all reductions to a run, until none of them reproduces the violation.
@@ -39,10 +43,13 @@ const smallerWorldBudgetShare = 0.7
  */
 export function* reductions(search: Search): Reductions {
   const original = search.best()
-  yield* makeExplicit(search)
+  const mayReseed = !original.plan.steps && !original.plan.scenario.interventions?.length
+  // Repeating a very long run may use up the budget, and is needless if another seed fails sooner.
+  const reseedsFirst = mayReseed && failsLate(original) && lengthOf(original) > maxRepeatedEvents
+  if (!reseedsFirst) yield* makeExplicit(search)
   const explicit = search.best()
-  const mayReseed = !explicit.plan.steps && !original.plan.scenario.interventions?.length
   if (mayReseed) yield* shorterReseeded(search, original)
+  if (reseedsFirst && search.best() === original) yield* makeExplicit(search)
   const reseeded = search.best()
   yield* minimize(search, original)
   search.settle()
@@ -120,13 +127,24 @@ function* restarts(
   }
 }
 
+/** Syncs and a node's messages to itself are not listed as steps, so few steps may still be many events. */
+const eventsPerStep = 2
+
+/** The number of steps of the best run, or its equivalent in events. It is 0 if steps may not be listed. */
 function stepCount(search: Search): number {
-  return search.best().plan.steps?.length ?? 0
+  const best = search.best()
+  if (!mayWithhold(best)) return 0
+  return Math.max(best.plan.steps?.length ?? 0, lengthOf(best) / eventsPerStep)
 }
 
 /** Writes the run's random choices into the scenario, and ends the run at the violation. */
 function* makeExplicit(search: Search): Reductions {
-  yield { scenario: explicitScenario(search.best().experiment) }
+  const best = search.best()
+  const scenario = explicitScenario(best.experiment)
+  // What follows a late violation may be most of the run, and simulating it again would use up the budget.
+  const truncated = { ...scenario, for: formatDuration(violationMicrosOf(best)) }
+  if (failsLate(best) && (yield { scenario: truncated })) return
+  yield { scenario }
   yield* untilViolation(search)
 }
 
@@ -142,6 +160,8 @@ const reseedSearchFactor = 60
 const livenessReseedBudgetShare = 0.1
 /** Reseeding ends in any case once this share of the budget is spent. */
 const maxReseedBudgetShare = 0.5
+/** The other reductions gain little on a run that fails late, so reseeding goes on for this share of the budget. */
+const lateReseedBudgetShare = 0.7
 /** A search for a failing run also ends after this many tries, since invalid scenarios use up no budget. */
 const maxReseedTries = 2_000
 
@@ -150,11 +170,14 @@ function* shorterReseeded(search: Search, original: FailingRun): Reductions {
   const runs = new ReseededRuns(original, 'shorter')
   const share =
     original.property.kind === 'liveness' ? livenessReseedBudgetShare : reseedBudgetShare
-  while (search.spentShare() < maxReseedBudgetShare) {
-    const { length } = search.best().experiment.world.trace
-    if (length <= shortEnoughEvents) return
+  for (;;) {
+    const length = lengthOf(search.best())
+    const isLate = failsLate(search.best())
+    const leftShare = (isLate ? lateReseedBudgetShare : maxReseedBudgetShare) - search.spentShare()
+    if (length <= shortEnoughEvents || leftShare <= 0) return
     const next = () => runs.next(search.best())
-    if (!(yield* findFailingRun(search, next, reseedSearchFactor * length, share))) return
+    const events = reseedSearchFactor * length
+    if (!(yield* findFailingRun(search, next, events, isLate ? leftShare : share))) return
     yield* makeExplicit(search)
   }
 }

@@ -5,6 +5,7 @@ import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { condensed, failsLate } from './condensed-runs.ts'
 import { regionsWith } from './fewer-nodes.ts'
 import type { Candidate, FailingRun } from './reduction.ts'
 
@@ -16,6 +17,8 @@ const minTrialEvents = 100
  */
 const shares = [0.1, 0.2, 0.4, 0.8]
 const maxTrialEvents = 4_000
+/** The share of condensed runs among the trials, if the given run fails late. */
+const condensedShare = 0.7
 
 /**
  * Generates variations of the given run and of the best one: other seeds, often with fewer nodes, a lighter
@@ -39,8 +42,9 @@ export class ReseededRuns {
   next(best: FailingRun): Candidate {
     const { random } = this
     const { length } = best.experiment.world.trace
-    const like = random.pick([this.given, best])
-    const scenario = { ...like.scenario, ...variationOf(like, random) }
+    const isCondensed = failsLate(this.given) && random.bernoulli(condensedShare)
+    const like = isCondensed ? this.given : random.pick([this.given, best])
+    const scenario = { ...like.scenario, ...(isCondensed ? condensed : variationOf)(like, random) }
     const events = Math.min(maxTrialEvents, Math.floor(length * random.pick(shares)))
     return { scenario, eventLimit: Math.max(minTrialEvents, events) }
   }

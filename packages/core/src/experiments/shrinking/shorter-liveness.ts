@@ -1,3 +1,5 @@
+import type { Experiment } from '../experiment.ts'
+import { faultsEndOf, progressBoundOf } from '../plan/derived-settings.ts'
 import type { FailingRun } from './reduction.ts'
 import { edited, lengthOf, type Reductions, type Search } from './reduction.ts'
 
@@ -20,6 +22,24 @@ export function* shorterLiveness(search: Search, given: FailingRun): Reductions 
     scenario: { ...rest, network: 'wan', ...(parameters && { parameters }) },
     eventLimit: lengthOf(search.best()) * 0.8,
   }
+}
+
+/** A trial must have stalled after this share of the liveness bound. */
+const shareOfBound = 1 / 6
+
+/**
+ * Ends a trial early if all of its clients are served soon after the time at which one of them stalled in the best
+ * run. Most trials do not stall, and each would otherwise run until the liveness bound.
+ */
+export function stopUnlessStalled(trial: Experiment, { property }: FailingRun): void {
+  const { plan, world } = trial
+  const stalled = property.witness?.stalled
+  if (!stalled) return
+  const sinceMicros = Math.max(faultsEndOf(plan), stalled.sinceMicros) + (plan.thinkMicros ?? 0)
+  world.at(Math.round(sinceMicros + progressBoundOf(plan) * shareOfBound), () => {
+    if (trial.properties(false).some(({ name, held }) => name === property.name && held))
+      world.stopped = true
+  })
 }
 
 /** These properties have their own deadline. Finds the shortest sufficient run by binary search. */

@@ -18,6 +18,7 @@ import {
 } from './reduction.ts'
 import { reductions } from './reductions.ts'
 import { type RunSize, sizeOf } from './run-size.ts'
+import { stopUnlessStalled } from './shorter-liveness.ts'
 import { TriedScenarios } from './tried-scenarios.ts'
 
 /**
@@ -30,6 +31,11 @@ const maxBudget = 3_000_000
 /** A run that exceeds the best by more than this factor plus these events is not a reduction. */
 const longerFactor = 1.25
 const longerEvents = 100
+/**
+ * The control run of the original stall ends after this many times its events. One that goes on for so long makes
+ * progress, and could take a hundred times as many.
+ */
+const firstControlFactor = 3
 /** The cost of setting a world up, counted in events. */
 const setupEvents = 200
 
@@ -182,14 +188,24 @@ export class Shrinking {
     else {
       const shown = { scenario: plan.scenario, plan, experiment, property }
       const control = this.needsControl && !this.onlyDropsSteps && controlOf(shown)
-      if (control) this.startControl(shown, control)
+      if (control && !this.controlHolds(shown)) this.startControl(shown, control)
       else this.tried(shown, plan.scenario)
     }
+  }
+
+  /** A run that differs from the best one only in its faults has the same control run, if that has no faults. */
+  private controlHolds({ plan, scenario }: FailingRun): boolean {
+    const withoutFaults = (one: Scenario) => JSON.stringify({ ...one, faults: [], for: '' })
+    const { best } = this
+    if (!best || plan.mutant || plan.endMicros > best.plan.endMicros) return false
+    return withoutFaults(scenario) === withoutFaults(best.scenario)
   }
 
   private startControl(shown: FailingRun, control: Plan): void {
     this.unconfirmed = shown
     if (this.best) this.eventLimit = notMuchLonger(lengthOf(shown))
+    else if (shown.property.kind === 'liveness')
+      this.eventLimit = notMuchLonger(firstControlFactor * lengthOf(shown))
     this.running = trialOf(control)
   }
 
@@ -267,6 +283,7 @@ export class Shrinking {
       const plan = this.failed.has(scenario, eventLimit) ? undefined : this.planWithin(candidate)
       const trial = plan && startedTrial(plan, candidate.recordSendings)
       if (trial) {
+        if (this.best) stopUnlessStalled(trial, this.best)
         this.eventLimit = eventLimit
         this.onlyDropsSteps = candidate.onlyDropsSteps ?? false
         return trial

@@ -32,6 +32,10 @@ function namesOf(step: Step): string[] {
   }
 }
 
+export function isToItself(step: Step): boolean {
+  return step.kind === 'deliver' && step.from === step.to
+}
+
 /** When a step happens; for a message, when it arrives. */
 export function happensMicros(step: Step): Micros {
   return 'atMicros' in step ? step.atMicros : step.sentMicros + step.takesMicros

@@ -206,14 +206,11 @@ export class Transmission {
       this.conflicts.sent(from, hostIndex, this.#sentIn, packet)
     if (this.#journal) this.#recordSend(kind, from, to, hash)
     if (this.#count) this.#name = this.#nameOf(this.#count, from, to, kind)
-    if (this.#steps && from !== to) {
-      const arrivals = this.#arrivals(
-        this.#steps,
-        this.#schema.message.kinds[kind] as string,
-        from,
-        to,
-        leaves,
-      )
+    const arrivals =
+      this.#steps &&
+      this.#arrivals(this.#steps, this.#schema.message.kinds[kind] as string, from, to, leaves)
+    // A node's message to itself cannot be withheld, but a step may delay it.
+    if (arrivals && (from !== to || arrivals.length > 0)) {
       if (arrivals.length === 0) this.#taken(from, to, message, leaves, Number.POSITIVE_INFINITY)
       for (const arrival of arrivals) {
         this.#taken(from, to, message, leaves, arrival)

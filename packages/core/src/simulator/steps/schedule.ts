@@ -6,6 +6,7 @@ import type { Step } from './step.ts'
  * else happens. Anything that is not listed is withheld:
  * - A message or a reply is still in flight when the run ends. If message delays are unbounded, that is a
  *   valid run of the model. Safety must hold in it, but liveness cannot be required.
+ *   Only a node's message to itself always arrives. A step for it merely sets the time.
  * - A timer has not fired yet, as if its process had not been scheduled. No timer fires before it is due.
  *
  * The random numbers that nodes draw are listed too, and an unlisted one is 0. Any value would be valid. But

@@ -38,7 +38,7 @@ export interface SimulationsOutcome {
 }
 
 /** Shrinking may take this much work, in events: a few seconds. */
-const shrinkWork = 250_000
+const shrinkWork = 1_000_000
 
 /**
  * Undefined if there were no simulations.
