@@ -89,6 +89,8 @@ export class Experiment {
   private readonly progress: Progress
   private readonly stalls: StallDetector
   private readonly goals: readonly GoalWatcher[]
+  /** The standard liveness properties when the clients stopped. After that, nobody can expect them to progress. */
+  private livenessBeforeGoals: ReturnType<StallDetector['liveness']> | undefined
   private readonly chains: Chains | undefined
   /** The greatest index that any node has committed. */
   private committedIndex = 0
@@ -290,7 +292,7 @@ export class Experiment {
 
   /** At the time limit, extends the run a little if it is still waiting for progress. */
   private atLimit(): void {
-    const isDemanded = this.plan.chaos && this.obstacle() === undefined
+    const isDemanded = this.plan.chaos && !this.livenessBeforeGoals && this.obstacle() === undefined
     const micros = isDemanded ? this.stalls.extensionMicros(this.limitMicros, this.isComplete) : 0
     if (micros > 0) this.limitMicros += micros
     else this.endUnlessGoalsAreOpen()
@@ -307,6 +309,7 @@ export class Experiment {
         )
       : 0
     if (micros === 0) return this.end()
+    this.livenessBeforeGoals ??= this.stalls.liveness(this.isComplete, true)
     this.clients.stop()
     world.stopped = false
     this.limitMicros = world.nowMicros + Math.min(micros, goalSliceMicros)
@@ -462,7 +465,9 @@ export class Experiment {
     const linearizability = withLinearizability && this.clientCheck?.report
     if (linearizability) reports.push(linearizability)
     const whyNot = this.stoppedBy ? endedByViolation : this.obstacle()
-    for (const [name, liveness] of this.stalls.liveness(this.isComplete, whyNot === undefined))
+    const standard =
+      this.livenessBeforeGoals ?? this.stalls.liveness(this.isComplete, whyNot === undefined)
+    for (const [name, liveness] of standard)
       if (isSelected(plan, name)) reports.push(this.progress.report(name, liveness, whyNot))
     for (const goal of this.goals)
       reports.push(this.progress.report(goal.property, goal.liveness(), whyNot))

@@ -1,5 +1,6 @@
 import { isBuiltIn } from '../model/built-in-parts.ts'
 import { checkerObservations } from '../model/checker.ts'
+import { hasNarration } from '../model/complete-protocol.ts'
 import type {
   AnyNode,
   Checker,
@@ -49,6 +50,8 @@ export function guardedCallbacks<N extends AnyNode>(
     if (declaration[member as keyof typeof resultTypes] !== undefined)
       guarded[member] = guard.method(declaration, member, member, isOfType(type))
   }
+  if (declaration.narrate && !hasNarration({ narrate: declaration.narrate } as never))
+    guarded.narrate = declaration.narrate
   if (checkers) {
     const make = guard.method(declaration, 'checkers', 'checkers', checkCheckers)
     guarded.checkers = (context: never) =>

@@ -36,7 +36,7 @@ export async function checkWorlds(
     if (random && choice.isDefault && !subject.deep?.plan.onlyOwnWorlds) {
       await random.runFirstSimulations()
       // Even after a failed simulation, since a shortest counterexample is easier to read than a shrunk run.
-      await worlds.exploreBriefly()
+      await worlds.exploreBriefly(random.hasFailed)
       if (!isOver()) await random.runShortTrials()
     }
     if (!isOver() && !(random && choice.name === 'deep')) await worlds.explore()

@@ -37,12 +37,17 @@ export class ExhaustiveSearches {
     return this.hasFailed || this.#job.signal.aborted
   }
 
-  /** Begins the search of every world. Only those that this settles count as searched. */
-  async exploreBriefly(): Promise<void> {
+  /**
+   * Begins the search of every world. Only those that this settles count as searched.
+   * @param hasBug whether a simulation has already found a violation
+   */
+  async exploreBriefly(hasBug: boolean): Promise<void> {
     const { worlds } = this.#subject
-    const work = { states: briefWork.states / worlds.length, runs: briefWork.runs / worlds.length }
+    const share = { states: briefWork.states / worlds.length, runs: briefWork.runs / worlds.length }
     for (const world of worlds) {
       if (this.#isOver) return
+      // A simulation whose clients choose their commands cannot be shrunk step by step, so a world is worth more work.
+      const work = hasBug && world.options.clients ? smallerWork : share
       // Whoever checks a planted bug wants its shortest counterexample, rather than a quick answer.
       const one = await this.#search(world, world.mayShowBug ? undefined : work)
       if (!one) continue

@@ -3,6 +3,7 @@ import type { AnyNode, NodeId, Type } from '../../model/index.ts'
 import { echoOf, type LyingSender, lieAbout } from '../../simulator/lies/lie.ts'
 import { type Part, partsOf } from '../../simulator/lies/parts.ts'
 import { rehearse } from '../../simulator/lies/rehearsal.ts'
+import { argumentOf } from '../node/local-event.ts'
 import type { MadeMove, Run } from './run.ts'
 import type { Runner } from './runner.ts'
 
@@ -32,12 +33,17 @@ export class Lies<N extends AnyNode> {
   #sent = { after: undefined as MadeMove | undefined, byKind: new Map<string, number[]>() }
 
   constructor(runner: Runner<N>, random: Random) {
-    const { nodeClass, commands } = runner.setting
+    const { nodeClass, commands, clients, world } = runner.setting
     this.#runner = runner
     this.#random = random
     this.#type = nodeClass.schema.message as Type<unknown>
     const commandType = nodeClass.schema.command as Type<unknown>
-    this.#commandParts = commands.flatMap(({ command }) => partsOf(commandType, command))
+    const chosen =
+      clients?.enabled(runner.initial.history).map(({ event }) => world.asked(argumentOf(event))) ??
+      []
+    this.#commandParts = [...commands, ...chosen].flatMap(({ command }) =>
+      partsOf(commandType, command),
+    )
   }
 
   isLeft(run: Run): boolean {

@@ -54,6 +54,8 @@ export interface ContinuedStep extends Turn {
 
 /** A client gives up on a request only after this many timeouts, or once no timer is set. */
 const patienceTimeouts = 8
+/** The history keeps every request, so a client that is refused for ever must stop at some point. */
+const maxRequestsPerClient = 60
 
 /**
  * A run without faults and without bounds. Byzantine nodes are silent. Crashed nodes restart, unless crashes are
@@ -73,6 +75,8 @@ export class FairRun<N extends AnyNode> {
   #timeouts = 0
   /** By client: the value of `#timeouts` at its latest request. */
   readonly #askedAt: number[] = []
+  /** By client. */
+  readonly #requests: number[] = []
 
   constructor(setting: Setting<N>, { locals, inFlight, history = 0 }: Situation) {
     this.history = history
@@ -97,8 +101,10 @@ export class FairRun<N extends AnyNode> {
   take(turn: Turn): void {
     const { slot, client } = turn
     const event = this.#eventOf(turn) as LocalEvent
-    if (client !== undefined) this.#askedAt[client] = this.#timeouts
-    else if (kindOf(event) === 'timeout') this.#timeouts += 1
+    if (client !== undefined) {
+      this.#askedAt[client] = this.#timeouts
+      this.#requests[client] = (this.#requests[client] ?? 0) + 1
+    } else if (kindOf(event) === 'timeout') this.#timeouts += 1
     const outcomes = this.#node(slot).step(this.locals[slot] as number, event)
     const outcome = outcomes[outcomes.length > 1 ? this.choose(outcomes.length) : 0] as StepOutcome
     const { next, sent, outputs, replies } = outcome
@@ -119,6 +125,7 @@ export class FairRun<N extends AnyNode> {
 
   #eventOf({ event, client }: Turn): LocalEvent | undefined {
     if (client === undefined) return event
+    if (this.#requests[client] === maxRequestsPerClient) return undefined
     const hasTimers = this.locals.some(
       (local, slot) =>
         this.#isCorrect(slot) &&

@@ -1,13 +1,15 @@
 import { expect, test } from 'vitest'
-import type { CheckWorld } from '../../model/index.ts'
+import type { CheckWorld, GoalView, RequestId } from '../../model/index.ts'
 import {
   type OfficeDeclaration,
+  TicketOffice,
   ticketOffice,
   ticketSessions,
 } from '../../user-protocols/testing/ticket-office.ts'
 import { decodeCounterexample, encodeCounterexample } from '../counterexample/counterexample.ts'
 import { replayCounterexample } from '../counterexample/counterexample-replay.ts'
-import { DepthFirst, explore, worldOptions } from '../index.ts'
+import { DepthFirst, Exploration, explore, worldOptions } from '../index.ts'
+import { GoalCheck } from '../liveness/goal-check.ts'
 
 const twoClients = { name: 'two clients', nodes: 2, clients: [{ requests: 3 }, { requests: 2 }] }
 
@@ -62,6 +64,31 @@ test('a monitor that reads the time judges nothing in a world without a clock', 
   const still = explore(optionsOf({ monitors }))
   expect([still.violation, still.examined?.late?.count]).toEqual([undefined, 0])
   expect(explore(optionsOf({ monitors }, { clock: 'global' })).violation?.message).toBe('too early')
+})
+
+test('a fair run ends although a client is refused for ever', () => {
+  class AlwaysBusy extends TicketOffice {
+    override propose(_: unknown, request: RequestId) {
+      this.host.reply(request, { kind: 'refused', reason: 'busy', leader: undefined })
+    }
+  }
+  const goal = {
+    property: 'a refused client gets a ticket',
+    initial: { isRefused: false },
+    refused(state: { isRefused: boolean }) {
+      state.isRefused = true
+    },
+    whenever: ({ state }: GoalView) => state.isRefused,
+    eventually: () => false,
+  }
+  const protocol = ticketOffice({ node: AlwaysBusy, goals: [goal] })
+  const exploration = new Exploration(
+    worldOptions(protocol, { ...twoClients, clients: [{ requests: 1 }] }),
+  )
+  while (exploration.advance(1_000));
+  const check = new GoalCheck(exploration, protocol, goal)
+  while (check.advance(1_000));
+  expect(check.result().violation?.path).toHaveLength(1)
 })
 
 test('the reductions are refused', () => {
