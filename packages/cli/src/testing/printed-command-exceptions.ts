@@ -26,6 +26,8 @@ const elsewhere = [
   /^test .*--bin my-node\.mjs|^bitcoin(d|-cli) -regtest -datadir=node/,
   // chain-tutorial.slow.test.ts runs these in a shell.
   /my-chain/,
+  // lease-lock-tutorial.slow.test.ts runs these.
+  /lease-lock\.ts/,
   // check.deep.long.test.ts and check.simulations.slow.test.ts run these in the repository.
   /^check \.\/bench\/bugs/,
   // exercises.slow.test.ts runs these, with the skeleton and with solutions.
