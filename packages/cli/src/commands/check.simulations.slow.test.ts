@@ -80,7 +80,8 @@ export default defineProtocol({ name: 'mute', family: 'crash', shape: 'decision'
   ])
   const [, command = ''] = /safety alone:\n\s*quorate (.*)/.exec(stalled.stdout) ?? []
   expect(command).toMatch(/^check \.\/mute\.ts --steps 1000 .*--property agreement/)
-  const { exitCode, stdout } = await quorateIn(folder, ...command.split(' '))
+  const words = [...command.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word)
+  const { exitCode, stdout } = await quorateIn(folder, ...words)
   expect([exitCode, stdout]).toEqual([3, expect.not.stringContaining('safety alone')])
 })
 

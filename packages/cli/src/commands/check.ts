@@ -154,10 +154,21 @@ async function prepare(
   }
   // A check repeats steps, so it finds a protocol's impure calls and needs no warning of them.
   if (name !== undefined)
-    return prepareCheck(name, { ...flags, parameters }, printNotice, {
-      isCustom: newWorldFlags(flags).length > 0,
-      apply: (world) => worldWith(world, flags),
-    })
+    return prepareCheck(
+      name,
+      { ...flags, parameters },
+      printNotice,
+      {
+        isCustom: newWorldFlags(flags).length > 0,
+        apply: (world) => worldWith(world, flags),
+      },
+      (work) =>
+        withWatchdog(
+          name,
+          () => {},
+          async () => work(),
+        ),
+    )
   const names = catalogue.map((known) => known.name).join(', ')
   throw new UsageError(`check what? The protocols are ${names}; or give a --model`)
 }

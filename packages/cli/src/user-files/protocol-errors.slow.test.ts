@@ -43,7 +43,7 @@ describe('an error in a step is reported as a violation, with its cause and line
     ],
     [
       "setTimer('again', NaN): the delay must be a number of microseconds",
-      inReceive("this.host.setTimer('again', this.parameters.missing * 1000)"),
+      inReceive("this.host.setTimer('again', undefined * 1000)"),
     ],
   ])('%s', async (cause, mistake) => {
     const { quorate, location } = protocolWith(mistake, withTimer)
@@ -157,5 +157,5 @@ describe('an error outside a step prints one line and exits with code 2', () => 
 test('a violation prints values as the diagram does', async () => {
   const { quorate } = protocolWith(['if (this.chosen === undefined) this.record', 'this.record'])
   const { because } = JSON.parse((await quorate('check', '--json')).stdout)
-  expect(because).toContain("node 0 has decided 'b', but an earlier output was: decided 'a'")
+  expect(because).toContain("node 0 decided 'a', and then 'b'")
 })

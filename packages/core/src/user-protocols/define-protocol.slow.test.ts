@@ -124,7 +124,7 @@ describe('a missing or invalid member gets a one-line error', () => {
     ],
     [
       { node: OtherCommand },
-      'first-come: its command propose has fields other than value: declare in requests how to build it',
+      'first-come: its command propose has fields other than value: declare a model or commands for it, or say in requests how to build it',
     ],
   ])('%o', ([changes, message]) => {
     const wrong = { ...declaration, ...(changes as object) } as ProtocolDeclaration

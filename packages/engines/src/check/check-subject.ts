@@ -182,8 +182,8 @@ export function modelSubject(
 }
 
 /** The worlds that a protocol comes with. For a planted bug, the world that shows it comes first. */
-export function worldsFor({ protocol, mutant, node }: Variant): readonly CheckWorld[] {
-  const own = withClocksIfRead(protocol, node, protocol.worlds ?? [])
+export function worldsFor({ protocol, mutant }: Variant): readonly CheckWorld[] {
+  const own = protocol.worlds ?? []
   return mutant?.world ? [mutant.world, ...own] : own
 }
 
@@ -192,7 +192,7 @@ function variantOf(name: string): Variant {
 }
 
 function worldsOf(variant: Variant, { world, isCustom }: WorldChoice): readonly CheckWorld[] {
-  const own = worldsFor(variant)
+  const own = withClocksIfRead(variant.protocol, variant.node, worldsFor(variant))
   if (typeof world === 'string') return [worldNamed(own, world, variant.protocol)]
   if (world !== undefined) return [world]
   if (!isCustom) {

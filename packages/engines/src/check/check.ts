@@ -40,12 +40,16 @@ interface WorldEdit {
 
 const noEdit: WorldEdit = { isCustom: false, apply: (world) => world }
 
-/** Loads the protocol, and chooses the worlds and the search. The command also needs these for its text. */
+/**
+ * Loads the protocol, and chooses the worlds and the search. The command also needs these for its text.
+ * @param watched runs the choice of the worlds, which takes a few steps of the protocol
+ */
 export async function prepareCheck<N extends AnyNode>(
   protocol: string | Protocol<N>,
   options: CheckOptions,
   notify: Job['notify'],
   edit = noEdit,
+  watched = async (work: () => CheckSubject) => work(),
 ): Promise<{ readonly subject: CheckSubject; readonly choice: SearchChoice }> {
   const { world, liveness = false } = options
   const parameters = parseFlagValue('parameters', options.parameters) as CheckWorld['parameters']
@@ -64,12 +68,14 @@ export async function prepareCheck<N extends AnyNode>(
       bounds: { ...edited.bounds, ...limitsOf(options) },
     })
   }
-  const subject = protocolSubject(name, {
-    world: typeof world === 'number' ? String(world) : world,
-    isCustom: edit.isCustom,
-    change: (base) => withUsageErrors(() => change(base)),
-    liveness,
-  })
+  const subject = await watched(() =>
+    protocolSubject(name, {
+      world: typeof world === 'number' ? String(world) : world,
+      isCustom: edit.isCustom,
+      change: (base) => withUsageErrors(() => change(base)),
+      liveness,
+    }),
+  )
   return { subject, choice }
 }
 

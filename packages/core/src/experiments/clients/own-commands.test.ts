@@ -62,8 +62,10 @@ describe('clients that send a protocol’s own commands', () => {
   test('need no result once they have stopped for a goal', () => {
     const goals = [{ property: 'never', eventually: () => false }]
     const faults = ['loss:60%@0s+9s']
-    const { report } = run({ ...ticketSessions, goals }, { faults, chaos: true, clients: 10 })
-    expect(report.properties.filter(({ held }) => !held).map(({ name }) => name)).toEqual(['never'])
+    const { report } = run({ ...ticketSessions, goals }, { faults, clients: 10 })
+    expect(report.properties.filter(({ witness }) => witness).map(({ name }) => name)).toEqual([
+      'never',
+    ])
   })
 
   test('are reported if they never send a kind', () => {
