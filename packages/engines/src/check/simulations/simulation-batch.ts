@@ -47,6 +47,8 @@ export interface SimulationResult {
   readonly runs: number
   /** The runs that were stopped before their end. Only their safety was judged. */
   readonly cutShort: number
+  /** The runs whose history was too hard for the check of linearizability. */
+  readonly undecided: number
   readonly events: number
   /** For each property, the most that a run examined. */
   readonly examined: readonly (Pick<PropertyReport, 'name' | 'kind'> & Examined)[]
@@ -84,6 +86,7 @@ export class SimulationBatch {
   #drawn = 0
   #runs = 0
   #cutShort = 0
+  #undecided = 0
   /** The simulations and the control runs. */
   #judged = 0
   #events = 0
@@ -124,6 +127,7 @@ export class SimulationBatch {
     return {
       runs: this.#runs,
       cutShort: this.#cutShort,
+      undecided: this.#undecided,
       events: this.#events,
       examined: [...this.#examined.values()],
       evidence: [...this.#evidence].map(([name, reached]) => ({ name, reached })),
@@ -174,6 +178,8 @@ export class SimulationBatch {
     for (const { name, kind, held, examined } of report.properties)
       if (held && examined && examined.count > (this.#examined.get(name)?.count ?? -1))
         this.#examined.set(name, { name, kind, ...examined })
+    if (report.properties.some(({ name, undecided }) => name === 'linearizability' && undecided))
+      this.#undecided += 1
     this.#judge(experiment, report)
     if (this.#failure) return
     if (isCutShort) this.#noteStorm(experiment)

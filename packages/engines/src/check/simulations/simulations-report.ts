@@ -13,6 +13,8 @@ export interface SimulationsReport {
   readonly runs: number
   /** The runs that were stopped at their limit of work, or in a message storm. Only their safety was checked. */
   readonly cutShort: number
+  /** The runs whose history was too hard for the check of linearizability. */
+  readonly undecided: number
   readonly events: number
   /** No progress was demanded while one of these sets of nodes was down or Byzantine, as with a fixed leader. */
   readonly neededNodes: readonly string[]
@@ -63,6 +65,7 @@ export function simulationsReport(
   const totals = {
     runs: batches.reduce((sum, { runs }) => sum + runs, 0),
     cutShort: batches.reduce((sum, { cutShort }) => sum + cutShort, 0),
+    undecided: batches.reduce((sum, { undecided }) => sum + undecided, 0),
     events: batches.reduce((sum, { events }) => sum + events, 0),
     neededNodes: [...new Set(batches.flatMap(({ neededNodes }) => neededNodes))].sort(),
   }
