@@ -180,6 +180,25 @@ test('a world without reads is no evidence of linearizability', async () => {
   })
 })
 
+test('a check takes any property that one of its worlds or simulations has', async () => {
+  const checkOnly = (...properties: string[]) =>
+    modelCheck(smallProtocol('crash', 'log', 'progress'), { properties })
+  expect(
+    (
+      await check(smallProtocol('crash', 'log'), {
+        world: {
+          name: 'writes',
+          nodes: 2,
+          commands: [{ write: 'a' }],
+          properties: ['linearizability'],
+        },
+      })
+    ).because,
+  ).toMatch(/^no property was exercised/)
+  expect((await checkOnly('progress', 'replicas catch up')).because).toMatch(/progress: /)
+  await expect(checkOnly('progres')).rejects.toThrow(/has no property 'progres'/)
+})
+
 test('a broken property that is not checked hides no other', async () => {
   const report = await modelCheck(smallProtocol('crash', 'log', 'exactly once'), {
     properties: ['linearizability'],

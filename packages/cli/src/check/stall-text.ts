@@ -1,7 +1,7 @@
 import { styleText } from 'node:util'
-import { standardProperties } from '@quorate/core/checkers/standard-properties'
+import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import { shellWord } from '@quorate/core/experiments'
-import { displayName } from '@quorate/core/model'
+import { displayName, type Protocol } from '@quorate/core/model'
 import type { CheckReport } from '@quorate/engines/check/check-report'
 import type { CheckSubject } from '@quorate/engines/check/check-subject'
 import { labelled, labelledCommand } from '@quorate/engines/output/text-layout'
@@ -24,7 +24,7 @@ export function stallLines(
   const names = new Set(safety.map(({ name }) => displayName(protocol, name)))
   const lines = [
     ...safetyAloneLines([...names], typed, columns),
-    ...replacementLines(displayName(protocol, stall.name), columns),
+    ...replacementLines(protocol, stall.name, columns),
   ]
   return lines.length === 0 ? [] : [styleText('bold', 'How to go on'), ...lines]
 }
@@ -41,8 +41,8 @@ function safetyAloneLines(names: string[], typed: readonly string[], columns: nu
 }
 
 /** Only a standard property needs to be replaced, since authors can edit their own. */
-function replacementLines(stalled: string, columns: number): string[] {
-  if (!standardProperties.some(({ name }) => name === stalled)) return []
+function replacementLines(protocol: Protocol, stalled: string, columns: number): string[] {
+  if (!standardPropertiesOf(protocol).some(({ name }) => name === stalled)) return []
   const advice =
     'If the protocol stalls here by design, declare what it promises instead (see docs/specifications.md):'
   return [

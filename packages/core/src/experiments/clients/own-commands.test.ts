@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import type { GoalView } from '../../model/index.ts'
 import {
   type OfficeDeclaration,
   type TicketOffice,
@@ -66,6 +67,17 @@ describe('clients that send a protocol’s own commands', () => {
     expect(report.properties.filter(({ witness }) => witness).map(({ name }) => name)).toEqual([
       'never',
     ])
+  })
+
+  test('do not wait again for a goal that was reached', () => {
+    const inPhase = (phase: number) => ({
+      property: `phase ${phase}`,
+      eventually: ({ nodes }: GoalView) =>
+        Math.floor((nodes.get(0)?.host.now() ?? 0) / 1e6) % 2 === phase,
+    })
+    const { report } = run({ ...ticketSessions, goals: [inPhase(0), inPhase(1)] })
+    expect(report.verdict).toBe('held')
+    expect(report.virtualSeconds).toBeLessThan(12)
   })
 
   test('are reported if they never send a kind', () => {

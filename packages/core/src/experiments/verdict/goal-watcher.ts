@@ -62,8 +62,8 @@ export class GoalWatcher {
   remainingMicros(): Micros {
     const { nowMicros } = this.#world()
     this.#test()
-    if (this.#openedMicros === undefined) return 0
     this.#awaitedMicros ??= nowMicros
+    if (this.#openedMicros === undefined) return 0
     return Math.max(0, this.#awaitedMicros + this.#progress.boundMicros - nowMicros)
   }
 
@@ -93,6 +93,8 @@ export class GoalWatcher {
       this.#steps = this.#nextTest = 0
       return
     }
+    // Otherwise two goals that are open in turn would keep the run waiting until the bound.
+    if (this.#awaitedMicros !== undefined && this.#openedMicros === undefined) return
     const world = this.#world()
     const view = { nodes: world.correct(), state: this.#state }
     if (this.#openedMicros === undefined) {
