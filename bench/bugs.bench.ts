@@ -2,7 +2,10 @@
  * Does plain `quorate check` find bugs that nobody described to it? The protocols in `bugs/` declare no world,
  * invariant or attack. The search was tuned on those in `tuning`, and never on those in `held-out`.
  *
- * npm run bench -- bugs [--part tuning|held-out|fixed|planted|mutants]... [--only NAME]... [--seeds 5]
+ * npm run bench -- bugs [--part tuning|held-out|fixed|planted|specifications|mutants]... [--only NAME]... [--seeds 5]
+ *
+ * The part `specifications` checks an election, a set and a transaction commit, which declare their own properties.
+ * Each has five one-line mistakes, which were chosen before any run. Never tune the search on them.
  *
  * The part `mutants` checks a seeded sample of Stryker's mutants of correct protocols. A third of it comes from the
  * log with snapshots and the two chains, and the rest from the fixed versions. A mutant is harmful if plain check
@@ -19,12 +22,16 @@
 import { globSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
+import type { Mutant, Protocol } from '@quorate/core/model'
 import { defineProtocol } from '@quorate/core/user-protocols'
-import { type CheckOptions, check } from '@quorate/engines'
+import { type CheckOptions, type CheckReport, check } from '@quorate/engines'
 import { measureMutants } from './bugs/mutants/measure-mutants.ts'
 import { defaultResultsFile } from './bugs/mutants/results-file.ts'
 import { shuffledSafetyBugs } from './bugs/planted-sample.ts'
 import { stopwatch } from './bugs/processor-time.ts'
+import election from './bugs/specifications/election.ts'
+import orSet from './bugs/specifications/or-set.ts'
+import twoPhaseCommit from './bugs/specifications/two-phase-commit.ts'
 import { violatedProperty } from './bugs/violated-property.ts'
 import { refuse } from './refuse.ts'
 import { isTiny, sized } from './size.ts'
@@ -34,7 +41,7 @@ const { values } = parseArgs({
     part: {
       type: 'string',
       multiple: true,
-      default: ['tuning', 'held-out', 'fixed', 'planted', 'mutants'],
+      default: ['tuning', 'held-out', 'fixed', 'planted', 'specifications', 'mutants'],
     },
     only: { type: 'string', multiple: true, default: isTiny ? ['paxos-last-promise'] : [] },
     seeds: { type: 'string', default: isTiny ? '1' : '5' },
@@ -56,6 +63,7 @@ for (const folder of ['tuning', 'held-out'])
   if (values.part.includes(folder)) await measureBugs(folder)
 if (values.part.includes('fixed')) await measureFixed()
 if (values.part.includes('planted')) await measurePlanted()
+if (values.part.includes('specifications')) await measureSpecifications()
 if (values.part.includes('mutants')) {
   await measureMutants({
     seed: integerOf('sample-seed'),
@@ -112,7 +120,6 @@ async function measureFixed(): Promise<void> {
   }
 }
 
-/** Each planted bug becomes a protocol of its own, without worlds and attacks. It keeps its invariants. */
 async function measurePlanted(): Promise<void> {
   console.log(
     `\n${plantedBugs} random planted safety bugs, without hand-written worlds and attacks: one seed`,
@@ -123,15 +130,7 @@ async function measurePlanted(): Promise<void> {
   let found = 0
   for (const { protocol, mutant } of sample) {
     const name = `${protocol.name}+${mutant.name}`
-    const { worlds: _, ...declaration } = protocol
-    const bare = defineProtocol({
-      ...declaration,
-      name: name.replace('+', '-'),
-      node: mutant.node,
-      attacks: [],
-      mutants: [],
-    })
-    const { violation, seconds } = await timedCheck(bare.name, {})
+    const { violation, seconds } = await timedCheck(withBug(protocol, mutant).name, {})
     const isFound = violation?.kind === 'safety'
     if (isFound) found += 1
     print(
@@ -140,6 +139,44 @@ async function measurePlanted(): Promise<void> {
     )
   }
   print('found', `${found} of ${sample.length}`)
+}
+
+async function measureSpecifications(): Promise<void> {
+  console.log('\nmistakes in protocols with a specification of their own: one seed')
+  const protocols: Protocol[] = [election, orSet, twoPhaseCommit].filter(({ name }) =>
+    isWanted(name),
+  )
+  const times: number[] = []
+  for (const protocol of protocols) {
+    for (const mutant of protocol.mutants) {
+      const { verdict, violation, seconds } = await timedCheck(withBug(protocol, mutant).name, {})
+      times.push(violation ? seconds : Number.POSITIVE_INFINITY)
+      const finding = violation ? `${violation.property}, by ${violation.engine}` : verdict
+      print(
+        `${protocol.name}+${mutant.name}`,
+        `${violation ? 'found' : 'missed'} in ${seconds.toFixed(1)} s  ${finding}`,
+      )
+    }
+  }
+  const median = times.sort((left, right) => left - right)[Math.floor(times.length / 2)]
+  print('found', `${times.filter(Number.isFinite).length} of ${times.length}`)
+  if (median !== undefined) print('median, with a miss as infinite', `${median.toFixed(1)} s`)
+  for (const file of filesIn('specifications')) {
+    const { verdict, because = '', seconds } = await timedCheck(file, {})
+    print(basename(file, '.ts'), `${verdict} in ${seconds.toFixed(1)} s  ${because}`)
+  }
+}
+
+/** The planted bug as a protocol of its own, without worlds and attacks. It keeps its properties. */
+function withBug(protocol: Protocol, mutant: Mutant) {
+  const { worlds: _, ...declaration } = protocol
+  return defineProtocol({
+    ...declaration,
+    name: `${protocol.name}-${mutant.name}`,
+    node: mutant.node,
+    attacks: [],
+    mutants: [],
+  })
 }
 
 function filesIn(folder: string): string[] {
@@ -157,8 +194,17 @@ async function timedCheck(protocol: string, options: CheckOptions) {
   const broken = violatedProperty(report)
   return {
     verdict,
+    because,
     violation:
-      verdict === 'violated' ? { property: broken?.name, kind: broken?.kind, because } : undefined,
+      verdict === 'violated'
+        ? { property: broken?.name, kind: broken?.kind, because, engine: engineOf(report) }
+        : undefined,
     seconds: seconds(),
   }
+}
+
+/** The engine whose counterexample is reported. A shortest one from the model checker replaces that of a simulation. */
+function engineOf({ simulations, worlds }: CheckReport): string {
+  if (simulations?.failure) return 'a simulation'
+  return worlds.at(-1)?.certainty.kind === 'sampled' ? 'the deep search' : 'the model checker'
 }
