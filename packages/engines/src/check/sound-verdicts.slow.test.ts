@@ -105,6 +105,14 @@ test('an invariant sees the clock of its node, and the default worlds have one',
   expect((await check(lease(60_000_000), { steps: 0 })).verdict).toBe('held')
 })
 
+test('a protocol may have the name of a reference model', async () => {
+  const report = await check(broadcast(true, { name: 'two-phase-commit' }), {
+    ...quick,
+    search: 'deep',
+  })
+  expect(report.deepSearch?.runs).toBeGreaterThan(0)
+})
+
 describe('what was not exercised', () => {
   const withoutFaults = {
     crashes: 'stop',

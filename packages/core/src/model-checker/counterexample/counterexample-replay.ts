@@ -56,7 +56,9 @@ export type ExploredSubject = Pick<Counterexample, 'protocol' | 'world'>
  */
 export function optionsOfSubject({ protocol: name, world }: ExploredSubject): ExploreOptions {
   const model = referenceModels.find((known) => known.name === name)
-  if (model) return model.options(world as { readonly [name: string]: number })
+  // A user's protocol may have the name of a model, but only a protocol's world has a name.
+  if (model && !('name' in world))
+    return model.options(world as { readonly [name: string]: number })
   const { protocol, node } = variantNamed(name)
   return worldOptions(protocol, worldFrom(world), node)
 }
