@@ -14,14 +14,14 @@ export function droppedProperties(protocol: Declared): string | undefined {
     ({ path, name, value, known }) =>
       (/^(monitors|goals|model)[.[]/.test(path) && typeof value === 'function') ||
       (path === name &&
-        didYouMean(name, ['commands', 'nextCommand']) !== '' &&
+        (name === 'retry' || didYouMean(name, ['commands', 'nextCommand', 'retries']) !== '') &&
         known.includes('commands')),
   )
   if (member)
     return `the unknown key '${member.path}' was ignored: rename or remove it${didYouMean(member.name, member.known)}`
   const dropped = protocol[unknownKeys]?.find(looksLikeProperty)
   if (!dropped) return undefined
-  return `the unknown key '${dropped.path}' looks like a property, and was not checked: move it to the protocol's invariants, monitors, goals or sometimes, or remove it`
+  return `the unknown key '${dropped.path}' looks like a property, and was not checked: move it to the protocol's invariants, model, monitors, goals or sometimes, or remove it`
 }
 
 const propertyWords =
@@ -31,7 +31,7 @@ function looksLikeProperty({ path, name, value }: UnknownField): boolean {
   // A property is checked whatever other fields it has.
   if (/^(invariants|sometimes|eventually|monitors|goals)[.[]/.test(path)) return false
   const isProperty = (one: unknown) =>
-    ['property', 'broken', 'holds', 'reached'].some((key) => key in Object(one))
+    ['property', 'broken', 'holds', 'reached', 'step'].some((key) => key in Object(one))
   return (
     /invariant|checker|^checks?$|^property$/i.test(name) ||
     didYouMean(name, propertyWords.split(' ')) !== '' ||

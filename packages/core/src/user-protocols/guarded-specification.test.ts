@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest'
 import { Experiment, planOf } from '../experiments.ts'
+import { ProtocolError } from '../model/protocol-error.ts'
 import { droppedProperties } from './dropped-properties.ts'
-import { type OfficeDeclaration, ticketOffice } from './testing/ticket-office.ts'
+import { type OfficeDeclaration, TicketOffice, ticketOffice } from './testing/ticket-office.ts'
 
 const replied = () => undefined
 const reached = () => true
+
+type Count = Record<string, number>
 
 test.for<[object, string]>([
   [{ commands: [] }, 'commands needs at least one example'],
@@ -58,19 +61,54 @@ test.for<[string, object, string]>([
     "replied() of the monitor 'p' failed",
   ],
   [
+    'a monitor reads a field that its state lacks',
+    { monitors: [{ property: 'p', initial: { count: 0 }, replied: ({ cout }: Count) => cout }] },
+    "its state has no field 'cout': initial has count (Did you mean count?)",
+  ],
+  [
+    'a monitor computes NaN',
+    {
+      monitors: [
+        {
+          property: 'p',
+          initial: { count: 0 },
+          replied: (state: Count) => void Object.assign(state, { count: Number.NaN }),
+        },
+      ],
+    },
+    'it set state.count to NaN',
+  ],
+  [
     'a condition returns no boolean',
     { goals: [{ property: 'p', eventually: () => undefined }] },
     'must return a boolean',
   ],
 ])('a run has no verdict if %s', ([, members, message]) => {
   const plan = planOf({ protocol: ticketOffice(members).name, for: '1s' })
-  expect(() => new Experiment(plan).complete().report(0)).toThrow(message)
+  const run = () => new Experiment(plan).complete().report(0)
+  expect(run).toThrow(message)
+  expect(run).toThrow(ProtocolError)
+})
+
+test.for([
+  ['makes them wait too', () => undefined, 'held'],
+  ['would answer them', () => [0, 0], 'violated'],
+] as const)('progress if no request is answered, and the model %s', ([, step, verdict]) => {
+  class Silent extends TicketOffice {
+    override propose() {}
+  }
+  const { name } = ticketOffice({ node: Silent, retries: true, model: { initial: 0, step } })
+  const { properties } = new Experiment(planOf({ protocol: name, for: '70s' })).complete().report(0)
+  const progress = properties.find((one) => one.name === 'progress')
+  expect(progress?.held ? 'held' : 'violated').toBe(verdict)
 })
 
 test.for<[OfficeDeclaration | object, string]>([
   [{ monitors: [{ property: 'p', replied, onCrash: replied }] }, 'monitors[0].onCrash'],
   [{ goals: [{ property: 'p', when: reached, eventually: reached }] }, 'goals[0].when'],
   [{ command: [{ kind: 'take' }] }, 'command'],
+  [{ retry: true }, 'retry'],
+  [{ sequentialModel: { initial: 0, step: replied } }, 'sequentialModel'],
   [{ monitor: { property: 'p', replied } }, 'monitor'],
 ])('the misspelt key in %j prevents held', ([members, path]) => {
   expect(droppedProperties(ticketOffice(members))).toContain(`'${path}'`)

@@ -109,7 +109,7 @@ function guardedModel(model: CommandModel, type: Type<unknown> | undefined, guar
       throw wrongResult(next, '[state, result], or undefined if the command has to wait')
     const [state, result] = next
     checkState(state, 'the next state')
-    if (type) checkMatches(type, result, 'result')
+    if (type) checkMatches(type, result, '[state, result]: result')
     else if (!(result instanceof Uint8Array))
       throw new RangeError(
         `its result is ${describeValue(result)}, but a reply has bytes: declare their type, as in result: natural`,
@@ -150,8 +150,43 @@ function withGuardedMethods(
   guard: Guard,
   check: ResultCheck,
 ): object {
+  const strict = strictState(owner.initial)
   const methods = observerMethods
     .filter((name) => owner[name])
-    .map((name) => [name, guard.method(owner, name, `${name}() of ${what}`, check)])
+    .map((name) => {
+      const method = guard.method(owner, name, `${name}() of ${what}`, check)
+      const call = (state: object, event: unknown) => method(strict(state) as never, event as never)
+      return [name, Object.assign(call, { toString: method.toString })]
+    })
   return { ...owner, ...Object.fromEntries(methods) }
+}
+
+/**
+ * Makes a state refuse a misspelt field and NaN. Either would make every comparison false, so that a monitor never
+ * reports anything. A state that starts empty, or that is a collection, may have any field.
+ */
+function strictState(initial: unknown): (state: object) => object {
+  const isRecord = Object.getPrototypeOf(initial ?? {}) === Object.prototype
+  const fields = isRecord ? Object.keys(initial ?? {}) : []
+  if (fields.length === 0) return (state) => state
+  const checkField = (state: object, field: string | symbol) => {
+    if (typeof field === 'symbol' || field in state || fields.includes(field)) return
+    // JSON.stringify asks for this.
+    if (field === 'toJSON') return
+    throw new RangeError(
+      `its state has no field '${field}': initial has ${fields.join(', ')}${didYouMean(field, fields)}`,
+    )
+  }
+  const handler: ProxyHandler<object> = {
+    get(state, field) {
+      checkField(state, field)
+      return Reflect.get(state, field)
+    },
+    set(state, field, value) {
+      checkField(state, field)
+      if (Number.isNaN(value)) throw new RangeError(`it set state.${String(field)} to NaN`)
+      return Reflect.set(state, field, value)
+    },
+  }
+  return (state) => new Proxy(state, handler)
 }

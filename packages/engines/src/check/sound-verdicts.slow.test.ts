@@ -2,9 +2,11 @@ import {
   bool,
   bytes,
   defineProtocol,
+  durable,
   type Infer,
   machine,
   natural,
+  nodeSet,
   option,
   type ProtocolDeclaration,
   union,
@@ -103,6 +105,47 @@ test('an invariant sees the clock of its node, and the default worlds have one',
     verdict: 'violated',
   })
   expect((await check(lease(60_000_000), { steps: 0 })).verdict).toBe('held')
+})
+
+test('a goal fails if the others do not pass on what a node knew that stays down', async () => {
+  class Gossip extends machine({
+    state: { heard: durable(nodeSet) },
+    message: union({ hello: {} }),
+    record: union({ heard: { from: natural } }),
+    command: union({}),
+    timers: ['greet'],
+    parameters: {},
+  }) {
+    start() {
+      this.receive(this.host.self)
+      this.timeout()
+    }
+    timeout() {
+      this.broadcast({ kind: 'hello' })
+      this.host.setTimer('greet', 500_000)
+    }
+    receive(from: number) {
+      if (!this.heard.has(from)) this.record({ kind: 'heard', from })
+    }
+    apply({ from }: { from: number }) {
+      this.heard.add(from)
+    }
+    propose() {}
+  }
+  const gossip = defineProtocol({
+    name: 'gossip',
+    family: 'crash',
+    shape: 'none',
+    node: Gossip,
+    goals: [
+      {
+        property: 'all have heard the same',
+        eventually: ({ nodes }) =>
+          new Set([...nodes.values()].map(({ heard }) => heard.size)).size === 1,
+      },
+    ],
+  })
+  expect((await check(gossip, { threads: 1, steps: 1_000_000 })).verdict).toBe('violated')
 })
 
 test('a protocol may have the name of a reference model', async () => {

@@ -1,3 +1,4 @@
+import { ProtocolError } from '../../model/protocol-error.ts'
 import type { History, Operation } from '../history.ts'
 import {
   BuiltInSpecification,
@@ -78,6 +79,7 @@ function partOf<Command>(
   try {
     part = partition?.(command)
   } catch (error) {
+    if (error instanceof ProtocolError) throw error
     throw new ModelError(`partition throws ${String(error)}`)
   }
   return asPlain(() => plainText(part, 'what partition returns'))
@@ -213,6 +215,8 @@ class DataStates<State, Command, Result> extends BuiltInSpecification implements
               this.processes[operation],
             )
     } catch (error) {
+      // The error of a protocol's model already names its cause.
+      if (error instanceof ProtocolError) throw error
       throw new ModelError(`${what()} throws ${String(error)}`)
     }
     if (next instanceof Promise) {

@@ -46,6 +46,26 @@ export class CompiledModel {
   }
 
   /**
+   * Whether the model makes a command wait after these operations. They are applied in the order of their replies,
+   * and one that has to wait is applied as soon as a later one allows it.
+   */
+  makesWait(command: unknown, client: number, history: readonly CommandOperation[]): boolean {
+    const returned = history.filter((one) => one.return !== undefined)
+    let state = this.#keyOf(this.#model.initial)
+    const waiting: CommandOperation[] = []
+    for (const operation of returned.sort((one, other) => one.return! - other.return!)) {
+      waiting.unshift(operation)
+      while (waiting[0]) {
+        const next = this.#step(state, waiting[0].command, waiting[0].client)
+        if (!next) break
+        state = next.state
+        waiting.shift()
+      }
+    }
+    return this.#step(state, this.commandKey(command), client) === undefined
+  }
+
+  /**
    * Says which reply is wrong, and what the model would have answered.
    * @param when the words for the time of the operation's call, if there are any
    */

@@ -31,6 +31,8 @@ interface ProgressingClients {
   readonly completedSinceMark: readonly number[]
   /** Without it, the report of a stall names the client but not its request. */
   lastRequestOf?(client: number): LastRequest | undefined
+  /** Whether the protocol's specification lets the client wait for ever. */
+  mustWait?(client: number): boolean
 }
 
 /** Watches a run for stalls, which are violations of the standard liveness properties. */
@@ -126,9 +128,13 @@ export class StallDetector {
       unserved > 0 && !isComplete
         ? progress.stall(symptom(unserved), 0, this.#world.nowMicros)
         : this.#stallAmong(unanswered, symptom, isComplete)
+    const isExcused = () =>
+      [...unanswered.sinceMicros].every(
+        (micros, client) => !Number.isFinite(micros) || clients.mustWait?.(client),
+      ) && unanswered.sinceMicros.some(Number.isFinite)
     return {
       examined: examined(unanswered.ended, 'answer'),
-      stall: stall && withWaitingClient(stall, clients),
+      stall: stall && !isExcused() ? withWaitingClient(stall, clients) : undefined,
     }
   }
 

@@ -127,6 +127,12 @@ export class CommandWorkload implements Workload {
     for (const { current } of this.#clients) if (current) yield nowMicros - current.calledMicros
   }
 
+  /** Whether the model itself makes the client's latest command wait, as an empty blocking queue does. */
+  mustWait(client: number): boolean {
+    const { last } = this.#clients[client] as ClientState
+    return Boolean(last && this.model?.makesWait(last.command, client, this.history.history()))
+  }
+
   lastRequestOf(client: number): LastRequest | undefined {
     const { last } = this.#clients[client] as ClientState
     if (!last) return undefined

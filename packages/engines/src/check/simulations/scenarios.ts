@@ -166,6 +166,11 @@ function withOutage(given: Scenario, protocol: Protocol, random: Random): Scenar
     const intervalMicros = blockIntervalOf(planOf(open)) ?? 1_000_000
     return { ...open, faults: crashesAt(random.below(10) * intervalMicros) }
   }
+  // The last messages of a node that stays down reach only some of the others, who must pass them on.
+  if (goalsOf(protocol).length > 0 && channels === 'lossy' && random.bernoulli(0.5)) {
+    const cut = `cut:${order[0]}>${order[count]}@${random.pick([0, 1])}s+3s`
+    return { ...base, faults: [cut, ...crashesAt(2e6)] }
+  }
   const lags = [
     'pause',
     ...(channels === 'lossy' ? ['isolate', 'isolate'] : []),
