@@ -92,6 +92,7 @@ export class VR extends machine({
   }
 
   receive(from: number, message: Message) {
+    if (message.kind === 'commit') return this.decide(message.op)
     if (this.status === 'recovering') {
       if (message.kind === 'recoveryResponse') this.onRecoveryResponse(from, message)
       return
@@ -103,8 +104,6 @@ export class VR extends machine({
         return this.onPrepare(from, message)
       case 'prepareOk':
         return this.onPrepareOk(from, message.view)
-      case 'commit':
-        return this.decide(message.op)
       case 'startViewChange':
       case 'doViewChange':
         return this.onViewChange(from, message)
@@ -204,6 +203,8 @@ export class VR extends machine({
   }
 
   onRecovery(from: number, nonce: number) {
+    // A node that has decided starts no more view changes, so the recovery might never end.
+    if (this.decided) this.sendTo(from, { kind: 'commit', op: this.decided })
     if (this.status !== 'normal') return
     const op = this.primary() === this.host.self ? this.op : undefined
     this.sendTo(from, { kind: 'recoveryResponse', view: this.view, nonce, op })

@@ -27,7 +27,7 @@ export interface Conflict {
 }
 
 /** Faults need not happen in every run, so a monitor counts as exercised without them. */
-const usualMethods: readonly ObserverMethod[] = ['requested', 'replied', 'output']
+const requiredMethods: readonly ObserverMethod[] = ['requested', 'replied', 'output']
 const nouns = {
   requested: ['request'],
   replied: ['reply', 'replies'],
@@ -85,8 +85,8 @@ export class RunningMonitor {
   examined(state: unknown): Examined {
     if (this.monitor.examined) return this.monitor.examined(state)
     const declared = observerMethods.filter((method) => this.monitor[method])
-    const usual = declared.filter((method) => usualMethods.includes(method))
-    const counts = (usual.length > 0 ? usual : declared).map((method) =>
+    const required = declared.filter((method) => requiredMethods.includes(method))
+    const counts = (required.length > 0 ? required : declared).map((method) =>
       examined(this.#calls.get(method) ?? 0, ...(nouns[method] as readonly [string, string])),
     )
     const missing = counts.find(({ count }) => count === 0)

@@ -53,7 +53,7 @@ export interface ContinuedStep extends Turn {
 }
 
 /** A client gives up on a request only after this many timeouts, or once no timer is set. */
-const patienceTimeouts = 8
+const giveUpTimeouts = 8
 /** The history keeps every request, so a client that is refused for ever must stop at some point. */
 const maxRequestsPerClient = 60
 
@@ -133,8 +133,7 @@ export class FairRun<N extends AnyNode> {
           .ownEvents(local)
           .some((one) => kindOf(one) === 'timeout'),
     )
-    const mayGiveUp =
-      !hasTimers || this.#timeouts - (this.#askedAt[client] ?? 0) >= patienceTimeouts
+    const mayGiveUp = !hasTimers || this.#timeouts - (this.#askedAt[client] ?? 0) >= giveUpTimeouts
     return this.#setting.clients?.finishing(client, this.history, mayGiveUp)
   }
 

@@ -100,7 +100,7 @@ export class GoalCheck<N extends AnyNode> {
       goalStates: goals,
       statesWithoutGoal: hopeless,
       components: count,
-      deadEnds: { count: deadEnds.length, longestContinuation: this.#stalls.longestRun },
+      deadEnds: { count: deadEnds.length, longestContinuation: this.#stalls.maxRunSteps },
       detours: { count: detours.length, example: undefined },
       violation: this.#violation,
     }

@@ -53,7 +53,7 @@ export class Stalls<N extends AnyNode> {
   /** The steps taken so far. */
   steps = 0
   /** The steps of the longest run that has made progress. */
-  longestRun = 0
+  maxRunSteps = 0
   readonly #setting: Setting<N>
   readonly #timers: readonly Turn[]
   readonly #retries: readonly Turn[]
@@ -136,14 +136,14 @@ export class Stalls<N extends AnyNode> {
       }
       // Without timers only retries can help, so the run is over once they change nothing.
       if (armed.length === 0 && timeouts % timeoutsPerRetry === 0) {
-        if (idleState === `${run.locals} ${run.history}`) return 'stall'
-        idleState = `${run.locals} ${run.history}`
+        if (idleState === `${run.locals.join()} ${run.history}`) return 'stall'
+        idleState = `${run.locals.join()} ${run.history}`
       }
       if (armed.length > 0) run.take(seed === 0 ? deadlines.next(armed) : random.pick(armed))
       timeouts += 1
       if (timeouts % timeoutsPerRetry === 0) retries = [...this.#retries]
     }
-    if (hasProgress) this.longestRun = Math.max(this.longestRun, this.steps - before)
+    if (hasProgress) this.maxRunSteps = Math.max(this.maxRunSteps, this.steps - before)
     return hasProgress || run.thrown !== undefined ? 'progress' : 'out of steps'
   }
 

@@ -29,8 +29,8 @@ export function stepView<N extends AnyNode>(
       const { length } = world.commands
       // The index of a chosen request depends on the order of the search.
       const chosen = argument >= length && { request: { ...request } }
-      const place = Math.min(argument, length)
-      return { kind, node, place, command: type.view(command), ...chosen, ...more }
+      const index = Math.min(argument, length)
+      return { kind, node, place: index, command: type.view(command), ...chosen, ...more }
     }
     case 'crash':
       return { kind, node, survivors: argument }

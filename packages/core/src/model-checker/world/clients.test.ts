@@ -27,7 +27,7 @@ test('a client goes on with the ticket that it got, whichever that was', () => {
     },
   ]
   expect(explore(optionsOf({ ...ticketSessions, monitors })).verdict).toBe('held')
-  expect([...returned].sort()).toEqual([1, 2, 3])
+  expect([...returned].sort((a, b) => a - b)).toEqual([1, 2, 3])
 })
 
 test('the depth-first search, which goes by contents, counts the same states', () => {
