@@ -1,4 +1,5 @@
 import type { SocketCall, SocketEvent } from '@quorate/core/maelstrom/protocol/sockets'
+import type { Endpoint } from './addresses.ts'
 
 /** What the sockets of a host need from its adapter. */
 export interface SocketLink {
@@ -13,9 +14,25 @@ export interface SocketLink {
   escape(words: string): never
 }
 
+/** A listener or a connection. */
+interface OpenSocket {
+  readonly local: Endpoint
+  readonly keepsProgramAlive: boolean
+  receive(event: SocketEvent): void
+}
+
+/** Linux's range of ephemeral ports. */
+const ephemeralPorts = { first: 32_768, count: 28_232 }
+
 /** The listeners and connections of one process. */
 export class HostSockets {
   readonly link: SocketLink
+  /** By port. */
+  readonly listeners = new Map<number, OpenSocket>()
+  /** By the number that the harness knows them by. */
+  readonly connections = new Map<number, OpenSocket>()
+  #lastSocketId = 0
+  #portsTried = 0
 
   constructor(link: SocketLink) {
     this.link = link
@@ -23,9 +40,38 @@ export class HostSockets {
 
   /** Whether a listener or a connection keeps the program from exiting. */
   get keepProgramAlive(): boolean {
-    return true
+    for (const socket of this.#sockets()) if (socket.keepsProgramAlive) return true
+    return false
   }
 
   /** Called from a turn of the event loop of its own. */
-  receive(_event: SocketEvent): void {}
+  receive(event: SocketEvent): void {
+    const isAccept = event.type === 'accept'
+    const socket = isAccept ? this.listeners.get(event.port) : this.connections.get(event.socket)
+    // The program may have closed the socket while the event waited for its turn.
+    if (socket !== undefined) socket.receive(event)
+    else if (isAccept) this.link.send({ type: 'reset', socket: event.socket })
+  }
+
+  newSocketId(): number {
+    return ++this.#lastSocketId
+  }
+
+  /** Each host has its own share of the ephemeral ports, since a port on `localhost` may belong to any host. */
+  freePort(): number | undefined {
+    const { name, hosts } = this.link
+    const count = Math.floor(ephemeralPorts.count / hosts.length)
+    const first = ephemeralPorts.first + hosts.indexOf(name) * count
+    const used = new Set(Array.from(this.#sockets(), ({ local }) => local.port))
+    for (let tries = 0; tries < count; tries++) {
+      const port = first + (this.#portsTried++ % count)
+      if (!used.has(port)) return port
+    }
+    return undefined
+  }
+
+  *#sockets(): Iterable<OpenSocket> {
+    yield* this.listeners.values()
+    yield* this.connections.values()
+  }
 }

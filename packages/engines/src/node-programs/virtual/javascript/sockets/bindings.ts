@@ -1,0 +1,66 @@
+// The native layer of Node.js's network modules. Every socket, name lookup and datagram ends here, so the modules
+// above it run unchanged and cannot get around the adapter. It is not a public API: the conformance test compares
+// the result with real sockets.
+
+/** Returns one of Node.js's native modules, such as `tcp_wrap`. */
+export function binding<Exports>(name: string): Exports {
+  return Reflect.get(process, 'binding')(name)
+}
+
+/** Adds or replaces methods and getters. Unlike `Object.assign`, it also works where a prototype's are read-only. */
+export function override(owner: object, members: object): void {
+  Object.defineProperties(owner, Object.getOwnPropertyDescriptors(members))
+}
+
+/** Finds a symbol that Node.js uses as a private key of an object. */
+export function privateKey(owner: object, description: string): symbol | undefined {
+  return Object.getOwnPropertySymbols(owner).find((key) => key.description === description)
+}
+
+/** Loading a module only to patch it would slow down the start of programs that do not use it. */
+export function isLoaded(module: string): boolean {
+  const loaded: readonly string[] = Reflect.get(process, 'moduleLoadList')
+  return loaded.includes(`NativeModule ${module}`)
+}
+
+export type ErrorCode =
+  | 'EADDRINUSE'
+  | 'EADDRNOTAVAIL'
+  | 'EAI_NONAME'
+  | 'ECANCELED'
+  | 'ECONNREFUSED'
+  | 'ECONNRESET'
+  | 'ENETUNREACH'
+  | 'ENOTCONN'
+  | 'EOF'
+  | 'EPIPE'
+  | 'ETIMEDOUT'
+
+const uv = binding<Record<`UV_${ErrorCode}`, number>>('uv')
+
+/** libuv's negative number for an error, or 0 for success. */
+export function statusOf(code: ErrorCode | undefined): number {
+  return code === undefined ? 0 : uv[`UV_${code}`]
+}
+
+/** A native stream passes results to JavaScript in `streamBaseState`, at these indexes. */
+export const streams = binding<{
+  readonly streamBaseState: Int32Array
+  readonly kReadBytesOrError: number
+  readonly kArrayBufferOffset: number
+  readonly kBytesWritten: number
+  readonly kLastWriteWasAsync: number
+  /** Only in recent versions. */
+  readonly kLastWriteErr?: number
+}>('stream_wrap')
+
+export interface ReadableHandle {
+  /** Returns the buffer for the next read, if the program supplies its own. */
+  onread(buffer?: ArrayBufferLike): Uint8Array | undefined
+}
+
+/** Tells `node:net` that a read has failed, or has reached the end of the stream. */
+export function failRead(handle: ReadableHandle, code: ErrorCode): void {
+  streams.streamBaseState[streams.kReadBytesOrError] = statusOf(code)
+  handle.onread()
+}

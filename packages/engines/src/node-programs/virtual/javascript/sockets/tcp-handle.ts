@@ -1,0 +1,245 @@
+// `node:net` drives a native `TCP` handle, which opens a descriptor only when it binds or connects. This module
+// gives the handle's methods to a `TcpSocket`, so it never does. Node.js's own code still orders the events.
+
+import type { Server } from 'node:net'
+import { type Endpoint, isIpv6 } from './addresses.ts'
+import {
+  binding,
+  type ErrorCode,
+  failRead,
+  override,
+  type ReadableHandle,
+  statusOf,
+  streams,
+} from './bindings.ts'
+import type { HostSockets } from './host-sockets.ts'
+import { type Reader, TcpSocket } from './tcp-socket.ts'
+
+export interface TcpHandle extends ReadableHandle {
+  /** For a listener. */
+  readonly owner: Server
+  onconnection(status: number, client: TcpHandle): void
+  close(): void
+  [socketKey]?: TcpSocket
+  [userBufferKey]?: Uint8Array | undefined
+}
+
+interface NativeRequest {
+  oncomplete?: ((status: number, ...results: unknown[]) => void) | undefined
+}
+
+export type SocketOf = (handle: TcpHandle) => TcpSocket
+
+const socketKey: unique symbol = Symbol('virtual socket')
+const userBufferKey: unique symbol = Symbol('user buffer')
+/** Linux's `tcp_keepalive_time`. */
+const defaultKeepAliveSeconds = 7200
+
+const { TCP, constants } = binding<{
+  TCP: { new (type: number): TcpHandle; prototype: TcpHandle }
+  constants: { SOCKET: number }
+}>('tcp_wrap')
+
+export function isTcpHandle(handle: object): handle is TcpHandle {
+  return handle instanceof TCP
+}
+
+/**
+ * @param beforeAccept is called before a server gets a connection
+ * @returns a function that finds the socket of a handle
+ */
+export function replaceTcpHandles(
+  current: () => HostSockets,
+  beforeAccept: (server: Server) => void,
+): SocketOf {
+  const socketOf: SocketOf = (handle) =>
+    handle[socketKey] ?? attach(handle, new TcpSocket(current()))
+  override(TCP.prototype, openingMethods(socketOf, beforeAccept))
+  override(TCP.prototype, closingMethods(socketOf))
+  override(TCP.prototype, optionMethods(socketOf))
+  override(TCP.prototype, readingMethods(socketOf))
+  override(TCP.prototype, writingMethods(socketOf))
+  return socketOf
+}
+
+type Methods = ThisType<TcpHandle> & object
+
+function openingMethods(socketOf: SocketOf, beforeAccept: (server: Server) => void): Methods {
+  function bind(this: TcpHandle, address: string, port: number): number {
+    return statusOf(socketOf(this).bind(address, port))
+  }
+  function connect(this: TcpHandle, request: NativeRequest, address: string, port: number): number {
+    const done = (error?: ErrorCode) =>
+      request.oncomplete?.(statusOf(error), this, request, !error, !error)
+    return statusOf(socketOf(this).connect({ address, port }, done))
+  }
+  function listen(this: TcpHandle): number {
+    const error = socketOf(this).listen((socket) => {
+      const client = new TCP(constants.SOCKET)
+      attach(client, socket)
+      beforeAccept(this.owner)
+      this.onconnection(0, client)
+    })
+    return statusOf(error)
+  }
+  return { bind, bind6: bind, connect, connect6: connect, listen }
+}
+
+function closingMethods(socketOf: SocketOf): Methods {
+  const freeNativeHandle = TCP.prototype.close
+  const close = (handle: TcpHandle, how: 'close' | 'reset', done?: () => void): number => {
+    socketOf(handle).close(how, () => {
+      freeNativeHandle.call(handle)
+      done?.call(handle)
+    })
+    return 0
+  }
+  return {
+    shutdown(request: NativeRequest) {
+      socketOf(this).shutdown((error) => request.oncomplete?.(statusOf(error)))
+      return 0
+    },
+    close(done?: () => void) {
+      close(this, 'close', done)
+    },
+    reset(done?: () => void) {
+      return close(this, 'reset', done)
+    },
+  }
+}
+
+function optionMethods(socketOf: SocketOf): Methods {
+  const describe = (endpoint: Endpoint | undefined, result: object): number => {
+    if (endpoint === undefined) return statusOf('ENOTCONN')
+    const { address, port } = endpoint
+    Object.assign(result, { address, family: isIpv6(address) ? 'IPv6' : 'IPv4', port })
+    return 0
+  }
+  return {
+    getsockname(result: object) {
+      return describe(socketOf(this).local, result)
+    },
+    getpeername(result: object) {
+      return describe(socketOf(this).peer, result)
+    },
+    setKeepAlive(isOn: boolean, idleSeconds: number) {
+      socketOf(this).setKeepAlive(isOn ? (idleSeconds || defaultKeepAliveSeconds) * 1e6 : 0)
+      return 0
+    },
+    setNoDelay: () => 0,
+    setTypeOfService: () => 0,
+    getTypeOfService: () => 0,
+    ref() {
+      socketOf(this).hasRef = true
+    },
+    unref() {
+      socketOf(this).hasRef = false
+    },
+    hasRef() {
+      return socketOf(this).hasRef
+    },
+  }
+}
+
+function readingMethods(socketOf: SocketOf): Methods {
+  return {
+    // Otherwise the parser of `node:http` would read from the native handle directly.
+    _consumed: true,
+    readStart() {
+      socketOf(this).startReading()
+      return 0
+    },
+    readStop() {
+      socketOf(this).stopReading()
+      return 0
+    },
+    useUserBuffer(buffer: Uint8Array) {
+      this[userBufferKey] = buffer
+    },
+    hasPendingRead() {
+      return socketOf(this).isReadable
+    },
+    get bytesRead() {
+      return socketOf(this).bytesRead
+    },
+  }
+}
+
+function writingMethods(socketOf: SocketOf): Methods {
+  const writeText = (encoding: BufferEncoding) =>
+    function (this: TcpHandle, request: NativeRequest | null, text: string) {
+      return write(socketOf(this), request, Buffer.from(text, encoding))
+    }
+  return {
+    writeAsciiString: writeText('ascii'),
+    writeLatin1String: writeText('latin1'),
+    writeUcs2String: writeText('ucs2'),
+    writeUtf8String: writeText('utf8'),
+    writeBuffer(request: NativeRequest | null, bytes: Uint8Array) {
+      const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+      return write(socketOf(this), request, view)
+    },
+    writev(request: NativeRequest | null, chunks: unknown[], areAllBuffers: boolean) {
+      const buffers = areAllBuffers ? (chunks as Uint8Array[]) : encodeChunks(chunks)
+      return write(socketOf(this), request, Buffer.concat(buffers))
+    },
+    get bytesWritten() {
+      return socketOf(this).bytesWritten
+    },
+    get writeQueueSize() {
+      return socketOf(this).waitingBytes
+    },
+  }
+}
+
+/** In the list, each chunk is followed by its encoding. */
+function encodeChunks(list: readonly unknown[]): Uint8Array[] {
+  const buffers: Uint8Array[] = []
+  for (let index = 0; index < list.length; index += 2) {
+    const chunk = list[index] as string | Uint8Array
+    const encoding = list[index + 1] as BufferEncoding
+    buffers.push(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk)
+  }
+  return buffers
+}
+
+/** Recent versions of Node.js pass no request, and expect one as the result if the write has to wait. */
+function write(socket: TcpSocket, given: NativeRequest | null, bytes: Buffer): number | object {
+  const request: NativeRequest & { writeStatus?: null } = given ?? { writeStatus: null }
+  const result = socket.write(bytes, (error) => request.oncomplete?.(statusOf(error)))
+  const { streamBaseState: state, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = streams
+  state[kBytesWritten] = bytes.length
+  state[kLastWriteWasAsync] = Number(result === 'waiting')
+  if (kLastWriteErr !== undefined) state[kLastWriteErr] = 0
+  if (result === 'waiting') return given === null ? request : 0
+  return result === 'sent' ? 0 : statusOf(result)
+}
+
+function attach(handle: TcpHandle, socket: TcpSocket): TcpSocket {
+  handle[socketKey] = socket
+  socket.reader = readerFor(handle)
+  return socket
+}
+
+function readerFor(handle: TcpHandle): Reader {
+  const { streamBaseState: state, kReadBytesOrError, kArrayBufferOffset } = streams
+  return {
+    get maxBytes() {
+      return handle[userBufferKey]?.length
+    },
+    data(bytes) {
+      state[kReadBytesOrError] = bytes.length
+      state[kArrayBufferOffset] = 0
+      const userBuffer = handle[userBufferKey]
+      if (userBuffer === undefined) {
+        // A real read has an `ArrayBuffer` of its own, and some programs rely on that.
+        handle.onread(new Uint8Array(bytes).buffer)
+        return
+      }
+      userBuffer.set(bytes)
+      handle[userBufferKey] = handle.onread() ?? userBuffer
+    },
+    end: () => failRead(handle, 'EOF'),
+    fail: (code) => failRead(handle, code),
+  }
+}

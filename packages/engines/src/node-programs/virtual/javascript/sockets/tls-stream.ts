@@ -1,0 +1,57 @@
+import { binding, type ErrorCode, failRead, type ReadableHandle, statusOf } from './bindings.ts'
+import { isTcpHandle, type SocketOf } from './tcp-handle.ts'
+import type { TcpSocket } from './tcp-socket.ts'
+
+/** A native stream that calls JavaScript for its input and output. */
+interface JsStream {
+  readBuffer(bytes: Buffer): void
+  emitEOF(): void
+  finishWrite(request: object, status: number): void
+  finishShutdown(request: object, status: number): void
+}
+
+const { JSStream } = binding<{ JSStream: new () => JsStream }>('js_stream')
+
+/** OpenSSL would use a `TCP` handle natively, without its replaced methods. This gives it a `JSStream` instead. */
+export function routeTlsThroughSockets(socketOf: SocketOf): void {
+  const tls = binding<{ wrap(handle: object, ...rest: unknown[]): ReadableHandle }>('tls_wrap')
+  const { wrap } = tls
+  tls.wrap = (handle, ...rest) => {
+    if (!isTcpHandle(handle)) return wrap(handle, ...rest)
+    const socket = socketOf(handle)
+    const stream = streamOver(socket)
+    const tlsHandle = wrap(stream, ...rest)
+    socket.reader = {
+      data: (bytes) => stream.readBuffer(bytes),
+      end: () => stream.emitEOF(),
+      // A `JSStream` has no way to pass on an error.
+      fail: (code) => failRead(tlsHandle, code),
+    }
+    return tlsHandle
+  }
+}
+
+function streamOver(socket: TcpSocket): JsStream {
+  const stream = new JSStream()
+  return Object.assign(stream, {
+    isClosing: () => false,
+    onreadstart() {
+      socket.startReading()
+      return 0
+    },
+    onreadstop() {
+      socket.stopReading()
+      return 0
+    },
+    onshutdown(request: object) {
+      socket.shutdown((error) => stream.finishShutdown(request, statusOf(error)))
+      return 0
+    },
+    onwrite(request: object, buffers: Buffer[]) {
+      const done = (error?: ErrorCode) => stream.finishWrite(request, statusOf(error))
+      const result = socket.write(Buffer.concat(buffers), done)
+      if (result === 'sent') setImmediate(done)
+      return result === 'sent' || result === 'waiting' ? 0 : statusOf(result)
+    },
+  })
+}

@@ -1,0 +1,41 @@
+import type { Server, Socket } from 'node:net'
+import { binding, override, privateKey } from './bindings.ts'
+import type { HostSockets } from './host-sockets.ts'
+
+type NativeClass = { readonly prototype: object }
+
+/** Ends the test when the program uses a part of the network that has no virtual form. */
+export function reportUnsupported(current: () => HostSockets): void {
+  const stop = (action: string): never => current().link.escape(action)
+  const forbid = (action: string, owner: object, names: readonly string[]): void => {
+    for (const name of names) override(owner, { [name]: () => stop(action) })
+  }
+  const { UDP } = binding<{ UDP: NativeClass }>('udp_wrap')
+  const { Pipe } = binding<{ Pipe: NativeClass }>('pipe_wrap')
+  const { TCP } = binding<{ TCP: NativeClass }>('tcp_wrap')
+  const udpMethods = ['open', 'bind', 'bind6', 'connect', 'connect6', 'send', 'send6']
+  forbid('used UDP', UDP.prototype, udpMethods)
+  forbid('used a Unix socket', Pipe.prototype, ['bind', 'listen', 'connect'])
+  forbid('opened a socket by its file descriptor', TCP.prototype, ['open'])
+  forbid('opened the inspector', binding('inspector'), ['open'])
+  forbid('used node:cluster', process.getBuiltinModule('node:cluster'), ['fork'])
+
+  const net = process.getBuiltinModule('node:net')
+  const { listen } = net.Server.prototype
+  override(net.Server.prototype, {
+    listen(this: Server, ...args: unknown[]) {
+      if (Object(args[0]).fd >= 0) stop('listened on a file descriptor')
+      return Reflect.apply(listen, this, args)
+    },
+  })
+  // The native layer of HTTP/2 is out of reach. But each session marks its socket and then calls this method.
+  // A server that only offers HTTP/2 still works for clients that choose HTTP/1.1.
+  const { setNoDelay } = net.Socket.prototype
+  override(net.Socket.prototype, {
+    setNoDelay(this: Socket, noDelay?: boolean) {
+      const session = privateKey(this, 'kBoundSession')
+      if (session !== undefined && Reflect.get(this, session)) stop('used HTTP/2')
+      return setNoDelay.call(this, noDelay)
+    },
+  })
+}
