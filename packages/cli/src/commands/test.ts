@@ -3,7 +3,9 @@ import { type RunListeners, recordingOfTest } from '@quorate/core/maelstrom'
 import { planCommand, testProgram } from '@quorate/engines/node-programs/test'
 import { testJson } from '@quorate/engines/node-programs/test-document'
 import {
+  isSearch,
   optionsReplacedByPlan,
+  optionsReplacedBySystem,
   type TestOptions,
   testOptions,
   withDefaults,
@@ -32,7 +34,10 @@ const defaultStore = 'store'
 export function addTest(program: Command): void {
   const command = program
     .command('test')
-    .argument('[args...]', 'arguments for the program; put -- before them if they begin with -')
+    .argument(
+      '[args...]',
+      'the file of a system; or, with --bin, arguments for the program, after -- if they begin with -',
+    )
   addFlags(command, { ...testOptions, store: { ...testOptions.store, default: defaultStore } })
     .option('--log-stderr', 'print what the nodes write to standard error')
     .option('--log-net-send', 'print each message when it is sent')
@@ -42,14 +47,22 @@ export function addTest(program: Command): void {
     .addHelpText(
       'after',
       `
-A node reads messages from standard input and writes them to standard output,
-as one JSON object per line: Maelstrom's protocol. Programs in JavaScript,
-Python, Go and Rust run in virtual time, where a seed repeats a run, a power
-loss takes unsynced writes, and a failure is shrunk. Others run in real time.
+A system is a cluster of ordinary Node.js programs with their own sockets, which
+one file describes (quorate new NAME --system). Unless --fault or --plan is
+given, its test is a search of 30 seeds, with --time-limit 20 and --rate 10.
+
+With --bin, a node reads messages from standard input and writes them to
+standard output, as one JSON object per line: Maelstrom's protocol.
+
+Systems, and nodes in JavaScript, Python, Go and Rust, run in virtual time,
+where a seed repeats a run, a power loss takes unsynced writes, and a failure
+is shrunk. Other nodes run in real time.
 
 Exit codes: 0 held, 1 violated, 2 usage error, 3 inconclusive.
 
 Examples:
+  quorate test ./register.system.ts
+  quorate test ./register.system.ts --fault isolate:n0@5s+30s
   quorate test -w echo --bin echo.py --node-count 1 --time-limit 10
   quorate test -w broadcast --bin node.js --time-limit 20 --nemesis partition
   quorate test -w lin-kv --bin ./raft --fault loss:5%@0s --test-count 20
@@ -57,15 +70,32 @@ Examples:
   quorate test --bin node.js --plan store/latest/shrunk.json --open`,
     )
     .action(async (args: string[], output: Output) => {
-      const given = givenOptions(command, testOptions)
-      checkFlagsBesidePlan(given)
-      process.exitCode = await test({ store: defaultStore, ...given, args }, output)
+      const flags = givenOptions(command, testOptions)
+      const given = { ...flags, ...(flags.bin === undefined ? systemOf(args) : { args }) }
+      checkFlags(given)
+      process.exitCode = await test({ store: defaultStore, ...given }, output)
     })
 }
 
-function checkFlagsBesidePlan(given: TestOptions): void {
-  const replaced = optionsReplacedByPlan(given).map((name) => [name, testOptions[name]])
-  const [flag] = givenFlagNames(Object.fromEntries(replaced), given)
+function systemOf([system, ...more]: readonly string[]): TestOptions {
+  if (system === undefined)
+    throw new UsageError(
+      "give the file of a system, or a node that speaks Maelstrom's protocol with --bin",
+    )
+  if (more.length > 0)
+    throw new UsageError(`a test runs one system, but '${more[0]}' follows ${system}`)
+  return { system }
+}
+
+function checkFlags(given: TestOptions): void {
+  const firstFlag = (names: readonly (keyof TestOptions)[]) =>
+    givenFlagNames(Object.fromEntries(names.map((name) => [name, testOptions[name]])), given)[0]
+  const ofNodes = firstFlag(optionsReplacedBySystem(given))
+  if (ofNodes !== undefined)
+    throw new UsageError(
+      `${ofNodes} does not apply to a system. If ${given.system} is a node that speaks Maelstrom's protocol, put --bin before it`,
+    )
+  const flag = firstFlag(optionsReplacedByPlan(given))
   if (flag !== undefined)
     throw new UsageError(
       `${flag} has no effect beside --plan, which describes the whole run: edit that file instead`,
@@ -76,12 +106,7 @@ async function test(options: TestOptions, output: Output): Promise<number> {
   const replayOf = (seed: number, ...more: string[]) =>
     commandWith(
       (flag) => ['--seed', '--test-count', '--junit'].includes(flag),
-      [
-        '--seed',
-        String(seed),
-        ...(options.budget === undefined ? [] : ['--test-count', '1']),
-        ...more,
-      ],
+      ['--seed', String(seed), ...(isSearch(options) ? ['--test-count', '1'] : []), ...more],
     )
   const listeners = listenersOf(output)
   const isLogged = withDefaults(options).testCount > 1 && options.plan === undefined
@@ -105,7 +130,7 @@ async function test(options: TestOptions, output: Output): Promise<number> {
     const address: Found['address'] = async (files) =>
       (await import('../lab/lab-address.ts')).recordingAddress(
         files,
-        options.bin,
+        options.system ?? options.bin ?? '',
         recordingOfTest(shrunk ?? shown),
       )
     const command =

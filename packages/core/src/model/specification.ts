@@ -18,7 +18,7 @@ declare const noValue: unique symbol
  * No value has this type. As an alternative in a callback's return type, it stops TypeScript from widening
  * `{ kind: 'read' }` to `{ kind: string }` before it has inferred the protocol's commands.
  */
-type Literals = ('' | { readonly [field: string]: Literals }) & { readonly [noValue]: never }
+export type Literals = ('' | { readonly [field: string]: Literals }) & { readonly [noValue]: never }
 
 /** What a client knows when it chooses its next command. */
 export interface ClientContext {

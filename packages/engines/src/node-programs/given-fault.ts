@@ -17,3 +17,19 @@ export function parseGivenFault(spec: string, nodeIds: readonly string[]): TestF
     throw new RangeError(`fault '${spec}': ${why}`)
   }
 }
+
+/** @throws RangeError for a kind of fault or a nemesis that needs Maelstrom's messages */
+export function checkFaultsOfSystem(kinds: readonly string[]): void {
+  const ofMessages = kinds.find((kind) =>
+    /^(duplicate|reorder|redeliver|drop|deliver|hold|repeat)$/.test(kind),
+  )
+  if (ofMessages)
+    throw new RangeError(
+      `${ofMessages} does not apply to a system, whose connections are ordered and reliable: try loss, delay or reset`,
+    )
+  const request = kinds.find((kind) => /^(snapshot|transfer|remove|members)$/.test(kind))
+  if (request)
+    throw new RangeError(
+      `${request} does not apply to a system: make it a request of the system's client`,
+    )
+}

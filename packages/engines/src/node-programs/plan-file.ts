@@ -6,12 +6,13 @@ import {
   parseJson,
   type TestPlan,
   type TestSettings,
+  workloadNamed,
 } from '@quorate/core/maelstrom'
 import { isAimed } from '@quorate/core/maelstrom/harness/test-fault'
 import { oneOf, onOrOff, repeatedText, text, wholeNumber } from '../input/option-types.ts'
 import { readText } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
-import { parseGivenFault } from './given-fault.ts'
+import { checkFaultsOfSystem, parseGivenFault } from './given-fault.ts'
 import { maxNodes } from './test-options.ts'
 import { storedSettingsShape, withDefaultSettings } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
@@ -41,23 +42,31 @@ const planShape: JsonShape = {
 }
 
 /** @throws RangeError for a fault that cannot be parsed, or that names a node which does not exist */
-export function checkGivenFaults({ faults, nodeIds }: TestSettings): void {
-  for (const spec of faults) parseGivenFault(spec, nodeIds)
+export function checkGivenFaults({ faults, nodeIds, nemeses, workload }: TestSettings): void {
+  const kinds = faults.map((spec) => parseGivenFault(spec, nodeIds).action.kind)
+  if (workloadNamed(workload).system) checkFaultsOfSystem([...kinds, ...nemeses])
 }
 
-/** @throws UsageError unless the file holds a valid plan */
-export async function readPlan(path: string): Promise<TestPlan> {
+/**
+ * @param system the file of the system that is to run the plan, which is loaded already
+ * @throws UsageError unless the file holds a valid plan
+ */
+export async function readPlan(path: string, system?: string): Promise<TestPlan> {
   try {
     const data = parseJson(readText(path))
     if (!isObject(data) || data.schema !== schema)
       throw new RangeError(`it is not a plan, whose "schema" is "${schema}"`)
     checkShape(data, planShape, 'the plan')
     const stored = data as unknown as TestPlan
-    const settings = withDefaultSettings(stored.settings)
+    const settings = withDefaultSettings({
+      ...stored.settings,
+      ...(system && { workload: system }),
+    })
     const plan = { ...stored, settings }
     checkNodeIds(settings)
+    if (system === undefined) await loadWorkload(settings.workload)
+    checkHosts(settings)
     checkGivenFaults(settings)
-    await loadWorkload(settings.workload)
     checkRequests(plan)
     for (const spec of plan.faults) {
       const fault = parseGivenFault(spec, settings.nodeIds)
@@ -80,6 +89,12 @@ function checkNodeIds({ nodeIds }: TestSettings): void {
     throw new RangeError(
       `settings.nodeIds must be 1 to ${maxNodes} names in order, such as n0, n1 and n2`,
     )
+}
+
+function checkHosts({ workload, nodeIds }: TestSettings): void {
+  const hosts = workloadNamed(workload).system?.roles.size ?? nodeIds.length
+  if (hosts !== nodeIds.length)
+    throw new RangeError(`it was made for ${nodeIds.length} hosts, but ${workload} has ${hosts}`)
 }
 
 function checkRequests({ settings, requests }: TestPlan): void {

@@ -12,11 +12,13 @@ import {
 import { UsageError } from '../usage-error.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
-import { lockstepProgramOf } from './virtual/lockstep-program.ts'
+import type { LoadedSystem } from './systems/system-file.ts'
+import { lockstepProgramOf, systemProgramOf } from './virtual/lockstep-program.ts'
 import { type NativeCommand, nativeCommandOf } from './virtual/native-command.ts'
 
 export interface RunnerOptions {
-  readonly bin: string
+  /** The program that is one node, or a system. */
+  readonly program: string | LoadedSystem
   readonly args: readonly string[]
   readonly isRealTime: boolean
   readonly signal: AbortSignal
@@ -42,7 +44,7 @@ export class ProgramRunner {
 
   /** @throws UsageError if there is no such program */
   constructor(options: RunnerOptions) {
-    const bin = programPath(options.bin)
+    const bin = typeof options.program === 'string' ? programPath(options.program) : ''
     // The nodes run elsewhere, so a path such as the script of `--bin node` must not be relative.
     const args = options.args.map((arg) =>
       /[./]/.test(arg) && existsSync(arg) ? resolve(arg) : arg,
@@ -61,7 +63,11 @@ export class ProgramRunner {
 
   async prepare(): Promise<void> {
     if (this.#options.isRealTime) return
-    const adapter = await lockstepProgramOf(this.#command, this.#options.signal)
+    const { program, signal } = this.#options
+    const adapter =
+      typeof program === 'string'
+        ? await lockstepProgramOf(this.#command, signal)
+        : systemProgramOf(program, this.#command.directory)
     if ('unsupported' in adapter) this.#fallBack(adapter.unsupported)
     else this.#virtual = adapter
   }
@@ -80,7 +86,10 @@ export class ProgramRunner {
       if (this.#virtual) return await this.runVirtually(planOf(), listeners, onProgress)
     } catch (error) {
       if (!(error instanceof EscapedAdapter)) throw error
-      this.#fallBack(`${error.message}, which virtual time cannot control.`)
+      const isSystem = typeof this.#options.program !== 'string'
+      this.#fallBack(
+        isSystem ? error.message : `${error.message}, which virtual time cannot control.`,
+      )
     }
     const plan = planOf()
     const needsAdapter = plan.faults.find((spec) =>
@@ -134,7 +143,9 @@ export class ProgramRunner {
     rmSync(this.#command.directory, removal)
   }
 
+  /** @throws UsageError for a system, since only virtual time can inject faults into its sockets */
   #fallBack(reason: string): void {
+    if (typeof this.#options.program !== 'string') throw new UsageError(reason)
     this.#virtual?.close()
     this.#virtual = undefined
     this.realTimeReason = reason

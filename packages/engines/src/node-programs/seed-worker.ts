@@ -5,6 +5,7 @@ import { EscapedAdapter, testReportOf } from '@quorate/core/maelstrom'
 import { UsageError } from '../usage-error.ts'
 import { ProgramRunner } from './program-runner.ts'
 import { type SeedResult, seedResultOf } from './seed-result.ts'
+import { loadSystem } from './systems/system-file.ts'
 import type { TestOptions } from './test-options.ts'
 import { plansOf } from './test-plans.ts'
 
@@ -16,10 +17,11 @@ export type SeedAnswer = SeedResult | undefined
 const options = workerData as TestOptions
 const port = parentPort!
 const closing = new AbortController()
-const { bin, args = [] } = options
-const planOf = await plansOf(options)
+const { bin = '', args = [] } = options
+const system = options.system === undefined ? undefined : await loadSystem(options.system)
+const planOf = await plansOf(options, system)
 const runner = new ProgramRunner({
-  bin,
+  program: system ?? bin,
   args,
   isRealTime: false,
   signal: closing.signal,

@@ -31,8 +31,10 @@ import { UsageError } from '../usage-error.ts'
 
 /** The flags of `quorate test`, in camel case. Times are in seconds, and latencies in milliseconds. */
 export interface TestOptions {
+  /** A file that describes a system of Node.js programs. It replaces `bin` and `workload`, and the test is a search. */
+  readonly system?: string
   /** The program that is one node. */
-  readonly bin: string
+  readonly bin?: string
   /** The program's arguments. */
   readonly args?: readonly string[]
   /** Such as `echo`, `broadcast` or `txn-list-append`, or a file that exports a `UserWorkload` (default: `lin-kv`). */
@@ -110,6 +112,10 @@ const defaultsWithBudget = {
   testCount: Number.POSITIVE_INFINITY,
 } as const
 
+/** A request to a system costs more, since it crosses real HTTP parsers. Without a budget, its search has this many seeds. */
+const defaultsOfSystem = { timeLimit: 20, rate: 10, shrinkSeconds: 120 } as const
+const seedsOfSystem = 30
+
 /** Any edit of a program can change its timing, so a stored plan holds only if it does under this many seeds. */
 const schedulesPerPlan = 20
 
@@ -151,11 +157,11 @@ const nemesisList: OptionType<TestSettings['nemeses']> = {
 
 /** The options of a test. Its flags, its validation, a plan's settings and the replay command follow from this table. */
 export const testOptions = {
+  system: { type: text },
   bin: {
     type: text,
     flag: '--bin <program>',
     help: 'the program that is one node',
-    required: true,
     besidePlan: true,
   },
   args: { type: repeatedText },
@@ -371,11 +377,18 @@ export const testOptions = {
   },
 } as const satisfies TableOf<TestOptions, PlanRole>
 
+/** Whether each seed has its own latency and mix of faults. A system is searched unless the faults are given. */
+export function isSearch({ budget, system, fault, plan }: TestOptions): boolean {
+  return budget !== undefined || (system !== undefined && !fault?.length && plan === undefined)
+}
+
 export function withDefaults(given: TestOptions) {
   const ofPlan = given.plan !== undefined && { testCount: schedulesPerPlan }
   return {
     ...tableDefaults(testOptions),
     ...(given.budget !== undefined && defaultsWithBudget),
+    ...(given.system !== undefined && { ...defaultsOfSystem, workload: given.system }),
+    ...(given.budget === undefined && isSearch(given) && { testCount: seedsOfSystem }),
     ...ofPlan,
     ...given,
   }
@@ -384,8 +397,31 @@ export function withDefaults(given: TestOptions) {
 /** @throws UsageError that names a missing or unknown option, or one with a wrong type or value */
 export function validTestOptions(given: TestOptions): TestOptions {
   const options = validOptions(given, tableShapes(testOptions))
-  if (options.bin === undefined) throw new UsageError('bin is missing: give the program to test')
+  if (options.bin === undefined && options.system === undefined)
+    throw new UsageError('bin is missing: give the program to test, or a system')
+  const [unused] = optionsReplacedBySystem(options)
+  if (unused) throw new UsageError(`${unused} does not apply to a system`)
   return options
+}
+
+const notForSystems = [
+  'bin',
+  'workload',
+  'nodeCount',
+  'topology',
+  'consistencyModels',
+  'keyCount',
+  'maxTxnLength',
+  'maxWritesPerKey',
+  'orderedLinks',
+  'maxMedianLatency',
+  'maxLatency',
+  'realTime',
+] as const
+
+/** The given options that only Maelstrom's nodes and workloads have. */
+export function optionsReplacedBySystem(given: TestOptions): (keyof TestOptions)[] {
+  return given.system === undefined ? [] : notForSystems.filter((name) => given[name] !== undefined)
 }
 
 /** The given options that have no effect, because a stored plan describes the whole run. */

@@ -1,8 +1,10 @@
 import { drawPlan, nemeses, type TestPlan } from '@quorate/core/maelstrom'
+import { basicNemeses } from '@quorate/core/maelstrom/harness/settings'
 import { drawSwarmPlan } from '@quorate/core/maelstrom/harness/swarm'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { checkGivenFaults, readPlan } from './plan-file.ts'
-import { type TestOptions, withDefaults } from './test-options.ts'
+import type { LoadedSystem } from './systems/system-file.ts'
+import { isSearch, type TestOptions, withDefaults } from './test-options.ts'
 import { settingsBesidePlan, settingsOf } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
 
@@ -10,15 +12,15 @@ import { loadWorkload } from './user-workload.ts'
 export type Plans = (index: number, isVirtual: boolean) => TestPlan
 
 /** @throws UsageError for a plan or a workload that cannot be read. Bad settings are refused with the first plan. */
-export async function plansOf(given: TestOptions): Promise<Plans> {
+export async function plansOf(given: TestOptions, system?: LoadedSystem): Promise<Plans> {
   if (given.plan !== undefined) {
     if (given.budget !== undefined) throw new UsageError('give --plan or --budget, not both')
-    const plan = await readPlan(given.plan)
+    const plan = await readPlan(given.plan, given.system)
     const settings = { ...plan.settings, ...settingsBesidePlan(given) }
     return (index) => ({ ...plan, settings, seed: (given.seed ?? plan.seed) + index })
   }
   const { workload, seed } = withDefaults(given)
-  await loadWorkload(workload)
+  if (!system) await loadWorkload(workload)
   const latency = {
     ...(given.latency !== undefined && { latencyMs: given.latency }),
     ...(given.latencyDist !== undefined && { latencyDistribution: given.latencyDist }),
@@ -27,12 +29,13 @@ export async function plansOf(given: TestOptions): Promise<Plans> {
     withUsageErrors(() => {
       const settings = settingsOf(given)
       checkGivenFaults(settings)
-      if (given.budget === undefined) return drawPlan(settings, seed + index)
+      if (!isSearch(given)) return drawPlan(settings, seed + index)
       const chosen =
         given.nemesis ??
+        (system && (system.nemeses ?? basicNemeses)) ??
         defaultNemeses(workload).filter((name) => isVirtual || worksInRealTime(name))
       const plan = drawSwarmPlan({ ...settings, nemeses: chosen }, seed + index, latency)
-      return given.nemesis ? plan : { ...plan, skipsUnsupported: true }
+      return given.nemesis || system ? plan : { ...plan, skipsUnsupported: true }
     })
 }
 

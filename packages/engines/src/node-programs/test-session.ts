@@ -115,8 +115,11 @@ async function runSeeds(
     index < (isStoredPlan && !runner.isVirtual ? 1 : runs) &&
     !job.signal.aborted &&
     (index === 0 || job.wallSeconds < (search?.seconds ?? Number.POSITIVE_INFINITY))
-  const searchLine = (done: number) =>
-    `${pluralize(done, 'seed')} without a violation, ${wallTime(Math.max(0, Math.round((search?.seconds ?? 0) - job.wallSeconds)))} left`
+  const searchLine = (done: number) => {
+    const seconds = Math.max(0, Math.round((search?.seconds ?? 0) - job.wallSeconds))
+    const left = Number.isFinite(seconds) ? wallTime(seconds) : runs - done
+    return `${pluralize(done, 'seed')} without a violation, ${left} left`
+  }
   const runHere = async (index: number, heard = listeners): Promise<void> => {
     const startMs = performance.now()
     const which = search ? `run ${index + 1}: ` : runs > 1 ? `run ${index + 1} of ${runs}: ` : ''

@@ -48,15 +48,18 @@ export function withDefaultSettings(stored: TestSettings): TestSettings {
 export function settingsOf(given: TestOptions): TestSettings {
   const options = withDefaults(given)
   const { workload, nodeCount } = options
-  const nodeIds = Array.from(
-    { length: nodeCount ?? 5 },
-    (_, node) => `n${nodeCount === undefined ? node + 1 : node}`,
-  )
-  const clients = options.concurrency ?? `${workloadNamed(workload).clientsPerNode ?? 1}n`
+  const { system, clientsPerNode = 1 } = workloadNamed(workload)
+  const nodeIds = system
+    ? [...system.roles.keys()]
+    : Array.from(
+        { length: nodeCount ?? 5 },
+        (_, node) => `n${nodeCount === undefined ? node + 1 : node}`,
+      )
+  const clients = options.concurrency ?? `${clientsPerNode}n`
   return {
     ...(copySettings(options, copiedOptions) as CopiedSettings),
     nodeIds,
-    concurrency: concurrencyOf(String(clients), nodeIds.length),
+    concurrency: concurrencyOf(String(clients), (system?.clients ?? nodeIds).length),
   }
 }
 

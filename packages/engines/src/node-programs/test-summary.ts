@@ -8,6 +8,7 @@ import {
   type TestProperty,
   type TestRun,
 } from '@quorate/core/maelstrom'
+import { hostsOf } from '@quorate/core/maelstrom/harness/settings'
 import type { TestFault } from '@quorate/core/maelstrom/harness/test-fault'
 import {
   evidenceOf,
@@ -42,7 +43,7 @@ export function headline({ shown: { run }, isVirtual, seeds }: Finding): string 
   const { workload, nodeIds } = run.plan.settings
   const range =
     seeds.length > 1 ? `seeds ${seeds[0]?.seed} to ${seeds.at(-1)?.seed}` : `seed ${run.plan.seed}`
-  return `${workload}, ${pluralize(nodeIds.length, 'node')}, ${range}, in ${isVirtual ? 'virtual' : 'real'} time`
+  return `${workload}, ${pluralize(nodeIds.length, run.connections ? 'host' : 'node')}, ${range}, in ${isVirtual ? 'virtual' : 'real'} time`
 }
 
 /** A property's name, its marked status, and why it has that status. */
@@ -66,6 +67,7 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
   } = report
   const failed = finding.seeds.filter(({ verdict }) => verdict !== 'held').map(({ seed }) => seed)
   const rows: (readonly [string, string] | false | undefined)[] = [
+    run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
     finding.seeds.length > 1 && [
       'seeds',
       `${finding.seeds.length - failed.length} of ${finding.seeds.length} held${failed.length > 0 ? `; not ${listed(failed)}` : ''}${failed.length > 0 && report.verdict === 'held' ? ', which exercised too little' : ''}. This is seed ${report.seed}`,
@@ -76,7 +78,7 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
     ],
     [
       'messages',
-      `${count(messages.servers)} between nodes and services, ${Number(messages.perOperation.toFixed(2))} per operation`,
+      `${count(messages.servers)} ${run.connections ? 'on connections' : 'between nodes and services'}, ${Number(messages.perOperation.toFixed(2))} per operation`,
     ],
     stable?.['1'] !== undefined && [
       'stable latency',
@@ -107,6 +109,12 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
   return rows.filter((row) => row !== false && row !== undefined)
 }
 
+/** `server n0, n1; client n2`. */
+function hostsText(roles: ReadonlyMap<string, string>): string {
+  const namesOf = (role: string) => [...roles.keys()].filter((name) => roles.get(name) === role)
+  return [...new Set(roles.values())].map((role) => `${role} ${listed(namesOf(role))}`).join('; ')
+}
+
 function notReplayable({ isVirtual }: Finding): string {
   return isVirtual
     ? 'not replayable: a second run of this seed was different, so something in the program escapes virtual time. Confirm the result with --real-time'
@@ -132,8 +140,11 @@ export function warnings({ run, report }: CheckedRun): string[] {
     ({ node, text, count: times }) =>
       `${node} logged ${times === 1 ? 'an exception' : `an exception ${times} times`}: ${text}`,
   )
-  const isUnaimed = run.nemesis.hasGuessedLeader && run.facts.leader === undefined
+  // Many systems have no leader, and their search aims at one unasked.
+  const isUnasked = run.connections && run.plan.isSwarm
+  const isUnaimed = run.nemesis.hasGuessedLeader && run.facts.leader === undefined && !isUnasked
   return [
+    ...[...run.warnings].slice(0, maxWarningsOfKind),
     ...silent.slice(0, maxWarningsOfKind),
     ...thrown.slice(0, maxWarningsOfKind),
     ...(isUnaimed
@@ -180,7 +191,7 @@ function durationText({ action, atMicros, forMicros }: TestFault, endMicros: num
 /** The faults, lost writes and requests of a run in the order of time, as a time and a sentence each. */
 export function planRows(run: TestRun): string[][] {
   const { plan, nemesis } = run
-  const { nodeIds } = plan.settings
+  const { clients: nodeIds } = hostsOf(plan.settings)
   const ofDisks = nemesis.lostWrites.map(
     ({ atMicros, node, what }) => [atMicros, `${node}’s disk: ${what}`] as const,
   )

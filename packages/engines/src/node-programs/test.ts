@@ -9,8 +9,10 @@ import { OutputFile } from '../output/output-file.ts'
 import { junitReport } from './junit-report.ts'
 import { planText } from './plan-file.ts'
 import { ProgramRunner } from './program-runner.ts'
+import { loadSystem } from './systems/system-file.ts'
 import { type TestResult, testJson, testResult } from './test-document.ts'
 import {
+  isSearch,
   optionsReplacedByPlan,
   type TestOptions,
   testOptions,
@@ -24,7 +26,7 @@ import { TestStore } from './test-store.ts'
 import type { Finding } from './test-summary.ts'
 
 /**
- * Tests a program that speaks Maelstrom's protocol, as `quorate test` does. If the test is aborted, the result
+ * Tests a system, or a program that speaks Maelstrom's protocol, as `quorate test` does. If the test is aborted, the result
  * has the seeds that were done.
  * @throws the signal's reason if it is aborted before the first run has ended
  */
@@ -58,17 +60,17 @@ export async function testProgram(
   job: Job,
 ): Promise<{ readonly finding: Finding; store(): void } | undefined> {
   const options = withDefaults(given)
-  const { bin, args = [], realTime: isRealTime = false, testCount: runs } = options
+  const { bin = '', args = [], realTime: isRealTime = false, testCount: runs } = options
   const { signal, notify } = job
-  const search =
-    given.budget === undefined
-      ? undefined
-      : { seconds: budgetSecondsOf(given.budget), options: given }
-  const planOf = await plansOf(given)
+  const seconds =
+    given.budget === undefined ? Number.POSITIVE_INFINITY : budgetSecondsOf(given.budget)
+  const search = isSearch(given) ? { seconds, options: given } : undefined
+  const system = given.system === undefined ? undefined : await loadSystem(given.system)
+  const planOf = await plansOf(given, system)
   // Bad settings are refused before anything starts.
   const workload = workloadNamed(planOf(0, true).settings.workload).name
   const junit = given.junit === undefined ? undefined : new OutputFile(given.junit)
-  const runner = new ProgramRunner({ bin, args, isRealTime, signal, notify })
+  const runner = new ProgramRunner({ program: system ?? bin, args, isRealTime, signal, notify })
   try {
     const store =
       given.store === undefined ? undefined : new TestStore(given.store, workload, notify)
@@ -122,13 +124,14 @@ export function planCommand(options: TestOptions, storePath: string, ...flags: s
 /** The command that has these options as its flags, for one seed. */
 function commandOf(options: TestOptions, seed: number): string {
   const { bin: _bin, testCount: _count, shrink: _shrink, junit: _junit, ...rest } = options
-  const ofSeed = { ...rest, seed, ...(rest.budget !== undefined && { testCount: 1 }) }
+  const ofSeed = { ...rest, seed, ...(isSearch(rest) && { testCount: 1 }) }
   const replaced: readonly string[] = optionsReplacedByPlan(options)
   const effective = Object.entries(ofSeed).filter(([name]) => !replaced.includes(name))
   return command(flagWords(testOptions, Object.fromEntries(effective)), options)
 }
 
-function command(flags: readonly string[], { bin, args = [] }: TestOptions): string {
+function command(flags: readonly string[], { system, bin = '', args = [] }: TestOptions): string {
   const program = ['--bin', bin, ...(args.length > 0 ? ['--', ...args] : [])]
-  return ['quorate', 'test', ...flags, ...program].map(shellWord).join(' ')
+  const words = system === undefined ? [...flags, ...program] : [system, ...flags]
+  return ['quorate', 'test', ...words].map(shellWord).join(' ')
 }

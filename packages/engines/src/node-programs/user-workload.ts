@@ -2,6 +2,11 @@ import { basename, extname } from 'node:path'
 import { isObject, type Json, type JsonObject, jsonText, parseJson } from '@quorate/core/maelstrom'
 import { registerWorkload } from '@quorate/core/maelstrom/harness/settings'
 import type {
+  WorkloadOperation,
+  WorkloadRequest,
+  WorkloadViolation,
+} from '@quorate/core/maelstrom/protocol/user-operations'
+import type {
   Invocation,
   PropertyResult,
   Workload,
@@ -13,33 +18,7 @@ import { examined } from '@quorate/core/model/verdict'
 import { oneLine, UsageError } from '../usage-error.ts'
 import { exportsOf } from '../user-files/user-protocol.ts'
 
-/** The body of a request, without its `msg_id`. */
-export interface WorkloadRequest {
-  readonly type: string
-  readonly [field: string]: unknown
-}
-
-/** A request and what became of it. */
-export interface WorkloadOperation {
-  readonly request: WorkloadRequest
-  /** `fail`: the node has answered with a definite error. `info`: the request may have an effect, even later. */
-  readonly outcome: 'ok' | 'fail' | 'info'
-  /** If it is `ok`: the fields of the reply, without `type`, `msg_id` and `in_reply_to`. */
-  readonly reply: { readonly [field: string]: unknown } | undefined
-  readonly errorCode: number | undefined
-  readonly node: string
-  /** Positions in the history. An operation is before another if its `end` is less than the other's `start`. */
-  readonly start: number
-  readonly end: number
-  /** Whether it is one of `finalRequests`. */
-  readonly isFinal: boolean
-}
-
-/** Why a property is violated, and the few operations that show it. Shrinking starts from those. */
-export interface WorkloadViolation {
-  readonly message: string
-  readonly operations?: readonly WorkloadOperation[]
-}
+export type { WorkloadOperation, WorkloadRequest, WorkloadViolation }
 
 /** The default export of a file that `quorate test -w ./FILE.ts` names. */
 export interface UserWorkload {
@@ -62,6 +41,10 @@ export interface UserWorkload {
 export async function loadWorkload(file: string): Promise<void> {
   if (!/\.[cm]?[jt]s$/.test(file)) return
   const given = Object((await exportsOf(file)).default) as Partial<UserWorkload>
+  if ('roles' in given)
+    throw new UsageError(
+      `${file} describes a system, which needs no --bin: run quorate test ${file}`,
+    )
   const checks = Object.values(Object(given.properties))
   if (
     typeof given.requests !== 'function' ||
@@ -74,14 +57,19 @@ export async function loadWorkload(file: string): Promise<void> {
   registerWorkload(file, workloadOf(file, given as UserWorkload))
 }
 
-function workloadOf(file: string, given: UserWorkload): Workload {
-  const guarded = <T>(name: string, act: () => T): T => {
+/** Makes a function that runs a member of the user's file, and names both in its errors. */
+export function guardOf(file: string) {
+  return <T>(name: string, act: () => T): T => {
     try {
       return act()
     } catch (error) {
       throw new UsageError(`${file}: ${name}: ${oneLine(thrownText(error))}`)
     }
   }
+}
+
+export function workloadOf(file: string, given: UserWorkload): Workload {
+  const guarded = guardOf(file)
   const final = guarded('finalRequests', () => given.finalRequests?.map(invocationOf))
   return {
     name: basename(file, extname(file)),
@@ -89,6 +77,10 @@ function workloadOf(file: string, given: UserWorkload): Workload {
     readOnly: [],
     generator(_settings, random) {
       const next = guarded('requests', () => given.requests(random))
+      if (typeof next !== 'function')
+        throw new UsageError(
+          `${file}: requests must return a function, as in (random) => () => ({ type: 'read' })`,
+        )
       return () => guarded('requests', () => invocationOf(next()))
     },
     ...(final?.length && { finalInvocations: () => final }),

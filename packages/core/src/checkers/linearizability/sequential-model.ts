@@ -71,6 +71,11 @@ export function sequentialModel<State, Command, Result>(
   }
 }
 
+/** The models of protocols and of systems are wrapped, so that their errors are already fit for the user. */
+function namesItsCause(error: unknown): boolean {
+  return error instanceof ProtocolError || Object(error).name === 'UsageError'
+}
+
 function partOf<Command>(
   { partition }: Pick<ModelDefinition<unknown, Command, unknown>, 'partition'>,
   command: Command,
@@ -79,7 +84,7 @@ function partOf<Command>(
   try {
     part = partition?.(command)
   } catch (error) {
-    if (error instanceof ProtocolError) throw error
+    if (namesItsCause(error)) throw error
     throw new ModelError(`partition throws ${String(error)}`)
   }
   return asPlain(() => plainText(part, 'what partition returns'))
@@ -215,8 +220,7 @@ class DataStates<State, Command, Result> extends BuiltInSpecification implements
               this.processes[operation],
             )
     } catch (error) {
-      // The error of a protocol's model already names its cause.
-      if (error instanceof ProtocolError) throw error
+      if (namesItsCause(error)) throw error
       throw new ModelError(`${what()} throws ${String(error)}`)
     }
     if (next instanceof Promise) {

@@ -8,21 +8,38 @@ import { sequentialModel } from '../linearizability/sequential-model.ts'
 import type { ShortestViolation } from '../linearizability/shortest-violation.ts'
 import { plainValueWords, resultWords } from './request-text.ts'
 
-/** An operation of a client that sends a protocol's own commands. Its command and its result are in hexadecimal. */
+/** An operation of a client that sends a protocol's own commands. Its command and its result are keys of a `ModelCodec`. */
 export type CommandOperation = Operation<string, string>
 
-/** A protocol's `model`, in the form that the linearizability checker takes. */
+/** Turns commands and results into texts that are equal only for equal values, and into words. */
+export interface ModelCodec {
+  commandKey(command: unknown): string
+  commandWords(command: unknown): string
+  resultKey(result: unknown): string
+  resultWords(key: string): string
+}
+
+export function compiledModelOf(protocol: Protocol): CompiledModel {
+  const { model, node, result: type } = protocol
+  return new CompiledModel(model as CommandModel, {
+    commandKey: (command) => toHex(encode(node.schema.command as Type<unknown>, command)),
+    commandWords: plainValueWords,
+    resultKey: (result) => toHex(type ? encode(type, result) : (result as Uint8Array)),
+    resultWords: (hex) => resultWords(protocol, fromHex(hex)),
+  })
+}
+
+/** The `model` of a protocol or of a system, in the form that the linearizability checker takes. */
 export class CompiledModel {
   readonly sequential: SequentialModel<string, string>
-  readonly #protocol: Protocol
+  readonly #codec: ModelCodec
   readonly #model: CommandModel
   /** The checker compares states by a text, so these are the states behind the texts. */
   readonly #states = new Map<string, unknown>()
   readonly #commands = new Map<string, unknown>()
 
-  constructor(protocol: Protocol) {
-    const model = protocol.model as CommandModel
-    this.#protocol = protocol
+  constructor(model: CommandModel, codec: ModelCodec) {
+    this.#codec = codec
     this.#model = model
     this.sequential = sequentialModel<string, string, string>({
       initial: this.#keyOf(model.initial),
@@ -40,7 +57,7 @@ export class CompiledModel {
 
   /** The form of a command in a history. */
   commandKey(command: unknown): string {
-    const key = toHex(encode(this.#protocol.node.schema.command as Type<unknown>, command))
+    const key = this.#codec.commandKey(command)
     this.#commands.set(key, command)
     return key
   }
@@ -95,19 +112,18 @@ export class CompiledModel {
   }
 
   #commandText(key: string): string {
-    return plainValueWords(this.#commands.get(key))
+    return this.#codec.commandWords(this.#commands.get(key))
   }
 
-  #resultText(hex: string): string {
-    return resultWords(this.#protocol, fromHex(hex))
+  #resultText(key: string): string {
+    return this.#codec.resultWords(key)
   }
 
   #step(state: string, command: string, client: number) {
     const copy = copyPlain(this.#states.get(state))
     const next = this.#model.step(copy, this.#commands.get(command), client)
     if (!next) return undefined
-    const { result: type } = this.#protocol
-    return { state: this.#keyOf(next[0]), result: toHex(type ? encode(type, next[1]) : next[1]) }
+    return { state: this.#keyOf(next[0]), result: this.#codec.resultKey(next[1]) }
   }
 
   #keyOf(state: unknown): string {

@@ -1,5 +1,5 @@
 import { microsPerSecond } from '../../model/index.ts'
-import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
+import type { HistoryEvent, Invocation, Workload } from '../protocol/workload.ts'
 import type { Facts } from './facts.ts'
 import type { Nemesis } from './nemesis.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
@@ -10,6 +10,7 @@ import { maxProbingMicros, probeIntervalMicros, type WorkloadClients } from './w
 
 interface RunParts {
   readonly plan: TestPlan
+  readonly workload: Workload
   readonly timeline: Timeline
   readonly clients: WorkloadClients
   readonly facts: Facts
@@ -42,8 +43,11 @@ export class CatchUp {
 
   get lagging(): string[] {
     const { plan, facts } = this.#run
+    const { system } = this.#run.workload
+    // In a system, only some roles may be replicas.
+    const isReplica = (node: string) => !system || facts.replicas.hasEverReported(node)
     return plan.settings.nodeIds.filter(
-      (node) => facts.replicas.indexOf(node) < (this.target ?? 0n),
+      (node) => isReplica(node) && facts.replicas.indexOf(node) < (this.target ?? 0n),
     )
   }
 

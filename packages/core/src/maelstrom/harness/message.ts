@@ -1,6 +1,8 @@
 import type { Micros } from '../../model/index.ts'
 import { isObject, type JsonObject, parseJson } from '../protocol/json.ts'
 
+import type { SegmentWords } from './connections/connection-words.ts'
+
 /** A message on its way. */
 export interface Message {
   /** Who really sent it. That differs from `src` if a node forwards a client's request. */
@@ -13,6 +15,8 @@ export interface Message {
   readonly sentMicros: Micros
   /** The number of the event in which it was sent. */
   readonly sentIn: number
+  /** Present if it is an event of a socket: what the trace hashes in place of its line, and its description. */
+  readonly segment?: { readonly hashed: string; readonly words: () => SegmentWords }
 }
 
 const maxQuotedLength = 200

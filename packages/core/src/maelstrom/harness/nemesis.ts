@@ -1,11 +1,13 @@
 import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
 import type { FaultAction } from '../../simulator/faults/fault.ts'
+import type { Connections } from './connections/connections.ts'
 import type { Facts } from './facts.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import type { Operator } from './operator.ts'
-import { numberOf } from './settings.ts'
+import { hostsOf, numberOf, type TestSettings } from './settings.ts'
 import {
+  candidatesFor,
   formatTestFault,
   hasNoDuration,
   isOnNetwork,
@@ -20,6 +22,8 @@ import type { Timeline } from './timeline.ts'
 import { TriggerWaits } from './trigger-waits.ts'
 
 interface Victims {
+  readonly settings: TestSettings
+  readonly connections: Connections | undefined
   readonly timeline: Timeline
   readonly trace: TestTrace
   readonly network: TestNetwork
@@ -74,7 +78,8 @@ export class Nemesis {
   }
 
   schedule(fault: TestFault): void {
-    const { timeline, facts, random } = this.#victims
+    const { timeline, facts, random, settings } = this.#victims
+    const { servers } = hostsOf(settings)
     const { action, chain } = fault
     // Each fault has its own random numbers, so that a shrunk run keeps them.
     const own = random.split(formatTestFault(fault))
@@ -84,7 +89,7 @@ export class Nemesis {
     const mayFire = (node: string) =>
       target?.kind === 'nodes'
         ? target.nodes.includes(numberOf(node))
-        : target?.kind !== 'role' || node === (facts.leader ?? node)
+        : servers.includes(node) && (target?.kind !== 'role' || node === (facts.leader ?? node))
     this.#missed.add(fault)
     this.#waits.follow(chain, mayFire, strike)
   }
@@ -101,9 +106,9 @@ export class Nemesis {
   }
 
   #strike(planned: TestFault, random: Random, firedBy: string | undefined): void {
-    const { timeline, nodes, facts } = this.#victims
-    const all = [...nodes.keys()].map(numberOf)
-    const it = firedBy === undefined ? random.pick(all) : numberOf(firedBy)
+    const { timeline, settings, facts } = this.#victims
+    const all = candidatesFor(planned.action, settings)
+    const it = numberOf(firedBy ?? random.pick(hostsOf(settings).servers))
     const leader = () => {
       this.hasGuessedLeader ||= facts.leader === undefined
       return facts.leader === undefined ? it : numberOf(facts.leader)
@@ -145,6 +150,7 @@ export class Nemesis {
     this.#apply()
     for (const node of hit) {
       if (fault.losesPower) this.#losePower(node, random)
+      if (kind === 'reset') this.#victims.connections?.resetAll(node)
       if (kind === 'disk-loss') this.#victims.emptyDirectory(node)
       if (isOperatorKind(kind)) this.fire(kind, node)
     }
@@ -152,7 +158,8 @@ export class Nemesis {
   }
 
   #losePower(node: string, random: Random): void {
-    const { timeline, trace, losePower } = this.#victims
+    const { timeline, trace, losePower, connections } = this.#victims
+    connections?.lostPower(node)
     for (const what of losePower?.(node, random) ?? []) {
       this.lostWrites.push({ node, atMicros: timeline.testMicros, what })
       trace.add({ kind: 'fault', who: '', note: `${node}’s disk: ${what}` }, what)

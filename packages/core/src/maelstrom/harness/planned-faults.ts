@@ -2,8 +2,15 @@ import type { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond, type NodeId } from '../../model/index.ts'
 import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
 import type { Timing } from '../../simulator/triggers/timing.ts'
-import { type ExtraNemesis, isExtraNemesis, numberOf, type TestSettings } from './settings.ts'
 import {
+  type ExtraNemesis,
+  hostsOf,
+  isExtraNemesis,
+  numberOf,
+  type TestSettings,
+} from './settings.ts'
+import {
+  candidatesFor,
   earliestMicros,
   formatTestFault,
   isAimed,
@@ -20,12 +27,11 @@ export function plannedFaults(
   drawn: readonly TestFault[],
   random: Random,
 ): string[] {
-  const nodes = settings.nodeIds.map(numberOf)
   const given = settings.faults.map((spec, index) => {
     const fault = parseTestFault(spec, settings.nodeIds)
     const action = isAimed(fault)
       ? fault.action
-      : withNodes(fault.action, nodes, random.split(index))
+      : withNodes(fault.action, candidatesFor(fault.action, settings), random.split(index))
     if (!action) throw new RangeError(`fault '${spec}': one of its sides has no node`)
     return { ...fault, action }
   })
@@ -44,7 +50,6 @@ export function nemesisFaults(settings: TestSettings, faultRandom: Random): Test
   if (settings.nemesisIntervalSeconds === 0 && settings.timeLimitSeconds > 0)
     throw new RangeError('the nemesis interval is 0: it must be more than 0 seconds')
   const random = faultRandom.split(nemeses.join())
-  const nodes = settings.nodeIds.map(numberOf)
   const gapMicros = () =>
     1_000 * Math.ceil(random.uniform(0, 2_000 * settings.nemesisIntervalSeconds))
   const faults: TestFault[] = []
@@ -56,7 +61,7 @@ export function nemesisFaults(settings: TestSettings, faultRandom: Random): Test
     const forMicros = gapMicros()
     const isDue = (_: unknown, i: number) => i === turn % nemeses.length || random.bernoulli(0.3)
     for (const nemesis of nemeses.filter(isDue)) {
-      const shuffled = random.shuffle([...nodes])
+      const shuffled = shuffledVictims(nemesis, settings, random)
       if (nemesis === 'partition') {
         for (const action of partitionOf(shuffled, atMicros === 0, random))
           faults.push({ action, atMicros, forMicros })
@@ -85,6 +90,14 @@ export function nemesisFaults(settings: TestSettings, faultRandom: Random): Test
     atMicros += forMicros + gapMicros()
   }
   return faults
+}
+
+/** The nodes that a nemesis may strike, in a random order. In a system, some partitions also concern the clients' hosts. */
+export function shuffledVictims(nemesis: string, settings: TestSettings, random: Random): NodeId[] {
+  const { servers } = hostsOf(settings)
+  const mayCutClients = nemesis === 'partition' && servers.length < settings.nodeIds.length
+  const cutsClients = mayCutClients && (servers.length === 1 || random.bernoulli(1 / 3))
+  return random.shuffle((cutsClients ? settings.nodeIds : servers).map(numberOf))
 }
 
 export function nodeFault(

@@ -54,6 +54,7 @@ export class ReplicaFacts {
   readonly #hashes = new Map<bigint, { readonly hash: string; readonly node: string }>()
   /** By term: the index up to which the log of that term's leader is known to be committed. */
   readonly #committedIn = new Map<bigint, bigint>()
+  readonly #reporters = new Set<string>()
   readonly #kinds = new Set<ReplicaFact['kind']>()
   readonly #highest = { stored: 0n, committed: 0n, applied: 0n }
   /** The last node that came back with entries to keep, and how many such restarts began with a report of `stored`. */
@@ -95,6 +96,10 @@ export class ReplicaFacts {
     )
   }
 
+  hasEverReported(node: string): boolean {
+    return this.#reporters.has(node)
+  }
+
   /** Whether a node's current process has reported an index by `measure`. */
   hasReported(node: string): boolean {
     return this.measure !== undefined && this.#of(node)[this.measure] !== undefined
@@ -104,6 +109,7 @@ export class ReplicaFacts {
   note(node: string, fact: ReplicaFact, hasHeardPeer = false): Violation | undefined {
     const replica = this.#of(node)
     this.#kinds.add(fact.kind)
+    this.#reporters.add(node)
     this.#highest[fact.kind] = max(this.#highest[fact.kind], fact.index)
     if (replica.hasRestarted && replica.stored === undefined && replica.mustKeep > 0n) {
       const isInTime = fact.kind === 'stored' && !hasHeardPeer

@@ -1,5 +1,5 @@
 import { Registry } from '../../user-protocols/registry.ts'
-import type { Workload, WorkloadSettings } from '../protocol/workload.ts'
+import type { SystemHosts, Workload, WorkloadSettings } from '../protocol/workload.ts'
 import { workloads } from '../workloads/workloads.ts'
 
 export const latencyDistributions = ['constant', 'uniform', 'exponential'] as const
@@ -52,15 +52,18 @@ export function workloadNamed(name: string): Workload {
   )
 }
 
-export function mayReorder({
-  orderedLinks,
-  latencyDistribution,
-  latencyMs,
-}: TestSettings): boolean {
+export function mayReorder(settings: TestSettings): boolean {
+  const { orderedLinks, latencyDistribution, latencyMs } = settings
   return !orderedLinks && latencyDistribution !== 'constant' && latencyMs > 0
 }
 
 /** The number by which faults name a node: 2 for `n2`. */
 export function numberOf(nodeId: string): number {
   return Number(nodeId.slice(1))
+}
+
+/** The nodes that faults strike, and those that take requests. They differ only in a system. */
+export function hostsOf(settings: TestSettings): Pick<SystemHosts, 'servers' | 'clients'> {
+  const { workload, nodeIds } = settings
+  return workloadNamed(workload).system ?? { servers: nodeIds, clients: nodeIds }
 }

@@ -2,10 +2,18 @@ import { Random } from '../../base/random.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
-import { nodeFault, partitionOf, plannedFaults, timingOf, victimsOf } from './planned-faults.ts'
+import {
+  nodeFault,
+  partitionOf,
+  plannedFaults,
+  shuffledVictims,
+  timingOf,
+  victimsOf,
+} from './planned-faults.ts'
 import {
   nemeses as allNemeses,
   type basicNemeses,
+  hostsOf,
   isExtraNemesis,
   latencyDistributions,
   numberOf,
@@ -48,8 +56,8 @@ export function drawSwarmPlan(
   }
   const plan = drawPlan(own, seed)
   const { endMicros } = plan
-  const nodes = own.nodeIds.map(numberOf)
-  const others = swarmFaults(own.nemeses, nodes, endMicros, random)
+  const nodes = hostsOf(own).servers.map(numberOf)
+  const others = swarmFaults(own.nemeses, own, endMicros, random)
   const extras = allowed.filter(isExtraNemesis).flatMap((nemesis) => {
     const ofKind = new Random(seed).split(nemesis)
     const isChosen = basic.length === 0 || (!isSingleKind && ofKind.bernoulli(0.5))
@@ -63,7 +71,7 @@ export function drawSwarmPlan(
 /** The cluster starts in calm. A fault is followed by at least as much calm as it took, or in some seeds soon by the next. */
 function swarmFaults(
   nemeses: readonly Nemesis[],
-  all: readonly NodeId[],
+  settings: TestSettings,
   endMicros: Micros,
   random: Random,
 ): TestFault[] {
@@ -74,7 +82,7 @@ function swarmFaults(
   let atMicros = Math.min(between(random, 2_000, 3_500), 1_000 * Math.ceil(endMicros / 4_000))
   while (nemeses.length > 0 && atMicros < endMicros) {
     const nemesis = random.pick(nemeses)
-    const nodes = random.shuffle([...all])
+    const nodes = shuffledVictims(nemesis, settings, random)
     // A long fault outlasts a typical election timeout.
     const [short, long] = [between(random, 10, 500), between(random, 2_500, 4_000)]
     const isCrash = nemesis === 'kill' || nemesis === 'power-loss'

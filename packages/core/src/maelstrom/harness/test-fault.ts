@@ -5,7 +5,7 @@ import { formatFault, parseFault } from '../../simulator/faults/fault-spec.ts'
 import { isMomentary, isNetworkFault } from '../../simulator/faults/fault-table.ts'
 import { drawNodes, sidesOf } from '../../simulator/faults/target-nodes.ts'
 import { triggersIn } from '../../simulator/triggers/timing.ts'
-import { numberOf } from './settings.ts'
+import { hostsOf, numberOf, type TestSettings } from './settings.ts'
 
 /** What an operator asks for. Each is also a trigger, which fires for the node that the request concerns. */
 const operatorKinds = ['snapshot', 'transfer', 'remove'] as const
@@ -155,4 +155,10 @@ export function withNodes(
   const [from, to] = groups
   if (!from || !to) return undefined
   return action.kind === 'cut' ? { kind: 'cut', from, to } : { kind: 'partition', groups }
+}
+
+/** The nodes among which an action's targets are drawn. Only a partition, or a fault that names one, strikes a client's host. */
+export function candidatesFor(action: TestAction, settings: TestSettings): NodeId[] {
+  const isDrawn = 'target' in action && action.target.kind !== 'nodes'
+  return (isDrawn ? hostsOf(settings).servers : settings.nodeIds).map(numberOf)
 }

@@ -54,11 +54,9 @@ export class TestNetwork {
     const { from, dest } = message
     if (isClient(from) || isClient(dest)) return this.#fly(message, 0)
     const link = this.#linkOf(message)
-    const { timeline, settings, overheadMicros, drawsByTime } = this.#options
-    const random = drawsByTime ? link.random.split(timeline.nowMicros) : link.random
-    let delayMicros =
-      this.#latencyMicros(random) + Math.round(random.uniform(0.5, 1.5) * overheadMicros)
-    for (const fault of this.faults) if (fault.kind === 'delay') delayMicros += fault.extraMicros
+    const { timeline, settings } = this.#options
+    const random = this.#randomOf(link)
+    let delayMicros = this.#delayMicros(random)
     const happens = (kind: 'loss' | 'duplicate' | 'reorder') =>
       this.#isBetweenNodes(message) &&
       this.faults.some((fault) => fault.kind === kind && random.bernoulli(fault.probability))
@@ -71,6 +69,24 @@ export class TestNetwork {
     }
     this.#fly(message, delayMicros)
     if (happens('duplicate')) this.#fly(message, 2 * delayMicros)
+  }
+
+  /** How long a segment of a connection takes. */
+  delayOfSegment(from: string, dest: string): Micros {
+    if (from === dest) return this.#options.overheadMicros
+    return this.#delayMicros(this.#randomOf(this.#linkOf({ from, dest })))
+  }
+
+  /** Why a segment that is due now does not arrive, if it does not. */
+  obstacleToSegment(from: string, dest: string): LostBecause | undefined {
+    if (from === dest || this.faults.length === 0) return undefined
+    this.affected += 1
+    if (this.faults.some((fault) => isCutBy(fault, numberOf(from), numberOf(dest)))) return 'cut'
+    const random = this.#randomOf(this.#linkOf({ from, dest }))
+    const isLost = this.faults.some(
+      (fault) => fault.kind === 'loss' && random.bernoulli(fault.probability),
+    )
+    return isLost ? 'loss' : undefined
   }
 
   /** Loses the messages in flight between these nodes and others. */
@@ -148,7 +164,20 @@ export class TestNetwork {
     return from !== dest && this.#nodes.has(from) && this.#nodes.has(dest)
   }
 
-  #linkOf({ from, dest }: Message): Link {
+  #randomOf(link: Link): Random {
+    const { drawsByTime, timeline } = this.#options
+    return drawsByTime ? link.random.split(timeline.nowMicros) : link.random
+  }
+
+  #delayMicros(random: Random): Micros {
+    let micros =
+      this.#latencyMicros(random) +
+      Math.round(random.uniform(0.5, 1.5) * this.#options.overheadMicros)
+    for (const fault of this.faults) if (fault.kind === 'delay') micros += fault.extraMicros
+    return micros
+  }
+
+  #linkOf({ from, dest }: Pick<Message, 'from' | 'dest'>): Link {
     const name = `${from}>${dest}`
     let link = this.#links.get(name)
     if (!link) {

@@ -3,18 +3,21 @@ import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { NodeDisk } from '../disk/node-disk.ts'
 import { errorCodes, RequestFailed } from '../protocol/errors.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
+import type { SocketCall } from '../protocol/sockets.ts'
 import type { Invocation, Service, Workload } from '../protocol/workload.ts'
 import { newServices } from '../services/services.ts'
 import { CatchUp } from './catch-up.ts'
 import { ClientCalls } from './client-calls.ts'
+import { Connections } from './connections/connections.ts'
 import { Facts } from './facts.ts'
+import { retryFinalRequests } from './final-rounds.ts'
 import { isClient, type Message, parseLine, shortened } from './message.ts'
 import { Nemesis } from './nemesis.ts'
 import { type NodeContext, NodeUnderTest } from './node-under-test.ts'
 import { Operator } from './operator.ts'
 import type { TestPlan } from './plan.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
-import { workloadNamed } from './settings.ts'
+import { hostsOf, workloadNamed } from './settings.ts'
 import { parseTestFault, requestsIn } from './test-fault.ts'
 import { TestNetwork } from './test-network.ts'
 import { TestTrace } from './test-trace.ts'
@@ -51,6 +54,7 @@ export interface NodeFailure {
 
 const setUpTimeoutMicros = 10 * microsPerSecond
 const recoveryMicros = 10 * microsPerSecond
+const maxWarnings = 100
 const maxInFlightBytes = 512 << 20
 
 /**
@@ -68,6 +72,10 @@ export class TestRun {
   readonly nemesis: Nemesis
   readonly operator: Operator
   readonly network: TestNetwork
+  /** Only a system has them. */
+  readonly connections: Connections | undefined
+  /** What the user should know about the nodes, although it violates nothing. */
+  readonly warnings = new Set<string>()
   readonly facts = new Facts()
   readonly realTime: RunOptions['realTime']
   readonly disks: ReadonlyMap<string, NodeDisk>
@@ -103,6 +111,7 @@ export class TestRun {
       lose: (message, lostBecause) =>
         trace.add({ kind: 'lost', who: message.dest, lostBecause }, message.line, message),
     })
+    this.connections = this.workload.system && this.#newConnections()
     const context = this.#nodeContext(random)
     this.nodes = new Map(settings.nodeIds.map((name) => [name, new NodeUnderTest(name, context)]))
     const malformed = (node: string, why: string) =>
@@ -111,6 +120,8 @@ export class TestRun {
     const calls = this.#calls
     this.operator = new Operator({ nodeIds: settings.nodeIds, timeline, calls, facts, malformed })
     this.nemesis = new Nemesis({
+      settings,
+      connections: this.connections,
       timeline,
       trace,
       network,
@@ -124,6 +135,20 @@ export class TestRun {
     this.clients = new WorkloadClients({ workload, settings, timeline, trace, calls, malformed })
   }
 
+  #newConnections(): Connections {
+    const { timeline, trace, network } = this
+    return new Connections({
+      timeline,
+      trace,
+      network,
+      warn: (node, words) => this.warn(node, words),
+      deliver: (message) => {
+        if (message.body.type === 'data') this.messageCounts.servers += 1
+        this.#arrive(message)
+      },
+    })
+  }
+
   #nodeContext(random: Random): NodeContext {
     const { timeline, trace, plan } = this
     const options = this.#options
@@ -133,7 +158,10 @@ export class TestRun {
       spawn: options.spawn,
       logged: options.logged,
       started: (node) => this.#setUp(node),
-      crashed: ({ name }) => this.facts.replicas.crashed(name),
+      crashed: ({ name }) => {
+        this.facts.replicas.crashed(name)
+        this.connections?.killed(name)
+      },
       printed: (node, line) => this.#printed(node, line),
       reported: (node, text) => this.#reported(node, text),
       resumeOrder: ({ name }, messages) =>
@@ -152,8 +180,14 @@ export class TestRun {
     this.facts.replicas.forget(node)
   }
 
+  /** The hosts of a system's clients follow once the servers are ready. */
   start(): void {
-    for (const node of this.nodes.values()) node.setCondition('up')
+    for (const name of hostsOf(this.plan.settings).servers) this.nodes.get(name)?.setCondition('up')
+  }
+
+  /** @param words follow the node's name */
+  warn(node: string, words: string): void {
+    if (this.warnings.size < maxWarnings) this.warnings.add(`${node} ${words}`)
   }
 
   /** Kills the nodes. */
@@ -166,6 +200,7 @@ export class TestRun {
   #setUp(node: NodeUnderTest): void {
     const { settings } = this.plan
     const { name, starts } = node
+    this.connections?.started(name)
     const client = this.#calls.newClient()
     const end = () => {
       node.endSetUp(client)
@@ -175,7 +210,13 @@ export class TestRun {
       if (!request) return end()
       this.#calls.call(client, name, request, setUpTimeoutMicros, (outcome) => {
         if (!(outcome instanceof Error)) ask(next, undefined)
-        else if (starts === 1) this.#fail(name, setUpFailure(request.type as string, outcome, node))
+        else if (starts === 1)
+          this.#fail(
+            name,
+            this.connections
+              ? startFailure(outcome)
+              : setUpFailure(request.type as string, outcome, node),
+          )
         else end()
       })
     }
@@ -188,6 +229,8 @@ export class TestRun {
 
   #nodeIsReady(): void {
     this.#readyNodes += 1
+    if (this.#readyNodes === hostsOf(this.plan.settings).servers.length)
+      for (const node of this.nodes.values()) node.setCondition('up')
     if (this.#readyNodes < this.nodes.size) return
     const { skipsUnsupported, ...plan } = this.plan
     const parse = (spec: string) => parseTestFault(spec, plan.settings.nodeIds)
@@ -222,6 +265,8 @@ export class TestRun {
     nemesis.stop()
     const finish = () => clients.finish(invocations ?? [], () => this.#awaitEachNode(undefined))
     if (probes) clients.probe(probes, () => this.#awaitEachNode(probes))
+    else if (invocations && workload.hasSettled)
+      retryFinalRequests(this, invocations, () => this.#awaitEachNode(undefined))
     else this.timeline.after(recoveryMicros, finish)
   }
 
@@ -243,6 +288,11 @@ export class TestRun {
 
   #printed(node: NodeUnderTest, line: string): void {
     if (this.isOver) return
+    if (this.connections && !line.startsWith('{"src"')) {
+      this.#options.sent?.(`${node.name} ${line}`)
+      const dest = this.connections.call(node.name, JSON.parse(line) as SocketCall)
+      return dest === undefined ? undefined : this.#fireAfterSend(node, dest)
+    }
     const parts = parseLine(
       line,
       (name) => this.nodes.has(name) || this.#services.has(name) || this.#calls.exists(name),
@@ -255,8 +305,11 @@ export class TestRun {
         `flooded the network: more than ${maxInFlightBytes >> 20} MB are in flight`,
         true,
       )
-    if (this.isOver) return
-    const isAck = node.step?.hasWritten && node.step.sender === parts.dest
+    if (!this.isOver) this.#fireAfterSend(node, parts.dest)
+  }
+
+  #fireAfterSend(node: NodeUnderTest, dest: string): void {
+    const isAck = node.step?.hasWritten && node.step.sender === dest
     this.nemesis.fire('send', node.name)
     if (isAck) this.nemesis.fire('ack', node.name)
   }
@@ -301,6 +354,13 @@ export class TestRun {
     this.failure = { node, text: `${node} ${why}`, isSlowToFind, property }
     this.stop()
   }
+}
+
+/** Why the host of a system's client did not become ready. */
+function startFailure(error: Error): string {
+  return error instanceof RequestFailed && error.code === errorCodes.timeout
+    ? `did not finish client() within ${setUpTimeoutMicros / microsPerSecond} s`
+    : `could not start: ${error.message.replace(/^crash: /, '')}`
 }
 
 function setUpFailure(type: string, error: Error, { unfinishedLine }: NodeUnderTest): string {

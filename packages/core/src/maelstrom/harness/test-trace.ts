@@ -62,7 +62,7 @@ export class TestTrace {
       mixText(0, event.who),
       -1,
       -1,
-      mixText(0, content),
+      mixText(0, message?.segment?.hashed ?? content),
     )
     if (this.events.length < maxKeptEvents)
       this.events.push({

@@ -1,5 +1,6 @@
 import type { Micros } from '../../model/index.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
+import type { SegmentWords } from './connections/connection-words.ts'
 import { isClient, type Message, shortened, typeOf } from './message.ts'
 
 /** A larger body is not kept. */
@@ -13,7 +14,10 @@ export class TracedMessage {
   readonly dest: string
   readonly sentMicros: Micros
   readonly sentIn: number
-  readonly type: string
+  /** A window update, which only acknowledges data. */
+  readonly isAcknowledgement: boolean
+  readonly #type: string
+  readonly #words: (() => SegmentWords) | undefined
   /** Few traces are ever shown, so a small body becomes text only then. */
   readonly #fields: JsonObject | string
 
@@ -22,13 +26,20 @@ export class TracedMessage {
     this.dest = message.dest
     this.sentMicros = message.sentMicros
     this.sentIn = message.sentIn
-    this.type = shortened(typeOf(message))
+    this.#type = shortened(typeOf(message))
+    this.#words = message.segment?.words
+    this.isAcknowledgement = this.#words !== undefined && this.#type === 'window'
     this.#fields =
       message.line.length > maxKeptLength ? this.#textOf(message.body, true) : message.body
   }
 
+  get type(): string {
+    return this.#words?.().label ?? this.#type
+  }
+
   /** Its other fields, without those that only match replies to requests. */
   get fields(): string {
+    if (this.#words) return this.#words().detail
     return typeof this.#fields === 'string' ? this.#fields : this.#textOf(this.#fields, false)
   }
 

@@ -150,6 +150,7 @@ class VirtualProcess implements NodeProcess {
 
   #take(output: StepOutput): void {
     if (output.escape !== undefined) throw new EscapedAdapter(`${this.#node.name} ${output.escape}`)
+    for (const words of output.warnings ?? []) this.#run.warn(this.#node.name, words)
     this.#rest = this.#effectsOf(output)
     this.#continue()
   }

@@ -4,7 +4,7 @@ import { type Json, jsonText } from '../protocol/json.ts'
 import type { Client, HistoryEvent, Invocation, Workload } from '../protocol/workload.ts'
 import type { ClientCalls, Outcome } from './client-calls.ts'
 import { shortened } from './message.ts'
-import type { TestSettings } from './settings.ts'
+import { hostsOf, type TestSettings } from './settings.ts'
 import type { TestTrace } from './test-trace.ts'
 import type { Timeline } from './timeline.ts'
 
@@ -29,6 +29,8 @@ interface Worker {
 }
 
 const defaultTimeoutMicros = 5 * microsPerSecond
+/** A refused connection fails at once, and each unknown outcome makes a history harder to check. */
+const backoffMicros = 500_000
 /** Libraries back off for many seconds after a long fault. */
 export const maxProbingMicros = 30 * microsPerSecond
 export const probeIntervalMicros = 500_000
@@ -52,8 +54,9 @@ export class WorkloadClients {
     const { workload, settings } = context
     this.#context = context
     this.#timeoutMicros = workload.timeoutMicros?.(settings) ?? defaultTimeoutMicros
+    const { clients: nodes } = hostsOf(settings)
     this.#workers = Array.from({ length: settings.concurrency }, (_, process) =>
-      newWorker(settings.nodeIds[process % settings.nodeIds.length] as string, process),
+      newWorker(nodes[process % nodes.length] as string, process),
     )
   }
 
@@ -73,6 +76,11 @@ export class WorkloadClients {
   finish(invocations: readonly Invocation[], onIdle: () => void): void {
     this.#isFinal = true
     this.#give(invocations, onIdle)
+  }
+
+  /** Makes the final operations so far ordinary ones, since another round follows. */
+  forgetFinal(): void {
+    for (const { isFinal, ...event } of this.history) if (isFinal) this.history[event.index] = event
   }
 
   /** Asks every node again and again, until one succeeds or the time is up. That one then reads back. */
@@ -191,9 +199,15 @@ export class WorkloadClients {
     }
     // Each further final operation on a node that does not answer would cost another timeout.
     if (this.#isFinal && error?.code === errorCodes.timeout) worker.waiting = []
-    worker.isBusy = false
-    worker.onCompleted?.(this.history.at(-1) as HistoryEvent)
-    this.#next(worker)
+    const completion = this.history.at(-1) as HistoryEvent
+    const goOn = () => {
+      worker.isBusy = false
+      worker.onCompleted?.(completion)
+      this.#next(worker)
+    }
+    const { workload, timeline } = this.#context
+    if (workload.system && type === 'info') timeline.after(backoffMicros, goOn)
+    else goOn()
   }
 
   #record(

@@ -43,4 +43,6 @@ export interface StepOutput {
   readonly failure?: string
   /** What it did that the adapter cannot control, in words that follow its name: `opened a socket`. */
   readonly escape?: string
+  /** What the user should know although the node goes on, in words that follow its name. */
+  readonly warnings?: readonly string[]
 }

@@ -70,6 +70,16 @@ export interface WorkloadResult {
   readonly details?: object
 }
 
+/** The hosts of a system, whose programs use sockets in place of Maelstrom's messages. */
+export interface SystemHosts {
+  /** By node: the name of its role. */
+  readonly roles: ReadonlyMap<string, string>
+  /** The nodes that kills, pauses and faults of disks and clocks strike, unless a fault names others. */
+  readonly servers: readonly string[]
+  /** The nodes that carry out requests. */
+  readonly clients: readonly string[]
+}
+
 /**
  * A workload of Maelstrom. Its requests are drawn before the run, and any of them may be skipped: because the
  * client is still busy, or because the run is being shrunk. Neither its client nor its checker may depend on them all.
@@ -77,6 +87,7 @@ export interface WorkloadResult {
 export interface Workload {
   readonly name: string
   readonly summary: string
+  readonly system?: SystemHosts
   /** Clients per node if `--concurrency` is not given (default: 1). */
   readonly clientsPerNode?: number
   /** The functions that change nothing. If one times out, it completes as `fail`. */
@@ -97,6 +108,8 @@ export interface Workload {
    * @param history all that has happened so far
    */
   finalInvocations?(history: readonly HistoryEvent[]): readonly Invocation[]
+  /** Whether the final invocations need no further attempt. Without it, they are made once, after a fixed time. */
+  hasSettled?(history: readonly HistoryEvent[], settings: WorkloadSettings): boolean
   /**
    * For a workload without final invocations. Once the faults are over, one of these must succeed. None may depend on
    * an earlier operation.

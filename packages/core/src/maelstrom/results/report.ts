@@ -7,7 +7,7 @@ import { errorCodes } from '../protocol/errors.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
 import { propertyFinding, propertyResult } from '../workloads/properties.ts'
 import { exceptionsIn, type LoggedException } from './exceptions.ts'
-import { followsProtocol, runProperties } from './run-properties.ts'
+import { followsProtocol, keepsRunning, runProperties } from './run-properties.ts'
 import type { TestProperty } from './test-property.ts'
 
 interface OperationCounts {
@@ -48,7 +48,8 @@ export interface TestReport extends Omit<WorkloadResult, 'properties'> {
 const maxExceptionsPerNode = 10
 
 export function testReportOf(run: TestRun): TestReport {
-  const { plan, failure, messageCounts } = run
+  const { plan, failure, messageCounts, connections } = run
+  const ofNodes = connections ? keepsRunning : followsProtocol
   // Probes fail until the cluster has recovered, which says nothing about its availability.
   const history = run.clients.history.filter(({ isFinal }) => !(isFinal && run.workload.probes))
   const byFunction = new Map<string, HistoryEvent[]>()
@@ -71,7 +72,7 @@ export function testReportOf(run: TestRun): TestReport {
       ? {
           properties: [
             {
-              name: failure.property ?? followsProtocol,
+              name: failure.property ?? ofNodes,
               verdict: 'violated',
               detail: failure.text,
               node: failure.node,
@@ -83,7 +84,7 @@ export function testReportOf(run: TestRun): TestReport {
   const properties: readonly TestProperty[] = failure
     ? result.properties
     : [
-        propertyResult(followsProtocol, examined(messages.clients + messages.servers, 'message')),
+        propertyResult(ofNodes, examined(messages.clients + messages.servers, 'message')),
         ...result.properties,
         ...missingEvidence(result),
         ...availability(history, plan.settings),
@@ -106,7 +107,7 @@ export function testReportOf(run: TestRun): TestReport {
     exceptions: [...run.nodes.values()].flatMap(({ name, log }) =>
       exceptionsIn(name, log).slice(0, maxExceptionsPerNode),
     ),
-    silentNodes: failure ? [] : silentNodesOf(run),
+    silentNodes: failure || connections ? [] : silentNodesOf(run),
   }
 }
 

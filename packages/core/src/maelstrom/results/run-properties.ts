@@ -3,11 +3,14 @@ import { examined } from '../../model/verdict.ts'
 import { oneLeaderPerTerm } from '../harness/facts.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { maxProbingMicros } from '../harness/workload-clients.ts'
+import type { HistoryEvent } from '../protocol/workload.ts'
 import { propertyResult } from '../workloads/properties.ts'
 import { faultCoverage } from './fault-coverage.ts'
 import type { TestProperty } from './test-property.ts'
 
 export const followsProtocol = 'nodes follow the protocol'
+/** The same for a system, whose programs have no protocol to follow. */
+export const keepsRunning = 'no process exits or hangs'
 
 /** The properties that a run has with any workload, if no node has ended it. */
 export function runProperties(run: TestRun): TestProperty[] {
@@ -31,6 +34,7 @@ function progress({ clients, workload }: TestRun): TestProperty[] {
   const name = 'the cluster makes progress after the faults'
   const completions = clients.history.filter(({ isFinal, type }) => isFinal && type !== 'invoke')
   const last = completions.at(-1)
+  if (workload.system) return [systemProgress(completions)]
   if (!last) return []
   if (completions.some(({ type }) => type === 'ok'))
     return [propertyResult(name, examined(completions.length, 'final operation'))]
@@ -39,6 +43,18 @@ function progress({ clients, workload }: TestRun): TestProperty[] {
     : 'no final operation succeeded on any node'
   const detail = `${what}; the last one, on ${last.node}, ended with ${last.error}`
   return [{ name, verdict: 'violated', detail, node: last.node, events: [last.index] }]
+}
+
+function systemProgress(completions: readonly HistoryEvent[]): TestProperty {
+  const name = 'every client is served after the faults'
+  if (completions.length === 0)
+    return propertyResult(name, { count: 0, text: 'the system has no finalRequests' })
+  const failed = completions.find(({ type }) => type !== 'ok')
+  if (!failed) return propertyResult(name, examined(completions.length, 'final operation'))
+  const { node, f, error, index, timeMicros } = failed
+  const seconds = Math.round(timeMicros / microsPerSecond)
+  const detail = `the final ${f} of ${node} was retried until ${seconds} s, and still ended with ${error}`
+  return { name, verdict: 'violated', detail, events: [index] }
 }
 
 function eachNodeRecovers({ catchUp, facts, plan, clients, operator }: TestRun): TestProperty[] {

@@ -7,7 +7,7 @@ import type { TestRun } from '../harness/test-run.ts'
 import { canonicalText } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
 import { firstViolation, type TestReport, testReportOf } from './report.ts'
-import { followsProtocol } from './run-properties.ts'
+import { followsProtocol, keepsRunning } from './run-properties.ts'
 
 export interface CheckedRun {
   readonly run: TestRun
@@ -33,7 +33,10 @@ const gentlerModels: {
     readonly without: Partial<TestSettings>
   }
 } = {
-  reordering: { isIn: ({ plan }) => mayReorder(plan.settings), without: { orderedLinks: true } },
+  reordering: {
+    isIn: ({ plan, connections }) => !connections && mayReorder(plan.settings),
+    without: { orderedLinks: true },
+  },
   posixFileSystem: {
     isIn: ({ plan, nemesis }) =>
       plan.settings.fileSystem !== 'ext4' && nemesis.lostWrites.length > 0,
@@ -159,7 +162,9 @@ class Shrinker {
 /** Failures of nodes are all one property, so their first words tell them apart. */
 function signatureOf(report: TestReport): string {
   const { name, detail = '' } = firstViolation(report) ?? {}
-  return name === followsProtocol ? detail.split(' ').slice(1, 4).join(' ') : `${name}`
+  return name === followsProtocol || name === keepsRunning
+    ? detail.split(' ').slice(1, 4).join(' ')
+    : `${name}`
 }
 
 /** The events of the history that show the violation. */

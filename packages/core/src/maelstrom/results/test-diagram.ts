@@ -1,7 +1,9 @@
 import { DiagramBuilder } from '../../diagram/diagram-builder.ts'
 import type { Lane, MessageDiagram } from '../../diagram/message-diagram.ts'
 import { isClient } from '../harness/message.ts'
+import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
+import type { TracedMessage } from '../harness/traced-message.ts'
 import { faultWords } from './event-words.ts'
 import { firstViolation } from './report.ts'
 import type { CheckedRun } from './shrink.ts'
@@ -37,7 +39,7 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
   ].sort((one, other) => one - other)
   const lanes = lanesOf(
     shown.map((number) => events[number] as TraceEvent),
-    run.plan.settings.nodeIds,
+    run,
   )
   const laneOf = (name: string) =>
     isClient(name) ? lanes.length - 1 : lanes.findIndex((lane) => lane.name === name)
@@ -50,22 +52,16 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
     if (kind === 'timeout') builder.mark(laneOf(who), 'timeout', 'wakes up')
     if (kind === 'crash') builder.mark(laneOf(who), 'crash', 'is killed')
     if (kind === 'start') builder.mark(laneOf(who), 'restart', 'starts')
-    if (message) {
-      const { from, dest, type: label, fields: detail, sentIn } = message
-      const client = [from, dest].find(isClient)
-      const sent = isClient(from) ? builder.now : shown.indexOf(sentIn)
+    if (!message) continue
+    const { from, dest, type: label, fields: detail, sentIn } = message
+    const client = [from, dest].find(isClient)
+    const sent = isClient(from) ? builder.now : shown.indexOf(sentIn)
+    if (client && run.connections) markCall(builder, laneOf, message)
+    else {
+      const ends = { fromLane: laneOf(from), toLane: laneOf(dest), ended: builder.now }
       const fate = kind === 'lost' ? 'lost' : 'delivered'
-      builder.add({
-        label,
-        detail,
-        fromLane: laneOf(from),
-        toLane: laneOf(dest),
-        sent: sent < 0 ? undefined : sent,
-        ended: builder.now,
-        fate,
-        copy: false,
-        ...(client && { client }),
-      })
+      const arrow = { label, detail, ...ends, sent: sent < 0 ? undefined : sent, copy: false }
+      builder.add({ ...arrow, fate, ...(client && { client }) })
     }
   }
   if (violation && shown.length > 0) builder.note('violation', violation.detail ?? violation.name)
@@ -74,6 +70,30 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
     violation ? `${violation.name}: violated` : `The beginning of the ${run.workload.name} test`,
     omitted,
   )
+}
+
+/** In a system, a request is the call of a function on a client's host, and no message. */
+function markCall(
+  builder: DiagramBuilder,
+  laneOf: (name: string) => number,
+  message: TracedMessage,
+): void {
+  const { from, dest, type, fields } = message
+  const value = fields.replace(/^(request|result) (null|\{\})?|^code \d+, text /, '')
+  if (type === 'init' || type === 'init_ok')
+    builder.mark(
+      laneOf(isClient(from) ? dest : from),
+      'output',
+      type === 'init' ? 'loads its program' : 'is ready',
+    )
+  else if (isClient(from)) builder.mark(laneOf(dest), 'command', `calls ${type} ${value}`.trimEnd())
+  else if (type === 'error') builder.mark(laneOf(from), 'reply', `fails with ${value}`)
+  else
+    builder.mark(
+      laneOf(from),
+      'reply',
+      `returns ${value && `${value} `}from ${type.replace(/_ok$/, '')}`,
+    )
 }
 
 /** A cluster that never recovers has its evidence in the final operations. What led to that began with the last fault. */
@@ -97,7 +117,7 @@ function withoutRepeats(events: readonly TraceEvent[], from: number, to: number)
   const numbers: number[] = []
   for (let number = Math.max(0, from); number < Math.min(to, events.length); number += 1) {
     const { kind, message } = events[number] as TraceEvent
-    if (kind === 'timeout' || kind === 'propose') continue
+    if (kind === 'timeout' || kind === 'propose' || message?.isAcknowledgement) continue
     const isBetweenServers = message && !isClient(message.from) && !isClient(message.dest)
     const content = isBetweenServers
       ? [kind, message.from, message.dest, message.type, message.fields].join(' ')
@@ -132,14 +152,13 @@ function restartAfter(events: readonly TraceEvent[], number: number): number[] {
   return start < 0 ? [] : [start]
 }
 
-function lanesOf(events: readonly TraceEvent[], nodeIds: readonly string[]): Lane[] {
+function lanesOf(events: readonly TraceEvent[], { plan, workload: { system } }: TestRun): Lane[] {
+  const { nodeIds } = plan.settings
   const names = new Set(events.flatMap(({ who, message }) => [who, message?.from ?? '']))
   const services = [...names].filter(
     (name) => name !== '' && !isClient(name) && !nodeIds.includes(name),
   )
   const servers = [...nodeIds.filter((name) => names.has(name)), ...services.sort()]
-  return [
-    ...servers.map((name): Lane => ({ name, label: name, role: 'node' })),
-    { name: 'clients', label: 'c', role: 'client' },
-  ]
+  const lanes = servers.map((name): Lane => ({ name, label: name, role: 'node' }))
+  return system ? lanes : [...lanes, { name: 'clients', label: 'c', role: 'client' }]
 }

@@ -1,6 +1,10 @@
 import { toHex } from '../../base/hex.ts'
 import { checkLinearizability } from '../../checkers/linearizability/linearizability.ts'
-import { type CommandOperation, CompiledModel } from '../../checkers/specification/command-model.ts'
+import {
+  type CommandOperation,
+  type CompiledModel,
+  compiledModelOf,
+} from '../../checkers/specification/command-model.ts'
 import { goalsOf } from '../../checkers/specification/goals.ts'
 import { type Conflict, RunningMonitor } from '../../checkers/specification/running-monitor.ts'
 import type { NodeId, Protocol, Reply, RequestId } from '../../model/index.ts'
@@ -75,7 +79,7 @@ export class SpecificationHistory implements HistoryVariable<SpecificationState>
     const observers = [...monitors, ...goalsOf(protocol).filter(observesAnything)]
     this.#running = observers.map((one) => new RunningMonitor(one, protocol))
     this.#monitors = new Monitors(this.#running, world)
-    this.#model = checksModel ? new CompiledModel(protocol) : undefined
+    this.#model = checksModel ? compiledModelOf(protocol) : undefined
     this.#byzantine = world.byzantine
     this.#tracksRequests =
       hasClients ||

@@ -1,6 +1,6 @@
 import { toHex } from '../../base/hex.ts'
 import { HistoryRecorder } from '../../checkers/history.ts'
-import { CompiledModel } from '../../checkers/specification/command-model.ts'
+import { type CompiledModel, compiledModelOf } from '../../checkers/specification/command-model.ts'
 import { kindOfCommand, OwnCommands } from '../../checkers/specification/own-commands.ts'
 import { plainValueWords } from '../../checkers/specification/request-text.ts'
 import { type LastRequest, Waits } from '../../checkers/waits.ts'
@@ -76,7 +76,7 @@ export class CommandWorkload implements Workload {
     this.#protocol = protocol
     this.#settings = settings
     this.#commands = new OwnCommands(protocol)
-    this.model = protocol.model && new CompiledModel(protocol)
+    this.model = protocol.model && compiledModelOf(protocol)
     this.#clients = Array.from({ length: settings.clients }, (_, client) => ({
       client,
       sequence: 0,

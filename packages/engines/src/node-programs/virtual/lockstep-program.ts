@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
+import type { LoadedSystem } from '../systems/system-file.ts'
 import { type GoSource, goSourceAt } from './go/go-build.ts'
 import { goModuleOf } from './go/go-module.ts'
 import { isGoBinary, sourceOfBinary } from './go/source-of-binary.ts'
@@ -13,6 +14,16 @@ import { webAssembly } from './wasi/web-assembly.ts'
 
 type Prepared = (Adapter & { readonly language: string }) | Unsupported
 
+const defaultStepTimeoutMs = 10_000
+
+/** Prepares the hosts of a system, which run only in virtual time. */
+export function systemProgramOf({ hosts }: LoadedSystem, directory: string): Prepared {
+  return named(
+    'JavaScript',
+    javaScriptAdapter(hosts, { directory, stepTimeoutMs: defaultStepTimeoutMs }),
+  )
+}
+
 /**
  * Prepares a program for virtual time, or says why it must run in real time.
  * @param stepTimeoutMs how much real time a node may take before it waits again
@@ -20,7 +31,7 @@ type Prepared = (Adapter & { readonly language: string }) | Unsupported
 export async function lockstepProgramOf(
   command: NodeCommand,
   signal: AbortSignal,
-  stepTimeoutMs = 10_000,
+  stepTimeoutMs = defaultStepTimeoutMs,
 ): Promise<Prepared> {
   signal.throwIfAborted()
   const settings = { directory: command.directory, stepTimeoutMs }

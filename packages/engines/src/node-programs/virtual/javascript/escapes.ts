@@ -1,34 +1,80 @@
 import type { HarnessLink } from './harness-link.ts'
 
 const childProcess = process.getBuiltinModule('node:child_process')
-const dgram = process.getBuiltinModule('node:dgram')
-const net = process.getBuiltinModule('node:net')
 const workerThreads = process.getBuiltinModule('node:worker_threads')
+const realSetInterval = setInterval
 
 /** Stops the program before it does something that virtual time cannot follow. */
 export function reportEscapes(link: HarnessLink): void {
-  const forbid = (action: string, owner: object, names: readonly string[]): void => {
-    // Not an arrow function, since it also replaces a class.
-    function report(): never {
-      return link.escape(action)
-    }
-    for (const name of names) Object.defineProperty(owner, name, { value: report })
-  }
-  forbid('opened a socket', net.Socket.prototype, ['connect'])
-  forbid('opened a socket', net.Server.prototype, ['listen'])
-  forbid('opened a socket', dgram.Socket.prototype, ['bind'])
-  forbid('opened a socket', globalThis, ['fetch'])
-  forbid('started a child process', childProcess.ChildProcess.prototype, ['spawn'])
-  forbid('started a child process', childProcess, ['spawnSync', 'execSync', 'execFileSync'])
-  forbid('started a worker thread', workerThreads, ['Worker'])
-  forbid('loaded a native addon', process, ['dlopen'])
-  forbid('sent a signal', process, ['kill'])
+  forbid(link, 'started a child process', childProcess.ChildProcess.prototype, ['spawn'])
+  forbid(link, 'started a child process', childProcess, ['spawnSync', 'execSync', 'execFileSync'])
+  forbid(link, 'started a worker thread', workerThreads, ['Worker'])
   const { Temporal } = globalThis as { Temporal?: { Now: object } }
   if (Temporal !== undefined) {
-    forbid(
-      'read the clock with Temporal.Now',
-      Temporal.Now,
-      Object.getOwnPropertyNames(Temporal.Now),
-    )
+    const names = Object.getOwnPropertyNames(Temporal.Now)
+    forbid(link, 'read the clock with Temporal.Now', Temporal.Now, names)
   }
+  answerSignalZero(link)
+  refuseAddons(link)
+  reportIdleHandles(link)
+}
+
+/** Only the hosts of a system have virtual sockets. */
+export function forbidSockets(link: HarnessLink): void {
+  const net = process.getBuiltinModule('node:net')
+  const dgram = process.getBuiltinModule('node:dgram')
+  forbid(link, 'opened a socket', net.Socket.prototype, ['connect'])
+  forbid(link, 'opened a socket', net.Server.prototype, ['listen'])
+  forbid(link, 'opened a socket', dgram.Socket.prototype, ['bind'])
+  forbid(link, 'opened a socket', globalThis, ['fetch'])
+}
+
+function forbid(link: HarnessLink, action: string, owner: object, names: readonly string[]): void {
+  // Not an arrow function, since it also replaces a class.
+  function report(): never {
+    return link.escape(action)
+  }
+  for (const name of names) Object.defineProperty(owner, name, { value: report })
+}
+
+/** Lock files ask with the signal 0 whether a process exists. A node is the only process on its machine. */
+function answerSignalZero(link: HarnessLink): void {
+  process.kill = (pid, signal) => {
+    if (signal !== 0) return link.escape('sent a signal')
+    if (pid === process.pid) return true
+    throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH', errno: -3, syscall: 'kill' })
+  }
+}
+
+/** Many addons only speed up a library that also works without them, so the refusal is an error that it can catch. */
+function refuseAddons(link: HarnessLink): void {
+  process.dlopen = (_module, file) => {
+    const name = file.split(/node_modules[\\/]/).at(-1)
+    const message = `Cannot load the native addon ${name} in virtual time`
+    link.refusedAddon(`needs the native addon ${name}`, message)
+    link.warn(`ran without the native addon ${name}, which virtual time cannot load`)
+    throw Object.assign(new Error(message), { code: 'ERR_DLOPEN_DISABLED' })
+  }
+}
+
+const checkIntervalMs = 1_000
+const maxIdleChecks = 2
+/** A process that uses less processor time than this between two checks is only waiting. */
+const maxIdleMicros = 5_000
+
+/** A step ends when the event loop is empty, which it never is while a handle such as a `MessagePort` waits. */
+function reportIdleHandles(link: HarnessLink): void {
+  let last = { step: -1, micros: 0, idleChecks: 0 }
+  realSetInterval(() => {
+    const { user, system } = process.cpuUsage()
+    const resources = process.getActiveResourcesInfo()
+    const isIdle =
+      last.step === link.steps &&
+      user + system - last.micros < maxIdleMicros &&
+      resources.length > 0 &&
+      !resources.some((name) => /Req|Immediate/.test(name))
+    last = { step: link.steps, micros: user + system, idleChecks: isIdle ? last.idleChecks + 1 : 0 }
+    if (last.idleChecks >= maxIdleChecks)
+      link.escape(`kept a ${[...new Set(resources)].join(' and a ')} open`)
+  }, checkIntervalMs).unref()
 }

@@ -16,9 +16,16 @@ export class HarnessLink {
   readonly reporter = new Reporter((report) => this.#send(report))
   /** Lines, with their line breaks, that have arrived and that the program has not read. */
   readonly unread: Buffer[] = []
+  /** The same for the host of a system, whose lines are for its agent and not for the program. */
+  readonly hostLines: string[] = []
+  /** The number of steps that have begun. */
+  steps = 0
   monotonicMicros = 0
   wallMicros = 0
-  #isFirstStep = true
+  #isHost = false
+  readonly #warned = new Set<string>()
+  /** The addon that was refused last: what to report if the program fails without it, its error, and the step. */
+  #addon: { readonly words: string; readonly error: string; readonly step: number } | undefined
   readonly #polling = new PollingCost()
   readonly #buffer = Buffer.allocUnsafe(65_536)
   readonly #decoder = new StringDecoder()
@@ -28,6 +35,7 @@ export class HarnessLink {
   /** Waits until the harness needs this process, and begins the first step. */
   start(): NodeSettings {
     const settings = JSON.parse(this.#receive()) as NodeSettings
+    this.#isHost = settings.host !== undefined
     this.#beginStep()
     return settings
   }
@@ -48,17 +56,47 @@ export class HarnessLink {
     this.sleep(this.#polling.charge(count))
   }
 
+  /** What the program writes to its standard output. For a host that is a log, like standard error. */
+  print(text: string): void {
+    if (this.#isHost) return this.reporter.writeStderr(text)
+    if (this.#addon && text.includes(this.#addon.error)) this.escape(this.#addon.words)
+    this.reporter.writeStdout(text)
+  }
+
+  /** @param words follow the node's name */
+  warn(words: string): void {
+    if (!this.#warned.has(words)) this.reporter.report({ warnings: [words] })
+    this.#warned.add(words)
+  }
+
+  /** The program needed the addon if it exits in this step, or puts the error into a message. */
+  refusedAddon(words: string, error: string): void {
+    this.#addon = { words, error, step: this.steps }
+  }
+
+  /** Sends what the program has written last. */
+  exit(): void {
+    if (this.#addon?.step === this.steps) this.escape(this.#addon.words)
+    this.reporter.report({})
+  }
+
   /** Tells the harness what the program was about to do, and ends the process. */
   escape(action: string): never {
-    this.reporter.report({ escape: action })
+    return this.stop(
+      this.#isHost ? `${action}, which Quorate does not support in a system` : action,
+    )
+  }
+
+  /** Ends the test of a system with a usage error, in words that follow the host's name. */
+  stop(words: string): never {
+    this.reporter.report({ escape: words })
     return this.#die()
   }
 
   #nextStep(wakeMicros: number | undefined): void {
     // The program is loaded now. Node.js would write its cache at the exit, but a node is killed.
     // Node.js 20 has no such cache.
-    if (this.#isFirstStep) flushCompileCache?.()
-    this.#isFirstStep = false
+    if (this.steps === 1) flushCompileCache?.()
     this.reporter.endStep(wakeMicros)
     this.#beginStep()
   }
@@ -67,7 +105,10 @@ export class HarnessLink {
     const { monotonicMicros, wallMicros, line } = decodeStep(this.#receive())
     this.monotonicMicros = monotonicMicros
     this.wallMicros = wallMicros
-    if (line !== undefined) this.unread.push(Buffer.from(`${line}\n`))
+    this.steps += 1
+    if (line === undefined) return
+    if (this.#isHost) this.hostLines.push(line)
+    else this.unread.push(Buffer.from(`${line}\n`))
   }
 
   #receive(): string {

@@ -1,22 +1,21 @@
 import { extname } from 'node:path'
 import { ProcessGroups } from '../../process-groups.ts'
+import type { HostLaunch } from '../../systems/system-file.ts'
 import type { ScriptLaunch } from '../launch/launch.ts'
-import type { Adapter, AdapterSettings, Unsupported } from '../lockstep/adapter.ts'
+import type { Adapter, AdapterSettings, HostSettings, Unsupported } from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'
 import { remoteProgram } from '../lockstep/remote-node.ts'
+import type { NativeCommand } from '../native-command.ts'
 import { loaderOptions } from './loader-options.ts'
 
 const preload = new URL(`./javascript-preload${extname(import.meta.url)}`, import.meta.url)
-const nodeVariables = {
-  // With one thread in the pool, file operations finish in the order in which they began.
-  UV_THREADPOOL_SIZE: '1',
-  // A node opens no sockets, and loading certificates can double the start-up time.
-  NODE_EXTRA_CA_CERTS: undefined,
-}
 
-/** Runs each node in a process of its own, on the Node.js that runs the harness. */
+/**
+ * Runs each node in a process of its own, on the Node.js that runs the harness.
+ * @param launches one program for all nodes, or one for each host of a system
+ */
 export function javaScriptAdapter(
-  launch: ScriptLaunch,
+  launches: ScriptLaunch | ReadonlyMap<string, HostLaunch>,
   settings: AdapterSettings,
 ): Adapter | Unsupported {
   if (process.getBuiltinModule === undefined) {
@@ -25,24 +24,53 @@ export function javaScriptAdapter(
       unsupported: `Virtual time needs Node.js 20.19, or 22.3 or later, and this is ${version}.`,
     }
   }
-  const options = [...loaderOptions(launch), '--import', preload.href, ...launch.options]
-  const args = [...options, launch.script, ...launch.args]
-  const command = { executable: process.execPath, args, env: { ...launch.env, ...nodeVariables } }
+  const common = 'script' in launches ? programOf(launches) : undefined
+  const hosts = 'script' in launches ? [] : [...launches]
+  const programs = new Map(
+    hosts.map(([name, host]) => [name, programOf(host.launch, host.settings)]),
+  )
   // This comes after `loaderOptions`, which may throw: groups that are never closed keep the process alive.
   const groups = new ProcessGroups()
-  const boot = () => new LinkedProcess(groups, command, settings.directory)
 
   // Once a node has been stopped, more runs are likely, so each start boots a spare for the next run.
-  const spares: LinkedProcess[] = []
   let first: LinkedProcess | undefined
   let hasCheckedFileHooks = false
-  const program = remoteProgram((node, receive) => {
+  const program = remoteProgram((node, receive, name) => {
+    const { command, spares, host } = common ?? (programs.get(name) as Program)
+    const boot = () => new LinkedProcess(groups, command, settings.directory)
     const started = spares.shift() ?? boot()
     first ??= started
     if (first.isStopped) spares.push(boot())
     const checksFileHooks = node.reportsFiles && !hasCheckedFileHooks
     hasCheckedFileHooks ||= checksFileHooks
-    return started.start({ ...node, checksFileHooks }, receive, 'bypassed process.stdout')
+    return started.start({ ...node, checksFileHooks, host }, receive, 'bypassed process.stdout')
   }, settings)
   return { program, close: () => groups.close() }
+}
+
+interface Program {
+  readonly command: NativeCommand
+  readonly spares: LinkedProcess[]
+  readonly host: HostSettings | undefined
+}
+
+function programOf(launch: ScriptLaunch, host?: HostSettings): Program {
+  // A client that runs beside a script needs the loader too.
+  const loader = loaderOptions(launch, host?.isClient ? [host.file] : [])
+  const args = [
+    ...loader,
+    '--import',
+    preload.href,
+    ...launch.options,
+    launch.script,
+    ...launch.args,
+  ]
+  const env = {
+    // A node reaches no real server, and loading the user's certificates can double the start-up time.
+    NODE_EXTRA_CA_CERTS: undefined,
+    ...launch.env,
+    // With one thread in the pool, file operations finish in the order in which they began.
+    UV_THREADPOOL_SIZE: '1',
+  }
+  return { command: { executable: process.execPath, args, env }, spares: [], host }
 }

@@ -2,8 +2,9 @@
 // Node.js's own with `getBuiltinModule`, since importing them would add a fifth to the start-up time.
 
 import type { FileOperation } from '@quorate/core/maelstrom/protocol/files'
+import type { HostSettings } from '../lockstep/adapter.ts'
 import { replaceClocks } from './clocks.ts'
-import { reportEscapes } from './escapes.ts'
+import { forbidSockets, reportEscapes } from './escapes.ts'
 import { HarnessLink } from './harness-link.ts'
 import { replaceRandomness } from './randomness.ts'
 import { replaceStandardStreams } from './standard-streams.ts'
@@ -15,11 +16,13 @@ const link = new HarnessLink()
 const timers = replaceTimers(link)
 const stdin = replaceStandardStreams(link)
 reportEscapes(link)
-const { seed, directory, reportsFiles, checksFileHooks } = link.start()
+const { seed, directory, reportsFiles, checksFileHooks, host: hostSettings } = link.start()
 process.chdir(directory)
 if (reportsFiles) await reportFiles()
 replaceRandomness(seed)
 replaceClocks(link)
+const host = hostSettings && (await startHost(hostSettings))
+if (!host) forbidSockets(link)
 syncBuiltinESMExports()
 
 // Node.js emits `beforeExit` when its own event loop is empty: all promises have settled that can, and
@@ -33,10 +36,18 @@ process.emit = new Proxy(process.emit, {
     try {
       return Reflect.apply(emit, self, args)
     } finally {
-      if (args[0] === 'exit') link.reporter.report({})
+      if (args[0] === 'exit') link.exit()
     }
   },
 })
+
+async function startHost(settings: HostSettings) {
+  const { SystemHost } = await import('./system-host.ts')
+  const { replaceNetwork } = await import('./sockets/replace-network.ts')
+  const started = new SystemHost(link, settings)
+  replaceNetwork(() => started.sockets)
+  return started
+}
 
 async function reportFiles(): Promise<void> {
   const { reportFileOperations } = await import('./file-operations.ts')
@@ -56,6 +67,7 @@ async function reportFiles(): Promise<void> {
 
 /** A program exits when it has no timer and does not read its input, as it does in real time. */
 function isAlive(): boolean {
+  if (host) return host.keepsProgramAlive || timers.keepProgramAlive
   const isReading = stdin.readableFlowing === true || stdin.listenerCount('readable') > 0
   return (isReading && !stdin.destroyed) || timers.keepProgramAlive
 }
@@ -65,6 +77,8 @@ function nextEvent(): () => void {
   for (;;) {
     const line = link.unread.shift()
     if (line !== undefined) return () => stdin.push(line)
+    const hostLine = link.hostLines.shift()
+    if (hostLine !== undefined) return () => host?.receive(hostLine)
     const timer = timers.queue.first()
     if (timer !== undefined && timer.dueMicros <= link.monotonicMicros) {
       timers.queue.removeFirst()

@@ -10,11 +10,15 @@ import type { ScriptLaunch } from '../launch/launch.ts'
 /**
  * The options of Node.js that load a program like any other file of the user's. There are none if the program brings
  * its own loader, or needs none: ours adds 10 ms to each start of a node, and 60 ms on Node.js 20.
+ * @param more other files that the process imports
  * @throws UsageError if the program's TypeScript does not compile
  */
-export function loaderOptions({ options, script }: ScriptLaunch): string[] {
+export function loaderOptions(
+  { options, script }: ScriptLaunch,
+  more: readonly string[] = [],
+): string[] {
   if (options.some((option) => /^--(import|(experimental-)?loader)(=|$)/.test(option))) return []
-  const paths = filesNamedBy(script)
+  const paths = [script, ...more].flatMap(filesNamedBy)
   for (const path of paths.filter((one) => /\.[cm]?ts$/.test(one) && isFile(one))) {
     try {
       compile(path, readFileSync(path, 'utf8'))

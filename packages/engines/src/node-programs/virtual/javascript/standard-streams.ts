@@ -18,7 +18,7 @@ const descriptors = new Map<unknown, number>([
 export function replaceStandardStreams(link: HarnessLink): stream.Readable {
   const writers = [
     undefined,
-    decoding((text) => link.reporter.writeStdout(text)),
+    decoding((text) => link.print(text)),
     decoding((text) => link.reporter.writeStderr(text)),
   ] as const
   const stdin = new Readable({ read() {} })

@@ -1,4 +1,5 @@
 import type { LockstepProgram } from '@quorate/core/maelstrom'
+import type { HostContext } from '@quorate/core/system'
 
 /** A program that is ready to start nodes in virtual time. */
 export interface Adapter {
@@ -19,6 +20,18 @@ export interface AdapterSettings {
   readonly stepTimeoutMs: number
 }
 
+/** What the process of a system's host needs to know. */
+export interface HostSettings {
+  readonly context: HostContext
+  /** The names of all hosts. */
+  readonly hosts: readonly string[]
+  /** The absolute path of the system's file. */
+  readonly file: string
+  readonly hasScript: boolean
+  readonly hasStart: boolean
+  readonly isClient: boolean
+}
+
 /** What an adapter needs to start a node. */
 export interface NodeSettings {
   readonly seed: number
@@ -26,4 +39,6 @@ export interface NodeSettings {
   readonly reportsFiles: boolean
   /** For JavaScript: whether the node first tries the hooks by which it reports files. */
   readonly checksFileHooks?: boolean
+  /** For JavaScript: present if the node is a host of a system. */
+  readonly host?: HostSettings | undefined
 }

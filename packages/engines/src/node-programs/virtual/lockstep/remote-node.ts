@@ -21,7 +21,11 @@ const maxStepLines = 200_000
 /** How much of a flooded log is kept. */
 const logTailCharacters = 4096
 
-type Connect = (node: NodeSettings, receive: (report: StepReport) => void) => AdapterLink
+type Connect = (
+  node: NodeSettings,
+  receive: (report: StepReport) => void,
+  name: string,
+) => AdapterLink
 
 /** The program whose nodes `connect` starts, each in a working directory of its own. */
 export function remoteProgram(connect: Connect, settings: AdapterSettings): LockstepProgram {
@@ -31,7 +35,11 @@ export function remoteProgram(connect: Connect, settings: AdapterSettings): Lock
     start(seed, { name, reportsFiles } = { name: '', reportsFiles: false }) {
       const directory = filesOf(name)
       const node = { seed, directory: directory.path, reportsFiles }
-      return new RemoteNode((receive) => connect(node, receive), directory, settings.stepTimeoutMs)
+      return new RemoteNode(
+        (receive) => connect(node, receive, name),
+        directory,
+        settings.stepTimeoutMs,
+      )
     },
   }
 }
@@ -46,6 +54,7 @@ class RemoteNode implements LockstepNode {
   #stdout = ''
   #stderr = ''
   #operations: ReportedOperation[] = []
+  #warnings: string[] = []
   #fileBytes = 0
   #lines = 0
   #secondsInStep = 0
@@ -98,6 +107,7 @@ class RemoteNode implements LockstepNode {
     if (this.#ending !== undefined) return
     const { stdout = '', stderr = '', fileOperations = [] } = report
     for (const operation of fileOperations) this.#operations.push(this.#decoded(operation))
+    if (report.warnings) this.#warnings = [...this.#warnings, ...report.warnings]
     this.#stdout += stdout
     this.#stderr += stderr
     this.#lines += countLines(stdout) + countLines(stderr)
@@ -151,6 +161,7 @@ class RemoteNode implements LockstepNode {
     let output: StepOutput = { stdout: this.#stdout, stderr: this.#stderr, wakeMicros }
     if (this.#operations.length > 0)
       output = { ...output, fileOperations: this.#operations.splice(0) }
+    if (this.#warnings.length > 0) output = { ...output, warnings: this.#warnings.splice(0) }
     if (this.#ending !== undefined) output = { ...output, ...this.#ending }
     this.#fileBytes = 0
     this.#stdout = ''

@@ -1,0 +1,128 @@
+import { pluralize } from '../../../base/quantity.ts'
+import type { SocketEvent } from '../../protocol/sockets.ts'
+
+// Node.js and browsers both have it, but ECMAScript's own types do not.
+declare function atob(base64: string): string
+
+/** What a diagram says about a segment. */
+export interface SegmentWords {
+  readonly label: string
+  readonly detail: string
+}
+
+/** Only this much of a segment's base64 is read. It covers the headers of an ordinary request. */
+const maxHeadCharacters = 1_600
+const maxTextLength = 80
+
+const errorLabels = { ECONNREFUSED: 'refusal', ECONNRESET: 'reset', ETIMEDOUT: 'timeout' }
+const frameNames: { readonly [opcode: number]: string } = {
+  1: 'text',
+  2: 'binary',
+  8: 'close',
+  9: 'ping',
+  10: 'pong',
+}
+
+/** Puts what one connection carries into words. It knows HTTP/1.1, WebSocket and the beginning of TLS. */
+export class ConnectionWords {
+  readonly #name: string
+  #protocol: 'TLS' | 'WebSocket' | 'other' | undefined
+
+  constructor(number: number) {
+    this.#name = `#${number}`
+  }
+
+  /** Its bytes and their number then differ from run to run, since OpenSSL's randomness does not follow the seed. */
+  get isEncrypted(): boolean {
+    return this.#protocol === 'TLS'
+  }
+
+  /** Protocols such as PostgreSQL's start TLS after some plain text, so every write may begin a handshake. */
+  wrote(base64: string): void {
+    if (this.#protocol === 'TLS' || this.#protocol === 'WebSocket') return
+    // A record of the type handshake, in version 3.x, with a ClientHello.
+    if (base64.startsWith('FgM') && atob(base64.slice(0, 8))[5] === '\x01') this.#protocol = 'TLS'
+    else this.#protocol = atob(base64.slice(0, 16)) === 'HTTP/1.1 101' ? 'WebSocket' : 'other'
+  }
+
+  /** Few events are ever shown, so the words are made only then. */
+  of(event: SocketEvent): () => SegmentWords {
+    const name = this.#name
+    if (event.type === 'accept')
+      return () => ({ label: 'connect', detail: `${name} to port ${event.port}` })
+    if (event.type === 'error') return () => ({ label: errorLabels[event.code], detail: name })
+    if (event.type !== 'data') {
+      const label = { connected: 'accept', end: 'close', window: 'window' }[event.type]
+      return () => ({ label, detail: name })
+    }
+    if (this.isEncrypted) return () => ({ label: 'TLS data', detail: name })
+    const isWebSocket = this.#protocol === 'WebSocket'
+    const length = event.writes.reduce((sum, one) => sum + byteLengthOf(one), 0)
+    const isShort = length < maxHeadCharacters
+    const { writes } = event
+    // A long segment is decoded at once, so that the trace does not keep all of it.
+    const source = isShort ? writes : headOf(writes)
+    return () => {
+      const head = typeof source === 'string' ? source : headOf(source)
+      const { label, detail } =
+        httpWords(head) ?? (isWebSocket ? frameWords : plainWords)(head, length)
+      return { label, detail: detail === '' ? name : `${name}, ${detail}` }
+    }
+  }
+}
+
+function byteLengthOf(base64: string): number {
+  return (base64.length / 4) * 3 - (base64.endsWith('==') ? 2 : base64.endsWith('=') ? 1 : 0)
+}
+
+/** The first bytes, one in each character. */
+function headOf(writes: readonly string[]): string {
+  let head = ''
+  for (const base64 of writes) {
+    if (head.length >= maxHeadCharacters) break
+    head += atob(base64.slice(0, maxHeadCharacters))
+    if (base64.length > maxHeadCharacters) break
+  }
+  return head
+}
+
+function httpWords(head: string): SegmentWords | undefined {
+  const [, request, status] =
+    /^(?:([A-Z]+ [!-~]+) HTTP\/1\.[01]|HTTP\/1\.[01] ([ -~]+))\r\n/.exec(head) ?? []
+  const label = request ?? status
+  if (label === undefined) return undefined
+  const [headers = '', ...rest] = head.split('\r\n\r\n')
+  const body = rest.join('\r\n\r\n')
+  const isChunked = /^transfer-encoding: chunked/im.test(headers)
+  return {
+    label: textOf(label) ?? '',
+    detail: textOf(isChunked ? (body.split('\r\n')[1] ?? '') : body) ?? '',
+  }
+}
+
+/** The first frame of a segment, as in section 5.2 of RFC 6455. */
+function frameWords(head: string, length: number): SegmentWords {
+  const [first = 0, second = 0] = [head.charCodeAt(0), head.charCodeAt(1)]
+  const name = frameNames[first & 0x0f]
+  if (name === undefined) return plainWords(head, length)
+  const size = second & 0x7f
+  const maskAt = size === 126 ? 4 : size === 127 ? 10 : 2
+  const mask = second & 0x80 ? head.slice(maskAt, maskAt + 4) : ''
+  const masked = head.slice(maskAt + mask.length).slice(0, size)
+  const payload = Array.from(masked, (one, i) =>
+    String.fromCharCode(one.charCodeAt(0) ^ (mask.charCodeAt(i % 4) || 0)),
+  ).join('')
+  const text = name === 'text' ? textOf(payload) : undefined
+  return { label: `WebSocket ${name}`, detail: text ?? pluralize(length, 'byte') }
+}
+
+function plainWords(head: string, length: number): SegmentWords {
+  return { label: 'data', detail: textOf(head) ?? pluralize(length, 'byte') }
+}
+
+/** The beginning of some bytes on one line, or undefined if they are not ASCII text. */
+function textOf(bytes: string): string | undefined {
+  const text = bytes.replace(/[\t\n\r]+/g, ' ').trim()
+  if (!/^[ -~]*$/.test(text.slice(0, maxTextLength))) return undefined
+  return text.length > maxTextLength ? `${text.slice(0, maxTextLength)}…` : text
+}

@@ -1,0 +1,262 @@
+import { type Micros, microsPerSecond } from '../../../model/index.ts'
+import { localhost, type SocketCall, type SocketEvent } from '../../protocol/sockets.ts'
+import type { Message } from '../message.ts'
+import type { TestNetwork } from '../test-network.ts'
+import type { TestTrace } from '../test-trace.ts'
+import type { Timeline, Timer } from '../timeline.ts'
+import { ConnectionWords } from './connection-words.ts'
+import { type Segment, SegmentQueue } from './segment-queue.ts'
+
+interface ConnectionsContext {
+  readonly timeline: Timeline
+  readonly trace: TestTrace
+  readonly network: TestNetwork
+  /** Gives an event to the process of `message.dest`. */
+  deliver(message: Message): void
+  /** @param words follow the host's name */
+  warn(host: string, words: string): void
+}
+
+/** One end of a connection. */
+interface Endpoint {
+  readonly host: string
+  readonly socket: number
+  peer: Endpoint
+  /** Whether a process has this socket. */
+  isOpen: boolean
+  /** Whether it has sent a FIN. */
+  hasEnded: boolean
+  readonly outgoing: SegmentQueue
+  readonly words: ConnectionWords
+  /** When the peer was last heard of. */
+  heardMicros: Micros
+  keepAlive?: Timer | undefined
+}
+
+/** Node.js gives up after ten probes, a second apart. */
+const keepAliveProbes = 10
+
+/**
+ * TCP between the hosts of a system, as far as programs can tell. A connection is ordered and reliable until it
+ * breaks. A partition stalls it, a kill resets it, and after a power loss the peer learns nothing until it sends.
+ * The hosts keep to the window themselves.
+ */
+export class Connections {
+  readonly #context: ConnectionsContext
+  /** By host: the open sockets of its process. */
+  readonly #sockets = new Map<string, Map<number, Endpoint>>()
+  /** By port: the hosts that have ever listened on it, and whether each does now. */
+  readonly #listeners = new Map<number, Map<string, boolean>>()
+  /** By host that is down: the sockets that its last process had. */
+  readonly #killed = new Map<string, readonly Endpoint[]>()
+  readonly #withoutPower = new Set<string>()
+  #count = 0
+
+  constructor(context: ConnectionsContext) {
+    this.#context = context
+  }
+
+  /** @returns the host to which the call sends data, if it does */
+  call(host: string, call: SocketCall): string | undefined {
+    if (call.type === 'connect') return void this.#connect(host, call)
+    if (!('socket' in call)) {
+      const hosts = this.#listeners.get(call.port) ?? new Map<string, boolean>()
+      return void this.#listeners.set(call.port, hosts.set(host, call.type === 'listen'))
+    }
+    // The process may not have read yet that the connection is broken.
+    const end = this.#socketsOf(host).get(call.socket)
+    if (!end) return undefined
+    switch (call.type) {
+      case 'write':
+        end.words.wrote(call.data)
+        end.outgoing.send({ type: 'data', writes: [call.data] })
+        return end.peer.host
+      case 'window':
+        return void end.outgoing.send({ type: 'window', bytes: call.bytes })
+      case 'keep-alive':
+        return void this.#keepAlive(end, call.idleMicros)
+      case 'reset':
+        return void this.#reset(end)
+      default:
+        return void this.#end(end, call.type === 'close')
+    }
+  }
+
+  started(host: string): void {
+    this.#killed.delete(host)
+    this.#withoutPower.delete(host)
+  }
+
+  /** What the process has written is still sent, before the reset. */
+  killed(host: string): void {
+    for (const hosts of this.#listeners.values()) if (hosts.has(host)) hosts.set(host, false)
+    const ends = [...this.#socketsOf(host).values()]
+    for (const end of ends) this.#reset(end)
+    this.#killed.set(host, ends)
+  }
+
+  /** Follows `killed`. What is on the wire may still arrive, but the host sends nothing more. */
+  lostPower(host: string): void {
+    this.#withoutPower.add(host)
+    for (const { outgoing } of this.#killed.get(host) ?? []) outgoing.abandon()
+  }
+
+  /** Breaks a host's connections with others, as a firewall does that resets them. Both ends are told. */
+  resetAll(host: string): void {
+    for (const end of [...this.#socketsOf(host).values()]) {
+      if (end.peer.host === host) continue
+      for (const one of [end, end.peer]) this.#fail(one, 'ECONNRESET')
+    }
+  }
+
+  #connect(host: string, call: Extract<SocketCall, { type: 'connect' }>): void {
+    const { socket, port, localPort: peerPort } = call
+    const isLocal = call.host === localhost
+    const words = new ConnectionWords(++this.#count)
+    const client = this.#endpoint(host, socket, words)
+    const server = this.#endpoint(
+      isLocal ? this.#hostOn(port, host) : call.host,
+      -this.#count,
+      words,
+    )
+    client.peer = server
+    server.peer = client
+    this.#open(client)
+    client.outgoing.send({ type: 'accept', port, host: isLocal ? localhost : host, peerPort })
+  }
+
+  /** As on a laptop, a port of 127.0.0.1 leads to whoever listens on it. */
+  #hostOn(port: number, caller: string): string {
+    const hosts = [...(this.#listeners.get(port)?.keys() ?? [])]
+    if (hosts.length === 0 || hosts.includes(caller)) return caller
+    if (hosts.length === 1) return hosts[0] as string
+    const advice = `use a host's name, as in ${hosts[0]}:${port}`
+    this.#context.warn(
+      caller,
+      `could not reach 127.0.0.1:${port}, since several hosts listen on that port: ${advice}`,
+    )
+    return caller
+  }
+
+  #endpoint(host: string, socket: number, words: ConnectionWords): Endpoint {
+    const { timeline, trace, network } = this.#context
+    const outgoing = new SegmentQueue(timeline, {
+      delayMicros: () => network.delayOfSegment(host, end.peer.host),
+      sendingEvent: () => trace.latestOf(host),
+      obstacle: () => this.#obstacle(host, end.peer.host),
+      stalled: (segment, lostBecause) => {
+        if (segment.content.type === 'window') return
+        const message = this.#messageTo(end.peer, segment)
+        trace.add({ kind: 'lost', who: message.dest, lostBecause }, '', message)
+      },
+      arrived: (segment) => this.#arrive(end.peer, segment),
+      timedOut: () => this.#fail(end, 'ETIMEDOUT'),
+    })
+    const state = { isOpen: false, hasEnded: false, heardMicros: timeline.nowMicros }
+    const end = { host, socket, outgoing, words, ...state } as Endpoint
+    return end
+  }
+
+  #obstacle(from: string, to: string) {
+    return this.#withoutPower.has(to) ? 'down' : this.#context.network.obstacleToSegment(from, to)
+  }
+
+  #arrive(end: Endpoint, segment: Segment): void {
+    const { content } = segment
+    end.heardMicros = this.#context.timeline.nowMicros
+    if (content.type === 'accept') {
+      if (!this.#listeners.get(content.port)?.get(end.host)) {
+        const message = this.#messageTo(end, segment)
+        this.#context.trace.add({ kind: 'lost', who: end.host, lostBecause: 'down' }, '', message)
+        return end.outgoing.send({ type: 'error', code: 'ECONNREFUSED' })
+      }
+      this.#open(end)
+      this.#context.deliver(this.#messageTo(end, segment))
+      end.outgoing.send({ type: 'connected' })
+    } else if (end.isOpen) {
+      if (content.type === 'error') this.#forget(end)
+      this.#context.deliver(this.#messageTo(end, segment))
+    } else if (content.type === 'data' || (content.type === 'end' && !end.hasEnded)) {
+      end.outgoing.send({ type: 'error', code: 'ECONNRESET' })
+    }
+  }
+
+  #messageTo({ host, socket, peer, words }: Endpoint, segment: Segment): Message {
+    const { content, sentMicros, sentIn } = segment
+    const event: SocketEvent = { ...content, socket }
+    const line = JSON.stringify(event)
+    const hashed = words.isEncrypted ? content.type : line
+    const from = peer.host
+    const message = { from, src: from, dest: host, body: { type: event.type }, line }
+    return { ...message, sentMicros, sentIn, segment: { hashed, words: words.of(event) } }
+  }
+
+  #end(end: Endpoint, closes: boolean): void {
+    if (closes) this.#close(end)
+    if (closes && end.outgoing.isConnecting) return end.outgoing.clear()
+    if (!end.hasEnded) end.outgoing.send({ type: 'end' })
+    end.hasEnded = true
+  }
+
+  #reset(end: Endpoint): void {
+    this.#close(end)
+    if (end.outgoing.isConnecting) end.outgoing.clear()
+    else end.outgoing.send({ type: 'error', code: 'ECONNRESET' })
+  }
+
+  /** Ends a connection without any segment from the peer. */
+  #fail(end: Endpoint, code: 'ECONNRESET' | 'ETIMEDOUT'): void {
+    const { isOpen, host } = end
+    this.#forget(end)
+    if (!isOpen) return
+    const { timeline, trace, deliver } = this.#context
+    const segment = { sentMicros: timeline.testMicros, sentIn: trace.latestOf(host) }
+    deliver(this.#messageTo(end, { ...segment, content: { type: 'error', code } }))
+  }
+
+  #keepAlive(end: Endpoint, idleMicros: Micros): void {
+    const { timeline } = this.#context
+    let unanswered = 0
+    const wait = (micros: Micros) => {
+      end.keepAlive = timeline.after(micros, probe)
+    }
+    const probe = () => {
+      const { host, peer, outgoing } = end
+      const leftMicros = end.heardMicros + idleMicros - timeline.nowMicros
+      const isAnswered = !this.#obstacle(host, peer.host) && !this.#obstacle(peer.host, host)
+      // While there is data to send, its retransmissions decide.
+      if (leftMicros > 0 || !outgoing.isEmpty || isAnswered) {
+        const isForgotten = !peer.isOpen && !peer.hasEnded && peer.outgoing.isEmpty
+        if (leftMicros <= 0 && isAnswered && isForgotten) return this.#fail(end, 'ECONNRESET')
+        unanswered = 0
+        return wait(leftMicros > 0 ? leftMicros : idleMicros)
+      }
+      if (unanswered++ < keepAliveProbes) wait(microsPerSecond)
+      else this.#fail(end, 'ETIMEDOUT')
+    }
+    timeline.cancel(end.keepAlive)
+    if (idleMicros > 0) wait(idleMicros)
+  }
+
+  #open(end: Endpoint): void {
+    end.isOpen = true
+    this.#socketsOf(end.host).set(end.socket, end)
+  }
+
+  #close(end: Endpoint): void {
+    if (end.isOpen) this.#socketsOf(end.host).delete(end.socket)
+    end.isOpen = false
+    this.#context.timeline.cancel(end.keepAlive)
+  }
+
+  #forget(end: Endpoint): void {
+    this.#close(end)
+    end.outgoing.clear()
+  }
+
+  #socketsOf(host: string): Map<number, Endpoint> {
+    const sockets = this.#sockets.get(host) ?? new Map<number, Endpoint>()
+    this.#sockets.set(host, sockets)
+    return sockets
+  }
+}

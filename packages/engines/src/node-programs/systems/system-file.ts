@@ -1,0 +1,182 @@
+import { existsSync, statSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
+import { nemeses } from '@quorate/core/maelstrom'
+import { registerWorkload } from '@quorate/core/maelstrom/harness/settings'
+import type { Host, HostContext, Role, System } from '@quorate/core/system'
+import { readText } from '../../input/text-file.ts'
+import { UsageError, withUsageErrors } from '../../usage-error.ts'
+import { exportsOf } from '../../user-files/user-protocol.ts'
+import { guardOf } from '../user-workload.ts'
+import type { ScriptLaunch } from '../virtual/launch/launch.ts'
+import type { HostSettings } from '../virtual/lockstep/adapter.ts'
+import { systemWorkload } from './system-workload.ts'
+
+/** A system's file, once it is loaded and checked. */
+export interface LoadedSystem {
+  readonly nemeses: System['nemeses']
+  /** By name: how the process of each host starts. */
+  readonly hosts: ReadonlyMap<string, HostLaunch>
+}
+
+export interface HostLaunch {
+  readonly launch: ScriptLaunch
+  readonly settings: HostSettings
+}
+
+const defaultClients = 3
+const maxHosts = 100
+const firstPort = 8000
+
+const callback = { type: 'function' } as const
+const count = { type: 'integer', minimum: 1, maximum: maxHosts } as const
+const closed = { type: 'object', additionalProperties: false } as const
+
+const systemShape: JsonShape = {
+  ...closed,
+  required: ['roles', 'client', 'requests'],
+  properties: {
+    roles: {
+      type: 'object',
+      additionalProperties: {
+        ...closed,
+        properties: { count, command: callback, env: callback, start: callback },
+      },
+    },
+    clients: { ...count, type: ['integer', 'string'] },
+    client: callback,
+    requests: callback,
+    readOnly: { type: 'array', items: { type: 'string' } },
+    finalRequests: { type: 'array' },
+    model: {
+      ...closed,
+      required: ['step'],
+      properties: { initial: {}, step: callback, partition: callback },
+    },
+    converges: { type: 'boolean' },
+    properties: { type: 'object', additionalProperties: callback },
+    nemeses: { type: 'array', items: { enum: nemeses } },
+    timeoutMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
+  } satisfies { [Name in keyof System]-?: JsonShape },
+}
+
+/**
+ * Loads a system, and registers its workload under the name of its file.
+ * @throws UsageError if the file describes none, or a wrong one
+ */
+export async function loadSystem(file: string): Promise<LoadedSystem> {
+  const advice =
+    "export default defineSystem({ ... }). A node that speaks Maelstrom's protocol goes after --bin"
+  // Importing a server by mistake would start it for real.
+  if (!/\.[cm]?[jt]s$/.test(file) || !/\bdefault\b|module\.exports/.test(readText(file)))
+    throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
+  const system = (await exportsOf(file)).default as System | undefined
+  if (typeof system !== 'object' || system === null)
+    throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
+  withUsageErrors(() => checkSystem(file, system))
+  const contexts = hostContextsOf(system)
+  const isClient = ({ role }: Host) =>
+    role === (typeof system.clients === 'string' ? system.clients : 'client')
+  const hosts = {
+    roles: new Map(contexts.map(({ name, role }) => [name, role])),
+    servers: contexts[0]?.servers.map(({ name }) => name) ?? [],
+    clients: contexts.filter(isClient).map(({ name }) => name),
+  }
+  registerWorkload(file, systemWorkload(file, system, hosts))
+  const launches = contexts.map((context): [string, HostLaunch] => {
+    const role = system.roles[context.role] ?? {}
+    const settings = {
+      context,
+      hosts: contexts.map(({ name }) => name),
+      file: resolve(file),
+      hasStart: role.start !== undefined,
+      hasScript: role.command !== undefined,
+      isClient: isClient(context),
+    }
+    return [context.name, { launch: launchOf(file, role, context), settings }]
+  })
+  return { nemeses: system.nemeses, hosts: new Map(launches) }
+}
+
+function checkSystem(file: string, system: System): void {
+  const refuse = (why: string): never => {
+    throw new RangeError(`${file}: ${why}`)
+  }
+  try {
+    checkShape(system, systemShape, 'the system')
+  } catch (error) {
+    refuse((error as Error).message)
+  }
+  const {
+    roles,
+    clients = defaultClients,
+    model,
+    converges,
+    properties = {},
+    finalRequests = [],
+  } = system
+  const names = Object.keys(roles)
+  if (names.length === 0) refuse('roles is empty: say how to start at least one server')
+  if (names.includes('client'))
+    refuse("the role 'client' is that of the clients' own hosts: choose another name")
+  if (typeof clients === 'string' && !names.includes(clients))
+    refuse(`clients is '${clients}': it must be a number, or one of the roles ${names.join(', ')}`)
+  for (const [name, { command, start }] of Object.entries(roles)) {
+    if (command && start) refuse(`the role ${name} has both command and start: give one of them`)
+    if (!command && !start && clients !== name) refuse(`the role ${name} needs command or start`)
+  }
+  if (hostContextsOf(system).length > maxHosts)
+    refuse(`a system may have at most ${maxHosts} hosts`)
+  if (!model && !converges && Object.keys(properties).length === 0)
+    refuse('nothing would be checked: give a model, converges: true, or properties')
+  if (converges && finalRequests.length === 0)
+    refuse("converges compares the replies to finalRequests, so give one, such as { type: 'read' }")
+}
+
+function hostContextsOf({ roles, clients = defaultClients }: System): HostContext[] {
+  const counts = Object.entries(roles).map(([role, { count: hosts = 1 }]) => [role, hosts] as const)
+  const all = [...counts, ['client', typeof clients === 'number' ? clients : 0] as const]
+    .flatMap(([role, length]) => Array.from({ length }, (_, index) => ({ role, index })))
+    .map((host, number): Host => ({ name: `n${number}`, ...host, port: firstPort + number }))
+  const servers = all.filter(({ role }) => role !== 'client')
+  const ofFirstRole = servers.filter(({ role }) => role === servers[0]?.role)
+  return all.map((host) => ({
+    ...host,
+    peers: all.filter((other) => other.role === host.role && other !== host),
+    servers,
+    server: host.role === 'client' ? (ofFirstRole[host.index % ofFirstRole.length] as Host) : host,
+  }))
+}
+
+/** A host without a script runs the system's file. */
+function launchOf(file: string, role: Role, context: HostContext): ScriptLaunch {
+  const guarded = guardOf(file)
+  const env = guarded(`env of ${context.role}`, () => {
+    const variables = Object.entries(role.env?.(context) ?? {})
+    return Object.fromEntries(variables.map(([name, value]) => [name, wordOf(value)]))
+  })
+  const launch = { kind: 'javascript', interpreter: process.execPath, env } as const
+  const { command } = role
+  if (!command) return { ...launch, options: [], script: resolve(file), args: [] }
+  return guarded(`command of ${context.role}`, () => {
+    const given = command.call(role, context)
+    if (!Array.isArray(given))
+      throw new Error("it must return a list, such as ['./server.js', port]")
+    const words = given.map(wordOf)
+    const at = words.findIndex((word) => !word.startsWith('-'))
+    const name = words[at] ?? ''
+    const script = resolve(dirname(file), name)
+    if (!existsSync(script) || !statSync(script).isFile()) {
+      const hint = /^(node|npm|npx|tsx)$/.test(name)
+        ? `leave out '${name}', and name the script`
+        : "its path is relative to the system's file"
+      throw new Error(`there is no script '${name}': ${hint}`)
+    }
+    return { ...launch, options: words.slice(0, at), script, args: words.slice(at + 1) }
+  })
+}
+
+function wordOf(value: unknown): string {
+  if (typeof value === 'string' || typeof value === 'number') return String(value)
+  throw new Error(`it has ${JSON.stringify(value)}, but each value must be a string or a number`)
+}

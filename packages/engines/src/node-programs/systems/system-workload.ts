@@ -1,0 +1,147 @@
+import { basename } from 'node:path'
+import { checkLinearizability } from '@quorate/core/checkers/linearizability'
+import { CompiledModel } from '@quorate/core/checkers/specification/command-model'
+import { plainValueWords } from '@quorate/core/checkers/specification/request-text'
+import { type HistoryEvent, type Json, type JsonObject, parseJson } from '@quorate/core/maelstrom'
+import { canonicalText } from '@quorate/core/maelstrom/protocol/json'
+import type {
+  PropertyResult,
+  SystemHosts,
+  Workload,
+} from '@quorate/core/maelstrom/protocol/workload'
+import { isOk, type Operation, operationsOf } from '@quorate/core/maelstrom/workloads/operations'
+import { propertyResult } from '@quorate/core/maelstrom/workloads/properties'
+import { briefText } from '@quorate/core/maelstrom/workloads/replies'
+import { examined } from '@quorate/core/model/verdict'
+import type { System } from '@quorate/core/system'
+import { guardOf, type UserWorkload, workloadOf } from '../user-workload.ts'
+
+/** A step of a user's model is slow, and this many take a few seconds. */
+const maxModelStates = 200_000
+
+/** The requests and the properties of a system. The host of a client turns each request into a call of its function. */
+export function systemWorkload(file: string, system: System, hosts: SystemHosts): Workload {
+  const { model, converges, readOnly = [], timeoutMs, properties = {} } = system
+  const own = workloadOf(file, { ...system, properties } as UserWorkload)
+  const quickProperties: Workload['check'] = (history, settings) => ({
+    properties: [
+      ...(converges ? [convergence(operationsOf(history))] : []),
+      ...own.check(history, settings).properties,
+    ],
+  })
+  return {
+    ...own,
+    name: basename(file).replace(/(\.system)?\.[^.]+$/, ''),
+    system: hosts,
+    readOnly: readOnly as readonly string[],
+    ...(timeoutMs && { timeoutMicros: () => 1_000 * timeoutMs }),
+    client: () =>
+      function* ({ f, value }) {
+        return (yield { type: f, request: value }).result ?? null
+      },
+    keysOf: ({ f, value }) => {
+      const key = guardOf(file)('model.partition', () =>
+        model?.partition?.(requestOf({ f, value })),
+      )
+      return key === undefined ? [] : [plainValueWords(key)]
+    },
+    hasSettled: (history, settings) =>
+      operationsOf(history).every((one) => !one.invocation.isFinal || isOk(one)) &&
+      quickProperties(history, settings).properties.every(({ verdict }) => verdict !== 'violated'),
+    check: (history, settings) => ({
+      properties: [
+        ...(model ? [linearizability(file, model, history, settings.concurrency)] : []),
+        ...quickProperties(history, settings).properties,
+      ],
+    }),
+  }
+}
+
+function requestOf({ f, value }: Pick<HistoryEvent, 'f' | 'value'>) {
+  return { type: f, ...(value as JsonObject) }
+}
+
+function convergence(operations: readonly Operation[]): PropertyResult {
+  const name = 'all clients converge'
+  const firsts = new Map<string, Operation>()
+  let compared = 0
+  for (const operation of operations.filter((one) => one.invocation.isFinal && isOk(one))) {
+    const { invocation, completion } = operation
+    const request = canonicalText(requestOf(invocation))
+    const first = firsts.get(request)
+    if (!first) firsts.set(request, operation)
+    else if (canonicalText(first.completion.value) === canonicalText(completion.value))
+      compared += 1
+    else {
+      const seconds = Math.round(completion.timeMicros / 1e6)
+      const detail = `at ${seconds} s, long after the faults, ${invocation.f} still gave ${briefText(first.completion.value)} on ${first.invocation.node} and ${briefText(completion.value)} on ${invocation.node}`
+      return propertyResult(name, examined(compared + 1, 'comparison'), {
+        detail,
+        operations: [first, operation],
+      })
+    }
+  }
+  const undecided =
+    compared === 0 ? 'fewer than two clients got a reply to a final request' : undefined
+  return propertyResult(name, examined(compared, 'comparison'), undefined, undecided)
+}
+
+function linearizability(
+  file: string,
+  model: NonNullable<System['model']>,
+  history: readonly HistoryEvent[],
+  clients: number,
+): PropertyResult {
+  const name = 'replies are linearizable'
+  const compiled = compiledModel(file, model)
+  const operations = operationsOf(history).filter(({ completion }) => completion.type !== 'fail')
+  const timed = operations.map((operation) => ({
+    client: operation.invocation.process % clients,
+    call: operation.invocation.index,
+    return: isOk(operation) ? operation.completion.index : undefined,
+    command: compiled.commandKey(requestOf(operation.invocation)),
+    result: isOk(operation) ? canonicalText(operation.completion.value) : undefined,
+  }))
+  const found = checkLinearizability(timed, compiled.sequential, { maxStates: maxModelStates })
+  const replies = examined(operations.filter(isOk).length, 'reply', 'replies')
+  if (found.verdict === 'linearizable') return propertyResult(name, replies)
+  if (found.verdict === 'inconclusive') {
+    const advice =
+      'give the model a partition and use more keys, name the readOnly requests, or lower --rate'
+    return propertyResult(name, replies, undefined, `${found.reason}: ${advice}`)
+  }
+  const { unplaced, longestOrder } = found
+  const before = longestOrder.filter(({ call }) => call !== unplaced.call).slice(-2)
+  const calls = new Set([...before, unplaced].map(({ call }) => call))
+  const evidence = operations.filter(({ invocation }) => calls.has(invocation.index))
+  return propertyResult(name, replies, {
+    detail: compiled.violationText(found),
+    operations: evidence,
+  })
+}
+
+function compiledModel(file: string, model: NonNullable<System['model']>): CompiledModel {
+  const guarded = guardOf(file)
+  const step: typeof model.step = (state, request, client) =>
+    guarded('model.step', () => {
+      const next = model.step(state, request, client)
+      if (next === undefined || (Array.isArray(next) && next.length === 2)) return next
+      throw new Error('it must return [state, reply], or undefined if the request has to wait')
+    })
+  const partition: typeof model.partition = (request) =>
+    guarded('model.partition', () => model.partition?.(request))
+  const codec = {
+    commandKey: (request: unknown) => canonicalText(request as Json),
+    commandWords(request: unknown) {
+      const { type, ...fields } = request as JsonObject
+      return plainValueWords({ kind: type, ...fields })
+    },
+    // A reply reaches the harness as JSON.
+    resultKey: (reply: unknown) => canonicalText(parseJson(JSON.stringify(reply ?? null))),
+    resultWords: (key: string) => briefText(parseJson(key)),
+  }
+  return guarded(
+    'model.initial',
+    () => new CompiledModel({ initial: model.initial, step, partition }, codec),
+  )
+}

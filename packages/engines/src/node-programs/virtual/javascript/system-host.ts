@@ -1,0 +1,129 @@
+import type { SocketEvent } from '@quorate/core/maelstrom/protocol/sockets'
+import type { System, SystemClient } from '@quorate/core/system'
+import type { HostSettings } from '../lockstep/adapter.ts'
+import type { HarnessLink } from './harness-link.ts'
+import { HostSockets } from './sockets/host-sockets.ts'
+
+const { pathToFileURL } = process.getBuiltinModule('node:url')
+
+/** A message of one of the harness's clients. */
+interface Call {
+  readonly src: string
+  readonly body: { readonly type: string; readonly msg_id: number; readonly request?: object }
+}
+
+/** A script that has not begun to listen by then may never do so, as a worker does not. */
+const maxStartMs = 5_000
+/** Maelstrom's codes for an error with an unknown outcome, and for one without an effect. */
+const errorCodes = { indefinite: 13, definite: 14 }
+
+/** The harness's agent in the process of a system's host. It has the sockets, and starts a role and a client. */
+export class SystemHost {
+  readonly sockets: HostSockets
+  readonly #link: HarnessLink
+  readonly #settings: HostSettings
+  #client: SystemClient | undefined
+  #hasListened = false
+  #onListening: (() => void) | undefined
+  #isStarting = true
+
+  constructor(link: HarnessLink, settings: HostSettings) {
+    this.#link = link
+    this.#settings = settings
+    this.sockets = new HostSockets({
+      name: settings.context.name,
+      hosts: settings.hosts,
+      send: (call) => {
+        link.reporter.writeStdout(`${JSON.stringify(call)}\n`)
+        if (call.type !== 'listen') return
+        this.#hasListened = true
+        this.#onListening?.()
+      },
+      warn: (words) => link.warn(words),
+      escape: (words) => link.escape(words),
+    })
+  }
+
+  get keepsProgramAlive(): boolean {
+    const { isClient, hasScript } = this.#settings
+    return isClient || (this.#isStarting && !hasScript) || this.sockets.keepProgramAlive
+  }
+
+  receive(line: string): void {
+    const message = JSON.parse(line) as Call | SocketEvent
+    if (!('body' in message)) return this.sockets.receive(message)
+    void this.#answer(message)
+  }
+
+  async #answer({ src: dest, body: { type, msg_id: id, request } }: Call): Promise<void> {
+    let body: object
+    try {
+      const result = request ? await this.#call(type, request) : await this.#start()
+      body = { type: `${type}_ok`, result }
+    } catch (error) {
+      // The stack of a failed start is needed to find its cause.
+      if (!request) console.error(error)
+      const isDefinite = Object(error).name === 'DefiniteFailure'
+      body = {
+        type: 'error',
+        code: errorCodes[isDefinite ? 'definite' : 'indefinite'],
+        text: errorText(error),
+      }
+    }
+    const reply = { src: this.#settings.context.name, dest, body: { ...body, in_reply_to: id } }
+    this.#link.reporter.writeStdout(`${this.#jsonOf(reply, type)}\n`)
+  }
+
+  async #start(): Promise<void> {
+    const { context, file, hasStart, hasScript, isClient } = this.#settings
+    if (hasScript && !this.#hasListened) {
+      await new Promise<void>((resolve) => {
+        this.#onListening = resolve
+        setTimeout(resolve, maxStartMs).unref()
+      })
+    }
+    if (hasStart || isClient) {
+      const system: System = (await import(pathToFileURL(file).href)).default
+      await system.roles[context.role]?.start?.(context)
+      if (isClient) this.#client = await system.client(context)
+    }
+    this.#isStarting = false
+  }
+
+  #call(type: string, request: object): unknown {
+    const client = this.#client
+    if (typeof client?.[type] !== 'function') {
+      // After a restart, `client()` may still be under way, or have failed.
+      if (this.#isStarting)
+        throw Object.assign(new Error('the client is not ready'), { name: 'DefiniteFailure' })
+      const known = Object.keys(client ?? {}).join(', ') || 'none'
+      return this.#link.stop(
+        `got a request of the type '${type}', but the functions of its client are ${known}`,
+      )
+    }
+    return client[type]({ type, ...request })
+  }
+
+  /** JSON would silently turn a `Map` or a `Response` into `{}`, which equals every other. */
+  #jsonOf(reply: object, type: string): string {
+    return JSON.stringify(reply, (_, value: unknown) => {
+      const prototype = typeof value === 'object' && value !== null && Object.getPrototypeOf(value)
+      const isPlain =
+        !prototype || Array.isArray(value) || Object.getPrototypeOf(prototype) === null
+      if (isPlain && typeof value !== 'bigint' && typeof value !== 'function') return value
+      const kind = Object(value).constructor?.name
+      return this.#link.stop(
+        `returned a ${kind} from the client's ${type}(), but a reply must be JSON data, or nothing`,
+      )
+    })
+  }
+}
+
+/** `fetch` hides the reason in `cause`. */
+function errorText(error: unknown): string {
+  if (!(error instanceof Error)) return String(error)
+  const text =
+    error.name === 'Error' || error.name === 'DefiniteFailure' ? error.message : String(error)
+  const { cause } = error
+  return cause instanceof Error ? `${text}: ${Reflect.get(cause, 'code') ?? cause.message}` : text
+}
