@@ -83,8 +83,8 @@ export async function runTests(
       throw error
     }
   }
-  const again = await attempt(shown.run.plan, `running seed ${shown.report.seed} again`)
-  if (signal.aborted) return outcome
+  const again = await runAgain(shown, attempt, options)
+  if (signal.aborted || again === 'too slow') return outcome
   const isReplayable = again?.trace.hash === shown.run.trace.hash
   if (!isReplayable || options.maxShrinkSeconds === 0) return { ...outcome, isReplayable }
   const deadlineMs = performance.now() + 1_000 * options.maxShrinkSeconds
@@ -103,6 +103,44 @@ export async function runTests(
   return { ...outcome, isReplayable, shrunk }
 }
 
+type Attempt = (
+  plan: TestPlan,
+  doing: string,
+  mustEnd: () => boolean,
+) => Promise<TestRun | undefined>
+
+/** The second run of a seed may take this long, or as long as shrinking may. */
+const minReplaySeconds = 30
+
+async function runAgain(
+  { run, report: { seed } }: CheckedRun,
+  attempt: Attempt,
+  { maxShrinkSeconds, job }: SessionOptions,
+): Promise<TestRun | 'too slow' | undefined> {
+  const seconds = Math.max(minReplaySeconds, maxShrinkSeconds)
+  const deadlineMs = performance.now() + 1_000 * seconds
+  let isCut = false
+  const again = await attempt(run.plan, `running seed ${seed} again`, () => {
+    isCut = performance.now() > deadlineMs
+    return isCut
+  })
+  if (!isCut) return again
+  job.notify(
+    `A second run of seed ${seed} took over ${wallTime(seconds)}, so it is not shrunk. Lower --rate or --time-limit, or raise --shrink-seconds.`,
+  )
+  return 'too slow'
+}
+
+/** Makes a function that tells the user of the first violation, since confirming and shrinking it may take minutes. */
+function announcer(job: Job): (result: SeedResult | undefined) => void {
+  let isAnnounced = false
+  return (result) => {
+    if (isAnnounced || result?.verdict !== 'violated') return
+    isAnnounced = true
+    job.notify(`Seed ${result.seed} violates '${result.property}': ${result.detail}`)
+  }
+}
+
 async function runSeeds(
   runner: ProgramRunner,
   options: SessionOptions,
@@ -111,15 +149,12 @@ async function runSeeds(
   const seeds: SeedResult[] = []
   let shown: CheckedRun | undefined
   let shownSeverity = Number.NEGATIVE_INFINITY
+  const announce = announcer(job)
   const isWanted = (index: number) =>
     index < (isStoredPlan && !runner.isVirtual ? 1 : runs) &&
     !job.signal.aborted &&
     (index === 0 || job.wallSeconds < (search?.seconds ?? Number.POSITIVE_INFINITY))
-  const searchLine = (done: number) => {
-    const seconds = Math.max(0, Math.round((search?.seconds ?? 0) - job.wallSeconds))
-    const left = Number.isFinite(seconds) ? wallTime(seconds) : runs - done
-    return `${pluralize(done, 'seed')} without a violation, ${left} left`
-  }
+  const searchLine = (done: number) => searchProgress(done, options)
   const runHere = async (index: number, heard = listeners): Promise<void> => {
     const startMs = performance.now()
     const which = search ? `run ${index + 1}: ` : runs > 1 ? `run ${index + 1} of ${runs}: ` : ''
@@ -131,6 +166,8 @@ async function runSeeds(
     const result = seedResultOf(report, run.trace.hash, startMs)
     // Keeps the thread's result, in case the violation does not repeat.
     seeds[index] ??= result
+    // In real time, the result itself follows at once.
+    if (runner.isVirtual) announce(result)
     if (severityOf(result) > shownSeverity)
       [shown, shownSeverity] = [{ run, report }, severityOf(result)]
   }
@@ -145,6 +182,7 @@ async function runSeeds(
     if (isViolated && (search || isStoredPlan || !runner.isVirtual)) break
     if (!search || !runner.isVirtual || isLogging || !isWanted(seeds.length)) continue
     addAll(seeds, await runSeedsInThreads(search.options, seeds.length, isWanted, job, searchLine))
+    announce(seeds.at(-1))
     // Only a run in this thread can be shown and stored.
     const worst = seeds.reduce((max, one) => (severityOf(one) > severityOf(max) ? one : max))
     if (severityOf(worst) > shownSeverity) await runHere(seeds.indexOf(worst))
@@ -210,4 +248,10 @@ function progressText({ timeline, plan, clients }: TestRun): string {
       ? 'waiting for the nodes to recover'
       : `of ${plan.endMicros / 1e6} s`
   return `${seconds.toFixed(0)} s ${phase}, ${clients.invoked.size} operations`
+}
+
+function searchProgress(done: number, { search, job, runs }: SessionOptions): string {
+  const seconds = Math.max(0, Math.round((search?.seconds ?? 0) - job.wallSeconds))
+  const left = Number.isFinite(seconds) ? wallTime(seconds) : runs - done
+  return `${pluralize(done, 'seed')} without a violation, ${left} left`
 }

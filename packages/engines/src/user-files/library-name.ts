@@ -8,7 +8,8 @@ export const isCheckout = import.meta.url.endsWith('.ts')
 export function libraryName(specifier: string): string | undefined {
   const [found, part = ''] = /^(?:quorate|@quorate\/core)(\/.*)?$/.exec(specifier) ?? []
   if (found === undefined) return undefined
-  if (isCheckout) return part === '/engines' ? '@quorate/engines' : `@quorate/core${part}`
+  if (isCheckout)
+    return /^\/(engines|cluster)$/.test(part) ? `@quorate${part}` : `@quorate/core${part}`
   // The modules of a bundle lie in one folder, each under its name in the package.
   return new URL(part === '' ? 'index.js' : `.${part}.js`, import.meta.url).href
 }

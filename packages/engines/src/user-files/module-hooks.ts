@@ -14,7 +14,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { MessagePort } from 'node:worker_threads'
 import { compile, compileToCommonJs, needsCompiling } from './compile.ts'
 import { completeSpecifier } from './complete-specifier.ts'
-import { isLibraryFile, libraryName } from './library-name.ts'
+import { isCheckout, isLibraryFile, libraryName } from './library-name.ts'
 import { copyOf, copyQuery } from './module-copies.ts'
 
 /**
@@ -79,7 +79,7 @@ export function resolution(
   context: ResolveHookContext,
 ): Resolution {
   const unchanged: Resolution = { specifier, context, finish: (resolved) => resolved }
-  const library = scope.kind === 'job' ? libraryName(specifier) : undefined
+  const library = libraryIn(scope, specifier)
   if (library !== undefined)
     return { ...unchanged, specifier: library, context: { ...context, parentURL: import.meta.url } }
   const parent = context.parentURL
@@ -102,6 +102,12 @@ export function load(scope: Scope, url: string): LoadFnOutput | undefined {
   if (!needsCompiling(path)) return undefined
   const { format, code } = compile(path, readFileSync(path, 'utf8'))
   return { format, ...(format === 'module' && { source: code }), shortCircuit: true }
+}
+
+/** A tested program keeps the library that it has installed. Only a system's file needs none, and a checkout has none. */
+function libraryIn({ kind }: Scope, specifier: string): string | undefined {
+  const isRedirected = kind === 'job' || isCheckout || specifier === 'quorate/system'
+  return isRedirected ? libraryName(specifier) : undefined
 }
 
 function isInScope(scope: Scope, url: string): boolean {
@@ -134,7 +140,7 @@ function hookRequire(scope: Scope, isUserFile: (path: string) => boolean): void 
 
 /** What Node.js can resolve keeps its meaning, such as a folder with a package.json. */
 function required(scope: Scope, specifier: string, { filename }: NodeJS.Module): string {
-  const library = scope.kind === 'job' ? libraryName(specifier) : undefined
+  const library = libraryIn(scope, specifier)
   if (library !== undefined) return library.startsWith('file:') ? fileURLToPath(library) : library
   const completed = completeSpecifier(specifier, pathToFileURL(filename).href)
   if (completed === specifier) return specifier

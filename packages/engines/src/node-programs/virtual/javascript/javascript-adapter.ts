@@ -55,8 +55,7 @@ interface Program {
 }
 
 function programOf(launch: ScriptLaunch, host?: HostSettings): Program {
-  // A client that runs beside a script needs the loader too.
-  const loader = loaderOptions(launch, host?.isClient ? [host.file] : [])
+  const loader = loaderOptions(launch, host?.isClient || host?.hasStart)
   const args = [
     ...loader,
     '--import',

@@ -4,21 +4,18 @@ import { pathToFileURL } from 'node:url'
 import { UsageError } from '../../../usage-error.ts'
 import { compile } from '../../../user-files/compile.ts'
 import { completeSpecifier } from '../../../user-files/complete-specifier.ts'
-import { programPreload } from '../../../user-files/library-name.ts'
+import { isCheckout, programPreload } from '../../../user-files/library-name.ts'
 import type { ScriptLaunch } from '../launch/launch.ts'
 
 /**
  * The options of Node.js that load a program like any other file of the user's. There are none if the program brings
  * its own loader, or needs none: ours adds 10 ms to each start of a node, and 60 ms on Node.js 20.
- * @param more other files that the process imports
+ * @param importsSystem whether the process imports a system's file, whose `quorate/system` the loader resolves
  * @throws UsageError if the program's TypeScript does not compile
  */
-export function loaderOptions(
-  { options, script }: ScriptLaunch,
-  more: readonly string[] = [],
-): string[] {
+export function loaderOptions({ options, script }: ScriptLaunch, importsSystem = false): string[] {
   if (options.some((option) => /^--(import|(experimental-)?loader)(=|$)/.test(option))) return []
-  const paths = [script, ...more].flatMap(filesNamedBy)
+  const paths = filesNamedBy(script)
   for (const path of paths.filter((one) => /\.[cm]?ts$/.test(one) && isFile(one))) {
     try {
       compile(path, readFileSync(path, 'utf8'))
@@ -26,7 +23,8 @@ export function loaderOptions(
       throw new UsageError(`${script} could not be compiled: ${(error as Error).message}`)
     }
   }
-  return paths.every((path) => /\.[cm]js$/.test(path)) ? [] : ['--import', programPreload]
+  if (!importsSystem && paths.every((path) => /\.[cm]js$/.test(path))) return []
+  return [...(isCheckout ? ['--conditions=quorate-source'] : []), '--import', programPreload]
 }
 
 /** The script, and every file that it may import by a relative path, directly or not. */
