@@ -29,7 +29,7 @@ export class ReceiveBuffer {
     const parts: Buffer[] = []
     let length = 0
     const limit = Math.min(maxBytes, readBytes)
-    while (length < limit && !this.isEmpty) {
+    while (length < limit && this.#segments[0]?.isCounted) {
       const part = this.#take(limit - length)
       parts.push(part)
       length += part.length

@@ -8,8 +8,6 @@ export type Completion = (error?: ErrorCode) => void
 
 interface WaitingWrite {
   rest: Buffer
-  /** How many bytes at the start of `rest` take no room in the window. */
-  uncountedBytes: number
   readonly done: Completion
 }
 
@@ -34,10 +32,7 @@ export class SendBuffer {
 
   /** Returns true if all bytes were sent at once. Otherwise `done` is called later. */
   write(bytes: Buffer, done: Completion): boolean {
-    if (bytes.length === 0 && this.isEmpty) return true
-    const last = this.#handshake.split(bytes).at(-1)
-    const uncountedBytes = bytes.length - (last?.isCounted ? last.bytes.length : 0)
-    const write = { rest: bytes, uncountedBytes, done }
+    const write = { rest: bytes, done }
     if (this.isEmpty && this.#sendWhatFits(write)) return true
     this.#waiting.push(write)
     return false
@@ -59,11 +54,13 @@ export class SendBuffer {
   }
 
   #sendWhatFits(write: WaitingWrite): boolean {
-    const length = Math.min(write.rest.length, write.uncountedBytes + this.#roomBytes)
+    const last = this.#handshake.split(write.rest).at(-1)
+    const countedBytes = last?.isCounted ? last.bytes.length : 0
+    const fittingBytes = Math.min(countedBytes, this.#roomBytes)
+    const length = write.rest.length - countedBytes + fittingBytes
     if (length > 0) this.#send(write.rest.subarray(0, length))
-    this.#roomBytes -= length - write.uncountedBytes
+    this.#roomBytes -= fittingBytes
     write.rest = write.rest.subarray(length)
-    write.uncountedBytes = 0
     return write.rest.length === 0
   }
 }

@@ -10,21 +10,23 @@ export interface Segment {
 }
 
 /**
- * Finds the records of a TLS handshake at the start of a stream. Their lengths differ between runs, as those of
+ * Finds the records of a TLS handshake in a stream. Their lengths differ between runs, as those of
  * signatures do, so they must not decide when a window is full or where a read ends. TLS 1.3 disguises them as
  * application data, so this takes a fixed number of records. The sender and the receiver get the same result.
  */
 export class TlsHandshake {
-  #recordsLeft = handshakeRecords
+  #hasBegun = false
+  #recordsLeft = 0
   #header: number[] = []
   #bodyBytesLeft = 0
-  #isAtStart = true
 
-  /** Splits the next bytes of the stream: a segment for each record of the handshake, and one for the rest. */
+  /** Splits what one `write` call carries: a segment for each record of the handshake, and one for the rest. */
   split(bytes: Buffer): Segment[] {
     const segments: Segment[] = []
-    if (this.#isAtStart && !(bytes[0] === 0x16 && bytes[1] === 0x03)) this.#recordsLeft = 0
-    this.#isAtStart = false
+    if (!this.#hasBegun && isHello(bytes)) {
+      this.#hasBegun = true
+      this.#recordsLeft = handshakeRecords
+    }
     let rest = bytes
     while (rest.length > 0) {
       const isCounted = this.#recordsLeft === 0
@@ -49,4 +51,9 @@ export class TlsHandshake {
     }
     return inHeader + inBody
   }
+}
+
+/** A handshake record of version 3.x with a ClientHello or ServerHello. It may follow plain text, as with STARTTLS. */
+function isHello(bytes: Buffer): boolean {
+  return bytes[0] === 0x16 && bytes[1] === 0x03 && (bytes[5] === 1 || bytes[5] === 2)
 }
