@@ -12,11 +12,6 @@ export function override(owner: object, members: object): void {
   Object.defineProperties(owner, Object.getOwnPropertyDescriptors(members))
 }
 
-/** Finds a symbol that Node.js uses as a private key of an object. */
-export function privateKey(owner: object, description: string): symbol | undefined {
-  return Object.getOwnPropertySymbols(owner).find((key) => key.description === description)
-}
-
 /** Loading a module only to patch it would slow down the start of programs that do not use it. */
 export function isLoaded(module: string): boolean {
   const loaded: readonly string[] = Reflect.get(process, 'moduleLoadList')

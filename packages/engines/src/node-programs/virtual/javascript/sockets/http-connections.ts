@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import type { Server, Socket } from 'node:net'
-import { override, privateKey } from './bindings.ts'
+import { override } from './bindings.ts'
 
 /** The native parser of one connection. Its callbacks are at numeric keys. */
 interface Parser {
@@ -32,7 +32,8 @@ interface Tracked {
  * It does nothing for other servers, or when it is called again.
  */
 export function trackHttpConnections(server: Server): void {
-  const key = privateKey(server, 'http.server.connections')
+  const keys = Object.getOwnPropertySymbols(server)
+  const key = keys.find(({ description }) => description === 'http.server.connections')
   const list: ConnectionList | undefined = key && Reflect.get(server, key)
   if (list === undefined || Object.hasOwn(list, 'expired')) return
 

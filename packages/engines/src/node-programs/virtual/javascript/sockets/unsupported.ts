@@ -1,5 +1,5 @@
 import type { Server, Socket } from 'node:net'
-import { binding, override, privateKey } from './bindings.ts'
+import { binding, isLoaded, override } from './bindings.ts'
 import type { HostSockets } from './host-sockets.ts'
 
 type NativeClass = { readonly prototype: object }
@@ -33,9 +33,15 @@ export function reportUnsupported(current: () => HostSockets): void {
   const { setNoDelay } = net.Socket.prototype
   override(net.Socket.prototype, {
     setNoDelay(this: Socket, noDelay?: boolean) {
-      const session = privateKey(this, 'kBoundSession')
-      if (session !== undefined && Reflect.get(this, session)) stop('used HTTP/2')
+      if (isLoaded('http2') && hasHttp2Session(this)) stop('used HTTP/2')
       return setNoDelay.call(this, noDelay)
     },
   })
+}
+
+/** The session is under a private key, which is not the same in all versions. */
+function hasHttp2Session(socket: Socket): boolean {
+  return Reflect.ownKeys(socket).some((key) =>
+    /^(Client|Server)Http2Session$/.test(Reflect.get(socket, key)?.constructor?.name),
+  )
 }
