@@ -1,0 +1,64 @@
+// What the cases have in common. Each socket has a log of its own, since the order of events on two sockets
+// depends on timing.
+
+import { once } from 'node:events'
+import net from 'node:net'
+
+export const host = '127.0.0.1'
+const socketEvents = ['connect', 'ready', 'timeout', 'end', 'finish', 'error', 'close']
+
+/** Ports differ between runs. */
+export function describe(value) {
+  if (!(value instanceof Error)) return String(value)
+  const cause = value.cause instanceof Error ? ` (${describe(value.cause)})` : ''
+  return `${value.code ?? value.name}: ${value.message.replace(/:\d+/g, ':PORT')}${cause}`
+}
+
+/** Unlike `once`, it does not reject at an `error` event. */
+export function event(emitter, name) {
+  return new Promise((resolve) => emitter.once(name, resolve))
+}
+
+/** Logs the events of an emitter, and resolves at its `close`. */
+export function record(log, emitter, names = socketEvents) {
+  for (const name of names) {
+    emitter.on(name, (value) => {
+      const isShown = value instanceof Error || typeof value === 'boolean'
+      log(isShown ? `${name} ${describe(value)}` : name)
+    })
+  }
+  return event(emitter, 'close')
+}
+
+/** Resolves to all that a stream has read when it closes. */
+export async function textOf(stream) {
+  let text = ''
+  stream.on('data', (data) => {
+    text += data
+  })
+  await event(stream, 'close')
+  return text
+}
+
+export async function listen(server) {
+  await once(server.listen(0, host), 'listening')
+  return server.address().port
+}
+
+export async function closedPort() {
+  const server = net.createServer()
+  const port = await listen(server)
+  await once(server.close(), 'close')
+  return port
+}
+
+/** A connection whose events are logged. `closed` resolves when both ends have closed. */
+export async function pair(log, serverOptions = {}, clientOptions = {}) {
+  const listener = net.createServer(serverOptions)
+  const client = net.connect({ host, port: await listen(listener), ...clientOptions })
+  const clientClosed = record(log.client, client)
+  const [[server]] = await Promise.all([once(listener, 'connection'), once(client, 'connect')])
+  const closed = Promise.all([clientClosed, record(log.server, server)])
+  listener.close()
+  return { client, server, closed }
+}
