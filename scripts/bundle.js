@@ -94,7 +94,7 @@ async function bundle() {
 /** The files that modules look for beside themselves: the templates of `quorate new`, the job queue, and the adapters for Python and Rust. */
 function copyDataFiles() {
   copyFileSync(join(cli, 'src/commands/first-come.ts'), join(target, 'first-come.ts'))
-  for (const folder of ['chains', 'protocols']) {
+  for (const folder of ['chains', 'protocols', 'systems/register']) {
     cpSync(join(root, 'examples', folder), join(target, 'examples', folder), {
       recursive: true,
       filter: (path) => !path.endsWith('.json'),

@@ -14,31 +14,13 @@ const exampleChains = ['bitcoin', 'ghost', 'ethereum', 'per-block', 'clique', 'a
 
 interface NewFlags {
   readonly chain?: boolean
+  readonly system?: boolean
   readonly example?: string
   readonly node?: Language
   readonly exercise?: ExerciseName
 }
 
-export function addNew(program: Command): void {
-  const node = new Option('--node <language>', 'write a node for quorate test instead')
-  const exercise = new Option(
-    '--exercise <protocol>',
-    'write an exercise with staged checks instead',
-  )
-  const chain = new Option('--chain', 'write the rules of a blockchain instead')
-  const example = new Option('--example <name>', 'start from this protocol or chain')
-  program
-    .command('new')
-    .argument('<name>', 'name of the protocol, chain, node or exercise, such as my-protocol')
-    .addOption(chain.conflicts(['node', 'exercise']))
-    .addOption(
-      example.choices([...exampleProtocols, ...exampleChains]).conflicts(['node', 'exercise']),
-    )
-    .addOption(node.choices(Object.keys(nodeExtensions)))
-    .addOption(exercise.choices(exerciseNames).conflicts('node'))
-    .addHelpText(
-      'after',
-      `
+const help = `
 The file contains a complete protocol: the nodes agree on one value, as long as
 node 0 does not crash. Change it, and let Quorate try to break it.
 
@@ -47,6 +29,9 @@ lock and the broadcast (Bracha's) each declare a specification of their own.
 
 With --chain, the file has the rules of a proof-of-work chain in which the
 heaviest branch wins.
+
+With --system, one file is an ordinary server with a flaw, and another describes
+three of them and their clients for quorate test.
 
 With --node, the file is a program with no dependencies that speaks Maelstrom's
 protocol. It passes the echo workload, and replicates a set (g-set) with a flaw
@@ -66,12 +51,38 @@ Examples:
   quorate new my-chain --chain
   quorate incentives ./my-chain.ts
 
+  quorate new my-store --system
+  quorate test ./my-store.system.ts
+
   quorate new my-node --node python
   quorate test -w echo --bin my-node.py
 
   quorate new my-raft --exercise raft
-  quorate check ./my-raft`,
+  quorate check ./my-raft`
+
+export function addNew(program: Command): void {
+  const node = new Option('--node <language>', 'write a node for quorate test instead')
+  const exercise = new Option(
+    '--exercise <protocol>',
+    'write an exercise with staged checks instead',
+  )
+  const chain = new Option('--chain', 'write the rules of a blockchain instead')
+  const system = new Option('--system', 'write an HTTP server and its test instead')
+  const example = new Option('--example <name>', 'start from this protocol or chain')
+  program
+    .command('new')
+    .argument(
+      '<name>',
+      'name of the protocol, chain, system, node or exercise, such as my-protocol',
     )
+    .addOption(chain.conflicts(['node', 'exercise']))
+    .addOption(
+      example.choices([...exampleProtocols, ...exampleChains]).conflicts(['node', 'exercise']),
+    )
+    .addOption(system.conflicts(['chain', 'example', 'node', 'exercise']))
+    .addOption(node.choices(Object.keys(nodeExtensions)))
+    .addOption(exercise.choices(exerciseNames).conflicts('node'))
+    .addHelpText('after', help)
     .action((name: string, options: NewFlags) => {
       if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name)) {
         const rule = 'only lowercase letters, digits and hyphens, such as my-protocol'
@@ -79,6 +90,7 @@ Examples:
       }
       if (options.exercise !== undefined) startExercise(name, options.exercise)
       else if (options.example !== undefined) writeExample(name, options.example, options.chain)
+      else if (options.system) writeSystem(name)
       else if (options.chain) writeChain(name, 'heaviest')
       else if (options.node === undefined) writeProtocol(name)
       else writeNode(name, options.node)
@@ -131,6 +143,23 @@ ${next}
 `)
 }
 
+function writeSystem(name: string): void {
+  const [system, server] = [`${name}.system.ts`, `${name}-server.ts`]
+  const textOf = (file: string) =>
+    readExample(`systems/register/${file}`)
+      .replace('register.system.ts', system)
+      .replace('server.ts', server)
+  if (existsSync(server)) throw alreadyThere(server)
+  writeNewFile(system, textOf('register.system.ts'))
+  writeNewFile(server, textOf('server.ts'))
+  process.stdout.write(`Created ${server} and ${system}. To test three such servers under faults:
+
+  npx quorate test ./${system}
+
+The test finds a violation, since the server has a flaw that you can fix.
+`)
+}
+
 function writeNode(name: string, language: Language): void {
   const extension = nodeExtensions[language]
   const path = `${name}.${extension}`
@@ -160,17 +189,25 @@ function writeNewFile(path: string, text: string): void {
     writeFileSync(path, text, { flag: 'wx', mode: text.startsWith('#!') ? 0o777 : 0o666 })
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
-    throw new UsageError(`there is a file ${path} already: choose another name`)
+    throw alreadyThere(path)
   }
+}
+
+function alreadyThere(path: string): UsageError {
+  return new UsageError(`there is a file ${path} already: choose another name`)
 }
 
 /** A file of `examples`, under another name. */
 function exampleText(folder: 'protocols' | 'chains', example: string, name: string): string {
+  return readExample(`${folder}/${example}.ts`).replace(/^ {2}name: '.*'/m, `  name: '${name}'`)
+}
+
+function readExample(path: string): string {
   // The examples are beside the bundle, or at the top of a checkout.
   const template = ['.', '../../../..']
-    .map((root) => new URL(`${root}/examples/${folder}/${example}.ts`, import.meta.url))
+    .map((root) => new URL(`${root}/examples/${path}`, import.meta.url))
     .find((url) => existsSync(url)) as URL
-  return readFileSync(template, 'utf8').replace(/^ {2}name: '.*'/m, `  name: '${name}'`)
+  return readFileSync(template, 'utf8')
 }
 
 /** The starter, under another name. */

@@ -46,10 +46,12 @@ export function addModuleHooks(scope: Scope, isUserFile: (path: string) => boole
     [...conditions].includes('require')
   module.registerHooks({
     resolve(specifier, context, next) {
+      // Completing a specifier calls `require.resolve`, which newer versions of Node.js also bring here.
+      if (isRequire(context)) {
+        const url = libraryIn(scope, specifier) ?? specifier
+        return url.startsWith('file:') ? { url, shortCircuit: true } : next(specifier, context)
+      }
       const asked = resolution(scope, specifier, context)
-      if (isRequire(context) && asked.specifier.startsWith('file:'))
-        return { url: asked.specifier, shortCircuit: true }
-      if (isRequire(context)) return next(specifier, context)
       return asked.finish(next(asked.specifier, asked.context))
     },
     load(url, context, next) {

@@ -15,7 +15,9 @@ export function reportUnsupported(current: () => HostSockets): void {
   const { TCP } = binding<{ TCP: NativeClass }>('tcp_wrap')
   const udpMethods = ['open', 'bind', 'bind6', 'connect', 'connect6', 'send', 'send6']
   forbid('used UDP', UDP.prototype, udpMethods)
-  forbid('used a Unix socket', Pipe.prototype, ['bind', 'listen', 'connect'])
+  forbid('used a Unix socket', Pipe.prototype, ['connect'])
+  // Locks and admin interfaces listen on one. A host has no second process, so nobody connects.
+  override(Pipe.prototype, { bind: () => 0, listen: () => 0 })
   forbid('opened a socket by its file descriptor', TCP.prototype, ['open'])
   forbid('opened the inspector', binding('inspector'), ['open'])
   forbid('used node:cluster', process.getBuiltinModule('node:cluster'), ['fork'])
