@@ -16,14 +16,16 @@ export async function plansOf(given: TestOptions, system?: LoadedSystem): Promis
   if (given.plan !== undefined) {
     if (given.budget !== undefined) throw new UsageError('give --plan or --budget, not both')
     const plan = await readPlan(given.plan, given.system)
-    const settings = { ...plan.settings, ...settingsBesidePlan(given) }
+    // Its faults are no longer drawn at random, so they need not lead to an election.
+    const settings = { ...plan.settings, ...settingsBesidePlan(given), nemeses: [] }
     return (index) => ({ ...plan, settings, seed: (given.seed ?? plan.seed) + index })
   }
   const { workload, seed } = withDefaults(given)
   if (!system) await loadWorkload(workload)
-  const latency = {
+  const fixed = {
     ...(given.latency !== undefined && { latencyMs: given.latency }),
     ...(given.latencyDist !== undefined && { latencyDistribution: given.latencyDist }),
+    ...(given.nemesisInterval !== undefined && { nemesisIntervalSeconds: given.nemesisInterval }),
   }
   return (index, isVirtual) =>
     withUsageErrors(() => {
@@ -34,7 +36,12 @@ export async function plansOf(given: TestOptions, system?: LoadedSystem): Promis
         given.nemesis ??
         (system && (system.nemeses ?? basicNemeses)) ??
         defaultNemeses(workload).filter((name) => isVirtual || worksInRealTime(name))
-      const plan = drawSwarmPlan({ ...settings, nemeses: chosen }, seed + index, latency)
+      // Idle minutes are cheap only in virtual time.
+      const keepsTimeLimit = given.timeLimit !== undefined || !isVirtual
+      const plan = drawSwarmPlan({ ...settings, nemeses: chosen }, seed + index, {
+        ...fixed,
+        ...(keepsTimeLimit && { timeLimitSeconds: settings.timeLimitSeconds }),
+      })
       return given.nemesis || system ? plan : { ...plan, skipsUnsupported: true }
     })
 }

@@ -1,12 +1,13 @@
 import { microsPerSecond } from '../../model/index.ts'
 import type { HistoryEvent, Invocation, Workload } from '../protocol/workload.ts'
+import { probingMicrosOf } from './backoff.ts'
 import type { Facts } from './facts.ts'
 import type { Nemesis } from './nemesis.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import type { Operator } from './operator.ts'
 import type { TestPlan } from './plan.ts'
 import type { Timeline } from './timeline.ts'
-import { maxProbingMicros, probeIntervalMicros, type WorkloadClients } from './workload-clients.ts'
+import { probeIntervalMicros, type WorkloadClients } from './workload-clients.ts'
 
 interface RunParts {
   readonly plan: TestPlan
@@ -62,7 +63,7 @@ export class CatchUp {
   /** @param probe goes on writing, since a follower may learn of a commit only with the next entry */
   wait(probe: (() => Invocation) | undefined, done: () => void): void {
     const { timeline, clients, operator } = this.#run
-    const endMicros = timeline.nowMicros + maxProbingMicros
+    const endMicros = timeline.nowMicros + probingMicrosOf(this.#run)
     const round = () => {
       const behind = [...this.lagging, ...this.notServing]
       for (const node of this.lagging) this.#watch(node)

@@ -34,6 +34,11 @@ export class Facts {
   readonly #leaders = new Map<bigint, string>()
   #highestTerm = -1n
 
+  /** The number of terms that some node has reported to lead. */
+  get terms(): number {
+    return this.#leaders.size
+  }
+
   supports(kind: OperatorKind): boolean {
     return this.#supported.has(supportFor[kind])
   }

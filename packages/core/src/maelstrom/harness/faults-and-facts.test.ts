@@ -239,7 +239,9 @@ test.for([
 ] as const)('%s together leave enough calm, also in a swarm', ([, chosen, minShare]) => {
   const settings = { ...defaults, nemeses: chosen, rate: 0, timeLimitSeconds: 30 }
   const seeds = Array.from({ length: 40 }, (_, seed) => seed)
-  const swarm = seeds.map((seed) => drawSwarmPlan(settings, seed, {}))
+  const swarm = seeds
+    .map((seed) => drawSwarmPlan(settings, seed, {}))
+    .filter(({ endMicros }) => endMicros === 30e6)
   for (const plans of [seeds.map((seed) => drawPlan(settings, seed)), swarm]) {
     const calmSeconds = plans.flatMap(({ faults }) => {
       const parsed = faults.map((spec) => parseTestFault(spec, settings.nodeIds))

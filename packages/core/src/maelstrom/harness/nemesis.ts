@@ -12,6 +12,7 @@ import {
   hasNoDuration,
   isOnNetwork,
   isOperatorKind,
+  isOutage,
   type TestAction,
   type TestFault,
   withNodes,
@@ -53,6 +54,8 @@ export class Nemesis {
   readonly calmSpans = [{ fromMicros: 0, toMicros: Number.POSITIVE_INFINITY }]
   /** Whether a fault was aimed at the leader before any node had reported that it leads. */
   hasGuessedLeader = false
+  /** Of the outages that have ended. */
+  longestOutageMicros: Micros = 0
   readonly #victims: Victims
   readonly #waits: TriggerWaits
   readonly #missed = new Set<TestFault>()
@@ -170,6 +173,8 @@ export class Nemesis {
     const held = this.#active.get(fault)
     if (held === undefined) return
     this.#active.delete(fault)
+    const micros = this.#victims.timeline.testMicros - fault.atMicros
+    if (isOutage(fault)) this.longestOutageMicros = Math.max(this.longestOutageMicros, micros)
     if (fault.action.kind === 'remove') for (const node of held) this.#victims.operator.add(node)
     this.#victims.trace.add({ kind: 'fault', who: '', fault, isEnd: true }, 'end')
     this.#apply()

@@ -25,7 +25,7 @@ export interface TestPlan {
   readonly skipsUnsupported?: true
 }
 
-const maxRequests = 5_000_000
+export const maxRequests = 5_000_000
 
 /** @throws RangeError for settings that do not fit together */
 export function drawPlan(settings: TestSettings, seed: number): TestPlan {

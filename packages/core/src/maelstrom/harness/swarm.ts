@@ -1,6 +1,7 @@
 import { Random } from '../../base/random.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
+import { drawLongOutage, faultsWith, requestsWith } from './long-outage.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
 import {
   nodeFault,
@@ -31,25 +32,36 @@ const latenciesMs = [0, 2, 10, 25, 50, 80]
  */
 const singleKindShare = 1 / 3
 
+/** The settings that the user has given. A search chooses the others. */
+type FixedSettings = Partial<
+  Pick<
+    TestSettings,
+    'latencyMs' | 'latencyDistribution' | 'timeLimitSeconds' | 'nemesisIntervalSeconds'
+  >
+>
+
 /**
  * A plan for swarm testing (Groce et al., 2012): each seed has its own latency and its own subset of the nemeses.
- * @param given the latency settings that the user has fixed
+ * Some seeds also have a long outage.
  */
 export function drawSwarmPlan(
   settings: TestSettings,
   seed: number,
-  given: Partial<Pick<TestSettings, 'latencyMs' | 'latencyDistribution'>>,
+  given: FixedSettings,
 ): TestPlan {
   const random = new Random(seed).split('swarm')
   // The order in which the user has named them must not change the plan.
   const allowed = allNemeses.filter((name) => settings.nemeses.includes(name))
   const basic = allowed.filter((name): name is Nemesis => !isExtraNemesis(name))
   const isSingleKind = basic.length > 0 && random.split('single').bernoulli(singleKindShare)
+  const isTimeLimitFixed = given.timeLimitSeconds !== undefined
+  const outage = drawLongOutage({ ...settings, ...given }, basic, seed, isTimeLimitFixed)
   const own = {
     ...settings,
     latencyMs: random.pick(latenciesMs),
     latencyDistribution: random.pick(latencyDistributions),
     ...given,
+    ...(outage && { timeLimitSeconds: outage.timeLimitSeconds }),
     nemeses: random
       .shuffle([...basic])
       .slice(0, isSingleKind ? 1 : 1 + random.below(Math.max(1, basic.length))),
@@ -57,7 +69,7 @@ export function drawSwarmPlan(
   const plan = drawPlan(own, seed)
   const { endMicros } = plan
   const nodes = hostsOf(own).servers.map(numberOf)
-  const others = swarmFaults(own.nemeses, own, endMicros, random)
+  const others = swarmFaults(own.nemeses, own, endMicros, given.nemesisIntervalSeconds, random)
   const extras = allowed.filter(isExtraNemesis).flatMap((nemesis) => {
     const ofKind = new Random(seed).split(nemesis)
     const isChosen = basic.length === 0 || (!isSingleKind && ofKind.bernoulli(0.5))
@@ -65,14 +77,24 @@ export function drawSwarmPlan(
       ? extraFaults(nemesis, { nodes, nemeses: own.nemeses, others, endMicros }, ofKind)
       : []
   })
-  return { ...plan, faults: plannedFaults(own, [...others, ...extras], random), isSwarm: true }
+  const drawn = [...others, ...extras]
+  return {
+    ...plan,
+    requests: outage ? requestsWith(outage, plan.requests, own.rate) : plan.requests,
+    faults: plannedFaults(own, outage ? faultsWith(outage, drawn) : drawn, random),
+    isSwarm: true,
+  }
 }
 
-/** The cluster starts in calm. A fault is followed by at least as much calm as it took, or in some seeds soon by the next. */
+/**
+ * The cluster starts in calm. A fault is followed by at least as much calm as it took, or in some seeds soon by the next.
+ * @param intervalSeconds the mean calm between faults, if the user has chosen it
+ */
 function swarmFaults(
   nemeses: readonly Nemesis[],
   settings: TestSettings,
   endMicros: Micros,
+  intervalSeconds: number | undefined,
   random: Random,
 ): TestFault[] {
   const pace = random.split('pace')
@@ -96,9 +118,10 @@ function swarmFaults(
         crashInRecovery(random.pick(crashes), atMicros + between(random, 200, 700), random),
       )
     const calmMicros = Math.max(forMicros, between(random, 3_000, 5_000))
-    atMicros +=
-      forMicros +
-      (pace.bernoulli(quickShare) ? between(pace, 0, pace.pick([20, 300, 1_500])) : calmMicros)
+    atMicros += forMicros
+    if (intervalSeconds !== undefined) atMicros += between(pace, 0, 2_000 * intervalSeconds)
+    else if (pace.bernoulli(quickShare)) atMicros += between(pace, 0, pace.pick([20, 300, 1_500]))
+    else atMicros += calmMicros
   }
   return faults
 }

@@ -45,6 +45,10 @@ export const isOnNetwork = ({ action }: TestFault) => isNetworkFault(asWritten(a
 export const slowsDisk = ({ action }: TestFault) =>
   action.kind === 'disk-slow' || action.kind === 'disk-stall'
 
+const outageKinds = ['crash', 'disk-loss', 'pause', 'disk-stall', 'partition', 'cut', 'isolate']
+/** Whether a fault keeps some node from hearing another for as long as it lasts. */
+export const isOutage = ({ action }: TestFault) => outageKinds.includes(action.kind)
+
 /** The faults that `Nemesis` can inject into programs: those of nodes, of the network and of messages. */
 const nemesisKinds = [
   ['crash', 'restart', 'pause', 'clock', 'drift', 'disk-slow', 'disk-loss'],

@@ -6,6 +6,7 @@ import { type JsonObject, jsonText } from '../protocol/json.ts'
 import type { SocketCall } from '../protocol/sockets.ts'
 import type { Invocation, Service, Workload } from '../protocol/workload.ts'
 import { newServices } from '../services/services.ts'
+import { backoffMicrosOf, probingMicrosOf } from './backoff.ts'
 import { CatchUp } from './catch-up.ts'
 import { ClientCalls } from './client-calls.ts'
 import { Connections } from './connections/connections.ts'
@@ -264,10 +265,10 @@ export class TestRun {
       return this.stop()
     nemesis.stop()
     const finish = () => clients.finish(invocations ?? [], () => this.#awaitEachNode(undefined))
-    if (probes) clients.probe(probes, () => this.#awaitEachNode(probes))
+    if (probes) clients.probe(probes, probingMicrosOf(this), () => this.#awaitEachNode(probes))
     else if (invocations && workload.hasSettled)
       retryFinalRequests(this, invocations, () => this.#awaitEachNode(undefined))
-    else this.timeline.after(recoveryMicros, finish)
+    else this.timeline.after(recoveryMicros + backoffMicrosOf(this), finish)
   }
 
   #awaitEachNode(probes: (() => Invocation) | undefined): void {

@@ -1,6 +1,7 @@
 import { examined } from '../../model/verdict.ts'
 import { supportFor } from '../harness/facts.ts'
-import { isOnNetwork, type OperatorKind, slowsDisk } from '../harness/test-fault.ts'
+import { hostsOf, isExtraNemesis } from '../harness/settings.ts'
+import { isOnNetwork, isOutage, type OperatorKind, slowsDisk } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../workloads/properties.ts'
 import type { TestProperty } from './test-property.ts'
@@ -10,6 +11,7 @@ import type { TestProperty } from './test-property.ts'
 export function faultCoverage(run: TestRun): TestProperty[] {
   return [
     ...networkCoverage(run),
+    ...electionCoverage(run),
     ...diskCoverage(run),
     ...syncCoverage(run),
     ...operatorCoverage(run),
@@ -29,6 +31,19 @@ function networkCoverage(run: TestRun): TestProperty[] {
     ? `${why}, so partitions and other network faults may have touched nothing: send all messages through standard output`
     : undefined
   return [propertyResult(name, examined(network.affected, 'message'), undefined, undecided)]
+}
+
+/** Random faults that never outlast a timeout leave failover untested. A user who names a fault may well want a short one. */
+function electionCoverage({ plan: { settings }, nemesis, facts }: TestRun): TestProperty[] {
+  const areDrawn = !settings.nemeses.every(isExtraNemesis) && nemesis.struck.some(isOutage)
+  if (!areDrawn || facts.terms === 0 || hostsOf(settings).servers.length < 2) return []
+  const undecided =
+    facts.terms > 1
+      ? undefined
+      : 'no node reported that it leads a second term, so the faults may have been shorter than the nodes’ timeouts. Run more seeds, or give a longer fault, such as --fault isolate:leader@5s+300s --time-limit 320'
+  const elections = examined(facts.terms - 1, 'election')
+  const result = propertyResult('faults lead to a new election', elections, undefined, undecided)
+  return [{ ...result, needsOneSeed: true }]
 }
 
 /** Data that a crash cannot reach would hide any missing sync, and any reply that comes before its write. */

@@ -1,8 +1,8 @@
 import { microsPerSecond } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
+import { probingMicrosOf } from '../harness/backoff.ts'
 import { oneLeaderPerTerm } from '../harness/facts.ts'
 import type { TestRun } from '../harness/test-run.ts'
-import { maxProbingMicros } from '../harness/workload-clients.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
 import { propertyResult } from '../workloads/properties.ts'
 import { faultCoverage } from './fault-coverage.ts'
@@ -30,7 +30,8 @@ export function runProperties(run: TestRun): TestProperty[] {
   ]
 }
 
-function progress({ clients, workload }: TestRun): TestProperty[] {
+function progress(run: TestRun): TestProperty[] {
+  const { clients, workload } = run
   const name = 'the cluster makes progress after the faults'
   const completions = clients.history.filter(({ isFinal, type }) => isFinal && type !== 'invoke')
   const last = completions.at(-1)
@@ -39,7 +40,7 @@ function progress({ clients, workload }: TestRun): TestProperty[] {
   if (completions.some(({ type }) => type === 'ok'))
     return [propertyResult(name, examined(completions.length, 'final operation'))]
   const what = workload.probes
-    ? `no operation succeeded on any node in ${maxProbingMicros / microsPerSecond} s`
+    ? `no operation succeeded on any node in ${probingMicrosOf(run) / microsPerSecond} s`
     : 'no final operation succeeded on any node'
   const detail = `${what}; the last one, on ${last.node}, ended with ${last.error}`
   return [{ name, verdict: 'violated', detail, node: last.node, events: [last.index] }]
@@ -57,10 +58,11 @@ function systemProgress(completions: readonly HistoryEvent[]): TestProperty {
   return { name, verdict: 'violated', detail, events: [index] }
 }
 
-function eachNodeRecovers({ catchUp, facts, plan, clients, operator }: TestRun): TestProperty[] {
+function eachNodeRecovers(run: TestRun): TestProperty[] {
+  const { catchUp, facts, plan, clients, operator } = run
   if (!catchUp) return []
   const { target, mustAllServe, lagging, notServing, livelocked } = catchUp
-  const waited = `${maxProbingMicros / microsPerSecond} s after the others had recovered`
+  const waited = `${probingMicrosOf(run) / microsPerSecond} s after the others had recovered`
   const resultOf = (
     name: string,
     [node]: readonly string[],

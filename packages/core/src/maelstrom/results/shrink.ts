@@ -8,6 +8,7 @@ import { canonicalText } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
 import { firstViolation, type TestReport, testReportOf } from './report.ts'
 import { followsProtocol, keepsRunning } from './run-properties.ts'
+import { withHalvedOutage } from './shorter-outage.ts'
 
 export interface CheckedRun {
   readonly run: TestRun
@@ -86,6 +87,7 @@ class Shrinker {
   async shrink(): Promise<void> {
     const size = () => this.#plan.requests.length + this.#plan.faults.length
     await this.#try(cutAtViolation(this.best))
+    await this.#shortenOutages()
     await this.#tryGentlerModels(1)
     for (let before = Number.POSITIVE_INFINITY; size() < before && !this.isOutOfTime; ) {
       before = size()
@@ -116,6 +118,12 @@ class Shrinker {
       if (stillFails || (schedules === schedulesPerModel && !this.isOutOfTime))
         this.needs[model] = !stillFails
     }
+  }
+
+  /** This comes early, because it makes every later attempt cheaper. */
+  async #shortenOutages(): Promise<void> {
+    let shorter = withHalvedOutage(this.#plan)
+    while (shorter && (await this.#fails(shorter))) shorter = withHalvedOutage(this.#plan)
   }
 
   /** After the cut, the requests that matter are mostly the last ones. */

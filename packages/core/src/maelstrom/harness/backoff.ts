@@ -1,0 +1,26 @@
+import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { minLongOutageMicros } from './long-outage.ts'
+import type { Nemesis } from './nemesis.ts'
+import type { TestPlan } from './plan.ts'
+
+interface RunParts {
+  readonly plan: TestPlan
+  readonly nemesis: Nemesis
+}
+
+/** Maelstrom's own faults last up to this long, and programs are written for its fixed wait after them. */
+export const maxMaelstromFaultMicros = 20 * microsPerSecond
+/** Libraries back off for many seconds even after a short fault. */
+const minProbingMicros = 30 * microsPerSecond
+
+/** What each wait for recovery is extended by. An exponential backoff can wait about as long again as an outage has lasted. */
+export function backoffMicrosOf({ plan, nemesis }: RunParts): Micros {
+  const micros = nemesis.longestOutageMicros
+  const isLong = plan.isSwarm ? micros >= minLongOutageMicros : micros > maxMaelstromFaultMicros
+  return isLong ? microsPerSecond * Math.ceil(micros / microsPerSecond) : 0
+}
+
+/** How long the cluster may take to serve again after the faults, and then each single node. */
+export function probingMicrosOf(run: RunParts): Micros {
+  return minProbingMicros + backoffMicrosOf(run)
+}

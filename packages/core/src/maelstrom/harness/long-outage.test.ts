@@ -1,0 +1,104 @@
+import { describe, expect, test } from 'vitest'
+import { firstViolation } from '../results/report.ts'
+import { shrinkTest } from '../results/shrink.ts'
+import { drawPlan, type TestPlan } from './plan.ts'
+import { basicNemeses, registerWorkload, type TestSettings, workloadNamed } from './settings.ts'
+import { drawSwarmPlan } from './swarm.ts'
+import { parseTestFault } from './test-fault.ts'
+import { echoSettings } from './testing/echo-settings.ts'
+import { runScript, type Script, scriptedNodes } from './testing/scripted-nodes.ts'
+import { runInVirtualTime } from './virtual-time.ts'
+
+const defaults = { ...echoSettings, workload: 'unique-ids', timeLimitSeconds: 30, rate: 2 }
+const search = { ...defaults, nemeses: basicNemeses }
+const seeds = Array.from({ length: 40 }, (_, index) => index + 1)
+const planOf = (settings: Partial<TestSettings>) => drawPlan({ ...defaults, ...settings }, 1)
+
+const longFaultsOf = ({ faults, settings }: TestPlan) =>
+  faults
+    .map((spec) => parseTestFault(spec, settings.nodeIds))
+    .filter(({ forMicros = 0 }) => forMicros >= 10e6)
+const outageSecondsOf = (plan: TestPlan) => (longFaultsOf(plan)[0]?.forMicros ?? 0) / 1e6
+
+describe('a search', () => {
+  test('has a long outage in every fifth seed, and one of over 135 s in every tenth', () => {
+    const seconds = seeds.map((seed) => outageSecondsOf(drawSwarmPlan(search, seed, {})))
+    expect(seeds.filter((_, i) => seconds[i] !== 0)).toEqual([3, 8, 13, 18, 23, 28, 33, 38])
+    expect(seeds.filter((_, i) => (seconds[i] ?? 0) > 135)).toEqual([3, 13, 23, 33])
+  })
+
+  test('adds the outage to the run, with few requests', () => {
+    const plan = drawSwarmPlan({ ...search, rate: 30 }, 3, {})
+    expect(plan.endMicros / 1e6).toBeCloseTo(30 + outageSecondsOf(plan))
+    expect(plan.requests.length).toBeLessThan(1.6 * 30 * 30)
+  })
+
+  test.for([
+    [15, false],
+    [60, true],
+  ] as const)('keeps a time limit of %d s', ([timeLimitSeconds, hasOutage]) => {
+    const plan = drawSwarmPlan(search, 3, { timeLimitSeconds })
+    expect([plan.endMicros / 1e6, outageSecondsOf(plan) > 0]).toEqual([timeLimitSeconds, hasOutage])
+    expect(outageSecondsOf(plan)).toBeLessThan(timeLimitSeconds - 5)
+  })
+
+  test('has no long outage if that would decide a pass mark', () => {
+    expect(outageSecondsOf(drawSwarmPlan({ ...search, availability: 0.5 }, 3, {}))).toBe(0)
+  })
+
+  test('cuts a client off from a single server for long', () => {
+    const system = { roles: new Map(), servers: ['n0'], clients: ['n1', 'n2'] }
+    registerWorkload('one-server', { ...workloadNamed('unique-ids'), system })
+    const plan = drawSwarmPlan({ ...search, workload: 'one-server', nemeses: ['partition'] }, 3, {})
+    expect(longFaultsOf(plan)).toMatchObject([{ action: { kind: 'partition' } }])
+  })
+
+  test('follows a given nemesis interval', () => {
+    const countOf = (nemesisIntervalSeconds: number) =>
+      seeds.flatMap((seed) => drawSwarmPlan(search, seed, { nemesisIntervalSeconds }).faults).length
+    expect(countOf(0.5)).toBeGreaterThan(2 * countOf(10))
+  })
+})
+
+test.for([
+  ['isolate:0@1s+100s', 180, undefined],
+  ['isolate:0@1s+100s', 250, 'in 130 s'],
+  ['isolate:0@1s+20s', 180, 'in 30 s'],
+  ['loss:5%@1s+100s', 180, 'in 30 s'],
+] as const)('after %s, nodes back off until %d s', async ([fault, untilSeconds, why]) => {
+  const { report } = await runScript(
+    planOf({ faults: [fault], timeLimitSeconds: 105 }),
+    ({ seconds }) =>
+      seconds > 5 && seconds < untilSeconds ? { reply: { type: 'error', code: 11 } } : undefined,
+  )
+  expect(firstViolation(report)?.detail).toEqual(why && expect.stringContaining(why))
+})
+
+test('final reads wait longer after a long outage', async () => {
+  const { run } = await runScript(
+    planOf({ workload: 'g-set', faults: ['isolate:0@1s+25s'] }),
+    ({ type }) => (type === 'read' ? { reply: { value: [] } } : undefined),
+  )
+  expect(run.clients.history.find(({ isFinal }) => isFinal)?.timeMicros).toBe(65e6)
+})
+
+test.for([
+  [{ nemeses: ['partition'] }, 99, 'inconclusive'],
+  [{ nemeses: ['partition'] }, 5, 'held'],
+  [{ faults: ['isolate:1@1s+1s'] }, 99, 'held'],
+] as const)('%j with a second term at %d s is %s', async ([settings, termSeconds, verdict]) => {
+  const { report } = await runScript(planOf(settings), ({ self, seconds }) =>
+    self === 'n0' ? { log: `[quorate] leader ${seconds < termSeconds ? 1 : 2}` } : undefined,
+  )
+  expect(report.verdict).toBe(verdict)
+})
+
+test('shrinking shortens an outage as far as the failure allows', async () => {
+  const script: Script = ({ seconds }) => ({ log: `[quorate] always ${seconds < 30} early` })
+  const plan = planOf({ faults: ['isolate:0@1s+160s'], timeLimitSeconds: 170 })
+  const late = { ...plan, requests: plan.requests.filter(({ atMicros }) => atMicros > 150e6) }
+  const { run } = await shrinkTest(await runScript(late, script), (smaller) =>
+    runInVirtualTime(smaller, scriptedNodes(script)),
+  )
+  expect(run.plan.endMicros).toBeLessThan(60e6)
+})
