@@ -38,6 +38,26 @@ test('a writer waits once the peer has 256 KiB that it has not read', async () =
   expect(value).toEqual([0, 5])
 })
 
+test('a program exits once no listener or connection has a reference', async () => {
+  const { value, result } = await runOnTwoHosts({
+    server: `clearInterval(keepAlive)
+      net.createServer().listen(81).unref()
+      const listener = net.createServer((socket) => {
+        listener.unref()
+        socket.on('data', () => socket.unref())
+      }).listen(80)`,
+    client: `const socket = net.connect(80, 'n0')
+      await sleep(5000)
+      socket.write('exit')
+      return sleep(1000)`,
+  })
+  expect(value).toBeUndefined()
+  expect(result.testSeconds).toBeGreaterThan(5)
+  expect(result.properties).toContainEqual(
+    expect.objectContaining({ detail: 'n0 exited with code 0' }),
+  )
+})
+
 test('the default timeouts of node:http and fetch run in virtual time', async () => {
   const { value } = await runOnTwoHosts({
     server: `http.createServer((request, response) => request.url === '/' && response.end()).listen(80)`,

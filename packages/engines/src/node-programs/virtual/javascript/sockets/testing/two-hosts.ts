@@ -7,7 +7,7 @@ import type { TestOptions } from '../../../../test-options.ts'
 
 /** Bodies of async functions. They may use `once`, `sleep`, and the modules below by their names. */
 interface Programs {
-  /** Runs on n0. */
+  /** Runs on n0, which the timer `keepAlive` keeps from exiting. */
   readonly server?: string
   /** Runs on n1, once. */
   readonly client: string
@@ -26,7 +26,7 @@ export async function runOnTwoHosts({ server = '', client }: Programs, options: 
     async function runClient() { ${client} }
     let running
     export default {
-      roles: { server: { async start() { setInterval(() => {}, 1e9); ${server} } } },
+      roles: { server: { async start() { const keepAlive = setInterval(() => {}, 1e9); ${server} } } },
       clients: 1,
       client: () => ({
         async run() {
