@@ -226,7 +226,9 @@ describe('only simulations check that replicas catch up', () => {
 describe('progress lasts until the run ends', () => {
   test.for(['stops late', 'ignores one request'])('in a log that %s', async (bug) => {
     const protocol = smallProtocol('crash', 'log', bug)
-    expect((await simulate(protocol)).because).toMatch(/^progress: .* and the bound is 1min$/)
+    expect((await simulate(protocol)).because).toMatch(
+      /^progress: .* and the bound is 1min; client \d sent request/,
+    )
     const short = await simulate(protocol, { for: '20s' })
     expect(short.verdict).toBe('inconclusive')
     const advised = short.because?.match(/--for (\w+) to decide/)?.[1] ?? ''

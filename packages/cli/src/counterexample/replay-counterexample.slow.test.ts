@@ -163,7 +163,7 @@ describe('quorate replay --diagram', () => {
     expect(whole.stdout).toContain('× linearizability: ')
     expect(whole.stdout).toMatch(/Of \d+ events the last 160 are shown\.\n$/)
     const html = join(temporaryFolder(), 'past.html')
-    const [event] = witness.events
+    const event = witness.events.at(-1)
     const past = await quorate('replay', trace, '--past', String(event), '--html', html)
     expect([past.exitCode, past.stdout]).toEqual([1, ''])
     expect(readFileSync(html, 'utf8')).toContain('linearizability: key')

@@ -144,13 +144,24 @@ export function warnings({ run, report }: CheckedRun): string[] {
   const isUnasked = run.connections && run.plan.isSwarm
   const isUnaimed = run.nemesis.hasGuessedLeader && run.facts.leader === undefined && !isUnasked
   return [
-    ...[...run.warnings].slice(0, maxWarningsOfKind),
+    ...joinNodes(run.warnings).slice(0, 2 * maxWarningsOfKind),
     ...silent.slice(0, maxWarningsOfKind),
     ...thrown.slice(0, maxWarningsOfKind),
     ...(isUnaimed
       ? ['faults for the leader struck random nodes, since no node logged "[quorate] leader TERM"']
       : []),
   ]
+}
+
+/** Joins sentences that differ only in their first word, which is a node's name. */
+function joinNodes(sentences: Iterable<string>): string[] {
+  const nodesByWords = new Map<string, string[]>()
+  for (const sentence of sentences) {
+    const space = sentence.indexOf(' ')
+    const words = sentence.slice(space)
+    nodesByWords.set(words, [...(nodesByWords.get(words) ?? []), sentence.slice(0, space)])
+  }
+  return [...nodesByWords].map(([words, nodes]) => listed(nodes) + words)
 }
 
 const modelWords = {

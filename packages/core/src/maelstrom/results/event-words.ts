@@ -35,7 +35,8 @@ export function historyWords({
   value,
   error,
 }: Pick<HistoryEvent, 'node' | 'type' | 'f' | 'value' | 'error'>): string {
-  const text = value === null ? '' : shortened(jsonText(value))
+  const isEmpty = value === null || (type !== 'ok' && jsonText(value) === '{}')
+  const text = isEmpty ? '' : shortened(jsonText(value))
   if (type === 'invoke') return `${node} is asked: ${f} ${text}`.trimEnd()
   if (type === 'ok') return `${node} answers ${f}: ${text || 'ok'}`
   return `${f} ${text && `${text} `}on ${node} ${type === 'fail' ? 'fails' : 'has an unknown outcome'}: ${error}`

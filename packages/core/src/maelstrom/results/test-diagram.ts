@@ -4,6 +4,7 @@ import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
 import type { TracedMessage } from '../harness/traced-message.ts'
+import type { HistoryEvent } from '../protocol/workload.ts'
 import { faultWords } from './event-words.ts'
 import { firstViolation } from './report.ts'
 import type { CheckedRun } from './shrink.ts'
@@ -19,7 +20,8 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
   const evidence = new Set(
     (violation?.events ?? []).flatMap((index) => withCause(events, traceEvents[index] ?? 0)),
   )
-  const finalFrom = traceEvents[history.findIndex(({ isFinal }) => isFinal)] ?? events.length
+  const finalFrom =
+    traceEvents[history.findIndex((event) => isRecovery(event, run))] ?? events.length
   const relevant = withoutRepeats(
     events,
     violation?.node === undefined || history.length > 0 ? firstOfTest(events) : 0,
@@ -57,6 +59,7 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
     const client = [from, dest].find(isClient)
     const sent = isClient(from) ? builder.now : shown.indexOf(sentIn)
     if (client && run.connections) markCall(builder, laneOf, message)
+    else if (run.connections && from === dest) markLocal(builder, laneOf(dest), message)
     else {
       const ends = { fromLane: laneOf(from), toLane: laneOf(dest), ended: builder.now }
       const fate = kind === 'lost' ? 'lost' : 'delivered'
@@ -69,6 +72,23 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
   return builder.build(
     violation ? `${violation.name}: violated` : `The beginning of the ${run.workload.name} test`,
     omitted,
+  )
+}
+
+/** Of a system's final requests, only the last attempt is marked as final. */
+function isRecovery(
+  { isFinal, type, timeMicros }: HistoryEvent,
+  { connections, plan }: TestRun,
+): boolean {
+  return isFinal ?? (connections !== undefined && type === 'invoke' && timeMicros > plan.endMicros)
+}
+
+/** An event that no other host has sent, such as a timeout, has no arrow. */
+function markLocal(builder: DiagramBuilder, lane: number, { type, fields }: TracedMessage): void {
+  builder.mark(
+    lane,
+    'output',
+    type === 'timeout' ? `gives up on connection ${fields}` : `receives ${type} locally: ${fields}`,
   )
 }
 

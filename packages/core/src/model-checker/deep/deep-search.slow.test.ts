@@ -186,8 +186,10 @@ describe('a healed network', () => {
     expect(loop?.map(({ step }) => step.kind)).toEqual(['timeout', 'timeout', 'timeout', 'timeout'])
   })
 
-  test('demands nothing of a protocol that cannot outlast a silent leader, and declares no goal', () => {
+  test('demands termination only after a decision, if a protocol cannot outlast a silent leader', () => {
     const result = searched(broadcast({}, { twins: [{ node: 0 }] }), { liveness: true })
-    expect(result).toMatchObject({ violation: undefined, healedStates: 0 })
+    expect(result.violation?.message).toMatch(
+      /^node \d has decided, but .* not all of the others do/,
+    )
   })
 })

@@ -73,8 +73,9 @@ function convergence(operations: readonly Operation[]): PropertyResult {
     else if (canonicalText(first.completion.value) === canonicalText(completion.value))
       compared += 1
     else {
+      const [one, other] = aroundDifference(first.completion.value, completion.value)
       const seconds = Math.round(completion.timeMicros / 1e6)
-      const detail = `at ${seconds} s, long after the faults, ${invocation.f} still gave ${briefText(first.completion.value)} on ${first.invocation.node} and ${briefText(completion.value)} on ${invocation.node}`
+      const detail = `at ${seconds} s, long after the faults, ${invocation.f} still gave ${one} on ${first.invocation.node} and ${other} on ${invocation.node}`
       return propertyResult(name, examined(compared + 1, 'comparison'), {
         detail,
         operations: [first, operation],
@@ -84,6 +85,19 @@ function convergence(operations: readonly Operation[]): PropertyResult {
   const undecided =
     compared === 0 ? 'fewer than two clients got a reply to a final request' : undefined
   return propertyResult(name, examined(compared, 'comparison'), undefined, undecided)
+}
+
+const contextLength = 30
+
+/** The texts of two values, cut down to the place where they first differ. */
+function aroundDifference(left: Json, right: Json): string[] {
+  const texts = [canonicalText(left), canonicalText(right)] as const
+  let at = 0
+  while (texts[0][at] === texts[1][at]) at += 1
+  const [start, end] = [Math.max(0, at - contextLength), at + contextLength]
+  return texts.map(
+    (text) => (start > 0 ? '…' : '') + text.slice(start, end) + (end < text.length ? '…' : ''),
+  )
 }
 
 function linearizability(

@@ -1,5 +1,10 @@
 import { type Micros, microsPerSecond } from '../../../model/index.ts'
-import { localhost, type SocketCall, type SocketEvent } from '../../protocol/sockets.ts'
+import {
+  localhost,
+  type SocketCall,
+  type SocketErrorCode,
+  type SocketEvent,
+} from '../../protocol/sockets.ts'
 import type { Message } from '../message.ts'
 import type { TestNetwork } from '../test-network.ts'
 import type { TestTrace } from '../test-trace.ts'
@@ -165,11 +170,8 @@ export class Connections {
     const { content } = segment
     end.heardMicros = this.#context.timeline.nowMicros
     if (content.type === 'accept') {
-      if (!this.#listeners.get(content.port)?.get(end.host)) {
-        const message = this.#messageTo(end, segment)
-        this.#context.trace.add({ kind: 'lost', who: end.host, lostBecause: 'down' }, '', message)
-        return end.outgoing.send({ type: 'error', code: 'ECONNREFUSED' })
-      }
+      if (!this.#listeners.get(content.port)?.get(end.host))
+        return this.#reject(end, segment, 'ECONNREFUSED')
       this.#open(end)
       this.#context.deliver(this.#messageTo(end, segment))
       end.outgoing.send({ type: 'connected' })
@@ -177,8 +179,19 @@ export class Connections {
       if (content.type === 'error') this.#forget(end)
       this.#context.deliver(this.#messageTo(end, segment))
     } else if (content.type === 'data' || (content.type === 'end' && !end.hasEnded)) {
-      end.outgoing.send({ type: 'error', code: 'ECONNRESET' })
+      this.#reject(end, segment, 'ECONNRESET')
     }
+  }
+
+  /** The kernel answers a segment for which no process has a socket. */
+  #reject(end: Endpoint, segment: Segment, code: SocketErrorCode): void {
+    const { trace } = this.#context
+    trace.add(
+      { kind: 'lost', who: end.host, lostBecause: 'down' },
+      '',
+      this.#messageTo(end, segment),
+    )
+    end.outgoing.send({ type: 'error', code }, trace.length - 1)
   }
 
   #messageTo({ host, socket, peer, words }: Endpoint, segment: Segment): Message {
@@ -210,8 +223,11 @@ export class Connections {
     this.#forget(end)
     if (!isOpen) return
     const { timeline, trace, deliver } = this.#context
-    const segment = { sentMicros: timeline.testMicros, sentIn: trace.latestOf(host) }
-    deliver(this.#messageTo(end, { ...segment, content: { type: 'error', code } }))
+    const segment = { sentMicros: timeline.testMicros, sentIn: trace.length }
+    deliver({
+      ...this.#messageTo(end, { ...segment, content: { type: 'error', code } }),
+      from: host,
+    })
   }
 
   #keepAlive(end: Endpoint, idleMicros: Micros): void {

@@ -55,7 +55,8 @@ export class SegmentQueue {
     return this.#queue[0]?.segment.content.type === 'accept'
   }
 
-  send(content: Segment['content']): void {
+  /** @param sentIn given if the kernel sends it, and not the process in its latest step */
+  send(content: Segment['content'], sentIn = this.#path.sendingEvent()): void {
     const { nowMicros, testMicros } = this.#timeline
     const last = this.#queue.at(-1)
     // What is written at one instant travels together.
@@ -63,7 +64,7 @@ export class SegmentQueue {
       last?.sentAtMicros === nowMicros
         ? last.dueMicros
         : Math.max(last?.dueMicros ?? 0, nowMicros + this.#path.delayMicros())
-    const segment = { content, sentMicros: testMicros, sentIn: this.#path.sendingEvent() }
+    const segment = { content, sentMicros: testMicros, sentIn }
     this.#queue.push({ segment, sentAtMicros: nowMicros, dueMicros })
     if (!last) this.#retransmits = true
     this.#schedule()
