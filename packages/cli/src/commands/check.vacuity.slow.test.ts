@@ -47,16 +47,17 @@ function check(flags: string) {
   )
 }
 
-test.each(['breadth-first', 'depth-first'])(
-  'a protocol that never decides does not hold in a %s search',
-  async (search) => {
-    expect(await check(`--world 1 --param answers=2 --search ${search}`)).toMatchObject({
-      exitCode: 0,
-    })
-    const { exitCode, stdout } = await check(`--world 1 --param answers=9 --search ${search}`)
-    expect([exitCode, stdout]).toEqual([3, expect.stringContaining('no correct node ever decides')])
-  },
-)
+// Only a breadth-first search has the graph that the declared goal needs.
+test.each([
+  ['breadth-first', 1, 'the goal has not been reached'],
+  ['depth-first', 3, 'no correct node ever decides'],
+])('a protocol that never decides does not hold in a %s search', async (search, code, reason) => {
+  expect(await check(`--world 1 --param answers=2 --search ${search}`)).toMatchObject({
+    exitCode: 0,
+  })
+  const { exitCode, stdout } = await check(`--world 1 --param answers=9 --search ${search}`)
+  expect([exitCode, stdout]).toEqual([code, expect.stringContaining(reason)])
+})
 
 test.each(['--nodes 4 --twin 3:1', '--world ./silent.json'])(
   'liveness does not rely on a Byzantine node: %s',
@@ -81,7 +82,7 @@ test('a fair run that hits its step limit is inconclusive', async () => {
   )
   expect([exitCode, stdout]).toEqual([
     3,
-    expect.stringContaining('nor repeated itself in 10,000 steps'),
+    expect.stringMatching(/nor repeated itself in [\d,]+ steps.*\n– termination/s),
   ])
 })
 

@@ -73,7 +73,7 @@ test('a simulation that stalls is drawn, and the lab replays its scenario', asyn
 test('a simulation whose messages never stop is drawn, and its end is recorded for the lab', async () => {
   const twice: Edit = [echo[0], `${echo[1]}; ${echo[1]}`]
   const { text, recording } = await failureOf(await withoutRules('scenario', twice), 1)
-  expect(text).toMatch(/stopped after 200,000 events.* receives appendEntries/)
+  expect(text).toMatch(/stopped after [\d,]+ events.* receives appendEntries/)
   expect(recording?.steps.length).toBeGreaterThan(100)
   expect(recording?.verdicts).toMatchObject([{ status: 'violated' }])
 })

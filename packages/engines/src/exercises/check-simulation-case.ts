@@ -64,8 +64,9 @@ async function failureOf(
   experiment: Experiment,
   context: CaseContext,
 ): Promise<Failure | undefined> {
-  if (!experiment.isOver) {
-    const message = `the run was stopped after ${formatInteger(maxEvents)} events. Look for messages that cause each other without end, or for a timer that is far too short`
+  const { backlog, trace } = experiment.world
+  if (!experiment.isOver || backlog.storm) {
+    const message = `the run was stopped after ${formatInteger(backlog.storm ? trace.length : maxEvents)} events. Look for messages that cause each other without end, or for a timer that is far too short`
     return { message, run: shownRun(experiment, context.exercise) }
   }
   const { verdict, because = '', properties } = experiment.report(0)
@@ -113,9 +114,10 @@ function shownRun(experiment: Experiment, { describeNode }: Exercise): ShownRun 
       return `node ${self}: ${node ? describeNode(node) : 'down'}`
     }),
     // The lab would never finish a run that had to be stopped.
-    replay: isOver
-      ? { kind: 'run', scenario: plan.scenario }
-      : { kind: 'recording', record: () => recordedEnd(plan, world.trace.length) },
+    replay:
+      isOver && !world.backlog.storm
+        ? { kind: 'run', scenario: plan.scenario }
+        : { kind: 'recording', record: () => recordedEnd(plan, world.trace.length) },
   }
 }
 

@@ -1,5 +1,5 @@
 import { isBuiltIn } from '../../model/built-in-parts.ts'
-import type { AnyNode, Protocol } from '../../model/index.ts'
+import type { AnyNode, NodeId, Protocol } from '../../model/index.ts'
 import type { LivenessGoal } from '../../model/specification.ts'
 
 /**
@@ -12,7 +12,32 @@ export function goalsOf<N extends AnyNode>({
 }: Pick<Protocol<N>, 'goals' | 'eventually'>): readonly LivenessGoal<N>[] {
   if (!eventually || isBuiltIn(eventually)) return goals
   const { property } = eventually
-  return [{ property, eventually: ({ nodes }) => eventually.reached(nodes) }, ...goals]
+  return [{ property, eventually: ({ nodes }) => isReached(eventually, nodes) }, ...goals]
+}
+
+/**
+ * `eventually` was written for worlds that its author chose, so it may name a node, as in `nodes.get(0).decided`.
+ * It demands nothing while that node is down or Byzantine.
+ */
+function isReached<N extends AnyNode>(
+  goal: NonNullable<Protocol<N>['eventually']>,
+  nodes: ReadonlyMap<NodeId, N>,
+): boolean {
+  try {
+    return goal.reached(nodes)
+  } catch {
+    let lacksNode = false
+    const get = (id: NodeId) => {
+      lacksNode ||= !nodes.has(id)
+      return nodes.get(id)
+    }
+    try {
+      return goal.reached(Object.assign(new Map(nodes), { get }))
+    } catch (error) {
+      if (lacksNode) return true
+      throw error
+    }
+  }
 }
 
 export function goalNamed<N extends AnyNode>(

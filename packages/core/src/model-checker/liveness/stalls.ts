@@ -87,7 +87,10 @@ export class Stalls<N extends AnyNode> {
     const { minMicros } = progress
     const patient =
       minMicros === undefined ? 'stall' : this.#try(start, progress, maxPatientSteps, 0, minMicros)
-    if (patient !== 'stall') return patient === 'progress' ? patient : 'undecided'
+    if (patient === 'progress') return patient
+    // With very short timers the bound is out of reach, but a run that returns to the same state needs none.
+    const needsExactLoop = patient === 'out of steps'
+    if (needsExactLoop && progress.maxSteps !== undefined) return 'undecided'
     const fair = new FairContinuation(
       this.#setting,
       progress.isState,
@@ -97,7 +100,7 @@ export class Stalls<N extends AnyNode> {
     this.steps += steps.length
     if (kind === 'reached' || steps.some(progress.watch())) return 'progress'
     if (kind === 'endless') return { steps, lasso, isExact: true }
-    return (kind === 'long' && this.#firstLoop(steps)) || 'undecided'
+    return (kind === 'long' && !needsExactLoop && this.#firstLoop(steps)) || 'undecided'
   }
 
   /** @param seed 0 for timers that fire by their deadlines */

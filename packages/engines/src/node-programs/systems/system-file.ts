@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
+import { checkDeclared, type JsonShape } from '@quorate/core/base/json-shape'
+import { didYouMean } from '@quorate/core/base/nearest-name'
 import { nemeses } from '@quorate/core/maelstrom'
 import { registerWorkload } from '@quorate/core/maelstrom/harness/settings'
 import type { Host, HostContext, Role, System } from '@quorate/core/system'
@@ -103,7 +104,11 @@ function checkSystem(file: string, system: System): void {
     throw new RangeError(`${file}: ${why}`)
   }
   try {
-    checkShape(system, systemShape, 'the system')
+    const [unknown] = checkDeclared(system, systemShape, 'the system')
+    if (unknown)
+      throw new Error(
+        `there is no member ${unknown.path}${didYouMean(unknown.name, unknown.known) || `: the members there are ${unknown.known.join(', ')}`}`,
+      )
   } catch (error) {
     refuse((error as Error).message)
   }
@@ -164,16 +169,27 @@ function launchOf(file: string, role: Role, context: HostContext): ScriptLaunch 
       throw new Error("it must return a list, such as ['./server.js', port]")
     const words = given.map(wordOf)
     const at = words.findIndex((word) => !word.startsWith('-'))
+    // These take effect before the adapter, which could then not keep the program off the real network.
+    const early = words.slice(0, at).find((word) => /^(-r|--require|--inspect)/.test(word))
+    if (early)
+      throw new Error(
+        `${early} is not supported: use --import=FILE, or import the file in the script`,
+      )
     const name = words[at] ?? ''
     const script = resolve(dirname(file), name)
     if (!existsSync(script) || !statSync(script).isFile()) {
-      const hint = /^(node|npm|npx|tsx)$/.test(name)
-        ? `leave out '${name}', and name the script`
-        : "its path is relative to the system's file"
-      throw new Error(`there is no script '${name}': ${hint}`)
+      throw new Error(`there is no script '${name}': ${hintFor(name, at > 0)}`)
     }
     return { ...launch, options: words.slice(0, at), script, args: words.slice(at + 1) }
   })
+}
+
+function hintFor(script: string, followsOptions: boolean): string {
+  if (followsOptions)
+    return 'write an option of Node.js and its value as one word, as in --conditions=test'
+  if (/^(node|npm|npx|tsx)( |$)/.test(script))
+    return "give only the script and its arguments, as in ['./server.js', port]"
+  return "its path is relative to the system's file"
 }
 
 function wordOf(value: unknown): string {

@@ -1,11 +1,12 @@
 import type { HarnessLink } from './harness-link.ts'
 
-const childProcess = process.getBuiltinModule('node:child_process')
 const workerThreads = process.getBuiltinModule('node:worker_threads')
 const realSetInterval = setInterval
 
 /** Stops the program before it does something that virtual time cannot follow. */
 export function reportEscapes(link: HarnessLink): void {
+  // This loads `node:net`, which keeps the timer functions that it finds, so it must follow `replaceTimers`.
+  const childProcess = process.getBuiltinModule('node:child_process')
   forbid(link, 'started a child process', childProcess.ChildProcess.prototype, ['spawn'])
   forbid(link, 'started a child process', childProcess, ['spawnSync', 'execSync', 'execFileSync'])
   forbid(link, 'started a worker thread', workerThreads, ['Worker'])

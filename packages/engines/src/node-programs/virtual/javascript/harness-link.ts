@@ -58,7 +58,12 @@ export class HarnessLink {
 
   /** What the program writes to its standard output. For a host that is a log, like standard error. */
   print(text: string): void {
-    if (this.#isHost) return this.reporter.writeStderr(text)
+    if (this.#isHost) this.reporter.writeStderr(text)
+    else this.send(text)
+  }
+
+  /** Writes messages for the harness. */
+  send(text: string): void {
     if (this.#addon && text.includes(this.#addon.error)) this.escape(this.#addon.words)
     this.reporter.writeStdout(text)
   }

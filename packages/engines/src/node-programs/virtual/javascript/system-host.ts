@@ -71,7 +71,7 @@ export class SystemHost {
       }
     }
     const reply = { src: this.#settings.context.name, dest, body: { ...body, in_reply_to: id } }
-    this.#link.reporter.writeStdout(`${this.#jsonOf(reply, type)}\n`)
+    this.#link.send(`${this.#jsonOf(reply, type)}\n`)
   }
 
   async #start(): Promise<void> {

@@ -24,4 +24,6 @@ export function replaceNetwork(current: () => HostSockets): void {
   replaceIdleTimeouts()
   replaceHostNames(current)
   reportUnsupported(current)
+  // undici closes the connection of an unread response when that is collected, which no seed decides.
+  FinalizationRegistry.prototype.register = () => {}
 }

@@ -58,6 +58,17 @@ test('a program exits once no listener or connection has a reference', async () 
   )
 })
 
+test('a client tries the addresses of a name in turn', async () => {
+  const { value } = await runOnTwoHosts({
+    server: 'net.createServer().listen(80)',
+    client: `const addresses = ['10.0.0.2', '10.0.0.1', '127.0.0.1'].map((address) => ({ address, family: 4 }))
+      const socket = net.connect({ host: 'service', port: 80, lookup: (name, options, done) => done(null, addresses) })
+      await once(socket, 'connect')
+      return socket.autoSelectFamilyAttemptedAddresses`,
+  })
+  expect(value).toEqual(['10.0.0.2:80', '10.0.0.1:80'])
+})
+
 test('the default timeouts of node:http and fetch run in virtual time', async () => {
   const { value } = await runOnTwoHosts({
     server: `http.createServer((request, response) => request.url === '/' && response.end()).listen(80)`,

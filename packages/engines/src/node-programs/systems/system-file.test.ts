@@ -1,0 +1,61 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { temporaryFolder } from '../../testing/temporary-folder.ts'
+import { UsageError } from '../../usage-error.ts'
+import { test as testProgram } from '../test.ts'
+import type { TestOptions } from '../test-options.ts'
+
+/** A valid system, with some of its members replaced. */
+function systemWith(members: string): string {
+  const folder = temporaryFolder()
+  writeFileSync(join(folder, 'server.js'), '')
+  const file = join(folder, 'a.system.mjs')
+  writeFileSync(
+    file,
+    `export default {
+      roles: { server: { command: () => ['./server.js'] } },
+      client: () => ({ get() {} }),
+      requests: () => () => ({ type: 'get' }),
+      properties: { fine() {} },
+      ${members}
+    }`,
+  )
+  return file
+}
+
+const withCommand = (words: string) => `roles: { server: { command: () => ${words} } }`
+
+test.for<[string, string, TestOptions?]>([
+  ['modle: {}', 'Did you mean model?'],
+  ['client: undefined', 'client'],
+  ['roles: {}', 'roles is empty'],
+  ['roles: { server: {} }', 'the role server needs command or start'],
+  ['roles: { server: { command() {}, start() {} } }', 'has both command and start'],
+  ['roles: { server: { start() {}, count: 0 } }', 'roles.server.count'],
+  ['roles: { client: { start() {} } }', "the role 'client' is that of the clients' own hosts"],
+  ["clients: 'servers'", 'one of the roles server'],
+  ['clients: 100', 'at most 100 hosts'],
+  ['properties: {}', 'nothing would be checked'],
+  ['converges: true', 'converges compares the replies to finalRequests'],
+  ["nemeses: ['crash']", 'nemeses[0]'],
+  ["requests: () => ({ type: 'get' })", 'requests must return a function'],
+  [withCommand("'./server.js 80'"), 'it must return a list'],
+  [withCommand("['node', './server.js']"), 'give only the script and its arguments'],
+  [withCommand("['./sever.js']"), "its path is relative to the system's file"],
+  [withCommand("['./server.js', {}]"), 'must be a string or a number'],
+  [withCommand("['--require=./server.js', './server.js']"), 'use --import=FILE'],
+  ['', 'nodeCount does not apply to a system', { nodeCount: 3 }],
+  ['', 'whose connections are ordered and reliable', { fault: ['duplicate:5%@0s'] }],
+  ['', 'snapshot does not apply to a system', { nemesis: ['snapshot'] }],
+])('a system with %j is refused: %s', async ([members, message, options]) => {
+  const tested = testProgram({ system: systemWith(members), ...options })
+  await expect(tested).rejects.toThrow(message)
+  await expect(tested).rejects.toThrow(UsageError)
+})
+
+test('a server that is given by mistake is not started', async () => {
+  const system = join(temporaryFolder(), 'server.mjs')
+  writeFileSync(system, "throw new Error('started')")
+  await expect(testProgram({ system })).rejects.toThrow('does not describe a system')
+})

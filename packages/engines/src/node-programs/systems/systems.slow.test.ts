@@ -1,0 +1,143 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { temporaryFolder } from '../../testing/temporary-folder.ts'
+import { test as testProgram } from '../test.ts'
+import type { TestResult } from '../test-document.ts'
+import type { TestOptions } from '../test-options.ts'
+
+/**
+ * A counter on one server, which syncs each increment unless `sync` is replaced. `handle` runs before each request.
+ * The other members replace those of the system.
+ */
+function counter({ sync = 'fs.fsyncSync(file)', handle = '', members = '' } = {}): string {
+  const system = join(temporaryFolder(), 'counter.system.ts')
+  writeFileSync(
+    system,
+    `import fs from 'node:fs'
+    import { createServer, get } from 'node:http'
+    import { text } from 'node:stream/consumers'
+    import { DefiniteFailure, defineSystem } from 'quorate/system'
+
+    const call = (port: number, path: string) => new Promise((resolve, reject) =>
+      get({ host: '127.0.0.1', port, path }, (response) => resolve(text(response).then(Number)))
+        .on('error', (error) => reject(error.code === 'ECONNREFUSED' ? new DefiniteFailure(error.code) : error)))
+
+    export default defineSystem({
+      roles: {
+        server: {
+          start({ port }) {
+            const file = fs.openSync('count', 'a')
+            fs.fsyncSync(fs.openSync('.', 'r'))
+            createServer((request, response) => {
+              ${handle}
+              if (request.url === '/add') { fs.writeSync(file, '+'); ${sync} }
+              response.end(String(fs.fstatSync(file).size))
+            }).listen(port)
+          },
+        },
+      },
+      clients: 2,
+      client: ({ server: { port } }) => ({ add: () => call(port, '/add'), read: () => call(port, '/read') }),
+      requests: (random) => () => ({ type: random.pick(['add', 'read']) }),
+      readOnly: ['read'],
+      finalRequests: [{ type: 'read' }],
+      model: { initial: 0, step: (count, { type }) => (type === 'add' ? [count + 1, count + 1] : [count, count]) },
+      converges: true,
+      ${members}
+    })`,
+  )
+  return system
+}
+
+const run = (system: string, options: TestOptions = {}) =>
+  testProgram({ system, fault: ['delay:1ms@0s'], timeLimit: 3, rate: 5, shrink: false, ...options })
+
+const violationOf = ({ properties }: TestResult) =>
+  properties.find(({ verdict }) => verdict === 'violated')
+
+describe('a power loss', () => {
+  // Each may happen to keep every write.
+  const fault = [1, 2, 3].map((second) => `power-loss:0@${second - 0.2}s+100ms`)
+
+  test('takes nothing from a server that syncs', async () => {
+    expect((await run(counter(), { fault })).verdict).toBe('held')
+  })
+
+  test('shows a missing sync, which is shrunk to a plan that fails again', async () => {
+    const [system, store] = [counter({ sync: '' }), temporaryFolder()]
+    const result = await run(system, { fault, store, shrink: true })
+    expect(violationOf(result)?.name).toBe('replies are linearizable')
+    expect(result).toMatchObject({ replayable: true, shrunk: { requests: { length: 1 } } })
+    const again = await testProgram({
+      system,
+      plan: join(result.store!, 'shrunk.json'),
+      shrink: false,
+    })
+    expect(again.traceHash).toBe(result.shrunk?.traceHash)
+  })
+})
+
+test('a client is cut off, while the other is served', async () => {
+  const { verdict, operations } = await run(counter(), {
+    fault: ['isolate:n2@0s+20s'],
+    timeLimit: 10,
+  })
+  expect(verdict).toBe('held')
+  expect(operations.ok).toBeGreaterThan(10)
+  expect(operations.info + operations.fail).toBeGreaterThan(0)
+})
+
+test('a request to a killed server fails for certain, if the client says so', async () => {
+  const { operations } = await run(counter(), { fault: ['kill:all@1s+2s'] })
+  expect(operations.byFunction.add).toMatchObject({
+    info: 0,
+    fail: expect.toSatisfy((count) => count > 0),
+  })
+})
+
+test('final requests are retried for as long as a server may need', async () => {
+  const downUntil = (seconds: number) =>
+    counter({
+      handle: `if (performance.now() > 2e3 && performance.now() < ${seconds}e3) return response.destroy()`,
+    })
+  expect((await run(downUntil(90))).verdict).toBe('held')
+  expect(violationOf(await run(downUntil(900)))).toMatchObject({
+    name: 'every client is served after the faults',
+    detail: expect.stringContaining('socket hang up'),
+  })
+})
+
+test('an uncaught exception is a violation', async () => {
+  const result = await run(counter({ handle: "throw new Error('no such route')" }))
+  expect(violationOf(result)).toMatchObject({
+    name: 'no process exits or hangs',
+    detail: 'n0 exited with code 1',
+  })
+  expect(result.exceptions).toMatchObject([{ text: 'Error: no such route' }])
+})
+
+test('clients that run in a role restart with it, and may fail to converge', async () => {
+  const members = `roles: { peer: { count: 2 } }, clients: 'peer', model: undefined,
+    client() { let count = 0; return { add: () => ++count, read: () => count } }`
+  const result = await run(counter({ members }), { fault: ['kill:0@2900ms+1s'] })
+  expect(violationOf(result)?.detail).toMatch(/read still gave 0 on n0 and \d+ on n1$/)
+})
+
+test.for([
+  ['client: () => ({ add: () => new Map(), read() {} })', "returned a Map from the client's add()"],
+  [
+    'client: () => ({ add() {} })',
+    "a request of the type 'read', but the functions of its client are add",
+  ],
+  ['model: { initial: 0, step: () => 1 }', 'model.step: it must return [state, reply]'],
+  [
+    "async client() { process.dlopen({}, '/x/node_modules/store/a.node') }",
+    'needs the native addon store/a.node',
+  ],
+] as const)('the mistake in %s is named', async ([members, message]) => {
+  await expect(run(counter({ members }))).rejects.toMatchObject({
+    name: 'UsageError',
+    message: expect.stringContaining(message),
+  })
+})
