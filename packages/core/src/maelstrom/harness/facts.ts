@@ -1,9 +1,6 @@
 import { shortened } from './message.ts'
-import { parseReplicaFact, ReplicaFacts } from './replica-facts.ts'
+import { type Circumstances, parseReplicaFact, ReplicaFacts } from './replica-facts.ts'
 import type { OperatorKind } from './test-fault.ts'
-
-/** A line of standard error with this in it reports a fact. A logger may put anything before it. */
-export const factMarker = '[quorate] '
 
 export const oneLeaderPerTerm = 'at most one leader per term'
 
@@ -49,9 +46,9 @@ export class Facts {
   }
 
   /** @param text the rest of the line after the marker */
-  note(node: string, text: string, hasHeardPeer = false): FactEffect {
+  note(node: string, text: string, circumstances: Circumstances): FactEffect {
     const ofReplica = parseReplicaFact(text)
-    if (ofReplica) return this.replicas.note(node, ofReplica, hasHeardPeer) ?? { triggers: [] }
+    if (ofReplica) return this.replicas.note(node, ofReplica, circumstances) ?? { triggers: [] }
     if (/^supports( (snapshot|transfer|members))+$/.test(text)) {
       for (const word of text.split(' ')) this.#supported.add(word)
       return { triggers: [] }
@@ -84,6 +81,6 @@ export class Facts {
     this.#leaders.set(term, node)
     this.confirmations.set(oneLeaderPerTerm, this.#leaders.size)
     if (term > this.#highestTerm) [this.#highestTerm, this.leader] = [term, node]
-    return { triggers: ['elected', 'fact'] }
+    return this.replicas.noteLeader(node, term) ?? { triggers: ['elected', 'fact'] }
   }
 }

@@ -45,6 +45,15 @@ export interface LostWrite {
   readonly what: string
 }
 
+/** A stretch in which the same faults were in effect. */
+export interface FaultSpan {
+  readonly fromMicros: Micros
+  /** Infinity for the current one. */
+  toMicros: Micros
+  /** Each with the nodes that it holds. */
+  readonly faults: readonly { readonly action: TestAction; readonly nodes: readonly string[] }[]
+}
+
 /** Starts and ends the faults of a test. A node stays down or paused until every fault that keeps it so has ended. */
 export class Nemesis {
   /** The faults that have struck, each with its time and its nodes. */
@@ -52,6 +61,7 @@ export class Nemesis {
   readonly lostWrites: LostWrite[] = []
   /** The stretches in which no fault struck or was in effect. The first begins with the test. */
   readonly calmSpans = [{ fromMicros: 0, toMicros: Number.POSITIVE_INFINITY }]
+  readonly spans: FaultSpan[] = []
   /** Whether a fault was aimed at the leader before any node had reported that it leads. */
   hasGuessedLeader = false
   /** Of the outages that have ended. */
@@ -185,6 +195,13 @@ export class Nemesis {
     const active = [...this.#active]
     if (active.length === 0 && Number.isFinite(this.calmSpans.at(-1)?.toMicros))
       this.calmSpans.push({ fromMicros: timeline.testMicros, toMicros: Number.POSITIVE_INFINITY })
+    const previous = this.spans.at(-1)
+    if (previous) previous.toMicros = timeline.testMicros
+    this.spans.push({
+      fromMicros: timeline.testMicros,
+      toMicros: Number.POSITIVE_INFINITY,
+      faults: active.map(([{ action }, held]) => ({ action, nodes: held })),
+    })
     network.faults = active.flatMap(([fault]) =>
       isOnNetwork(fault) ? (fault.action as FaultAction) : [],
     )

@@ -1,15 +1,20 @@
 import { expect, test } from 'vitest'
-import { parseReplicaFact, type ReplicaFact, ReplicaFacts } from './replica-facts.ts'
+import { parseReplicaFact, ReplicaFacts } from './replica-facts.ts'
 
-/** Each step is a node's letter, and a fact, `crash` or `emptied`. A fact with `!` comes after a peer's message. */
+/** Each step is a node's letter, and a fact, `crash` or `emptied`. A fact with `!` comes after a peer's message, and one with `=` at the time of the last. */
 function violationOf(script: string, facts = new ReplicaFacts()): string | undefined {
+  let nowMicros = 0
   for (const step of script.split(', ')) {
     const [node, text] = [step.slice(0, 1), step.slice(2)]
     if (text === 'crash') facts.crashed(node)
     else if (text === 'emptied') facts.forget(node)
     else {
-      const fact = parseReplicaFact(text.replace('!', '')) as ReplicaFact
-      const violation = facts.note(node, fact, text.endsWith('!'))
+      if (!text.endsWith('=')) nowMicros += 1
+      const when = { hasHeardPeer: text.endsWith('!'), nowMicros, sameChangeMicros: 0 }
+      const fact = parseReplicaFact(text.replace(/[!=]/, ''))
+      const violation = fact
+        ? facts.note(node, fact, when)
+        : facts.noteLeader(node, BigInt(text.replace('leader ', '')))
       if (violation) return `${node} ${violation.why}`
     }
   }
@@ -27,6 +32,12 @@ test.each([
     'a stored 5 1, b stored 5 1, a committed 5, b crash, b stored 4 1',
     'up to index 5, but after its restart its log ends at 4',
   ],
+  ['a stored 10 1, a committed 10, a stored 10 2', 'it had committed index 10 with term 1'],
+  ['a stored 10 1, b stored 11 2, a applied 10, a crash, a stored 10 2', 'with term 1'],
+  ['a stored 10 2, a committed 10, a stored 12 1', 'it had committed index 10 with term 2'],
+  ['a stored 12 1, a committed 10, b stored 8 2', 'a had committed index 10 before that term'],
+  ['a stored 10 1, b stored 3 1, a committed 10, b leader 2', 'its log ends at index 3'],
+  ['a stored 10 2, b stored 12 1, a committed 10, b leader 3', 'its log ends in term 1'],
 ])('%s is a violation', (script, why) => {
   expect(violationOf(script)).toContain(why)
 })
@@ -39,6 +50,13 @@ test.each([
   // It crashed while it dropped entries, which another leader committed later.
   'a stored 5 1, b stored 5 1, a crash, b committed 5, a stored 2 1',
   'a stored 5 1, a committed 5, a crash, a emptied, a stored 0 0',
+  // Figure 8 of the Raft paper: the entry of term 2 is committed in term 4, and the leader of term 3 lacks it.
+  'a stored 2 2, b stored 1 1, c stored 3 4, a committed 2, b leader 3, b stored 2 3',
+  // It reports the commit before the entry that has replaced its own.
+  'a stored 10 1, b stored 10 2, a committed 10, a stored 10 2=, a stored 11 2',
+  'a stored 5 1, b stored 5 1, a committed 5, b leader 2, b stored 6 2',
+  'a stored 5 1, a committed 5, b leader 2',
+  'a stored 5 1, a committed 5, a crash, a emptied, a stored 0 0, a leader 2, a stored 1 2',
 ])('%s is none', (script) => {
   expect(violationOf(script)).toBeUndefined()
 })

@@ -1,7 +1,11 @@
+import type { Micros } from '../../model/index.ts'
+import { CommittedEntries, type LogEnd, whyMissing } from './committed-entries.ts'
+
 // What the replicas of a log report about it, and the properties of Raft and Paxos that follow from those reports alone.
 
 const replicasAgree = 'replicas agree at each index'
 const replicasKeepEntries = 'replicas keep the committed entries that they have stored'
+const leadersHaveEntries = 'new leaders have the committed entries'
 const indexesRise = 'a running replica’s indexes never go back'
 const reportsAfterRestart = 'restarted replicas report what they have stored'
 
@@ -26,8 +30,21 @@ export function parseReplicaFact(text: string): ReplicaFact | undefined {
     : undefined
 }
 
+/** When a node reported a fact. */
+export interface Circumstances {
+  /** Whether the node's current process has got a message from another. */
+  readonly hasHeardPeer: boolean
+  readonly nowMicros: Micros
+  /** Facts of one node that are at most this far apart may describe a single change, in any order. */
+  readonly sameChangeMicros: Micros
+}
+
 interface Replica {
-  stored?: { readonly index: bigint; readonly term: bigint } | undefined
+  stored?: LogEnd | undefined
+  /** The highest index that it has ever reported as stored. */
+  furthestStored?: bigint | undefined
+  /** The last entry that it has called committed while its log ended there, and when. */
+  settled?: (LogEnd & { readonly atMicros: Micros }) | undefined
   /** Its log has had committed entries up to this index, so no leader may ever shorten it further. */
   mustKeep: bigint
   /** These two are those of its current process. */
@@ -54,6 +71,7 @@ export class ReplicaFacts {
   readonly #hashes = new Map<bigint, { readonly hash: string; readonly node: string }>()
   /** By term: the index up to which the log of that term's leader is known to be committed. */
   readonly #committedIn = new Map<bigint, bigint>()
+  readonly #entries = new CommittedEntries()
   readonly #reporters = new Set<string>()
   readonly #kinds = new Set<ReplicaFact['kind']>()
   readonly #highest = { stored: 0n, committed: 0n, applied: 0n }
@@ -105,17 +123,39 @@ export class ReplicaFacts {
     return this.measure !== undefined && this.#of(node)[this.measure] !== undefined
   }
 
-  /** @param hasHeardPeer whether the node's current process has got a message from another */
-  note(node: string, fact: ReplicaFact, hasHeardPeer = false): Violation | undefined {
+  /** How much of a node's stored log it has called committed or applied. */
+  commitOf(node: string): bigint {
+    const { stored, committed = 0n, applied = 0n } = this.#replicas.get(node) ?? {}
+    return min(max(committed, applied), stored?.index ?? 0n)
+  }
+
+  /** Undefined until its current process has reported `stored`, since a crash may have cut off its last report. */
+  furthestStoredBy(node: string): bigint | undefined {
+    const replica = this.#replicas.get(node)
+    return replica?.stored && replica.furthestStored
+  }
+
+  noteLeader(node: string, term: bigint): Violation | undefined {
+    const commit = this.#entries.before(term)
+    const stored = this.#replicas.get(node)?.stored
+    this.#entries.noteTerm(term)
+    if (!commit || !stored) return undefined
+    this.#count(leadersHaveEntries, true)
+    const why = whyMissing(commit, stored)
+    return why ? { property: leadersHaveEntries, why: `leads term ${term}, but ${why}` } : undefined
+  }
+
+  note(node: string, fact: ReplicaFact, when: Circumstances): Violation | undefined {
     const replica = this.#of(node)
     this.#kinds.add(fact.kind)
     this.#reporters.add(node)
     this.#highest[fact.kind] = max(this.#highest[fact.kind], fact.index)
     if (replica.hasRestarted && replica.stored === undefined && replica.mustKeep > 0n) {
-      const isInTime = fact.kind === 'stored' && !hasHeardPeer
+      const isInTime = fact.kind === 'stored' && !when.hasHeardPeer
       this.#restarts = { node, reported: (this.#restarts?.reported ?? 0) + (isInTime ? 1 : 0) }
     }
-    if (fact.kind === 'stored') return this.#noteStored(replica, fact)
+    if (fact.kind === 'stored')
+      return this.#noteStored(replica, fact) ?? this.#overwriteBy(replica, fact, when)
     const { kind, index, hash } = fact
     const before = replica[kind]
     this.#count(indexesRise, before !== undefined)
@@ -126,11 +166,11 @@ export class ReplicaFacts {
       }
     replica[kind] = index
     if (replica.stored) {
-      const { term } = replica.stored
-      this.#committedIn.set(
-        term,
-        max(this.#committedIn.get(term) ?? 0n, min(index, replica.stored.index)),
-      )
+      const { term, index: end } = replica.stored
+      this.#committedIn.set(term, max(this.#committedIn.get(term) ?? 0n, min(index, end)))
+      this.#entries.noteCommit(node, min(index, end), replica.stored)
+      if (index === end && index > (replica.settled?.index ?? 0n))
+        replica.settled = { index, term, atMicros: when.nowMicros }
     }
     return hash === undefined ? undefined : this.#noteHash(node, index, hash)
   }
@@ -138,18 +178,23 @@ export class ReplicaFacts {
   /** What is committed later may be an entry that this node was rightly dropping when it crashed, so its duty is fixed now. */
   crashed(node: string): void {
     const replica = this.#of(node)
-    this.#replicas.set(node, { mustKeep: this.#dutyOf(replica), hasRestarted: true })
+    const { furthestStored, settled } = replica
+    const mustKeep = this.#dutyOf(replica)
+    this.#replicas.set(node, { mustKeep, furthestStored, settled, hasRestarted: true })
   }
 
   /** A node whose directory was emptied owes nothing. */
   forget(node: string): void {
-    this.#replicas.delete(node)
+    this.#replicas.set(node, { mustKeep: 0n, furthestStored: this.#of(node).furthestStored })
+    this.#entries.clear()
   }
 
-  #noteStored(replica: Replica, stored: NonNullable<Replica['stored']>): Violation | undefined {
+  #noteStored(replica: Replica, stored: LogEnd): Violation | undefined {
     const isFirstAfterRestart = replica.hasRestarted && replica.stored === undefined
     const mustKeep = this.#dutyOf(replica)
-    Object.assign(replica, { stored, mustKeep })
+    const furthestStored = max(replica.furthestStored ?? 0n, stored.index)
+    Object.assign(replica, { stored, mustKeep, furthestStored })
+    this.#entries.noteTerm(stored.term)
     this.#count(replicasKeepEntries, mustKeep > 0n)
     if (stored.index >= mustKeep) return undefined
     const when = isFirstAfterRestart ? 'after its restart' : 'now'
@@ -157,6 +202,27 @@ export class ReplicaFacts {
       property: replicasKeepEntries,
       why: `had stored the committed entries up to index ${mustKeep}, but ${when} its log ends at ${stored.index}`,
     }
+  }
+
+  /** A follower truncates and appends in one step, so its log need not get shorter when it loses a committed entry. */
+  #overwriteBy(
+    replica: Replica,
+    { index, term }: LogEnd,
+    when: Circumstances,
+  ): Violation | undefined {
+    const { settled } = replica
+    const property = replicasKeepEntries
+    const what = `stored an entry of term ${term} at index ${index}`
+    if (settled && (index === settled.index ? term !== settled.term : term < settled.term)) {
+      const why = `${what}, but it had committed index ${settled.index} with term ${settled.term}`
+      if (when.nowMicros - settled.atMicros > when.sameChangeMicros) return { property, why }
+      // It has reported the commit first, and now the entry that was meant.
+      replica.settled = undefined
+    }
+    const commit = this.#entries.before(term)
+    if (!commit || index === 0n || index > commit.index) return undefined
+    const why = `${what}, but ${commit.node} had committed index ${commit.index} before that term`
+    return { property, why }
   }
 
   /** Two logs that end in the same term are prefixes of one leader's log: Raft's Log Matching. */

@@ -291,7 +291,7 @@ describe('a disk', () => {
         () => new Map(),
       ),
     )
-    expect(report.properties.filter(({ verdict }) => verdict !== 'held')).toMatchObject([
+    expect(report.properties.filter(({ detail }) => detail)).toMatchObject([
       { name: 'slow disks delay syncs', verdict: 'inconclusive', needsOneSeed: true },
     ])
   })

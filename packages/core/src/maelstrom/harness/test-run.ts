@@ -9,10 +9,12 @@ import { newServices } from '../services/services.ts'
 import { backoffMicrosOf, probingMicrosOf } from './backoff.ts'
 import { CatchUp } from './catch-up.ts'
 import { ClientCalls } from './client-calls.ts'
+import { CommitQuorums, majorityStores } from './commit-quorums.ts'
 import { Connections } from './connections/connections.ts'
 import { Facts } from './facts.ts'
 import { retryFinalRequests } from './final-rounds.ts'
 import { isClient, type Message, parseLine, shortened } from './message.ts'
+import { maxFailoverMicros, minorityOutagesOf } from './minority-outages.ts'
 import { Nemesis } from './nemesis.ts'
 import { type NodeContext, NodeUnderTest } from './node-under-test.ts'
 import { Operator } from './operator.ts'
@@ -55,6 +57,10 @@ export interface NodeFailure {
 
 const setUpTimeoutMicros = 10 * microsPerSecond
 const recoveryMicros = 10 * microsPerSecond
+/** Enough for every node to be asked once more, and for that request to time out. */
+const lastProbeMicros = 15 * microsPerSecond
+/** In real time there are no steps that tell which facts belong together. */
+const sameChangeInRealTimeMicros = 500_000
 const maxWarnings = 100
 const maxInFlightBytes = 512 << 20
 
@@ -72,6 +78,7 @@ export class TestRun {
   readonly clients: WorkloadClients
   readonly nemesis: Nemesis
   readonly operator: Operator
+  readonly quorums: CommitQuorums
   readonly network: TestNetwork
   /** Only a system has them. */
   readonly connections: Connections | undefined
@@ -120,6 +127,7 @@ export class TestRun {
     const { facts, workload, network, nodes } = this
     const calls = this.#calls
     this.operator = new Operator({ nodeIds: settings.nodeIds, timeline, calls, facts, malformed })
+    this.quorums = this.#newQuorums()
     this.nemesis = new Nemesis({
       settings,
       connections: this.connections,
@@ -134,6 +142,17 @@ export class TestRun {
       emptyDirectory: (node) => this.#emptyDirectory(node),
     })
     this.clients = new WorkloadClients({ workload, settings, timeline, trace, calls, malformed })
+  }
+
+  #newQuorums(): CommitQuorums {
+    const { timeline, facts, operator, nodes, plan } = this
+    return new CommitQuorums({
+      servers: hostsOf(plan.settings).servers.flatMap((name) => nodes.get(name) ?? []),
+      timeline,
+      facts,
+      operator,
+      violated: (node, why) => this.#fail(node, why, false, majorityStores),
+    })
   }
 
   #newConnections(): Connections {
@@ -258,17 +277,24 @@ export class TestRun {
   #recover(): void {
     const { workload, clients, nemesis } = this
     const invocations = workload.finalInvocations?.(clients.history)
-    // After a permanent crash, we can demand neither that the node recovers nor that the others serve without it.
-    const { hasLastingCrash } = nemesis
-    const probes = hasLastingCrash || invocations ? undefined : workload.probes?.(clients.history)
-    if (!invocations && !probes && (hasLastingCrash || !this.facts.replicas.measure))
-      return this.stop()
+    const probes = invocations ? undefined : workload.probes?.(clients.history)
+    // After a permanent crash, we cannot demand that the node recovers.
+    if (!invocations && nemesis.hasLastingCrash) return this.#probeMajority(probes)
+    if (!invocations && !probes && !this.facts.replicas.measure) return this.stop()
     nemesis.stop()
     const finish = () => clients.finish(invocations ?? [], () => this.#awaitEachNode(undefined))
     if (probes) clients.probe(probes, probingMicrosOf(this), () => this.#awaitEachNode(probes))
     else if (invocations && workload.hasSettled)
       retryFinalRequests(this, invocations, () => this.#awaitEachNode(undefined))
     else this.timeline.after(recoveryMicros + backoffMicrosOf(this), finish)
+  }
+
+  /** If only a minority is still affected, and the others have not served since, they get the time that a failover may take. */
+  #probeMajority(probes: (() => Invocation) | undefined): void {
+    const outage = minorityOutagesOf(this).find(({ toMicros }) => !Number.isFinite(toMicros))
+    if (!probes || !outage || outage.hasServed) return this.stop()
+    const leftMicros = Math.max(0, outage.fromMicros + maxFailoverMicros - this.timeline.testMicros)
+    this.clients.probe(probes, leftMicros + lastProbeMicros, () => this.stop())
   }
 
   #awaitEachNode(probes: (() => Invocation) | undefined): void {
@@ -280,8 +306,13 @@ export class TestRun {
   }
 
   #reported({ name: node, hasHeardPeer }: NodeUnderTest, text: string): void {
-    const effect = this.facts.note(node, text, hasHeardPeer)
+    const effect = this.facts.note(node, text, {
+      hasHeardPeer,
+      nowMicros: this.timeline.nowMicros,
+      sameChangeMicros: this.realTime ? sameChangeInRealTimeMicros : 0,
+    })
     if ('why' in effect) return this.#fail(node, effect.why, false, effect.property)
+    this.quorums.reported(node)
     // The fault strikes after the node's step.
     for (const trigger of effect.triggers)
       this.timeline.after(0, () => this.nemesis.fire(trigger, node))

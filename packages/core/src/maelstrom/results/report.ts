@@ -1,5 +1,6 @@
 import { microsPerSecond } from '../../model/index.ts'
 import { examined, judge } from '../../model/verdict.ts'
+import { isAnswerAboutState } from '../harness/minority-outages.ts'
 import type { LostWrite } from '../harness/nemesis.ts'
 import type { TestSettings } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
@@ -174,6 +175,11 @@ function eachFunctionSucceeds(
     const detail = `none of ${invoked} ${f} operations succeeded; the last one, on ${last.node}, ended with ${last.error}`
     const isRejected =
       last.code === errorCodes['not-supported'] || last.code === errorCodes['malformed-request']
+    const { length: answered } = events.filter(isAnswerAboutState)
+    if (answered > 0 && !isRejected) {
+      const unlucky = `${detail}. ${answered} failed because of what the key held, which may be chance: raise --time-limit or --rate`
+      return { name, verdict: 'inconclusive', detail: unlucky, needsOneSeed: true }
+    }
     if (hasFaults && !isRejected) {
       const starved = `${detail}. The faults may have left no time for it: raise --time-limit or --nemesis-interval`
       return { name, verdict: 'inconclusive', detail: starved, needsOneSeed: true }

@@ -1,11 +1,13 @@
 import { microsPerSecond } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
 import { probingMicrosOf } from '../harness/backoff.ts'
+import { majorityStores } from '../harness/commit-quorums.ts'
 import { oneLeaderPerTerm } from '../harness/facts.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
 import { propertyResult } from '../workloads/properties.ts'
 import { faultCoverage } from './fault-coverage.ts'
+import { majorityProgress } from './majority-progress.ts'
 import type { TestProperty } from './test-property.ts'
 
 export const followsProtocol = 'nodes follow the protocol'
@@ -15,6 +17,7 @@ export const keepsRunning = 'no process exits or hangs'
 /** The properties that a run has with any workload, if no node has ended it. */
 export function runProperties(run: TestRun): TestProperty[] {
   const { always, leader, confirmations } = run.facts
+  const { checked } = run.quorums
   const reported = [...(leader === undefined ? [] : [oneLeaderPerTerm]), ...always]
   return [
     ...reported.map((name) =>
@@ -24,6 +27,8 @@ export function runProperties(run: TestRun): TestProperty[] {
       ...propertyResult(name, examined(reports, 'report'), undefined, undecided),
       ...(needsOneSeed && { needsOneSeed }),
     })),
+    ...(checked > 0 ? [propertyResult(majorityStores, examined(checked, 'commit'))] : []),
+    ...majorityProgress(run),
     ...progress(run),
     ...eachNodeRecovers(run),
     ...faultCoverage(run),
@@ -31,11 +36,13 @@ export function runProperties(run: TestRun): TestProperty[] {
 }
 
 function progress(run: TestRun): TestProperty[] {
-  const { clients, workload } = run
+  const { clients, workload, nemesis } = run
   const name = 'the cluster makes progress after the faults'
   const completions = clients.history.filter(({ isFinal, type }) => isFinal && type !== 'invoke')
   const last = completions.at(-1)
   if (workload.system) return [systemProgress(completions)]
+  if (nemesis.hasLastingCrash)
+    return [propertyResult(name, { count: 0, text: 'a --fault has crashed a node permanently' })]
   if (!last) return []
   if (completions.some(({ type }) => type === 'ok'))
     return [propertyResult(name, examined(completions.length, 'final operation'))]

@@ -13,7 +13,7 @@ export interface ScriptedRequest {
 /** What a node logs, and the fields that replace those of its default reply. */
 export type Script = (
   request: ScriptedRequest,
-) => { readonly log?: string; readonly reply?: JsonObject } | undefined
+) => { readonly log?: string; readonly reply?: JsonObject; readonly isSilent?: true } | undefined
 
 /** Nodes for `unique-ids` that send each other nothing. */
 export function scriptedNodes(script: Script): LockstepProgram {
@@ -26,10 +26,11 @@ export function scriptedNodes(script: Script): LockstepProgram {
         const { src, body } = JSON.parse(line)
         const { type, msg_id } = body
         const self = node?.name ?? ''
-        const { log, reply } = script({ self, seconds: monotonicMicros / 1e6, type }) ?? {}
+        const { log, reply, isSilent } =
+          script({ self, seconds: monotonicMicros / 1e6, type }) ?? {}
         const fields = reply ?? (type === 'generate' && { id: ++lastId })
         const answer = { type: `${type}_ok`, ...fields, in_reply_to: msg_id }
-        const stdout = `${JSON.stringify({ src: self, dest: src, body: answer })}\n`
+        const stdout = isSilent ? '' : `${JSON.stringify({ src: self, dest: src, body: answer })}\n`
         return { stdout, stderr: log ? `${log}\n` : '', wakeMicros: undefined }
       },
     }),

@@ -1,0 +1,51 @@
+import { microsPerSecond } from '../../model/index.ts'
+import { examined } from '../../model/verdict.ts'
+import { minLongOutageMicros } from '../harness/long-outage.ts'
+import {
+  type MinorityOutage,
+  maxFailoverMicros,
+  minorityOutagesOf,
+} from '../harness/minority-outages.ts'
+import { hostsOf } from '../harness/settings.ts'
+import type { TestRun } from '../harness/test-run.ts'
+import { propertyResult } from '../workloads/properties.ts'
+import type { TestProperty } from './test-property.ts'
+
+const name = 'a majority makes progress during the faults'
+
+/** The probes after the faults would pass a cluster that tolerates no fault at all. */
+export function majorityProgress(run: TestRun): TestProperty[] {
+  const outages = minorityOutagesOf(run)
+  const [stall] = outages
+    .filter(({ hasServed, askedMicros }) => !hasServed && askedMicros >= minLongOutageMicros)
+    .sort((one, other) => other.askedMicros - one.askedMicros)
+  if (stall) return [stallResult(stall)]
+  const { length } = outages.filter(({ hasServed }) => hasServed)
+  if (length > 0)
+    return [{ ...propertyResult(name, examined(length, 'long outage')), needsOneSeed: true }]
+  const text = whyUnchecked(run)
+  return text === undefined ? [] : [propertyResult(name, { count: 0, text })]
+}
+
+function stallResult(outage: MinorityOutage): TestProperty {
+  const { minority, fromMicros, askedMicros, lastFailure: last } = outage
+  const seconds = (micros: number) => `${Math.floor(micros / microsPerSecond)} s`
+  const detail = `no write succeeded in the ${seconds(askedMicros)} after ${seconds(fromMicros)}, although the faults affected only ${minority.join(', ')}; the last one, on ${last?.node}, ended with ${last?.error}`
+  if (last && askedMicros >= maxFailoverMicros)
+    return { name, verdict: 'violated', detail, node: last.node, events: [last.index] }
+  const advice = `The nodes’ timeouts may be longer than that: a fault of ${seconds(maxFailoverMicros + minLongOutageMicros)} decides it`
+  return { name, verdict: 'inconclusive', detail: `${detail}. ${advice}`, needsOneSeed: true }
+}
+
+/** Undefined if nobody would expect the check. */
+function whyUnchecked({ plan, workload, nemesis, facts }: TestRun): string | undefined {
+  const hasOutage = nemesis.longestOutageMicros > 0 || nemesis.hasLastingCrash
+  const isCluster = hostsOf(plan.settings).servers.length > 2
+  if (!hasOutage || !isCluster) return undefined
+  if (facts.leader === undefined)
+    return workload.probes || workload.system ? 'no node logged "[quorate] leader TERM"' : undefined
+  // In a search, the seeds with a long outage give the result.
+  return plan.isSwarm
+    ? undefined
+    : `no fault of only a minority lasted ${minLongOutageMicros / microsPerSecond} s while the others were asked to write`
+}
