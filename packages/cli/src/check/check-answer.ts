@@ -71,7 +71,7 @@ function coverage({ worlds, skipped, deepSearch, simulations }: CheckReport): st
   const proved = worlds.filter(({ verdict }) => verdict === 'held').length
   const sampled = worlds.filter((world) => world.sampled).length
   const work = [
-    `explored every interleaving in ${pluralize(proved, 'small world')}`,
+    ...(proved > 0 ? [`explored every interleaving in ${pluralize(proved, 'small world')}`] : []),
     ...(sampled > 0 ? [`sampled ${pluralize(sampled, 'large world')}`] : []),
     ...(simulations ? [`ran ${pluralize(simulations.runs, 'simulation')}`] : []),
     ...(deepSearch ? ['ran the deep search'] : []),

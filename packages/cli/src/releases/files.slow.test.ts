@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { quorate, quorateIn, quorateJson } from '../testing/command.ts'
+import { quorate, quorateIn, quorateJson, withoutProgress } from '../testing/command.ts'
 import { copyOf, released } from './testing/released-files.ts'
 
 const scenario = '0.1.0/scenario.yaml'
@@ -68,6 +68,6 @@ test.for(released('plan.json'))('%s still loses its message', async (file) => {
   writeFileSync(join(folder, 'node.mjs'), nodeWithoutRetries)
   const flags = ['--bin', 'node.mjs', '--plan', 'plan.json', '--no-shrink', '--json']
   const { exitCode, stdout, stderr } = await quorateIn(folder, 'test', ...flags)
-  expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: '' })
+  expect({ exitCode, stderr: withoutProgress(stderr) }).toEqual({ exitCode: 1, stderr: '' })
   expect(JSON.parse(stdout)).toMatchObject({ details: { lost: 1 } })
 })

@@ -54,7 +54,7 @@ export async function quorateJson(...args: readonly string[]): Promise<any> {
   return JSON.parse(stdout)
 }
 
-/** A search logs its progress once it has taken two seconds, which depends on the machine. */
+/** A search logs its progress once it has taken two seconds, which depends on the machine. A test also announces its violation. */
 export function withoutProgress(stderr: string): string {
-  return stderr.replace(/^after [\d,]+ s: .*\n/gm, '')
+  return stderr.replace(/^(after [\d,]+ s: |Seed \d+ violates ).*\n/gm, '')
 }

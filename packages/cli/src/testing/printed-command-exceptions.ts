@@ -22,6 +22,8 @@ const elsewhere = [
   /^compare .*(round-trips\.csv|deployment\.yaml)/,
   // tutorial-page.slow.test.ts runs these in a shell.
   /^test .*--bin (node|broadcast)\.py/,
+  // server-tutorial.slow.test.ts runs this.
+  /^test \.\/store\.system\.ts/,
   // readme.slow.test.ts runs these in a shell.
   /^test .*--bin my-node\.mjs|^bitcoin(d|-cli) -regtest -datadir=node/,
   // chain-tutorial.slow.test.ts runs these in a shell.

@@ -90,10 +90,10 @@ test.for<[string, object, string]>([
   expect(run).toThrow(ProtocolError)
 })
 
-test.for([
+test.for<[string, () => [number, number] | undefined, string]>([
   ['makes them wait too', () => undefined, 'held'],
   ['would answer them', () => [0, 0], 'violated'],
-] as const)('progress if no request is answered, and the model %s', ([, step, verdict]) => {
+])('progress if no request is answered, and the model %s', ([, step, verdict]) => {
   class Silent extends TicketOffice {
     override propose() {}
   }

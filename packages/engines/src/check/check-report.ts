@@ -159,6 +159,7 @@ function isSelection({ deep }: CheckSubject): boolean {
 
 /** Samples prove nothing, so `held` needs a world that is explored in full, and that has exercised a property. */
 function unproved(
+  { protocol }: CheckSubject,
   worlds: CheckReport['worlds'],
   properties: CheckReport['properties'],
 ): string | undefined {
@@ -166,6 +167,8 @@ function unproved(
   if (worlds.some(({ sampled }) => sampled))
     return 'no violation was found, but every world that exercises a property is too large to explore in full: declare a smaller one in worlds'
   if (properties.every(({ examined }) => !examined?.count)) return undefined
+  // A chain without finality promises only liveness, which no world of it can exercise.
+  if (protocol?.shape === 'chain') return undefined
   return 'no violation was found, but only random runs have exercised a property: for a proof, declare a model, a monitor, a goal or an invariant, and a world that exercises it'
 }
 
@@ -209,7 +212,7 @@ function verdictOf(
       ),
       doubt((protocol && droppedProperties(protocol)) ?? vacuity(subject, evidence)),
       doubt(idle && `${idle.what} was not exercised: ${idle.advice}`),
-      doubt(unproved(worlds, properties)),
+      doubt(unproved(subject, worlds, properties)),
       doubt(
         open &&
           `${open.name} was not checked: it needs the deep search, in a world that makes progress from its initial state; try quorate run`,

@@ -328,7 +328,7 @@ export const testOptions = {
   budget: {
     type: text,
     flag: '--budget <time>',
-    help: `search on all cores until a seed fails, such as 10m; each seed has its own latency and mix of faults (defaults then: all nemeses but disk-loss and clock, none for echo, --time-limit ${defaultsWithBudget.timeLimit}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds})`,
+    help: `search on all cores until a seed fails, such as 10m; each seed has its own latency and mix of faults, and every fifth a long outage on top of the default time limit (defaults then: all nemeses but disk-loss and clock, none for echo, --time-limit ${defaultsWithBudget.timeLimit}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds})`,
   },
   threads: {
     type: wholeNumber(1, 1_024),

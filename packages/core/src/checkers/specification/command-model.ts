@@ -17,6 +17,7 @@ export interface ModelCodec {
   commandWords(command: unknown): string
   resultKey(result: unknown): string
   resultWords(key: string): string
+  clientWords(client: number): string
 }
 
 export function compiledModelOf(protocol: Protocol): CompiledModel {
@@ -24,6 +25,7 @@ export function compiledModelOf(protocol: Protocol): CompiledModel {
   return new CompiledModel(model as CommandModel, {
     commandKey: (command) => toHex(encode(node.schema.command as Type<unknown>, command)),
     commandWords: plainValueWords,
+    clientWords: (client) => `client ${client}`,
     resultKey: (result) => toHex(type ? encode(type, result) : (result as Uint8Array)),
     resultWords: (hex) => resultWords(protocol, fromHex(hex)),
   })
@@ -102,13 +104,13 @@ export class CompiledModel {
         ? 'in its initial state'
         : `after ${others.length > history.length ? '…, ' : ''}${history.join(', ')}`
     const answer = expected === undefined ? 'makes it wait' : `gives ${this.#resultText(expected)}`
-    const wrong = `client ${client} sent ${this.#commandText(command)}${when} and got ${this.#resultText(result as string)}, which no order of the requests explains`
+    const wrong = `${this.#codec.clientWords(client)} sent ${this.#commandText(command)}${when} and got ${this.#resultText(result as string)}, which no order of the requests explains`
     return expected === result ? wrong : `${wrong}: ${after}, the model ${answer}`
   }
 
   #operationText({ client, command, result }: CommandOperation): string {
     const outcome = result === undefined ? '' : ` → ${this.#resultText(result)}`
-    return `client ${client}'s ${this.#commandText(command)}${outcome}`
+    return `${this.#codec.clientWords(client)}'s ${this.#commandText(command)}${outcome}`
   }
 
   #commandText(key: string): string {

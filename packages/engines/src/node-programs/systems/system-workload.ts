@@ -37,7 +37,13 @@ export function systemWorkload(file: string, system: System, hosts: SystemHosts)
     ...(timeoutMs && { timeoutMicros: () => 1_000 * timeoutMs }),
     client: () =>
       function* ({ f, value }) {
-        return (yield { type: f, request: value }).result ?? null
+        try {
+          return (yield { type: f, request: value }).result ?? null
+        } catch (error) {
+          // The names of Maelstrom's error codes would only mislead.
+          if (error instanceof Error) error.message = error.message.replace(/^(crash|abort): /, '')
+          throw error
+        }
       },
     keysOf: ({ f, value }) => {
       const key = guardOf(file)('model.partition', () =>
@@ -50,7 +56,9 @@ export function systemWorkload(file: string, system: System, hosts: SystemHosts)
       quickProperties(history, settings).properties.every(({ verdict }) => verdict !== 'violated'),
     check: (history, settings) => ({
       properties: [
-        ...(model ? [linearizability(file, model, history, settings.concurrency)] : []),
+        ...(model
+          ? [linearizability(compiledModel(file, model, hosts), history, settings.concurrency)]
+          : []),
         ...quickProperties(history, settings).properties,
       ],
     }),
@@ -101,13 +109,11 @@ function aroundDifference(left: Json, right: Json): string[] {
 }
 
 function linearizability(
-  file: string,
-  model: NonNullable<System['model']>,
+  compiled: CompiledModel,
   history: readonly HistoryEvent[],
   clients: number,
 ): PropertyResult {
   const name = 'replies are linearizable'
-  const compiled = compiledModel(file, model)
   const operations = operationsOf(history).filter(({ completion }) => completion.type !== 'fail')
   const timed = operations.map((operation) => ({
     client: operation.invocation.process % clients,
@@ -134,7 +140,11 @@ function linearizability(
   })
 }
 
-function compiledModel(file: string, model: NonNullable<System['model']>): CompiledModel {
+function compiledModel(
+  file: string,
+  model: NonNullable<System['model']>,
+  { clients }: SystemHosts,
+): CompiledModel {
   const guarded = guardOf(file)
   const step: typeof model.step = (state, request, client) =>
     guarded('model.step', () => {
@@ -150,6 +160,7 @@ function compiledModel(file: string, model: NonNullable<System['model']>): Compi
       const { type, ...fields } = request as JsonObject
       return plainValueWords({ kind: type, ...fields })
     },
+    clientWords: (client: number) => clients[client % clients.length] as string,
     // A reply reaches the harness as JSON.
     resultKey: (reply: unknown) => canonicalText(parseJson(JSON.stringify(reply ?? null))),
     resultWords: (key: string) => briefText(parseJson(key)),

@@ -130,3 +130,40 @@ test.each([
 ])('%s is an escape', async (text, action) => {
   expect(await run('escapes.js', text)).toEqual({ lines: [], stderr: '', escape: action })
 })
+
+const loadAddon = "process.dlopen({}, '/app/node_modules/codec/fast.node')"
+
+test('a program that can do without a native addon goes on, with a warning', async () => {
+  const program = await programOf(
+    commandFor('a.cjs', `try { ${loadAddon} } catch {}; setTimeout(() => process.exit(1), 5)`),
+  )
+  const node = program.start(1)
+  const stepAt = async (micros: number) =>
+    await node.step({ monotonicMicros: micros, wallMicros: micros, line: undefined })
+  expect((await stepAt(0)).warnings).toEqual([
+    expect.stringContaining('ran without the native addon codec/fast.node'),
+  ])
+  expect(await stepAt(5_000)).toMatchObject({ failure: 'exited with code 1' })
+})
+
+test.each([
+  ['exits without an addon', loadAddon, 'needs the native addon codec/fast.node'],
+  [
+    'answers with the error of an addon',
+    `try { ${loadAddon} } catch (error) { console.log(error.message) }; process.stdin.resume()`,
+    'needs the native addon codec/fast.node',
+  ],
+  [
+    'listens to a MessageChannel',
+    "new MessageChannel().port1.on('message', () => {})",
+    'kept a MessagePort open',
+  ],
+])('a program escapes if it %s', async (_, text, words) => {
+  expect(await run('a.cjs', text)).toMatchObject({ escape: words })
+})
+
+test('the signal 0 finds only the program’s own process', async () => {
+  const text =
+    'console.log(process.kill(process.pid, 0)); try { process.kill(process.pid + 1, 0) } catch ({ code }) { console.log(code) }'
+  expect((await run('a.cjs', text)).lines).toEqual(['0 true', '0 ESRCH'])
+})

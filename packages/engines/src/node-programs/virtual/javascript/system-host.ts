@@ -123,7 +123,9 @@ export class SystemHost {
 function errorText(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   const text =
-    error.name === 'Error' || error.name === 'DefiniteFailure' ? error.message : String(error)
+    error.name === 'Error' || error.name === 'DefiniteFailure' || error.cause
+      ? error.message
+      : String(error)
   const { cause } = error
   return cause instanceof Error ? `${text}: ${Reflect.get(cause, 'code') ?? cause.message}` : text
 }

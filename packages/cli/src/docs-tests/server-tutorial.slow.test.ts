@@ -1,0 +1,51 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { quorateIn, temporaryFolder } from '../testing/command.ts'
+
+const page = readFileSync(
+  new URL('../../../../docs/testing/your-own-server.md', import.meta.url),
+  'utf8',
+)
+const blocksOf = (language: string) =>
+  Array.from(
+    page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')),
+    ([, code = '']) => code,
+  )
+
+const [newCommand = '', testCommand = ''] = blocksOf('sh')
+const [report = ''] = blocksOf('text')
+const [flaw = '', fix = ''] = blocksOf('ts').slice(4)
+/** The earlier seeds hold, and would only take time. */
+const failingSeed = ['--seed', /seeds 1 to (\d+)/.exec(report)?.[1] ?? '', '--test-count', '1']
+
+async function starter() {
+  const folder = temporaryFolder()
+  const run = (command: string, ...more: string[]) =>
+    quorateIn(folder, ...command.trim().split(' ').slice(2), ...more)
+  await run(newCommand)
+  return { run, pathOf: (name: string) => join(folder, name) }
+}
+
+test('the page shows the starter’s file, whose test finds the flaw', async () => {
+  const { run, pathOf } = await starter()
+  const system = readFileSync(pathOf('store.system.ts'), 'utf8')
+  for (const block of blocksOf('ts').slice(0, 4)) expect(system).toContain(block)
+  const { exitCode, stdout } = await run(testCommand, ...failingSeed, '--no-shrink')
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('× replies are linearizable')])
+})
+
+test('that seed holds after the fix', async () => {
+  const { run, pathOf } = await starter()
+  const server = pathOf('store-server.ts')
+  writeFileSync(server, readFileSync(server, 'utf8').replace(flaw, fix))
+  expect((await run(testCommand, ...failingSeed)).stdout).toMatch(/^✓ held/)
+})
+
+test('the starter overwrites no file', async () => {
+  const { run } = await starter()
+  expect(await run(newCommand)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('already'),
+  })
+})
