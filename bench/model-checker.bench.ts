@@ -55,7 +55,7 @@ const worlds: readonly World[] = [
   modelWorld('paxos-register', { clients: 2 }),
   modelWorld('paxos-register', { clients: 3 }),
   modelWorld('two-phase-commit', { managers: 5 }),
-  ownWorld('two proposers', 1_810_302),
+  ownWorld('two proposers', 1_810_882),
   { name: 'raft: two elections', options: raftElections, uniqueStates: 287_995 },
 ]
 

@@ -1,6 +1,7 @@
 /**
  * Describes a system of ordinary Node.js programs for `quorate test`. Each client's process loads this, so it
  * imports nothing but types.
+ * @module quorate/system
  */
 import type { Random } from '../../base/random.ts'
 import type { Literals, Unchecked } from '../../model/specification.ts'

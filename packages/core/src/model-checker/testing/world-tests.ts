@@ -46,7 +46,8 @@ export function testInsertionOrder<N extends AnyNode>(protocol: Protocol<N>, nam
   test('the order of insertion into its sets and maps makes no difference', () => {
     const world = protocol.worlds?.find((known) => known.name === name)
     if (!world) throw new Error('no such world')
-    const options = worldOptions(protocol, world)
-    expect(explore({ ...options, containers: 'reversed' })).toEqual(explore(options))
+    // The options hold the monitors, which count what they have examined.
+    const options = () => worldOptions(protocol, world)
+    expect(explore({ ...options(), containers: 'reversed' })).toEqual(explore(options()))
   })
 }

@@ -19,7 +19,7 @@ const counts = [
   ],
   [
     'two nodes, two proposers with another ballot, a crash',
-    { uniqueStates: 82_328, generatedStates: 182_587, depth: 20 },
+    { uniqueStates: 82_715, generatedStates: 183_589, depth: 20 },
   ],
   [
     'one proposer, a crash, disks that take their time',
@@ -29,7 +29,7 @@ const counts = [
     'one proposer that begins two ballots',
     { uniqueStates: 713_450, generatedStates: 2_344_022, depth: 20 },
   ],
-  ['two proposers', { uniqueStates: 1_810_302, generatedStates: 5_742_747, depth: 21 }],
+  ['two proposers', { uniqueStates: 1_810_882, generatedStates: 5_744_373, depth: 21 }],
 ] satisfies [string, WorldCounts][]
 
 describe('Paxos eventually decides exactly one value, in every interleaving', () => {
