@@ -14,6 +14,7 @@ import {
   propertyRow,
   sizeText,
   warnings,
+  withoutRuntimeFrames,
 } from '@quorate/engines/node-programs/test-summary'
 import {
   columnsOf,
@@ -82,7 +83,7 @@ function logLines({ run, report }: CheckedRun): string[] {
   const [silent] = report.silentNodes
   const node = run.nodes.get(silent?.node ?? report.properties.find((one) => one.node)?.node ?? '')
   if (!node) return []
-  const lines = lastLines(node.log)
+  const lines = lastLines(withoutRuntimeFrames(node.log))
   if (lines.length === 0) return [`    ${node.name} wrote nothing to standard error.`]
   return [
     `    The end of ${node.name}’s standard error:`,

@@ -144,7 +144,7 @@ export function warnings({ run, report }: CheckedRun): string[] {
   const isUnasked = run.connections && run.plan.isSwarm
   const isUnaimed = run.nemesis.hasGuessedLeader && run.facts.leader === undefined && !isUnasked
   return [
-    ...joinNodes(run.warnings).slice(0, 2 * maxWarningsOfKind),
+    ...joinNodes(report.warnings).slice(0, 2 * maxWarningsOfKind),
     ...silent.slice(0, maxWarningsOfKind),
     ...thrown.slice(0, maxWarningsOfKind),
     ...(isUnaimed
@@ -226,6 +226,13 @@ export function evidenceRows(checked: CheckedRun): string[][] {
   return evidenceOf(checked)
     .slice(0, maxListed)
     .map((event) => [secondsText(event.timeMicros), historyWords(event)])
+}
+
+/** Node.js's own stack frames, and those of the adapter, would push the cause of a crash out of a short excerpt. */
+export function withoutRuntimeFrames(log: string): string {
+  return log
+    .slice(-50_000)
+    .replace(/^ +at .*(\bnode:|packages[\\/](cli[\\/]bundle|engines[\\/]src)).*\n/gm, '')
 }
 
 export function lastLines(log: string, max = lastLogLines): string[] {

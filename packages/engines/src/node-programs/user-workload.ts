@@ -129,6 +129,7 @@ function resultOf(
 ): PropertyResult {
   const replies = examined([...originals.values()].filter(isOk).length, 'successful operation')
   if (violation === undefined) return propertyResult(name, replies)
+  if (violation instanceof Promise) throw new Error('a property must not be async')
   if (typeof violation?.message !== 'string')
     throw new Error(
       'a property must return undefined if it holds, and else { message, operations }',

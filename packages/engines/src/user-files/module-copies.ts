@@ -37,9 +37,11 @@ export function copyOf(
   if (!query || url.protocol !== 'file:' || isLibraryFile(url)) return resolved
   const path = fileURLToPath(url)
   report({ query, parent, specifier, path, hash: fileHash(path) })
-  const isCovered = specifier.startsWith('.') && parent.endsWith(coveredQuery)
-  if (!url.search.includes(query))
-    url.search += `${url.search && '&'}${query}${isCovered ? coveredQuery : ''}`
+  // A further copy of a file gets further copies of the user's own files, but shares the packages.
+  const further = specifier.startsWith('.')
+    ? parent.slice(parent.indexOf(query) + query.length)
+    : ''
+  if (!url.search.includes(query)) url.search += `${url.search && '&'}${query}${further}`
   return { ...resolved, url: url.href }
 }
 

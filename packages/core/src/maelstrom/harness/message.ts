@@ -1,7 +1,17 @@
 import type { Micros } from '../../model/index.ts'
 import { isObject, type JsonObject, parseJson } from '../protocol/json.ts'
 
+import type { SocketEvent } from '../protocol/sockets.ts'
 import type { SegmentWords } from './connections/connection-words.ts'
+
+interface SegmentOfMessage {
+  readonly event: SocketEvent
+  /** What the trace hashes in place of the message's line. */
+  readonly hashed: string
+  readonly words: () => SegmentWords
+  /** The same message with other data. */
+  withWrites(writes: readonly string[]): Message
+}
 
 /** A message on its way. */
 export interface Message {
@@ -15,8 +25,8 @@ export interface Message {
   readonly sentMicros: Micros
   /** The number of the event in which it was sent. */
   readonly sentIn: number
-  /** Present if it is an event of a socket: what the trace hashes in place of its line, and its description. */
-  readonly segment?: { readonly hashed: string; readonly words: () => SegmentWords }
+  /** Present if it is an event of a socket. */
+  readonly segment?: SegmentOfMessage
 }
 
 const maxQuotedLength = 200

@@ -40,7 +40,9 @@ function stallResult(outage: MinorityOutage): TestProperty {
 /** Undefined if nobody would expect the check. */
 function whyUnchecked({ plan, workload, nemesis, facts }: TestRun): string | undefined {
   const hasOutage = nemesis.longestOutageMicros > 0 || nemesis.hasLastingCrash
-  const isCluster = hostsOf(plan.settings).servers.length > 2
+  const { servers } = hostsOf(plan.settings)
+  const roles = new Set(servers.map((node) => workload.system?.roles.get(node)))
+  const isCluster = servers.length > 2 && roles.size === 1
   if (!hasOutage || !isCluster) return undefined
   if (facts.leader === undefined)
     return workload.probes || workload.system ? 'no node logged "[quorate] leader TERM"' : undefined

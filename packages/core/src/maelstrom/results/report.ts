@@ -42,6 +42,8 @@ export interface TestReport extends Omit<WorkloadResult, 'properties'> {
   readonly sometimes: { readonly [name: string]: boolean }
   /** The first few of each node. They violate nothing by themselves. */
   readonly exceptions: readonly LoggedException[]
+  /** Sentences about what violates nothing by itself, such as an address that is not a host of the system. */
+  readonly warnings: readonly string[]
   /** Nodes that seem to hang: each got a request at that time, and has printed nothing since. That violates nothing by itself. */
   readonly silentNodes: readonly { readonly node: string; readonly sinceSeconds: number }[]
 }
@@ -67,22 +69,11 @@ export function testReportOf(run: TestRun): TestReport {
     ...messageCounts,
     perOperation: messageCounts.servers / Math.max(1, operations.invoked),
   }
-  // A run that a node cut short has open operations and no final reads, so its history is not judged.
-  const result: Omit<WorkloadResult, 'properties'> & { properties: readonly TestProperty[] } =
-    failure
-      ? {
-          properties: [
-            {
-              name: failure.property ?? ofNodes,
-              verdict: 'violated',
-              detail: failure.text,
-              node: failure.node,
-              ...(failure.isSlowToFind && { isNotShrinkable: true }),
-            },
-          ],
-        }
-      : run.workload.check(run.clients.history, plan.settings)
-  const properties: readonly TestProperty[] = failure
+  const fatal = fatalViolation(run, ofNodes)
+  const result: Omit<WorkloadResult, 'properties'> & { properties: readonly TestProperty[] } = fatal
+    ? { properties: [fatal] }
+    : run.workload.check(run.clients.history, plan.settings)
+  const properties: readonly TestProperty[] = fatal
     ? result.properties
     : [
         propertyResult(ofNodes, examined(messages.clients + messages.servers, 'message')),
@@ -108,7 +99,38 @@ export function testReportOf(run: TestRun): TestReport {
     exceptions: [...run.nodes.values()].flatMap(({ name, log }) =>
       exceptionsIn(name, log).slice(0, maxExceptionsPerNode),
     ),
+    warnings: [...run.warnings, ...(connections?.wrongPorts ?? [])],
     silentNodes: failure || connections ? [] : silentNodesOf(run),
+  }
+}
+
+/** A violation that makes the history worthless, so that nothing else is judged. */
+function fatalViolation(
+  { failure, connections, clients, nemesis }: TestRun,
+  ofNodes: string,
+): TestProperty | undefined {
+  // A run that a node cut short has open operations and no final reads.
+  if (failure) {
+    const { property: name = ofNodes, text: detail, node, isSlowToFind } = failure
+    return {
+      name,
+      verdict: 'violated',
+      detail,
+      node,
+      ...(isSlowToFind && { isNotShrinkable: true }),
+    }
+  }
+  const first = clients.history.find(({ type }) => type !== 'invoke')
+  if (!connections || !first || clients.history.some(({ type }) => type === 'ok')) return undefined
+  if (first.timeMicros >= (nemesis.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY))
+    return undefined
+  const detail = `no request ever succeeded, not even before a fault, so check the client and how the servers start. The first was ${first.f} on ${first.node}, which ended with ${first.error}`
+  return {
+    name: eachKindSucceeds,
+    verdict: 'violated',
+    detail,
+    node: first.node,
+    isNotShrinkable: true,
   }
 }
 

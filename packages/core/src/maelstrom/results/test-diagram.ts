@@ -1,5 +1,6 @@
 import { DiagramBuilder } from '../../diagram/diagram-builder.ts'
 import type { Lane, MessageDiagram } from '../../diagram/message-diagram.ts'
+import { maxOf } from '../../model/index.ts'
 import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
@@ -20,8 +21,9 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
   const evidence = new Set(
     (violation?.events ?? []).flatMap((index) => withCause(events, traceEvents[index] ?? 0)),
   )
-  const finalFrom =
-    traceEvents[history.findIndex((event) => isRecovery(event, run))] ?? events.length
+  // A final request may be what makes a node fail.
+  const firstFinal = run.failure ? -1 : history.findIndex((event) => isRecovery(event, run))
+  const finalFrom = traceEvents[firstFinal] ?? events.length
   const relevant = withoutRepeats(
     events,
     violation?.node === undefined || history.length > 0 ? firstOfTest(events) : 0,
@@ -31,9 +33,11 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
     ? relevant.length - maxMoments
     : startOf(events, relevant, evidence, violation !== undefined)
   const first = relevant.length <= maxMoments ? 0 : Math.max(0, start)
-  const chosen = [...new Set([...relevant.slice(first, first + maxMoments), ...evidence])].filter(
-    (number) => events[number]?.kind !== 'propose' && number < events.length,
-  )
+  const context =
+    run.connections && violation ? contextOf(events, maxOf(evidence, relevant.at(-1) ?? 0)) : []
+  const chosen = [
+    ...new Set([...context, ...relevant.slice(first, first + maxMoments), ...evidence]),
+  ].filter((number) => events[number]?.kind !== 'propose' && number < events.length)
   const shown = [
     ...new Set(
       chosen.flatMap((number) => [...withTimer(events, number), ...restartAfter(events, number)]),
@@ -43,17 +47,34 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
     shown.map((number) => events[number] as TraceEvent),
     run,
   )
+  const builder = drawEvents(run, shown, lanes)
+  if (violation && shown.length > 0) builder.note('violation', violation.detail ?? violation.name)
+  const omitted = `${shown.length} of ${run.trace.length} events are drawn. The set-up and messages that repeat earlier ones are left out.`
+  return builder.build(
+    violation ? `${violation.name}: violated` : `The beginning of the ${run.workload.name} test`,
+    omitted,
+  )
+}
+
+function drawEvents(
+  run: TestRun,
+  shown: readonly number[],
+  lanes: readonly Lane[],
+): DiagramBuilder {
+  const { events } = run.trace
   const laneOf = (name: string) =>
     isClient(name) ? lanes.length - 1 : lanes.findIndex((lane) => lane.name === name)
   const builder = new DiagramBuilder(lanes)
   for (const number of shown) {
-    const { atMicros, kind, who, message, fault, isEnd, note } = events[number] as TraceEvent
+    const { atMicros, kind, who, message, fault, isEnd, note, log } = events[number] as TraceEvent
     builder.begin(number, atMicros)
     if (fault) builder.note('fault', faultWords(fault, isEnd))
     if (note) builder.note('fault', note)
     if (kind === 'timeout') builder.mark(laneOf(who), 'timeout', 'wakes up')
     if (kind === 'crash') builder.mark(laneOf(who), 'crash', 'is killed')
     if (kind === 'start') builder.mark(laneOf(who), 'restart', 'starts')
+    if (log && run.connections)
+      builder.mark(laneOf(who), 'output', `logs: ${log.trim().split('\n', 1)[0]}`)
     if (!message) continue
     const { from, dest, type: label, fields: detail, sentIn } = message
     const client = [from, dest].find(isClient)
@@ -67,12 +88,21 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
       builder.add({ ...arrow, fate, ...(client && { client }) })
     }
   }
-  if (violation && shown.length > 0) builder.note('violation', violation.detail ?? violation.name)
-  const omitted = `${shown.length} of ${run.trace.length} events are drawn. The set-up and messages that repeat earlier ones are left out.`
-  return builder.build(
-    violation ? `${violation.name}: violated` : `The beginning of the ${run.workload.name} test`,
-    omitted,
-  )
+  return builder
+}
+
+const maxContextEvents = 6
+
+/** A system's traffic is dense, so the cause of a violation lies far back: in the last faults, and in what a program logged after them. */
+function contextOf(events: readonly TraceEvent[], end: number): number[] {
+  const numbers = Array.from({ length: Math.min(end, events.length) }, (_, number) => number)
+  const faults = numbers.filter((number) => events[number]?.fault).slice(-maxContextEvents)
+  const logged = numbers.filter((number) => number > (faults[0] ?? end) && events[number]?.log)
+  const distinct = new Map(logged.toReversed().map((number) => [events[number]?.log, number]))
+  return [
+    ...faults,
+    ...[...distinct.values()].sort((one, other) => one - other).slice(0, maxContextEvents),
+  ]
 }
 
 /** Of a system's final requests, only the last attempt is marked as final. */

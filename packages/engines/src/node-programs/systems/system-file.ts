@@ -71,7 +71,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
   // Importing a server by mistake would start it for real.
   if (!/\.[cm]?[jt]s$/.test(file) || !/\bdefault\b|module\.exports/.test(readText(file)))
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
-  const system = (await exportsOf(file)).default as System | undefined
+  const system = (await exportsOf(file, environmentQuery())).default as System | undefined
   if (typeof system !== 'object' || system === null)
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   withUsageErrors(() => checkSystem(file, system))
@@ -97,6 +97,16 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     return [context.name, { launch: launchOf(file, role, context), settings }]
   })
   return { nemeses: system.nemeses, hosts: new Map(launches) }
+}
+
+/** The variables with which a system was first loaded, and each other set since. */
+const environments: string[] = []
+
+/** A system's file may read variables, which one test sets and the next changes. The hosts would see the change, so this process must too. */
+function environmentQuery(): string {
+  const text = JSON.stringify(process.env)
+  if (!environments.includes(text)) environments.push(text)
+  return text === environments[0] ? '' : `&environment=${environments.indexOf(text)}`
 }
 
 function checkSystem(file: string, system: System): void {
@@ -158,7 +168,7 @@ function launchOf(file: string, role: Role, context: HostContext): ScriptLaunch 
   const guarded = guardOf(file)
   const env = guarded(`env of ${context.role}`, () => {
     const variables = Object.entries(role.env?.(context) ?? {})
-    return Object.fromEntries(variables.map(([name, value]) => [name, wordOf(value)]))
+    return Object.fromEntries(variables.map(([name, value]) => [name, wordOf(value, name)]))
   })
   const launch = { kind: 'javascript', interpreter: process.execPath, env } as const
   const { command } = role
@@ -167,7 +177,7 @@ function launchOf(file: string, role: Role, context: HostContext): ScriptLaunch 
     const given = command.call(role, context)
     if (!Array.isArray(given))
       throw new Error("it must return a list, such as ['./server.js', port]")
-    const words = given.map(wordOf)
+    const words = given.map((word, index) => wordOf(word, `item ${index}`))
     const at = words.findIndex((word) => !word.startsWith('-'))
     // These take effect before the adapter, which could then not keep the program off the real network.
     const early = words.slice(0, at).find((word) => /^(-r|--require|--inspect)/.test(word))
@@ -192,7 +202,7 @@ function hintFor(script: string, followsOptions: boolean): string {
   return "its path is relative to the system's file"
 }
 
-function wordOf(value: unknown): string {
+function wordOf(value: unknown, name: string): string {
   if (typeof value === 'string' || typeof value === 'number') return String(value)
-  throw new Error(`it has ${JSON.stringify(value)}, but each value must be a string or a number`)
+  throw new Error(`${name} is ${JSON.stringify(value)}, but it must be a string or a number`)
 }

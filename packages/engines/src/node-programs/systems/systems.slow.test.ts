@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
 import { test as testProgram } from '../test.ts'
 import type { TestResult } from '../test-document.ts'
@@ -106,6 +106,41 @@ test('final requests are retried for as long as a server may need', async () => 
     name: 'every client is served after the faults',
     detail: expect.stringContaining('socket hang up'),
   })
+})
+
+test('a paused server reads what has arrived meanwhile as one chunk', async () => {
+  const members = `roles: { server: { async start({ port }) {
+      (await import('node:net')).createServer((socket) => socket.on('data', (chunk) => JSON.parse(String(chunk)))).listen(port)
+    } } }, model: undefined,
+    async client({ server }) {
+      const socket = (await import('node:net')).connect(server.port)
+      return { add: () => void socket.write('{}'), read() {} }
+    }`
+  const system = counter({ members })
+  expect((await run(system, { rate: 10 })).verdict).toBe('held')
+  expect((await run(system, { rate: 10, fault: ['pause:0@1s+2s'] })).exceptions[0]?.text).toMatch(
+    /^SyntaxError/,
+  )
+})
+
+test('a wrong port is named, and the faults are not blamed', async () => {
+  const members =
+    "client: () => ({ add: () => call(3000, '/add'), read: () => call(3000, '/read') })"
+  const { properties, warnings } = await run(counter({ members }), { fault: ['pause:0@2s+1s'] })
+  expect(properties).toMatchObject([
+    { detail: expect.stringContaining('no request ever succeeded') },
+  ])
+  expect(warnings[0]).toMatch(
+    /tried port 3000, on which no host ever listened. The listeners are n0 on 8000/,
+  )
+})
+
+test('a system sees the variables of each test in one process', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const system = counter({ members: 'clients: Number(process.env.CLIENTS ?? 2)' })
+  expect((await run(system, { timeLimit: 1 })).settings.concurrency).toBe(2)
+  vi.stubEnv('CLIENTS', '1')
+  expect((await run(system, { timeLimit: 1 })).settings.concurrency).toBe(1)
 })
 
 test('an uncaught exception is a violation', async () => {

@@ -40,6 +40,7 @@ interface Endpoint {
 
 /** Node.js gives up after ten probes, a second apart. */
 const keepAliveProbes = 10
+const maxListedPorts = 6
 
 /**
  * TCP between the hosts of a system, as far as programs can tell. A connection is ordered and reliable until it
@@ -55,6 +56,8 @@ export class Connections {
   /** By host that is down: the sockets that its last process had. */
   readonly #killed = new Map<string, readonly Endpoint[]>()
   readonly #withoutPower = new Set<string>()
+  /** By port: the hosts whose connections to it were refused. */
+  readonly #refused = new Map<number, Set<string>>()
   #count = 0
 
   constructor(context: ConnectionsContext) {
@@ -85,6 +88,24 @@ export class Connections {
       default:
         return void this.#end(end, call.type === 'close')
     }
+  }
+
+  /** A sentence for each host and port that it has tried, and on which nobody has ever listened. */
+  get wrongPorts(): string[] {
+    const used = [...this.#listeners].map(
+      ([port, hosts]) => `${[...hosts.keys()].join(', ')} on ${port}`,
+    )
+    const listeners =
+      used.length > 0
+        ? `The listeners are ${used.slice(0, maxListedPorts).join('; ')}`
+        : 'No host listens at all'
+    return [...this.#refused]
+      .filter(([port]) => !this.#listeners.has(port))
+      .flatMap(([port, callers]) =>
+        [...callers].map(
+          (host) => `${host} tried port ${port}, on which no host ever listened. ${listeners}`,
+        ),
+      )
   }
 
   started(host: string): void {
@@ -170,8 +191,11 @@ export class Connections {
     const { content } = segment
     end.heardMicros = this.#context.timeline.nowMicros
     if (content.type === 'accept') {
-      if (!this.#listeners.get(content.port)?.get(end.host))
+      if (!this.#listeners.get(content.port)?.get(end.host)) {
+        const callers = this.#refused.get(content.port) ?? new Set<string>()
+        this.#refused.set(content.port, callers.add(end.peer.host))
         return this.#reject(end, segment, 'ECONNREFUSED')
+      }
       this.#open(end)
       this.#context.deliver(this.#messageTo(end, segment))
       end.outgoing.send({ type: 'connected' })
@@ -194,14 +218,22 @@ export class Connections {
     end.outgoing.send({ type: 'error', code }, trace.length - 1)
   }
 
-  #messageTo({ host, socket, peer, words }: Endpoint, segment: Segment): Message {
+  #messageTo(end: Endpoint, segment: Segment): Message {
+    const { host, socket, peer, words } = end
     const { content, sentMicros, sentIn } = segment
     const event: SocketEvent = { ...content, socket }
     const line = JSON.stringify(event)
     const hashed = words.isEncrypted ? content.type : line
     const from = peer.host
     const message = { from, src: from, dest: host, body: { type: event.type }, line }
-    return { ...message, sentMicros, sentIn, segment: { hashed, words: words.of(event) } }
+    const withWrites = (writes: readonly string[]) =>
+      this.#messageTo(end, { ...segment, content: { type: 'data', writes } })
+    return {
+      ...message,
+      sentMicros,
+      sentIn,
+      segment: { event, hashed, words: words.of(event), withWrites },
+    }
   }
 
   #end(end: Endpoint, closes: boolean): void {

@@ -1,0 +1,24 @@
+import type { Message } from '../message.ts'
+
+/** A process that was paused, or that waited for its disk, reads all the data of a connection at once. */
+export function joinWaitingData(messages: readonly Message[]): Message[] {
+  const groups: { readonly first: Message; readonly writes: string[]; count: number }[] = []
+  /** By socket: its last group, if that has data. */
+  const open = new Map<number, (typeof groups)[number]>()
+  for (const message of messages) {
+    const event = message.segment?.event
+    const group = (event?.type === 'data' && open.get(event.socket)) || {
+      first: message,
+      writes: [],
+      count: 0,
+    }
+    if (group.count++ === 0) groups.push(group)
+    if (event?.type === 'data') {
+      for (const write of event.writes) group.writes.push(write)
+      open.set(event.socket, group)
+    }
+  }
+  return groups.map(
+    ({ first, writes, count }) => (count > 1 && first.segment?.withWrites(writes)) || first,
+  )
+}
