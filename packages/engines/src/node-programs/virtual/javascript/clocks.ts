@@ -1,22 +1,26 @@
-import type { HarnessLink } from './harness-link.ts'
+import type { CurrentNode } from './node-state.ts'
 
 const os = process.getBuiltinModule('node:os')
 
 /** Replaces `Date`, `performance.now`, `process.hrtime`, the uptimes and `Atomics.wait`. */
-export function replaceClocks(link: HarnessLink): void {
-  const startMicros = link.monotonicMicros
+export function replaceClocks(current: CurrentNode): void {
   const monotonicMicros = (): number => {
+    const { link } = current()
     link.poll(1)
     return link.monotonicMicros
   }
   replaceDate(() => {
+    const { link } = current()
     link.poll(1)
     return Math.floor(link.wallMicros / 1000)
   })
 
-  performance.now = () => (monotonicMicros() - startMicros) / 1000
-  Object.defineProperty(performance, 'timeOrigin', { value: link.wallMicros / 1000 })
-  process.uptime = () => (monotonicMicros() - startMicros) / 1e6
+  const elapsedMicros = (): number => monotonicMicros() - current().origin.monotonicMicros
+  performance.now = () => elapsedMicros() / 1000
+  Object.defineProperty(performance, 'timeOrigin', {
+    get: () => current().origin.wallMicros / 1000,
+  })
+  process.uptime = () => elapsedMicros() / 1e6
   os.uptime = () => monotonicMicros() / 1e6
 
   const bigint = (): bigint => BigInt(Math.floor(monotonicMicros())) * 1000n
@@ -31,7 +35,7 @@ export function replaceClocks(link: HarnessLink): void {
   const wait = (array: Int32Array, index: number, value: number, timeoutMs = Infinity) => {
     if (timeoutMs === Infinity) return realWait(array, index, value)
     if (array[index] !== value) return 'not-equal'
-    link.sleep(Math.ceil(timeoutMs * 1000))
+    current().link.sleep(Math.ceil(timeoutMs * 1000))
     return 'timed-out'
   }
   Object.assign(Atomics, { wait })

@@ -1,10 +1,12 @@
 import type { HarnessLink } from './harness-link.ts'
 
+type CurrentLink = () => HarnessLink
+
 const workerThreads = process.getBuiltinModule('node:worker_threads')
 const realSetInterval = setInterval
 
 /** Stops the program before it does something that virtual time cannot follow. */
-export function reportEscapes(link: HarnessLink): void {
+export function reportEscapes(link: CurrentLink): void {
   // This loads `node:net`, which keeps the timer functions that it finds, so it must follow `replaceTimers`.
   const childProcess = process.getBuiltinModule('node:child_process')
   forbid(link, 'started a child process', childProcess.ChildProcess.prototype, ['spawn'])
@@ -17,11 +19,10 @@ export function reportEscapes(link: HarnessLink): void {
   }
   answerSignalZero(link)
   refuseAddons(link)
-  reportIdleHandles(link)
 }
 
 /** Only the hosts of a system have virtual sockets. */
-export function forbidSockets(link: HarnessLink): void {
+export function forbidSockets(link: CurrentLink): void {
   const net = process.getBuiltinModule('node:net')
   const dgram = process.getBuiltinModule('node:dgram')
   forbid(link, 'opened a socket', net.Socket.prototype, ['connect'])
@@ -30,30 +31,30 @@ export function forbidSockets(link: HarnessLink): void {
   forbid(link, 'opened a socket', globalThis, ['fetch'])
 }
 
-function forbid(link: HarnessLink, action: string, owner: object, names: readonly string[]): void {
+function forbid(link: CurrentLink, action: string, owner: object, names: readonly string[]): void {
   // Not an arrow function, since it also replaces a class.
   function report(): never {
-    return link.escape(action)
+    return link().escape(action)
   }
   for (const name of names) Object.defineProperty(owner, name, { value: report })
 }
 
 /** Lock files ask with the signal 0 whether a process exists. A node is the only process on its machine. */
-function answerSignalZero(link: HarnessLink): void {
+function answerSignalZero(link: CurrentLink): void {
   process.kill = (pid, signal) => {
-    if (signal !== 0) return link.escape('sent a signal')
+    if (signal !== 0) return link().escape('sent a signal')
     if (pid === process.pid) return true
     throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH', errno: -3, syscall: 'kill' })
   }
 }
 
 /** Many addons only speed up a library that also works without them, so the refusal is an error that it can catch. */
-function refuseAddons(link: HarnessLink): void {
+function refuseAddons(link: CurrentLink): void {
   process.dlopen = (_module, file) => {
     const name = file.split(/node_modules[\\/]/).at(-1)
     const message = `Cannot load the native addon ${name} in virtual time`
-    link.refusedAddon(`needs the native addon ${name}`, message)
-    link.warn(`ran without the native addon ${name}, which virtual time cannot load`)
+    link().refusedAddon(`needs the native addon ${name}`, message)
+    link().warn(`ran without the native addon ${name}, which virtual time cannot load`)
     throw Object.assign(new Error(message), { code: 'ERR_DLOPEN_DISABLED' })
   }
 }
@@ -64,7 +65,7 @@ const maxIdleChecks = 2
 const maxIdleMicros = 5_000
 
 /** A step ends when the event loop is empty, which it never is while a handle such as a `MessagePort` waits. */
-function reportIdleHandles(link: HarnessLink): void {
+export function reportIdleHandles(link: HarnessLink): void {
   let last = { step: -1, micros: 0, idleChecks: 0 }
   realSetInterval(() => {
     const { user, system } = process.cpuUsage()

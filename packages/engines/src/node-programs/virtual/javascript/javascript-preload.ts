@@ -1,35 +1,48 @@
 // Node.js imports this before the user's program, in each node's process. These modules get
 // Node.js's own with `getBuiltinModule`, since importing them would add a fifth to the start-up time.
 
-import type { FileOperation } from '@quorate/core/maelstrom/protocol/files'
-import type { HostSettings } from '../lockstep/adapter.ts'
-import { replaceClocks } from './clocks.ts'
-import { forbidSockets, reportEscapes } from './escapes.ts'
+import type { HostSettings, NodeSettings } from '../lockstep/adapter.ts'
+import { decodeStep, encodeReport } from '../lockstep/wire-format.ts'
+import { BlockingPipe } from './blocking-pipe.ts'
+import { forbidSockets, reportIdleHandles } from './escapes.ts'
 import { HarnessLink } from './harness-link.ts'
-import { replaceRandomness } from './randomness.ts'
-import { replaceStandardStreams } from './standard-streams.ts'
-import { replaceTimers } from './timers.ts'
+import { NodeState } from './node-state.ts'
+import { replaceRuntime, reportFiles } from './replace-runtime.ts'
 
-const { syncBuiltinESMExports } = process.getBuiltinModule('node:module')
+const { flushCompileCache, syncBuiltinESMExports } = process.getBuiltinModule('node:module')
 const realSetImmediate = setImmediate
-const link = new HarnessLink()
-const timers = replaceTimers(link)
-const stdin = replaceStandardStreams(link)
-reportEscapes(link)
-const { seed, directory, reportsFiles, checksFileHooks, host: hostSettings } = link.start()
-process.chdir(directory)
-if (reportsFiles) await reportFiles()
-replaceRandomness(seed)
-replaceClocks(link)
-const host = hostSettings && (await startHost(hostSettings))
-if (!host) forbidSockets(link)
+const pipe = new BlockingPipe()
+// A spare process waits here until the harness needs it.
+const settings = JSON.parse(pipe.readLine()) as NodeSettings
+const link: HarnessLink = new HarnessLink(settings.host !== undefined, {
+  send(report) {
+    // The program is loaded now. Node.js would write its cache at the exit, but a node is killed.
+    // Node.js 20 has no such cache.
+    if (report.endsStep && link.steps === 1) flushCompileCache?.()
+    pipe.write(encodeReport(report))
+  },
+  receive: () => decodeStep(pipe.readLine()),
+})
+link.beginStep(decodeStep(pipe.readLine()))
+const node = new NodeState(link, settings.seed)
+const current = () => node
+process.chdir(settings.directory)
+replaceRuntime(current)
+reportIdleHandles(link)
+if (settings.reportsFiles) {
+  await reportFiles(current, settings.checksFileHooks ?? false, (operation) =>
+    link.reporter.noteFileOperation(operation),
+  )
+}
+if (settings.host) await startHost(settings.host)
+else forbidSockets(() => link)
 syncBuiltinESMExports()
 
 // Node.js emits `beforeExit` when its own event loop is empty: all promises have settled that can, and
 // all imports and file operations have finished. That is the moment for the next virtual event.
 process.emit = new Proxy(process.emit, {
   apply(emit, self, args: unknown[]) {
-    if (args[0] === 'beforeExit' && isAlive()) {
+    if (args[0] === 'beforeExit' && node.isAlive) {
       realSetImmediate(nextEvent())
       return true
     }
@@ -41,49 +54,19 @@ process.emit = new Proxy(process.emit, {
   },
 })
 
-async function startHost(settings: HostSettings) {
+async function startHost(hostSettings: HostSettings): Promise<void> {
   const { SystemHost } = await import('./system-host.ts')
   const { replaceNetwork } = await import('./sockets/replace-network.ts')
-  const started = new SystemHost(link, settings)
-  replaceNetwork(() => started.sockets)
-  return started
-}
-
-async function reportFiles(): Promise<void> {
-  const { reportFileOperations } = await import('./file-operations.ts')
-  const { interfaceWithoutHooks } = await import('./file-hook-check.ts')
-  const checked: FileOperation<string>[] = []
-  let note = (operation: FileOperation<string>): void => void checked.push(operation)
-  reportFileOperations((operation) => note(operation))
-  const missed = checksFileHooks && (await interfaceWithoutHooks(checked))
-  if (missed) {
-    const version = `Node.js ${process.versions.node}`
-    link.escape(
-      `runs on ${version}, where Quorate's private hooks miss the ${missed} calls of node:fs`,
-    )
-  }
-  note = (operation) => link.reporter.noteFileOperation(operation)
-}
-
-/** A program exits when it has no timer and does not read its input, as it does in real time. */
-function isAlive(): boolean {
-  if (host) return host.keepsProgramAlive || timers.keepProgramAlive
-  const isReading = stdin.readableFlowing === true || stdin.listenerCount('readable') > 0
-  return (isReading && !stdin.destroyed) || timers.keepProgramAlive
+  const host = new SystemHost(link, hostSettings, (url) => import(url))
+  node.host = host
+  replaceNetwork(() => host.sockets)
 }
 
 /** Waits, for as many steps as it takes, until a line has arrived or a timer is due. */
 function nextEvent(): () => void {
   for (;;) {
-    const line = link.unread.shift()
-    if (line !== undefined) return () => stdin.push(line)
-    const hostLine = link.hostLines.shift()
-    if (hostLine !== undefined) return () => host?.receive(hostLine)
-    const timer = timers.queue.first()
-    if (timer !== undefined && timer.dueMicros <= link.monotonicMicros) {
-      timers.queue.removeFirst()
-      return timer.run
-    }
-    link.wait(timer?.dueMicros)
+    const event = node.takeEvent()
+    if (event !== undefined) return event
+    link.wait(node.wakeMicros)
   }
 }

@@ -1,4 +1,4 @@
-import { SeededRandom } from '../lockstep/seeded-random.ts'
+import type { SeededRandom } from '../lockstep/seeded-random.ts'
 
 const crypto = process.getBuiltinModule('node:crypto')
 
@@ -7,14 +7,17 @@ type Bytes = ArrayBuffer | ArrayBufferView
 /** Above the highest process id of Linux, so that no real process has it. */
 const minProcessId = 2 ** 22 + 1
 
+export function drawProcessId(random: SeededRandom): number {
+  return minProcessId + Math.floor(random.next() * 2 ** 30)
+}
+
 /** Makes `Math.random`, the random functions of `node:crypto` and `process.pid` follow the seed. */
-export function replaceRandomness(seed: number): void {
-  const random = new SeededRandom(seed)
-  const below = (bound: number): number => Math.floor(random.next() * bound)
+export function replaceRandomness(current: () => { random: SeededRandom; pid: number }): void {
+  const below = (bound: number): number => Math.floor(current().random.next() * bound)
   const randomFillSync = <T extends Bytes>(target: T, offset = 0, size?: number): T => {
     const unit = (target as Partial<Uint8Array>).BYTES_PER_ELEMENT ?? 1
     const end = size === undefined ? undefined : (offset + size) * unit
-    random.fill(bytesOf(target).subarray(offset * unit, end))
+    current().random.fill(bytesOf(target).subarray(offset * unit, end))
     return target
   }
   const randomBytes = (size: number): Buffer => randomFillSync(Buffer.alloc(size))
@@ -30,8 +33,8 @@ export function replaceRandomness(seed: number): void {
     return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
   }
 
-  Math.random = () => random.next()
-  Object.defineProperty(process, 'pid', { value: minProcessId + below(2 ** 30) })
+  Math.random = () => current().random.next()
+  Object.defineProperty(process, 'pid', { get: () => current().pid })
   Object.assign(crypto, {
     randomBytes: withCallback(randomBytes),
     randomFill: withCallback(randomFillSync),

@@ -14,30 +14,48 @@ const descriptors = new Map<unknown, number>([
   ['/dev/stderr', 2],
 ])
 
-/** Replaces the three standard streams, also where `node:fs` reaches them. Returns standard input. */
-export function replaceStandardStreams(link: HarnessLink): stream.Readable {
-  const writers = [
-    undefined,
-    decoding((text) => link.print(text)),
-    decoding((text) => link.reporter.writeStderr(text)),
-  ] as const
-  const stdin = new Readable({ read() {} })
-  const streams = [stdin, writable(writers[1]), writable(writers[2])] as const
-  for (const [fd, name] of ['stdin', 'stdout', 'stderr'].entries()) {
-    const value = streams[fd]!
-    Object.assign(value, { fd, ref: () => value, unref: () => value })
-    Object.defineProperty(process, name, { value, configurable: true })
+/** The standard streams of one node. */
+export class StandardStreams {
+  readonly link: HarnessLink
+  readonly stdin = new Readable({ read() {} })
+  /** Both lists are in the order of the descriptors. */
+  readonly writers: readonly [undefined, Write, Write]
+  readonly all: readonly [stream.Readable, stream.Writable, stream.Writable]
+
+  constructor(link: HarnessLink) {
+    this.link = link
+    this.writers = [
+      undefined,
+      decoding((text) => link.print(text)),
+      decoding((text) => link.reporter.writeStderr(text)),
+    ]
+    this.all = [this.stdin, writable(this.writers[1]), writable(this.writers[2])]
+    for (const [fd, value] of this.all.entries())
+      Object.assign(value, { fd, ref: () => value, unref: () => value })
   }
 
-  shortenConsoleLog(streams[1], writers[1])
+  get isReading(): boolean {
+    const { stdin } = this
+    return (
+      (stdin.readableFlowing === true || stdin.listenerCount('readable') > 0) && !stdin.destroyed
+    )
+  }
+}
+
+/** Replaces the three standard streams, also where `node:fs` reaches them. */
+export function replaceStandardStreams(current: () => StandardStreams): void {
+  for (const [fd, name] of ['stdin', 'stdout', 'stderr'].entries())
+    Object.defineProperty(process, name, { get: () => current().all[fd], configurable: true })
+
+  shortenConsoleLog(current)
 
   const openStream = (fd: number, [options]: unknown[]) => {
     const encoding = typeof options === 'string' ? options : Object(options).encoding
-    return fd === 0 && encoding ? stdin.setEncoding(encoding) : streams[fd]
+    return fd === 0 && encoding ? current().stdin.setEncoding(encoding) : current().all[fd]
   }
   const write = (fd: number, [data, offset, length]: unknown[]): number => {
     const part = typeof data === 'string' ? data : partOf(data as Uint8Array, offset, length)
-    writers[fd]?.(part)
+    current().writers[fd]?.(part)
     return Buffer.byteLength(part)
   }
   intercept('createReadStream', openStream)
@@ -50,18 +68,17 @@ export function replaceStandardStreams(link: HarnessLink): stream.Readable {
     process.nextTick(args.at(-1) as () => void, null, write(fd, args), args[0])
   })
   intercept('readSync', (_, [buffer, offset, length]) =>
-    readBlocking(link, partOf(buffer as Uint8Array, offset, length)),
+    readBlocking(current().link, partOf(buffer as Uint8Array, offset, length)),
   )
   for (const name of ['read', 'readFile', 'readFileSync', 'open'] as const) {
-    intercept(name, () => link.escape(`called fs.${name} on a standard stream`))
+    intercept(name, () => current().link.escape(`called fs.${name} on a standard stream`))
   }
-  return stdin
 }
 
 /** Nodes send their messages with `console.log`, whose way through the stream is a large part of a step. */
-function shortenConsoleLog(stdout: stream.Writable, write: Write): void {
+function shortenConsoleLog(current: () => StandardStreams): void {
   const { log, group, groupCollapsed } = console
-  const streamWrite = stdout.write
+  const streamWrite = Writable.prototype.write
   let mayIndent = false
   const noting =
     (real: typeof group) =>
@@ -73,11 +90,13 @@ function shortenConsoleLog(stdout: stream.Writable, write: Write): void {
     group: noting(group),
     groupCollapsed: noting(groupCollapsed),
     log(...values: unknown[]) {
+      const { all, writers } = current()
+      const stdout = all[1]
       const text = values[0]
       const isPlain = values.length === 1 && typeof text === 'string' && !mayIndent
       const isDirect =
         process.stdout === stdout && stdout.write === streamWrite && !stdout.writableCorked
-      if (isPlain && isDirect) write(`${text}\n`)
+      if (isPlain && isDirect) writers[1](`${text}\n`)
       else log(...values)
     },
   })

@@ -12,6 +12,9 @@ interface Call {
   readonly body: { readonly type: string; readonly msg_id: number; readonly request?: object }
 }
 
+/** Imports a module as the host's program would. */
+type ImportModule = (url: string) => Promise<object>
+
 /** A script that has not begun to listen by then may never do so, as a worker does not. */
 const maxStartMs = 5_000
 /** Maelstrom's codes for an error with an unknown outcome, and for one without an effect. */
@@ -22,12 +25,14 @@ export class SystemHost {
   readonly sockets: HostSockets
   readonly #link: HarnessLink
   readonly #settings: HostSettings
+  readonly #importModule: ImportModule
   #client: SystemClient | undefined
   #hasListened = false
   #onListening: (() => void) | undefined
   #isStarting = true
 
-  constructor(link: HarnessLink, settings: HostSettings) {
+  constructor(link: HarnessLink, settings: HostSettings, importModule: ImportModule) {
+    this.#importModule = importModule
     this.#link = link
     this.#settings = settings
     this.sockets = new HostSockets({
@@ -83,7 +88,8 @@ export class SystemHost {
       })
     }
     if (hasStart || isClient) {
-      const system: System = (await import(pathToFileURL(file).href)).default
+      const exported = await this.#importModule(pathToFileURL(file).href)
+      const { default: system } = exported as { default: System }
       await system.roles[context.role]?.start?.(context)
       if (isClient) this.#client = await system.client(context)
     }

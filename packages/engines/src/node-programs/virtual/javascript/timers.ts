@@ -99,24 +99,23 @@ class Timeout {
 }
 
 /** Replaces the global timer functions, `node:timers` and `node:timers/promises`. */
-export function replaceTimers(link: HarnessLink): Timers {
-  const all = new Timers(link)
+export function replaceTimers(current: () => Timers): void {
   const clear = (timeout: unknown): void => {
     if (timeout instanceof Timeout) timeout.close()
-    else all.byId.get(Number(timeout))?.close()
+    else current().byId.get(Number(timeout))?.close()
   }
   const functions = {
     setTimeout: (callback: Callback, delayMs?: unknown, ...args: unknown[]) =>
-      new Timeout(all, wholeMs(delayMs), false, callback, args),
+      new Timeout(current(), wholeMs(delayMs), false, callback, args),
     setInterval: (callback: Callback, delayMs?: unknown, ...args: unknown[]) =>
-      new Timeout(all, wholeMs(delayMs), true, callback, args),
+      new Timeout(current(), wholeMs(delayMs), true, callback, args),
     setImmediate: (callback: Callback, ...args: unknown[]) =>
-      new Timeout(all, 0, false, callback, args),
+      new Timeout(current(), 0, false, callback, args),
     clearTimeout: clear,
     clearInterval: clear,
     clearImmediate: clear,
   }
-  const promises = promiseFunctions(all)
+  const promises = promiseFunctions(current)
   Object.assign(functions.setTimeout, { [promisify.custom]: promises.setTimeout })
   Object.assign(functions.setImmediate, { [promisify.custom]: promises.setImmediate })
   Object.assign(globalThis, functions)
@@ -128,14 +127,14 @@ export function replaceTimers(link: HarnessLink): Timers {
   })
   AbortSignal.timeout = (delayMs) => {
     const controller = new AbortController()
-    const reason = new DOMException('The operation was aborted due to timeout', 'TimeoutError')
-    functions.setTimeout(() => controller.abort(reason), delayMs).unref()
+    const reason = () =>
+      new DOMException('The operation was aborted due to timeout', 'TimeoutError')
+    functions.setTimeout(() => controller.abort(reason()), delayMs).unref()
     return controller.signal
   }
-  return all
 }
 
-function promiseFunctions(all: Timers) {
+function promiseFunctions(current: () => Timers) {
   const after = (delayMs: number, value: unknown, { signal, ref = true }: Options = {}) =>
     new Promise((resolve, reject) => {
       if (signal?.aborted) return reject(abortError(signal))
@@ -147,7 +146,7 @@ function promiseFunctions(all: Timers) {
         signal?.removeEventListener('abort', abort)
         resolve(value)
       }
-      const timeout = new Timeout(all, delayMs, false, expire, [])
+      const timeout = new Timeout(current(), delayMs, false, expire, [])
       if (!ref) timeout.unref()
       signal?.addEventListener('abort', abort, { once: true })
     })
@@ -157,8 +156,9 @@ function promiseFunctions(all: Timers) {
     setImmediate: (value?: unknown, options?: Options) => after(0, value, options),
     async *setInterval(delayMs?: unknown, value?: unknown, options?: Options) {
       const periodMicros = wholeMs(delayMs) * 1000
-      for (let dueMicros = all.link.monotonicMicros + periodMicros; ; dueMicros += periodMicros) {
-        const leftMs = Math.ceil((dueMicros - all.link.monotonicMicros) / 1000)
+      const { link } = current()
+      for (let dueMicros = link.monotonicMicros + periodMicros; ; dueMicros += periodMicros) {
+        const leftMs = Math.ceil((dueMicros - link.monotonicMicros) / 1000)
         yield await after(Math.max(leftMs, 0), value, options)
       }
     },
