@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import {
   EscapedAdapter,
-  type LockstepProgram,
   type RunListeners,
   runInVirtualTime,
   type TestPlan,
@@ -13,7 +12,12 @@ import { UsageError } from '../usage-error.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
-import { lockstepProgramOf, systemProgramOf } from './virtual/lockstep-program.ts'
+import type { Reference } from './virtual/fast-path/fast-path.ts'
+import {
+  lockstepProgramOf,
+  type PreparedProgram,
+  systemProgramOf,
+} from './virtual/lockstep-program.ts'
 import { type NativeCommand, nativeCommandOf } from './virtual/native-command.ts'
 
 export interface RunnerOptions {
@@ -39,7 +43,7 @@ export class ProgramRunner {
     readonly args: readonly string[]
     readonly directory: string
   }
-  #virtual: { readonly program: LockstepProgram; close(): void } | undefined
+  #virtual: PreparedProgram | undefined
   #native: NativeCommand | undefined
 
   /** @throws UsageError if there is no such program */
@@ -126,8 +130,43 @@ export class ProgramRunner {
   ): Promise<TestRun> {
     if (!this.#virtual) throw new Error('the program has no adapter')
     this.#emptyDirectory()
+    const proceed = this.#proceeding(onProgress, mustEnd)
+    return await runInVirtualTime(plan, this.#virtual.program, { ...listeners, proceed })
+  }
+
+  /**
+   * Runs a plan with all nodes in one process. A failure of that run must be confirmed in processes.
+   * @param reference a run in processes, which the fast path must first reproduce
+   * @returns undefined if the plan must run in processes
+   */
+  async runOnFastPath(
+    plan: TestPlan,
+    reference: Reference | undefined,
+    onProgress: (run: TestRun) => void,
+    mustEnd?: (run: TestRun) => boolean,
+  ): Promise<TestRun | undefined> {
+    const fastPath = this.#virtual?.fastPath
+    if (!fastPath?.isUsable(reference !== undefined)) return undefined
+    this.#emptyDirectory()
+    if (reference && !(await fastPath.verify(reference, this.#proceeding(onProgress))))
+      return undefined
+    this.#emptyDirectory()
+    return await fastPath.run(plan, this.#proceeding(onProgress, mustEnd))
+  }
+
+  /** A run in processes has contradicted the fast path, so it is not used again. */
+  refuteFastPath(): void {
+    this.#virtual?.fastPath?.refute()
+  }
+
+  close(): void {
+    this.#virtual?.close()
+    rmSync(this.#command.directory, removal)
+  }
+
+  #proceeding(onProgress: (run: TestRun) => void, mustEnd?: (run: TestRun) => boolean) {
     let sliceStart = performance.now()
-    const proceed = async (run: TestRun) => {
+    return async (run: TestRun): Promise<boolean> => {
       if (mustEnd?.(run)) return false
       if (performance.now() - sliceStart < sliceMs) return true
       onProgress(run)
@@ -135,12 +174,6 @@ export class ProgramRunner {
       sliceStart = performance.now()
       return !this.#options.signal.aborted
     }
-    return await runInVirtualTime(plan, this.#virtual.program, { ...listeners, proceed })
-  }
-
-  close(): void {
-    this.#virtual?.close()
-    rmSync(this.#command.directory, removal)
   }
 
   /** @throws UsageError for a system, since only virtual time can inject faults into its sockets */

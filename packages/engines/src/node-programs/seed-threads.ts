@@ -5,15 +5,14 @@ import { threadWithCode } from '../job-code.ts'
 import { threadArguments } from '../process/thread-arguments.ts'
 import { workerFile } from '../process/thread-pool.ts'
 import type { SeedResult } from './seed-result.ts'
-import type { SeedAnswer, SeedCommand } from './seed-worker.ts'
-import type { TestOptions } from './test-options.ts'
+import type { SeedAnswer, SeedCommand, SeedWork } from './seed-worker.ts'
 
 /**
  * Runs seeds on all cores, from the index `first` on and while `isWanted`. It returns the results in order, up to
  * the first seed that fails or that a thread cannot run. So the outcome does not depend on the number of cores.
  */
 export async function runSeedsInThreads(
-  options: TestOptions,
+  seedWork: SeedWork,
   first: number,
   isWanted: (index: number) => boolean,
   job: Job,
@@ -25,7 +24,7 @@ export async function runSeedsInThreads(
   let isOver = false
   const work = async (): Promise<void> => {
     const thread = threadWithCode(workerFile('seed-worker', import.meta.url), {
-      workerData: options,
+      workerData: seedWork,
       execArgv: threadArguments(),
     })
     const exited = new Promise((resolve) => thread.once('exit', resolve))
@@ -48,7 +47,7 @@ export async function runSeedsInThreads(
     }
   }
   const outcomes = await Promise.allSettled(
-    Array.from({ length: options.threads ?? availableParallelism() }, work),
+    Array.from({ length: seedWork.options.threads ?? availableParallelism() }, work),
   )
   for (const outcome of outcomes)
     if (outcome.status === 'rejected' && !job.signal.aborted) throw outcome.reason

@@ -4,17 +4,24 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { EscapedAdapter, testReportOf } from '@quorate/core/maelstrom'
 import { UsageError } from '../usage-error.ts'
 import { ProgramRunner } from './program-runner.ts'
-import { type SeedResult, seedResultOf } from './seed-result.ts'
+import { hasNoFailure, type SeedResult, seedResultOf } from './seed-result.ts'
 import { loadSystem } from './systems/system-file.ts'
 import type { TestOptions } from './test-options.ts'
 import { plansOf } from './test-plans.ts'
+import type { Reference } from './virtual/fast-path/fast-path.ts'
+
+export interface SeedWork {
+  readonly options: TestOptions
+  /** The first seed, as it ran in processes. Without it, the thread does not use the fast path. */
+  readonly reference: Reference | undefined
+}
 
 /** The index of a run, or the end of the thread. */
 export type SeedCommand = number | 'close'
-/** Undefined if the run must be repeated by the main thread, which reports an escape or an error. */
+/** Undefined if the run must be repeated by the main thread, which confirms a violation or reports an error. */
 export type SeedAnswer = SeedResult | undefined
 
-const options = workerData as TestOptions
+const { options, reference } = workerData as SeedWork
 const port = parentPort!
 const closing = new AbortController()
 const { bin = '', args = [] } = options
@@ -45,7 +52,13 @@ async function answerOf(index: number): Promise<SeedAnswer> {
   if (!runner.isVirtual || closing.signal.aborted) return undefined
   try {
     const startMs = performance.now()
-    const run = await runner.runVirtually(planOf(index, true), {}, () => {})
+    const plan = planOf(index, true)
+    const fast = reference && (await runner.runOnFastPath(plan, reference, () => {}))
+    const result = fast && seedResultOf(testReportOf(fast), fast.trace.hash, startMs)
+    if (result?.verdict === 'violated' || closing.signal.aborted) return undefined
+    if (result && hasNoFailure(result)) return result
+    const run = await runner.runVirtually(plan, {}, () => {})
+    if (fast && fast.trace.hash !== run.trace.hash) runner.refuteFastPath()
     return seedResultOf(testReportOf(run), run.trace.hash, startMs)
   } catch (error) {
     if (error instanceof EscapedAdapter || error instanceof UsageError) return undefined

@@ -1,12 +1,9 @@
 import { pluralize, wallTime } from '@quorate/core/experiments'
 import {
   type CheckedRun,
-  EscapedAdapter,
   firstViolation,
   type RunListeners,
   type Shrunk,
-  shrinkTest,
-  type TestPlan,
   type TestProperty,
   type TestRun,
   testReportOf,
@@ -16,11 +13,13 @@ import { propertyResult } from '@quorate/core/maelstrom/workloads/properties'
 import { addAll } from '@quorate/core/model'
 import { examined } from '@quorate/core/model/verdict'
 import type { Job } from '../job.ts'
+import { confirmAndShrink } from './confirm-and-shrink.ts'
 import type { ProgramRunner } from './program-runner.ts'
-import { type SeedResult, seedResultOf } from './seed-result.ts'
+import { hasNoFailure, type SeedResult, seedResultOf } from './seed-result.ts'
 import { runSeedsInThreads } from './seed-threads.ts'
 import type { TestOptions } from './test-options.ts'
 import type { Plans } from './test-plans.ts'
+import type { Reference } from './virtual/fast-path/fast-path.ts'
 
 /** What `quorate test` found. */
 export interface TestOutcome {
@@ -52,8 +51,8 @@ function severityOf({ verdict, lacksOnlyEvidence }: SeedResult): number {
   return lacksOnlyEvidence ? -1 : { held: 0, inconclusive: 1, violated: 2 }[verdict]
 }
 
-/** A smaller plan can provoke a flood. An attempt with this many times the events of the first run is abandoned. */
-const maxEventsFactor = 4
+/** Starting the fast path's process costs about as much as starting this many nodes. */
+const minNodeStarts = 10
 
 /** Runs each seed. The first violation is run again to see whether it can be replayed, and then shrunk. */
 export async function runTests(
@@ -73,62 +72,7 @@ export async function runTests(
   if (!shown || !violation || !runner.isVirtual || signal.aborted) return outcome
   // A missed pass mark needs no replay, and a node that spins or floods would take as long again.
   if (violation.isNotShrinkable) return outcome
-
-  const attempt = async (plan: TestPlan, doing: string, mustEnd?: (run: TestRun) => boolean) => {
-    try {
-      const run = await runner.runVirtually(plan, {}, () => job.progress(() => doing), mustEnd)
-      return signal.aborted ? undefined : run
-    } catch (error) {
-      if (error instanceof EscapedAdapter) return undefined
-      throw error
-    }
-  }
-  const again = await runAgain(shown, attempt, options)
-  if (signal.aborted || again === 'too slow') return outcome
-  const isReplayable = again?.trace.hash === shown.run.trace.hash
-  if (!isReplayable || options.maxShrinkSeconds === 0) return { ...outcome, isReplayable }
-  const deadlineMs = performance.now() + 1_000 * options.maxShrinkSeconds
-  const isLate = () => performance.now() > deadlineMs
-  // A run that a fact has ended early says little about the length of one that goes on to its recovery.
-  const maxEvents = maxEventsFactor * shown.run.trace.length + 10_000
-  const isTooLong = ({ trace }: TestRun) => trace.length > maxEvents
-  const shrunk = await shrinkTest(shown, async (plan) => {
-    const doing = `shrinking: trying ${plan.requests.length} requests and ${plan.faults.length} faults`
-    const run = isLate()
-      ? undefined
-      : await attempt(plan, doing, (one) => isLate() || isTooLong(one))
-    if (run === undefined || isLate()) return undefined
-    return isTooLong(run) ? 'abandoned' : run
-  })
-  return { ...outcome, isReplayable, shrunk }
-}
-
-type Attempt = (
-  plan: TestPlan,
-  doing: string,
-  mustEnd: () => boolean,
-) => Promise<TestRun | undefined>
-
-/** The second run of a seed may take this long, or as long as shrinking may. */
-const minReplaySeconds = 30
-
-async function runAgain(
-  { run, report: { seed } }: CheckedRun,
-  attempt: Attempt,
-  { maxShrinkSeconds, job }: SessionOptions,
-): Promise<TestRun | 'too slow' | undefined> {
-  const seconds = Math.max(minReplaySeconds, maxShrinkSeconds)
-  const deadlineMs = performance.now() + 1_000 * seconds
-  let isCut = false
-  const again = await attempt(run.plan, `running seed ${seed} again`, () => {
-    isCut = performance.now() > deadlineMs
-    return isCut
-  })
-  if (!isCut) return again
-  job.notify(
-    `A second run of seed ${seed} took over ${wallTime(seconds)}, so it is not shrunk. Lower --rate or --time-limit, or raise --shrink-seconds.`,
-  )
-  return 'too slow'
+  return { ...outcome, ...(await confirmAndShrink(runner, shown, options)) }
 }
 
 /** Makes a function that tells the user of the first violation, since confirming and shrinking it may take minutes. */
@@ -145,7 +89,7 @@ async function runSeeds(
   runner: ProgramRunner,
   options: SessionOptions,
 ): Promise<Pick<TestOutcome, 'seeds' | 'shown'>> {
-  const { runs, planOf, search, listeners, job, isStoredPlan } = options
+  const { runs, search, listeners, job, isStoredPlan } = options
   const seeds: SeedResult[] = []
   let shown: CheckedRun | undefined
   let shownSeverity = Number.NEGATIVE_INFINITY
@@ -154,16 +98,12 @@ async function runSeeds(
     index < (isStoredPlan && !runner.isVirtual ? 1 : runs) &&
     !job.signal.aborted &&
     (index === 0 || job.wallSeconds < (search?.seconds ?? Number.POSITIVE_INFINITY))
+  const seedRunner = new SeedRunner(runner, options)
   const searchLine = (done: number) => searchProgress(done, options)
   const runHere = async (index: number, heard = listeners): Promise<void> => {
-    const startMs = performance.now()
-    const which = search ? `run ${index + 1}: ` : runs > 1 ? `run ${index + 1} of ${runs}: ` : ''
-    const progress = (running: TestRun) => job.progress(() => which + progressText(running))
-    const run = await runner.run(() => planOf(index, runner.isVirtual), heard, progress)
-    if (job.signal.aborted) return
-    const hasOnlyFaults = isStoredPlan && run.plan.requests.length === 0
-    const report = hasOnlyFaults ? reportOfFaultsAlone(run) : testReportOf(run)
-    const result = seedResultOf(report, run.trace.hash, startMs)
+    const ran = await seedRunner.run(index, heard)
+    if (ran === undefined) return
+    const { run, report, result } = ran
     // Keeps the thread's result, in case the violation does not repeat.
     seeds[index] ??= result
     // In real time, the result itself follows at once.
@@ -181,7 +121,10 @@ async function runSeeds(
     // As in Maelstrom, nobody waits in real time for more runs after a failure.
     if (isViolated && (search || isStoredPlan || !runner.isVirtual)) break
     if (!search || !runner.isVirtual || isLogging || !isWanted(seeds.length)) continue
-    addAll(seeds, await runSeedsInThreads(search.options, seeds.length, isWanted, job, searchLine))
+    // If the threads have stopped at a seed that then held in processes, the fast path is not trusted again.
+    const reference = index === 0 ? seedRunner.reference : undefined
+    const seedWork = { options: search.options, reference }
+    addAll(seeds, await runSeedsInThreads(seedWork, seeds.length, isWanted, job, searchLine))
     announce(seeds.at(-1))
     // Only a run in this thread can be shown and stored.
     const worst = seeds.reduce((max, one) => (severityOf(one) > severityOf(max) ? one : max))
@@ -194,6 +137,59 @@ async function runSeeds(
   }
   const unrepeated = seeds.find((one) => severityOf(one) > Math.max(0, shownSeverity))
   return { seeds, shown: shown && withProperties(shown, unrepeated ? [failureOf(unrepeated)] : []) }
+}
+
+type RanSeed = CheckedRun & { readonly result: SeedResult }
+
+/** Runs seeds in this thread. */
+class SeedRunner {
+  /** The first seed that has run in processes. */
+  reference: Reference | undefined
+  readonly #runner: ProgramRunner
+  readonly #options: SessionOptions
+
+  constructor(runner: ProgramRunner, options: SessionOptions) {
+    this.#runner = runner
+    this.#options = options
+  }
+
+  /** @returns undefined if the job is aborted */
+  async run(index: number, listeners: RunListeners): Promise<RanSeed | undefined> {
+    const runner = this.#runner
+    const { runs, planOf, search, job } = this.#options
+    const startMs = performance.now()
+    const which = search ? `run ${index + 1}: ` : runs > 1 ? `run ${index + 1} of ${runs}: ` : ''
+    const progress = (running: TestRun) => job.progress(() => which + progressText(running))
+    const fast = await this.#onFastPath(index, listeners, progress)
+    if (job.signal.aborted) return undefined
+    const ofFastPath = fast && this.#checked(fast, startMs)
+    if (ofFastPath && hasNoFailure(ofFastPath.result)) return ofFastPath
+    const run = await runner.run(() => planOf(index, runner.isVirtual), listeners, progress)
+    if (job.signal.aborted) return undefined
+    if (fast && fast.trace.hash !== run.trace.hash) runner.refuteFastPath()
+    this.reference ??= { plan: run.plan, traceHash: run.trace.hash }
+    return this.#checked(run, startMs)
+  }
+
+  /** A search uses the fast path only in its threads. A run that is logged must not be made twice. */
+  async #onFastPath(
+    index: number,
+    listeners: RunListeners,
+    progress: (run: TestRun) => void,
+  ): Promise<TestRun | undefined> {
+    const { runs, planOf, search } = this.#options
+    if (search || !this.#runner.isVirtual || Object.values(listeners).some(Boolean))
+      return undefined
+    const plan = planOf(index, true)
+    if (runs * plan.settings.nodeIds.length < minNodeStarts) return undefined
+    return await this.#runner.runOnFastPath(plan, this.reference, progress)
+  }
+
+  #checked(run: TestRun, startMs: number): RanSeed {
+    const hasOnlyFaults = this.#options.isStoredPlan && run.plan.requests.length === 0
+    const report = hasOnlyFaults ? reportOfFaultsAlone(run) : testReportOf(run)
+    return { run, report, result: seedResultOf(report, run.trace.hash, startMs) }
+  }
 }
 
 /** A seed that failed in a thread still counts as failed if its second run holds or is interrupted. */

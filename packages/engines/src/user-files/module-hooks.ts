@@ -141,7 +141,11 @@ function hookRequire(scope: Scope, isUserFile: (path: string) => boolean): void 
 }
 
 /** What Node.js can resolve keeps its meaning, such as a folder with a package.json. */
-function required(scope: Scope, specifier: string, { filename }: NodeJS.Module): string {
+export function required(
+  scope: Scope,
+  specifier: string,
+  { filename }: { filename: string },
+): string {
   const library = libraryIn(scope, specifier)
   if (library !== undefined) return library.startsWith('file:') ? fileURLToPath(library) : library
   const completed = completeSpecifier(specifier, pathToFileURL(filename).href)

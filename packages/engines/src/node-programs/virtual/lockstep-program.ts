@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { LoadedSystem } from '../systems/system-file.ts'
+import type { FastPath } from './fast-path/fast-path.ts'
 import { type GoSource, goSourceAt } from './go/go-build.ts'
 import { goModuleOf } from './go/go-module.ts'
 import { isGoBinary, sourceOfBinary } from './go/source-of-binary.ts'
@@ -12,7 +13,13 @@ import { isRustBinary, rustAdapter } from './rust/rust-adapter.ts'
 import { wasiAdapter } from './wasi/wasi-adapter.ts'
 import { webAssembly } from './wasi/web-assembly.ts'
 
-type Prepared = (Adapter & { readonly language: string }) | Unsupported
+export interface PreparedProgram extends Adapter {
+  readonly language: string
+  /** For JavaScript: a faster way to run the same program. */
+  readonly fastPath?: FastPath | undefined
+}
+
+type Prepared = PreparedProgram | Unsupported
 
 const defaultStepTimeoutMs = 10_000
 

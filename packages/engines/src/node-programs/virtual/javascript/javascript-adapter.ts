@@ -1,6 +1,8 @@
 import { extname } from 'node:path'
 import { ProcessGroups } from '../../process-groups.ts'
 import type { HostLaunch } from '../../systems/system-file.ts'
+import { type FastPath, fastPathOf } from '../fast-path/fast-path.ts'
+import type { NodeProgram } from '../fast-path/messages.ts'
 import type { ScriptLaunch } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, HostSettings, Unsupported } from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'
@@ -17,7 +19,7 @@ const preload = new URL(`./javascript-preload${extname(import.meta.url)}`, impor
 export function javaScriptAdapter(
   launches: ScriptLaunch | ReadonlyMap<string, HostLaunch>,
   settings: AdapterSettings,
-): Adapter | Unsupported {
+): (Adapter & { readonly fastPath: FastPath | undefined }) | Unsupported {
   if (process.getBuiltinModule === undefined) {
     const version = `Node.js ${process.versions.node}`
     return {
@@ -45,13 +47,13 @@ export function javaScriptAdapter(
     hasCheckedFileHooks ||= checksFileHooks
     return started.start({ ...node, checksFileHooks, host }, receive, 'bypassed process.stdout')
   }, settings)
-  return { program, close: () => groups.close() }
+  const fastPath = fastPathOf(common ? new Map([['', common]]) : programs, groups, settings)
+  return { program, fastPath, close: () => groups.close() }
 }
 
-interface Program {
+interface Program extends NodeProgram {
   readonly command: NativeCommand
   readonly spares: LinkedProcess[]
-  readonly host: HostSettings | undefined
 }
 
 function programOf(launch: ScriptLaunch, host?: HostSettings): Program {
@@ -71,5 +73,6 @@ function programOf(launch: ScriptLaunch, host?: HostSettings): Program {
     // With one thread in the pool, file operations finish in the order in which they began.
     UV_THREADPOOL_SIZE: '1',
   }
-  return { command: { executable: process.execPath, args, env }, spares: [], host }
+  const command = { executable: process.execPath, args, env }
+  return { command, spares: [], launch, host, usesLoader: loader.length > 0 }
 }

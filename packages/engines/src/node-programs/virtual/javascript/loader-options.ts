@@ -28,7 +28,7 @@ export function loaderOptions({ options, script }: ScriptLaunch, importsSystem =
 }
 
 /** The script, and every file that it may import by a relative path, directly or not. */
-function filesNamedBy(script: string): string[] {
+export function filesNamedBy(script: string): string[] {
   const paths = new Set([script])
   for (const path of paths) {
     if (!/\.[cm]?[jt]s$/.test(path) || !isFile(path)) continue

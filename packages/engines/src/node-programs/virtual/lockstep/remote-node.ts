@@ -74,14 +74,14 @@ class RemoteNode implements LockstepNode {
     if (this.#ending !== undefined) return this.#takeOutput(undefined)
     this.#secondsInStep = 0
     // Ticks are counted, not the time, so that Ctrl-Z or a laptop's sleep is not blamed on the node.
-    this.#timer ??= setInterval(() => this.#tick(), 1000)
+    if (Number.isFinite(this.#stepTimeoutMs)) this.#timer ??= setInterval(() => this.#tick(), 1000)
     let output: StepOutput | undefined
     this.#resolve = (early) => {
       output = early
     }
     this.#link.send(input)
     if (output) return output
-    this.#timer.ref()
+    this.#timer?.ref()
     return new Promise((resolve) => {
       this.#resolve = resolve
     })

@@ -1,0 +1,126 @@
+import { wallTime } from '@quorate/core/experiments'
+import {
+  type CheckedRun,
+  EscapedAdapter,
+  firstViolation,
+  type Shrunk,
+  shrinkTest,
+  type TestPlan,
+  type TestRun,
+  testReportOf,
+} from '@quorate/core/maelstrom'
+import type { Job } from '../job.ts'
+import type { ProgramRunner } from './program-runner.ts'
+
+interface Limits {
+  readonly maxShrinkSeconds: number
+  readonly job: Job
+}
+
+/** A smaller plan can provoke a flood. An attempt with this many times the events of the first run is abandoned. */
+const maxEventsFactor = 4
+/** The second run of a seed may take this long, or as long as shrinking may. */
+const minReplaySeconds = 30
+
+/** Runs a violation again to see whether it can be replayed, and then shrinks it. */
+export async function confirmAndShrink(
+  runner: ProgramRunner,
+  failing: CheckedRun,
+  limits: Limits,
+): Promise<{ readonly isReplayable?: boolean; readonly shrunk?: Shrunk }> {
+  const { maxShrinkSeconds, job } = limits
+  const again = await runAgain(runner, failing, limits)
+  if (job.signal.aborted || again === 'too slow') return {}
+  const isReplayable = again?.trace.hash === failing.run.trace.hash
+  if (!isReplayable || maxShrinkSeconds === 0) return { isReplayable }
+  const shrunk = await confirmed(runner, await shrink(runner, failing, limits), job)
+  if (shrunk) return { isReplayable, shrunk }
+  runner.refuteFastPath()
+  return { isReplayable, shrunk: (await shrink(runner, failing, limits)).shrunk }
+}
+
+async function runAgain(
+  runner: ProgramRunner,
+  { run, report: { seed } }: CheckedRun,
+  { maxShrinkSeconds, job }: Limits,
+): Promise<TestRun | 'too slow' | undefined> {
+  const seconds = Math.max(minReplaySeconds, maxShrinkSeconds)
+  const deadlineMs = performance.now() + 1_000 * seconds
+  let isCut = false
+  const again = await runInProcesses(runner, run.plan, job, `running seed ${seed} again`, () => {
+    isCut = performance.now() > deadlineMs
+    return isCut
+  })
+  if (!isCut) return again
+  job.notify(
+    `A second run of seed ${seed} took over ${wallTime(seconds)}, so it is not shrunk. Lower --rate or --time-limit, or raise --shrink-seconds.`,
+  )
+  return 'too slow'
+}
+
+interface Unconfirmed {
+  readonly shrunk: Shrunk
+  readonly isFromFastPath: boolean
+}
+
+async function shrink(
+  runner: ProgramRunner,
+  failing: CheckedRun,
+  { maxShrinkSeconds, job }: Limits,
+): Promise<Unconfirmed> {
+  const reference = { plan: failing.run.plan, traceHash: failing.run.trace.hash }
+  const deadlineMs = performance.now() + 1_000 * maxShrinkSeconds
+  const isLate = () => job.signal.aborted || performance.now() > deadlineMs
+  // A run that a fact has ended early says little about the length of one that goes on to its recovery.
+  const maxEvents = maxEventsFactor * failing.run.trace.length + 10_000
+  const isTooLong = ({ trace }: TestRun) => trace.length > maxEvents
+  const mustEnd = (run: TestRun) => isLate() || isTooLong(run)
+  const fastRuns = new WeakSet<TestRun>()
+  const shrunk = await shrinkTest(failing, async (plan) => {
+    if (isLate()) return undefined
+    const doing = `shrinking: trying ${plan.requests.length} requests and ${plan.faults.length} faults`
+    const fast = await runner.runOnFastPath(
+      plan,
+      reference,
+      () => job.progress(() => doing),
+      mustEnd,
+    )
+    if (fast) fastRuns.add(fast)
+    if (isLate()) return undefined
+    const run = fast ?? (await runInProcesses(runner, plan, job, doing, mustEnd))
+    if (run === undefined || isLate()) return undefined
+    return isTooLong(run) ? 'abandoned' : run
+  })
+  return { shrunk, isFromFastPath: fastRuns.has(shrunk.run) }
+}
+
+/** The same result with a run in processes, or undefined if that run is different. */
+async function confirmed(
+  runner: ProgramRunner,
+  { shrunk, isFromFastPath }: Unconfirmed,
+  job: Job,
+): Promise<Shrunk | undefined> {
+  if (!isFromFastPath) return shrunk
+  const run = await runInProcesses(runner, shrunk.run.plan, job, 'running the shrunk plan again')
+  if (run?.trace.hash !== shrunk.run.trace.hash) return undefined
+  const report = testReportOf(run)
+  const isSame = firstViolation(report)?.name === firstViolation(shrunk.report)?.name
+  return isSame ? { ...shrunk, run, report } : undefined
+}
+
+/** @returns undefined if the program escapes, or the job is aborted */
+async function runInProcesses(
+  runner: ProgramRunner,
+  plan: TestPlan,
+  job: Job,
+  doing: string,
+  mustEnd?: (run: TestRun) => boolean,
+): Promise<TestRun | undefined> {
+  try {
+    const run = await runner.runVirtually(plan, {}, () => job.progress(() => doing), mustEnd)
+    return job.signal.aborted ? undefined : run
+  } catch (error) {
+    if (error instanceof EscapedAdapter) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,141 @@
+import { debuglog } from 'node:util'
+import {
+  EscapedAdapter,
+  runInVirtualTime,
+  type TestPlan,
+  type TestRun,
+} from '@quorate/core/maelstrom'
+import type { ProcessGroups } from '../../process-groups.ts'
+import type { AdapterSettings } from '../lockstep/adapter.ts'
+import type { NodeProgram, RunEnd } from './messages.ts'
+import { ReplayedProcess } from './replayed-process.ts'
+import { isSelfContained } from './self-contained.ts'
+
+/** A run in processes, which the fast path must reproduce before it is trusted. */
+export interface Reference {
+  readonly plan: TestPlan
+  readonly traceHash: string
+}
+
+/** Called every few hundred events. It returns false to end the run early. */
+type Proceed = (run: TestRun) => Promise<boolean>
+
+/** Node.js reads these variables when a process starts. */
+const startUpVariables = /^(NODE_(?!ENV$)|UV_|TZ$|LANG$|LC_|OPENSSL_|SSL_)/
+/** Each failure costs the start of a process, so the fast path must complete this many runs for each but the first. */
+const runsPerFailure = 2
+
+/** @returns undefined if a node needs a process with options of its own */
+export function fastPathOf(
+  programs: ReadonlyMap<string, NodeProgram>,
+  groups: ProcessGroups,
+  settings: AdapterSettings,
+): FastPath | undefined {
+  const needsProcess = ({ launch }: NodeProgram) =>
+    launch.options.length > 0 || Object.keys(launch.env).some((name) => startUpVariables.test(name))
+  const hasPreload = /(^|\s)(-r|--(require|import|(experimental-)?loader))\b/.test(
+    process.env.NODE_OPTIONS ?? '',
+  )
+  if (hasPreload || [...programs.values()].some(needsProcess)) return undefined
+  return new FastPath(programs, groups, settings)
+}
+
+/**
+ * Runs all the nodes of a JavaScript program in one child process, together with a harness. That saves the start of
+ * each node and two context switches per step. It only ever offers a run: a failure must be confirmed in processes.
+ */
+export class FastPath {
+  readonly #programs: ReadonlyMap<string, NodeProgram>
+  readonly #groups: ProcessGroups
+  readonly #settings: AdapterSettings
+  #process: ReplayedProcess | undefined
+  #trust: 'unknown' | 'verified' | 'refuted' = 'unknown'
+  #isSelfContained: boolean | undefined
+  #completed = 0
+  #failed = 0
+
+  constructor(
+    programs: ReadonlyMap<string, NodeProgram>,
+    groups: ProcessGroups,
+    settings: AdapterSettings,
+  ) {
+    this.#programs = programs
+    this.#groups = groups
+    this.#settings = settings
+  }
+
+  /** Whether the next plan is worth a try. Without a reference, only a self-contained program is trusted. */
+  isUsable(hasReference: boolean): boolean {
+    if (this.#trust === 'refuted' || this.#failed > 1 + this.#completed / runsPerFailure)
+      return false
+    if (hasReference) return true
+    this.#isSelfContained ??= [...this.#programs.values()].every(isSelfContained)
+    return this.#isSelfContained
+  }
+
+  /** Repeats a run in processes, unless that has been done. @returns whether the trace was the same */
+  async verify({ plan, traceHash }: Reference, proceed: Proceed): Promise<boolean> {
+    if (this.#trust === 'unknown') {
+      const run = await this.run(plan, proceed)
+      this.#trust = run?.trace.hash === traceHash ? 'verified' : 'refuted'
+      debuglog('quorate')(`the fast path is ${this.#trust} by seed ${plan.seed}`)
+    }
+    return this.#trust === 'verified'
+  }
+
+  /** A run in processes has contradicted the fast path. */
+  refute(): void {
+    this.#trust = 'refuted'
+  }
+
+  /**
+   * @param proceed if it ends the run early, the run's isolation is not checked
+   * @returns undefined if the plan must run in processes
+   */
+  async run(plan: TestPlan, proceed: Proceed): Promise<TestRun | undefined> {
+    this.#process ??= this.#startProcess(plan)
+    const child = this.#process
+    let end: RunEnd | undefined
+    let isWanted = true
+    try {
+      child.send(plan)
+      const run = await runInVirtualTime(plan, child.program, {
+        async proceed(running) {
+          isWanted = await proceed(running)
+          return isWanted
+        },
+      })
+      if (!isWanted) return run
+      end = await child.runEnd()
+      if (end?.traceHash === run.trace.hash) {
+        this.#completed += 1
+        return run
+      }
+      end = undefined
+    } catch (error) {
+      if (!(error instanceof EscapedAdapter)) throw error
+    } finally {
+      if (!end || end.isSpent) {
+        this.#process = undefined
+        await child.stop()
+      }
+    }
+    this.#failed += 1
+    return undefined
+  }
+
+  #startProcess({ settings: { workload } }: TestPlan): ReplayedProcess {
+    const programs = [...this.#programs].map(([name, { launch, host, usesLoader }]) => [
+      name,
+      { launch, host, usesLoader },
+    ])
+    const { directory } = this.#settings
+    const setup = {
+      programs: Object.fromEntries(programs),
+      directory,
+      workload,
+      cwd: process.cwd(),
+    }
+    return new ReplayedProcess(this.#groups, setup, this.#settings)
+  }
+}
