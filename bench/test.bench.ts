@@ -3,12 +3,14 @@
  * languages. A test in real time is mostly idle, so its cost is the half minute that the user waits. That is
  * compared with the processor time of the whole command and its nodes in virtual time, which depends less
  * on the machine's load than the elapsed time does. Both are printed.
- * The last row, `etcd`, is the processor time of one seed around etcd's Raft library, as the mean of ten more seeds.
+ * The row `etcd` is the processor time of one seed around etcd's Raft library, as the mean of ten more seeds.
+ * The row `http` is the same for the register over HTTP without its flaw, as the mean of 40 more seeds of a search in one
+ * thread. It includes the start of the fast path, and its repetition of the first seed.
  * Flags choose among the rows: `npm run bench -- test --challenge 3c --language Go`.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -78,6 +80,32 @@ function measureEtcdSeed(): void {
   )
 }
 
+/** A copy of the example in which a read writes the newest copy back to a majority, so that a search goes on. */
+function correctRegister(): string {
+  const folder = join(store, 'register-source')
+  cpSync(join(import.meta.dirname, '../examples/systems/register'), folder, { recursive: true })
+  const server = join(folder, 'server.ts')
+  const flaw = 'return newest.value'
+  const source = readFileSync(server, 'utf8')
+  if (!source.includes(flaw)) throw new Error(`the register no longer has '${flaw}'`)
+  const writeBack = 'return exchangeWithMajority(key, newest).then(() => newest.value)'
+  writeFileSync(server, source.replace(flaw, writeBack))
+  return join(folder, 'register.system.ts')
+}
+
+function measureHttpSeed(): void {
+  const command = [process.execPath, launcher, 'test', correctRegister(), '--store', store]
+  const secondsOf = (seeds: number) => {
+    const shell = timed([...command, '--threads', '1', '--test-count', String(seeds)])
+    return childSeconds(execFileSync('sh', shell, { encoding: 'utf8', stdio: 'pipe' })).seconds
+  }
+  secondsOf(1)
+  const seconds = (secondsOf(41) - secondsOf(1)) / 40
+  process.stdout.write(
+    `http JavaScript ${seconds.toFixed(2)} s of processor time per seed (target 1: ${seconds <= 1 ? 'met' : 'MISSED'})\n`,
+  )
+}
+
 try {
   for (const [language, source] of Object.entries(programs)) {
     if (language !== (chosen.language ?? language)) continue
@@ -106,6 +134,8 @@ try {
   }
   if (!isTiny && (chosen.challenge ?? 'etcd') === 'etcd' && (chosen.language ?? 'Go') === 'Go')
     measureEtcdSeed()
+  const hasJavaScript = (chosen.language ?? 'JavaScript') === 'JavaScript'
+  if (!isTiny && (chosen.challenge ?? 'http') === 'http' && hasJavaScript) measureHttpSeed()
 } finally {
   rmSync(store, { recursive: true, force: true })
 }
