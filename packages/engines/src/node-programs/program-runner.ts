@@ -159,6 +159,11 @@ export class ProgramRunner {
     this.#virtual?.fastPath?.refute()
   }
 
+  /** A thread must call this before it exits, or the fast path's process would remain as a zombie. */
+  async stopFastPath(): Promise<void> {
+    await this.#virtual?.fastPath?.stop()
+  }
+
   close(): void {
     this.#virtual?.close()
     rmSync(this.#command.directory, removal)

@@ -44,8 +44,9 @@ process.on('exit', () => runner.close())
 async function obey(command: SeedCommand): Promise<void> {
   if (command === 'close') closing.abort()
   await prepared
-  if (command === 'close') process.exit()
-  port.postMessage(await answerOf(command))
+  if (command !== 'close') return port.postMessage(await answerOf(command))
+  await runner.stopFastPath()
+  process.exit()
 }
 
 async function answerOf(index: number): Promise<SeedAnswer> {

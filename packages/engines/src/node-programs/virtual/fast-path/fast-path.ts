@@ -115,13 +115,17 @@ export class FastPath {
     } catch (error) {
       if (!(error instanceof EscapedAdapter)) throw error
     } finally {
-      if (!end || end.isSpent) {
-        this.#process = undefined
-        await child.stop()
-      }
+      if (!end || end.isSpent) await this.stop()
     }
     this.#failed += 1
     return undefined
+  }
+
+  /** Ends the process, and waits for its exit. The next run starts a new one. */
+  async stop(): Promise<void> {
+    const child = this.#process
+    this.#process = undefined
+    await child?.stop()
   }
 
   #startProcess({ settings: { workload } }: TestPlan): ReplayedProcess {
