@@ -165,6 +165,11 @@ test.for([
     'client: () => ({ add() {} })',
     "a request of the type 'read', but the functions of its client are add",
   ],
+  ["readOnly: ['raed']", 'has no function raed in its client'],
+  [
+    "async client() { new (await import('node:worker_threads')).Worker('') }",
+    'started a worker thread in counter.system.ts:',
+  ],
   ['model: { initial: 0, step: () => 1 }', 'model.step: it must return [state, reply]'],
   [
     "async client() { process.dlopen({}, '/x/node_modules/store/a.node') }",

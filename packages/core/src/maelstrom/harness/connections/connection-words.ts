@@ -102,7 +102,7 @@ function httpWords(head: string): SegmentWords | undefined {
 
 /** The first frame of a segment, as in section 5.2 of RFC 6455. */
 function frameWords(head: string, length: number): SegmentWords {
-  const [first = 0, second = 0] = [head.charCodeAt(0), head.charCodeAt(1)]
+  const [first, second] = [head.charCodeAt(0), head.charCodeAt(1)]
   const name = frameNames[first & 0x0f]
   if (name === undefined) return plainWords(head, length)
   const size = second & 0x7f

@@ -66,28 +66,17 @@ export class Connections {
 
   /** @returns the host to which the call sends data, if it does */
   call(host: string, call: SocketCall): string | undefined {
-    if (call.type === 'connect') return void this.#connect(host, call)
-    if (!('socket' in call)) {
+    if (call.type === 'connect') this.#connect(host, call)
+    else if ('port' in call) {
       const hosts = this.#listeners.get(call.port) ?? new Map<string, boolean>()
-      return void this.#listeners.set(call.port, hosts.set(host, call.type === 'listen'))
+      this.#listeners.set(call.port, hosts.set(host, call.type === 'listen'))
+    } else {
+      // The process may not have read yet that the connection is broken.
+      const end = this.#socketsOf(host).get(call.socket)
+      if (end) this.#callOn(end, call)
+      if (call.type === 'write') return end?.peer.host
     }
-    // The process may not have read yet that the connection is broken.
-    const end = this.#socketsOf(host).get(call.socket)
-    if (!end) return undefined
-    switch (call.type) {
-      case 'write':
-        end.words.wrote(call.data)
-        end.outgoing.send({ type: 'data', writes: [call.data] })
-        return end.peer.host
-      case 'window':
-        return void end.outgoing.send({ type: 'window', bytes: call.bytes })
-      case 'keep-alive':
-        return void this.#keepAlive(end, call.idleMicros)
-      case 'reset':
-        return void this.#reset(end)
-      default:
-        return void this.#end(end, call.type === 'close')
-    }
+    return undefined
   }
 
   /** A sentence for each host and port that it has tried, and on which nobody has ever listened. */
@@ -129,10 +118,20 @@ export class Connections {
 
   /** Breaks a host's connections with others, as a firewall does that resets them. Both ends are told. */
   resetAll(host: string): void {
-    for (const end of [...this.#socketsOf(host).values()]) {
+    for (const end of this.#socketsOf(host).values()) {
       if (end.peer.host === host) continue
       for (const one of [end, end.peer]) this.#fail(one, 'ECONNRESET')
     }
+  }
+
+  #callOn(end: Endpoint, call: SocketCall): void {
+    if (call.type === 'write') {
+      end.words.wrote(call.data)
+      end.outgoing.send({ type: 'data', writes: [call.data] })
+    } else if (call.type === 'window') end.outgoing.send({ type: 'window', bytes: call.bytes })
+    else if (call.type === 'keep-alive') this.#keepAlive(end, call.idleMicros)
+    else if (call.type === 'reset') this.#reset(end)
+    else this.#end(end, call.type === 'close')
   }
 
   #connect(host: string, call: Extract<SocketCall, { type: 'connect' }>): void {

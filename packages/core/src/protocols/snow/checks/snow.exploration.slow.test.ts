@@ -18,11 +18,11 @@ describe('Snowball, every interleaving', () => {
     ],
     [
       'two nodes that agree, a crash, disks that take their time',
-      { uniqueStates: 7_139, generatedStates: 16_777, depth: 15 },
+      { uniqueStates: 7_573, generatedStates: 17_619, depth: 15 },
     ],
     [
       'two nodes that disagree, three polls each',
-      { uniqueStates: 171_977, generatedStates: 381_901, depth: 14 },
+      { uniqueStates: 171_977, generatedStates: 383_627, depth: 14 },
     ],
   ])
   testInsertionOrder(snowball, 'two nodes that agree, a crash, disks that take their time')

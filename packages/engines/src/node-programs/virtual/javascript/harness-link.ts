@@ -99,7 +99,7 @@ export class HarnessLink {
   /** Tells the harness what the program was about to do, and ends the process. */
   escape(action: string): never {
     return this.stop(
-      this.#isHost ? `${action}, which Quorate does not support in a system` : action,
+      this.#isHost ? `${action}${callSite()}, which Quorate does not support in a system` : action,
     )
   }
 
@@ -108,4 +108,18 @@ export class HarnessLink {
     this.reporter.report({ escape: words })
     return killProcess()
   }
+}
+
+/** Where the program called the adapter, since it is often a package that does so: ` in thread-stream/index.js:53`. */
+function callSite(): string {
+  const ownFolder = new URL('.', import.meta.url).pathname
+  const frames = (new Error('the call site').stack ?? '').split('\n').slice(1)
+  const frame = frames.find(
+    (line) => /:\d+:\d+/.test(line) && !line.includes('node:') && !line.includes(ownFolder),
+  )
+  const [, path = ''] = /([^ (]+:\d+):\d+\)?$/.exec(frame ?? '') ?? []
+  const name = path.includes('node_modules')
+    ? path.split(/node_modules[\\/]/).at(-1)
+    : path.split(/[\\/]/).at(-1)
+  return name ? ` in ${name}` : ''
 }

@@ -30,6 +30,7 @@ export class SystemHost {
   #hasListened = false
   #onListening: (() => void) | undefined
   #isStarting = true
+  #hasLoggedMistake = false
 
   constructor(link: HarnessLink, settings: HostSettings, importModule: ImportModule) {
     this.#importModule = importModule
@@ -66,8 +67,8 @@ export class SystemHost {
       const result = request ? await this.#call(type, request) : await this.#start()
       body = { type: `${type}_ok`, result }
     } catch (error) {
-      // The stack of a failed start is needed to find its cause.
-      if (!request) console.error(error)
+      // The stack of a failed start, or of a mistake in the client, is needed to find its cause.
+      if (!request || this.#isFirstMistake(error)) console.error(error)
       const isDefinite = Object(error).name === 'DefiniteFailure'
       body = {
         type: 'error',
@@ -77,6 +78,15 @@ export class SystemHost {
     }
     const reply = { src: this.#settings.context.name, dest, body: { ...body, in_reply_to: id } }
     this.#link.send(`${this.#jsonOf(reply, type)}\n`)
+  }
+
+  /** `fetch` throws a `TypeError` too, but with a cause. */
+  #isFirstMistake(error: unknown): boolean {
+    const isMistake =
+      (error instanceof TypeError || error instanceof ReferenceError) && !error.cause
+    const isFirst = isMistake && !this.#hasLoggedMistake
+    this.#hasLoggedMistake ||= isMistake
+    return isFirst
   }
 
   async #start(): Promise<void> {
@@ -92,6 +102,10 @@ export class SystemHost {
       const { default: system } = exported as { default: System }
       await system.roles[context.role]?.start?.(context)
       if (isClient) this.#client = await system.client(context)
+      const unknown =
+        isClient && system.readOnly?.find((type) => typeof this.#client?.[type] !== 'function')
+      if (unknown)
+        this.#link.stop(`has no function ${unknown} in its client, although readOnly names it`)
     }
     this.#isStarting = false
   }
