@@ -2,6 +2,7 @@ import { type Micros, microsPerSecond } from '../../model/index.ts'
 import { minLongOutageMicros } from './long-outage.ts'
 import type { Nemesis } from './nemesis.ts'
 import type { TestPlan } from './plan.ts'
+import { minProbingMicros } from './workload-clients.ts'
 
 interface RunParts {
   readonly plan: TestPlan
@@ -10,8 +11,6 @@ interface RunParts {
 
 /** Maelstrom's own faults last up to this long, and programs are written for its fixed wait after them. */
 export const maxMaelstromFaultMicros = 20 * microsPerSecond
-/** Libraries back off for many seconds even after a short fault. */
-const minProbingMicros = 30 * microsPerSecond
 
 /** What each wait for recovery is extended by. An exponential backoff can wait about as long again as an outage has lasted. */
 export function backoffMicrosOf({ plan, nemesis }: RunParts): Micros {

@@ -1,5 +1,5 @@
 import { shortened } from './message.ts'
-import { type Circumstances, parseReplicaFact, ReplicaFacts } from './replica-facts.ts'
+import { parseReplicaFact, ReplicaFacts, type ReportTime } from './replica-facts.ts'
 import type { OperatorKind } from './test-fault.ts'
 
 export const oneLeaderPerTerm = 'at most one leader per term'
@@ -46,9 +46,10 @@ export class Facts {
   }
 
   /** @param text the rest of the line after the marker */
-  note(node: string, text: string, circumstances: Circumstances): FactEffect {
+  note(node: string, text: string, hasHeardPeer = false, when?: ReportTime): FactEffect {
     const ofReplica = parseReplicaFact(text)
-    if (ofReplica) return this.replicas.note(node, ofReplica, circumstances) ?? { triggers: [] }
+    if (ofReplica)
+      return this.replicas.note(node, ofReplica, hasHeardPeer, when) ?? { triggers: [] }
     if (/^supports( (snapshot|transfer|members))+$/.test(text)) {
       for (const word of text.split(' ')) this.#supported.add(word)
       return { triggers: [] }

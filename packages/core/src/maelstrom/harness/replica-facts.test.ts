@@ -10,10 +10,10 @@ function violationOf(script: string, facts = new ReplicaFacts()): string | undef
     else if (text === 'emptied') facts.forget(node)
     else {
       if (!text.endsWith('=')) nowMicros += 1
-      const when = { hasHeardPeer: text.endsWith('!'), nowMicros, sameChangeMicros: 0 }
+      const when = { nowMicros, sameChangeMicros: 0 }
       const fact = parseReplicaFact(text.replace(/[!=]/, ''))
       const violation = fact
-        ? facts.note(node, fact, when)
+        ? facts.note(node, fact, text.endsWith('!'), when)
         : facts.noteLeader(node, BigInt(text.replace('leader ', '')))
       if (violation) return `${node} ${violation.why}`
     }

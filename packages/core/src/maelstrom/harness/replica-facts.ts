@@ -31,9 +31,7 @@ export function parseReplicaFact(text: string): ReplicaFact | undefined {
 }
 
 /** When a node reported a fact. */
-export interface Circumstances {
-  /** Whether the node's current process has got a message from another. */
-  readonly hasHeardPeer: boolean
+export interface ReportTime {
   readonly nowMicros: Micros
   /** Facts of one node that are at most this far apart may describe a single change, in any order. */
   readonly sameChangeMicros: Micros
@@ -145,13 +143,19 @@ export class ReplicaFacts {
     return why ? { property: leadersHaveEntries, why: `leads term ${term}, but ${why}` } : undefined
   }
 
-  note(node: string, fact: ReplicaFact, when: Circumstances): Violation | undefined {
+  /** @param hasHeardPeer whether the node's current process has got a message from another */
+  note(
+    node: string,
+    fact: ReplicaFact,
+    hasHeardPeer = false,
+    when: ReportTime = { nowMicros: 0, sameChangeMicros: 0 },
+  ): Violation | undefined {
     const replica = this.#of(node)
     this.#kinds.add(fact.kind)
     this.#reporters.add(node)
     this.#highest[fact.kind] = max(this.#highest[fact.kind], fact.index)
     if (replica.hasRestarted && replica.stored === undefined && replica.mustKeep > 0n) {
-      const isInTime = fact.kind === 'stored' && !when.hasHeardPeer
+      const isInTime = fact.kind === 'stored' && !hasHeardPeer
       this.#restarts = { node, reported: (this.#restarts?.reported ?? 0) + (isInTime ? 1 : 0) }
     }
     if (fact.kind === 'stored')
@@ -205,11 +209,7 @@ export class ReplicaFacts {
   }
 
   /** A follower truncates and appends in one step, so its log need not get shorter when it loses a committed entry. */
-  #overwriteBy(
-    replica: Replica,
-    { index, term }: LogEnd,
-    when: Circumstances,
-  ): Violation | undefined {
+  #overwriteBy(replica: Replica, { index, term }: LogEnd, when: ReportTime): Violation | undefined {
     const { settled } = replica
     const property = replicasKeepEntries
     const what = `stored an entry of term ${term} at index ${index}`

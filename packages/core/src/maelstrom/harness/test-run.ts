@@ -283,7 +283,7 @@ export class TestRun {
     if (!invocations && !probes && !this.facts.replicas.measure) return this.stop()
     nemesis.stop()
     const finish = () => clients.finish(invocations ?? [], () => this.#awaitEachNode(undefined))
-    if (probes) clients.probe(probes, probingMicrosOf(this), () => this.#awaitEachNode(probes))
+    if (probes) clients.probe(probes, () => this.#awaitEachNode(probes), probingMicrosOf(this))
     else if (invocations && workload.hasSettled)
       retryFinalRequests(this, invocations, () => this.#awaitEachNode(undefined))
     else this.timeline.after(recoveryMicros + backoffMicrosOf(this), finish)
@@ -294,7 +294,7 @@ export class TestRun {
     const outage = minorityOutagesOf(this).find(({ toMicros }) => !Number.isFinite(toMicros))
     if (!probes || !outage || outage.hasServed) return this.stop()
     const leftMicros = Math.max(0, outage.fromMicros + maxFailoverMicros - this.timeline.testMicros)
-    this.clients.probe(probes, leftMicros + lastProbeMicros, () => this.stop())
+    this.clients.probe(probes, () => this.stop(), leftMicros + lastProbeMicros)
   }
 
   #awaitEachNode(probes: (() => Invocation) | undefined): void {
@@ -306,8 +306,7 @@ export class TestRun {
   }
 
   #reported({ name: node, hasHeardPeer }: NodeUnderTest, text: string): void {
-    const effect = this.facts.note(node, text, {
-      hasHeardPeer,
+    const effect = this.facts.note(node, text, hasHeardPeer, {
       nowMicros: this.timeline.nowMicros,
       sameChangeMicros: this.realTime ? sameChangeInRealTimeMicros : 0,
     })

@@ -31,6 +31,8 @@ interface Worker {
 const defaultTimeoutMicros = 5 * microsPerSecond
 /** A refused connection fails at once, and each unknown outcome makes a history harder to check. */
 const backoffMicros = 500_000
+/** Libraries back off for many seconds even after a short fault. */
+export const minProbingMicros = 30 * microsPerSecond
 export const probeIntervalMicros = 500_000
 
 /** Carries out a workload's operations, and records their history. */
@@ -82,7 +84,7 @@ export class WorkloadClients {
   }
 
   /** Asks every node again and again, until one succeeds or the time is up. That one then reads back. */
-  probe(next: () => Invocation, forMicros: Micros, onIdle: () => void): void {
+  probe(next: () => Invocation, onIdle: () => void, forMicros = minProbingMicros): void {
     const { timeline, settings, workload } = this.#context
     const endMicros = timeline.nowMicros + forMicros
     const firstProcess =

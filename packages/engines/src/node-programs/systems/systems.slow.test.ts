@@ -162,7 +162,7 @@ test('clients that run in a role restart with it, and may fail to converge', asy
 test.for([
   ['client: () => ({ add: () => new Map(), read() {} })', "returned a Map from the client's add()"],
   [
-    'client: () => ({ add() {} })',
+    'client: () => ({ add() {} }), readOnly: []',
     "a request of the type 'read', but the functions of its client are add",
   ],
   ["readOnly: ['raed']", 'has no function raed in its client'],
