@@ -28,6 +28,8 @@ export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): 
     events,
     violation?.node === undefined || history.length > 0 ? firstOfTest(events) : 0,
     finalFrom,
+    // Without a violation only the beginning is drawn.
+    violation ? Number.POSITIVE_INFINITY : maxMoments,
   )
   const start = run.failure
     ? relevant.length - maxMoments
@@ -162,7 +164,12 @@ function firstOfTest(events: readonly TraceEvent[]): number {
   return events.findIndex(({ kind }) => kind === 'propose' || kind === 'fault')
 }
 
-function withoutRepeats(events: readonly TraceEvent[], from: number, to: number): number[] {
+function withoutRepeats(
+  events: readonly TraceEvent[],
+  from: number,
+  to: number,
+  maxCount: number,
+): number[] {
   const seen = new Set<string>()
   const numbers: number[] = []
   for (let number = Math.max(0, from); number < Math.min(to, events.length); number += 1) {
@@ -173,6 +180,7 @@ function withoutRepeats(events: readonly TraceEvent[], from: number, to: number)
       ? [kind, message.from, message.dest, message.type, message.fields].join(' ')
       : `${number}`
     if (!seen.has(content)) numbers.push(number)
+    if (numbers.length >= maxCount) break
     seen.add(content)
   }
   return numbers

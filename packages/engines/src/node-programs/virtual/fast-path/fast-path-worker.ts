@@ -11,6 +11,7 @@ const maxHeldMs = 100
 /** Node.js never frees the sockets of a killed node, nor what they refer to. */
 const maxResidentBytes = 768 * 2 ** 20
 
+const { flushCompileCache } = process.getBuiltinModule('node:module')
 const { serialize } = process.getBuiltinModule('node:v8')
 const realNowMs = performance.now.bind(performance)
 const pipe = new BlockingPipe()
@@ -20,6 +21,8 @@ const shared = await SharedProcess.create(setup)
 const { runInVirtualTime } = await import('@quorate/core/maelstrom/harness/virtual-time')
 const { remoteProgram } = await import('../lockstep/remote-node.ts')
 await shared.loadForHarness(loadUsersWorkload)
+// Node.js would write its cache at the exit, but this process is killed. Node.js 20 has no such cache.
+flushCompileCache?.()
 
 let entries: Entry[] = []
 let flushedMs = Number.NEGATIVE_INFINITY
