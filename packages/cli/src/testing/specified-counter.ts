@@ -28,7 +28,7 @@ const Command = union({ increment: {}, read: {} })
 const Message = union({ greeting: {}, count: { count: natural } })
 
 /** Node 0 counts. A while after an increment, it announces the count, and the other nodes copy it. */
-export class Counter extends machine({
+class Counter extends machine({
   state: { count: natural, isGreeted: bool, isAnnouncing: bool },
   message: Message,
   record: union({}),
