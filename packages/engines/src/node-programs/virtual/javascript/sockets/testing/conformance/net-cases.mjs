@@ -194,7 +194,7 @@ export const netCases = {
     const port = await listen(first)
     log.server(describe(await event(second.listen(port, host), 'error')))
     await once(first.close(), 'close')
-    log.server(`${first.listening} ${first.address()}`)
+    log.server(`${first.listening} ${JSON.stringify(first.address())}`)
     log.server(describe(await new Promise((resolve) => first.close(resolve))))
   },
 
