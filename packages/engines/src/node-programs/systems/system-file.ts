@@ -71,7 +71,9 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
   // Importing a server by mistake would start it for real.
   if (!/\.[cm]?[jt]s$/.test(file) || !/\bdefault\b|module\.exports/.test(readText(file)))
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
-  const system = (await exportsOf(file, environmentQuery())).default as System | undefined
+  const system = (await exportsOf(file, environmentQuery(resolve(file)))).default as
+    | System
+    | undefined
   if (typeof system !== 'object' || system === null)
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   withUsageErrors(() => checkSystem(file, system))
@@ -99,11 +101,13 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
   return { nemeses: system.nemeses, hosts: new Map(launches) }
 }
 
-/** The variables with which a system was first loaded, and each other set since. */
-const environments: string[] = []
+/** By path: the variables with which a system was first loaded, and each other set since. */
+const environmentsOf = new Map<string, string[]>()
 
 /** A system's file may read variables, which one test sets and the next changes. The hosts would see the change, so this process must too. */
-function environmentQuery(): string {
+function environmentQuery(path: string): string {
+  const environments = environmentsOf.get(path) ?? []
+  environmentsOf.set(path, environments)
   const text = JSON.stringify(process.env)
   if (!environments.includes(text)) environments.push(text)
   return text === environments[0] ? '' : `&environment=${environments.indexOf(text)}`
