@@ -80,7 +80,7 @@ Examples:
 function systemOf([system, ...more]: readonly string[]): TestOptions {
   if (system === undefined)
     throw new UsageError(
-      "give the file of a system, or a node that speaks Maelstrom's protocol with --bin",
+      "give the file of a system, or a node that speaks Maelstrom's protocol with --bin; see quorate test --help",
     )
   if (more.length > 0)
     throw new UsageError(`a test runs one system, but '${more[0]}' follows ${system}`)
