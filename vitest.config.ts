@@ -17,7 +17,7 @@ const bookFolders = 'packages/lab/src/book/{chapters,landing}'
 function tier(name: string, files: string, options: ProjectConfig): TestProjectConfiguration[] {
   const exclude = ['**/node_modules/**', ...(options.exclude ?? [])]
   const test: ProjectConfig = {
-    setupFiles: ['vitest.seed.ts'],
+    setupFiles: ['vitest.setup.ts'],
     // A guard against what never ends; a busy machine may take ten times as long as a quiet one.
     testTimeout: 3 * minuteMs,
     hookTimeout: 3 * minuteMs,

@@ -5,7 +5,7 @@ import { stripTypeScriptTypes } from 'node:module'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, vi } from 'vitest'
-import { threeFreePorts } from '../../packages/cli/src/testing/three-free-ports.ts'
+import { firstOfFreePorts } from '../../packages/cli/src/testing/consecutive-ports.ts'
 import { sourcesHash } from '../../packages/engines/src/program.ts'
 import { chromiumFound, launchChromium } from '../../packages/lab/src/testing/chromium.ts'
 import { projectWith, root, type Toolchain } from './project.ts'
@@ -129,7 +129,7 @@ async function mineInProcesses(project: string): Promise<void> {
     (await run(command, words.split(' '), { cwd: project })).stdout
   await quorate('new chain --chain')
   await quorate(
-    `up ./chain.ts --param intervalMs=300 --nodes 3 --port ${await threeFreePorts()} --detach`,
+    `up ./chain.ts --param intervalMs=300 --nodes 3 --port ${await firstOfFreePorts(3)} --detach`,
   )
   try {
     await expect

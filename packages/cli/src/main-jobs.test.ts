@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 import { freePorts } from '@quorate/cluster'
 import { expect, onTestFinished, test } from 'vitest'
 import { quorateIn, temporaryFolder } from './testing/command.ts'
-import { threeFreePorts } from './testing/three-free-ports.ts'
+import { firstOfFreePorts } from './testing/consecutive-ports.ts'
 
 /** Returns a function that runs commands in one new folder. */
 function inNewFolder(folder = temporaryFolder()) {
@@ -60,7 +60,7 @@ test('test finds and shrinks the flaw of a new node', async () => {
 
 test('a cluster returns what was put', async () => {
   const quorate = inNewFolder()
-  const port = await threeFreePorts()
+  const port = await firstOfFreePorts(3)
   try {
     expect(await quorate(`up raft --nodes 3 --port ${port} --detach`)).toMatchObject({
       exitCode: 0,

@@ -29,6 +29,9 @@ async function machines(protocol: string, nodes: number) {
     )
     return await Promise.race([ready, exitOf(id)])
   }
+  const runAll = async (...started: number[]) => {
+    expect(await Promise.all(started.map((id) => run(id)))).toEqual(started.map(() => 'ready'))
+  }
   const exitOf = async (id: number) => {
     const { exitCode, stderr } = await (running.get(id) as Running).result
     return `${exitCode}: ${stderr.trimEnd().split('\n').at(-1)}`
@@ -63,7 +66,7 @@ async function machines(protocol: string, nodes: number) {
     writeFileSync(path, bytes.with(-1, (bytes.at(-1) as number) ^ 1))
   }
   onTestFinished(() => stop(...running.keys()))
-  await Promise.all(ids.map((id) => run(id)))
+  await runAll(...ids)
   const client = clientOf(...ids)
   for (let i = 0; i < 20; i += 1) await client.put(`k${i}`, `${i}`)
   for (const id of ids) await clientOf(id).get('k19')
@@ -73,6 +76,7 @@ async function machines(protocol: string, nodes: number) {
     endpoint,
     data,
     run,
+    runAll,
     exitOf,
     stop,
     client,
@@ -128,7 +132,7 @@ test('quorate recover claims no loss only for a majority of the directories, and
 })
 
 test('a damaged node whose peers are down waits for them, and is then repaired', async () => {
-  const { data, run, stop, expectHealthy, damage } = await machines('raft', 3)
+  const { data, run, runAll, stop, expectHealthy, damage } = await machines('raft', 3)
   await stop(0, 1, 2)
   damage(2, 'snapshot')
   const before = readdirSync(data(2))
@@ -136,7 +140,7 @@ test('a damaged node whose peers are down waits for them, and is then repaired',
     /^2: .*no peer could repair it .* start the other nodes, then this one/,
   )
   expect(readdirSync(data(2))).toEqual(before)
-  await Promise.all([run(0), run(1)])
+  await runAll(0, 1)
   expect(await run(2)).toBe('ready')
   await expectHealthy(0, 1, 2)
 })

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { freePorts } from '@quorate/cluster'
 import { expect, onTestFinished, test } from 'vitest'
 import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
-import { threeFreePorts } from '../testing/three-free-ports.ts'
+import { firstOfFreePorts } from '../testing/consecutive-ports.ts'
 
 const root = join(import.meta.dirname, '../../../..')
 const reference = readFileSync(join(root, 'docs/protocol-reference.md'), 'utf8')
@@ -44,7 +44,7 @@ function project(files: Record<string, string> = {}) {
   const up = async (words: string) => {
     onTestFinished(async () => void (await run('down')))
     return await succeed(
-      `up ${words} --nodes 3 --detach --no-restart --port ${await threeFreePorts()}`,
+      `up ${words} --nodes 3 --detach --no-restart --port ${await firstOfFreePorts(3)}`,
     )
   }
   const kill = (node: number) =>

@@ -7,7 +7,7 @@ import { initialTable } from '@quorate/cluster/members/bootstrap'
 import { writeIdentity } from '@quorate/cluster/members/member-identity'
 import { expect, onTestFinished, test } from 'vitest'
 import { temporaryFolder } from '../testing/command.ts'
-import { threeFreePorts } from '../testing/three-free-ports.ts'
+import { firstOfFreePorts } from '../testing/consecutive-ports.ts'
 import { portsOf, refuseOverlappingPorts, refuseUnrecordedMove } from './ports.ts'
 
 const raft = { protocol: 'raft', nodes: 3, port: 7200 }
@@ -44,7 +44,7 @@ test('the peer ports may border on the client ports, but not overlap them', () =
 })
 
 test('chosen peer ports replace those of the last start', async () => {
-  const [port, peerPort] = [await threeFreePorts(), await threeFreePorts()]
+  const [port, peerPort] = [await firstOfFreePorts(3), await firstOfFreePorts(3)]
   const { peerPorts } = await portsOf({ ...raft, port, peerPort, peerPorts: [7300, 7301, 7302] })
   expect(peerPorts).toEqual([peerPort, peerPort + 1, peerPort + 2])
 })

@@ -1,10 +1,8 @@
 import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
-import { freePorts } from '@quorate/cluster'
-import { clientPorts } from '@quorate/engines/service/cluster-folder'
-import { isFreePort } from '../service/ports.ts'
 import { launcher, temporaryFolder } from './command.ts'
+import { firstOfFreePorts } from './consecutive-ports.ts'
 
 /** Returns the shell blocks of a page, given its path from the repository root. */
 export function shellBlocksOf(page: string): string[] {
@@ -27,6 +25,7 @@ trap 'for file in */up.pid; do test ! -f $file || npx quorate down --data $(dirn
     NODE: process.execPath,
     LAUNCHER: launcher,
     QUORATE_PORT: String(await firstOfFreePorts(5)),
+    QUORATE_TEST_PORTS: process.env.QUORATE_TEST_PORTS,
     QUORATE_TIMEOUT: '60s',
   }
   const { stdout } = await promisify(execFile)('sh', ['-c', prelude + script], {
@@ -34,12 +33,4 @@ trap 'for file in */up.pid; do test ! -f $file || npx quorate down --data $(dirn
     env,
   })
   return stdout.trimEnd().split('\n')
-}
-
-async function firstOfFreePorts(count: number): Promise<number> {
-  for (;;) {
-    const [port = 0] = await freePorts(1)
-    const ports = clientPorts({ port, nodes: count })
-    if ((await Promise.all(ports.map(isFreePort))).every(Boolean)) return port
-  }
 }
