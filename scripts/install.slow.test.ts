@@ -83,6 +83,7 @@ test.runIf(hasWindowsNode)(
       'ok replica',
       'ok bitcoin',
       'ok test',
+      'ok test a system',
     ])
   },
 )

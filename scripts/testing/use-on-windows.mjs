@@ -129,6 +129,13 @@ const uses = {
     const paused = exited([...words, '--real-time', '--nemesis', 'pause'])
     assert.match(paused.stderr, /needs SIGSTOP in real time, which Windows lacks/)
   },
+
+  // The first seed has a power loss, and the second runs on the fast path.
+  'test a system'() {
+    quorate('new', 'store', '--system')
+    const flags = '--time-limit 5 --test-count 2 --threads 1'.split(' ')
+    assert.match(quorate('test', '.\\store.system.ts', ...flags), /^✓ held.*power-loss/s)
+  },
 }
 
 for (const [name, use] of Object.entries(uses)) {

@@ -1,5 +1,5 @@
 import { linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { isAbsolute, join, relative, resolve, sep, toNamespacedPath } from 'node:path'
 import type { FileTree, NodeFiles } from '@quorate/core/maelstrom/protocol/files'
 
 /** The working directory of one node. */
@@ -13,7 +13,7 @@ export class NodeDirectory implements NodeFiles {
 
   /** A path as the simulated disk takes it: relative if it is inside this directory, and else absolute. */
   pathOf(absolute: string): string {
-    const inside = relative(this.path, absolute)
+    const inside = relative(toNamespacedPath(this.path), toNamespacedPath(absolute))
     const names = inside.split(sep)
     return names[0] === '..' || isAbsolute(inside) ? resolve(absolute) : names.join('/')
   }

@@ -53,7 +53,7 @@ export interface TestOptions {
   readonly latencyDist?: TestSettings['latencyDistribution']
   /** Keeps the order of the messages on each link, as TCP does. */
   readonly orderedLinks?: boolean
-  /** What a power loss may do: all that `posix` allows (the default), or only what `ext4` does. */
+  /** What a power loss may do: all that `posix` allows, or only what `ext4` does (default: `posix`, but `ext4` on Windows). */
   readonly fileSystem?: NonNullable<TestSettings['fileSystem']>
   /** The kinds of random fault. */
   readonly nemesis?: TestSettings['nemeses']
@@ -259,7 +259,7 @@ export const testOptions = {
   fileSystem: {
     type: oneOf(fileSystems),
     flag: '--file-system <name>',
-    help: 'what a power loss may do: all that POSIX allows (default), or only what ext4 does',
+    help: 'what a power loss may do: all that POSIX allows, or only what ext4 does (default: posix, but ext4 on Windows)',
     setting: 'fileSystem',
     besidePlan: true,
   },
@@ -389,6 +389,8 @@ export function withDefaults(given: TestOptions) {
     ...(given.budget !== undefined && defaultsWithBudget),
     ...(given.system !== undefined && { ...defaultsOfSystem, workload: given.system }),
     ...(given.budget === undefined && isSearch(given) && { testCount: seedsOfSystem }),
+    // A program cannot sync a directory on Windows, so POSIX's rules would let every new file be lost.
+    ...(process.platform === 'win32' && { fileSystem: 'ext4' as const }),
     ...ofPlan,
     ...given,
   }

@@ -30,6 +30,7 @@ const program = recordedProgram()
 for (;;) {
   const run = await runInVirtualTime(JSON.parse(pipe.readLine()) as TestPlan, program)
   shared.checkIsolation()
+  shared.leaveNodeDirectories()
   entries.push({ traceHash: run.trace.hash, isSpent: process.memoryUsage.rss() > maxResidentBytes })
   flush()
 }

@@ -73,6 +73,11 @@ export class SharedProcess {
     this.#builtIns.check()
   }
 
+  /** The parent deletes the nodes' directories after a run, which Windows refuses while a process is in one. */
+  leaveNodeDirectories(): void {
+    this.#enterDirectory()
+  }
+
   start(node: NodeSettings, name: string, send: (report: StepReport) => void): AdapterLink {
     let tenant: Tenant | undefined
     return {

@@ -2,7 +2,7 @@ import type { FileOperation } from '@quorate/core/maelstrom/protocol/files'
 import { binding, observe } from './file-binding.ts'
 
 const fs = process.getBuiltinModule('node:fs')
-const { dirname, resolve } = process.getBuiltinModule('node:path')
+const { dirname, resolve, toNamespacedPath } = process.getBuiltinModule('node:path')
 
 type Note = (operation: FileOperation<string>) => void
 type Path = string | Buffer
@@ -221,6 +221,7 @@ function splitWholeWrites(): void {
   Object.assign(fs, { writeFile: viaDescriptor })
 }
 
+/** On Windows, some paths come with the prefix of a namespace, so all get it. */
 function absolute(path: Path): string {
-  return resolve(String(path))
+  return toNamespacedPath(resolve(String(path)))
 }
