@@ -65,6 +65,11 @@ export class ProgramRunner {
     return this.#virtual !== undefined
   }
 
+  /** Why a JavaScript program does not use the fast path, as a clause to follow "because". */
+  get fastPathObstacle(): string | undefined {
+    return this.#virtual?.fastPath?.obstacle
+  }
+
   async prepare(): Promise<void> {
     if (this.#options.isRealTime) return
     const { program, signal } = this.#options

@@ -18,10 +18,11 @@ export async function runSeedsInThreads(
   job: Job,
   progressLine: (done: number) => string,
 ): Promise<SeedResult[]> {
-  const results: SeedAnswer[] = []
+  const results: SeedAnswer['result'][] = []
   let next = first
   let done = first
   let isOver = false
+  let isObstacleAnnounced = seedWork.reference === undefined
   const work = async (): Promise<void> => {
     const thread = threadWithCode(workerFile('seed-worker', import.meta.url), {
       workerData: seedWork,
@@ -34,8 +35,15 @@ export async function runSeedsInThreads(
         const index = next++
         send(index)
         const [answer] = (await once(thread, 'message', { signal: job.signal })) as [SeedAnswer]
-        results[index - first] = answer
-        isOver ||= answer === undefined || answer.verdict === 'violated'
+        const { result, fastPathObstacle } = answer
+        results[index - first] = result
+        isOver ||= result === undefined || result.verdict === 'violated'
+        if (fastPathObstacle !== undefined && !isObstacleAnnounced && !isOver && isWanted(next)) {
+          isObstacleAnnounced = true
+          job.notify(
+            `The search cannot use the fast path, because ${fastPathObstacle}. Each node gets its own process, which is several times slower.`,
+          )
+        }
         done += 1
         job.progress(() => progressLine(done))
       }

@@ -18,8 +18,12 @@ export interface SeedWork {
 
 /** The index of a run, or the end of the thread. */
 export type SeedCommand = number | 'close'
-/** Undefined if the run must be repeated by the main thread, which confirms a violation or reports an error. */
-export type SeedAnswer = SeedResult | undefined
+
+export interface SeedAnswer {
+  /** Undefined if the run must be repeated by the main thread, which confirms a violation or reports an error. */
+  readonly result: SeedResult | undefined
+  readonly fastPathObstacle: string | undefined
+}
 
 const { options, reference } = workerData as SeedWork
 const port = parentPort!
@@ -44,12 +48,16 @@ process.on('exit', () => runner.close())
 async function obey(command: SeedCommand): Promise<void> {
   if (command === 'close') closing.abort()
   await prepared
-  if (command !== 'close') return port.postMessage(await answerOf(command))
+  if (command !== 'close') {
+    const result = await resultOf(command)
+    const answer: SeedAnswer = { result, fastPathObstacle: runner.fastPathObstacle }
+    return port.postMessage(answer)
+  }
   await runner.stopFastPath()
   process.exit()
 }
 
-async function answerOf(index: number): Promise<SeedAnswer> {
+async function resultOf(index: number): Promise<SeedResult | undefined> {
   if (!runner.isVirtual || closing.signal.aborted) return undefined
   try {
     const startMs = performance.now()

@@ -16,7 +16,7 @@ import { webAssembly } from './wasi/web-assembly.ts'
 export interface PreparedProgram extends Adapter {
   readonly language: string
   /** For JavaScript: a faster way to run the same program. */
-  readonly fastPath?: FastPath | undefined
+  readonly fastPath?: FastPath
 }
 
 type Prepared = PreparedProgram | Unsupported

@@ -18,7 +18,12 @@ interface CommonJsModule {
   readonly [property: string]: unknown
 }
 
-type ImportModule = (specifier: string, parentUrl: string) => Promise<Module>
+/** The ES modules of the same node. */
+interface EsModules {
+  import(specifier: string, parentUrl: string): Promise<Module>
+  /** @returns what `require` returns for this file */
+  require(url: string): unknown
+}
 
 const parameters = ['exports', 'require', 'module', '__filename', '__dirname']
 /** All nodes share the compiled function of a file, and with it the optimized code. */
@@ -28,13 +33,13 @@ const wrappers = new Map<string, ReturnType<typeof compileFunction>>()
 export class CommonJsModules {
   mainPath: string | undefined
   readonly #options: GraphOptions
-  readonly #importModule: ImportModule
+  readonly #esModules: EsModules
   readonly #cache: Record<string, CommonJsModule> = Object.create(null)
   #moduleApi: object | undefined
 
-  constructor(options: GraphOptions, importModule: ImportModule) {
+  constructor(options: GraphOptions, esModules: EsModules) {
     this.#options = options
-    this.#importModule = importModule
+    this.#esModules = esModules
   }
 
   builtIn(id: string): object {
@@ -48,6 +53,7 @@ export class CommonJsModules {
     const known = this.#cache[path]
     if (known) return known.exports
     const { format, code } = requiredSource(path)
+    if (format === 'module') return this.#esModules.require(pathToFileURL(path).href)
     const location = { id: path, filename: path, path: dirname(path), paths: [] }
     const module: CommonJsModule = { ...location, exports: {}, loaded: false, parent, children: [] }
     this.#cache[path] = module
@@ -75,7 +81,7 @@ export class CommonJsModules {
     const url = pathToFileURL(filename).href
     return compileFunction(code, parameters, {
       filename,
-      importModuleDynamically: (specifier: string) => this.#importModule(specifier, url),
+      importModuleDynamically: (specifier: string) => this.#esModules.import(specifier, url),
     })
   }
 

@@ -116,6 +116,33 @@ describe('the fast path gives the trace of a run in processes', () => {
     expect(testReportOf(run).verdict).toBe('held')
   })
 
+  test('for a node that requires ES modules, and imports one of them too', async () => {
+    const setUp = `
+      import { createRequire } from 'node:module'
+      import { count } from './counter.mjs'
+      const require = createRequire(import.meta.url)
+      const [counter, user] = [require('./counter.mjs'), require('./user.mjs')]`
+    const observe = '[count(), counter.count(), counter.calls, Object.keys(counter), user()]'
+    const bin = idNode(setUp, observe, {
+      'counter.mjs': 'export let calls = 0; export const count = () => ++calls; export default 1',
+      'user.mjs': `import { count } from './counter.mjs'; import step from './step.cjs'
+        const use = () => count() * step; export { use as 'module.exports' }`,
+      'step.cjs': 'module.exports = 10',
+    })
+    expect(testReportOf(await expectSameTraces({ ...ids, bin })).verdict).toBe('held')
+  })
+
+  test('for a node that replaces globals while it loads', async () => {
+    const setUp = `
+      const { Response: Original, structuredClone: clone } = globalThis
+      let clones = 0
+      Object.defineProperty(globalThis, 'Response', { value: class extends Original {} })
+      globalThis.structuredClone = (value) => clone(value + ++clones)`
+    const bin = idNode(setUp, '[structuredClone(0), await new Response(dest).text()]')
+    const run = await expectSameTraces({ ...ids, bin, fault: ['kill:0@1s+100ms'] })
+    expect(testReportOf(run).verdict).toBe('held')
+  })
+
   test('for a node that waits by polling the clock', async () => {
     const setUp = 'const wait = (end) => { while (Date.now() < end); return Date.now() }'
     await expectSameTraces({ ...ids, rate: 30, bin: idNode(setUp, 'wait(Date.now() + 40)') })
@@ -126,7 +153,12 @@ describe('the fast path gives up', () => {
   test.for([
     ['patches a prototype', 'Array.prototype.last = () => 1', '0'],
     ['patches a module', "import os from 'node:os'; os.type = () => 'mine'", '0'],
-    ['replaces a global', 'globalThis.structuredClone = (value) => value', '0'],
+    ['replaces a global after it has loaded', '', '(globalThis.atob = () => 1)()'],
+    [
+      'changes how values print',
+      "import util from 'node:util'",
+      'util.inspect.defaultOptions.depth++',
+    ],
     ['changes a setting', "import events from 'node:events'; events.defaultMaxListeners = 1", '0'],
     ['adds a global after it has loaded', '', '(globalThis.late = 1)'],
     ['opens a channel to other nodes', "new BroadcastChannel('all').unref()", '0'],
@@ -168,6 +200,20 @@ test.for([
 describe('a test that tries the fast path', () => {
   const resultOf = (bin: string) =>
     testProgram({ ...ids, bin, nodeCount: 2, testCount: 5, shrink: false })
+
+  test('says why a search cannot use it', async () => {
+    const bin = idNode('Array.prototype.last = () => 1')
+    const notices: string[] = []
+    await testProgram(
+      { ...ids, bin, budget: '1h', testCount: 4, threads: 1, nemesis: [] },
+      { onNotice: (text) => notices.push(text) },
+    )
+    expect(notices).toEqual([
+      expect.stringMatching(
+        /cannot use the fast path, because a node changed .*prototype\.last\. /,
+      ),
+    ])
+  })
 
   test('reports a node that exits', async () => {
     const { verdict, properties } = await resultOf(idNode('', 'process.exit(3)'))

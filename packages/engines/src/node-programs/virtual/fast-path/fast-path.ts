@@ -22,22 +22,21 @@ type Proceed = (run: TestRun) => Promise<boolean>
 
 /** Node.js reads these variables when a process starts. */
 const startUpVariables = /^(NODE_(?!ENV$)|UV_|TZ$|LANG$|LC_|OPENSSL_|SSL_)/
+const preload = /(^|\s)(-r|--(require|import|(experimental-)?loader))\b/
 /** Each failure costs the start of a process, so the fast path must complete this many runs for each but the first. */
 const runsPerFailure = 2
 
-/** @returns undefined if a node needs a process with options of its own */
-export function fastPathOf(
-  programs: ReadonlyMap<string, NodeProgram>,
-  groups: ProcessGroups,
-  settings: AdapterSettings,
-): FastPath | undefined {
-  const needsProcess = ({ launch }: NodeProgram) =>
-    launch.options.length > 0 || Object.keys(launch.env).some((name) => startUpVariables.test(name))
-  const hasPreload = /(^|\s)(-r|--(require|import|(experimental-)?loader))\b/.test(
-    process.env.NODE_OPTIONS ?? '',
-  )
-  if (hasPreload || [...programs.values()].some(needsProcess)) return undefined
-  return new FastPath(programs, groups, settings)
+/** Why the nodes need processes that start in their own way, if they do. */
+function startUpObstacle(programs: Iterable<NodeProgram>): string | undefined {
+  if (preload.test(process.env.NODE_OPTIONS ?? '')) return 'NODE_OPTIONS loads a module'
+  for (const { launch } of programs) {
+    const [setting] = [
+      ...launch.options,
+      ...Object.keys(launch.env).filter((name) => startUpVariables.test(name)),
+    ]
+    if (setting !== undefined) return `a node starts with ${setting}`
+  }
+  return undefined
 }
 
 /**
@@ -45,14 +44,17 @@ export function fastPathOf(
  * each node and two context switches per step. It only ever offers a run: a failure must be confirmed in processes.
  */
 export class FastPath {
+  /** Why it is no longer used, as a clause to follow "because". */
+  obstacle: string | undefined
   readonly #programs: ReadonlyMap<string, NodeProgram>
   readonly #groups: ProcessGroups
   readonly #settings: AdapterSettings
   #process: ReplayedProcess | undefined
-  #trust: 'unknown' | 'verified' | 'refuted' = 'unknown'
+  #isVerified = false
   #isSelfContained: boolean | undefined
   #completed = 0
   #failed = 0
+  #lastFailure: string | undefined
 
   constructor(
     programs: ReadonlyMap<string, NodeProgram>,
@@ -62,12 +64,12 @@ export class FastPath {
     this.#programs = programs
     this.#groups = groups
     this.#settings = settings
+    this.obstacle = startUpObstacle(programs.values())
   }
 
   /** Whether the next plan is worth a try. Without a reference, only a self-contained program is trusted. */
   isUsable(hasReference: boolean): boolean {
-    if (this.#trust === 'refuted' || this.#failed > 1 + this.#completed / runsPerFailure)
-      return false
+    if (this.obstacle !== undefined) return false
     if (hasReference) return true
     this.#isSelfContained ??= [...this.#programs.values()].every(isSelfContained)
     return this.#isSelfContained
@@ -75,17 +77,18 @@ export class FastPath {
 
   /** Repeats a run in processes, unless that has been done. @returns whether the trace was the same */
   async verify({ plan, traceHash }: Reference, proceed: Proceed): Promise<boolean> {
-    if (this.#trust === 'unknown') {
-      const run = await this.run(plan, proceed)
-      this.#trust = run?.trace.hash === traceHash ? 'verified' : 'refuted'
-      debuglog('quorate')(`the fast path is ${this.#trust} by seed ${plan.seed}`)
-    }
-    return this.#trust === 'verified'
+    if (this.#isVerified) return true
+    const run = await this.run(plan, proceed)
+    this.#isVerified = run?.trace.hash === traceHash
+    if (this.#isVerified) debuglog('quorate')(`the fast path is verified by seed ${plan.seed}`)
+    else if (run) this.refute()
+    else this.obstacle = this.#lastFailure
+    return this.#isVerified
   }
 
   /** A run in processes has contradicted the fast path. */
   refute(): void {
-    this.#trust = 'refuted'
+    this.obstacle = 'a seed gave another trace in one process'
   }
 
   /**
@@ -118,6 +121,10 @@ export class FastPath {
       if (!end || end.isSpent) await this.stop()
     }
     this.#failed += 1
+    this.#lastFailure =
+      child.reason ?? 'a node failed or spun, or wrote to the real standard output'
+    debuglog('quorate')(`seed ${plan.seed} left the fast path, because ${this.#lastFailure}`)
+    if (this.#failed > 1 + this.#completed / runsPerFailure) this.obstacle = this.#lastFailure
     return undefined
   }
 

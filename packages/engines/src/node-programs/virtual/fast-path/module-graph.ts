@@ -22,12 +22,16 @@ export class ModuleGraph {
   readonly #options: Options
   readonly #commonJs: CommonJsModules
   readonly #modules = new Map<string, vm.Module>()
+  readonly #required = new Map<string, unknown>()
   /** Two imports may share a module, which must not be linked twice at once. */
   #linking: Promise<unknown> = Promise.resolve()
 
   constructor(options: Options) {
     this.#options = options
-    this.#commonJs = new CommonJsModules(options, (specifier, url) => this.#import(specifier, url))
+    this.#commonJs = new CommonJsModules(options, {
+      import: (specifier, url) => this.#import(specifier, url),
+      require: (url) => cached(this.#required, url, () => this.#require(url)),
+    })
   }
 
   async runMain(script: string): Promise<void> {
@@ -54,6 +58,39 @@ export class ModuleGraph {
     await linked.catch((error) => giveUp(`a node could not import ${specifier}: ${error}`))
     await module.evaluate()
     return module
+  }
+
+  /** Where Node.js would throw an error, as for a cycle or a top-level `await`, this gives up. */
+  #require(url: string): unknown {
+    const failure = `a node required the ES module ${fileURLToPath(url)}`
+    if (!('hasAsyncGraph' in vm.SourceTextModule.prototype))
+      giveUp(`${failure}, for which the fast path needs Node.js 24.9 or later`)
+    const module = this.#moduleOf(url, url) as vm.SourceTextModule
+    try {
+      this.#linkNow(module, new Set())
+      if (module.status === 'unlinked') module.instantiate()
+      if (module.hasAsyncGraph()) giveUp(failure)
+      // Without a top-level `await`, it has run when this call returns.
+      module.evaluate().catch(() => {})
+    } catch (error) {
+      giveUp(`${failure}: ${String(error)}`)
+    }
+    return module.status === 'evaluated' ? requiredValue(module.namespace) : giveUp(failure)
+  }
+
+  #linkNow(module: vm.Module, seen: Set<vm.Module>): void {
+    if (
+      !(module instanceof vm.SourceTextModule) ||
+      module.status !== 'unlinked' ||
+      seen.has(module)
+    )
+      return
+    seen.add(module)
+    const imported = module.moduleRequests.map(({ specifier }) =>
+      this.#moduleOf(specifier, module.identifier),
+    )
+    module.linkRequests(imported)
+    for (const one of imported) this.#linkNow(one, seen)
   }
 
   #moduleOf(specifier: string, parentUrl: string): vm.Module {
@@ -95,4 +132,16 @@ function moduleWith(exports: unknown): vm.Module {
     for (const [name, value] of Object.entries(values)) module.setExport(name, value)
   })
   return module
+}
+
+/** What `require` makes of an ES module's exports, by the rules of Node.js. */
+function requiredValue(namespace: object): unknown {
+  if ('module.exports' in namespace) return namespace['module.exports']
+  if (!('default' in namespace) || '__esModule' in namespace) return namespace
+  const marked = Object.create(null, { [Symbol.toStringTag]: { value: 'Module' } })
+  for (const name of [...Object.keys(namespace), '__esModule'].sort()) {
+    const get = () => name === '__esModule' || Reflect.get(namespace, name)
+    Object.defineProperty(marked, name, { get, enumerable: true })
+  }
+  return marked
 }

@@ -57,7 +57,7 @@ export function requiredSource(path: string): Source {
     const source = importedSource(path)
     if (source.format !== 'module') return source
     const code = needsCompiling(path) && compileToCommonJs(path, readFileSync(path, 'utf8'))
-    return code ? { format: 'commonjs', code } : giveUp(`a node required the ES module ${path}`)
+    return code ? { format: 'commonjs', code } : source
   })
 }
 

@@ -19,6 +19,8 @@ const ignoredKeys = new Set<Key>([
   'globalAgent',
   // The virtual sockets replace it when the first HTTP server accepts a connection.
   '_storeHeader',
+  // The package deep-equal, which Koa loads, puts a function without state on `Object.keys`.
+  'shim',
 ])
 /** Reading these has an effect: it loads undici, or prints a warning. */
 const unreadGetters =
@@ -57,7 +59,7 @@ export class ObjectSnapshot {
     if (Object.getPrototypeOf(object) !== prototype) return `the prototype of ${path}`
     if (Object.isExtensible(object) !== isExtensible) return path
     for (const [key, before] of properties)
-      if (!isSame(before, Object.getOwnPropertyDescriptor(object, key)))
+      if (!isSameProperty(before, Object.getOwnPropertyDescriptor(object, key)))
         return `${path}.${String(key)}`
     for (const [key, value] of settings)
       if (!Object.is(Reflect.get(object, key), value)) return `${path}.${String(key)}`
@@ -82,8 +84,12 @@ export class ObjectSnapshot {
   }
 }
 
-function isSame(before: PropertyDescriptor, now: PropertyDescriptor | undefined): boolean {
-  if (now === undefined) return false
+/** Undefined stands for a property that does not exist. */
+export function isSameProperty(
+  before: PropertyDescriptor | undefined,
+  now: PropertyDescriptor | undefined,
+): boolean {
+  if (before === undefined || now === undefined) return before === now
   return Object.is(now.value, before.value) && now.get === before.get && now.set === before.set
 }
 

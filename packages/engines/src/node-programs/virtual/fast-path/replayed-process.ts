@@ -2,7 +2,6 @@ import type { ChildProcess } from 'node:child_process'
 import { extname } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fileURLToPath } from 'node:url'
-import { debuglog } from 'node:util'
 import { deserialize } from 'node:v8'
 import { EscapedAdapter, type LockstepProgram, type TestPlan } from '@quorate/core/maelstrom'
 import { isCheckout } from '../../../user-files/library-name.ts'
@@ -14,6 +13,7 @@ import { lineReader } from '../lockstep/wire-format.ts'
 import type { Entry, RunEnd, Setup } from './messages.ts'
 
 const worker = new URL(`./fast-path-worker${extname(import.meta.url)}`, import.meta.url)
+const maxStderrLength = 10_000
 const nodeOptions = [
   '--experimental-vm-modules',
   '--experimental-import-meta-resolve',
@@ -35,12 +35,12 @@ export class ReplayedProcess {
   readonly #lines: string[] = []
   #entries: Entry[] = []
   #isOver = false
+  #stderr = ''
   /** A process that sends nothing for this long has a node that spins, or waits for something real. */
   readonly #maxSilentSeconds: number
   #onChange: (() => void) | undefined
 
   constructor(groups: ProcessGroups, setup: Setup, settings: AdapterSettings) {
-    const log = debuglog('quorate')
     this.#groups = groups
     this.#maxSilentSeconds = settings.stepTimeoutMs / 1000
     this.#child = groups.spawn(
@@ -49,7 +49,7 @@ export class ReplayedProcess {
       setup.cwd,
       {
         env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, UV_THREADPOOL_SIZE: '1' },
-        stdio: ['ignore', 'pipe', log.enabled ? 'inherit' : 'ignore', 'pipe'],
+        stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       },
     )
     this.#pipe = this.#child.stdio[3] as Duplex | undefined
@@ -64,10 +64,18 @@ export class ReplayedProcess {
     this.#pipe?.write(`${JSON.stringify(setup)}\n`)
     // A node has bypassed `process.stdout`.
     this.#child.stdout?.on('data', () => void this.stop())
+    this.#child.stderr?.setEncoding('utf8').on('data', (text) => {
+      this.#stderr = (this.#stderr + text).slice(-maxStderrLength)
+    })
     this.#exited = new Promise<void>((resolve) => {
-      this.#child.on('error', () => resolve()).on('exit', () => resolve())
+      this.#child.on('error', () => resolve()).on('close', () => resolve())
     }).then(() => this.#end())
     this.program = this.#replayingProgram(settings)
+  }
+
+  /** Why the process has given up, if it has said so before `stop` resolved. */
+  get reason(): string | undefined {
+    return /^gave up: (.*)/m.exec(this.#stderr)?.[1]
   }
 
   /** The process begins to run the plan. */

@@ -7,13 +7,13 @@ import type { SystemHost } from '../javascript/system-host.ts'
 import type { NodeSettings } from '../lockstep/adapter.ts'
 import type { AdapterLink } from '../lockstep/remote-node.ts'
 import type { StepReport } from '../lockstep/step-report.ts'
-import { AddedGlobals } from './added-globals.ts'
 import { BuiltIns } from './built-ins.ts'
 import { giveUp } from './give-up.ts'
 import { Lookahead } from './lookahead.ts'
 import type { Setup } from './messages.ts'
 import type { ModuleGraph } from './module-graph.ts'
 import { OpenDescriptors, skipRealSyncs, trackDescriptors } from './open-descriptors.ts'
+import { OwnGlobals } from './own-globals.ts'
 import { ProcessProperties } from './process-properties.ts'
 import { replaceUndici } from './undici-instances.ts'
 
@@ -26,7 +26,7 @@ interface Tenant {
   readonly state: NodeState
   readonly lookahead: Lookahead
   readonly properties: ProcessProperties
-  readonly globals: AddedGlobals
+  readonly globals: OwnGlobals
   readonly descriptors: OpenDescriptors
   readonly directory: string
   readonly reportsFiles: boolean
@@ -119,7 +119,7 @@ export class SharedProcess {
     })
     this.#builtIns.protect()
     syncBuiltinESMExports()
-    AddedGlobals.takeBaseline()
+    OwnGlobals.takeBaseline()
   }
 
   #load(
@@ -134,7 +134,7 @@ export class SharedProcess {
     lookahead.catchUp(input)
     link.beginStep(input)
     const state = new NodeState(link, seed)
-    const globals = new AddedGlobals()
+    const globals = new OwnGlobals()
     const graph = new this.#Graph!({
       usesLoader,
       builtIn: (id) => this.#builtIns.get(id),
@@ -210,7 +210,7 @@ function harnessTenant(directory: string): Tenant {
     state: new NodeState(link, 0),
     lookahead: new Lookahead(() => {}),
     properties: new ProcessProperties([]),
-    globals: new AddedGlobals(),
+    globals: new OwnGlobals(),
     descriptors: new OpenDescriptors(),
     directory,
     reportsFiles: false,

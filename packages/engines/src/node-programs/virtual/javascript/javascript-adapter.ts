@@ -1,7 +1,7 @@
 import { extname } from 'node:path'
 import { ProcessGroups } from '../../process-groups.ts'
 import type { HostLaunch } from '../../systems/system-file.ts'
-import { type FastPath, fastPathOf } from '../fast-path/fast-path.ts'
+import { FastPath } from '../fast-path/fast-path.ts'
 import type { NodeProgram } from '../fast-path/messages.ts'
 import type { ScriptLaunch } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, HostSettings, Unsupported } from '../lockstep/adapter.ts'
@@ -19,7 +19,7 @@ const preload = new URL(`./javascript-preload${extname(import.meta.url)}`, impor
 export function javaScriptAdapter(
   launches: ScriptLaunch | ReadonlyMap<string, HostLaunch>,
   settings: AdapterSettings,
-): (Adapter & { readonly fastPath: FastPath | undefined }) | Unsupported {
+): (Adapter & { readonly fastPath: FastPath }) | Unsupported {
   if (process.getBuiltinModule === undefined) {
     const version = `Node.js ${process.versions.node}`
     return {
@@ -47,7 +47,7 @@ export function javaScriptAdapter(
     hasCheckedFileHooks ||= checksFileHooks
     return started.start({ ...node, checksFileHooks, host }, receive, 'bypassed process.stdout')
   }, settings)
-  const fastPath = fastPathOf(common ? new Map([['', common]]) : programs, groups, settings)
+  const fastPath = new FastPath(common ? new Map([['', common]]) : programs, groups, settings)
   return { program, fastPath, close: () => groups.close() }
 }
 
