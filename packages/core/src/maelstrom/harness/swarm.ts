@@ -19,6 +19,7 @@ import {
   latencyDistributions,
   numberOf,
   type TestSettings,
+  workloadNamed,
 } from './settings.ts'
 import { between, extraFaults, instantMicros, leader } from './swarm-extras.ts'
 import { stepTriggers, type TestFault } from './test-fault.ts'
@@ -77,7 +78,9 @@ export function drawSwarmPlan(
       ? extraFaults(nemesis, { nodes, nemeses: own.nemeses, others, endMicros }, ofKind)
       : []
   })
-  const drawn = [...others, ...extras]
+  const isSystem = workloadNamed(own.workload).system !== undefined
+  const hasResets = isSystem && basic.includes('partition') && seed % 4 === 2
+  const drawn = [...others, ...extras, ...(hasResets ? resets(own, endMicros, seed) : [])]
   return {
     ...plan,
     requests: outage ? requestsWith(outage, plan.requests, own.rate) : plan.requests,
@@ -124,6 +127,16 @@ function swarmFaults(
     else atMicros += calmMicros
   }
   return faults
+}
+
+/** A real server sees a reset whenever a client crashes, and a search does not crash clients. */
+function resets({ nodeIds }: TestSettings, endMicros: Micros, seed: number): TestFault[] {
+  const random = new Random(seed).split('reset')
+  return Array.from({ length: 3 }, () => ({
+    action: { kind: 'reset', target: { kind: 'nodes', nodes: [numberOf(random.pick(nodeIds))] } },
+    atMicros: between(random, endMicros / 4_000, endMicros / 1_000),
+    forMicros: undefined,
+  }))
 }
 
 function faultsOf(
