@@ -57,7 +57,6 @@ export function testText(finding: Finding): string {
   ])
   if (finding.isReplayable) lines.push(command('replay', finding.replay))
   if (shrunk) {
-    const plan = planRows(shrunk.run)
     const violation = firstViolation(shrunk.report)
     addAll(lines, [
       '',
@@ -65,8 +64,7 @@ export function testText(finding: Finding): string {
         'shrunk',
         `${sizeText(shown)} → ${sizeText(shrunk)}, in ${pluralize(shrunk.runs, 'run')}${shrunk.isMinimal ? '' : '; not yet minimal, see --shrink-seconds'}`,
       ),
-      ...timed(plan.slice(0, maxPlanRows)),
-      ...(plan.length > maxPlanRows ? [row('', `and ${plan.length - maxPlanRows} more`)] : []),
+      ...timed(planRows(shrunk.run, maxPlanRows)),
       row('', `× ${violation?.detail ?? violation?.name}`),
       ...modelSentences(shrunk).map((sentence) => row('', `${sentence}.`)),
       ...(finding.shrunkReplay ? [command('replay', finding.shrunkReplay)] : []),

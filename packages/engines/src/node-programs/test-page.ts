@@ -56,11 +56,7 @@ export function testPage(finding: Finding): string {
       title: 'The shrunk run',
       text: `From ${sizeText(shown)} to ${sizeText(shrunk)}. It still fails: ${[firstViolation(shrunk.report)?.detail, ...modelSentences(shrunk)].join('. ')}.`,
       content:
-        table(
-          'The shrunk run',
-          ['time', 'request or fault'],
-          planRows(shrunk.run).slice(0, maxRows),
-        ) +
+        table('The shrunk run', ['time', 'request or fault'], planRows(shrunk.run, maxRows)) +
         items([{ title: '', sentences: [], commands: [finding.shrunkReplay ?? finding.replay] }]),
     },
     ...anomalySections(shrunk ?? shown),

@@ -65,13 +65,9 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
     missedFaults,
     lostWrites,
   } = report
-  const failed = finding.seeds.filter(({ verdict }) => verdict !== 'held').map(({ seed }) => seed)
   const rows: (readonly [string, string] | false | undefined)[] = [
     run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
-    finding.seeds.length > 1 && [
-      'seeds',
-      `${finding.seeds.length - failed.length} of ${finding.seeds.length} held${failed.length > 0 ? `; not ${listed(failed)}` : ''}${failed.length > 0 && report.verdict === 'held' ? ', which exercised too little' : ''}. This is seed ${report.seed}`,
-    ],
+    finding.seeds.length > 1 && ['seeds', seedsText(finding)],
     [
       'operations',
       `${count(operations.invoked)}: ${count(operations.ok)} ok, ${count(operations.fail)} failed, ${count(operations.info)} unknown`,
@@ -109,15 +105,29 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
   return rows.filter((row) => row !== false && row !== undefined)
 }
 
+function seedsText({ seeds, shown: { report } }: Finding): string {
+  const seedsWith = (verdict: string) =>
+    seeds.filter((one) => one.verdict === verdict).map(({ seed }) => seed)
+  const [violated, inconclusive] = [seedsWith('violated'), seedsWith('inconclusive')]
+  const undecided = report.verdict === 'held' ? 'exercised too little' : 'had no verdict'
+  const parts = [
+    `${seedsWith('held').length} of ${seeds.length} held`,
+    violated.length > 0 && `${listed(violated)} failed`,
+    inconclusive.length > 0 && `${listed(inconclusive)} ${undecided}`,
+  ]
+  return `${parts.filter(Boolean).join('; ')}. This is seed ${report.seed}`
+}
+
 /** `server n0, n1; client n2`. */
 function hostsText(roles: ReadonlyMap<string, string>): string {
   const namesOf = (role: string) => [...roles.keys()].filter((name) => roles.get(name) === role)
   return [...new Set(roles.values())].map((role) => `${role} ${listed(namesOf(role))}`).join('; ')
 }
 
-function notReplayable({ isVirtual }: Finding): string {
+function notReplayable({ isVirtual, shown }: Finding): string {
+  const remedy = shown.run.workload.system ? '' : '. Confirm the result with --real-time'
   return isVirtual
-    ? 'not replayable: a second run of this seed was different, so something in the program escapes virtual time. Confirm the result with --real-time'
+    ? `not replayable: a second run of this seed was different, so something in the program escapes virtual time${remedy}`
     : 'not replayable: in real time, the seed fixes only the requests and the faults'
 }
 
@@ -187,7 +197,10 @@ function invokedRequests({ plan, clients }: TestRun): PlannedRequest[] {
 }
 
 export function sizeText({ run }: CheckedRun): string {
-  return `${pluralize(invokedRequests(run).length, 'request')}, ${pluralize(run.plan.faults.length, 'fault')}`
+  const { length } = invokedRequests(run)
+  const hasOnlyFinal = length === 0 && run.clients.history.some(({ isFinal }) => isFinal)
+  const requests = hasOnlyFinal ? 'only the final requests' : pluralize(length, 'request')
+  return `${requests}, ${pluralize(run.plan.faults.length, 'fault')}`
 }
 
 const secondsText = (micros: number) => `${(micros / 1e6).toFixed(3)} s`
@@ -199,8 +212,11 @@ function durationText({ action, atMicros, forMicros }: TestFault, endMicros: num
   return forMicros < 1_000 ? ', for an instant' : `, for ${secondsText(forMicros)}`
 }
 
-/** The faults, lost writes and requests of a run in the order of time, as a time and a sentence each. */
-export function planRows(run: TestRun): string[][] {
+/**
+ * The faults, lost writes and requests of a run in the order of time, as a time and a sentence each.
+ * If there are over `maxRows`, the faults are kept first, then the lost writes, and then the latest requests.
+ */
+export function planRows(run: TestRun, maxRows = Number.POSITIVE_INFINITY): string[][] {
   const { plan, nemesis } = run
   const { clients: nodeIds } = hostsOf(plan.settings)
   const ofDisks = nemesis.lostWrites.map(
@@ -216,9 +232,13 @@ export function planRows(run: TestRun): string[][] {
         historyWords({ type: 'invoke', node: nodeIds[client % nodeIds.length] ?? '', f, value }),
       ] as const,
   )
-  return [...ofFaults, ...ofDisks, ...ofRequests]
+  const others = [...ofFaults, ...ofDisks].slice(0, maxRows)
+  const firstRequest = Math.max(0, ofRequests.length - (maxRows - others.length))
+  const rows = [...others, ...ofRequests.slice(firstRequest)]
     .sort(([one], [other]) => one - other)
     .map(([micros, text]) => [secondsText(micros), text])
+  const leftOut = ofFaults.length + ofDisks.length + ofRequests.length - rows.length
+  return leftOut === 0 ? rows : [...rows, ['', `and ${leftOut} more`]]
 }
 
 /** The events of the history that show the first violation. */

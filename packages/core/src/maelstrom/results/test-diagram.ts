@@ -95,14 +95,18 @@ function drawEvents(
 
 const maxContextEvents = 6
 
-/** A system's traffic is dense, so the cause of a violation lies far back: in the last faults, and in what a program logged after them. */
+/** A system's traffic is dense, so the cause of a violation lies far back: in the last faults, the writes that they took, and what a program logged after them. */
 function contextOf(events: readonly TraceEvent[], end: number): number[] {
   const numbers = Array.from({ length: Math.min(end, events.length) }, (_, number) => number)
-  const faults = numbers.filter((number) => events[number]?.fault).slice(-maxContextEvents)
-  const logged = numbers.filter((number) => number > (faults[0] ?? end) && events[number]?.log)
+  const starts = numbers.filter((number) => events[number]?.fault && !events[number].isEnd)
+  const since = numbers.slice(starts.slice(-maxContextEvents)[0] ?? end)
+  const faults = since.filter((number) => events[number]?.fault)
+  const lostWrites = since.filter((number) => events[number]?.note).slice(-maxContextEvents)
+  const logged = since.filter((number) => events[number]?.log)
   const distinct = new Map(logged.toReversed().map((number) => [events[number]?.log, number]))
   return [
     ...faults,
+    ...lostWrites,
     ...[...distinct.values()].sort((one, other) => one - other).slice(0, maxContextEvents),
   ]
 }

@@ -152,8 +152,8 @@ function compiledModel(
       if (next === undefined || (Array.isArray(next) && next.length === 2)) return next
       throw new Error('it must return [state, reply], or undefined if the request has to wait')
     })
-  const partition: typeof model.partition = (request) =>
-    guarded('model.partition', () => model.partition?.(request))
+  const partition: typeof model.partition =
+    model.partition && ((request) => guarded('model.partition', () => model.partition?.(request)))
   const codec = {
     commandKey: (request: unknown) => canonicalText(request as Json),
     commandWords(request: unknown) {
@@ -167,6 +167,7 @@ function compiledModel(
   }
   return guarded(
     'model.initial',
-    () => new CompiledModel({ initial: model.initial, step, partition }, codec),
+    () =>
+      new CompiledModel({ initial: model.initial, step, ...(partition && { partition }) }, codec),
   )
 }

@@ -123,6 +123,23 @@ test('a paused server reads what has arrived meanwhile as one chunk', async () =
   )
 })
 
+test('a search finds a server that has no listener for the errors of its sockets', async () => {
+  const members = `roles: { server: { async start({ port }) {
+      (await import('node:net')).createServer((socket) => socket.resume()).listen(port)
+    } } }, model: undefined, clients: 1,
+    async client({ server }) {
+      const socket = (await import('node:net')).connect(server.port).on('error', () => {})
+      return { add: () => void socket.write('+'), read() {} }
+    }`
+  const search = { timeLimit: 2, testCount: 2, threads: 1, shrink: false }
+  const result = await testProgram({
+    system: counter({ members }),
+    nemesis: ['partition'],
+    ...search,
+  })
+  expect(result).toMatchObject({ seed: 2, exceptions: [{ text: 'Error: read ECONNRESET' }] })
+})
+
 test('a wrong port is named, and the faults are not blamed', async () => {
   const members =
     "client: () => ({ add: () => call(3000, '/add'), read: () => call(3000, '/read') })"
@@ -165,6 +182,7 @@ test.for([
     'client: () => ({ add() {} }), readOnly: []',
     "a request of the type 'read', but the functions of its client are add",
   ],
+  ['client() {}', 'got no object from client()'],
   ["readOnly: ['raed']", 'has no function raed in its client'],
   [
     "async client() { new (await import('node:worker_threads')).Worker('') }",

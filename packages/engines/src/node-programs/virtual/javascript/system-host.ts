@@ -102,6 +102,10 @@ export class SystemHost {
       const { default: system } = exported as { default: System }
       await system.roles[context.role]?.start?.(context)
       if (isClient) this.#client = await system.client(context)
+      if (isClient && Object(this.#client) !== this.#client)
+        this.#link.stop(
+          'got no object from client(): return one with a function for each type of request',
+        )
       const unknown =
         isClient && system.readOnly?.find((type) => typeof this.#client?.[type] !== 'function')
       if (unknown)

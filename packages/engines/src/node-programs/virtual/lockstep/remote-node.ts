@@ -98,7 +98,7 @@ class RemoteNode implements LockstepNode {
     if (this.#secondsInStep++ * 1000 < this.#stepTimeoutMs) return
     const failure =
       `ran for ${this.#stepTimeoutMs / 1000} s of real time without waiting for a message or a timer: ` +
-      'look for an endless loop or a blocking call, or try --real-time'
+      'look for an endless loop or a blocking call. With --bin, you can also try --real-time'
     this.#link.flush?.()
     this.#end({ failure }, true)
   }
