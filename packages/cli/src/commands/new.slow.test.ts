@@ -48,12 +48,13 @@ test('a node is not written in an unknown language, or over an existing file', a
   })
 })
 
-test.for(['register', 'lease-lock', 'broadcast'])(
+// lease-lock-tutorial.slow.test.ts checks the third example.
+test.for(['register', 'broadcast'])(
   'a copy of the example %s holds, with a world that is explored in full',
   async (example) => {
     const folder = temporaryFolder()
     await quorateIn(folder, 'new', 'mine', '--example', example)
-    const flags = ['--steps', '200000', '--threads', '1']
+    const flags = ['--steps', '20000', '--threads', '1']
     const { stdout } = await quorateIn(folder, 'check', './mine.ts', ...flags)
     expect(stdout).toMatch(/^✓ held.*: mine broke none .*\n.* every interleaving in [1-9]/)
   },

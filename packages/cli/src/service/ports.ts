@@ -66,7 +66,7 @@ async function automaticPeerPorts(
   return peerPorts
 }
 
-export async function isFreePort(port: number): Promise<boolean> {
+async function isFreePort(port: number): Promise<boolean> {
   const server = createServer()
   try {
     await once(server.listen(port, '127.0.0.1'), 'listening')
