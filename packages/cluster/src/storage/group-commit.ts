@@ -28,6 +28,8 @@ export abstract class GroupCommit {
   readonly #pending: Uint8Array[] = []
   #pendingBytes = 0
   #hasFailed = false
+  /** Whether `commitSoon` was called after the last batch began. */
+  #isWriteWanted = false
   #closed: Promise<void> | undefined
   #commit: Promise<void> | undefined
 
@@ -80,7 +82,9 @@ export abstract class GroupCommit {
 
   /** Calls `write` soon, even if no record is waiting. */
   protected commitSoon(): void {
-    if (!this.#closed) this.#commit ??= this.#commitAll()
+    if (this.#closed) return
+    this.#isWriteWanted = true
+    this.#commit ??= this.#commitAll()
   }
 
   /** Whether the next batch must hold all waiting records, as before a checkpoint. */
@@ -98,8 +102,9 @@ export abstract class GroupCommit {
       do {
         // Other events of this turn may append more records: wait for them.
         await new Promise(setImmediate)
+        this.#isWriteWanted = false
         if (!this.#hasFailed) await this.#commitBatch()
-      } while (this.#pending.length > 0 && !this.#hasFailed)
+      } while ((this.#pending.length > 0 || this.#isWriteWanted) && !this.#hasFailed)
     } catch (error) {
       this.fail(error)
     }

@@ -1,10 +1,11 @@
 import { appendFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { ListLog } from '../testing/list-log.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
-import { Disk } from './disk.ts'
+import { Disk, DiskFile } from './disk.ts'
 import { LogDamageError } from './log-format.ts'
+import type { SegmentedLog } from './segmented-log.ts'
 
 const options = { isSegmented: true, checkpointBytes: 100 }
 const records = ['x'.repeat(100), 'a', 'b', 'c']
@@ -101,4 +102,32 @@ test('records become durable while a checkpoint is still being written', async (
   release()
   await log.close()
   expect(readdirSync(directory)).toEqual(files)
+})
+
+test('damage that is found during a write is repaired, although no other write follows', async () => {
+  const directory = await writtenLog()
+  const log = await ListLog.open(directory, { isSegmented: true })
+  const checkpoint = join(directory, files[0])
+  writeFileSync(checkpoint, 'damaged')
+  const { sync } = DiskFile.prototype
+  let finishWrite: (() => void) | undefined
+  const spy = vi.spyOn(DiskFile.prototype, 'sync')
+  onTestFinished(() => spy.mockRestore())
+  spy.mockImplementationOnce(async function (this: DiskFile) {
+    await new Promise<void>((resolve) => {
+      finishWrite = resolve
+    })
+    await sync.call(this)
+  })
+  log.append('d')
+  await vi.waitUntil(() => finishWrite, { timeout: 60_000, interval: 1 })
+  const reported: string[] = []
+  await (log.opened as SegmentedLog).scrub((path) => {
+    reported.push(path)
+    finishWrite?.()
+  })
+  await log.close()
+  const reopened = await ListLog.open(directory, options)
+  expect([reported, reopened.records]).toEqual([[checkpoint], [...records, 'd']])
+  await reopened.close()
 })
