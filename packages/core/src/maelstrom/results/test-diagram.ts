@@ -95,7 +95,7 @@ function drawEvents(
 
 const maxContextEvents = 6
 
-/** A system's traffic is dense, so the cause of a violation lies far back: in the last faults, the writes that they took, and what a program logged after them. */
+/** A system's traffic is dense, so the cause of a violation lies far back: in the last faults, the lost writes, and the log lines that followed. */
 function contextOf(events: readonly TraceEvent[], end: number): number[] {
   const numbers = Array.from({ length: Math.min(end, events.length) }, (_, number) => number)
   const starts = numbers.filter((number) => events[number]?.fault && !events[number].isEnd)

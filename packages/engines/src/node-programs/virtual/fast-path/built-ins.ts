@@ -82,7 +82,7 @@ export class BuiltIns {
     for (const key of Object.keys(module))
       if (forbiddenFunctions[name]?.test(key)) forbid(module, key)
     this.#snapshot.add(module, name)
-    // Its default options are behind a getter, and the snapshot reads only those of a root.
+    // `inspect.defaultOptions` is a getter, and the snapshot reads getters only on the objects that are added directly.
     if (name === 'util') this.#snapshot.add(Reflect.get(module, 'inspect'), 'util.inspect')
     this.#modules.set(name, module)
     return module

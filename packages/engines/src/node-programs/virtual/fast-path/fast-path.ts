@@ -26,7 +26,7 @@ const preload = /(^|\s)(-r|--(require|import|(experimental-)?loader))\b/
 /** Each failure costs the start of a process, so the fast path must complete this many runs for each but the first. */
 const runsPerFailure = 2
 
-/** Why the nodes need processes that start in their own way, if they do. */
+/** Finds an option or a variable that takes effect only when a process starts, which rules out the fast path. */
 function startUpObstacle(programs: Iterable<NodeProgram>): string | undefined {
   if (preload.test(process.env.NODE_OPTIONS ?? '')) return 'NODE_OPTIONS loads a module'
   for (const { launch } of programs) {

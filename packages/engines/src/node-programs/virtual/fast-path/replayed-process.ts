@@ -73,7 +73,7 @@ export class ReplayedProcess {
     this.program = this.#replayingProgram(settings)
   }
 
-  /** Why the process has given up, if it has said so before `stop` resolved. */
+  /** Why the process gave up, if it printed a reason. Read this after `stop` has resolved. */
   get reason(): string | undefined {
     return /^gave up: (.*)/m.exec(this.#stderr)?.[1]
   }

@@ -221,7 +221,7 @@ function splitWholeWrites(): void {
   Object.assign(fs, { writeFile: viaDescriptor })
 }
 
-/** On Windows, some paths come with the prefix of a namespace, so all get it. */
+/** On Windows, Node.js gives some paths a namespace prefix. Adding it to all of them makes them comparable. */
 function absolute(path: Path): string {
   return toNamespacedPath(resolve(String(path)))
 }
