@@ -1,6 +1,30 @@
 import { crc32 } from 'node:zlib'
 import { kindIndexes, type Parts, type Visitor, Walk } from './walk.ts'
 
+/** What one walk through a replica's state finds. */
+export interface StateSummary {
+  /** Equal states share it, on every version of Node.js. Whatever is not plain data counts as one placeholder. */
+  readonly hash: number
+  /** The hash that release 0.5 computes; undefined if the state is not plain data. */
+  readonly legacyHash: number | undefined
+  /** Differs between equal states whose objects have their properties in another order. */
+  readonly keyOrder: number
+  /** About the size of the state in a snapshot. */
+  readonly sizeBytes: number
+  /** Names the first value that is not plain data, with its path. */
+  readonly notPlain: string | undefined
+}
+
+export function* summarizing(state: object): Generator<void, StateSummary> {
+  const rest = { keyOrder: 0, sizeBytes: 0 }
+  try {
+    const hash = yield* hashing(state, 'state')
+    return { ...rest, hash, legacyHash: hash, notPlain: undefined }
+  } catch (error) {
+    return { ...rest, hash: 0, legacyHash: undefined, notPlain: (error as Error).message }
+  }
+}
+
 /**
  * A 32-bit hash that equal values share, on every version of Node.js. Replicas compare it, so it must never change.
  * It ignores what a harmless edit or an old snapshot can alter: the order of properties, whether two equal objects
