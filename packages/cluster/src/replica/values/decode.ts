@@ -1,7 +1,8 @@
 import { DecodeError, Reader } from '@quorate/core/model'
 import { encoding, locks, tags } from './encode.ts'
+import { type Kind, kindIndexes, kinds } from './parts.ts'
+import { urlOf } from './url.ts'
 import { minNativeTextLength } from './value-writer.ts'
-import { type Kind, kindIndexes, kinds } from './walk.ts'
 
 /** An object whose items are being read. */
 interface Frame {
@@ -194,9 +195,20 @@ function emptyOf(kind: Kind, length: number): object {
 function fromPrimitives(kind: Kind, [value, flags, lastIndex]: unknown[]): object {
   if (kind === 'RegExp')
     return Object.assign(new RegExp(value as string, flags as string), { lastIndex })
-  if (kindIndexes[kind] >= kindIndexes.Duration)
-    return Reflect.get(globalThis, 'Temporal')[kind].from(value)
+  if (kind === 'URL') return urlOf(value as string)
+  if (kindIndexes[kind] >= kindIndexes.Duration) return temporalOf(kind, value as string)
   return kindIndexes[kind] >= kindIndexes.Number
     ? Object(value)
     : new (Reflect.get(globalThis, kind))(value)
+}
+
+function temporalOf(kind: Kind, text: string): object {
+  const type = Reflect.get(globalThis, 'Temporal')[kind]
+  try {
+    return type.from(text)
+  } catch (error) {
+    if (kind !== 'ZonedDateTime') throw error
+    // The writer's time zone database gave another offset. The instant is what must survive.
+    return type.from(text, { offset: 'use' })
+  }
 }

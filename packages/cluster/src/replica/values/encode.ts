@@ -1,6 +1,7 @@
 import { Numbering } from './numbering.ts'
+import { kindIndexes, type Parts } from './parts.ts'
 import { ValueWriter } from './value-writer.ts'
-import { kindIndexes, type Parts, type Visitor, Walk } from './walk.ts'
+import { type Visitor, Walk } from './walk.ts'
 
 // An encoding is the values in the order of a walk, each behind a tag, and then the binary arrays that share memory.
 // It ends with the length of that list, in four bytes.
@@ -52,7 +53,7 @@ class Encoder implements Visitor {
   #views: Map<ArrayBufferLike, View[]> | undefined
   #depth = 0
 
-  primitive(value: unknown): void {
+  primitive(value: unknown): undefined {
     const writer = this.#writer
     if (typeof value === 'string') {
       const isWellFormed = value.isWellFormed()
@@ -81,7 +82,7 @@ class Encoder implements Visitor {
     return true
   }
 
-  open({ object, kind, keys, items, bytes }: Parts): void {
+  open({ object, kind, keys, items, bytes }: Parts): undefined {
     const writer = this.#writer
     const id = this.#objects.add(object)
     const lock = Object.isExtensible(object)
@@ -100,7 +101,7 @@ class Encoder implements Visitor {
       (kind === 'RegExp' && items[2] !== 0)
     )
       this.#fitsLegacy = false
-    if (bytes) return this.#binary(id, bytes, kind === 'Buffer')
+    if (bytes) return void this.#binary(id, bytes, kind === 'Buffer')
     writer.natural(items.length)
     if (kind === 'sparse') writer.natural((object as unknown[]).length)
     if (keys) for (const key of keys) this.#key(key)

@@ -1,6 +1,8 @@
+import { withoutPauses } from '@quorate/core/machines'
 import { parse } from 'devalue'
 import { Numbering } from './numbering.ts'
-import { partsOf } from './walk.ts'
+import { partsOf } from './parts.ts'
+import { urlOf } from './url.ts'
 
 // devalue's format is a JSON array of all values, in which objects and arrays refer to their items by index. Most
 // commands have only JSON's types, and for those this file writes and reads the same text several times faster.
@@ -36,7 +38,8 @@ function flatten(value: unknown, flat: unknown[], seen: Numbering<unknown>, dept
   const index = seen.add(value)
   flat.push(value)
   if (!isObject) return index
-  const parts = partsOf(value)
+  const listing = partsOf(value)
+  const parts = typeof listing === 'string' || 'kind' in listing ? listing : withoutPauses(listing)
   if (typeof parts === 'string' || depth > maxDepth || !Object.isExtensible(value))
     return unsupported
   const { kind, keys, items } = parts
@@ -60,10 +63,12 @@ function isJsonPrimitive(value: unknown): boolean {
   return typeof value === 'boolean' || value === null
 }
 
-/** What devalue's `parse` returns or throws. */
+/** What devalue's `parse` returns or throws, except that it reads the URLs of every version of Node.js. */
 export function parseFlat(text: string): unknown {
   const flat: unknown = JSON.parse(text)
-  return Array.isArray(flat) && flat.length > 0 && link(flat) ? flat[0] : parse(text)
+  return Array.isArray(flat) && flat.length > 0 && link(flat)
+    ? flat[0]
+    : parse(text, { URL: urlOf })
 }
 
 /** Replaces each index by its value, in place. @returns false if some value has none of JSON's types */

@@ -1,5 +1,21 @@
 import { crc32 } from 'node:zlib'
-import { kindIndexes, type Parts, type Visitor, Walk } from './walk.ts'
+import { CyclicGraph } from './cyclic-graph.ts'
+import { hashOfText, mix, mixFully, mixText } from './murmur.ts'
+import { Numbering } from './numbering.ts'
+import {
+  kindIndexes,
+  type Listing,
+  named,
+  type Parts,
+  propertiesOf,
+  replacedPrototype,
+} from './parts.ts'
+import { SizeEstimate } from './size.ts'
+import { bytesPerStep, itemsPerStep, piecesOfText, type Steps } from './steps.ts'
+import { comparableHref } from './url.ts'
+import { type Visitor, Walk } from './walk.ts'
+
+export { mix }
 
 /** What one walk through a replica's state finds. */
 export interface StateSummary {
@@ -15,111 +31,231 @@ export interface StateSummary {
   readonly notPlain: string | undefined
 }
 
-export function* summarizing(state: object): Generator<void, StateSummary> {
-  const rest = { keyOrder: 0, sizeBytes: 0 }
-  try {
-    const hash = yield* hashing(state, 'state')
-    return { ...rest, hash, legacyHash: hash, notPlain: undefined }
-  } catch (error) {
-    return { ...rest, hash: 0, legacyHash: undefined, notPlain: (error as Error).message }
-  }
+/**
+ * Replicas compare the hashes and save them, so they must never change. `hash` ignores what a harmless edit, a
+ * snapshot or another version of Node.js can alter: the order of properties, whether two equal objects are one,
+ * whether they are frozen, whether bytes are a Buffer, the bits of a NaN, and how a URL is escaped.
+ */
+export function* summarizing(state: object): Steps<StateSummary> {
+  const hasher = new Hasher()
+  for (const walk = new Walk(state, 'state', hasher); walk.step(); ) yield
+  return yield* hasher.finishing()
 }
 
-/**
- * A 32-bit hash that equal values share, on every version of Node.js. Replicas compare it, so it must never change.
- * It ignores what a harmless edit or an old snapshot can alter: the order of properties, whether two equal objects
- * are one, whether they are frozen, and whether bytes are a Buffer.
- * @throws BadRequestError if the value is not plain data
- */
-export function* hashing(value: unknown, name: string): Generator<void, number> {
+/** The hash of release 0.5. @throws BadRequestError if the value is not plain data */
+export function* hashing(value: unknown, name: string): Steps<number> {
   const hasher = new Hasher()
   for (const walk = new Walk(value, name, hasher); walk.step(); ) yield
-  return hasher.result >>> 0
+  if (hasher.refusal) throw hasher.refusal
+  return (yield* hasher.finishing()).legacyHash as number
 }
 
-/** One round of MurmurHash3. */
-export function mix(hash: number, word: number): number {
-  const spread = Math.imul(word, 0xcc9e2d51)
-  const mixed = hash ^ Math.imul((spread << 15) | (spread >>> 17), 0x1b873593)
-  return (Math.imul((mixed << 13) | (mixed >>> 19), 5) + 0xe6546b64) | 0
+/** Each sort of value starts its hash from another number. An object starts from `firstKind` plus its kind. */
+// biome-ignore format: one line
+const seeds = { text: 1, other: 2, number: 3, cycle: 4, key: 5, edge: 6, notPlain: 7, firstKind: 16 }
+
+/** The hashes of an open object, as far as its items have been visited. */
+interface Frame {
+  readonly parts: Parts
+  readonly id: number
+  hash: number
+  legacyHash: number
+  keyOrder: number
+  reachesCycle: boolean
 }
 
-function hashOfText(text: string, seed: number): number {
-  const { length } = text
-  let hash = mix(seed, length)
-  for (let i = 0; i < length; i += 1) hash = mix(hash, text.charCodeAt(i))
-  return hash
+/** In place of the depth of an object that is no longer open. */
+const closed = -1
+const closedAndReachesCycle = -2
+
+class Hasher implements Visitor {
+  refusal: Error | undefined
+  #isSubstituteNext = false
+  readonly #open: Frame[] = []
+  #root = { hash: 0, legacyHash: 0, keyOrder: 0 }
+  readonly #size = new SizeEstimate()
+  readonly #graph = new CyclicGraph()
+  readonly #ids = new Numbering<object>()
+  // These are by id. An object for each would be more work for the garbage collector.
+  readonly #depths: number[] = []
+  readonly #hashes: number[] = []
+  readonly #legacyHashes: number[] = []
+  readonly #keyOrders: number[] = []
+
+  primitive(value: unknown): Steps | undefined {
+    if (typeof value === 'string' && value.length > bytesPerStep) return this.#longText(value)
+    const hash = hashOfPrimitive(value)
+    this.#size.primitive(value)
+    this.#add(hash, hash, 0)
+    return undefined
+  }
+
+  *#longText(text: string): Steps {
+    let hash = mix(seeds.text, text.length)
+    for (const piece of piecesOfText(text)) {
+      hash = mixText(hash, piece)
+      this.#size.primitive(piece)
+      yield
+    }
+    this.#add(hash, hash, 0)
+  }
+
+  repeats(object: object): boolean {
+    const id = this.#ids.numberOf(object)
+    if (id < 0) return false
+    this.#size.repeat(id)
+    this.#addObject(id)
+    return true
+  }
+
+  notPlain(value: object, what: string, refusal: () => Error): Listing {
+    this.refusal ??= refusal()
+    this.#isSubstituteNext = true
+    // One key '__proto__' must not hide all other entries of a table from the comparison.
+    if (what !== replacedPrototype) return named(value, 'Object', [], [])
+    return propertiesOf(value, Array.isArray(value) ? 'sparse' : 'Object')
+  }
+
+  open(parts: Parts): Steps | undefined {
+    const { object, kind, keys, bytes, items } = parts
+    const size = kind === 'sparse' ? (object as unknown[]).length : (bytes ?? items).length
+    const seed = this.#isSubstituteNext
+      ? seeds.notPlain
+      : seeds.firstKind + kindIndexes[kind === 'Buffer' ? 'Uint8Array' : kind]
+    this.#isSubstituteNext = false
+    const hash = mix(seed, size)
+    const id = this.#ids.add(object)
+    const frame = { parts, id, hash, legacyHash: hash, keyOrder: 0, reachesCycle: false }
+    this.#depths.push(this.#open.length)
+    this.#hashes.push(0)
+    this.#legacyHashes.push(0)
+    this.#keyOrders.push(0)
+    this.#open.push(frame)
+    this.#size.object(parts)
+    if (bytes?.length) {
+      const steps = hashingBytes(frame, bytes)
+      return steps.next().done ? undefined : steps
+    }
+    if (keys && keys.length > itemsPerStep) return this.#manyKeys(keys)
+    if (keys) for (const key of keys) this.#size.key(key)
+    return undefined
+  }
+
+  *#manyKeys(keys: readonly string[]): Steps {
+    for (let i = 0; i < keys.length; i += 1) {
+      this.#size.key(keys[i] as string)
+      if ((i + 1) % itemsPerStep === 0) yield
+    }
+  }
+
+  close(parts: Parts): void {
+    const { id, hash, legacyHash, keyOrder, reachesCycle } = this.#open.pop() as Frame
+    const text = comparableTextOf(parts)
+    this.#hashes[id] =
+      text === undefined ? hash : hashOfText(text, seeds.firstKind + kindIndexes[parts.kind])
+    this.#legacyHashes[id] = legacyHash
+    // With the hash in it, this tells apart the vertices that the hash does, and the graph is refined as quickly.
+    this.#keyOrders[id] = mix(keyOrder, this.#hashes[id] as number)
+    this.#depths[id] = reachesCycle ? closedAndReachesCycle : closed
+    if (reachesCycle) this.#graph.vertices.push(id)
+    this.#addObject(id)
+  }
+
+  *finishing(): Steps<StateSummary> {
+    const isCyclic = this.#graph.vertices.length > 0
+    const hash = isCyclic ? yield* this.#graph.hashing(this.#hashes) : this.#root.hash
+    const keyOrder = isCyclic ? yield* this.#graph.hashing(this.#keyOrders) : this.#root.keyOrder
+    return {
+      hash: hash >>> 0,
+      legacyHash: this.refusal ? undefined : this.#root.legacyHash >>> 0,
+      keyOrder: keyOrder >>> 0,
+      sizeBytes: this.#size.bytes,
+      notPlain: this.refusal?.message,
+    }
+  }
+
+  #addObject(id: number): void {
+    const depth = this.#depths[id] as number
+    const legacyHash =
+      depth < 0 ? (this.#legacyHashes[id] as number) : mix(seeds.cycle, this.#open.length - depth)
+    if (depth === closed) {
+      this.#add(this.#hashes[id] as number, legacyHash, this.#keyOrders[id] as number)
+      return
+    }
+    const label = this.#add(seeds.cycle, legacyHash, 0)
+    const top = this.#open.at(-1)
+    if (!top) return
+    top.reachesCycle = true
+    this.#graph.addEdge(top.id, mixFully(seeds.edge, label), id)
+  }
+
+  /** Adds an item to the innermost open object. @returns the hash of the item's key, or its index */
+  #add(hash: number, legacyHash: number, keyOrder: number): number {
+    const top = this.#open.at(-1)
+    if (!top) {
+      this.#root = { hash, legacyHash, keyOrder }
+      return 0
+    }
+    const { keys, next } = top.parts
+    if (!keys) {
+      top.hash = mix(top.hash, hash)
+      top.legacyHash = mix(top.legacyHash, legacyHash)
+      top.keyOrder = mix(top.keyOrder, keyOrder)
+      return next - 1
+    }
+    const key = keys[next - 1] as string
+    const label = hashOfText(key, seeds.key)
+    // A sum does not depend on the order of the properties.
+    top.hash = (top.hash + mixFully(label, hash)) | 0
+    top.legacyHash = (top.legacyHash + hashOfText(key, mix(seeds.key, legacyHash))) | 0
+    top.keyOrder = mix(mix(top.keyOrder, label), keyOrder)
+    return label
+  }
 }
 
 const float = new Float64Array(1)
 const words = new Int32Array(float.buffer)
 
-const maxLeafItems = 16
-const maxLeafTextLength = 256
-
-/**
- * Such an object is in no cycle, and is hashed again wherever it repeats. Most objects of a large state are like
- * that, and remembering them would cost more than hashing them.
- */
-function isSmallLeaf({ items, bytes }: Parts): boolean {
-  if (bytes || items.length > maxLeafItems) return false
-  for (const item of items) {
-    if (typeof item === 'object' && item !== null) return false
-    if (typeof item === 'string' && item.length > maxLeafTextLength) return false
-  }
-  return true
+function hashOfPrimitive(value: unknown): number {
+  if (typeof value === 'string') return hashOfText(value, seeds.text)
+  // NaN has many bit patterns.
+  if (typeof value !== 'number' || Number.isNaN(value))
+    return hashOfText(String(value), seeds.other)
+  float[0] = value
+  return mix(mix(seeds.number, words[0] as number), words[1] as number)
 }
 
-class Hasher implements Visitor {
-  result = 0
-  readonly #open: Parts[] = []
-  readonly #hashes: number[] = []
-  /** The hash of a finished object, or the depth of an open one in an array. */
-  readonly #known = new Map<object, number | [depth: number]>()
-
-  primitive(value: unknown): void {
-    if (typeof value === 'string') return this.#add(hashOfText(value, 1))
-    // NaN has many bit patterns.
-    if (typeof value !== 'number' || Number.isNaN(value))
-      return this.#add(hashOfText(String(value), 2))
-    float[0] = value
-    this.#add(mix(mix(3, words[0] as number), words[1] as number))
+function* hashingBytes(frame: Frame, bytes: Uint8Array): Steps {
+  const { object, kind } = frame.parts
+  const floats = kind.startsWith('Float') ? (object as Float64Array) : undefined
+  let checksum = 0
+  let legacyChecksum = 0
+  for (let start = 0; start < bytes.length; start += bytesPerStep) {
+    if (start > 0) yield
+    const piece = bytes.subarray(start, start + bytesPerStep)
+    legacyChecksum = crc32(piece, legacyChecksum)
+    checksum = floats ? crc32(withOneNaN(piece, floats, start), checksum) : legacyChecksum
   }
+  frame.hash = mix(frame.hash, checksum)
+  frame.legacyHash = mix(frame.legacyHash, legacyChecksum)
+}
 
-  repeats(object: object): boolean {
-    const known = this.#known.get(object)
-    if (known === undefined) return false
-    this.#add(typeof known === 'number' ? known : mix(4, this.#open.length - known[0]))
-    return true
-  }
+/** The bytes of `floats` from `start` on, with all bits set in each NaN. */
+function withOneNaN(piece: Uint8Array, floats: Float64Array, start: number): Uint8Array {
+  const width = floats.BYTES_PER_ELEMENT
+  const elements = floats.subarray(start / width, (start + piece.length) / width)
+  if (!elements.includes(Number.NaN)) return piece
+  const copy = piece.slice()
+  for (let i = 0; i < elements.length; i += 1)
+    if (Number.isNaN(elements[i])) copy.fill(0xff, i * width, (i + 1) * width)
+  return copy
+}
 
-  open(parts: Parts): void {
-    const { object, kind, bytes, items } = parts
-    if (!isSmallLeaf(parts)) this.#known.set(object, [this.#open.length])
-    this.#open.push(parts)
-    const size = kind === 'sparse' ? (object as unknown[]).length : (bytes ?? items).length
-    const hash = mix(16 + kindIndexes[kind === 'Buffer' ? 'Uint8Array' : kind], size)
-    this.#hashes.push(bytes?.length ? mix(hash, crc32(bytes)) : hash)
-  }
-
-  close(parts: Parts): void {
-    this.#open.pop()
-    const hash = this.#hashes.pop() as number
-    if (!isSmallLeaf(parts)) this.#known.set(parts.object, hash)
-    this.#add(hash)
-  }
-
-  #add(hash: number): void {
-    const top = this.#open.length - 1
-    if (top < 0) {
-      this.result = hash
-      return
-    }
-    const { keys, next } = this.#open[top] as Parts
-    const before = this.#hashes[top] as number
-    // A sum does not depend on the order of the properties.
-    this.#hashes[top] = keys
-      ? (before + hashOfText(keys[next - 1] as string, mix(5, hash))) | 0
-      : mix(before, hash)
-  }
+/** What to hash in place of the items, for the kinds whose text depends on the version of Node.js. */
+function comparableTextOf({ object, kind, items }: Parts): string | undefined {
+  if (kind === 'URL') return comparableHref(items[0] as string)
+  if (kind !== 'ZonedDateTime') return undefined
+  // The local time and the offset come from the time zone database.
+  const { epochNanoseconds, timeZoneId, calendarId } = object as Record<string, unknown>
+  return `${epochNanoseconds} ${timeZoneId} ${calendarId}`
 }

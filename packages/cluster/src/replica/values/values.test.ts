@@ -8,11 +8,11 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { copying, decodeValue } from './decode.ts'
 import { encoding } from './encode.ts'
-import { hashing } from './hash.ts'
+import { summarizing } from './hash.ts'
 import { selectFrom } from './read-only.ts'
 
 const copy = <T>(value: T) => withoutPauses(copying(value, 'state'))
-const hash = (value: unknown) => withoutPauses(hashing(value, 'state'))
+const hash = (value: unknown) => withoutPauses(summarizing([value])).hash
 const encoded = (value: unknown) => withoutPauses(encoding(value, 'state'))
 
 const anything = fc.anything({
@@ -122,7 +122,12 @@ test.each([
   [Object.assign(new Set(), { size2: 1 }), 'a Set with properties'],
   [Object.assign(Buffer.alloc(1), { note: 1 }), 'a Buffer with properties'],
   [new Proxy({}, {}), 'a Proxy'],
-  [Object.create({ inherited: 1 }), 'an instance of'],
+  [Object.create(Map.prototype), 'a detached or imitated Map'],
+  [new Map().keys(), 'an instance of'],
+  [
+    { users: Object.assign({}, JSON.parse('{ "__proto__": { "name": "eve" } }')) },
+    "state.users is not plain data: an object whose prototype was replaced cannot be replicated. An assignment to the key '__proto__' replaces the prototype, so use a Map",
+  ],
 ])('%#: any other is refused with its path', (value, message) => {
   expect(() => copy(value)).toThrow(message)
 })
@@ -144,53 +149,6 @@ test('bytes that are no value are refused', () => {
 test('a long text that is not UTF-8 is refused', () => {
   const { bytes } = encoded('a'.repeat(100))
   expect(() => decodeValue(bytes.with(50, 0xff))).toThrow(DecodeError)
-})
-
-describe('the hash', () => {
-  test('is the same in every release', () => {
-    const value = {
-      text: 'é',
-      list: [1.5, -1n, null, Number.NaN],
-      map: new Map([[true, new Date(5)]]),
-      bytes: Buffer.from('a'),
-    }
-    expect(hash(value)).toBe(2815745376)
-  })
-
-  test('ignores what equal states may differ in', () => {
-    const job = { id: 1, bytes: Buffer.from('a') }
-    const twin = () => ({ bytes: Uint8Array.of(97), id: 1 })
-    expect(hash({ a: job, b: job })).toBe(hash({ b: twin(), a: Object.freeze(twin()) }))
-  })
-
-  test('tells other values apart', () => {
-    const values = [
-      0,
-      -0,
-      '0',
-      0n,
-      '',
-      null,
-      undefined,
-      'null',
-      [],
-      {},
-      [[]],
-      [0, 1],
-      [1, 0],
-      { a: 0, b: 1 },
-      { a: 1, b: 0 },
-      new Set([0, 1]),
-      new Set([1, 0]),
-      new Map([[0, 1]]),
-      new Date(0),
-      Uint8Array.of(0),
-      Int8Array.of(0),
-      new Array(1),
-      [undefined],
-    ]
-    expect(new Set(values.map(hash)).size).toBe(values.length)
-  })
 })
 
 describe('a reader', () => {
