@@ -1,5 +1,7 @@
+import { withoutPauses } from '@quorate/core/machines'
 import { Numbering } from './numbering.ts'
 import { kindIndexes, type Parts } from './parts.ts'
+import { bytesPerStep, forEachInSteps, itemsPerStep, piecesOfText, type Steps } from './steps.ts'
 import { ValueWriter } from './value-writer.ts'
 import { type Visitor, Walk } from './walk.ts'
 
@@ -28,7 +30,7 @@ export function* encoding(
 ): Generator<void, Encoded> {
   const encoder = new Encoder()
   for (const walk = new Walk(value, name, encoder, resolve); walk.step(); ) yield
-  return encoder.finish()
+  return yield* encoder.finishing()
 }
 
 /** `encoding` without pauses, and without the cost of a generator. @throws BadRequestError */
@@ -45,15 +47,45 @@ interface View {
   readonly end: number
 }
 
-class Encoder implements Visitor {
+export class Encoder implements Visitor {
   #fitsLegacy = true
   readonly #writer = new ValueWriter()
   readonly #objects = new Numbering<object>()
   readonly #keys = new Numbering<string>()
-  #views: Map<ArrayBufferLike, View[]> | undefined
+  /** The binary arrays, by the number of their buffer. */
+  #views: { readonly buffers: Numbering<ArrayBufferLike>; readonly lists: View[][] } | undefined
   #depth = 0
 
-  primitive(value: unknown): undefined {
+  /** Also the number that the next object gets. */
+  protected get objectCount(): number {
+    return this.#objects.size
+  }
+
+  primitive(value: unknown): Steps | undefined {
+    if (typeof value === 'string' && value.length > bytesPerStep) return this.#longText(value)
+    this.#primitive(value)
+    return undefined
+  }
+
+  *#longText(text: string): Steps {
+    const writer = this.#writer
+    let isWellFormed = true
+    let utf8Bytes = 0
+    for (const piece of piecesOfText(text)) {
+      isWellFormed &&= piece.isWellFormed()
+      utf8Bytes += Buffer.byteLength(piece)
+      yield
+    }
+    this.#fitsLegacy &&= isWellFormed
+    writer.byte(isWellFormed ? tags.text : tags.utf16)
+    writer.natural(isWellFormed ? utf8Bytes : 2 * text.length)
+    for (const piece of piecesOfText(text)) {
+      writer.raw(Buffer.from(piece, isWellFormed ? 'utf8' : 'utf16le'))
+      yield
+    }
+  }
+
+  #primitive(value: unknown): void {
     const writer = this.#writer
     if (typeof value === 'string') {
       const isWellFormed = value.isWellFormed()
@@ -82,7 +114,7 @@ class Encoder implements Visitor {
     return true
   }
 
-  open({ object, kind, keys, items, bytes }: Parts): undefined {
+  open({ object, kind, keys, items, bytes }: Parts): Steps | undefined {
     const writer = this.#writer
     const id = this.#objects.add(object)
     const lock = Object.isExtensible(object)
@@ -101,10 +133,12 @@ class Encoder implements Visitor {
       (kind === 'RegExp' && items[2] !== 0)
     )
       this.#fitsLegacy = false
-    if (bytes) return void this.#binary(id, bytes, kind === 'Buffer')
+    if (bytes) return this.#binary(id, bytes, kind === 'Buffer')
     writer.natural(items.length)
     if (kind === 'sparse') writer.natural((object as unknown[]).length)
+    if (keys && keys.length > itemsPerStep) return forEachInSteps(keys, (key) => this.#key(key))
     if (keys) for (const key of keys) this.#key(key)
+    return undefined
   }
 
   close(): void {
@@ -115,36 +149,61 @@ class Encoder implements Visitor {
     const index = this.#keys.numberOf(key)
     this.#writer.natural(index < 0 ? this.#keys.add(key) : index)
     if (index >= 0) return
-    this.primitive(key)
+    this.#primitive(key)
     this.#fitsLegacy &&= key !== '__proto__'
   }
 
   /** Only its own bytes are written: a small Buffer lies in a pool with other data. */
-  #binary(id: number, bytes: Uint8Array, isBuffer: boolean): void {
+  #binary(id: number, bytes: Uint8Array, isBuffer: boolean): Steps | undefined {
     const { buffer, byteOffset: start, length } = bytes
-    this.#writer.bytes(bytes)
     this.#fitsLegacy &&= !isBuffer && length === buffer.byteLength
-    this.#views ??= new Map()
-    const views = this.#views.get(buffer) ?? []
-    views.push({ id, start, end: start + length })
-    this.#views.set(buffer, views)
+    this.#views ??= { buffers: new Numbering(), lists: [] }
+    const { buffers, lists } = this.#views
+    const view = { id, start, end: start + length }
+    const index = buffers.numberOf(buffer)
+    if (index < 0) lists[buffers.add(buffer)] = [view]
+    else lists[index]?.push(view)
+    if (length > bytesPerStep) return this.#longBytes(bytes)
+    this.#writer.bytes(bytes)
+    return undefined
   }
 
+  *#longBytes(bytes: Uint8Array): Steps {
+    this.#writer.natural(bytes.length)
+    for (let start = 0; start < bytes.length; start += bytesPerStep) {
+      this.#writer.raw(bytes.subarray(start, start + bytesPerStep))
+      yield
+    }
+  }
+
+  /** `finishing` without pauses. Most values of a command need no generator for it. */
   finish(): Encoded {
+    if (this.#views) return withoutPauses(this.finishing())
+    this.#listLength(0)
+    const bytes = this.#writer.written ?? withoutPauses(this.#writer.joining())
+    return { bytes, fitsLegacy: this.#fitsLegacy }
+  }
+
+  *finishing(): Steps<Encoded> {
     const writer = this.#writer
     const before = writer.length
-    if (this.#views) this.#sharedMemory(this.#views.values())
-    const listBytes = writer.length - before
-    for (let shift = 0; shift < 32; shift += 8) writer.byte((listBytes >>> shift) & 0xff)
-    return { bytes: writer.written, fitsLegacy: this.#fitsLegacy }
+    if (this.#views) yield* this.#sharedMemory(this.#views.lists)
+    this.#listLength(writer.length - before)
+    return { bytes: yield* writer.joining(), fitsLegacy: this.#fitsLegacy }
+  }
+
+  #listLength(listBytes: number): void {
+    for (let shift = 0; shift < 32; shift += 8) this.#writer.byte((listBytes >>> shift) & 0xff)
   }
 
   /** Arrays that overlap must do so after decoding too. Each gets the size of its group's memory, and its place in it. */
-  #sharedMemory(viewsByBuffer: Iterable<View[]>): void {
+  *#sharedMemory(viewsByBuffer: readonly View[][]): Steps {
     const writer = this.#writer
+    let groups = 0
     for (const views of viewsByBuffer) {
       views.sort((a, b) => a.start - b.start)
       for (let first = 0, last = 0; first < views.length; first = last) {
+        if (++groups % itemsPerStep === 0) yield
         const { start } = views[first] as View
         let end = start + 1
         for (; last < views.length && (views[last]?.start as number) < end; last += 1)
@@ -153,10 +212,10 @@ class Encoder implements Visitor {
         const base = start - (start % 8)
         writer.natural(end - base)
         writer.natural(last - first)
-        for (const view of views.slice(first, last)) {
+        yield* forEachInSteps(views.slice(first, last), (view) => {
           writer.natural(view.id)
           writer.natural(view.start - base)
-        }
+        })
       }
     }
   }

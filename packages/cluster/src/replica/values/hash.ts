@@ -11,7 +11,7 @@ import {
   replacedPrototype,
 } from './parts.ts'
 import { SizeEstimate } from './size.ts'
-import { bytesPerStep, itemsPerStep, piecesOfText, type Steps } from './steps.ts'
+import { bytesPerStep, forEachInSteps, itemsPerStep, piecesOfText, type Steps } from './steps.ts'
 import { comparableHref } from './url.ts'
 import { type Visitor, Walk } from './walk.ts'
 
@@ -136,16 +136,10 @@ class Hasher implements Visitor {
       const steps = hashingBytes(frame, bytes)
       return steps.next().done ? undefined : steps
     }
-    if (keys && keys.length > itemsPerStep) return this.#manyKeys(keys)
+    if (keys && keys.length > itemsPerStep)
+      return forEachInSteps(keys, (key) => this.#size.key(key))
     if (keys) for (const key of keys) this.#size.key(key)
     return undefined
-  }
-
-  *#manyKeys(keys: readonly string[]): Steps {
-    for (let i = 0; i < keys.length; i += 1) {
-      this.#size.key(keys[i] as string)
-      if ((i + 1) % itemsPerStep === 0) yield
-    }
   }
 
   close(parts: Parts): void {
@@ -256,6 +250,6 @@ function comparableTextOf({ object, kind, items }: Parts): string | undefined {
   if (kind === 'URL') return comparableHref(items[0] as string)
   if (kind !== 'ZonedDateTime') return undefined
   // The local time and the offset come from the time zone database.
-  const { epochNanoseconds, timeZoneId, calendarId } = object as Record<string, unknown>
+  const { epochNanoseconds, timeZoneId, calendarId } = object as Record<string, string | bigint>
   return `${epochNanoseconds} ${timeZoneId} ${calendarId}`
 }

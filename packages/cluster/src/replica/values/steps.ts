@@ -5,6 +5,13 @@ export const itemsPerStep = 2_048
 /** Also the number of characters per step. It is a multiple of the element size of every typed array. */
 export const bytesPerStep = 128 << 10
 
+export function* forEachInSteps<T>(items: readonly T[], visit: (item: T) => void): Steps {
+  for (let i = 0; i < items.length; i += 1) {
+    if (i > 0 && i % itemsPerStep === 0) yield
+    visit(items[i] as T)
+  }
+}
+
 /** Splits a long text between code points, so that each piece can be encoded by itself. */
 export function* piecesOfText(text: string): Generator<string, void> {
   for (let start = 0, end = 0; start < text.length; start = end) {

@@ -1,22 +1,51 @@
+import { copyingBytes, type Steps } from './steps.ts'
+
 /** From this length on, a native call is cheaper than a loop over the characters. */
 export const minNativeTextLength = 24
+
+/** A buffer does not grow beyond this size, since growing copies it in one step. Another buffer follows it. */
+const chunkBytes = 1 << 20
+/** The bits of a NaN depend on the processor, and on whether the NaN has been in a snapshot. */
+const canonicalNaN = Uint8Array.of(0, 0, 0, 0, 0, 0, 0xf8, 0x7f)
 
 /**
  * Writes what core's `Writer` does, but into Node.js's pool of buffers and with its UTF-8 encoder. Every outcome of a
  * command needs a writer, and a buffer of its own would cost more than the encoding.
  */
 export class ValueWriter {
-  length = 0
   #buffer = Buffer.allocUnsafe(256)
+  #position = 0
+  /** The full buffers before the current one. */
+  #chunks: Uint8Array[] | undefined
 
-  /** Not a copy. */
-  get written(): Uint8Array {
-    return new Uint8Array(this.#buffer.buffer, this.#buffer.byteOffset, this.length)
+  get length(): number {
+    return this.#chunks?.reduce((sum, { length }) => sum + length, this.#position) ?? this.#position
+  }
+
+  /** All bytes, without a copy; undefined if they fill several buffers and need `joining`. */
+  get written(): Uint8Array | undefined {
+    return this.#chunks ? undefined : this.#current
+  }
+
+  get #current(): Uint8Array {
+    return new Uint8Array(this.#buffer.buffer, this.#buffer.byteOffset, this.#position)
+  }
+
+  *joining(): Steps<Uint8Array> {
+    if (!this.#chunks) return this.#current
+    const joined = new Uint8Array(this.length)
+    let offset = 0
+    for (const chunk of [...this.#chunks, this.#current]) {
+      yield
+      yield* copyingBytes(chunk, joined, offset)
+      offset += chunk.length
+    }
+    return joined
   }
 
   byte(value: number): void {
     this.#reserve(1)
-    this.#buffer[this.length++] = value
+    this.#buffer[this.#position++] = value
   }
 
   /** A varint (LEB128). */
@@ -25,21 +54,26 @@ export class ValueWriter {
     const buffer = this.#buffer
     let rest = value
     // The low bits of a safe integer survive its conversion to 32 bits.
-    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) buffer[this.length++] = rest | 0x80
-    buffer[this.length++] = rest
+    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) buffer[this.#position++] = rest | 0x80
+    buffer[this.#position++] = rest
   }
 
   float(value: number): void {
+    if (Number.isNaN(value)) return this.raw(canonicalNaN)
     this.#reserve(8)
-    this.length = this.#buffer.writeDoubleLE(value, this.length)
+    this.#position = this.#buffer.writeDoubleLE(value, this.#position)
   }
 
   /** With their length. */
   bytes(value: Uint8Array): void {
     this.natural(value.length)
+    this.raw(value)
+  }
+
+  raw(value: Uint8Array): void {
     this.#reserve(value.length)
-    this.#buffer.set(value, this.length)
-    this.length += value.length
+    this.#buffer.set(value, this.#position)
+    this.#position += value.length
   }
 
   /** UTF-8 with its length. The text must have no lone surrogate. */
@@ -48,7 +82,7 @@ export class ValueWriter {
     const length = Buffer.byteLength(value)
     this.natural(length)
     this.#reserve(length)
-    this.length += this.#buffer.write(value, this.length, length)
+    this.#position += this.#buffer.write(value, this.#position, length)
   }
 
   /** @returns false, having written nothing, if the text is not ASCII */
@@ -56,24 +90,32 @@ export class ValueWriter {
     const count = value.length
     this.#reserve(1 + count)
     const buffer = this.#buffer
-    const start = this.length + 1
+    const start = this.#position + 1
     for (let i = 0; i < count; i += 1) {
       const unit = value.charCodeAt(i)
       if (unit >= 0x80) return false
       buffer[start + i] = unit
     }
     buffer[start - 1] = count
-    this.length = start + count
+    this.#position = start + count
     return true
   }
 
   #reserve(count: number): void {
-    if (this.length + count > this.#buffer.length) this.#grow(count)
+    if (this.#position + count > this.#buffer.length) this.#grow(count)
   }
 
   #grow(count: number): void {
-    const larger = Buffer.allocUnsafe(Math.max(2 * this.#buffer.length, this.length + count))
-    this.#buffer.copy(larger, 0, 0, this.length)
+    const size = Math.max(2 * this.#buffer.length, this.#position + count)
+    if (size > chunkBytes) {
+      this.#chunks ??= []
+      this.#chunks.push(this.#current)
+      this.#buffer = Buffer.allocUnsafe(Math.max(chunkBytes, count))
+      this.#position = 0
+      return
+    }
+    const larger = Buffer.allocUnsafe(size)
+    this.#buffer.copy(larger, 0, 0, this.#position)
     this.#buffer = larger
   }
 }

@@ -9,10 +9,11 @@ import { describe, expect, test } from 'vitest'
 import { copying, decodeValue } from './decode.ts'
 import { encoding } from './encode.ts'
 import { summarizing } from './hash.ts'
+import { copyingLeniently } from './lenient-copy.ts'
 import { selectFrom } from './read-only.ts'
 
 const copy = <T>(value: T) => withoutPauses(copying(value, 'state'))
-const hash = (value: unknown) => withoutPauses(summarizing([value])).hash
+const summary = (value: unknown) => withoutPauses(summarizing([value]))
 const encoded = (value: unknown) => withoutPauses(encoding(value, 'state'))
 
 const anything = fc.anything({
@@ -37,7 +38,8 @@ describe('a value survives exactly', () => {
             fc.stringify(copy(value)) === fc.stringify(value),
         ).toBe(true)
         expect(encoded(copy(value)).bytes).toEqual(encoded(value).bytes)
-        expect(hash(copy(value))).toBe(hash(value))
+        expect(summary(copy(value))).toEqual(summary(value))
+        expect(encoded(withoutPauses(copyingLeniently(value))).bytes).toEqual(encoded(value).bytes)
       }),
     )
   })
@@ -71,7 +73,7 @@ describe('a value survives exactly', () => {
   test('a list of 100,000 links', () => {
     let list: { next: unknown } = { next: null }
     for (let i = 1; i < 100_000; i += 1) list = { next: list }
-    expect(hash(copy(list))).toBe(hash(list))
+    expect(summary(copy(list))).toEqual(summary(list))
   })
 
   test('shared objects, cycles, frozen objects and shared memory', () => {
@@ -146,9 +148,67 @@ test('bytes that are no value are refused', () => {
   )
 })
 
-test('a long text that is not UTF-8 is refused', () => {
-  const { bytes } = encoded('a'.repeat(100))
+test.each([100, 200_000])('a text of %d bytes that is not UTF-8 is refused', (length) => {
+  const { bytes } = encoded('a'.repeat(length))
   expect(() => decodeValue(bytes.with(50, 0xff))).toThrow(DecodeError)
+})
+
+test('every NaN has the same encoding', () => {
+  const [negative] = new Float64Array(new Uint8Array(8).fill(0xff).buffer)
+  expect(encoded(negative).bytes).toEqual(encoded(Number.NaN).bytes)
+})
+
+describe('a lenient copy', () => {
+  class Money {
+    parts = { cents: 1 }
+  }
+  class Secret {
+    readonly #value = 1
+    get value(): number {
+      return this.#value
+    }
+  }
+
+  test('copies an instance with its prototype, and keeps what refers to it', () => {
+    const money = Object.freeze(new Money())
+    const state = { money, owners: new Map([[money, 'ann']]) }
+    const copied = withoutPauses(copyingLeniently(state))
+    expect(copied).toStrictEqual(state)
+    expect(copied.money.parts).not.toBe(money.parts)
+    expect([copied.owners.get(copied.money), Object.isFrozen(copied.money)]).toEqual(['ann', true])
+  })
+
+  test('copies the properties of an object whose prototype was replaced', () => {
+    const users = Object.setPrototypeOf({ name: { age: 1 } }, Object.freeze({ name: 'eve' }))
+    const copied = withoutPauses(copyingLeniently(users))
+    expect(Object.entries(copied)).toEqual([['name', { age: 1 }]])
+    expect(copied.name).not.toBe(users.name)
+    expect(Object.getPrototypeOf(copied)).toBe(Object.getPrototypeOf(users))
+  })
+
+  test('lets a getter read the copy', () => {
+    const state = {
+      list: [1],
+      get size() {
+        return this.list.length
+      },
+    }
+    const copied = withoutPauses(copyingLeniently(state))
+    copied.list.push(2)
+    expect([copied.size, state.size]).toEqual([2, 1])
+  })
+
+  test('keeps by reference what it cannot copy', () => {
+    const values = [
+      () => 1,
+      Symbol(),
+      new (class extends Map {})(),
+      new Secret(),
+      new Proxy({}, {}),
+    ]
+    const copied = withoutPauses(copyingLeniently(values))
+    expect(copied.filter((value, i) => value !== values[i])).toEqual([])
+  })
 })
 
 describe('a reader', () => {
