@@ -4,6 +4,7 @@ import { BadRequestError } from '../../client/client-errors.ts'
 import type { AnyMachine } from '../machine.ts'
 import { copying, decodeValue } from '../values/decode.ts'
 import { type Encoded, encoding } from '../values/encode.ts'
+import { copyingLeniently } from '../values/lenient-copy.ts'
 
 /** One version of a machine, validated. */
 export interface Version {
@@ -55,7 +56,7 @@ export function versionsOf(machine: AnyMachine): Version[] {
  * @throws what the migration throws, or BadRequestError
  */
 export function* migrating(state: object, to: Version): Generator<void, object> {
-  const migrated = to.migrate?.(yield* copying(state, 'state'))
+  const migrated = to.migrate?.(yield* copyingLeniently(state))
   if (!migrated || typeof migrated !== 'object')
     throw new BadRequestError('migrate must return the new state')
   const initial = Object.entries(decodeValue(to.initialState.bytes) as object)
