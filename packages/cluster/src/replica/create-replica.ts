@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { Channel } from '../client/channel.ts'
 import { BadRequestError } from '../client/client-errors.ts'
 import { wholeNumber } from '../client/entries.ts'
 import { RetryingChannel } from '../client/retrying-channel.ts'
@@ -6,7 +7,8 @@ import { ClusterNode } from '../node/cluster-node.ts'
 import { methods } from '../wire/etcd-api.ts'
 import { isolated, printWarning } from './events.ts'
 import { LocalRoute } from './local-route.ts'
-import { Supervision } from './machine/supervision.ts'
+import { MachineCoordinator } from './machine/machine-coordinator.ts'
+import { warningsAbout } from './machine/versions.ts'
 import type { Commands, Machine } from './machine.ts'
 import { MachineStore } from './machine-store.ts'
 import { type MemberOptions, nodeOptionsOf, withOptionNames } from './member-options.ts'
@@ -14,10 +16,13 @@ import { Monitor } from './monitor.ts'
 import { Replica } from './replica.ts'
 
 /** The options of `createReplica`. */
-export interface ReplicaOptions<State extends object, UserCommands extends Commands<State>>
-  extends MemberOptions {
+export interface ReplicaOptions<
+  State extends object,
+  UserCommands extends Commands<State>,
+  PreviousState extends object = object,
+> extends MemberOptions {
   /** Leave it out if locks, elections and the store are enough. */
-  readonly machine?: Machine<State, UserCommands>
+  readonly machine?: Machine<State, UserCommands, PreviousState>
   /** With `warn`, a replica whose state differs from the others' goes on answering (default: `stop`). */
   readonly onDivergence?: 'stop' | 'warn'
 }
@@ -29,7 +34,10 @@ export interface ReplicaOptions<State extends object, UserCommands extends Comma
 export async function createReplica<
   State extends object = object,
   UserCommands extends Commands<State> = Record<never, never>,
->(options: ReplicaOptions<State, UserCommands>): Promise<Replica<State, UserCommands>> {
+  PreviousState extends object = object,
+>(
+  options: ReplicaOptions<State, UserCommands, PreviousState>,
+): Promise<Replica<State, UserCommands, PreviousState>> {
   const {
     machine,
     onDivergence = 'stop',
@@ -45,17 +53,17 @@ export async function createReplica<
   const report = isolated(onEvent)
   const monitor = new Monitor(report)
   const failure = new Failure(onFailure)
-  let supervision: Supervision | undefined
+  let coordinator: MachineCoordinator | undefined
   const member = nodeOptionsOf(nodeOptions)
   const node = await ClusterNode.start(
     { ...member, application: store },
     {
       ...monitor.nodeEvents,
       network: (event) => {
-        supervision?.rollout.connectionChanged(event.peer)
+        coordinator?.connectionChanged(event.peer)
         monitor.nodeEvents.network?.(event)
       },
-      output: () => supervision?.changes.emit('change'),
+      output: () => coordinator?.changes.emit('change'),
       failed: (error) => failure.report(error),
     },
   ).catch((error: Error) => Promise.reject(withOptionNames(error)))
@@ -64,27 +72,21 @@ export async function createReplica<
     throw failure.error
   }
   monitor.watch(node)
-  const channel = new RetryingChannel(new LocalRoute(node), {
-    timeoutMs,
-    attemptTimeoutMs: timeoutMs,
-  })
-  const call = channel.call.bind(channel)
-  channel.call = (request) =>
-    call(request).catch(async (error: Error) => {
-      throw request.method === methods.leaseRevoke ? error : await failure.addTo(error)
-    })
-  const onlyWarns = onDivergence === 'warn'
-  supervision = new Supervision({
+  const timeouts = { timeoutMs, attemptTimeoutMs: timeoutMs }
+  const channel = failure.explaining(new RetryingChannel(new LocalRoute(node), timeouts))
+  coordinator = new MachineCoordinator({
     node,
     channel,
     store,
     directory: member.directory,
     report,
-    onlyWarns,
+    onlyWarns: onDivergence === 'warn',
     timeoutMs,
     withFailure: failure.addTo,
   })
-  const replica = new Replica<State, UserCommands>({ node, channel }, store.machine, supervision)
+  for (const message of machine ? warningsAbout(machine) : [])
+    report({ kind: 'machine', level: 'warning', message })
+  const replica = new Replica<State, UserCommands, PreviousState>({ node, channel }, coordinator)
   failure.replica = replica
   return replica
 }
@@ -107,6 +109,19 @@ class Failure {
       await nextTurn()
     }
     this.#reported ??= this.replica?.close().then(tell, tell)
+  }
+
+  /** A channel whose errors name this failure. */
+  explaining(channel: Channel): Channel {
+    return {
+      call: (call) =>
+        channel.call(call).catch(async (error: Error) => {
+          // Closing releases the locks, so that call cannot wait for the replica to close.
+          throw call.method === methods.leaseRevoke ? error : await this.addTo(error)
+        }),
+      open: (method, listener) => channel.open(method, listener),
+      close: () => channel.close(),
+    }
   }
 
   /** A call that rejects may end the program, so it waits for `onFailure`, and names the cause. */

@@ -24,11 +24,13 @@ const maxLegacyBytes = 256 << 10
 const retrySnapshotMs = 2_000
 
 /** What the running replica tells its store. A store that is only read from files needs none of it. */
-export interface StoreSupervisor {
+export interface StoreCoordinator {
   /** An entry asks for a hash of the state. */
-  compare(): void
+  hashRequested(): void
   /** False while the state may differ from that of the others. A snapshot would make that permanent, and spread it. */
   readonly maySnapshot: boolean
+  /** Whether the state, as it is now, turns out to be that of the others. */
+  confirmState(signal: AbortSignal): Promise<boolean>
   /** Whether a member runs release 0.4, and so reads only its format. */
   readonly hasOldPeer: boolean
 }
@@ -36,7 +38,7 @@ export interface StoreSupervisor {
 /** Combines the MVCC store and a user's state machine into one, with one log and one snapshot. */
 export class MachineStore<State extends object> extends EtcdStore implements SnapshotTiming {
   readonly machine: RunningMachine
-  supervisor: StoreSupervisor | undefined
+  coordinator: StoreCoordinator | undefined
   #retrySnapshotAtMs = 0
 
   /** @throws BadRequestError */
@@ -51,24 +53,28 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
 
   override prepare(command: Uint8Array): boolean {
     if (command[0] !== machineEntry) return super.prepare(command)
-    // The node starts before its supervisor, which must see the whole replay.
-    return this.supervisor !== undefined && this.machine.prepare(command)
+    // The node starts before its coordinator, which must see the whole replay.
+    return this.coordinator !== undefined && this.machine.prepare(command)
   }
 
   override apply(command: Uint8Array): Uint8Array {
     this.machine.countEntry()
     if (command[0] === machineEntry) return encodeAnswer(this.revision, this.machine.apply(command))
     if (command[0] !== comparisonEntry) return super.apply(command)
-    this.supervisor?.compare()
+    this.coordinator?.hashRequested()
     return encodeAnswer(this.revision, noBytes)
   }
 
   get snapshotTiming(): SnapshotTiming['snapshotTiming'] {
-    const { isLogOutdated, isBeingReplaced } = this.machine
-    const mayNot = !this.supervisor?.maySnapshot || isBeingReplaced
+    const { isLogOutdated, transfer } = this.machine
+    const mayNot = !this.coordinator?.maySnapshot || transfer !== undefined
     if (mayNot || (this.#retrySnapshotAtMs > 0 && performance.now() < this.#retrySnapshotAtMs))
       return 'not now'
     return isLogOutdated ? 'now' : 'when due'
+  }
+
+  async approveSnapshot(signal: AbortSignal): Promise<boolean> {
+    return (await this.coordinator?.confirmState(signal)) ?? true
   }
 
   logReplaced(): void {
@@ -77,10 +83,8 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
 
   /** It yields empty chunks while it serializes the state, and then may throw BadRequestError. */
   override pieces(): Generator<Uint8Array, void> {
-    const { readers, version, state, commandsRun } = this.machine
-    const reader = readers.start(
-      serializing({ version: version.number, state }, this.supervisor?.hasOldPeer),
-    )
+    const { readers, saved, commandsRun } = this.machine
+    const reader = readers.start(serializing(saved, this.coordinator?.hasOldPeer))
     return this.#withState(new PieceReader(super.pieces()), commandsRun, reader)
   }
 
@@ -125,7 +129,7 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
 function* serializing(saved: SavedMachine, hasOldPeer = false): Generator<void, Uint8Array> {
   const encoded = yield* encoding(saved, '')
   const isSmallAndExact = encoded.fitsLegacy && encoded.bytes.length <= maxLegacyBytes
-  return saved.version === 1 && (isSmallAndExact || hasOldPeer)
+  return saved.version === 1 && saved.timeMs === undefined && (isSmallAndExact || hasOldPeer)
     ? packLegacy(saved.state)
     : pack(encoded)
 }

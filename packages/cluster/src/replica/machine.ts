@@ -6,25 +6,51 @@ export type Commands<State> = {
 
 /**
  * A user-defined state machine. Every replica runs the same commands in the same order, so a command may
- * depend on nothing but its state and its arguments: no clock, no random numbers, no I/O.
+ * depend on nothing but its state, its arguments and `currentCommand()`, which has the time and random numbers.
  *
  * State, arguments and results are plain data: JSON values, and Map, Set, Date, bigint, Buffer and typed
  * arrays, at any depth.
  */
-export interface Machine<State extends object, UserCommands extends Commands<State>> {
+export interface Machine<
+  State extends object,
+  UserCommands extends Commands<State>,
+  PreviousState extends object = object,
+> {
   /** The state before the first command. */
   readonly state: State
   readonly commands: UserCommands & Commands<State>
   /** Raise it when a command or the shape of the state changes (default: 1). */
   readonly version?: number
   /** The version before this one. Its commands run until every replica has this version, and replay the old log. */
-  readonly previous?: AnyMachine
+  readonly previous?: AnyMachine & { readonly state: PreviousState }
   /** Returns this version's state for a copy of the previous version's. Like a command, it must be deterministic. */
   migrate?(previous: never): NoInfer<State>
+  /**
+   * For each command that has changed: how this release calls it until the cluster has switched to this version. The
+   * old command takes the `'same arguments'`, or callers `'wait'` for the switch, or the call is converted.
+   */
+  readonly untilSwitch?: NoInfer<{
+    readonly [Name in keyof UserCommands]?:
+      | 'same arguments'
+      | 'wait'
+      // In a machine that is declared apart, TypeScript widens these texts to `string`.
+      | (string & Record<never, never>)
+      | OldCommand<Parameters<Runners<UserCommands>[Name]>>
+  }>
+}
+
+/** How a call of a new command is converted to one of the previous version. */
+export interface OldCommand<Operands extends readonly unknown[]> {
+  /** The old command's name, if it had another. */
+  readonly command?: string
+  /** Returns the old command's arguments. */
+  arguments?(...operands: Operands): readonly unknown[]
+  /** Returns the caller's result for that of the old command. */
+  result?(result: never): unknown
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: each version has a state of its own type.
-export type AnyMachine = Machine<any, Commands<any>>
+export type AnyMachine = Machine<any, Commands<any>, any>
 
 /** The type of `replica.run`: one method per command, which omits the state argument and returns a promise. */
 export type Runners<UserCommands> = {

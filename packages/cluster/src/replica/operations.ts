@@ -34,6 +34,11 @@ export class ReplicaOperations extends StoreWithMembers {
     return { ...statusOf(this.#node), ...this.machineStatus() }
   }
 
+  /** This replica's metrics in the Prometheus text format, for a route such as `/metrics`. */
+  metrics(): string {
+    return (this.#node.clientSide.etcd as EtcdService).metrics()
+  }
+
   /**
    * Removes a member for good, so that it no longer counts for the majority.
    * @param member its id, or its address
@@ -61,7 +66,10 @@ export class ReplicaOperations extends StoreWithMembers {
     const { store } = this.#node.clientSide.etcd as EtcdService
     const save = async () => {
       await this.catchUp()
-      return { revision: store.revision, bytes: await writeBackup(path, store.pieces()) }
+      const { revision } = store
+      const snapshot = store.pieces()
+      await this.confirmBackup()
+      return { revision, bytes: await writeBackup(path, snapshot) }
     }
     return await this.#calls.track(save())
   }
@@ -81,6 +89,9 @@ export class ReplicaOperations extends StoreWithMembers {
   protected machineStatus(): Pick<ReplicaStatus, 'machine'> {
     return {}
   }
+
+  /** Called as a backup captures the state. @throws RefusedError if that state must not be saved */
+  protected async confirmBackup(): Promise<void> {}
 
   /** Resolves once this replica has applied every write that was acknowledged before the call. */
   protected async catchUp(): Promise<void> {

@@ -1,24 +1,29 @@
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { withoutPauses } from '@quorate/core/machines'
 import { RefusedError } from '../client/client-errors.ts'
-import { runMethod } from './local-route.ts'
-import { resultOf } from './machine/formats.ts'
-import type { RunningMachine } from './machine/running-machine.ts'
-import type { Supervision } from './machine/supervision.ts'
+import { counter, gauge } from '../etcd/prometheus-text.ts'
+import { CommandCalls } from './machine/command-calls.ts'
+import type { MachineCoordinator } from './machine/machine-coordinator.ts'
+import { StateReads } from './machine/state-reads.ts'
 import type { Commands, Runners } from './machine.ts'
 import { type OperationParts, ReplicaOperations } from './operations.ts'
 import type { ReplicaStatus } from './status.ts'
-import { copying } from './values/decode.ts'
-import { copyOf, selectFrom } from './values/read-only.ts'
+import { copyOf } from './values/read-only.ts'
 
 const retryMs = 50
+
+/** What `read` and `observe` share. */
+interface ReaderOptions<PreviousState, Result> {
+  /** Reads the previous version's state in place of `select`, until the cluster has switched. */
+  readonly previous?: (state: Readonly<PreviousState>) => NoInfer<Result>
+}
 
 /** One copy of a program's state machine, and of the store beside it. `createReplica` makes it. */
 export class Replica<
   State extends object = object,
   UserCommands = Commands<State>,
+  PreviousState extends object = object,
 > extends ReplicaOperations {
   /**
    * The machine's commands. A call resolves once a majority has the command on disk. It runs once, even if
@@ -26,40 +31,21 @@ export class Replica<
    * @throws CommandError if the command throws, RefusedError if some replica lacks it, and what `put` throws
    */
   readonly run: Runners<UserCommands>
-  readonly #machine: RunningMachine
-  readonly #supervision: Supervision
+  readonly #coordinator: MachineCoordinator
+  readonly #reads: StateReads
   #closing: Promise<void> | undefined
 
-  constructor(parts: OperationParts, machine: RunningMachine, supervision: Supervision) {
+  constructor(parts: OperationParts, coordinator: MachineCoordinator) {
     super(parts)
-    this.#machine = machine
-    this.#supervision = supervision
-    const names = [...machine.newest.commands.keys()]
+    this.#coordinator = coordinator
+    this.#reads = new StateReads(coordinator)
+    const calls = new CommandCalls(coordinator, this.channel)
+    const names = [...coordinator.machine.newest.commands.keys()]
     const runners = names.map((name) => [
       name,
-      (...operands: unknown[]) => this.#run(name, operands),
+      (...operands: unknown[]) => calls.run(name, operands),
     ])
     this.run = Object.fromEntries(runners)
-  }
-
-  async #run(name: string, given: unknown[]): Promise<unknown> {
-    const supervision = this.#supervision
-    const { rollout, agreement } = supervision
-    let operands = given
-    if (agreement.objection !== undefined || rollout.answers) {
-      // The caller may change its objects meanwhile.
-      operands = withoutPauses(copying(given, `${name}.arguments`))
-      await supervision.permission(name)
-      await rollout.answers
-    }
-    const request = rollout.entryFor(name, operands)
-    const outcome = await this.channel.call({
-      method: runMethod,
-      request,
-      effect: 'write',
-      what: name,
-    })
-    return resultOf(outcome, this.#machine.errorPrototypes)
   }
 
   /** Waits until a majority runs, and this replica has caught up and agrees with them, however long that takes. */
@@ -82,10 +68,10 @@ export class Replica<
    */
   async read<Result>(
     select: (state: Readonly<State>) => Result,
-    options: { readonly stale?: boolean } = {},
+    options: ReaderOptions<PreviousState, Result> & { readonly stale?: boolean } = {},
   ): Promise<Result> {
-    await (options.stale ? this.#supervision.permission('read') : this.catchUp())
-    return this.#select(select)
+    await (options.stale ? this.#coordinator.permission('read') : this.catchUp())
+    return await this.#reads.select(select, options.previous)
   }
 
   /**
@@ -94,11 +80,12 @@ export class Replica<
    */
   observe<Result>(
     select: (state: Readonly<State>) => Result,
-    options: { readonly signal?: AbortSignal } = {},
+    options: ReaderOptions<PreviousState, Result> & { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<Result, void> {
-    const { changes } = this.#supervision
+    const { changes } = this.#coordinator
     let isEnded = false
-    const values = this.#changesOf(select, () => isEnded || options.signal?.aborted === true)
+    const read = () => this.#reads.select(select, options.previous)
+    const values = this.#changesOf(read, () => isEnded || options.signal?.aborted === true)
     // A generator that is waiting would take `return` only after its next value.
     const end = values.return.bind(values)
     values.return = (value) => {
@@ -110,21 +97,29 @@ export class Replica<
   }
 
   async *#changesOf<Result>(
-    select: (state: Readonly<State>) => Result,
+    read: () => Promise<Result>,
     isEnded: () => boolean,
   ): AsyncGenerator<Result, void> {
-    const { changes, agreement } = this.#supervision
+    const { changes, detector, machine } = this.#coordinator
+    const isOver = () => this.#closing !== undefined || isEnded()
     let last: { readonly value: Result } | undefined
-    let seen = -1
-    while (!this.#closing && !isEnded()) {
-      if (agreement.objection !== undefined || this.#machine.commandsRun === seen) {
+    let seen = ''
+    while (!isOver()) {
+      // Before the first command, the version changes with what the members have.
+      const position = `${machine.commandsRun} ${machine.version.number}`
+      if (detector.objection !== undefined || position === seen) {
         await once(changes, 'change')
         continue
       }
-      seen = this.#machine.commandsRun
-      const value = this.#select(select)
-      if (!isDeepStrictEqual({ value }, last)) yield copyOf(value)
-      last = { value }
+      seen = position
+      try {
+        const value = await read()
+        if (!(isOver() || isDeepStrictEqual({ value }, last))) yield copyOf(value)
+        last = { value }
+      } catch (error) {
+        // A read that waits for a preview is refused when the replica closes.
+        if (!this.#closing) throw error
+      }
     }
   }
 
@@ -133,46 +128,67 @@ export class Replica<
    * @throws RefusedError if another call of this method came in between
    */
   async keepThisState(): Promise<void> {
-    if (this.#supervision.hasOldPeer)
+    if (this.#coordinator.hasOldPeer)
       throw new RefusedError("'keepThisState' was not done: it needs Quorate 0.5 on all replicas")
-    await this.#supervision.agreement.keepThisState()
+    await this.#coordinator.sender.send()
   }
 
   override async backup(path: string): ReturnType<ReplicaOperations['backup']> {
-    if (await this.#supervision.agreement.hasChangedByItself())
+    if (await this.#coordinator.rounds.hasChangedByItself())
       throw new RefusedError("'backup' was not done: the state has changed outside a command")
     return await super.backup(path)
   }
 
+  override metrics(): string {
+    const { machine, detector, rounds } = this.#coordinator
+    const { sizeBytes, pace } = rounds.hashes
+    return [
+      super.metrics(),
+      counter('quorate_machine_commands_total', 'Commands run.', machine.commandsRun),
+      gauge('quorate_machine_version', 'The version that runs.', machine.version.number),
+      gauge('quorate_machine_newest_version', "This release's version.", machine.newest.number),
+      gauge('quorate_machine_state_size_bytes', 'The size of the state.', sizeBytes),
+      gauge('quorate_machine_hash_seconds', 'What the latest hash took.', pace.costMs / 1_000),
+      gauge(
+        'quorate_machine_agreed',
+        'Whether a majority has the same state.',
+        detector.agreement === 'agreed',
+      ),
+    ].join('')
+  }
+
   override close(): Promise<void> {
-    this.#closing ??= super.close().then(() => this.#supervision.agreement.remember())
-    this.#supervision.stop()
+    this.#closing ??= super.close().then(() => this.#coordinator.rounds.close())
+    this.#coordinator.stop()
     return this.#closing
   }
 
   protected override async catchUp(): Promise<void> {
     await super.catchUp()
-    await this.#supervision.permission('read')
+    await this.#coordinator.permission('read')
+  }
+
+  protected override async confirmBackup(): Promise<void> {
+    const coordinator = this.#coordinator
+    const { detector } = coordinator
+    // A replica that closes compares no more, but lets its pending calls finish.
+    if ((await coordinator.confirmState()) || (this.#closing && detector.isUndisputed)) return
+    throw await coordinator.refusal('backup', detector.objection ?? 'the replicas differ')
   }
 
   protected override machineStatus(): Pick<ReplicaStatus, 'machine'> {
-    const { version, newest, needsPrevious, commandsRun } = this.#machine
-    const agreement = this.#supervision.agreement.status
+    const { machine, detector, rounds } = this.#coordinator
+    const { version, newest, needsPrevious, commandsRun } = machine
     return {
       machine: {
         version: version.number,
         newestVersion: newest.number,
         needsPrevious,
         commandsRun,
-        agreement,
+        commandsAgreed: detector.agreedAt,
+        agreement: detector.agreement,
+        sizeBytes: rounds.hashes.sizeBytes,
       },
     }
-  }
-
-  #select<Result>(select: (state: Readonly<State>) => Result): Result {
-    const message =
-      'a reader tried to change the state, as sort() does, so it was given a slow copy of all of it: copy what you change'
-    const changed = () => this.#supervision.report({ kind: 'machine', level: 'warning', message })
-    return selectFrom(this.#machine.newestState as State, select, changed)
   }
 }

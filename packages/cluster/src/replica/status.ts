@@ -30,7 +30,11 @@ export interface ReplicaStatus {
     readonly newestVersion: number
     readonly needsPrevious: boolean
     readonly commandsRun: number
+    /** The number of commands after which a majority last had the same state. */
+    readonly commandsAgreed: number
     readonly agreement: 'agreed' | 'unchecked' | 'no majority' | 'differs'
+    /** About the size of the state in a snapshot, as of the latest comparison. */
+    readonly sizeBytes: number
   }
 }
 

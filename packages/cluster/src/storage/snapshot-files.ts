@@ -31,7 +31,9 @@ export type StorageEvent =
 export interface SnapshotTiming {
   /** `now` also discards all earlier entries, even those that a lagging peer could use. */
   readonly snapshotTiming: 'now' | 'when due' | 'not now'
-  /** Such a snapshot is durable. */
+  /** Called as the state is captured. The snapshot waits for the answer, and is dropped if that is false. */
+  approveSnapshot(signal: AbortSignal): Promise<boolean>
+  /** A snapshot that was wanted `now` is durable. */
   logReplaced(): void
 }
 
@@ -111,7 +113,8 @@ export class SnapshotFiles implements SnapshotStore {
     function* chunks() {
       for (; !next.done; next = pieces.next()) yield next.value
     }
-    return this.#begin(snapshotFile(head, chunks()), serializing(), 'snapshot failed')
+    const approve = application.approveSnapshot?.bind(application)
+    return this.#begin(snapshotFile(head, chunks()), serializing(), 'snapshot failed', approve)
   }
 
   assemble(pieces: readonly Uint8Array[]): SnapshotHandle {
@@ -215,6 +218,7 @@ export class SnapshotFiles implements SnapshotStore {
     pieces: Iterable<Uint8Array>,
     preparation: Generator<void, (() => SnapshotHead) | undefined>,
     failure: 'snapshot failed' | 'snapshot rejected',
+    approve?: SnapshotTiming['approveSnapshot'],
   ): SnapshotHandle {
     this.#cancel?.abort()
     this.#cancel = new AbortController()
@@ -228,8 +232,10 @@ export class SnapshotFiles implements SnapshotStore {
       const cause = error instanceof DataLossError ? error.damage : error.message
       this.#options.report?.({ kind: failure, reason: cause })
     }
+    const approval = approve?.(signal)
     this.#enqueue(async () => {
       const prepared = await inSlices(preparation, signal).catch(reject)
+      if (approval && !(await approval)) this.#damaged.add(number)
       if (!this.#damaged.has(number)) {
         const checksums = new BlockChecksums()
         const path = this.#files.pathOf(number)

@@ -5,6 +5,7 @@ import { CommandError } from '../machine.ts'
 import { decodeValue, decoding } from '../values/decode.ts'
 import { type Encoded, encodeValue } from '../values/encode.ts'
 import { parseFlat, stringifyFlat } from '../values/flat-json.ts'
+import type { Stamp } from './current-command.ts'
 
 // How a machine's entries, outcomes and state are written. Release 0.4 wrote devalue's JSON, which loses a Buffer's
 // class and fails on deep values. It is still written where it is exact, so that both releases form one cluster.
@@ -19,16 +20,18 @@ export const comparisonEntry = 65
 const marker = Buffer.from('Quorate0.5')
 
 export type Entry =
-  | {
+  | (Stamp & {
       readonly kind?: undefined
       readonly name: string
       readonly arguments: unknown[]
-      /** The newest version that the caller has. Release 0.4 leaves it out. */
+      /** The newest version that may run it. Release 0.4 leaves it out. */
       readonly version?: number
+      /** The oldest version that may run it, if earlier ones take other arguments. */
+      readonly minVersion?: number
       /** The version with which the machine begins, if this is its first command (default: 1). */
       readonly first?: number
-    }
-  | { readonly kind: 'migrate'; readonly from: number; readonly to: number }
+    })
+  | (Stamp & { readonly kind: 'migrate'; readonly from: number; readonly to: number })
   /** The state as it was at `begin` comes in parts, since it may be larger than a message. */
   | {
       readonly kind: 'part'
@@ -115,17 +118,18 @@ function legacyEntry(entry: Entry, name: string): Uint8Array {
   }
 }
 
-/** A quick test that every migration passes, so that other entries are not decoded twice. */
-export function mayBeMigration(command: Uint8Array): boolean {
-  return command.length < 64 && command[1] === marker[0] && Buffer.from(command).includes('migrate')
+/** A quick test that every `migrate` and `replace` passes, so that other entries are not decoded twice. */
+export function mayChangeWholeState(command: Uint8Array): boolean {
+  if (command.length > 128 || command[1] !== marker[0]) return false
+  const bytes = Buffer.from(command.buffer, command.byteOffset, command.length)
+  return bytes.includes('migrate') || bytes.includes('replace')
 }
 
 /**
  * @param prototypes those of the errors that commands have thrown in this process, by the name of their class
  * @throws CommandError or RefusedError
  */
-export function resultOf(body: Uint8Array, prototypes: ReadonlyMap<string, object>): unknown {
-  const outcome = unpack(body) as Outcome
+export function resultOf(outcome: Outcome, prototypes: ReadonlyMap<string, object>): unknown {
   if ('result' in outcome) return outcome.result
   if ('refused' in outcome) throw new RefusedError(outcome.refused)
   const { thrown, type, fields } = outcome

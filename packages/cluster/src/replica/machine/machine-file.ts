@@ -1,17 +1,19 @@
 import { readFileSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { checkShape } from '@quorate/core/base/json-shape'
-import { renameWithRetry } from '../../runtime/rename.ts'
+import { writeFileAtomically } from '../../storage/atomic-file.ts'
+import { Disk } from '../../storage/disk.ts'
+import type { SavedHash } from './divergence-detector.ts'
 
 /** The names of a program's commands, by the version of its machine. */
 export type Capabilities = { readonly [version: string]: readonly string[] }
 
 interface Content {
-  /** This replica's state at its last agreement, or at a dispute. A replay must pass through it. */
-  agreed?: { readonly commandsRun: number; readonly hash: number }
+  /** The only hash that release 0.5 saved. */
+  readonly agreed?: Omit<SavedHash, 'kind'>
+  readonly hashes?: readonly SavedHash[]
   /** By node: what each member had when it was last reachable. */
-  members: { [node: string]: Capabilities }
+  readonly members: { [node: string]: Capabilities }
 }
 
 const integer = { type: 'integer' }
@@ -19,48 +21,73 @@ export const capabilitiesShape = {
   type: 'object',
   additionalProperties: { type: 'array', items: { type: 'string' } },
 }
+const hashShape = {
+  type: 'object',
+  required: ['commandsRun', 'hash'],
+  properties: { commandsRun: integer, hash: integer },
+}
 const shape = {
   type: 'object',
   required: ['members'],
   properties: {
-    agreed: {
-      type: 'object',
-      required: ['commandsRun', 'hash'],
-      properties: { commandsRun: integer, hash: integer },
-    },
+    agreed: hashShape,
+    hashes: { type: 'array', items: hashShape },
     members: { type: 'object', additionalProperties: capabilitiesShape },
   },
 }
 
-/** What a replica remembers about its machine. It only sharpens checks, so it is not synced, and may be lost. */
+/** What a replica remembers about its machine. It only sharpens checks, so a replica also starts without it. */
 export class MachineFile {
-  readonly content: Content = { members: {} }
+  #content: Content = { members: {} }
   readonly #path: string
-  #writing: Promise<void> = Promise.resolve()
+  readonly #disk = new Disk()
+  #writing: Promise<unknown> = Promise.resolve()
   #isQueued = false
+  #isClosed = false
 
   constructor(directory: string) {
     this.#path = join(directory, 'machine.json')
     try {
       const content = JSON.parse(readFileSync(this.#path, 'utf8'))
       checkShape(content, shape, this.#path)
-      this.content = content
+      this.#content = content
     } catch {
-      // It is missing, or a power cut has left half of it.
+      // It is missing or damaged.
     }
   }
 
-  save(): Promise<void> {
-    if (this.#isQueued) return this.#writing
+  /** Call `save` after a change. */
+  get members(): Content['members'] {
+    return this.#content.members
+  }
+
+  get savedHashes(): SavedHash[] {
+    const { agreed, hashes = [] } = this.#content
+    return agreed ? [...hashes, { ...agreed, kind: 'legacy' }] : [...hashes]
+  }
+
+  saveHashes(hashes: readonly SavedHash[]): void {
+    this.#content = { hashes, members: this.members }
+    this.save()
+  }
+
+  /** Writes in the background. The file is synced, since a power loss and a new release often come together. */
+  save(): void {
+    if (this.#isQueued || this.#isClosed) return
     this.#isQueued = true
     this.#writing = this.#writing
-      .then(async () => {
+      .then(() => {
         this.#isQueued = false
-        await writeFile(`${this.#path}.new`, JSON.stringify(this.content))
-        await renameWithRetry(`${this.#path}.new`, this.#path)
+        const bytes = Buffer.from(JSON.stringify(this.#content))
+        return writeFileAtomically(this.#disk, this.#path, [bytes])
       })
       // The write-ahead log reports a disk that fails.
       .catch(() => {})
-    return this.#writing
+  }
+
+  /** Another replica may use the directory afterwards. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#writing
   }
 }

@@ -1,37 +1,32 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { checkShape } from '@quorate/core/base/json-shape'
+import { maxOf } from '@quorate/core/base/long-lists'
 import type { NodeId } from '@quorate/core/model'
-import { RefusedError } from '../../client/client-errors.ts'
-import type { ClusterNode } from '../../node/cluster-node.ts'
-import { inSlices } from '../../runtime/time-slices.ts'
-import type { Report } from '../events.ts'
 import { type MemberView, membersOf } from '../status.ts'
-import { encodeEntry } from './formats.ts'
-import { type Capabilities, capabilitiesShape, type MachineFile } from './machine-file.ts'
-import type { RunningMachine } from './running-machine.ts'
-import { migrating } from './versions.ts'
-
-export interface MachineParts {
-  readonly node: ClusterNode
-  readonly machine: RunningMachine
-  readonly file: MachineFile
-  readonly report: Report
-  /** Commits an entry, and returns its result. */
-  commit(entry: Uint8Array, what: string): Promise<unknown>
-}
+import type { ClusterClock } from './cluster-clock.ts'
+import { CommandContext, newSeed } from './current-command.ts'
+import { type Capabilities, capabilitiesShape } from './machine-file.ts'
+import type { MachineParts } from './machine-parts.ts'
+import { migrating, type Version } from './versions.ts'
 
 const method = 'machine.capabilities'
 const timeoutMs = 5_000
 const maxWaitMs = 500
 const retryMigrationMs = 5_000
+/** Commands wait during a trial of the migration, so trials take at most a twentieth of the time. */
+const retryPauseFactor = 20
 
-export const nameOf = ({ address }: MemberView) => address
+/** Whether a peer has refused a call because it runs an earlier release. */
+export function isUnknownCall(error: unknown): boolean {
+  return (error as Error).message.includes('does not know this call')
+}
 
 /** Knows which commands and versions the members have. It keeps out of the log what one of them could not apply. */
 export class Rollout {
   /** Resolves once the peers that have just connected have answered; undefined if there are none. */
   answers: Promise<void> | undefined
   readonly #parts: MachineParts
+  readonly #clock: ClusterClock
   /** The connected peers. */
   readonly #asked = new Map<NodeId, { isAnswered: boolean }>()
   /** Peers that run release 0.4, which cannot say what it has. */
@@ -40,8 +35,9 @@ export class Rollout {
   readonly #reasons = new Map<string, string>()
   #retryMigrationAtMs = 0
 
-  constructor(parts: MachineParts) {
+  constructor(parts: MachineParts, clock: ClusterClock) {
     this.#parts = parts
+    this.#clock = clock
     const own = parts.machine.versions.map(({ number, commands }) => [number, [...commands.keys()]])
     parts.node.transport.calls.serve(method, () =>
       Buffer.from(JSON.stringify(Object.fromEntries(own))),
@@ -52,8 +48,9 @@ export class Rollout {
     return this.#old.size > 0 && this.#peers().some(({ node }) => this.#old.has(node))
   }
 
-  isOld(node: NodeId): boolean {
-    return this.#old.has(node)
+  newestVersionOf(node: NodeId): number | undefined {
+    const known = this.#knownOf(node)
+    return known && maxOf(Object.keys(known).map(Number))
   }
 
   /** A peer that connects again may run another release. Calls wait briefly for its answer. */
@@ -81,7 +78,7 @@ export class Rollout {
 
   async #ask(peer: NodeId): Promise<boolean> {
     const { node, file } = this.#parts
-    const { members } = file.content
+    const { members } = file
     const before = JSON.stringify(members[peer])
     try {
       const answer = await node.transport.calls.call(peer, method, new Uint8Array(), timeoutMs)
@@ -90,39 +87,41 @@ export class Rollout {
       members[peer] = capabilities
       this.#old.delete(peer)
     } catch (error) {
-      if (!(error as Error).message.includes('does not know this call')) return false
+      if (!isUnknownCall(error)) return false
       delete members[peer]
       this.#old.add(peer)
     }
-    if (JSON.stringify(members[peer]) !== before) void file.save()
+    if (JSON.stringify(members[peer]) !== before) file.save()
     return true
   }
 
-  /** @throws RefusedError if some member could not apply the command, and BadRequestError */
-  entryFor(name: string, operands: unknown[]): Uint8Array {
-    const { machine } = this.#parts
-    const first = machine.commandsRun === 0 ? this.#firstVersion() : machine.version.number
-    const key = `${first} ${name}`
-    const reason = this.#reasons.get(key) ?? this.#reasonToRefuse(name, first)
+  /** The version that runs now, or with which the machine would begin. */
+  get runningVersion(): Version {
+    const { versions, newest, version, commandsRun } = this.#parts.machine
+    if (commandsRun > 0) return version
+    return versions.findLast(({ number }) => this.#without(number).length === 0) ?? newest
+  }
+
+  /** Why the newest version does not run yet. */
+  get reasonToWait(): string {
+    const { newest } = this.#parts.machine
+    return (
+      lacks(this.#without(newest.number), `version ${newest.number} of the machine`) ||
+      `the machine is still at version ${this.runningVersion.number}`
+    )
+  }
+
+  /** Why some member could not apply this command of the running version; the empty text if all can. */
+  reasonToRefuse(name: string, running: Version): string {
+    const key = `${running.number} ${name}`
+    const reason = this.#reasons.get(key) ?? this.#reasonToRefuse(name, running)
     this.#reasons.set(key, reason)
-    if (reason) throw new RefusedError(`'${name}' was not done: ${reason}`)
-    const entry = { name, arguments: operands, version: machine.newest.number }
-    return encodeEntry(first === 1 ? entry : { ...entry, first }, this.hasOldPeer)
+    return reason
   }
 
-  #firstVersion(): number {
-    const { versions, newest } = this.#parts.machine
-    return (versions.findLast(({ number }) => this.#without(number).length === 0) ?? newest).number
-  }
-
-  #reasonToRefuse(name: string, number: number): string {
-    const { versions, commandsRun, usedCommands, newest } = this.#parts.machine
-    const version = versions.find((one) => one.number === number)
-    if (!version?.commands.has(name))
-      return (
-        lacks(this.#without(newest.number), `version ${newest.number} of the machine`) ||
-        `the machine is still at version ${number}`
-      )
+  #reasonToRefuse(name: string, { number, commands }: Version): string {
+    const { commandsRun, usedCommands } = this.#parts.machine
+    if (!commands.has(name)) return this.reasonToWait
     if (commandsRun === 0 && this.#without(number).length > 0)
       return lacks(this.#without(number), `version ${number} of the machine`)
     const lacking = this.#peers().filter(
@@ -140,7 +139,8 @@ export class Rollout {
     const { machine, node, report, commit } = this.#parts
     const { version: from, versions } = machine
     const to = versions[versions.indexOf(from) + 1]
-    if (!to || !node.host.status.isLeader || performance.now() < this.#retryMigrationAtMs) return
+    if (!to || machine.commandsRun === 0) return
+    if (!node.host.status.isLeader || performance.now() < this.#retryMigrationAtMs) return
     if (
       !this.#peers().every(
         (peer) =>
@@ -148,15 +148,19 @@ export class Rollout {
       )
     )
       return
+    // A migration that is in the log and fails would succeed in the replay of a corrected release.
+    const context = new CommandContext({ timeMs: this.#clock.nowMs() }, machine.timeMs)
+    const trial = machine.readers.start(migrating(machine.state, to, context))
     try {
-      // A migration that is in the log and fails would succeed in the replay of a corrected release.
-      await inSlices(machine.readers.start(migrating(machine.state, to)).finishing())
+      await trial.result()
     } catch (error) {
-      this.#retryMigrationAtMs = performance.now() + retryMigrationMs
-      const message = `the migration to version ${to.number} fails, so version ${from.number} goes on, which this release cannot read. Correct it, or roll back: ${(error as Error)?.message}`
+      const pauseMs = Math.max(retryMigrationMs, retryPauseFactor * trial.costMs)
+      this.#retryMigrationAtMs = performance.now() + pauseMs
+      const message = `the migration to version ${to.number} fails, so version ${from.number} goes on. Correct it, or roll back: ${(error as Error)?.message}`
       return report({ kind: 'machine', level: 'warning', message })
     }
-    await commit(encodeEntry({ kind: 'migrate', from: from.number, to: to.number }), 'migrate')
+    const stamp = { timeMs: this.#clock.nowMs(), seed: newSeed() }
+    await commit({ kind: 'migrate', from: from.number, to: to.number, ...stamp }, 'migrate')
   }
 
   /** The members that are known to lack a version. */
@@ -168,7 +172,7 @@ export class Rollout {
   }
 
   #knownOf(node: NodeId): Capabilities | undefined {
-    return this.#parts.file.content.members[node]
+    return this.#parts.file.members[node]
   }
 
   #peers(): MemberView[] {
@@ -180,5 +184,5 @@ export class Rollout {
 function lacks(members: readonly MemberView[], what: string): string {
   if (members.length === 0) return ''
   const verb = members.length > 1 ? 'lack' : 'lacks'
-  return `${members.map(nameOf).join(' and ')} ${verb} ${what}. Deploy it on all replicas first`
+  return `${members.map(({ address }) => address).join(' and ')} ${verb} ${what}. Deploy it on all replicas first`
 }

@@ -1,19 +1,30 @@
 import { inspect } from 'node:util'
 import { crc32 } from 'node:zlib'
 import { joinPieces, withoutPauses } from '@quorate/core/machines'
-import { decodeValue } from '../values/decode.ts'
+import { decodeValue, decoding } from '../values/decode.ts'
 import { encodeValue } from '../values/encode.ts'
-import { type Entry, mayBeMigration, type Outcome, pack, packLegacy, unpack } from './formats.ts'
+import { CommandContext, runAsCommand, type Stamp } from './current-command.ts'
+import {
+  type Entry,
+  mayChangeWholeState,
+  type Outcome,
+  pack,
+  packLegacy,
+  unpack,
+} from './formats.ts'
 import { History } from './history.ts'
 import { type StateReader, StateReaders } from './state-readers.ts'
-import { StateTransfer } from './state-transfer.ts'
+import { cancelIndex, StateTransfer } from './state-transfer.ts'
 import { migrating, type Version } from './versions.ts'
 
 /** What a snapshot or a replacement holds. */
 export interface SavedMachine {
   readonly version: number
   readonly state: object
+  readonly timeMs?: number
 }
+
+type MigrationEntry = Extract<Entry, { kind: 'migrate' }>
 
 /** What happens to a machine, besides its commands. */
 export interface MachineObserver {
@@ -21,18 +32,26 @@ export interface MachineObserver {
   leaving?(): void
   migrated?(to: number): void
   transferBegan?(id: string): void
-  replaced?(): void
+  /** The command with this number has replaced the state. */
+  replaced?(commandsRun: number): void
+  /** A snapshot has replaced the state. */
+  adopted?(): void
+  returnedMuch?(name: string): void
 }
 
 const sliceMs = 4
+/** A result of this size costs each replica milliseconds, and is often a mistake. */
+export const largeResultBytes = 100_000
 
 /** A user's machine as one replica has it: its version and state, and how an entry of the log changes them. */
 export class RunningMachine {
   readonly versions: readonly Version[]
   readonly newest: Version
-  /** Before the first command, which says with which version the machine begins, it is the newest. */
+  /** The first command says with which version the machine begins. Until then, `assumeFirst` sets it. */
   version: Version
   state: object
+  /** The latest time that a command has read. */
+  timeMs = 0
   /** The entries that have changed it, or could have. All replicas count the same. */
   commandsRun = 0
   /** Whether the log or the snapshot has anything of a version before the newest. */
@@ -42,9 +61,12 @@ export class RunningMachine {
   readonly history = new History()
   readonly usedCommands = new Set<string>()
   readonly errorPrototypes = new Map<string, object>()
-  #transfer: StateTransfer | undefined
-  #preview: { readonly commandsRun: number; readonly state: object } | undefined
-  #migration: { readonly command: Uint8Array; readonly reader: StateReader<object> } | undefined
+  /** The state that is on its way through the log. A snapshot now would lose the parts that have arrived. */
+  transfer: StateTransfer | undefined
+  /** The entry for which `prepare` has begun a migration, or the decoding of a replacement. */
+  #prepared: Uint8Array | undefined
+  #migration: StateReader<SavedMachine> | undefined
+  #replacement: StateReader<unknown> | undefined
 
   constructor(versions: readonly Version[]) {
     this.versions = versions
@@ -58,57 +80,45 @@ export class RunningMachine {
     return this.needsPrevious && this.version === this.newest
   }
 
-  /** A snapshot now would lose the parts that have arrived. */
-  get isBeingReplaced(): boolean {
-    return this.#transfer !== undefined
-  }
-
-  /**
-   * The state as this program's readers expect it. Until the cluster has switched, that takes a migration of a copy.
-   * @throws Error if the migration fails
-   */
-  get newestState(): object {
-    const { state, versions, commandsRun } = this
-    if (this.version === this.newest) return state
-    if (this.#preview?.commandsRun !== commandsRun) {
-      const later = versions.slice(versions.indexOf(this.version) + 1)
-      try {
-        this.#preview = {
-          commandsRun,
-          state: later.reduce((old, to) => withoutPauses(migrating(old, to)), state),
-        }
-      } catch (cause) {
-        const reason = `its migration from version ${this.version.number} fails: ${(cause as Error)?.message}`
-        throw new Error(
-          `this release cannot read the state, since ${reason}. Correct it, or roll back`,
-          { cause },
-        )
-      }
-    }
-    return this.#preview.state
+  /** What a snapshot must hold. */
+  get saved(): SavedMachine {
+    const { version, state, timeMs } = this
+    return { version: version.number, state, ...(timeMs > 0 && { timeMs }) }
   }
 
   /** @throws Error if this program lacks the version, which stops the replica */
-  adopt({ version, state }: SavedMachine, commandsRun: number): void {
+  adopt(saved: SavedMachine, commandsRun: number): void {
     this.commandsRun = commandsRun
     this.history.startAfter(commandsRun)
-    this.#transfer = undefined
+    this.transfer = undefined
+    this.#forgetPrepared()
     this.needsPrevious = false
-    if (commandsRun > 0) this.#become(this.#versionNumbered(version), state)
+    if (commandsRun > 0) this.#load(saved)
+    this.observer.adopted?.()
+  }
+
+  /** Before the first command: readers get the initial state of the version with which the machine would begin. */
+  assumeFirst(version: Version): void {
+    if (this.commandsRun > 0 || this.version === version) return
+    this.version = version
+    this.state = decodeValue(version.initialState.bytes) as object
   }
 
   /** To be called for every entry of the log, also those of the store. */
   countEntry(): void {
-    if (this.#transfer?.outlasts() === false) this.#transfer = undefined
+    if (this.transfer?.outlasts() === false) this.transfer = undefined
   }
 
   /** Does a few milliseconds of what must come before this entry. Returns true once that is done. */
   prepare(command: Uint8Array): boolean {
     this.observer.leaving?.()
-    if (this.#migration?.command !== command && mayBeMigration(command)) {
+    if (this.#prepared !== command && mayChangeWholeState(command)) {
+      this.#prepared = command
       const entry = unpack(command, 1) as Entry
       const to = this.versions.find(({ number }) => entry.kind === 'migrate' && number === entry.to)
-      if (to) this.#migration = { command, reader: this.readers.start(migrating(this.state, to)) }
+      if (to) this.#migration = this.readers.start(this.#migrating(entry as MigrationEntry, to))
+      if (entry.kind === 'replace' && this.transfer?.parts.length === entry.parts)
+        this.#replacement = this.readers.start(decoding(joinPieces(this.transfer.parts)))
     }
     return this.readers.workFor(sliceMs)
   }
@@ -119,7 +129,7 @@ export class RunningMachine {
     for (let isReady = false; !isReady; ) isReady = this.prepare(command)
     const entry = unpack(command, 1) as Entry
     const outcome = this.#outcomeOf(entry)
-    this.#migration = undefined
+    this.#forgetPrepared()
     const name = entry.kind ?? entry.name
     const packed = this.#packed(
       outcome,
@@ -127,31 +137,46 @@ export class RunningMachine {
       entry.kind === undefined && entry.version === undefined,
     )
     if (entry.kind === 'begin' || entry.kind === 'part') return packed.bytes
-    if (entry.kind !== 'replace') this.#transfer?.commandsSince.push(Uint8Array.from(command))
+    if (entry.kind !== 'replace') this.transfer?.commandsSince.push(Uint8Array.from(command))
     this.commandsRun += 1
     this.history.add(name, packed.hash)
     return packed.bytes
   }
 
+  #forgetPrepared(): void {
+    this.#prepared = undefined
+    this.#migration = undefined
+    this.#replacement = undefined
+  }
+
   #outcomeOf(entry: Entry): Outcome {
-    if (entry.kind === 'migrate') return this.#migrate(entry.from, entry.to)
+    if (entry.kind === 'migrate') return this.#migrate(entry)
     if (entry.kind !== undefined) return this.#transferStep(entry)
     if (this.commandsRun === 0) {
       const first = this.#versionNumbered(entry.first ?? 1)
       this.#become(first, decodeValue(first.initialState.bytes) as object)
     }
     const { number, commands } = this.version
-    if ((entry.version ?? 1) < number)
+    if ((entry.version ?? 1) < number || number < (entry.minVersion ?? 1))
       return {
         refused: `'${entry.name}' was not done: the machine has changed to version ${number}`,
       }
     const command = commands.get(entry.name)
-    if (command) return this.#run(entry.name, () => command(this.state, ...entry.arguments))
-    throw new Error(`the log has the command '${entry.name}', which this program's machine lacks`)
+    if (command === undefined)
+      throw new Error(`the log has the command '${entry.name}', which this program's machine lacks`)
+    this.usedCommands.add(entry.name)
+    const context = new CommandContext(entry, this.timeMs)
+    try {
+      return { result: runAsCommand(context, () => command(this.state, ...entry.arguments)) }
+    } catch (error) {
+      return this.#thrown(error)
+    } finally {
+      this.timeMs = context.latestTimeMs
+    }
   }
 
   #transferStep(entry: Extract<Entry, { id: string }>): Outcome {
-    const transfer = entry.kind === 'begin' ? new StateTransfer(entry.id) : this.#transfer
+    const transfer = entry.kind === 'begin' ? new StateTransfer(entry.id) : this.transfer
     if (
       transfer?.id !== entry.id ||
       (entry.kind === 'replace' && transfer.parts.length !== entry.parts)
@@ -159,40 +184,49 @@ export class RunningMachine {
       return {
         refused: "'keepThisState' was not done: another call came in between, or it took too long",
       }
-    this.#transfer = entry.kind === 'replace' ? undefined : transfer
+    const isCancelled = entry.kind === 'part' && entry.index === cancelIndex
+    this.transfer = entry.kind === 'replace' || isCancelled ? undefined : transfer
     if (entry.kind === 'begin') this.observer.transferBegan?.(entry.id)
-    else if (entry.kind === 'part') transfer.parts[entry.index] = entry.bytes
-    else {
-      const { version, state } = decodeValue(joinPieces(transfer.parts)) as SavedMachine
-      this.#become(this.#versionNumbered(version), state)
-      for (const command of transfer.commandsSince) this.#outcomeOf(unpack(command, 1) as Entry)
-      this.observer.replaced?.()
-    }
+    else if (entry.kind === 'replace') this.#replace(transfer)
+    else if (!isCancelled) transfer.parts[entry.index] = entry.bytes
     return { result: undefined }
   }
 
-  #run(name: string, command: () => unknown): Outcome {
-    this.usedCommands.add(name)
+  #replace({ parts, commandsSince }: StateTransfer): void {
+    const decoded = this.#replacement?.finishing() ?? decoding(joinPieces(parts))
+    this.#load(withoutPauses(decoded) as SavedMachine)
+    for (const command of commandsSince) this.#outcomeOf(unpack(command, 1) as Entry)
+    this.observer.replaced?.(this.commandsRun + 1)
+  }
+
+  #migrate(entry: MigrationEntry): Outcome {
+    const { from, to } = entry
+    if (this.version.number !== from) return { refused: `the machine is not at version ${from}` }
+    const version = this.#versionNumbered(to)
     try {
-      return { result: command() }
+      const steps = this.#migration?.finishing() ?? this.#migrating(entry, version)
+      this.#load(withoutPauses(steps))
     } catch (error) {
       return this.#thrown(error)
     }
+    this.observer.migrated?.(to)
+    return { result: undefined }
   }
 
-  #migrate(from: number, to: number): Outcome {
-    if (this.version.number !== from) return { refused: `the machine is not at version ${from}` }
-    const version = this.#versionNumbered(to)
-    const steps = this.#migration?.reader.finishing() ?? migrating(this.state, version)
-    const outcome = this.#run('migrate', () => this.#become(version, withoutPauses(steps)))
-    if (this.version === version) this.observer.migrated?.(to)
-    return outcome
+  *#migrating(stamp: Stamp, to: Version): Generator<void, SavedMachine> {
+    const context = new CommandContext(stamp, this.timeMs)
+    const state = yield* migrating(this.state, to, context)
+    return { version: to.number, state, timeMs: context.latestTimeMs }
+  }
+
+  #load({ version, state, timeMs = 0 }: SavedMachine): void {
+    this.#become(this.#versionNumbered(version), state)
+    this.timeMs = timeMs
   }
 
   #become(version: Version, state: object): void {
     this.version = version
     this.state = state
-    this.#preview = undefined
     this.needsPrevious ||= version !== this.newest
   }
 
@@ -227,6 +261,7 @@ export class RunningMachine {
   #packed(outcome: Outcome, name: string, isLegacy: boolean): { bytes: Uint8Array; hash: number } {
     try {
       const encoded = encodeValue(outcome, name)
+      if (encoded.bytes.length > largeResultBytes) this.observer.returnedMuch?.(name)
       const hash = 'result' in outcome ? crc32(encoded.bytes) : 0
       return { bytes: isLegacy ? packLegacy(outcome) : pack(encoded), hash }
     } catch (error) {

@@ -1,16 +1,15 @@
-import { withoutPauses } from '@quorate/core/machines'
-import { inSlices } from '../../runtime/time-slices.ts'
-import { hashing, mix } from '../values/hash.ts'
+import { mix, type StateSummary, summarizing } from '../values/hash.ts'
 import type { RunningMachine } from './running-machine.ts'
 import type { StateReader } from './state-readers.ts'
 
-/** The hash of a replica's state after it has run `commandsRun` commands. */
-export interface Check {
+/** The hash of a replica's state after it has run `commandsRun` commands. It may still be in the making. */
+export interface StateHash {
   readonly commandsRun: number
-  readonly reader: StateReader<number>
+  readonly version: number
+  readonly reader: StateReader<StateSummary>
 }
 
-const keptChecks = 64
+const keptHashes = 64
 /**
  * A replica that catches up finds many requests for a hash in its log. After each hash it skips those requests for
  * this many times the cost of the hash, so that hashing takes at most a fifth of its time.
@@ -19,16 +18,28 @@ const pauseFactor = 4
 
 /** The latest hashes of this replica's state. */
 export class StateHashes {
+  /** What the latest complete hash has found. */
+  sizeBytes = 0
   readonly #machine: RunningMachine
-  readonly #checks: Check[] = []
+  readonly #hashes: StateHash[] = []
   #startedMs = Number.NEGATIVE_INFINITY
 
   constructor(machine: RunningMachine) {
     this.#machine = machine
   }
 
-  get latest(): Check | undefined {
-    return this.#checks.at(-1)
+  get latest(): StateHash | undefined {
+    return this.#hashes.at(-1)
+  }
+
+  /** The latest hash, if the state has not changed since. */
+  get current(): StateHash | undefined {
+    const { commandsRun, version } = this.#machine
+    const { latest } = this
+    // Before the first command, the version changes with what the members have.
+    return latest?.commandsRun === commandsRun && latest.version === version.number
+      ? latest
+      : undefined
   }
 
   /** The time since the latest hash began, and what it has cost. */
@@ -41,30 +52,29 @@ export class StateHashes {
     if (sinceMs > (1 + pauseFactor) * costMs) this.take()
   }
 
-  take(): Check {
+  take(): StateHash {
     const { commandsRun, readers, state, version } = this.#machine
-    const steps = function* () {
-      return mix(version.number, yield* hashing(state, 'state')) >>> 0
-    }
     this.#startedMs = performance.now()
-    const check = { commandsRun, reader: readers.start(steps()) }
-    if (this.#checks.push(check) > keptChecks) this.#checks.shift()
-    return check
+    const reader = readers.start(this.#summarizing(state, version.number))
+    const hash = { commandsRun, version: version.number, reader }
+    if (this.#hashes.push(hash) > keptHashes) this.#hashes.shift()
+    return hash
   }
 
   /** The hash after this many commands: a kept one, or a new one if the machine has run exactly that many. */
-  at(commandsRun: number): Check | undefined {
-    const known = this.#checks.findLast((check) => check.commandsRun === commandsRun)
-    return known ?? (commandsRun === this.#machine.commandsRun ? this.take() : undefined)
+  at(commandsRun: number): StateHash | undefined {
+    if (commandsRun === this.#machine.commandsRun) return this.current ?? this.take()
+    return this.#hashes.findLast((hash) => hash.commandsRun === commandsRun)
   }
-}
 
-/** @returns the error if the state is not plain data */
-export function hashOf({ reader }: Check): Promise<number | Error> | number | Error {
-  if (!reader.isDone) return inSlices(reader.finishing()).catch((error: Error) => error)
-  try {
-    return withoutPauses(reader.finishing())
-  } catch (error) {
-    return error as Error
+  *#summarizing(state: object, version: number): Generator<void, StateSummary> {
+    const summary = yield* summarizing(state)
+    const { hash, legacyHash, sizeBytes } = summary
+    this.sizeBytes = sizeBytes
+    return {
+      ...summary,
+      hash: mix(version, hash) >>> 0,
+      legacyHash: legacyHash === undefined ? undefined : mix(version, legacyHash) >>> 0,
+    }
   }
 }

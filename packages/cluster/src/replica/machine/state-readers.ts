@@ -1,3 +1,6 @@
+import { withoutPauses } from '@quorate/core/machines'
+import { inSlices } from '../../runtime/time-slices.ts'
+
 /** A computation that reads the whole state, in steps. */
 export class StateReader<T> {
   isDone = false
@@ -28,6 +31,11 @@ export class StateReader<T> {
     for (this.step(); this.#outcome === undefined; this.step()) yield
     if ('error' in this.#outcome) throw this.#outcome.error
     return this.#outcome.value
+  }
+
+  /** Takes the steps that are left, in time slices. @throws what the computation has thrown */
+  async result(): Promise<T> {
+    return this.isDone ? withoutPauses(this.finishing()) : await inSlices(this.finishing())
   }
 }
 

@@ -1,7 +1,13 @@
-/** If its sender crashes, a transfer is dropped after this many entries, since it holds back snapshots. */
+/** If its sender crashes and no leader cancels it, a transfer is dropped after this many entries. */
 const maxEntries = 100_000
 
-/** One replica's state on its way through the log. Commands go on meanwhile, and run again on that state. */
+/** A part with this index cancels its transfer. Release 0.5 ignores it. */
+export const cancelIndex = -1
+
+/**
+ * One replica's state on its way through the log. Commands go on meanwhile, and run again on that state. It holds back
+ * snapshots until it ends.
+ */
 export class StateTransfer {
   readonly id: string
   readonly parts: Uint8Array[] = []

@@ -1,10 +1,13 @@
 import { inspect, types } from 'node:util'
 import { withoutPauses } from '@quorate/core/machines'
 import { BadRequestError } from '../../client/client-errors.ts'
-import type { AnyMachine } from '../machine.ts'
-import { copying, decodeValue } from '../values/decode.ts'
+import type { AnyMachine, OldCommand } from '../machine.ts'
+import { copying } from '../values/decode.ts'
 import { type Encoded, encoding } from '../values/encode.ts'
 import { copyingLeniently } from '../values/lenient-copy.ts'
+import { type CommandContext, nondeterminismIn, runAsCommand } from './current-command.ts'
+
+type Rule = 'same arguments' | 'wait' | OldCommand<unknown[]>
 
 /** One version of a machine, validated. */
 export interface Version {
@@ -12,6 +15,11 @@ export interface Version {
   readonly initialState: Encoded
   readonly commands: ReadonlyMap<string, (state: object, ...operands: unknown[]) => unknown>
   readonly migrate: ((state: object) => unknown) | undefined
+  /** The fields of the initial state, which a migration must not leave out. */
+  readonly fields: readonly string[]
+  readonly untilSwitch: ReadonlyMap<string, Rule>
+  /** The commands that have changed since the previous version, without a rule in `untilSwitch`. */
+  readonly undeclaredChanges: readonly string[]
 }
 
 /**
@@ -48,23 +56,104 @@ export function versionsOf(machine: AnyMachine): Version[] {
   )
   const initialState = withoutPauses(encoding(state, 'state'))
   const toThis = migrate?.bind(machine) as Version['migrate']
-  return [...earlier, { number: version, initialState, commands: new Map(bound), migrate: toThis }]
+  return [
+    ...earlier,
+    {
+      number: version,
+      initialState,
+      commands: new Map(bound),
+      migrate: toThis,
+      fields: Object.keys(state).filter((key) => state[key] !== undefined),
+      untilSwitch: rulesOf(machine),
+      undeclaredChanges: undeclaredChangesOf(machine),
+    },
+  ]
+}
+
+/** The validated `untilSwitch` of a machine. @throws BadRequestError */
+function rulesOf({ untilSwitch = {}, commands, previous }: AnyMachine): Map<string, Rule> {
+  const rules = new Map(Object.entries(untilSwitch as Record<string, Rule>))
+  for (const [name, rule] of rules) {
+    const refuse = (reason: string) => new BadRequestError(`untilSwitch.${name} ${reason}`)
+    if (!Object.hasOwn(commands, name)) throw refuse('is not a command of this version')
+    if (rule === 'wait') continue
+    if (rule !== 'same arguments' && !isOldCommand(rule))
+      throw refuse(
+        `is ${inspect(rule)}: it must be 'same arguments', 'wait', or an object with a name in 'command', or a function in 'arguments' or 'result'`,
+      )
+    const oldName = (typeof rule === 'object' && rule.command) || name
+    if (previous && !Object.hasOwn(previous.commands, oldName))
+      throw refuse(`needs the command '${oldName}', which the previous version lacks`)
+  }
+  return rules
+}
+
+function isOldCommand(rule: unknown): boolean {
+  const types: Record<string, string> = {
+    command: 'string',
+    arguments: 'function',
+    result: 'function',
+  }
+  const members = typeof rule === 'object' ? Object.entries(rule ?? {}) : []
+  return members.length > 0 && members.every(([key, value]) => typeof value === types[key])
+}
+
+/** The commands whose function differs from the previous version's, and about which `untilSwitch` says nothing. */
+function undeclaredChangesOf({ commands, previous, untilSwitch = {} }: AnyMachine): string[] {
+  return Object.keys(commands).filter(
+    (name) =>
+      previous !== undefined &&
+      Object.hasOwn(previous.commands, name) &&
+      previous.commands[name] !== commands[name] &&
+      !Object.hasOwn(untilSwitch, name),
+  )
+}
+
+/** The versions after `from`, up to `to`. */
+export function versionsBetween(all: readonly Version[], from: Version, to: Version): Version[] {
+  return all.slice(all.indexOf(from) + 1, all.indexOf(to) + 1)
+}
+
+/** Likely mistakes in a machine's newest version, as warnings for a replica's start. */
+export function warningsAbout(machine: AnyMachine): string[] {
+  const { commands, migrate, version = 1 } = machine
+  const warnings = Object.entries({ ...commands, migrate }).flatMap(
+    ([name, command]) => nondeterminismIn(name, command) ?? [],
+  )
+  const changed = undeclaredChangesOf(machine).map((name) => `'${name}'`)
+  if (changed.length === 0) return warnings
+  return [
+    ...warnings,
+    `version ${version} changes ${changed.join(', ')}. Until every replica has it, a call runs the old command with the new arguments. Say in untilSwitch whether that is right ('same arguments'), how to convert them, or that callers must 'wait'`,
+  ]
 }
 
 /**
  * Migrates a copy of a state, which therefore stays as it is if the migration fails.
  * @throws what the migration throws, or BadRequestError
  */
-export function* migrating(state: object, to: Version): Generator<void, object> {
-  const migrated = to.migrate?.(yield* copyingLeniently(state))
+export function* migrating(
+  state: object,
+  to: Version,
+  context: CommandContext,
+): Generator<void, object> {
+  const copy = yield* copyingLeniently(state)
+  // The second copy parts it from any object that the program keeps.
+  return yield* copying(runMigration(copy, to, context), 'the migrated state')
+}
+
+/**
+ * Calls `migrate`, which may change the state that it is given.
+ * @throws what the migration throws, or BadRequestError
+ */
+export function runMigration(state: object, to: Version, context: CommandContext): object {
+  const migrated = runAsCommand(context, () => to.migrate?.(state))
   if (!migrated || typeof migrated !== 'object')
     throw new BadRequestError('migrate must return the new state')
-  const initial = Object.entries(decodeValue(to.initialState.bytes) as object)
-  const [missing] = initial.find(([key, value]) => value !== undefined && !(key in migrated)) ?? []
+  const missing = to.fields.find((key) => !(key in migrated))
   if (missing !== undefined)
     throw new BadRequestError(
       `the migrated state lacks '${missing}', which the initial state of version ${to.number} has`,
     )
-  // The second copy parts it from any object that the program keeps.
-  return yield* copying(migrated, 'the migrated state')
+  return migrated
 }

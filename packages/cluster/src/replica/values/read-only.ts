@@ -2,6 +2,7 @@ import { types } from 'node:util'
 import { withoutPauses } from '@quorate/core/machines'
 import { BadRequestError } from '../../client/client-errors.ts'
 import { copying } from './decode.ts'
+import { type Kind, partsOf } from './parts.ts'
 
 /**
  * Runs a reader's function on a state, and returns a copy of its result. The function gets a read-only view. If it
@@ -30,6 +31,28 @@ export function selectFrom<State, Result>(
   return copyOf(select(copyOf(state)))
 }
 
+/**
+ * Runs a function that derives a new state from a state, without a copy. The function may change the top level of what
+ * it is given. Its result shares all else with `state`, so it holds only until `state` changes.
+ * @returns undefined if it throws, changes more than the top level, or reads more than `maxReads` values
+ */
+export function deriveFrom(
+  state: object,
+  derive: (state: object) => object,
+  maxReads: number,
+): object | undefined {
+  const views = new ReadOnlyViews(maxReads)
+  try {
+    const view = views.of(state)
+    const isRecord = Object.prototype.toString.call(state) === '[object Object]'
+    const derived = views.withoutViews(derive(isRecord ? { ...view } : view), new Map())
+    // The function may have caught the error.
+    return views.wasChanged || views.readsLeft < 0 ? undefined : (derived as object)
+  } catch {
+    return undefined
+  }
+}
+
 /** What is not plain data is copied as far as `structuredClone` can. */
 export function copyOf<T>(value: T): T {
   try {
@@ -41,6 +64,14 @@ export function copyOf<T>(value: T): T {
 }
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
+const emptyContainers: { readonly [Name in Kind]?: () => object } = {
+  Object: () => ({}),
+  null: () => Object.create(null),
+  Array: () => [],
+  sparse: () => [],
+  Map: () => new Map(),
+  Set: () => new Set(),
+}
 const changingMethods = new Set<PropertyKey>([
   'set',
   'add',
@@ -52,12 +83,47 @@ const changingMethods = new Set<PropertyKey>([
 
 class ReadOnlyViews {
   wasChanged = false
+  readsLeft: number
   readonly #views = new Map<object, object>()
   readonly #objects = new Map<object, object>()
 
+  constructor(maxReads = Number.POSITIVE_INFINITY) {
+    this.readsLeft = maxReads
+  }
+
   readonly real = <T>(value: T): T => (this.#objects.get(value as object) as T) ?? value
 
+  /** A copy of a new value, in which each view is replaced by its object. */
+  withoutViews(value: unknown, copies: Map<object, object>): unknown {
+    this.#countRead()
+    if (!isObject(value)) return value
+    const known = this.#objects.get(value) ?? copies.get(value)
+    if (known) return known
+    const parts = partsOf(value)
+    if (typeof parts === 'string' || !('kind' in parts))
+      throw new TypeError('a new value is large, or is not plain data')
+    const copy = emptyContainers[parts.kind]?.()
+    if (copy === undefined) return value
+    copies.set(value, copy)
+    const real = (item: unknown) => this.withoutViews(item, copies)
+    if (types.isMap(copy))
+      for (const [key, item] of value as Map<unknown, unknown>) copy.set(real(key), real(item))
+    else if (types.isSet(copy)) for (const item of value as Set<unknown>) copy.add(real(item))
+    else
+      for (const [key, { value: item, ...flags }] of Object.entries(
+        Object.getOwnPropertyDescriptors(value),
+      ))
+        Object.defineProperty(copy, key, { ...flags, value: real(item) })
+    return copy
+  }
+
+  #countRead(): void {
+    this.readsLeft -= 1
+    if (this.readsLeft < 0) throw new RangeError('too much of the state was read')
+  }
+
   readonly of = <T>(value: T): T => {
+    this.#countRead()
     if (!isObject(value)) return value
     let view = this.#views.get(value)
     if (view === undefined) {
@@ -79,7 +145,7 @@ class ReadOnlyViews {
         : this.of(Reflect.get(target, key)),
     getOwnPropertyDescriptor: (target, key) => {
       const found = Reflect.getOwnPropertyDescriptor(target, key)
-      return isObject(found?.value) ? { ...found, value: this.of(found.value) } : found
+      return found && 'value' in found ? { ...found, value: this.of(found.value) } : found
     },
     set: this.#refuse,
     defineProperty: this.#refuse,

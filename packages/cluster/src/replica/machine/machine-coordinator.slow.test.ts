@@ -5,7 +5,7 @@ import { pollOptions } from '../../testing/library-clients.ts'
 import { prepareReplicas } from '../../testing/prepare-replicas.ts'
 import { quickRaft } from '../../testing/start-cluster.ts'
 import { recoverReplica } from '../recover-replica.ts'
-import { DivergedError } from './agreement.ts'
+import { DivergedError } from './hash-rounds.ts'
 
 type List = { items: unknown[] }
 const listWith = (itemOf: (given: number) => unknown) => ({
@@ -34,7 +34,7 @@ describe('replicas that differ', () => {
     const wrong = listWith((given) => (given === 2 ? 'wrong' : given))
     const [a, , c] = await startThree((index) => (index === 2 ? { machine: wrong, onFailure } : {}))
     await a.run.push(1)
-    await poll(() => c.status().machine).toMatchObject({ commandsRun: 1, agreement: 'agreed' })
+    await poll(() => c.status().machine).toMatchObject({ commandsAgreed: 1, agreement: 'agreed' })
     await a.run.push(2)
     await poll(() => errors).toEqual([expect.any(DivergedError)])
     expect(errors[0]?.message).toContain('after command 2 (push)')
@@ -78,7 +78,7 @@ describe('replicas that differ', () => {
       index === 2 ? { machine: keeping as never, onFailure } : {},
     )
     await a.run.push(1)
-    await poll(() => c.status().machine).toMatchObject({ commandsRun: 1, agreement: 'agreed' })
+    await poll(() => c.status().machine).toMatchObject({ commandsAgreed: 1, agreement: 'agreed' })
     kept.push('stray')
     await expect(c.backup(`${folder}/backup`)).rejects.toThrow(RefusedError)
     await poll(() => errors).toEqual([expect.any(DivergedError)])

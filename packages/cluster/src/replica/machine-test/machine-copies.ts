@@ -1,0 +1,154 @@
+import { withoutPauses } from '@quorate/core/machines'
+import { decodeAnswer } from '@quorate/core/machines/etcd'
+import { CommandContext, type Stamp } from '../machine/current-command.ts'
+import { type Entry, encodeEntry, type Outcome, unpack } from '../machine/formats.ts'
+import type { RunningMachine } from '../machine/running-machine.ts'
+import { entryOf, translate } from '../machine/until-switch.ts'
+import { migrating, type Version, versionsBetween } from '../machine/versions.ts'
+import type { AnyMachine } from '../machine.ts'
+import { MachineStore } from '../machine-store.ts'
+import { copyOf } from '../values/read-only.ts'
+import { checkSame } from './compared-values.ts'
+import { type OtherHost, onHost } from './other-host.ts'
+import { checkAcrossSwitch } from './switch-check.ts'
+
+export type Step =
+  | {
+      readonly kind: 'run'
+      readonly name: string
+      readonly operands: unknown[]
+      readonly stamp: Required<Stamp>
+    }
+  | { readonly kind: 'migrate'; readonly stamp: Required<Stamp> }
+  | { readonly kind: 'snapshot' | 'restart' }
+
+export interface CopiesOptions {
+  readonly machine: AnyMachine
+  /** The index of the version with which the copies begin. */
+  readonly first: number
+  readonly otherHost: OtherHost
+  readonly invariant: ((state: object) => unknown) | undefined
+  /** The commands that may do something else before the switch than after it. */
+  readonly inexact: readonly PropertyKey[]
+}
+
+/** A command may throw on purpose, but not these. */
+const thrownByEngine = /^(ReferenceError|TypeError: (Cannot |.* is not (a function|iterable)))/
+
+/** Two replicas: one keeps running, and the other is on another host, takes snapshots and restarts. */
+export class MachineCopies {
+  /** Whether the latest command has thrown. */
+  hasThrown = false
+  readonly #options: CopiesOptions
+  readonly #live: MachineStore<object>
+  #other: MachineStore<object>
+  #snapshot: Uint8Array | undefined
+  #log: Uint8Array[] = []
+  #latestStamp: Stamp = {}
+
+  constructor(options: CopiesOptions) {
+    this.#options = options
+    this.#live = this.#start()
+    this.#other = this.#start()
+  }
+
+  get machine(): RunningMachine {
+    return this.#live.machine
+  }
+
+  /** The versions to which the machine has not switched yet. */
+  get later(): Version[] {
+    const { versions, version, newest } = this.machine
+    return versionsBetween(versions, version, newest)
+  }
+
+  /** A copy of the state, as the newest version's readers see it. */
+  newestState(): object {
+    const { state, timeMs } = this.machine
+    const migrated = (old: object, to: Version) =>
+      withoutPauses(migrating(old, to, new CommandContext(this.#latestStamp, timeMs)))
+    return this.later.length === 0 ? copyOf(state) : this.later.reduce(migrated, state)
+  }
+
+  /** Whether a call of the newest version's command would run now. */
+  canRun(name: string): boolean {
+    let oldName = name
+    for (const { untilSwitch } of this.later.toReversed()) {
+      const rule = untilSwitch.get(oldName)
+      if (rule === 'wait') return false
+      if (typeof rule === 'object') oldName = rule.command ?? oldName
+    }
+    return this.machine.version.commands.has(oldName)
+  }
+
+  failureIn(steps: readonly Step[]): string | undefined {
+    try {
+      for (const step of steps) this.#take(step)
+      return undefined
+    } catch (error) {
+      return error instanceof Error ? error.message : String(error)
+    }
+  }
+
+  #start(): MachineStore<object> {
+    const store = new MachineStore(this.#options.machine)
+    store.machine.assumeFirst(store.machine.versions[this.#options.first] as Version)
+    return store
+  }
+
+  #take(step: Step): void {
+    const { version, commandsRun } = this.machine
+    const [next] = this.later
+    if (step.kind === 'run' && this.canRun(step.name)) this.#run(step)
+    else if (step.kind === 'migrate' && next && commandsRun > 0)
+      this.#apply({ kind: 'migrate', from: version.number, to: next.number, ...step.stamp })
+    else if (step.kind === 'snapshot') [this.#snapshot, this.#log] = [this.#other.snapshot(), []]
+    else if (step.kind === 'restart') this.#restart()
+    checkSame('the replicas have different states', this.machine.state, this.#other.machine.state)
+    const holds = this.#options.invariant?.(this.newestState())
+    if (holds instanceof Promise) {
+      holds.catch(() => {})
+      throw new Error('the invariant must not be async')
+    }
+    if (holds === false) throw new Error('the invariant does not hold')
+  }
+
+  #run({ name, operands, stamp }: Extract<Step, { kind: 'run' }>): void {
+    const { version: running, newest } = this.machine
+    const [next, ...rest] = this.later
+    const state = next && copyOf(this.machine.state)
+    const call = translate(this.later, name, copyOf(operands))
+    if (call) this.#apply(entryOf(call, running, newest, stamp))
+    const nextCall = translate(rest, name, copyOf(operands))
+    if (next && state && nextCall && !this.#options.inexact.includes(name))
+      checkAcrossSwitch({ running, next, state, call: nextCall, stamp })
+  }
+
+  #restart(): void {
+    this.#other = this.#start()
+    if (this.#snapshot) this.#other.restore(this.#snapshot)
+    onHost(this.#options.otherHost, () => {
+      for (const entry of this.#log) this.#other.apply(entry)
+    })
+  }
+
+  #apply(entry: Entry & Stamp): void {
+    const bytes = encodeEntry(entry)
+    this.#latestStamp = { timeMs: entry.timeMs ?? 0 }
+    this.#log.push(bytes)
+    const outcomeOf = (answer: Uint8Array) => unpack(decodeAnswer(answer).body) as Outcome
+    const one = outcomeOf(this.#live.apply(bytes))
+    const other = outcomeOf(onHost(this.#options.otherHost, () => this.#other.apply(bytes)))
+    this.hasThrown = !('result' in one)
+    if ('thrown' in one) {
+      // A result that is not plain data comes back as an error without a class.
+      if (one.type === undefined && / is not plain data: /.test(one.thrown))
+        throw new Error(one.thrown)
+      if (thrownByEngine.test(`${one.type}: ${one.thrown}`))
+        throw new Error(`a command has a bug: ${one.type}: ${one.thrown}`)
+      if (entry.kind === 'migrate') throw new Error(`the migration fails: ${one.thrown}`)
+    }
+    if ('result' in one || 'result' in other)
+      checkSame('the replicas have different results', one, other)
+  }
+}

@@ -1,0 +1,168 @@
+import { Random } from '@quorate/core/model'
+import { minimize } from '@quorate/core/shrinking/delta-debugging'
+import { BadRequestError } from '../../client/client-errors.ts'
+import { wholeNumber } from '../../client/entries.ts'
+import { nondeterminismIn } from '../machine/current-command.ts'
+import { versionsOf } from '../machine/versions.ts'
+import type { AnyMachine, Commands, Machine, Runners } from '../machine.ts'
+import { show } from './compared-values.ts'
+import { type CopiesOptions, MachineCopies, type Step } from './machine-copies.ts'
+import { type OtherHost, otherHosts } from './other-host.ts'
+
+/** The options of `testMachine`. */
+export interface MachineTestOptions<State extends object, UserCommands> {
+  /** For each command, a function that draws its arguments. It gets a copy of the state, as a reader would. */
+  readonly commands: {
+    readonly [Name in keyof UserCommands]: (
+      random: Random,
+      state: State,
+    ) => Readonly<Parameters<Runners<UserCommands>[Name]>>
+  }
+  /** Throws, or returns false, if a state is wrong. */
+  invariant?(state: State): unknown
+  /** The commands whose conversion in `untilSwitch` does something else than the new command, on purpose. */
+  readonly inexact?: readonly (keyof UserCommands)[]
+  /** Default: 1. */
+  readonly seed?: number
+  /** Default: 100. */
+  readonly runs?: number
+  /** The steps of one run (default: 50). */
+  readonly steps?: number
+}
+
+type Generators = { readonly [name: string]: (random: Random, state: object) => unknown }
+
+/** The time of a run's first command. */
+const startTimeMs = Date.UTC(2030, 0, 1)
+/** The time between two commands has up to this many digits, in milliseconds. So short and long deadlines both pass. */
+const maxPauseDigits = 9
+
+/**
+ * Tests a machine without a network. It runs random commands on two copies, whose clocks, time zones and locales
+ * differ, with snapshots, restarts and migrations at random points. It checks that the copies stay equal, that the
+ * invariant holds, and that a changed command does the same before and after the switch to a new version.
+ * @returns how often each command returned, and how often it threw
+ * @throws Error with the fewest steps that show a failure, or if some command never returned
+ */
+export function testMachine<State extends object, UserCommands extends Commands<State>>(
+  machine: Machine<State, UserCommands>,
+  options: MachineTestOptions<State, UserCommands>,
+): Record<keyof UserCommands, { returned: number; threw: number }> {
+  const { commands, invariant, inexact = [], seed = 1, runs = 100, steps = 50, ...rest } = options
+  const [unknown] = Object.keys(rest)
+  if (unknown) throw new BadRequestError(`'${unknown}' is not an option of testMachine`)
+  const versions = versionsOf(machine as AnyMachine)
+  const names = Object.keys(machine.commands)
+  const missing = names.find((name) => typeof commands?.[name] !== 'function')
+  if (missing)
+    throw new BadRequestError(
+      `commands.${missing} must be a function that returns the command's arguments`,
+    )
+  if (!(Array.isArray(inexact) && inexact.every((name) => names.includes(name))))
+    throw new BadRequestError(`inexact is ${show(inexact)}: it must be a list of commands' names`)
+  const counts = Object.fromEntries(names.map((name) => [name, { returned: 0, threw: 0 }]))
+  for (let run = 0; run < wholeNumber('runs', runs, 1); run += 1) {
+    const random = new Random(seed).split(run)
+    const setup: CopiesOptions = {
+      machine: machine as AnyMachine,
+      first: random.below(versions.length),
+      otherHost: otherHosts[run % otherHosts.length] as OtherHost,
+      invariant: invariant as CopiesOptions['invariant'],
+      inexact,
+    }
+    const copies = new MachineCopies(setup)
+    const draw = stepsFor(copies, random, commands as object as Generators, steps)
+    for (const taken: Step[] = []; taken.length < wholeNumber('steps', steps, 1); ) {
+      const step = draw()
+      taken.push(step)
+      const failure = copies.failureIn([step])
+      if (failure) throw shrunkFailure(setup, taken, failure, `seed ${seed}, run ${run + 1}`)
+      const count = step.kind === 'run' ? counts[step.name] : undefined
+      if (count) count[copies.hasThrown ? 'threw' : 'returned'] += 1
+    }
+  }
+  const unused = names.find((name) => counts[name]?.returned === 0)
+  if (unused)
+    throw new Error(
+      `the test is inconclusive: '${unused}' never ran without throwing. Draw arguments that it accepts`,
+    )
+  return counts as Record<keyof UserCommands, { returned: number; threw: number }>
+}
+
+/** @returns a function that draws the next step of a run */
+function stepsFor(copies: MachineCopies, random: Random, generators: Generators, steps: number) {
+  const stamps = random.split('stamps')
+  let timeMs = startTimeMs
+  const stamp = () => {
+    timeMs += stamps.below(10 ** stamps.below(maxPauseDigits + 1))
+    return { timeMs, seed: stamps.below(Number.MAX_SAFE_INTEGER) }
+  }
+  return (): Step => {
+    const { newest, commandsRun } = copies.machine
+    const names = [...newest.commands.keys()].filter((name) => copies.canRun(name))
+    if (commandsRun > 0 && copies.later.length > 0 && random.bernoulli(3 / steps))
+      return { kind: 'migrate', stamp: stamp() }
+    if (names.length === 0 || random.bernoulli(0.2))
+      return { kind: random.pick(['snapshot', 'restart'] as const) }
+    const name = random.pick(names)
+    const operands = generators[name]?.(random, copies.newestState())
+    if (Array.isArray(operands)) return { kind: 'run', name, operands, stamp: stamp() }
+    throw new BadRequestError(`commands.${name} must return an array of arguments, such as []`)
+  }
+}
+
+function shrunkFailure(
+  setup: CopiesOptions,
+  steps: readonly Step[],
+  failure: string,
+  where: string,
+): Error {
+  const fails = (part: readonly Step[]) => new MachineCopies(setup).failureIn(part) !== undefined
+  const { kept } = minimize(steps, fails, { maxTests: 5_000 })
+  const copies = new MachineCopies(setup)
+  const { versions, version } = copies.machine
+  const message = copies.failureIn(kept) ?? failure
+  const hasTime = copies.machine.timeMs > 0
+  const lines = kept.map((step) => {
+    if (step.kind !== 'run') return stepTexts[step.kind]
+    const time = hasTime ? ` at ${new Date(step.stamp.timeMs).toISOString()}` : ''
+    return `${step.name}(${step.operands.map(show).join(', ')})${time}`
+  })
+  const start = versions.length > 1 ? `, from version ${version.number}` : ''
+  const cause = message.startsWith('the replicas have different') ? causeOf(setup, kept) : undefined
+  return new Error(
+    [
+      message,
+      ...(cause ? [cause] : []),
+      `after these steps (${where}${start}):`,
+      ...lines.map((line) => `  ${line}`),
+    ].join('\n'),
+  )
+}
+
+const stepTexts = {
+  migrate: 'the machine switches to its next version',
+  snapshot: 'one replica takes a snapshot',
+  restart: 'that replica restarts, from its snapshot and its log',
+}
+
+const remedies: Record<keyof OtherHost, string> = {
+  clock: 'use currentCommand().timeMs',
+  'time zone': "use a Date's UTC methods, or name a timeZone",
+  locale: 'name a locale, or format and sort outside the machine',
+}
+
+/** Finds the difference between the hosts without which the copies stay equal. */
+function causeOf(setup: CopiesOptions, steps: readonly Step[]): string | undefined {
+  const holdsOn = (otherHost: OtherHost) =>
+    new MachineCopies({ ...setup, otherHost }).failureIn(steps) === undefined
+  const named = steps.flatMap((step) =>
+    step.kind === 'run'
+      ? (nondeterminismIn(step.name, setup.machine.commands[step.name]) ?? [])
+      : [],
+  )
+  if (named.length > 0 || !holdsOn({})) return named[0]
+  const differences = Object.keys(remedies) as (keyof OtherHost)[]
+  const cause = differences.find((one) => !holdsOn({ [one]: setup.otherHost[one] }))
+  return cause && `a command depends on the host's ${cause}: ${remedies[cause]}`
+}

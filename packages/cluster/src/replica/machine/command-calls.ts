@@ -1,0 +1,60 @@
+import { withoutPauses } from '@quorate/core/machines'
+import type { Channel } from '../../client/channel.ts'
+import { RefusedError } from '../../client/client-errors.ts'
+import { runMethod } from '../local-route.ts'
+import { copying } from '../values/decode.ts'
+import { newSeed } from './current-command.ts'
+import { encodeEntry, type Outcome, resultOf, unpack } from './formats.ts'
+import type { MachineCoordinator } from './machine-coordinator.ts'
+import { entryOf, type TranslatedCall, translate } from './until-switch.ts'
+import { type Version, versionsBetween } from './versions.ts'
+
+/** The calls of `replica.run`. */
+export class CommandCalls {
+  readonly #coordinator: MachineCoordinator
+  readonly #channel: Channel
+
+  constructor(coordinator: MachineCoordinator, channel: Channel) {
+    this.#coordinator = coordinator
+    this.#channel = channel
+  }
+
+  async run(name: string, given: unknown[]): Promise<unknown> {
+    const coordinator = this.#coordinator
+    const { machine, rollout, detector, clock } = coordinator
+    const mustWait = detector.objection !== undefined || rollout.answers || clock.needsSample
+    const mayRetry = machine.version !== machine.newest || machine.commandsRun === 0
+    // The caller may change its objects meanwhile.
+    const operands =
+      mustWait || mayRetry ? withoutPauses(copying(given, `${name}.arguments`)) : given
+    const deadlineMs = mayRetry ? performance.now() + coordinator.timeoutMs : 0
+    if (mustWait) {
+      await coordinator.permission(name)
+      await rollout.answers
+      if (clock.needsSample) await clock.sample()
+    }
+    for (;;) {
+      const running = rollout.runningVersion
+      const later = versionsBetween(machine.versions, running, machine.newest)
+      const call = translate(later, name, operands)
+      if (call) {
+        const outcome = unpack(await this.#send(name, call, running)) as Outcome
+        if (!(mayRetry && 'refused' in outcome))
+          return call.resultOf(resultOf(outcome, machine.errorPrototypes))
+      }
+      // Either the call must wait for the switch, or the switch has overtaken it.
+      if (!(await coordinator.until(() => rollout.runningVersion !== running, deadlineMs)))
+        throw await coordinator.refusal(name, rollout.reasonToWait)
+    }
+  }
+
+  /** @throws RefusedError if some member could not apply the command, and BadRequestError */
+  #send(what: string, call: TranslatedCall, running: Version): Promise<Uint8Array> {
+    const { machine, rollout, clock } = this.#coordinator
+    const reason = rollout.reasonToRefuse(call.name, running)
+    if (reason) throw new RefusedError(`'${what}' was not done: ${reason}`)
+    const entry = entryOf(call, running, machine.newest, { timeMs: clock.nowMs(), seed: newSeed() })
+    const request = encodeEntry(entry, rollout.hasOldPeer)
+    return this.#channel.call({ method: runMethod, request, effect: 'write', what })
+  }
+}

@@ -1,0 +1,86 @@
+import { Random } from '@quorate/core/model'
+import { secureRandom } from '../../runtime/secure-random.ts'
+
+/** What a command may use in place of the clock and of `Math.random`. It is the same on every replica, and in a replay. */
+export interface CurrentCommand {
+  /** When the command was called, in milliseconds since 1970. It is never less than an earlier command's. */
+  readonly timeMs: number
+  /** Random numbers from a seed of 53 bits in the command's log entry. They are not fit for secrets. */
+  readonly random: Random
+}
+
+/** What a caller writes into an entry for `currentCommand`. Releases up to 0.5 leave it out. */
+export interface Stamp {
+  readonly timeMs?: number
+  readonly seed?: number
+}
+
+export function newSeed(): number {
+  return Math.floor(secureRandom() * 2 ** 21) * 2 ** 32 + secureRandom() * 2 ** 32
+}
+
+let current: CommandContext | undefined
+
+/**
+ * The time and the random numbers of the command or the migration that is running.
+ * @throws Error anywhere else
+ */
+export function currentCommand(): CurrentCommand {
+  if (current) return current
+  throw new Error(
+    'currentCommand() works only while a replica or testMachine runs a command or a migration. Elsewhere, use Date.now() and Math.random()',
+  )
+}
+
+/** One run of a command. */
+export class CommandContext implements CurrentCommand {
+  /**
+   * The latest time that a command has read. It advances only when one does, so a machine that never asks for the time
+   * has nothing to save, and its snapshots stay readable for earlier releases.
+   */
+  latestTimeMs: number
+  readonly #stamp: Stamp
+  #random: Random | undefined
+
+  constructor(stamp: Stamp, latestTimeMs: number) {
+    this.#stamp = stamp
+    this.latestTimeMs = latestTimeMs
+  }
+
+  get timeMs(): number {
+    this.latestTimeMs = Math.max(this.latestTimeMs, this.#stamp.timeMs ?? 0)
+    return this.latestTimeMs
+  }
+
+  get random(): Random {
+    this.#random ??= new Random(this.#stamp.seed ?? 0)
+    return this.#random
+  }
+}
+
+export function runAsCommand<T>(context: CommandContext, run: () => T): T {
+  const outer = current
+  current = context
+  try {
+    return run()
+  } finally {
+    current = outer
+  }
+}
+
+const comments = /\/\*[\s\S]*?\*\/|\/\/.*/g
+const replacements = [
+  [/\b(Date\.now\(\)|new Date\(\)|performance\.now\(\))/, 'currentCommand().timeMs'],
+  [/\b(Math\.random\(\)|randomUUID\(\))/, 'currentCommand().random'],
+] as const
+
+/** A warning if a function's own source reads the clock or draws random numbers. It does not see into what that calls. */
+export function nondeterminismIn(name: string, command: unknown): string | undefined {
+  const source = String(command).replaceAll(comments, '')
+  for (const [pattern, replacement] of replacements) {
+    const [call] = pattern.exec(source) ?? []
+    if (call)
+      return `'${name}' calls ${call}, which differs between replicas. If that reaches the state, the cluster stops: use ${replacement}`
+  }
+  return undefined
+}

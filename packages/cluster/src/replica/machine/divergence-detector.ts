@@ -1,0 +1,323 @@
+import { maxOf } from '@quorate/core/base/long-lists'
+import type { Report } from '../events.ts'
+import type { StateSummary } from '../values/hash.ts'
+
+// Decides whether a replica may answer. Like a protocol, it has no I/O and no clock: `HashRounds` feeds it.
+//
+// Model: replicas crash and restart, possibly with another release, and do not lie. All hash their state after the
+// same entries of the log. A replica goes on if a majority of the voters has its state, and stops if a majority has
+// another one. If some differ and no majority agrees, it refuses calls until an operator picks a state.
+//
+// A majority alone is not enough, since all replicas may restart with a changed command and agree on a history that
+// never happened. So each one saves its latest hashes, and its replay must pass through them.
+
+/** What a replica says about its state after some number of commands. Release 0.5 gives only `legacyHash`. */
+export interface HashVote extends Partial<Pick<StateSummary, 'hash' | 'legacyHash' | 'keyOrder'>> {
+  /** Its address. */
+  readonly member: string
+  readonly isVoter: boolean
+  readonly commandsRun: number
+  /** Its replay differs from its own past, so its state is no evidence. */
+  readonly abstains: boolean
+  /** The latest agreement of a majority that its state has passed through. */
+  readonly agreedAt: number
+  /** Whether its commands have returned other results than this replica's. */
+  readonly hasOtherOutcomes: boolean
+}
+
+/** This replica's state after some number of commands, and what its peers have said about theirs. */
+export interface Round {
+  readonly commandsRun: number
+  readonly own: StateSummary
+  readonly isVoter: boolean
+  readonly voters: number
+  readonly votes: readonly HashVote[]
+  /** Whether a peer has answered that it has no such hash yet. */
+  readonly isIncomplete: boolean
+}
+
+/** A hash that a later replay must pass through. */
+export interface SavedHash {
+  readonly commandsRun: number
+  readonly hash: number
+  /** `agreed` by a majority, only this replica's `own`, or saved by release 0.5, which did not say. */
+  readonly kind: 'agreed' | 'own' | 'legacy'
+}
+
+export type Agreement = 'agreed' | 'unchecked' | 'no majority' | 'differs'
+
+export type Verdict =
+  /** A majority has answered. */
+  | 'settled'
+  /** A peer is about to have the hash. */
+  | 'waiting'
+  /** No majority has answered alike, so the same hash needs another round later. */
+  | 'open'
+  /** A majority has another state. */
+  | 'stop'
+
+export interface DetectorOptions {
+  /** What this replica saved before it started. */
+  readonly saved: readonly SavedHash[]
+  readonly onlyWarns: boolean
+  readonly report: Report
+  save(hashes: readonly SavedHash[]): void
+  /** The commands after `from` and up to `to`, in words. */
+  describe(from: number, to: number): string
+}
+
+/** Votes and agreements are kept this long, since they arrive in any order. */
+const keptRounds = 64
+
+/** Compares this replica's state with those of its peers, and with its own past. */
+export class DivergenceDetector {
+  agreement: Agreement = 'unchecked'
+  /** Why the replica must not answer now; undefined if it may. */
+  objection: string | undefined = 'this replica has not caught up since it started'
+  /** The latest agreement of a majority that this state has passed through. */
+  agreedAt = 0
+  /** Rounds before this point are void, since the state was replaced there. */
+  #replacedAt = 0
+  #saved: readonly SavedHash[]
+  /** The saved hashes that the replay has not reached yet. */
+  #expected: readonly SavedHash[]
+  /** The saved hashes at which the replay had another state. */
+  #contradicted: readonly SavedHash[] = []
+  #incompleteSinceMs: number | undefined
+  readonly #agreements = new Map<number, StateSummary>()
+  #unreviewedVotes: readonly HashVote[] = []
+  /** The peers that were reported to differ, and have not agreed since. */
+  readonly #differing = new Set<string>()
+  readonly #options: DetectorOptions
+
+  constructor(options: DetectorOptions) {
+    this.#options = options
+    this.#saved = options.saved
+    this.#expected = options.saved
+  }
+
+  /** Whether the replay has contradicted this replica's past. */
+  get abstains(): boolean {
+    return this.#contradicted.length > 0
+  }
+
+  /** The commands up to here need no further comparison. */
+  get comparedAt(): number {
+    return Math.max(this.agreedAt, this.#replacedAt)
+  }
+
+  /** Whether `replayed` needs the hash of the state after this many commands. */
+  expects(commandsRun: number): boolean {
+    return this.#expected.length > 0 && this.#expected.some(isAt(commandsRun))
+  }
+
+  replayed(commandsRun: number, { hash, legacyHash }: StateSummary): void {
+    for (const saved of this.#expected.filter(isAt(commandsRun))) {
+      this.#expected = this.#expected.filter((other) => other !== saved)
+      if (saved.hash !== (saved.kind === 'legacy' ? legacyHash : hash))
+        this.#contradicted = [...this.#contradicted, saved]
+      else if (saved.kind === 'agreed') this.agreedAt = Math.max(this.agreedAt, commandsRun)
+    }
+  }
+
+  /** The state after this many commands has come from a snapshot or from a peer, so earlier hashes say nothing about it. */
+  forgetBefore(commandsRun: number): void {
+    // A later hash describes what followed, and a replay must still pass through it.
+    const isLater = (saved: SavedHash) => saved.commandsRun >= commandsRun
+    this.#saved = this.#saved.filter(isLater)
+    this.#expected = this.#expected.filter(isLater)
+    this.#contradicted = this.#contradicted.filter(isLater)
+  }
+
+  /** The command with this number has given all replicas one state. */
+  replaced(commandsRun: number): void {
+    this.forgetBefore(commandsRun)
+    this.#replacedAt = commandsRun
+  }
+
+  endDispute(): void {
+    this.#conclude('unchecked')
+  }
+
+  /** Whether further votes could not change the verdict. */
+  isDecided(round: Round): boolean {
+    const tally = this.#tally(round)
+    return tally.hasMajority || tally.isOutvoted
+  }
+
+  /**
+   * @param maxWaitMs how long a peer that is behind gets to catch up
+   */
+  judge(round: Round, nowMs: number, maxWaitMs: number): Verdict {
+    if (round.commandsRun < this.#replacedAt) return 'settled'
+    const { hasMajority, isOutvoted, different } = this.#tally(round)
+    if (hasMajority) return this.#agree(round)
+    if (isOutvoted) return this.#differ(round, different)
+    this.#incompleteSinceMs ??= nowMs
+    if (round.isIncomplete && nowMs < this.#incompleteSinceMs + maxWaitMs) {
+      if (different.length > 0 && !this.#options.onlyWarns)
+        this.objection ??= 'the replicas are comparing their states'
+      return 'waiting'
+    }
+    // Without this, replicas that restart with a corrected command would agree on a state that none of them ever had.
+    if (!this.abstains) this.#save(round.commandsRun, round.own, 'own')
+    if (this.abstains || different.length > 0) this.#dispute(round, different)
+    // A dispute does not end because the other side is down.
+    else if (this.agreement !== 'no majority') this.#conclude('unchecked')
+    return 'open'
+  }
+
+  /** Takes any vote, also a late one or a learner's, to report the peers that differ from a majority. */
+  hear(vote: HashVote): void {
+    this.#unreviewedVotes = [...this.#unreviewedVotes.slice(1 - keptRounds), vote]
+    this.#reviewVotes()
+  }
+
+  /** Whether the final state is worth saving, so that the next start also checks its replay of the last commands. */
+  get isUndisputed(): boolean {
+    return this.objection === undefined && ['agreed', 'unchecked'].includes(this.agreement)
+  }
+
+  closing(commandsRun: number, own: StateSummary): void {
+    this.#save(commandsRun, own, 'own')
+  }
+
+  #tally({ own, isVoter, voters, votes }: Round) {
+    const counted = votes.filter((vote) => vote.isVoter && !vote.abstains)
+    const same = counted.filter((vote) => isSameState(own, vote))
+    const different = counted.filter((vote) => !isSameState(own, vote))
+    // A replay may differ on the way, and still end in the right state. Only a peer that was there can confirm that.
+    const isVouchedFor = this.#contradicted.every(({ kind, commandsRun }) =>
+      same.some(({ agreedAt }) => kind !== 'agreed' || agreedAt >= commandsRun),
+    )
+    const isMajority = (count: number) => 2 * count > voters
+    return {
+      different,
+      hasMajority: isVouchedFor && isMajority(same.length + Number(isVoter)),
+      isOutvoted: different.some((one) =>
+        isMajority(different.filter((other) => isSameState(one, other)).length),
+      ),
+    }
+  }
+
+  #agree({ commandsRun, own }: Round): 'settled' {
+    if (this.agreement === 'no majority' || this.agreement === 'differs')
+      this.#options.report({
+        kind: 'divergence',
+        level: 'info',
+        message: 'this replica agrees with a majority again',
+      })
+    this.#agreements.set(commandsRun, own)
+    for (const old of [...this.#agreements.keys()].slice(0, -keptRounds))
+      this.#agreements.delete(old)
+    this.#reviewVotes()
+    this.agreedAt = commandsRun
+    this.#contradicted = []
+    this.#save(commandsRun, own, 'agreed')
+    // What is not plain data was left out of the hash.
+    this.#conclude(own.notPlain === undefined ? 'agreed' : 'unchecked')
+    return 'settled'
+  }
+
+  #differ(round: Round, different: readonly HashVote[]): 'settled' | 'stop' {
+    const remedy =
+      round.commandsRun === 0
+        ? 'Give all replicas the same initial state, and set what differs between hosts with a command'
+        : 'If its release has changed a command, go back to the earlier one. Otherwise call keepThisState() on one of those, and start this replica again'
+    const message = `${this.#difference(round, different)}. ${remedy}`
+    if (!this.#options.onlyWarns) {
+      this.#conclude('differs', message)
+      return 'stop'
+    }
+    if (this.agreement !== 'differs') this.#warn(message)
+    this.#conclude('differs')
+    return 'settled'
+  }
+
+  #dispute(round: Round, different: readonly HashVote[]): void {
+    const [replay] = this.#contradicted
+    const cause = replay
+      ? `this replica's replay of ${this.#options.describe(0, replay.commandsRun)} gives another state than before it started. If its release has changed a command, go back to the earlier one`
+      : `${this.#difference(round, different)}, and no majority agrees. Start any replica that is down, with its old release`
+    const message = `${cause}. Otherwise call keepThisState() on the replica whose state is right, before you restart it`
+    if (this.agreement !== 'no majority') this.#warn(message)
+    this.#conclude('no majority', this.#options.onlyWarns ? undefined : message)
+  }
+
+  #difference({ commandsRun, own }: Round, different: readonly HashVote[]): string {
+    const members = different.map(({ member }) => member).join(' and ')
+    const detail = own.notPlain === undefined ? '' : ` (here, ${own.notPlain})`
+    return `this replica's state differs from that of ${members} ${this.#when(commandsRun)}${detail}`
+  }
+
+  #when(commandsRun: number): string {
+    if (commandsRun === 0) return 'before the first command'
+    const earlier = [...this.#agreements.keys(), this.comparedAt].filter((at) => at < commandsRun)
+    return `after ${this.#options.describe(maxOf(earlier, 0), commandsRun)}`
+  }
+
+  #reviewVotes(): void {
+    this.#unreviewedVotes = this.#unreviewedVotes.filter((vote) => {
+      const agreed = this.#agreements.get(vote.commandsRun)
+      if (agreed && vote.commandsRun >= this.#replacedAt) this.#review(vote, agreed)
+      return agreed === undefined
+    })
+  }
+
+  #review(vote: HashVote, agreed: StateSummary): void {
+    const { member, commandsRun, keyOrder } = vote
+    if (!isSameState(agreed, vote)) {
+      if (this.#differing.has(member)) return
+      this.#differing.add(member)
+      this.#warn(
+        `the state of ${member} differs from that of the majority ${this.#when(commandsRun)}. If its release has changed the machine, go back to the earlier one. Otherwise call keepThisState() on this replica`,
+      )
+      return
+    }
+    this.#differing.delete(member)
+    if (keyOrder !== undefined && keyOrder !== agreed.keyOrder)
+      this.#warn(
+        `${member} has the same state, but some object has its properties in another order there. If a reader or a command depends on that order, use a Map, and call keepThisState() on the replica whose order is right`,
+      )
+    else if (vote.hasOtherOutcomes && agreed.notPlain === undefined)
+      this.#warn(
+        `${member} has the same state, but other results ${this.#when(commandsRun)}. A result, too, may depend only on the state and the arguments`,
+      )
+  }
+
+  /** Keeps the latest agreement, and the latest hash if that is a later one. */
+  #save(commandsRun: number, { hash }: StateSummary, kind: 'agreed' | 'own'): void {
+    // Until a command has run, a release may change the initial state.
+    if (commandsRun === 0) return
+    const isKnown = (saved: SavedHash) =>
+      saved.commandsRun === commandsRun &&
+      saved.hash === hash &&
+      (saved.kind === kind || saved.kind === 'agreed')
+    if (this.#saved.some(isKnown)) return
+    const earlier = this.#saved.filter(
+      (saved) => kind === 'own' && saved.kind === 'agreed' && saved.commandsRun <= commandsRun,
+    )
+    this.#saved = [...earlier, { commandsRun, hash, kind }]
+    this.#options.save(this.#saved)
+  }
+
+  #conclude(agreement: Agreement, objection?: string): void {
+    this.#incompleteSinceMs = undefined
+    this.agreement = agreement
+    this.objection = objection
+  }
+
+  #warn(message: string): void {
+    this.#options.report({ kind: 'divergence', level: 'warning', message })
+  }
+}
+
+const isAt = (commandsRun: number) => (saved: SavedHash) => saved.commandsRun === commandsRun
+
+type Hashes = Pick<HashVote, 'hash' | 'legacyHash'>
+
+function isSameState(one: Hashes, other: Hashes): boolean {
+  return one.hash === undefined || other.hash === undefined
+    ? one.legacyHash === other.legacyHash
+    : one.hash === other.hash
+}

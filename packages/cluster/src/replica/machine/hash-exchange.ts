@@ -1,0 +1,209 @@
+import {
+  bool,
+  decode,
+  encode,
+  type Infer,
+  type NodeId,
+  natural,
+  option,
+  struct,
+} from '@quorate/core/model'
+import { type MemberView, membersOf } from '../status.ts'
+import type { StateSummary } from '../values/hash.ts'
+import type { DivergenceDetector, HashVote, Round } from './divergence-detector.ts'
+import type { MachineParts } from './machine-parts.ts'
+import { isUnknownCall, type Rollout } from './rollout.ts'
+import type { StateHash, StateHashes } from './state-hashes.ts'
+
+// The messages with which replicas compare their states.
+
+const timeoutMs = 10_000
+
+const method = 'machine.compare'
+const Vote = struct({
+  version: natural,
+  hash: natural,
+  legacyHash: option(natural),
+  keyOrder: natural,
+  abstains: bool,
+  agreedAt: natural,
+})
+type Vote = Infer<typeof Vote>
+/**
+ * Asks for the state after `to` commands, and for the outcomes of those after `from`. It has the caller's own vote,
+ * since a replica that differs may stop before anybody asks it.
+ */
+const Question = struct({ from: natural, to: natural, vote: Vote })
+const Answer = struct({ vote: option(Vote), outcomes: option(natural) })
+
+/** All that release 0.5 knows. Without `wantsState`, it is also the way to compare only the outcomes. */
+const legacyMethod = 'machine.hashes'
+const LegacyQuestion = struct({ from: natural, to: natural, wantsState: bool })
+const LegacyAnswer = struct({
+  isBehind: bool,
+  abstains: bool,
+  state: option(natural),
+  outcomes: option(natural),
+})
+
+/** The commands after `from` and up to `to`. */
+interface Span {
+  readonly from: number
+  readonly to: number
+}
+
+export interface ExchangeParts extends MachineParts {
+  readonly hashes: StateHashes
+  readonly detector: DivergenceDetector
+  readonly rollout: Rollout
+  /** Resolves once the detector knows how the replay so far compares with this replica's past. */
+  checkReplay(): Promise<void>
+}
+
+/** Asks the peers for their hashes, and answers them. */
+export class HashExchange {
+  readonly #parts: ExchangeParts
+
+  constructor(parts: ExchangeParts) {
+    this.#parts = parts
+    const { calls } = parts.node.transport
+    calls.serve(method, async (body, from) =>
+      encode(Answer, await this.#answer(decode(Question, body), from)),
+    )
+    calls.serve(legacyMethod, async (body) =>
+      encode(LegacyAnswer, await this.#answerLegacy(decode(LegacyQuestion, body))),
+    )
+  }
+
+  /** Whether a peer has other outcomes for these commands. It costs no hash of the state. */
+  async outcomesDiffer(span: Span): Promise<boolean> {
+    const answers = await Promise.all(
+      this.#peers().map((peer) => this.#askLegacy(peer, span, false).catch(() => undefined)),
+    )
+    return answers.some((answer) => this.#hasOtherOutcomes(answer?.outcomes, span))
+  }
+
+  /** Ends as soon as the verdict is certain, so that one slow peer holds nobody up. The detector hears the rest later. */
+  collect(hash: StateHash, own: StateSummary): Promise<Round> {
+    const { node, machine, detector } = this.#parts
+    const { commandsRun } = hash
+    const from = Math.min(commandsRun, Math.max(detector.comparedAt, machine.history.start))
+    const question = { from, to: commandsRun, vote: this.#voteOn(hash, own) }
+    const voters = node.members.list().filter(({ isLearner }) => !isLearner)
+    const isVoter = voters.some((member) => member.node === node.host.self)
+    const votes: HashVote[] = []
+    const round = { commandsRun, own, isVoter, voters: voters.length, votes, isIncomplete: false }
+    const peers = this.#peers()
+    const awaited = new Set(peers.filter(({ isLearner }) => !isLearner))
+    return new Promise((resolve) => {
+      const endIfDecided = () => {
+        if (awaited.size === 0 || detector.isDecided(round))
+          resolve({ ...round, votes: [...votes] })
+      }
+      const ask = async (peer: MemberView) => {
+        const vote = await this.#ask(peer, question).catch(() => 'no vote' as const)
+        if (typeof vote === 'object') {
+          votes.push(vote)
+          detector.hear(vote)
+        }
+        if (awaited.delete(peer) && vote === 'not yet') round.isIncomplete = true
+        endIfDecided()
+      }
+      endIfDecided()
+      for (const peer of peers) void ask(peer)
+    })
+  }
+
+  async #ask(peer: MemberView, question: Infer<typeof Question>): Promise<PeerAnswer> {
+    const { node } = this.#parts
+    try {
+      const body = encode(Question, question)
+      const answer = await node.transport.calls.call(peer.node, method, body, timeoutMs)
+      const { vote, outcomes } = decode(Answer, answer)
+      if (vote === undefined) return 'not yet'
+      if (!isComparable(question.to, vote.version, question.vote.version)) return 'no vote'
+      return voteOf(peer, question.to, vote, this.#hasOtherOutcomes(outcomes, question))
+    } catch (error) {
+      if (!isUnknownCall(error)) throw error
+      return await this.#askLegacyPeer(peer, question)
+    }
+  }
+
+  async #askLegacyPeer(peer: MemberView, question: Infer<typeof Question>): Promise<PeerAnswer> {
+    const { to, vote } = question
+    if (!isComparable(to, this.#parts.rollout.newestVersionOf(peer.node), vote.version))
+      return 'no vote'
+    const { state, abstains, outcomes } = await this.#askLegacy(peer, question, true)
+    // It gives no hash of a state that is not plain data, so there is nothing to wait for.
+    if (state === undefined) return vote.legacyHash === undefined ? 'no vote' : 'not yet'
+    const legacyVote = { legacyHash: state, abstains, agreedAt: to }
+    return voteOf(peer, to, legacyVote, this.#hasOtherOutcomes(outcomes, question))
+  }
+
+  async #askLegacy(peer: MemberView, { from, to }: Span, wantsState: boolean) {
+    const body = encode(LegacyQuestion, { from, to, wantsState })
+    const { calls } = this.#parts.node.transport
+    return decode(LegacyAnswer, await calls.call(peer.node, legacyMethod, body, timeoutMs))
+  }
+
+  async #answer(
+    { from, to, vote }: Infer<typeof Question>,
+    caller: NodeId,
+  ): Promise<Infer<typeof Answer>> {
+    const { machine, detector } = this.#parts
+    const outcomes = machine.history.hashOf(from, to)
+    const own = await this.#voteAt(to)
+    const peer = this.#peers().find(({ node }) => node === caller)
+    if (peer && isComparable(to, vote.version, own?.version))
+      detector.hear(voteOf(peer, to, vote, false))
+    return { vote: own, outcomes }
+  }
+
+  async #answerLegacy(question: Infer<typeof LegacyQuestion>): Promise<Infer<typeof LegacyAnswer>> {
+    const { from, to, wantsState } = question
+    const { commandsRun, history } = this.#parts.machine
+    const outcomes = history.hashOf(from, to)
+    const own = wantsState ? await this.#voteAt(to) : undefined
+    const abstains = own?.abstains ?? false
+    return { isBehind: commandsRun < to, abstains, state: own?.legacyHash, outcomes }
+  }
+
+  async #voteAt(commandsRun: number): Promise<Vote | undefined> {
+    const hash = this.#parts.hashes.at(commandsRun)
+    if (hash === undefined) return undefined
+    const summary = await hash.reader.result()
+    await this.#parts.checkReplay()
+    return this.#voteOn(hash, summary)
+  }
+
+  #voteOn({ version }: StateHash, { hash, legacyHash, keyOrder }: StateSummary): Vote {
+    const { abstains, agreedAt } = this.#parts.detector
+    return { version, hash, legacyHash, keyOrder, abstains, agreedAt }
+  }
+
+  #hasOtherOutcomes(outcomes: number | undefined, { from, to }: Span): boolean {
+    const own = this.#parts.machine.history.hashOf(from, to)
+    return own !== undefined && outcomes !== undefined && outcomes !== own
+  }
+
+  #peers(): MemberView[] {
+    const { node } = this.#parts
+    return membersOf(node).filter((member) => member.node !== node.host.self)
+  }
+}
+
+type PeerAnswer = HashVote | 'not yet' | 'no vote'
+
+/** Before the first command, replicas may assume different versions for a moment, each with its own initial state. */
+function isComparable(commandsRun: number, one?: number, other?: number): boolean {
+  return commandsRun > 0 || one === other
+}
+
+function voteOf(
+  { address, isLearner }: MemberView,
+  commandsRun: number,
+  vote: Pick<HashVote, 'hash' | 'legacyHash' | 'keyOrder' | 'abstains' | 'agreedAt'>,
+  hasOtherOutcomes: boolean,
+): HashVote {
+  return { ...vote, member: address, isVoter: !isLearner, commandsRun, hasOtherOutcomes }
+}

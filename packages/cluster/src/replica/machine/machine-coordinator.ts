@@ -1,0 +1,240 @@
+import { EventEmitter, once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { NodeId } from '@quorate/core/model'
+import type { Channel } from '../../client/channel.ts'
+import { BadRequestError, RefusedError } from '../../client/client-errors.ts'
+import { isOutage } from '../../client/failures.ts'
+import type { ClusterNode } from '../../node/cluster-node.ts'
+import type { Report } from '../events.ts'
+import { runMethod } from '../local-route.ts'
+import { CommandError } from '../machine.ts'
+import type { MachineStore, StoreCoordinator } from '../machine-store.ts'
+import { ClusterClock } from './cluster-clock.ts'
+import type { DivergenceDetector } from './divergence-detector.ts'
+import {
+  comparisonEntry,
+  type Entry,
+  encodeEntry,
+  type Outcome,
+  resultOf,
+  unpack,
+} from './formats.ts'
+import { DivergedError, HashRounds } from './hash-rounds.ts'
+import { MachineFile } from './machine-file.ts'
+import { Rollout } from './rollout.ts'
+import { largeResultBytes, type MachineObserver, type RunningMachine } from './running-machine.ts'
+import { StateSender } from './state-sender.ts'
+
+export interface CoordinatorOptions {
+  readonly node: ClusterNode
+  readonly channel: Channel
+  readonly store: MachineStore<object>
+  readonly directory: string
+  readonly report: Report
+  readonly onlyWarns: boolean
+  readonly timeoutMs: number
+  /** Adds the cause to an error, if the replica has failed. */
+  withFailure(error: Error): Promise<Error>
+}
+
+const tickMs = 100
+/** While calls wait for the first comparison. */
+const startTickMs = 10
+/** A warning that still holds is repeated this often. */
+const repeatWarningMs = 600_000
+/** A snapshot waits this long for the next regular comparison, and then asks for one. */
+const patientConfirmationMs = 2_000
+/** If nobody has agreed or disagreed by then, the snapshot is taken anyway, so that the log does not grow for good. */
+const maxConfirmationMs = 30_000
+
+/** Runs the background work for a replica's machine: comparisons and migrations. Calls wait here until they may go on. */
+export class MachineCoordinator implements StoreCoordinator {
+  readonly machine: RunningMachine
+  readonly clock: ClusterClock
+  readonly rollout: Rollout
+  readonly rounds: HashRounds
+  readonly detector: DivergenceDetector
+  readonly sender: StateSender
+  /** Emits `change` whenever the node has committed something, and at each tick. */
+  readonly changes = new EventEmitter().setMaxListeners(0)
+  readonly #options: CoordinatorOptions
+  readonly #stopped = new AbortController()
+  readonly #warnedMs = new Map<string, number>()
+
+  constructor(options: CoordinatorOptions) {
+    this.#options = options
+    const { node, store, directory, onlyWarns } = options
+    this.machine = store.machine
+    const parts = {
+      node,
+      machine: this.machine,
+      file: new MachineFile(directory),
+      report: this.report,
+      commit: (entry: Entry, what: string) => this.#commit(entry, what),
+      requestHash: (what: string) => this.#requestHash(what),
+    }
+    this.clock = new ClusterClock(parts)
+    this.rollout = new Rollout(parts, this.clock)
+    this.rounds = new HashRounds(parts, this.rollout, onlyWarns)
+    this.detector = this.rounds.detector
+    this.sender = new StateSender(parts)
+    store.coordinator = this
+    this.machine.observer = this.#observer()
+    this.#run().catch((error: Error) => node.host.fail(error))
+  }
+
+  #observer(): MachineObserver {
+    const report = (level: 'info' | 'warning', message: string) =>
+      this.report({ kind: 'machine', level, message })
+    return {
+      leaving: () => this.rounds.leaving(),
+      transferBegan: (id) => this.sender.transferBegan(id),
+      replaced: (commandsRun) => this.rounds.replaced(commandsRun),
+      adopted: () => this.detector.forgetBefore(this.machine.commandsRun),
+      migrated: (to) => report('info', `the machine has changed to version ${to}`),
+      returnedMuch: (name) =>
+        report(
+          'warning',
+          `the command '${name}' has returned more than ${largeResultBytes / 1_000} kB, which every replica must encode. Return only what its caller needs. Note that map.set() returns the whole Map`,
+        ),
+    }
+  }
+
+  hashRequested(): void {
+    this.rounds.hashRequested()
+  }
+
+  connectionChanged(peer: NodeId): void {
+    this.rollout.connectionChanged(peer)
+    this.clock.connectionChanged()
+  }
+
+  get maySnapshot(): boolean {
+    return this.detector.objection === undefined
+  }
+
+  get hasOldPeer(): boolean {
+    return this.rollout.hasOldPeer
+  }
+
+  get isStopped(): boolean {
+    return this.#stopped.signal.aborted
+  }
+
+  get timeoutMs(): number {
+    return this.#options.timeoutMs
+  }
+
+  readonly report: Report = (event) => {
+    const nowMs = performance.now()
+    if (nowMs < (this.#warnedMs.get(event.message) ?? Number.NEGATIVE_INFINITY) + repeatWarningMs)
+      return
+    if (this.#warnedMs.size > 100) this.#warnedMs.clear()
+    if (event.level === 'warning') this.#warnedMs.set(event.message, nowMs)
+    this.#options.report(event)
+  }
+
+  /** Resolves once the replica may answer; undefined if it may now. @throws RefusedError */
+  permission(what: string): Promise<void> | undefined {
+    return this.detector.objection === undefined ? undefined : this.#awaitPermission(what)
+  }
+
+  async #awaitPermission(what: string): Promise<void> {
+    const { detector } = this
+    const deadlineMs = performance.now() + this.timeoutMs
+    const isDisputed = () => detector.agreement === 'no majority'
+    await this.until(() => detector.objection === undefined || isDisputed(), deadlineMs)
+    if (detector.objection === undefined) return
+    const hasLeader = this.#options.node.host.status.leader !== undefined
+    throw await this.refusal(what, hasLeader || isDisputed() ? detector.objection : 'no leader')
+  }
+
+  /** @returns false if the deadline passes first, or the replica closes */
+  async until(holds: () => boolean, deadlineMs: number): Promise<boolean> {
+    while (!holds()) {
+      if (this.isStopped || performance.now() > deadlineMs) return false
+      await once(this.changes, 'change')
+    }
+    return true
+  }
+
+  refusal(what: string, reason: string): Promise<Error> {
+    const cause = this.isStopped ? 'the replica is closed' : reason
+    return this.#options.withFailure(new RefusedError(`'${what}' was not done: ${cause}`))
+  }
+
+  /**
+   * A replica that has just diverged does not know it yet. If it saved its state, a rollback could not repair it. If it
+   * sent that snapshot to a peer, the two would outvote a healthy replica.
+   */
+  async confirmState(signal?: AbortSignal): Promise<boolean> {
+    const { detector, rounds } = this
+    if (this.#options.onlyWarns || this.hasOldPeer) return true
+    const { commandsRun } = this.machine
+    const startMs = performance.now()
+    const isAgreed = () => detector.agreedAt >= commandsRun
+    const isKnown = () =>
+      isAgreed() || detector.agreement === 'no majority' || signal?.aborted === true
+    if (await this.until(isKnown, startMs + patientConfirmationMs)) return isAgreed()
+    rounds.urgentWaiters += 1
+    const isDecided = await this.until(isKnown, startMs + maxConfirmationMs)
+    rounds.urgentWaiters -= 1
+    return isDecided ? isAgreed() : !this.isStopped && detector.objection === undefined
+  }
+
+  stop(): void {
+    this.#stopped.abort()
+    this.changes.emit('change')
+  }
+
+  async #commit(entry: Entry, what: string): Promise<unknown> {
+    const request = encodeEntry(entry)
+    const call = { method: runMethod, request, effect: 'write', what } as const
+    const outcome = unpack(await this.#options.channel.call(call)) as Outcome
+    return resultOf(outcome, this.machine.errorPrototypes)
+  }
+
+  async #requestHash(what: string): Promise<void> {
+    const request = Uint8Array.of(comparisonEntry)
+    try {
+      // The entry changes nothing, so it needs no session.
+      await this.#options.channel.call({ method: runMethod, request, effect: 'read', what })
+    } catch (error) {
+      // A leader of release 0.4 commits it, and answers that it is malformed.
+      if (!(error instanceof BadRequestError)) throw error
+    }
+  }
+
+  async #run(): Promise<void> {
+    const { detector } = this
+    while (!this.isStopped) {
+      try {
+        await this.#tick()
+      } catch (error) {
+        if (error instanceof CommandError)
+          this.report({
+            kind: 'machine',
+            level: 'warning',
+            message: `a migration has failed: ${error.message}`,
+          })
+        else if (error instanceof DivergedError || !(isOutage(error) || this.isStopped)) throw error
+      }
+      this.changes.emit('change')
+      const isStarting = detector.objection !== undefined && detector.agreement === 'unchecked'
+      await sleep(isStarting ? startTickMs : tickMs, undefined, {
+        signal: this.#stopped.signal,
+      }).catch(() => {})
+    }
+  }
+
+  async #tick(): Promise<void> {
+    const { machine, rollout } = this
+    void rollout.refresh()
+    this.clock.sampleIfDue()
+    if (machine.commandsRun === 0) await rollout.answers
+    machine.assumeFirst(rollout.runningVersion)
+    await this.rounds.advance()
+    await this.sender.cancelIfAbandoned()
+    if (this.detector.objection === undefined) await rollout.migrateIfPossible()
+  }
+}

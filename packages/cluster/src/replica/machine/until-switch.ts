@@ -1,0 +1,66 @@
+import { BadRequestError } from '../../client/client-errors.ts'
+import type { OldCommand } from '../machine.ts'
+import type { Stamp } from './current-command.ts'
+import type { Entry } from './formats.ts'
+import type { Version } from './versions.ts'
+
+// How a release calls its commands while the cluster still runs an earlier version of the machine.
+
+/** A call in the terms of the version that is running. */
+export interface TranslatedCall {
+  readonly name: string
+  readonly operands: unknown[]
+  /** Whether it has been converted, so that it must not run after the switch. */
+  readonly isConverted: boolean
+  resultOf(result: unknown): unknown
+}
+
+/**
+ * @param later the versions after the running one, oldest first
+ * @returns undefined if the caller must wait for the switch
+ * @throws BadRequestError, and what a conversion throws
+ */
+export function translate(
+  later: readonly Version[],
+  name: string,
+  operands: unknown[],
+): TranslatedCall | undefined {
+  let call: TranslatedCall = { name, operands, isConverted: false, resultOf: unchanged }
+  for (const { untilSwitch } of later.toReversed()) {
+    const rule = untilSwitch.get(call.name)
+    if (rule === 'wait') return undefined
+    if (typeof rule === 'object') call = converted(call, rule)
+  }
+  return call
+}
+
+/** The entry for a call, which no version runs whose command takes other arguments. */
+export function entryOf(
+  { name, operands, isConverted }: TranslatedCall,
+  running: Version,
+  newest: Version,
+  { timeMs, seed }: Required<Stamp>,
+): Entry {
+  const version = (isConverted ? running : newest).number
+  const entry = { name, arguments: operands, version, timeMs, seed }
+  const first = running.number
+  if (first === 1) return entry
+  const isNew = (running.untilSwitch.get(name) ?? 'same arguments') !== 'same arguments'
+  return isNew ? { ...entry, first, minVersion: first } : { ...entry, first }
+}
+
+const unchanged = (result: unknown) => result
+
+function converted(call: TranslatedCall, rule: OldCommand<unknown[]>): TranslatedCall {
+  const operands = rule.arguments ? rule.arguments(...call.operands) : call.operands
+  if (!Array.isArray(operands))
+    throw new BadRequestError(
+      `untilSwitch.${call.name}.arguments must return an array with the old command's arguments`,
+    )
+  return {
+    name: rule.command ?? call.name,
+    operands,
+    isConverted: true,
+    resultOf: (result) => call.resultOf(rule.result ? rule.result(result as never) : result),
+  }
+}
