@@ -1,9 +1,7 @@
-import { once } from 'node:events'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/cluster'
 import { readableIdentity } from '@quorate/cluster/members/member-identity'
 import { activeEntries } from '@quorate/cluster/members/member-table'
+import { freePorts, isFreePort } from '@quorate/cluster/runtime/free-ports'
 import { type ClusterSettings, clientPorts } from '@quorate/engines/service/cluster-folder'
 import { UsageError } from '@quorate/engines/usage-error'
 
@@ -64,15 +62,4 @@ async function automaticPeerPorts(
   for (const [node, port] of earlier.slice(0, nodes).entries())
     if (!clients.includes(port) && (await isFreePort(port))) peerPorts[node] = port
   return peerPorts
-}
-
-async function isFreePort(port: number): Promise<boolean> {
-  const server = createServer()
-  try {
-    await once(server.listen(port, '127.0.0.1'), 'listening')
-    await once(server.close(), 'close')
-    return true
-  } catch {
-    return false
-  }
 }

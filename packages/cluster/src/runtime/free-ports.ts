@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
-import { createServer, type Server } from 'node:net'
+import { createServer } from 'node:net'
 
 /**
  * Below the ephemeral port range, from which an outgoing connection could take the port first.
@@ -25,24 +25,25 @@ export async function freePorts(
   count: number,
   reserved: readonly number[] = [],
 ): Promise<number[]> {
-  const servers: Server[] = []
-  // All ports are held until the last one is found, so that they differ.
-  while (servers.length < count) {
+  const ports: number[] = []
+  while (ports.length < count) {
     const port = nextPort()
-    if (reserved.includes(port)) continue
-    const server = createServer()
-    server.listen({ host: '127.0.0.1', port })
-    try {
-      await once(server, 'listening')
-      servers.push(server)
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
-    }
-  }
-  const ports = servers.map((server) => (server.address() as { port: number }).port)
-  for (const server of servers) {
-    server.close()
-    await once(server, 'close')
+    if (!reserved.includes(port) && !ports.includes(port) && (await isFreePort(port)))
+      ports.push(port)
   }
   return ports
+}
+
+/** Whether this process may listen on a port of the loopback address. @throws if it cannot listen on any */
+export async function isFreePort(port: number): Promise<boolean> {
+  const server = createServer()
+  try {
+    await once(server.listen(port, '127.0.0.1'), 'listening')
+  } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException
+    if (['EADDRINUSE', 'EACCES', 'ERR_SOCKET_BAD_PORT'].includes(code)) return false
+    throw error
+  }
+  await once(server.close(), 'close')
+  return true
 }
