@@ -129,7 +129,7 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
     await members.start('b', all, '--data-dir=recovered')
     expect(await members.etcdctl('b', 'get', 'greeting')).toBe('greeting\nhello\n')
     expect(await listAt(members, 'b')).toEqual(voters(members, 'b'))
-    expect(await members.stop('b')).toContain('the others in --initial-cluster are ignored')
+    expect(await members.stop('b')).toContain('so this node serves without')
   })
 
   test("kubeadm's command line works, with different CAs for peers and clients", async () => {

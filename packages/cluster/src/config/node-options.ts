@@ -38,7 +38,7 @@ export interface NodeOptions extends ClientOptions {
   readonly checkpointBytes: number | undefined
   /** Whether to exit when standard input closes, which happens when the parent process exits. */
   readonly endWithInput: boolean
-  /** Used only if the directory is empty. The node gets its number from the cluster: see `host.self`. */
+  /** The node joins only if its directory is empty. It gets its number from the cluster: see `host.self`. */
   readonly join?: JoinOptions
   /** Whether a new Raft cluster elects its first leader only after all its initial voters have met. */
   readonly unanimousFirstElection?: boolean
@@ -76,6 +76,8 @@ export interface JoinOptions {
   readonly replaces?: NodeId | undefined
   /** True if `addresses` holds only this node's own address, and not those of the initial members. */
   readonly knowsNoPeers: boolean
+  /** True if no flag asked the node to join, so that it does so only to repair its directory. */
+  readonly isImplied?: boolean
 }
 
 export { NodeOptionsError }

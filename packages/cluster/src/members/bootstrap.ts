@@ -13,6 +13,9 @@ import { headPath, LogHead, logFormatOf } from '../storage/log-head.ts'
 import { requestJoin } from './join.ts'
 import { becomeMember, completeJoin } from './joined-directory.ts'
 import { memberPath, NotAMemberError, readIdentity, withNewDirectory } from './member-identity.ts'
+import { checkOwnAddress } from './own-address.ts'
+import { howToJoin, howToRejoin } from './remedies.ts'
+import { checkBeforeStart } from './sole-member.ts'
 
 /**
  * Determines the identity of a starting node: from its data directory, or else by joining, or else by
@@ -28,15 +31,11 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   if (saved !== undefined) {
     if (logFormat === undefined) throw new DataLossError(`${headPath(directory)} is missing`)
     if (isEvicted(saved)) throw lostDataError(saved.self, options, true)
-    const identity =
-      hasNeverConnected(saved) && join === undefined
-        ? { ...saved, initialCluster: initialClusterOf(options) }
-        : withGivenName(saved, options)
-    checkFlags(identity, options)
-    const followsFlags = saved.table.version === 0 && (!join?.knowsNoPeers || isSeeded(saved))
-    return followsFlags
-      ? { ...identity, table: initialTable(options.addresses, identity.initialCluster) }
-      : identity
+    if (join !== undefined && mustStillJoin(saved, options))
+      return await becomeMember(options, await requestJoin(options, join))
+    const identity = resumedIdentity(saved, options)
+    await checkBeforeStart(identity, options)
+    return identity
   }
   // With other flags than before, the node would found a second cluster on the data of the first.
   if (protocol.shape !== 'chain' && hasRecords(directory))
@@ -54,6 +53,32 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   if (logFormat === 1)
     throw new NotAMemberError(`${directory} holds a log: --join needs an empty directory`)
   return await becomeMember(options, await requestJoin(options, join))
+}
+
+/** @throws NotAMemberError if the flags contradict the directory */
+function resumedIdentity(saved: MemberIdentity, options: NodeOptions): MemberIdentity {
+  const { join, addresses } = options
+  const identity =
+    hasNeverConnected(saved) && join === undefined
+      ? { ...saved, initialCluster: initialClusterOf(options) }
+      : withGivenName(saved, options)
+  checkFlags(identity, options)
+  const { initialCluster, table } = identity
+  const listsAllMembers = !join?.knowsNoPeers || initialCluster.nodes === 1
+  return table.version === 0 && listsAllMembers
+    ? { ...identity, table: initialTable(addresses, initialCluster) }
+    : identity
+}
+
+/**
+ * Whether an earlier start without `--join` has left an identity and nothing else. The directory then counts as
+ * empty, or else a majority of such nodes would found a cluster in spite of that flag.
+ */
+function mustStillJoin(saved: MemberIdentity, options: NodeOptions): boolean {
+  const { directory, join, protocol, publicKeysPath } = options
+  const canJoin = protocol.membershipOf !== undefined && publicKeysPath === undefined
+  if (!canJoin || join?.isImplied || !hasNeverConnected(saved)) return false
+  return logFormatOf(directory) === formatVersion && !hasRecords(directory)
 }
 
 /** Format 1 had no file `member`, and a first start creates an empty log before that file. */
@@ -84,22 +109,8 @@ function withGivenName(saved: MemberIdentity, { cluster }: NodeOptions): MemberI
 }
 
 /** A restored directory has no addresses until its first start, which must take them from the flags. */
-function isSeeded({ table }: Pick<MemberIdentity, 'table'>): boolean {
+export function isSeeded({ table }: Pick<MemberIdentity, 'table'>): boolean {
   return table.entries.length === 0
-}
-
-/** How a node with an empty directory joins, in the flags that this node was started with. */
-export function howToJoin(options: NodeOptions): string {
-  return options.etcd
-    ? `${howToRejoin(options)}. Run 'etcdctl member add' first, unless 'etcdctl member list' still shows its peer URL`
-    : '--join'
-}
-
-/** The same for a node whose address still belongs to a member. */
-function howToRejoin({ etcd }: NodeOptions): string {
-  return etcd
-    ? '--initial-cluster-state existing, with its peers in --initial-cluster'
-    : '--join HOST:PORT of a running peer'
 }
 
 /** @param hasServed whether the node may have acknowledged writes since it lost its data */
@@ -133,6 +144,22 @@ export function removedError(node: NodeId, options: NodeOptions): NotAMemberErro
   )
 }
 
+function restoredSizeError(
+  { initialCluster: { nodes }, self }: MemberIdentity,
+  { directory, addresses, join }: NodeOptions,
+): NotAMemberError {
+  const given = join?.knowsNoPeers
+    ? '--listen names only this node'
+    : `--nodes lists ${addresses.length}`
+  const remedy =
+    nodes === 1
+      ? 'start it with only its own address in --nodes and without --join, and then the others with empty directories and --join'
+      : `start it with --id ${self} and all ${nodes} addresses in --nodes`
+  return new NotAMemberError(
+    `${directory} was restored or recovered as a new cluster of ${nodes}, but ${given}: ${remedy}. If the old cluster still runs, start this node with an empty directory and --join instead`,
+  )
+}
+
 function initialClusterOf({
   protocol,
   cluster,
@@ -151,6 +178,22 @@ function initialClusterOf({
   }
 }
 
+/** A warning if a parameter asks for other initial members than the cluster had. */
+export function ignoredParameter(
+  { parameters }: NodeOptions,
+  { initialCluster: { voters, learners } }: MemberIdentity,
+): string | undefined {
+  for (const [name, saved] of Object.entries({
+    initialVoters: voters,
+    initialLearners: learners,
+  })) {
+    const given = parameters[name] || saved
+    if (given !== saved)
+      return `--param ${name}=${given} has no effect, since the cluster began with ${name}=${saved}. Leave it out, and add or remove members instead`
+  }
+  return undefined
+}
+
 export function initialTable(
   addresses: readonly Address[],
   { voters }: InitialCluster,
@@ -167,7 +210,8 @@ export function initialTable(
   return { version: 0, nextNode: entries.length, entries }
 }
 
-function checkFlags({ initialCluster, self, table }: MemberIdentity, options: NodeOptions): void {
+function checkFlags(identity: MemberIdentity, options: NodeOptions): void {
+  const { initialCluster, self, table } = identity
   const check = (flag: string, what: string, saved: string | number, given: string | number) => {
     if (saved === given) return
     throw new NotAMemberError(
@@ -180,12 +224,17 @@ function checkFlags({ initialCluster, self, table }: MemberIdentity, options: No
     check('--cluster', 'the cluster', `'${initialCluster.cluster}'`, `'${options.cluster}'`)
   if (table.version > 0 && !table.entries.some(({ node }) => node === self))
     throw removedError(self, options)
+  if (isSeeded(identity) && initialCluster.nodes !== options.addresses.length)
+    throw restoredSizeError(identity, options)
   // A node that replaced an initial member may keep that member's flags.
-  if ((options.join?.knowsNoPeers && !isSeeded({ table })) || self >= initialCluster.nodes) return
-  check('--id', 'node', self, options.self)
+  if (options.join?.knowsNoPeers || self >= initialCluster.nodes) {
+    checkOwnAddress(identity, options.addresses[options.self] as Address, options)
+    return
+  }
   if (table.version === 0 && initialCluster.nodes !== options.addresses.length) {
     throw new NotAMemberError(
       `${options.directory} belongs to a cluster of ${initialCluster.nodes}, but --nodes lists ${options.addresses.length}: keep the list, and start further nodes with --join. If the other nodes are lost for good, run 'quorate recover ${options.directory}'`,
     )
   }
+  check('--id', 'node', self, options.self)
 }

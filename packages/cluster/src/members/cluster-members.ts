@@ -24,6 +24,7 @@ import type { PeerAuthorizer } from '../network/handshake.ts'
 import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 import { hasValidChecksum } from '../storage/checksummed-file.ts'
+import { ignoredParameter } from './bootstrap.ts'
 import { isUpgradedDirectory, memberPath, writeIdentity } from './member-identity.ts'
 import { activeEntries, Change } from './member-table.ts'
 import {
@@ -33,7 +34,9 @@ import {
   membershipReasons,
   type PeerVersions,
 } from './membership.ts'
+import { checkAddressAtPeer } from './own-address.ts'
 import { commitTimeoutMs, RaftMembership } from './raft-membership.ts'
+import { SoleMemberCheck } from './sole-member.ts'
 import { warnOfUnmetVoters } from './unmet-voters-warning.ts'
 
 const Answer = union({
@@ -72,6 +75,8 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   readonly #ids: bigint[] = []
   #isStopped = false
   #isUpgraded = false
+  #wasDialled = false
+  #hasCheckedAddress = false
 
   constructor(parts: ClusterMembersParts) {
     const { options, identity, host, transport, evicted } = parts
@@ -109,14 +114,24 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     else this.#save(this.#known.identity)
     const { transport, warn } = this.#parts
     const isWaiting = () => this.#unanimousElection?.isWaiting === true
+    const ignored = ignoredParameter(this.#parts.options, this.#known.identity)
+    if (ignored !== undefined) warn(ignored)
     // Only a gate exchanges directory ids.
     if (transport.gate) this.#endWarnings = warnOfUnmetVoters(this.#known, isWaiting, warn)
     this.#reconcileUntilStopped().catch((error: Error) => this.#parts.host.fail(error))
   }
 
-  /** Called once peers can reach this node. */
-  listening(): void {
-    if (this.#parts.host.isRunning) this.#firstElection?.schedule()
+  /**
+   * Called once peers can reach this node.
+   * @throws NotAMemberError if it would serve beside another cluster
+   */
+  async listening(): Promise<void> {
+    const { options, host, warn } = this.#parts
+    if (!host.isRunning) return
+    this.#firstElection?.schedule()
+    const check = new SoleMemberCheck(() => this.#known.identity, options, warn)
+    await check.checkOnce()
+    check.watch(() => this.#isStopped).catch((error: Error) => host.fail(error))
   }
 
   stop(): void {
@@ -203,11 +218,15 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   }
 
   dialled(cluster: string): void {
+    this.#wasDialled = true
     if (this.#firstElection?.isForbiddenBy(cluster)) this.#parts.evicted('address taken')
   }
 
   refusalOf(peer: NodeId, identity: Uint8Array, isOutgoing: boolean): string | undefined {
-    return this.#known.checkPeer(peer, decode(MemberIdentity, identity), isOutgoing)
+    const theirs = decode(MemberIdentity, identity)
+    const refusal = this.#known.checkPeer(peer, theirs, isOutgoing)
+    if (refusal === undefined) this.#checkAddressAt(theirs)
+    return refusal
   }
 
   async join(request: Uint8Array, mustBeListed = false): Promise<Uint8Array> {
@@ -230,6 +249,17 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
 
   #save(identity: MemberIdentity): void {
     writeIdentity(this.#parts.options.directory, identity, this.#isUpgraded)
+  }
+
+  #checkAddressAt(peer: MemberIdentity): void {
+    if (this.#hasCheckedAddress) return
+    this.#hasCheckedAddress = true
+    const { options, host, warn } = this.#parts
+    const wasDialled = () => this.#wasDialled || this.#isStopped
+    checkAddressAtPeer(this.#known.identity, peer, options, wasDialled).then(
+      (warning) => warning && warn(warning),
+      (error: Error) => host.fail(error),
+    )
   }
 
   #memberWith(id: bigint): Member {

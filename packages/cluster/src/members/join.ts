@@ -4,16 +4,8 @@ import { decode, encode } from '@quorate/core/model'
 import type { JoinOptions, NodeOptions } from '../config/node-options.ts'
 import type { Address } from '../network/address.ts'
 import { addressText } from '../network/address.ts'
-import { FrameDecoder } from '../network/frame-decoder.ts'
-import { writeFrame } from '../network/frame-writer.ts'
-import {
-  decodeHandshake,
-  encodeHandshake,
-  type HandshakeMessage,
-  joinTimeoutMs,
-  maxHandshakeBytes,
-} from '../network/handshake.ts'
-import { dialPeer, type NodeTls } from '../network/tls.ts'
+import { type HandshakeMessage, joinTimeoutMs } from '../network/handshake.ts'
+import { sendHandshake } from '../network/handshake-request.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { Change } from './member-table.ts'
 import { peerAddressOf } from './peer-addresses.ts'
@@ -64,54 +56,20 @@ async function askMembers(
     const failures: string[] = []
     let wasRefused = false
     for (const member of through) {
-      const answer = await exchange(
+      const answer = await sendHandshake(
         options.etcd ? member : await peerAddressOf(member, tls),
         tls,
         handshake,
+        joinTimeoutMs,
       )
       if (answer.kind === 'joined') return decode(MemberIdentity, answer.identity)
       wasRefused ||= answer.kind === 'refused'
-      failures.push(`${addressText(member)}: ${answer.reason.replaceAll(/\p{Cc}+/gu, ' ')}`)
+      const reason = answer.kind === 'welcome' ? 'its reply is not one to a join' : answer.reason
+      failures.push(`${addressText(member)}: ${reason.replaceAll(/\p{Cc}+/gu, ' ')}`)
     }
     if (wasRefused || performance.now() > deadlineMs) {
       throw new NotAMemberError(`cannot join through ${failures.join('; ')}`)
     }
     await sleep(pauseMs)
   }
-}
-
-type Answer =
-  | (HandshakeMessage & { kind: 'joined' | 'refused' })
-  | { kind: 'unanswered'; reason: string }
-
-function exchange(
-  member: Address,
-  tls: NodeTls | undefined,
-  handshake: HandshakeMessage,
-): Promise<Answer> {
-  return new Promise((resolve) => {
-    let reason =
-      'no member answers there; check the address, and that both nodes use TLS with the same authority, or neither'
-    const socket = dialPeer(member, tls, () => writeFrame(socket, encodeHandshake(handshake)))
-    const deadline = setTimeout(() => socket.destroy(), joinTimeoutMs)
-    const decoder = new FrameDecoder(maxHandshakeBytes)
-    socket.on('data', (chunk) => {
-      try {
-        decoder.feed(chunk as Buffer, (frame) => {
-          const answer = decodeHandshake(frame)
-          if (answer.kind === 'joined' || answer.kind === 'refused') resolve(answer)
-          socket.destroy()
-        })
-      } catch {
-        socket.destroy()
-      }
-    })
-    socket.on('error', (error) => {
-      reason = error.message
-    })
-    socket.on('close', () => {
-      clearTimeout(deadline)
-      resolve({ kind: 'unanswered', reason })
-    })
-  })
 }

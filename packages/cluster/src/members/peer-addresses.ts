@@ -14,11 +14,15 @@ interface MemberList {
  * Resolves a client address to the member's peer address, since users usually know the client port. A peer
  * port closes the connection on this HTTP request, and is then returned unchanged.
  */
-export async function peerAddressOf(address: Address, tls: NodeTls | undefined): Promise<Address> {
+export async function peerAddressOf(
+  address: Address,
+  tls: NodeTls | undefined,
+  timeoutMs = handshakeTimeoutMs,
+): Promise<Address> {
   // The list of members may need credentials, but earlier releases have only that route.
   return (
-    (await ask(address, tls, '/v3/cluster/member/self')) ??
-    (await ask(address, tls, '/v3/cluster/member/list')) ??
+    (await ask(address, tls, '/v3/cluster/member/self', timeoutMs)) ??
+    (await ask(address, tls, '/v3/cluster/member/list', timeoutMs)) ??
     address
   )
 }
@@ -28,6 +32,7 @@ async function ask(
   address: Address,
   tls: NodeTls | undefined,
   path: string,
+  timeoutMs: number,
 ): Promise<Address | undefined> {
   const question = request({
     ...address,
@@ -35,7 +40,7 @@ async function ask(
     path,
     headers: { 'content-type': 'application/json' },
     createConnection: () => dialPeer(address, tls, () => {}),
-    signal: AbortSignal.timeout(handshakeTimeoutMs),
+    signal: AbortSignal.timeout(timeoutMs),
   }).on('error', () => {})
   try {
     const [response] = (await once(question.end('{}'), 'response')) as [IncomingMessage]

@@ -114,8 +114,8 @@ export class ClusterNode {
       members.start()
       await clientSide.start()
       await transport.start()
-      members.listening()
       started.#events = events
+      await members.listening()
       scrubUntil(started.#stopping.signal, () => started.scrub()).catch((error: Error) =>
         host.fail(error),
       )

@@ -2,9 +2,11 @@ import { statSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
 import type { MemberIdentity } from '@quorate/core/members/member-identity'
-import { type NodeOptions, NodeOptionsError } from '../config/node-options.ts'
-import { hasNeverConnected } from '../members/bootstrap.ts'
+import { type JoinOptions, type NodeOptions, NodeOptionsError } from '../config/node-options.ts'
+import { hasNeverConnected, isSeeded } from '../members/bootstrap.ts'
 import { memberPath, readIdentity, readJoining } from '../members/member-identity.ts'
+import { checkOwnAddress } from '../members/own-address.ts'
+import { isSoleMember } from '../members/sole-member.ts'
 import { type Address, addressText, parseAddress } from '../network/address.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { assignSeededDirectory } from './seed-directory.ts'
@@ -33,7 +35,7 @@ type ResolvedMember = Pick<NodeOptions, 'addresses' | 'self' | 'cluster' | 'join
 /**
  * Decides which member of which cluster a data directory is, by etcd's rules. A directory that was restored and
  * has never run takes its number and its peers from the flags.
- * @throws NodeOptionsError or DirectoryInUseError
+ * @throws NodeOptionsError, NotAMemberError or DirectoryInUseError
  */
 export async function resolveMember(
   directory: string,
@@ -43,7 +45,7 @@ export async function resolveMember(
   checkDirectory(directory)
   const saved = savedIdentity(directory)
   const { listed, state, token } = initial
-  if (saved === undefined || (hasNeverConnected(saved) && listed && state === 'new')) {
+  if (saved === undefined || (hasNeverConnected(saved) && listed)) {
     const { addresses, self } = numberMembers(initial)
     if (state === 'new') return { addresses, self, cluster: token }
     const through = addresses.filter((_, node) => node !== self)
@@ -52,23 +54,25 @@ export async function resolveMember(
         `${directory} belongs to no cluster yet and --initial-cluster-state is 'existing', but --initial-cluster lists no other member: use the settings that 'etcdctl member add' prints`,
       )
     }
-    return asMember(addresses[self] as Address, token, through)
+    return asMember(addresses[self] as Address, token, { through })
   }
   const { protocol, nodes } = saved.initialCluster
   if (protocol !== 'raft')
     throw new NodeOptionsError(`${directory} belongs to ${protocol}: start it with 'quorate node'`)
-  if (saved.table.entries.length > 0) return resumed(saved, initial, warn)
+  if (!isSeeded(saved)) return resumed(directory, saved, initial, warn)
+  if (nodes > 1) {
+    const assigned = await assignSeededDirectory(directory, numberMembers(initial))
+    return resumed(directory, assigned, initial, warn)
+  }
   // Its only member may be all that is left of the cluster in the flags, as after `quorate recover`.
   const own = listed?.filter(({ name }) => name === initial.name)
-  if (nodes === 1 && (listed?.length ?? 1) > 1) {
-    warn(
-      `${directory} was created for a cluster of one member, so the others in --initial-cluster are ignored: add them with 'etcdctl member add'`,
-    )
-  }
-  const members = numberMembers(
-    nodes === 1 ? { ...initial, listed: own?.length ? own : undefined } : initial,
-  )
-  return resumed(await assignSeededDirectory(directory, members), initial, warn)
+  const { addresses } = numberMembers({ ...initial, listed: own?.length ? own : undefined })
+  const join = { through: othersListed(initial), isImplied: true }
+  return asMember(addresses[0] as Address, saved.initialCluster.cluster, join)
+}
+
+function othersListed({ name, listed = [] }: InitialMembers): Address[] {
+  return listed.filter((member) => member.name !== name).map(({ address }) => address)
 }
 
 /**
@@ -128,10 +132,15 @@ function savedIdentity(directory: string): MemberIdentity | undefined {
 }
 
 function resumed(
-  { initialCluster, self, table }: MemberIdentity,
-  { address, isAdvertised }: InitialMembers,
+  directory: string,
+  saved: MemberIdentity,
+  initial: InitialMembers,
   warn: (message: string) => void,
 ): ResolvedMember {
+  const { initialCluster, self, table } = saved
+  const { name, address, isAdvertised, listed } = initial
+  const given = isAdvertised ? address : listed?.find((member) => member.name === name)?.address
+  if (given) checkOwnAddress(saved, given, { directory, etcd: true })
   const addressesOf = (isOwn: boolean) =>
     table.entries
       .filter(({ node }) => (node === self) === isOwn)
@@ -143,7 +152,8 @@ function resumed(
     )
   }
   // If its log turns out to be damaged, the node rejoins through the others.
-  return asMember(own, initialCluster.cluster, addressesOf(false))
+  const through = isSoleMember(saved) ? othersListed(initial) : addressesOf(false)
+  return asMember(own, initialCluster.cluster, { through, isImplied: true })
 }
 
 /** A host name may resolve to the other host, so only two IP addresses can be compared. */
@@ -153,6 +163,10 @@ function differ(left: Address, right: Address): boolean {
 }
 
 /** A node with these options takes its peers from its member table, and not from its flags. */
-function asMember(address: Address, cluster: string, through: readonly Address[]): ResolvedMember {
-  return { addresses: [address], self: 0, cluster, join: { through, knowsNoPeers: true } }
+function asMember(
+  address: Address,
+  cluster: string,
+  join: Omit<JoinOptions, 'knowsNoPeers'>,
+): ResolvedMember {
+  return { addresses: [address], self: 0, cluster, join: { ...join, knowsNoPeers: true } }
 }

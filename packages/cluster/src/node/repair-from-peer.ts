@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
-import { howToJoin } from '../members/bootstrap.ts'
 import { isUnlisted, requestJoin } from '../members/join.ts'
 import { becomeMember, memberFilesIn } from '../members/joined-directory.ts'
 import { NotAMemberError, readableIdentity } from '../members/member-identity.ts'
 import { activeEntries } from '../members/member-table.ts'
+import { howToJoin } from '../members/remedies.ts'
+import { isSoleMember } from '../members/sole-member.ts'
 import { type Address, parseAddress } from '../network/address.ts'
 import { type DataLossError, LogDamageError } from '../storage/log-format.ts'
 
@@ -73,6 +74,8 @@ export async function repairFromPeer(
 
 /** The members may have changed since the flags were written, so the member table comes first. */
 function peersOf(options: NodeOptions, identity: MemberIdentity | undefined): Address[] {
+  // Whatever its flags name is another cluster, in which it would replace the member that has its number.
+  if (identity !== undefined && isSoleMember(identity)) return []
   const listed = options.addresses.filter((_, node) => node !== options.self)
   const given = [...listed, ...(options.join?.through ?? [])]
   if (identity === undefined || identity.table.version === 0) return given

@@ -5,6 +5,7 @@ import { parseEndpoints } from '../client/endpoint-address.ts'
 import { wholeNumber } from '../client/entries.ts'
 import type { ClientOptions } from '../config/client-flags.ts'
 import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
+import { isSeeded } from '../members/bootstrap.ts'
 import { readableIdentity } from '../members/member-identity.ts'
 import { addressText, isLoopback } from '../network/address.ts'
 import type { ReplicaEvent } from './events.ts'
@@ -116,6 +117,8 @@ function spaceOptions(quotaBytes?: number, revisions?: number): Partial<ClientOp
 function listsInitialMembers(directory: string, addresses: string[], index: number): boolean {
   const saved = readableIdentity(directory)
   if (saved === undefined) return false
+  // A restored directory has no member table yet that could stand in for the list.
+  if (isSeeded(saved)) return true
   const { self, table, initialCluster } = saved
   const { nodes } = initialCluster
   if (table.version === 0 ? addresses.length !== nodes : addresses.length < nodes) return false
@@ -138,6 +141,7 @@ export function inOptionNames(text: string): string {
     .replaceAll(/(?<= )--(join|id|nodes)\b/g, (_, flag) => `'${names[flag]}'`)
     .replace(/--param (\w+)=(\d+)/, "'parameters: { $1: $2 }'")
     .replace(/run 'quorate recover[^']*'/, 'call recoverReplica')
+    .replace("run 'etcdctl member update'", 'call moveMember')
 }
 
 export function withOptionNames(error: Error): Error {

@@ -97,9 +97,7 @@ export class Monitor {
     if (performance.now() - sinceMs < graceMs) return
     if (reported.has(cause) || reported.size >= maxCausesPerOutage) return
     reported.add(cause)
-    const advice = /certificate|SSL|TLS/.test(cause)
-      ? 'Check that each replica has a certificate for its address, from the authority in tls.ca'
-      : 'If it is gone for good, call removeMember'
+    const advice = adviceFor(cause)
     this.#emit('network', 'warning', `cannot reach ${nameOf(member)}: ${cause.trim()}. ${advice}`)
   }
 
@@ -141,6 +139,17 @@ export class Monitor {
     // Parts of the text come from peers, which must not be able to forge lines of a log.
     this.#report({ kind, level, message: inOptionNames(text.replaceAll(/\p{Cc}+/gu, ' ')) })
   }
+}
+
+function adviceFor(cause: string): string {
+  if (/certificate|SSL|TLS/.test(cause))
+    return 'Check that each replica has a certificate for its address, from the authority in tls.ca'
+  // The replica is running, so removing it would only hide a second cluster.
+  if (
+    /another list of members|another cluster|the node dialled|is not a peer|cluster '/.test(cause)
+  )
+    return "The replica at that address is not this member, and may be serving as another cluster. Check 'members' on both replicas, and start the one with the wrong data with an empty directory and 'join: true'"
+  return 'If it is gone for good, call removeMember'
 }
 
 function without(members: readonly MemberView[], others: readonly MemberView[]): MemberView[] {

@@ -61,7 +61,9 @@ test('without a majority, a replica has a status, warns once of each cause, and 
   const pending = expect(alone.put('key', 'value')).rejects.toThrow(RefusedError)
   await poll(() => alone.warnings('leader')).toEqual([expect.stringContaining('1 of 3 voters')])
   await poll(() => alone.warnings('network').sort()).toEqual([
-    expect.stringMatching(/^cannot reach node 1 .* another list of members/),
+    expect.stringMatching(
+      /^cannot reach node 1 .* another list of members.* Check 'members' on both/,
+    ),
     expect.stringMatching(/^cannot reach node 2 .*ECONNREFUSED.* removeMember$/),
   ])
   expect(alone.status()).toMatchObject({ role: 'follower', leader: undefined, alarms: [] })

@@ -118,6 +118,12 @@ export class KnownMembers {
     const peerId = this.#idOf(peer)
     if (peerId !== undefined && peerId !== directoryIdOf(theirs, peer)) return false
     const ownId = this.#idOf(self)
+    // Only a sole member can change its table, so a newer one shows that it runs on an old copy of its directory.
+    const isOldCopy =
+      table.entries.length === 1 &&
+      theirs.table.version > table.version &&
+      directoryIdOf(theirs, self) === ownId
+    if (isOldCopy) return true
     const isDisputed = (directoryIdOf(theirs, self) ?? ownId) !== ownId
     const isReplaced =
       self < theirs.table.nextNode &&

@@ -1,0 +1,19 @@
+// Parts of messages that depend on whether the node was started with etcd's flags.
+
+interface Flags {
+  readonly etcd?: unknown
+}
+
+/** How a node with an empty directory joins, in the flags that this node was started with. */
+export function howToJoin(options: Flags): string {
+  return options.etcd
+    ? `${howToRejoin(options)}. Run 'etcdctl member add' first, unless 'etcdctl member list' still shows its peer URL`
+    : '--join'
+}
+
+/** The same for a node whose address still belongs to a member. */
+export function howToRejoin({ etcd }: Flags): string {
+  return etcd
+    ? '--initial-cluster-state existing, with its peers in --initial-cluster'
+    : '--join HOST:PORT of a running peer'
+}

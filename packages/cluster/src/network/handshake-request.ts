@@ -1,0 +1,54 @@
+import type { Address } from './address.ts'
+import { FrameDecoder } from './frame-decoder.ts'
+import { writeFrame } from './frame-writer.ts'
+import {
+  decodeHandshake,
+  encodeHandshake,
+  type HandshakeMessage,
+  maxHandshakeBytes,
+} from './handshake.ts'
+import { dialPeer, type NodeTls } from './tls.ts'
+
+type Reply =
+  | (HandshakeMessage & { kind: 'welcome' | 'joined' | 'refused' })
+  | { kind: 'unanswered'; reason: string }
+
+/** Sends one handshake message to a peer port, and closes the connection after the reply. */
+export function sendHandshake(
+  address: Address,
+  tls: NodeTls | undefined,
+  handshake: HandshakeMessage,
+  timeoutMs: number,
+  connectTimeoutMs = timeoutMs,
+): Promise<Reply> {
+  return new Promise((resolve) => {
+    let reason =
+      'no member answers there; check the address, and that both nodes use TLS with the same authority, or neither'
+    const socket = dialPeer(address, tls, () => writeFrame(socket, encodeHandshake(handshake)))
+    const deadline = setTimeout(() => socket.destroy(), timeoutMs)
+    // This process may have been paused, so let it see first whether the connection was made.
+    const giveUpConnecting = () => setImmediate(() => socket.connecting && socket.destroy())
+    const connectDeadline = setTimeout(giveUpConnecting, connectTimeoutMs)
+    const decoder = new FrameDecoder(maxHandshakeBytes)
+    socket.on('data', (chunk) => {
+      try {
+        decoder.feed(chunk as Buffer, (frame) => {
+          const reply = decodeHandshake(frame)
+          if (reply.kind === 'welcome' || reply.kind === 'joined' || reply.kind === 'refused')
+            resolve(reply)
+          socket.destroy()
+        })
+      } catch {
+        socket.destroy()
+      }
+    })
+    socket.on('error', (error) => {
+      reason = error.message
+    })
+    socket.on('close', () => {
+      clearTimeout(deadline)
+      clearTimeout(connectDeadline)
+      resolve({ kind: 'unanswered', reason })
+    })
+  })
+}
