@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import { currentCommand } from '../machine/current-command.ts'
 import { testMachine } from './test-machine.ts'
 
 interface Queue {
@@ -29,11 +30,86 @@ test('a correct machine passes, and each command has run', () => {
   expect(counts.add.returned).toBeGreaterThan(1_000)
 })
 
+test('the time, random numbers, UTC and a named locale pass, and the process is as it was', () => {
+  const host = () => [process.env.TZ, new Date(0).getHours(), Date, Intl.Collator, ''.localeCompare]
+  const before = host()
+  const machine = queueWith((state) => {
+    const { timeMs, random } = currentCommand()
+    state.jobs.push(new Date(timeMs).getUTCHours(), random.next().toLocaleString('de-DE'))
+  })
+  expect(testMachine(machine, { commands, runs: 10 }).add.threw).toBe(0)
+  expect(host()).toEqual(before)
+})
+
+test('a failure that depends on the time shows the times', () => {
+  const machine = queueWith((state) => state.jobs.push(currentCommand().timeMs))
+  const invariant = ({ jobs }: Queue) =>
+    Number(jobs.at(-1) ?? 0) - Number(jobs[0] ?? 0) < 86_400_000
+  expect(stepsOf(() => testMachine(machine, { commands, invariant }))[1]).toMatch(
+    /:(\n {2}add\(\d\) at 2030-\S+Z){2}$/,
+  )
+})
+
+describe('a command whose arguments change', () => {
+  const previous = {
+    state: { units: 0 },
+    commands: { pay: (state: { units: number }, units: number) => (state.units += units) },
+  }
+  const testWith = (pay: unknown, inexact: 'pay'[] = []) =>
+    testMachine(
+      {
+        version: 2,
+        previous,
+        migrate: ({ units }: { units: number }) => ({ cents: 100 * units, payments: 0 }),
+        state: { cents: 0, payments: 0 },
+        commands: {
+          pay(state, cents: number) {
+            state.payments += 1
+            state.cents += cents
+            return state.cents
+          },
+        },
+        untilSwitch: pay === undefined ? {} : { pay: pay as string },
+      },
+      { commands: { pay: (random) => [25 * (1 + random.below(10))] }, runs: 10, inexact },
+    )
+  const toUnits = (cents: number) => [cents / 100]
+
+  test.each([
+    [undefined, /state.cents becomes (\d+)00 instead of \1\. Say in untilSwitch.pay/],
+    [
+      { arguments: (cents: number) => [cents * 100] },
+      /state.cents becomes .* Correct untilSwitch.pay/,
+    ],
+    [{ arguments: toUnits }, /the caller gets [\d.]+ instead of \d+/],
+    [{ arguments: (cents: number) => cents / 100 }, /must return an array/],
+  ])('is found with the rule %o', (rule, message) => {
+    expect(stepsOf(() => testWith(rule))[0]).toMatch(message)
+  })
+
+  test('passes if it is converted, if callers wait, or if the difference is intended', () => {
+    const converted = { arguments: toUnits, result: (units: number) => 100 * units }
+    const results = [
+      testWith(converted),
+      testWith('wait'),
+      testWith({ arguments: toUnits }, ['pay']),
+    ]
+    for (const { pay } of results) expect(pay.returned).toBeGreaterThan(100)
+  })
+})
+
+const today = () => new Date().toISOString().slice(0, 10)
 let calls = 0
 test.each<[string, Parameters<typeof queueWith>[0], string]>([
-  ['Math.random', (state) => void state.jobs.push(Math.random()), 'different states'],
-  ['Date.now', (state) => void state.jobs.push(Date.now()), 'different states'],
+  ['Math.random', (state) => void state.jobs.push(Math.random()), 'use currentCommand().random'],
+  ['Date.now', (state) => void state.jobs.push(Date.now()), 'use currentCommand().timeMs'],
   ['new Date', (state) => void state.jobs.push(new Date()), 'different states'],
+  ['a clock in another function', (state) => void state.jobs.push(today()), "the host's clock"],
+  ['getHours', (state) => void state.jobs.push(new Date(0).getHours()), "the host's time zone"],
+  ['a local date', () => new Date(2030, 0, 1), "the host's time zone"],
+  ['toLocaleString', () => (1234.5).toLocaleString(), "the host's locale"],
+  ['localeCompare', () => ['a', 'A'].sort((a, b) => a.localeCompare(b)), "the host's locale"],
+  ['Intl', () => new Intl.NumberFormat().format(1234.5), "the host's locale"],
   ['a variable outside the state', () => ++calls, 'different results'],
   [
     'a misspelt field',

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { readdirSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { RefusedError } from '../../client/client-errors.ts'
 import { pollOptions } from '../../testing/library-clients.ts'
@@ -29,7 +30,7 @@ function failures() {
 
 describe('replicas that differ', () => {
   test('one stops, names the commands, and is given the right state while commands go on', async () => {
-    const { start, startThree } = await prepareReplicas(3, list)
+    const { at, start, startThree } = await prepareReplicas(3, list)
     const { errors, onFailure } = failures()
     const wrong = listWith((given) => (given === 2 ? 'wrong' : given))
     const [a, , c] = await startThree((index) => (index === 2 ? { machine: wrong, onFailure } : {}))
@@ -39,6 +40,9 @@ describe('replicas that differ', () => {
     await poll(() => errors).toEqual([expect.any(DivergedError)])
     expect(errors[0]?.message).toContain('after command 2 (push)')
     await expect(c.read(itemsOf, { stale: true })).rejects.toThrow('state differs')
+    await poll(() => a.warnings('divergence')).toEqual([
+      expect.stringContaining(`the state of ${at(2)} differs from that of the majority`),
+    ])
     let isKept = false
     const kept = a.keepThisState().then(() => (isKept = true))
     const items = [1, 2]
@@ -114,9 +118,33 @@ describe('replicas that differ', () => {
     expect(await b.read(itemsOf)).toEqual([1])
   })
 
-  test('a replay with a changed command is refused, even on a single replica', async () => {
+  test.each([
+    ['another initial state', { ...list, state: { items: [0] } }, 'before the first command'],
+    ['an instance of a class', listWith(() => new Error()), 'state.items[0] is not plain data'],
+  ])('one with %s stops', async (_, machine, message) => {
+    const { start } = await prepareReplicas(3, list)
+    const { errors, onFailure } = failures()
+    const [a] = await Promise.all([start(0), start(1), start(2, { machine, onFailure })])
+    if (machine.state.items.length === 0) await a.run.push(1)
+    await poll(() => errors).toEqual([expect.any(DivergedError)])
+    expect(errors[0]?.message).toContain(message)
+  })
+
+  test('one that has just diverged saves no snapshot and no backup, so a rollback repairs it', async () => {
+    const { start, startThree, folder } = await prepareReplicas(3, list)
+    const { errors, onFailure } = failures()
+    const wrong = { machine: listWith((given) => -given), onFailure, parameters }
+    const [a, , c] = await startThree((index) => (index === 2 ? wrong : {}))
+    await Promise.all(Array.from({ length: 30 }, () => a.run.push(1)))
+    await expect(c.backup(`${folder}/backup`)).rejects.toThrow(RefusedError)
+    await poll(() => errors).toEqual([expect.any(DivergedError)])
+    expect(await (await start(2)).read(itemsOf)).toEqual(Array(30).fill(1))
+  })
+
+  test('a replay with a changed command is refused, even on a single replica and after keepThisState', async () => {
     const { start } = await prepareReplicas(1, list)
     const first = await start(0)
+    await first.keepThisState()
     await first.run.push(1)
     await first.close()
     const changed = await start(0, { machine: listWith((given) => -given) })
@@ -136,6 +164,19 @@ describe('a snapshot', () => {
     const late = await start(2, { parameters })
     expect(await late.read(({ items }) => items[0])).toStrictEqual(digestOf(0))
     expect([late.status().machine?.agreement, late.warnings('divergence')]).toEqual(['agreed', []])
+  })
+
+  test('follows a keepThisState that has failed', async () => {
+    const { start, folder } = await prepareReplicas(
+      1,
+      listWith((given) => given || new Error()),
+    )
+    const replica = await start(0, { parameters })
+    await replica.run.push(0)
+    await expect(replica.keepThisState()).rejects.toThrow('is not plain data')
+    await replica.run.pop()
+    const hasSnapshot = () => readdirSync(`${folder}/0`).some((name) => /^snapshot-\d+$/.test(name))
+    await poll(() => replica.run.push(1).then(hasSnapshot)).toBe(true)
   })
 
   test('that fails stops nobody, and a corrected machine can recover the data', async () => {
@@ -171,6 +212,28 @@ test('a restarted replica gives no reader its initial state', async () => {
   await expect(alone.read(itemsOf, { stale: true })).rejects.toThrow('no leader')
   await start(1)
   expect((await first).value).toEqual([1])
+})
+
+test('a replica shows the size of its state, and warns of a large state and a large result', async () => {
+  const { start } = await prepareReplicas(1, {
+    state: { blob: new Uint8Array() },
+    commands: {
+      grow(state: { blob: Uint8Array }, bytes: number) {
+        state.blob = new Uint8Array(bytes)
+      },
+      dump: () => 'x'.repeat(200_000),
+    },
+  })
+  const replica = await start(0)
+  await replica.run.dump()
+  await replica.run.grow(41e6)
+  await poll(() => replica.warnings('space').join()).toContain(
+    'more than 40 MB, and its limit is 50',
+  )
+  expect(replica.warnings('machine').join()).toContain("'dump' has returned more than 100 kB")
+  expect((replica.status().machine?.sizeBytes as number) / 1e6).toBeCloseTo(41)
+  expect(replica.metrics()).toMatch(/^quorate_machine_state_size_bytes 41\d{6}$/m)
+  expect(replica.metrics()).toMatch(/^etcd_server_has_leader 1$/m)
 })
 
 describe('a new release', () => {

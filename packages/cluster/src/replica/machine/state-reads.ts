@@ -19,9 +19,8 @@ interface Preview {
   readonly outcome: { readonly state: object } | { readonly error: unknown }
 }
 
-/** A migration that reads more values than this, or takes longer, is too slow to run after each command. */
+/** A migration that reads more values than this is too slow to run after each command. */
 const maxSharedReads = 2_000
-const maxSharedMs = 50
 /** Commands wait while the state is copied. The next copy waits this many times as long, so they lose about 7%. */
 const holdPauseFactor = 14
 /** The rest of the work only competes for the processor. */
@@ -87,11 +86,10 @@ export class StateReads {
   #share(target: Version): Preview['outcome'] | undefined {
     if (!this.#mayShare) return undefined
     const { versions, version: from, commandsRun, state: old } = this.#coordinator.machine
-    const startMs = performance.now()
     let state: object | undefined = old
     for (const to of versionsBetween(versions, from, target))
       state &&= deriveFrom(state, (view) => runMigration(view, to, this.#context()), maxSharedReads)
-    this.#mayShare = state !== undefined && performance.now() - startMs < maxSharedMs
+    this.#mayShare = state !== undefined
     if (state === undefined) return undefined
     this.#previews.set(target, { commandsRun, from, isShared: true, outcome: { state } })
     if (this.#warning === 'none')

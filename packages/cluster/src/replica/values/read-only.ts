@@ -64,6 +64,8 @@ export function copyOf<T>(value: T): T {
 }
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
+/** A copy of this many bytes costs about as much as one read through a proxy. */
+const bytesPerRead = 256
 const emptyContainers: { readonly [Name in Kind]?: () => object } = {
   Object: () => ({}),
   null: () => Object.create(null),
@@ -117,8 +119,8 @@ class ReadOnlyViews {
     return copy
   }
 
-  #countRead(): void {
-    this.readsLeft -= 1
+  #countRead(count = 1): void {
+    this.readsLeft -= count
     if (this.readsLeft < 0) throw new RangeError('too much of the state was read')
   }
 
@@ -159,7 +161,10 @@ class ReadOnlyViews {
     const hasInternalSlots =
       ArrayBuffer.isView(object) || Object.prototype.toString.call(object) !== '[object Object]'
     // The methods of a Date or a Buffer refuse a proxy. A change to a copy does no harm.
-    if (hasInternalSlots && !isCollection && !Array.isArray(object)) return copyOf(object)
+    if (hasInternalSlots && !isCollection && !Array.isArray(object)) {
+      this.#countRead(((object as Partial<Uint8Array>).byteLength ?? 0) / bytesPerRead)
+      return copyOf(object)
+    }
     // A proxy must give out the properties of a frozen object as they are.
     const target =
       isCollection || Object.isExtensible(object)

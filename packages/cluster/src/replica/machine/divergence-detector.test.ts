@@ -1,0 +1,166 @@
+import { describe, expect, test } from 'vitest'
+import {
+  DivergenceDetector,
+  type HashVote,
+  type Round,
+  type SavedHash,
+} from './divergence-detector.ts'
+
+const summaryOf = (hash: number) => ({
+  hash,
+  legacyHash: hash + 1_000,
+  keyOrder: 0,
+  sizeBytes: 0,
+  notPlain: undefined,
+})
+
+const vote = (member: string, hash: number, more: Partial<HashVote> = {}): HashVote => ({
+  ...summaryOf(hash),
+  member,
+  isVoter: true,
+  commandsRun: 10,
+  abstains: false,
+  agreedAt: 0,
+  hasOtherOutcomes: false,
+  ...more,
+})
+
+/** A replica of three, whose state after ten commands has the hash 1. */
+function replica(saved: readonly SavedHash[] = []) {
+  const warnings: string[] = []
+  const file = { saved }
+  const detector = new DivergenceDetector({
+    saved,
+    onlyWarns: false,
+    report: ({ level, message }) => void (level === 'warning' && warnings.push(message)),
+    save: (hashes) => Object.assign(file, { saved: hashes }),
+    describe: (from, to) => `commands ${from + 1} to ${to}`,
+  })
+  const judge = (votes: HashVote[], more: Partial<Round> = {}, nowMs = 0) => {
+    const round = { commandsRun: 10, own: summaryOf(1), isVoter: true, voters: 3 }
+    return detector.judge({ ...round, votes, isIncomplete: false, ...more }, nowMs, 2_000)
+  }
+  return { detector, judge, warnings, file }
+}
+
+const legacy = { hash: undefined, keyOrder: undefined } as never
+const notPlain = { ...summaryOf(1), legacyHash: undefined, notPlain: 'state.x is not plain data' }
+
+test.each<[string, HashVote[], Partial<Round>, string]>([
+  ['one peer agrees', [vote('a', 1), vote('b', 2)], {}, 'agreed'],
+  ['both peers have another state', [vote('a', 2), vote('b', 2)], {}, 'differs'],
+  ['all three differ', [vote('a', 2), vote('b', 3)], {}, 'no majority'],
+  ['one peer differs, and one is down', [vote('a', 2)], {}, 'no majority'],
+  ['nobody answers', [], {}, 'unchecked'],
+  ['the peers abstain', [2, 2].map((hash) => vote('a', hash, { abstains: true })), {}, 'unchecked'],
+  ['only a learner agrees', [vote('a', 1, { isVoter: false })], {}, 'unchecked'],
+  [
+    'it is a learner, and the one voter differs',
+    [vote('a', 2)],
+    { isVoter: false, voters: 1 },
+    'differs',
+  ],
+  [
+    'it is a learner, and one voter of three agrees',
+    [vote('a', 1)],
+    { isVoter: false },
+    'unchecked',
+  ],
+  ['a peer of release 0.5 agrees', [vote('a', 1, legacy)], {}, 'agreed'],
+  ['peers of two releases have another state', [vote('a', 2, legacy), vote('b', 2)], {}, 'differs'],
+  [
+    'only its state is not plain data',
+    [vote('a', 1, legacy), vote('b', 1, legacy)],
+    { own: notPlain },
+    'differs',
+  ],
+  ['no state is plain data', [vote('a', 1, notPlain)], { own: notPlain }, 'unchecked'],
+])('the agreement if %s', (_, votes, round, agreement) => {
+  const { detector, judge } = replica()
+  expect(judge(votes, round) === 'stop').toBe(agreement === 'differs')
+  expect(detector.agreement).toBe(agreement)
+  expect(detector.objection === undefined).toBe(['agreed', 'unchecked'].includes(agreement))
+})
+
+test('a comparison that nobody has answered stays open, and a dispute outlasts the other side', () => {
+  const { detector, judge } = replica()
+  expect([judge([]), judge([vote('a', 2)]), judge([])]).toEqual(['open', 'open', 'open'])
+  expect(detector.agreement).toBe('no majority')
+  expect(judge([vote('b', 1)])).toBe('settled')
+  expect(detector.objection).toBeUndefined()
+})
+
+test('calls wait while one peer differs and the other is catching up, but not for good', () => {
+  const { detector, judge } = replica()
+  judge([vote('a', 1)], { commandsRun: 5 })
+  expect(judge([vote('a', 2)], { isIncomplete: true }, 100)).toBe('waiting')
+  expect(detector.objection).toContain('comparing')
+  judge([vote('a', 2)], { isIncomplete: true }, 2_100)
+  expect(detector.objection).toContain('after commands 6 to 10, and no majority agrees')
+})
+
+describe('a replay that differs from the saved hash', () => {
+  const replayed = (kind: SavedHash['kind']) => {
+    const one = replica([{ commandsRun: 8, hash: 7, kind }])
+    one.detector.replayed(8, summaryOf(1))
+    return one
+  }
+
+  test('is refused, and the hash stays saved for a rollback', () => {
+    const { detector, judge, file } = replayed('agreed')
+    judge([], { voters: 1 })
+    expect([detector.abstains, detector.agreement]).toEqual([true, 'no majority'])
+    expect(file.saved).toEqual([{ commandsRun: 8, hash: 7, kind: 'agreed' }])
+  })
+
+  test.each([
+    ['agreed', 0, 'no majority'],
+    ['agreed', 8, 'agreed'],
+    ['own', 0, 'agreed'],
+  ] as const)('(%s) beside a peer that last agreed at %i is: %s', (kind, agreedAt, agreement) => {
+    const { detector, judge } = replayed(kind)
+    judge([vote('a', 1, { agreedAt })])
+    expect(detector.agreement).toBe(agreement)
+  })
+
+  test.each([
+    [8, true],
+    [9, false],
+  ])('after a replacement by command %i counts: %s', (commandsRun, counts) => {
+    const { detector } = replica([{ commandsRun: 8, hash: 7, kind: 'agreed' }])
+    if (commandsRun <= 8) detector.replaced(commandsRun)
+    detector.replayed(8, summaryOf(1))
+    if (commandsRun > 8) detector.replaced(commandsRun)
+    expect(detector.abstains).toBe(counts)
+  })
+
+  test('of release 0.5 is told by the hash of that release', () => {
+    const { detector } = replica([{ commandsRun: 8, hash: 1_001, kind: 'legacy' }])
+    detector.replayed(8, summaryOf(1))
+    expect(detector.abstains).toBe(false)
+  })
+})
+
+test('the latest agreement stays saved beside a later hash', () => {
+  const { detector, judge, file } = replica()
+  judge([vote('a', 1)])
+  detector.closing(12, summaryOf(5))
+  expect(file.saved.map(({ commandsRun, kind }) => [commandsRun, kind])).toEqual([
+    [10, 'agreed'],
+    [12, 'own'],
+  ])
+})
+
+test.each<[string, Partial<HashVote>]>([
+  ['the state of b differs from that of the majority after commands 1 to 10', { hash: 2 }],
+  ['its properties in another order', { keyOrder: 1 }],
+  ['the same state, but other results', { hasOtherOutcomes: true }],
+])('a majority warns, whenever the vote arrives: %s', (message, difference) => {
+  const [early, late] = [replica(), replica()]
+  early.detector.hear(vote('b', 1, difference))
+  expect(early.warnings).toEqual([])
+  for (const { judge } of [early, late]) judge([vote('a', 1)])
+  late.detector.hear(vote('b', 1, difference))
+  for (const { warnings } of [early, late])
+    expect(warnings).toEqual([expect.stringContaining(message)])
+})

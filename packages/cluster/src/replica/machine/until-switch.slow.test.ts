@@ -1,0 +1,164 @@
+import { expect, expectTypeOf, test } from 'vitest'
+import { RefusedError } from '../../client/client-errors.ts'
+import { pollOptions } from '../../testing/library-clients.ts'
+import { prepareReplicas } from '../../testing/prepare-replicas.ts'
+import { createReplica } from '../create-replica.ts'
+import { currentCommand } from './current-command.ts'
+
+const poll = <Value>(read: () => Value) => expect.poll(read, pollOptions)
+
+interface Units {
+  units: number
+  payments: Map<number, { units: number }>
+}
+interface Cents {
+  cents: number
+  payments: Map<number, { units: number }>
+}
+
+const first = {
+  state: { units: 0, payments: new Map() } as Units,
+  commands: {
+    pay: (state: Units, units: number) => (state.units += units),
+    fill(state: Units, count: number) {
+      for (let id = 0; id < count; id += 1) state.payments.set(id, { units: id })
+    },
+  },
+}
+const undeclared = {
+  version: 2,
+  previous: first,
+  migrate: ({ units, payments }: Units): Cents => ({ cents: 100 * units, payments }),
+  state: { cents: 0, payments: new Map() } as Cents,
+  commands: {
+    pay: (state: Cents, cents: number) => (state.cents += cents),
+    refund: (state: Cents, cents: number) => (state.cents -= cents),
+    now: () => currentCommand().timeMs,
+  },
+}
+const second = {
+  ...undeclared,
+  untilSwitch: {
+    pay: { arguments: (cents: number) => [cents / 100], result: (units: number) => 100 * units },
+    refund: 'wait',
+  },
+}
+
+/** Two replicas have the new release, and the third has the first. */
+async function duringUpgrade(machine: typeof second) {
+  const prepared = await prepareReplicas(3, machine)
+  const [a, b, c] = await prepared.startThree((index) =>
+    index === 2 ? { machine: first as never } : {},
+  )
+  const old = c as object as Awaited<ReturnType<typeof createReplica<Units, typeof first.commands>>>
+  const finish = () => old.close().then(() => prepared.start(2))
+  return { a, b, old, finish }
+}
+
+test('a converted call pays the right amount before, during and after the switch', async () => {
+  const { a, b, old, finish } = await duringUpgrade(second)
+  expect(await a.run.pay(250)).toBe(250)
+  expect(await old.read(({ units }) => units)).toBe(2.5)
+  await expect(a.run.now()).rejects.toThrow('lacks version 2')
+  const refund = b.run.refund(50)
+  let paid = 250
+  const payers = [a, a, b].map(async (replica) => {
+    for (; replica.status().machine?.version === 1; paid += 25) await replica.run.pay(25)
+  })
+  const [upgraded] = await Promise.all([finish(), refund, ...payers])
+  expect(await upgraded.read(({ cents }) => cents)).toBe(paid - 50)
+  const beforeMs = Date.now()
+  expect(await b.run.now()).toBeGreaterThanOrEqual(beforeMs)
+  expect(a.warnings('machine')).toEqual([])
+})
+
+test('a call that waits for the switch is refused in the end, and an undeclared change gets a warning', async () => {
+  const { at, start } = await prepareReplicas(2, second)
+  await start(1, { machine: first as never })
+  const replica = await start(0, {
+    machine: { ...undeclared, untilSwitch: { refund: 'wait' } },
+    timeoutMs: 500,
+  })
+  await replica.ready()
+  const error = await replica.run.refund(1).catch((error: unknown) => error)
+  expect(error).toBeInstanceOf(RefusedError)
+  expect(String(error)).toContain(`${at(1)} lacks version 2`)
+  expect(replica.warnings('machine')).toEqual([expect.stringContaining("version 2 changes 'pay'")])
+})
+
+test.each([
+  ['adds a field', undeclared.migrate, 'That is cheap'],
+  [
+    'rewrites each record',
+    (old: Units) => {
+      for (const payment of old.payments.values()) payment.units += 0
+      return undeclared.migrate(old)
+    },
+    'copies the whole state',
+  ],
+])(
+  'until the switch, readers get the old state or a preview: the migration %s',
+  async (_, migrate, cost) => {
+    const { a, old, finish } = await duringUpgrade({ ...second, migrate })
+    const options = { previous: (state: object) => `${(state as Units).units} units` }
+    const select = ({ cents }: Cents) => `${cents} cents`
+    await old.run.fill(3_000)
+    await old.run.pay(1)
+    const observed = a.observe(select, options)
+    expect([await a.read(select, options), (await observed.next()).value]).toEqual([
+      '1 units',
+      '1 units',
+    ])
+    expect(a.warnings('machine')).toEqual([])
+    for (const cents of [200, 300]) {
+      await old.run.pay(1)
+      expect(await a.read(({ cents, payments }) => [cents, payments.get(7)])).toEqual([
+        cents,
+        { units: 7 },
+      ])
+    }
+    expect(a.warnings('machine')).toEqual([expect.stringContaining(cost)])
+    await finish()
+    await poll(() => a.read(select, options)).toBe('300 cents')
+    expect((await observed.next()).value).toBe('300 cents')
+  },
+)
+
+test('before the first command, a new release reads the initial state that the cluster would begin with', async () => {
+  const { a, finish } = await duringUpgrade({ ...second, state: { ...second.state, cents: 5 } })
+  expect(await a.read(({ cents }) => cents)).toBe(0)
+  await poll(() => a.status().machine).toMatchObject({ version: 1, agreement: 'agreed' })
+  await finish()
+  await poll(() => a.read(({ cents }) => cents)).toBe(5)
+  expect(a.warnings('divergence')).toEqual([])
+})
+
+test.each([
+  [{ pays: 'wait' }, 'untilSwitch.pays is not a command of this version'],
+  [{ pay: 'same' }, "it must be 'same arguments', 'wait', or an object"],
+  [{ pay: (cents: number) => [cents] }, "a function in 'arguments' or 'result'"],
+  [{ pay: { args: () => [] } }, "a function in 'arguments' or 'result'"],
+  [{ refund: 'same arguments' }, "needs the command 'refund', which the previous version lacks"],
+  [{ refund: { command: 'repay' } }, "needs the command 'repay'"],
+])('%o is refused', async (untilSwitch, message) => {
+  const { start } = await prepareReplicas(1, second)
+  await expect(start(0, { machine: { ...second, untilSwitch } as never })).rejects.toThrow(message)
+})
+
+test("the option 'previous' has the old state's type", async () => {
+  const { at, folder } = await prepareReplicas(1, second)
+  const replica = await createReplica({
+    machine: second,
+    members: [at(0)],
+    self: 0,
+    directory: folder,
+  })
+  const cents = await replica.read(({ cents }) => cents, {
+    previous(old) {
+      expectTypeOf(old).toEqualTypeOf<Readonly<Units>>()
+      return 100 * old.units
+    },
+  })
+  await replica.close()
+  expect(cents).toBe(0)
+})
