@@ -66,6 +66,7 @@ export function copyOf<T>(value: T): T {
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 /** A copy of this many bytes costs about as much as one read through a proxy. */
 const bytesPerRead = 256
+const targetKey = Symbol('target')
 const emptyContainers: { readonly [Name in Kind]?: () => object } = {
   Object: () => ({}),
   null: () => Object.create(null),
@@ -87,19 +88,25 @@ class ReadOnlyViews {
   wasChanged = false
   readsLeft: number
   readonly #views = new Map<object, object>()
-  readonly #objects = new Map<object, object>()
+  /** The objects of the views whose target is a copy. Any other view gives its target for `targetKey`. */
+  readonly #originals = new Map<object, object>()
 
   constructor(maxReads = Number.POSITIVE_INFINITY) {
     this.readsLeft = maxReads
   }
 
-  readonly real = <T>(value: T): T => (this.#objects.get(value as object) as T) ?? value
+  readonly real = <T>(value: T): T => (this.#objectOf(value as object) as T) ?? value
+
+  #objectOf(view: object): object | undefined {
+    const target = types.isProxy(view) ? Reflect.get(view, targetKey) : undefined
+    return this.#originals.get(target) ?? target
+  }
 
   /** A copy of a new value, in which each view is replaced by its object. */
   withoutViews(value: unknown, copies: Map<object, object>): unknown {
     this.#countRead()
     if (!isObject(value)) return value
-    const known = this.#objects.get(value) ?? copies.get(value)
+    const known = this.#objectOf(value) ?? copies.get(value)
     if (known) return known
     const parts = partsOf(value)
     if (typeof parts === 'string' || !('kind' in parts))
@@ -141,10 +148,7 @@ class ReadOnlyViews {
   }
 
   readonly #traps: ProxyHandler<object> = {
-    get: (target, key) =>
-      types.isMap(target) || types.isSet(target)
-        ? this.#memberOf(target, key)
-        : this.of(Reflect.get(target, key)),
+    get: (target, key) => (key === targetKey ? target : this.of(Reflect.get(target, key))),
     getOwnPropertyDescriptor: (target, key) => {
       const found = Reflect.getOwnPropertyDescriptor(target, key)
       return found && 'value' in found ? { ...found, value: this.of(found.value) } : found
@@ -156,25 +160,28 @@ class ReadOnlyViews {
     preventExtensions: this.#refuse,
   }
 
+  readonly #collectionTraps: ProxyHandler<Map<unknown, unknown> | Set<unknown>> = {
+    ...this.#traps,
+    get: (target, key) => (key === targetKey ? target : this.#memberOf(target, key)),
+  }
+
   #viewOf(object: object): object {
-    const isCollection = types.isMap(object) || types.isSet(object)
+    // A shortcut for the records, of which a large state has many.
+    if (Object.getPrototypeOf(object) === Object.prototype && Object.isExtensible(object))
+      return new Proxy(object, this.#traps)
+    if (types.isMap(object) || types.isSet(object)) return new Proxy(object, this.#collectionTraps)
     const hasInternalSlots =
       ArrayBuffer.isView(object) || Object.prototype.toString.call(object) !== '[object Object]'
     // The methods of a Date or a Buffer refuse a proxy. A change to a copy does no harm.
-    if (hasInternalSlots && !isCollection && !Array.isArray(object)) {
+    if (hasInternalSlots && !Array.isArray(object)) {
       this.#countRead(((object as Partial<Uint8Array>).byteLength ?? 0) / bytesPerRead)
       return copyOf(object)
     }
+    if (Object.isExtensible(object)) return new Proxy(object, this.#traps)
     // A proxy must give out the properties of a frozen object as they are.
-    const target =
-      isCollection || Object.isExtensible(object)
-        ? object
-        : Array.isArray(object)
-          ? object.slice()
-          : { ...object }
-    const proxy = new Proxy(target, this.#traps)
-    this.#objects.set(proxy, object)
-    return proxy
+    const copy = Array.isArray(object) ? object.slice() : { ...object }
+    this.#originals.set(copy, object)
+    return new Proxy(copy, this.#traps)
   }
 
   #memberOf(collection: Map<unknown, unknown> | Set<unknown>, key: PropertyKey): unknown {
@@ -186,20 +193,27 @@ class ReadOnlyViews {
         member.call(collection, (...given: unknown[]) => visit.apply(self, given.map(this.of)))
     return (...given: unknown[]) => {
       const result = member.apply(collection, given.map(this.#keyOf))
-      return types.isMapIterator(result) || types.isSetIterator(result)
-        ? this.#each(result as Iterable<unknown>)
-        : this.of(result)
+      if (!(types.isMapIterator(result) || types.isSetIterator(result))) return this.of(result)
+      // A Map's default iterator is its method `entries`.
+      return member === collection.entries
+        ? this.#eachEntry(result as Iterable<[unknown, unknown]>)
+        : this.#each(result as Iterable<unknown>)
     }
   }
 
   /** A key may also be the copy of a Date or a Buffer. */
   readonly #keyOf = (key: unknown): unknown => {
-    if (!isObject(key) || this.#objects.has(key)) return this.real(key)
+    if (!isObject(key) || types.isProxy(key)) return this.real(key)
     for (const [object, view] of this.#views) if (view === key) return object
     return key
   };
 
   *#each(items: Iterable<unknown>): Generator<unknown, void> {
     for (const item of items) yield this.of(item)
+  }
+
+  /** Each pair is new, and needs no view of its own. */
+  *#eachEntry(entries: Iterable<[unknown, unknown]>): Generator<unknown, void> {
+    for (const [key, value] of entries) yield [this.of(key), this.of(value)]
   }
 }
