@@ -1,5 +1,7 @@
 // Version 1 of the queue. A worker takes a job until a deadline. If it has not finished by then, the job waits again.
 
+import { currentCommand } from 'quorate/cluster'
+
 export interface Job {
   readonly id: number
   readonly payload: string
@@ -24,12 +26,12 @@ export const machine = {
       return id
     },
 
-    // A command must not read the clock, so the caller passes the time.
-    take(queue: Queue, deadlineMs: number) {
+    take(queue: Queue, timeoutMs: number) {
       const [job] = queue.waiting.values()
       if (job === undefined) return undefined
       queue.waiting.delete(job.id)
-      queue.running.set(job.id, { job, deadlineMs })
+      // Date.now() would differ between replicas.
+      queue.running.set(job.id, { job, deadlineMs: currentCommand().timeMs + timeoutMs })
       return job
     },
 
@@ -38,9 +40,9 @@ export const machine = {
       queue.done += 1
     },
 
-    requeue(queue: Queue, nowMs: number) {
+    requeue(queue: Queue) {
       for (const [id, { job, deadlineMs }] of queue.running) {
-        if (deadlineMs > nowMs) continue
+        if (deadlineMs > currentCommand().timeMs) continue
         queue.running.delete(id)
         queue.waiting.set(id, job)
       }

@@ -1,5 +1,6 @@
 // Version 2 sets a job aside once it has missed three deadlines, and has a command that tries such jobs again.
 
+import { currentCommand } from 'quorate/cluster'
 import { type Job, machine as previous, type Queue as Queue1 } from './queue-1.ts'
 
 export interface Queue extends Queue1 {
@@ -16,6 +17,7 @@ export const machine = {
   previous,
   migrate,
   state: migrate(previous.state),
+  untilSwitch: { finish: 'same arguments', requeue: 'same arguments' },
   commands: {
     ...previous.commands,
 
@@ -24,9 +26,9 @@ export const machine = {
       queue.misses.delete(id)
     },
 
-    requeue(queue: Queue, nowMs: number) {
+    requeue(queue: Queue) {
       for (const [id, { job, deadlineMs }] of queue.running) {
-        if (deadlineMs > nowMs) continue
+        if (deadlineMs > currentCommand().timeMs) continue
         const misses = (queue.misses.get(id) ?? 0) + 1
         queue.running.delete(id)
         queue.misses.set(id, misses)

@@ -7,9 +7,9 @@ await test('every job is in exactly one place', () => {
   testMachine(machine, {
     commands: {
       add: (random) => [`job ${random.below(100)}`],
-      take: (random) => [random.below(10)],
+      take: (random) => [random.below(60_000)],
       finish: (random, { nextId }) => [random.below(nextId)],
-      requeue: (random) => [random.below(10)],
+      requeue: () => [],
       retry: () => [],
     },
     invariant({ nextId, waiting, running, failed, done }) {

@@ -23,7 +23,7 @@ const { values: flags } = parseArgs({
 })
 const { machine }: typeof Queue2 = await import(`./queue-${flags.release}.ts`)
 const { self, join, data: directory } = flags
-const deadlineMs = 30_000
+const jobTimeoutMs = 30_000
 
 if (flags.restore) await restoreReplica({ from: flags.restore, directory, machine })
 const replica = await createReplica({
@@ -42,9 +42,9 @@ const summaryOf = ({ waiting, running, done, failed }: Queue1.Queue & Partial<Qu
 })
 
 const routes = new Map<string, (body: string) => unknown>([
-  ['GET /jobs', () => replica.read(summaryOf)],
+  ['GET /jobs', () => replica.read(summaryOf, { previous: summaryOf })],
   ['POST /add', (payload) => replica.run.add(payload)],
-  ['POST /take', () => replica.run.take(Date.now() + deadlineMs)],
+  ['POST /take', () => replica.run.take(jobTimeoutMs)],
   ['POST /finish', (id) => replica.run.finish(Number(id))],
   ['GET /admin/status', () => replica.status()],
   ['POST /admin/remove', (address) => replica.removeMember(address)],
@@ -86,7 +86,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => stopping.
 
 // Only the leader requeues. If two instances briefly do, no harm is done.
 while (await sleep(1_000, true, { signal: stopping.signal }).catch(() => false)) {
-  if (replica.status().role === 'leader') await replica.run.requeue(Date.now()).catch(console.error)
+  if (replica.status().role === 'leader') await replica.run.requeue().catch(console.error)
 }
 
 server.close()
