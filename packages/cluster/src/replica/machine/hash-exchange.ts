@@ -21,6 +21,7 @@ const timeoutMs = 10_000
 
 const method = 'machine.compare'
 const Vote = struct({
+  /** 0 for a replica without a machine. */
   version: natural,
   hash: natural,
   legacyHash: option(natural),
@@ -178,7 +179,8 @@ export class HashExchange {
 
   #voteOn({ version }: StateHash, { hash, legacyHash, keyOrder }: StateSummary): Vote {
     const { abstains, agreedAt } = this.#parts.detector
-    return { version, hash, legacyHash, keyOrder, abstains, agreedAt }
+    const number = version.commands.size === 0 ? 0 : version.number
+    return { version: number, hash, legacyHash, keyOrder, abstains, agreedAt }
   }
 
   #hasOtherOutcomes(outcomes: number | undefined, { from, to }: Span): boolean {
@@ -194,7 +196,10 @@ export class HashExchange {
 
 type PeerAnswer = HashVote | 'not yet' | 'no vote'
 
-/** Before the first command, replicas may assume different versions for a moment, each with its own initial state. */
+/**
+ * Before the first command, each version has its own initial state. Replicas may assume different ones for a moment, and
+ * some have no machine yet while a release that adds one is deployed.
+ */
 function isComparable(commandsRun: number, one?: number, other?: number): boolean {
   return commandsRun > 0 || one === other
 }

@@ -14,7 +14,7 @@ const intervalMs = 250
 /** Hashes take at most a fiftieth of the time. */
 const pauseFactor = 50
 /** While calls or a snapshot wait for a comparison. With a shorter pause, the peers would skip the request. */
-const urgentPauseFactor = 5
+const urgentPauseFactor = 6
 /** Without commands, the state is hashed this many times less often. */
 const idleFactor = 10
 const outcomesIntervalMs = 1_000

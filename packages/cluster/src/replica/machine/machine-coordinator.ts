@@ -43,7 +43,7 @@ const startTickMs = 10
 /** A warning that still holds is repeated this often. */
 const repeatWarningMs = 600_000
 /** A snapshot waits this long for the next regular comparison, and then asks for one. */
-const patientConfirmationMs = 2_000
+const regularConfirmationMs = 2_000
 /** If nobody has agreed or disagreed by then, the snapshot is taken anyway, so that the log does not grow for good. */
 const maxConfirmationMs = 30_000
 
@@ -170,12 +170,13 @@ export class MachineCoordinator implements StoreCoordinator {
   async confirmState(signal?: AbortSignal): Promise<boolean> {
     const { detector, rounds } = this
     if (this.#options.onlyWarns || this.hasOldPeer) return true
+    signal?.addEventListener('abort', () => this.changes.emit('change'))
     const { commandsRun } = this.machine
     const startMs = performance.now()
     const isAgreed = () => detector.agreedAt >= commandsRun
     const isKnown = () =>
       isAgreed() || detector.agreement === 'no majority' || signal?.aborted === true
-    if (await this.until(isKnown, startMs + patientConfirmationMs)) return isAgreed()
+    if (await this.until(isKnown, startMs + regularConfirmationMs)) return isAgreed()
     rounds.urgentWaiters += 1
     const isDecided = await this.until(isKnown, startMs + maxConfirmationMs)
     rounds.urgentWaiters -= 1

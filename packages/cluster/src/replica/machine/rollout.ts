@@ -48,9 +48,11 @@ export class Rollout {
     return this.#old.size > 0 && this.#peers().some(({ node }) => this.#old.has(node))
   }
 
+  /** The newest version in which a member has a command; 0 if it has no machine. */
   newestVersionOf(node: NodeId): number | undefined {
     const known = this.#knownOf(node)
-    return known && maxOf(Object.keys(known).map(Number))
+    const versions = Object.keys(known ?? {}).filter((number) => known?.[number]?.length)
+    return known && maxOf(versions.map(Number), 0)
   }
 
   /** A peer that connects again may run another release. Calls wait briefly for its answer. */

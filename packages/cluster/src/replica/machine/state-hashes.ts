@@ -1,11 +1,12 @@
 import { mix, type StateSummary, summarizing } from '../values/hash.ts'
 import type { RunningMachine } from './running-machine.ts'
 import type { StateReader } from './state-readers.ts'
+import type { Version } from './versions.ts'
 
 /** The hash of a replica's state after it has run `commandsRun` commands. It may still be in the making. */
 export interface StateHash {
   readonly commandsRun: number
-  readonly version: number
+  readonly version: Version
   readonly reader: StateReader<StateSummary>
 }
 
@@ -37,9 +38,7 @@ export class StateHashes {
     const { commandsRun, version } = this.#machine
     const { latest } = this
     // Before the first command, the version changes with what the members have.
-    return latest?.commandsRun === commandsRun && latest.version === version.number
-      ? latest
-      : undefined
+    return latest?.commandsRun === commandsRun && latest.version === version ? latest : undefined
   }
 
   /** The time since the latest hash began, and what it has cost. */
@@ -56,7 +55,7 @@ export class StateHashes {
     const { commandsRun, readers, state, version } = this.#machine
     this.#startedMs = performance.now()
     const reader = readers.start(this.#summarizing(state, version.number))
-    const hash = { commandsRun, version: version.number, reader }
+    const hash = { commandsRun, version, reader }
     if (this.#hashes.push(hash) > keptHashes) this.#hashes.shift()
     return hash
   }

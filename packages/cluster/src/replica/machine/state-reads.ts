@@ -99,10 +99,7 @@ export class StateReads {
 
   async #copy(target: Version): Promise<void> {
     const { machine } = this.#coordinator
-    while (performance.now() < this.#nextCopyMs && machine.version !== machine.newest) {
-      if (this.#coordinator.isStopped) throw await this.#coordinator.refusal('read', '')
-      await sleep(Math.min(maxSleepMs, this.#nextCopyMs - performance.now()))
-    }
+    await this.#pause()
     const { versions, version: from, commandsRun } = machine
     const later = versionsBetween(versions, from, target)
     if (later.length === 0) return
@@ -124,6 +121,18 @@ export class StateReads {
         'copied',
         `Each preview copies the whole state, which takes ${Math.ceil(costMs)} ms, so a read after a command waits up to ${Math.ceil(pauseMs + costMs)} ms`,
       )
+  }
+
+  /** Ends early at the switch. @throws RefusedError if the replica closes */
+  async #pause(): Promise<void> {
+    const coordinator = this.#coordinator
+    const { machine } = coordinator
+    for (;;) {
+      const leftMs = this.#nextCopyMs - performance.now()
+      if (leftMs <= 0 || machine.version === machine.newest) return
+      if (coordinator.isStopped) throw await coordinator.refusal('read', 'the replica is closed')
+      await sleep(Math.min(maxSleepMs, leftMs))
+    }
   }
 
   *#migrating(

@@ -133,6 +133,20 @@ test('before the first command, a new release reads the initial state that the c
   expect(a.warnings('divergence')).toEqual([])
 })
 
+test('a machine can be added to replicas that had none', async () => {
+  const { start, startThree } = await prepareReplicas(3, first)
+  const [a, ...others] = await startThree((index) =>
+    index > 0 ? { machine: undefined as never } : {},
+  )
+  await expect(a.run.pay(1)).rejects.toThrow('lack that command')
+  for (const [index, other] of others.entries()) {
+    await other.close()
+    await (await start(index + 1)).ready()
+  }
+  await poll(() => a.run.pay(1).catch(String)).toBe(1)
+  expect([a, ...others].flatMap((one) => one.warnings('divergence'))).toEqual([])
+})
+
 test.each([
   [{ pays: 'wait' }, 'untilSwitch.pays is not a command of this version'],
   [{ pay: 'same' }, "it must be 'same arguments', 'wait', or an object"],
