@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import {
   DivergenceDetector,
+  type HashRound,
   type HashVote,
-  type Round,
   type SavedHash,
 } from './divergence-detector.ts'
 
@@ -36,7 +36,7 @@ function replica(saved: readonly SavedHash[] = []) {
     save: (hashes) => Object.assign(file, { saved: hashes }),
     describe: (from, to) => `commands ${from + 1} to ${to}`,
   })
-  const judge = (votes: HashVote[], more: Partial<Round> = {}, nowMs = 0) => {
+  const judge = (votes: HashVote[], more: Partial<HashRound> = {}, nowMs = 0) => {
     const round = { commandsRun: 10, own: summaryOf(1), isVoter: true, voters: 3 }
     return detector.judge({ ...round, votes, isIncomplete: false, ...more }, nowMs, 2_000)
   }
@@ -46,7 +46,7 @@ function replica(saved: readonly SavedHash[] = []) {
 const legacy = { hash: undefined, keyOrder: undefined } as never
 const notPlain = { ...summaryOf(1), legacyHash: undefined, notPlain: 'state.x is not plain data' }
 
-test.each<[string, HashVote[], Partial<Round>, string]>([
+test.each<[string, HashVote[], Partial<HashRound>, string]>([
   ['one peer agrees', [vote('a', 1), vote('b', 2)], {}, 'agreed'],
   ['both peers have another state', [vote('a', 2), vote('b', 2)], {}, 'differs'],
   ['all three differ', [vote('a', 2), vote('b', 3)], {}, 'no majority'],

@@ -26,7 +26,7 @@ export interface HashVote extends Partial<Pick<StateSummary, 'hash' | 'legacyHas
 }
 
 /** This replica's state after some number of commands, and what its peers have said about theirs. */
-export interface Round {
+export interface HashRound {
   readonly commandsRun: number
   readonly own: StateSummary
   readonly isVoter: boolean
@@ -44,9 +44,9 @@ export interface SavedHash {
   readonly kind: 'agreed' | 'own' | 'legacy'
 }
 
-export type Agreement = 'agreed' | 'unchecked' | 'no majority' | 'differs'
+export type AgreementStatus = 'agreed' | 'unchecked' | 'no majority' | 'differs'
 
-export type Verdict =
+export type RoundVerdict =
   /** A majority has answered. */
   | 'settled'
   /** A peer is about to have the hash. */
@@ -71,7 +71,7 @@ const keptRounds = 64
 
 /** Compares this replica's state with those of its peers, and with its own past. */
 export class DivergenceDetector {
-  agreement: Agreement = 'unchecked'
+  agreement: AgreementStatus = 'unchecked'
   /** Why the replica must not answer now; undefined if it may. */
   objection: string | undefined = 'this replica has not caught up since it started'
   /** The latest agreement of a majority that this state has passed through. */
@@ -140,7 +140,7 @@ export class DivergenceDetector {
   }
 
   /** Whether further votes could not change the verdict. */
-  isDecided(round: Round): boolean {
+  isDecided(round: HashRound): boolean {
     const tally = this.#tally(round)
     return tally.hasMajority || tally.isOutvoted
   }
@@ -148,7 +148,7 @@ export class DivergenceDetector {
   /**
    * @param maxWaitMs how long a peer that is behind gets to catch up
    */
-  judge(round: Round, nowMs: number, maxWaitMs: number): Verdict {
+  judge(round: HashRound, nowMs: number, maxWaitMs: number): RoundVerdict {
     if (round.commandsRun < this.#replacedAt) return 'settled'
     const { hasMajority, isOutvoted, different } = this.#tally(round)
     if (hasMajority) return this.#agree(round)
@@ -182,7 +182,7 @@ export class DivergenceDetector {
     this.#save(commandsRun, own, 'own')
   }
 
-  #tally({ own, isVoter, voters, votes }: Round) {
+  #tally({ own, isVoter, voters, votes }: HashRound) {
     const counted = votes.filter((vote) => vote.isVoter && !vote.abstains)
     const same = counted.filter((vote) => isSameState(own, vote))
     const different = counted.filter((vote) => !isSameState(own, vote))
@@ -200,7 +200,7 @@ export class DivergenceDetector {
     }
   }
 
-  #agree({ commandsRun, own }: Round): 'settled' {
+  #agree({ commandsRun, own }: HashRound): 'settled' {
     if (this.agreement === 'no majority' || this.agreement === 'differs')
       this.#options.report({
         kind: 'divergence',
@@ -219,7 +219,7 @@ export class DivergenceDetector {
     return 'settled'
   }
 
-  #differ(round: Round, different: readonly HashVote[]): 'settled' | 'stop' {
+  #differ(round: HashRound, different: readonly HashVote[]): 'settled' | 'stop' {
     const remedy =
       round.commandsRun === 0
         ? 'Give all replicas the same initial state, and set what differs between hosts with a command'
@@ -234,7 +234,7 @@ export class DivergenceDetector {
     return 'settled'
   }
 
-  #dispute(round: Round, different: readonly HashVote[]): void {
+  #dispute(round: HashRound, different: readonly HashVote[]): void {
     const [replay] = this.#contradicted
     const cause = replay
       ? `this replica's replay of ${this.#options.describe(0, replay.commandsRun)} gives another state than before it started. If its release has changed a command, go back to the earlier one`
@@ -244,7 +244,7 @@ export class DivergenceDetector {
     this.#conclude('no majority', this.#options.onlyWarns ? undefined : message)
   }
 
-  #difference({ commandsRun, own }: Round, different: readonly HashVote[]): string {
+  #difference({ commandsRun, own }: HashRound, different: readonly HashVote[]): string {
     const members = different.map(({ member }) => member).join(' and ')
     const detail = own.notPlain === undefined ? '' : ` (here, ${own.notPlain})`
     return `this replica's state differs from that of ${members} ${this.#when(commandsRun)}${detail}`
@@ -301,7 +301,7 @@ export class DivergenceDetector {
     this.#options.save(this.#saved)
   }
 
-  #conclude(agreement: Agreement, objection?: string): void {
+  #conclude(agreement: AgreementStatus, objection?: string): void {
     this.#incompleteSinceMs = undefined
     this.agreement = agreement
     this.objection = objection

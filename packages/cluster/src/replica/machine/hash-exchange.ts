@@ -10,7 +10,7 @@ import {
 } from '@quorate/core/model'
 import { type MemberView, membersOf } from '../status.ts'
 import type { StateSummary } from '../values/hash.ts'
-import type { DivergenceDetector, HashVote, Round } from './divergence-detector.ts'
+import type { DivergenceDetector, HashRound, HashVote } from './divergence-detector.ts'
 import type { MachineParts } from './machine-parts.ts'
 import { isUnknownCall, type Rollout } from './rollout.ts'
 import type { StateHash, StateHashes } from './state-hashes.ts'
@@ -85,7 +85,7 @@ export class HashExchange {
   }
 
   /** Ends as soon as the verdict is certain, so that one slow peer holds nobody up. The detector hears the rest later. */
-  collect(hash: StateHash, own: StateSummary): Promise<Round> {
+  collect(hash: StateHash, own: StateSummary): Promise<HashRound> {
     const { node, machine, detector } = this.#parts
     const { commandsRun } = hash
     const from = Math.min(commandsRun, Math.max(detector.comparedAt, machine.history.start))

@@ -1,5 +1,5 @@
 import type { StateSummary } from '../values/hash.ts'
-import { DivergenceDetector, type Verdict } from './divergence-detector.ts'
+import { DivergenceDetector, type RoundVerdict } from './divergence-detector.ts'
 import { HashExchange } from './hash-exchange.ts'
 import type { MachineParts } from './machine-parts.ts'
 import type { Rollout } from './rollout.ts'
@@ -34,7 +34,7 @@ export class HashRounds {
   readonly #parts: MachineParts
   readonly #exchange: HashExchange
   #phase: 'catching up' | 'first comparison' | 'running' = 'catching up'
-  #judged: { hash: StateHash; readonly verdict: Verdict; readonly atMs: number } | undefined
+  #judged: { hash: StateHash; readonly verdict: RoundVerdict; readonly atMs: number } | undefined
   #outcomesAskedMs = 0
   /** By the number of commands: the hashes that the detector needs of the replay. */
   readonly #replayed = new Map<number, StateHash>()

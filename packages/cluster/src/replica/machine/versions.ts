@@ -7,7 +7,7 @@ import { type Encoded, encoding } from '../values/encode.ts'
 import { copyingLeniently } from '../values/lenient-copy.ts'
 import { type CommandContext, nondeterminismIn, runAsCommand } from './current-command.ts'
 
-type Rule = 'same arguments' | 'wait' | OldCommand<unknown[]>
+type SwitchRule = 'same arguments' | 'wait' | OldCommand<unknown[]>
 
 /** One version of a machine, validated. */
 export interface Version {
@@ -17,7 +17,7 @@ export interface Version {
   readonly migrate: ((state: object) => unknown) | undefined
   /** The fields of the initial state, which a migration must not leave out. */
   readonly fields: readonly string[]
-  readonly untilSwitch: ReadonlyMap<string, Rule>
+  readonly untilSwitch: ReadonlyMap<string, SwitchRule>
   /** The commands that have changed since the previous version, without a rule in `untilSwitch`. */
   readonly undeclaredChanges: readonly string[]
 }
@@ -71,8 +71,8 @@ export function versionsOf(machine: AnyMachine): Version[] {
 }
 
 /** The validated `untilSwitch` of a machine. @throws BadRequestError */
-function rulesOf({ untilSwitch = {}, commands, previous }: AnyMachine): Map<string, Rule> {
-  const rules = new Map(Object.entries(untilSwitch as Record<string, Rule>))
+function rulesOf({ untilSwitch = {}, commands, previous }: AnyMachine): Map<string, SwitchRule> {
+  const rules = new Map(Object.entries(untilSwitch as Record<string, SwitchRule>))
   for (const [name, rule] of rules) {
     const refuse = (reason: string) => new BadRequestError(`untilSwitch.${name} ${reason}`)
     if (!Object.hasOwn(commands, name)) throw refuse('is not a command of this version')
