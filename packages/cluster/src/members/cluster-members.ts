@@ -36,7 +36,9 @@ import {
 } from './membership.ts'
 import { checkAddressAtPeer } from './own-address.ts'
 import { commitTimeoutMs, RaftMembership } from './raft-membership.ts'
+import { howToRejoin } from './remedies.ts'
 import { SoleMemberCheck } from './sole-member.ts'
+import { StalledMembers } from './stalled-members.ts'
 import { warnOfUnmetVoters } from './unmet-voters-warning.ts'
 
 const Answer = union({
@@ -47,9 +49,16 @@ const Answer = union({
 /** How long a membership change waits for a leader, and then to take effect. */
 const changeTimeoutMs = 5_000
 const pauseMs = 50
+const progressCheckMs = 1_000
 /** The peer call by which a node announces its changed identity. */
 // oxlint-disable-next-line vocabulary/no-retired-words -- it is sent to peers
 const identityMethod = 'members.card'
+
+/** A member's log has stopped advancing, or has caught up again. */
+export interface ProgressEvent {
+  readonly level: 'warning' | 'info'
+  readonly message: string
+}
 
 export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'evicted'> {
   readonly options: NodeOptions
@@ -57,6 +66,7 @@ export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'evicted'>
   readonly host: ProcessHost
   readonly transport: Transport
   readonly warn: (message: string) => void
+  readonly reportProgress: (event: ProgressEvent) => void
 }
 
 /**
@@ -72,6 +82,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   readonly #firstElection: FirstElection | undefined
   readonly #unanimousElection: UnanimousFirstElection | undefined
   #endWarnings: (() => void) | undefined
+  #progressTimer: NodeJS.Timeout | undefined
   readonly #ids: bigint[] = []
   #isStopped = false
   #isUpgraded = false
@@ -118,6 +129,11 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     if (ignored !== undefined) warn(ignored)
     // Only a gate exchanges directory ids.
     if (transport.gate) this.#endWarnings = warnOfUnmetVoters(this.#known, isWaiting, warn)
+    if (this.#replicated) {
+      const changed = (node: NodeId, isStalled: boolean) => this.#reportProgress(node, isStalled)
+      const stalled = new StalledMembers(this.#replicated.raft, transport, changed)
+      this.#progressTimer = setInterval(() => stalled.check(), progressCheckMs).unref()
+    }
     this.#reconcileUntilStopped().catch((error: Error) => this.#parts.host.fail(error))
   }
 
@@ -137,6 +153,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   stop(): void {
     this.#isStopped = true
     this.#endWarnings?.()
+    clearInterval(this.#progressTimer)
   }
 
   /** Verifies the file `member`, and rewrites it if it is damaged. */
@@ -260,6 +277,17 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
       (warning) => warning && warn(warning),
       (error: Error) => host.fail(error),
     )
+  }
+
+  #reportProgress(node: NodeId, isStalled: boolean): void {
+    const { options, reportProgress } = this.#parts
+    const entry = activeEntries(this.#known.identity.table).find((entry) => entry.node === node)
+    // A member that was removed has not caught up.
+    if (entry === undefined) return
+    const name = `node ${node} at ${addressText(this.#addressOf(entry))}`
+    const warning = `${name} is connected, but its log does not advance, so it cannot help to commit writes. Check its disk. If it was started from an old copy of its directory, stop it, and start it with an empty directory and ${howToRejoin(options)}`
+    if (isStalled) reportProgress({ level: 'warning', message: warning })
+    else reportProgress({ level: 'info', message: `${name} has caught up` })
   }
 
   #memberWith(id: bigint): Member {

@@ -12,7 +12,7 @@ import {
   lostDataError,
   removedError,
 } from '../members/bootstrap.ts'
-import { ClusterMembers } from '../members/cluster-members.ts'
+import { ClusterMembers, type ProgressEvent } from '../members/cluster-members.ts'
 import { transferLeadership } from '../members/leadership-transfer.ts'
 import { memberPath, NotAMemberError } from '../members/member-identity.ts'
 import type { Membership } from '../members/membership.ts'
@@ -41,8 +41,10 @@ export interface NodeEvents {
   output?(event: Output): void
   /** Clients have reached a limit of this node. */
   clientWarning?(message: string): void
-  /** A peer's settings conflict with this node's, or the initial members have not all met, or now have. */
+  /** This node's settings conflict with a peer's or with its directory, or the initial members have not all met, or now have. */
   peerWarning?(message: string): void
+  /** A member's log has stopped advancing, or has caught up again. */
+  progress?(event: ProgressEvent): void
   /** The node has stopped because of a fatal error. */
   failed(error: Error): void
 }
@@ -101,7 +103,15 @@ export class ClusterNode {
       node = started
       const evicted = (why: Eviction) => void started.#leave(why, options).catch(events.failed)
       const warn = (message: string) => events.peerWarning?.(message)
-      const members = new ClusterMembers({ options, identity, host, transport, evicted, warn })
+      const members = new ClusterMembers({
+        options,
+        identity,
+        host,
+        transport,
+        evicted,
+        warn,
+        reportProgress: (event) => events.progress?.(event),
+      })
       clientSide = createClientServices({
         options: { ...options, cluster: identity.initialCluster.cluster },
         host,
@@ -232,6 +242,7 @@ function countingDamage(listener: NodeEvents): { events: NodeEvents; damagedFile
     output: (event) => listener.output?.(event),
     clientWarning: (message) => listener.clientWarning?.(message),
     peerWarning: (message) => listener.peerWarning?.(message),
+    progress: (event) => listener.progress?.(event),
     failed: (error) => listener.failed(error),
     storage: (event) => {
       if (event.kind === 'damaged' || event.kind === 'rejoined') count += 1

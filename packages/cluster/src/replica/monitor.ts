@@ -29,6 +29,7 @@ export class Monitor {
       this.#warnRarely('storage', kind, `${storageMessages[kind]} (${Object.values(details)[0]})`),
     peerWarning: (message) =>
       this.#emit('settings', message === allHaveMet ? 'info' : 'warning', message),
+    progress: ({ level, message }) => this.#emit('members', level, message),
   }
   readonly #report: Report
   readonly #warnedMs = new Map<string, number>()

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { decodeResult, encodeCommand, type KeyValueCommand } from '@quorate/core/machines'
 import { onTestFinished } from 'vitest'
 import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
+import type { ProgressEvent } from '../members/cluster-members.ts'
 import { internalRequest } from '../members/internal-request.ts'
 import { MembershipError } from '../members/membership.ts'
 import { ClusterNode } from '../node/cluster-node.ts'
@@ -25,6 +26,7 @@ export class LocalNodes {
   /** Why connections ended. */
   readonly reasons: string[] = []
   readonly peerWarnings: string[] = []
+  readonly progressEvents: ProgressEvent[] = []
   readonly storageEvents: StorageEvent[] = []
   private readonly top = temporaryDirectory()
   private readonly protocol: keyof typeof parameters
@@ -79,6 +81,7 @@ export class LocalNodes {
         },
         storage: (event) => this.storageEvents.push(event),
         peerWarning: (message) => this.peerWarnings.push(message),
+        progress: (event) => this.progressEvents.push(event),
         failed: ({ message }) => {
           this.running.delete(index)
           this.failures.set(index, message)

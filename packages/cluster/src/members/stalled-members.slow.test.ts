@@ -1,0 +1,100 @@
+import { cpSync, rmSync } from 'node:fs'
+import type { Raft } from '@quorate/core/protocols'
+import type { RaftMessage } from '@quorate/core/protocols/raft/raft.messages'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { LocalNodes } from '../testing/local-nodes.ts'
+import { until } from '../testing/raw-peer.ts'
+import { temporaryDirectory } from '../testing/temporary-directory.ts'
+import { internalRequest } from './internal-request.ts'
+
+/** Node 0 stays the leader, however slow the machine is. */
+const steady = '--param electionTimeoutMs=600000'
+/** A snapshot would repair the old copy. */
+const noSnapshots = '--param snapshotEntries=1000'
+
+async function started(flags: string): Promise<LocalNodes> {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const nodes = await LocalNodes.prepare()
+  await nodes.startAll(flags)
+  nodes.at(0).host.setTimer('election', 0)
+  await nodes.agree()
+  return nodes
+}
+
+/** Lets the leader check once, after node 2 has answered another heartbeat. */
+async function check(nodes: LocalNodes): Promise<void> {
+  const raft = nodes.at(0).host.node as Raft
+  const { round } = raft
+  await until(() => (raft.acknowledgedRound[2] as number) > round)
+  vi.advanceTimersByTime(1_000)
+}
+
+/** An earlier release fails a call that it does not know. */
+function actAsEarlierRelease(nodes: LocalNodes, index: number): void {
+  nodes.at(index).transport.calls.serve('members.stalled', () => {
+    throw new Error('the node does not know this call')
+  })
+}
+
+test.for([
+  { release: 'this', reporters: 3 },
+  { release: 'an earlier', reporters: 2 },
+])('an old copy of a directory in $release release is reported', async ({ release, reporters }) => {
+  const nodes = await started(`${steady} ${noSnapshots}`)
+  const oldCopy = temporaryDirectory()
+  await nodes.stop(2)
+  cpSync(nodes.directory(2), oldCopy, { recursive: true })
+  await nodes.start(2, steady)
+  await nodes.fill('lost', 2)
+  await nodes.agree()
+  await until(() => new Set((nodes.at(0).host.node as Raft).matchIndex).size === 1)
+  await nodes.stop(2)
+  rmSync(nodes.directory(2), { recursive: true })
+  cpSync(oldCopy, nodes.directory(2), { recursive: true })
+  await nodes.start(2, steady)
+  if (release !== 'this') {
+    actAsEarlierRelease(nodes, 2)
+    await nodes.fill('later', 1)
+  }
+  while (nodes.progressEvents.length < reporters) await check(nodes)
+  const name = `node 2 at ${nodes.address(2)}`
+  const warning = expect.stringMatching(`^${name} is connected, but its log does not .* --join`)
+  expect(nodes.progressEvents.splice(0)).toEqual(
+    Array(reporters).fill({ level: 'warning', message: warning }),
+  )
+
+  // A new leader does not know what the member has acknowledged, and sends it everything.
+  const { host } = nodes.at(0)
+  await internalRequest(host, { kind: 'transfer', to: 1 }, 60_000)
+  await until(() => {
+    vi.advanceTimersByTime(1_000)
+    return nodes.progressEvents.length >= reporters
+  })
+  expect(nodes.progressEvents).toEqual(
+    Array(reporters).fill({ level: 'info', message: `${name} has caught up` }),
+  )
+})
+
+test('a member that receives a snapshot is not reported, and a silent one only after a long time', async () => {
+  const nodes = await started(steady)
+  const { host } = nodes.at(2)
+  host.accepts = () => false
+  await nodes.fill('k', 20)
+  const raft = nodes.at(0).host.node as Raft
+  await until(() => raft.discardedIndex > 10)
+  host.accepts = (message) => (message as RaftMessage).kind !== 'installSnapshot'
+  await until(() => raft.flows[2]?.state === 'snapshot')
+  for (let count = 0; count < 35; count += 1) await check(nodes)
+  expect([raft.flows[2]?.state, nodes.progressEvents]).toEqual(['snapshot', []])
+
+  host.accepts = undefined
+  await nodes.agree()
+  await until(() => raft.matchIndex[2] === raft.lastIndex)
+  host.accepts = () => false
+  await nodes.fill('later', 1)
+  vi.advanceTimersByTime(25_000)
+  expect(nodes.progressEvents).toEqual([])
+  vi.advanceTimersByTime(10_000)
+  expect(nodes.progressEvents).toMatchObject([{ level: 'warning' }])
+})
