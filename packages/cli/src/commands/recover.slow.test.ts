@@ -118,19 +118,6 @@ test('after two of three disks are lost, the messages lead to quorate recover an
   expect((await client.lock('job')).token).toBeGreaterThan(token + 1e9)
 })
 
-test('quorate recover claims no loss only for a majority of the directories, and names its assumptions', async () => {
-  const { folder, data, stop } = await machines('raft', 3)
-  await stop(0, 1, 2)
-  const recover = async (...ids: number[]) =>
-    (await quorate('recover', ...ids.map(data), '--data', join(folder, `of-${ids.length}`))).stdout
-  expect(await recover(0, 1, 2)).toMatch(
-    /^No acknowledged write is lost: .*old copy.*all members had run together/m,
-  )
-  const ofOne = await recover(0)
-  expect(ofOne).toContain('are lost, if the other nodes acknowledged any')
-  expect(ofOne).not.toContain('No acknowledged write is lost')
-})
-
 test('a damaged node whose peers are down waits for them, and is then repaired', async () => {
   const { data, run, runAll, stop, expectHealthy, damage } = await machines('raft', 3)
   await stop(0, 1, 2)
@@ -145,9 +132,18 @@ test('a damaged node whose peers are down waits for them, and is then repaired',
   await expectHealthy(0, 1, 2)
 })
 
-test('with two of three directories damaged, quorate recover takes the best of all three', async () => {
+test('quorate recover claims no loss only for a majority of the directories, and takes the best if two are damaged', async () => {
   const { folder, peer, data, run, stop, expectHealthy, damage } = await machines('raft', 3)
   await stop(0, 1, 2)
+  const recover = async (...ids: number[]) =>
+    (await quorate('recover', ...ids.map(data), '--data', join(folder, `of-${ids.length}`))).stdout
+  expect(await recover(0, 1, 2)).toMatch(
+    /^No acknowledged write is lost: .*old copy.*all members had run together/m,
+  )
+  const ofOne = await recover(0)
+  expect(ofOne).toContain('are lost, if the other nodes acknowledged any')
+  expect(ofOne).not.toContain('No acknowledged write is lost')
+
   for (const id of [0, 1]) damage(id, 'snapshot')
   const recovered = join(folder, 'recovered')
   expect(

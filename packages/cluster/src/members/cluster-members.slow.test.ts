@@ -175,8 +175,12 @@ test('Multi-Paxos does not wait for a leader whose connections have closed', asy
 
 test("--join also accepts a member's client port", async () => {
   const nodes = await LocalNodes.prepare('raft', 1)
-  await nodes.start(0, `--client-port ${nodes.address(2).split(':')[1]}`)
+  await nodes.startAll(`--client-port ${nodes.address(2).split(':')[1]}`)
   await nodes.fill('a', 1)
+  const other = await LocalNodes.prepare('raft', 1)
+  await other.start(0)
+  await other.stop(0)
+  await expect(other.start(0, joining(nodes, 2))).rejects.toThrow('there would be two clusters')
   expect((await nodes.start(1, joining(nodes, 2))).host.self).toBe(1)
 })
 

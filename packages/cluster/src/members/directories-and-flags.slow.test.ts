@@ -255,8 +255,9 @@ describe('a cluster of one whose options name other machines', () => {
     return prepared
   }
 
-  test('lets them join, and all restart with the same options', async () => {
-    const { start, join } = await ranAlone('createReplica', 1)
+  test('lets them join, and a copy from before that time is refused', async () => {
+    const { start, join, copy } = await ranAlone('createReplica', 1)
+    copy(1, 'old copy')
     const first = await start(1, 'join')
     expect(first.warnings).toEqual([expect.stringContaining('so this node serves without')])
     const all = [first, await join(0), await join(2)]
@@ -264,6 +265,11 @@ describe('a cluster of one whose options name other machines', () => {
     await Promise.all(all.map((node) => node.stop()))
     const restarted = await Promise.all([0, 1, 2].map((machine) => start(machine, 'join')))
     for (const node of restarted) await node.expectOutcome(member)
+
+    await restarted[1]?.stop()
+    copy('old copy', 1)
+    expect((await start(1, 'join')).outcome()).toMatch(twoClusters)
+    await (await start(1, 'alone', { parameters })).expectOutcome(lostData)
   })
 
   test('serves on at most one of three machines that start at the same time', async () => {
@@ -286,21 +292,10 @@ describe('a cluster of one whose options name other machines', () => {
     await start(1, 'list')
     await restored.expectOutcome(twoClusters)
   })
-
-  test('is refused if it is an old copy of a cluster that has grown since', async () => {
-    const { start, join, copy } = await ranAlone('createReplica', 0)
-    copy(0, 'old copy')
-    const first = await start(0, 'alone')
-    await (await join(1)).expectOutcome('1 peers')
-    await first.stop()
-    copy('old copy', 0)
-    expect((await start(0, 'join')).outcome()).toMatch(twoClusters)
-    await (await start(0, 'alone', { parameters })).expectOutcome(lostData)
-  })
 })
 
 test('a member of a restored cluster of three needs the whole list', async () => {
-  const { start, restore } = await prepare('quorate node --listen')
+  const { path, start, restore } = await prepare('quorate node --listen')
   await restore(2, 3)
   for (const how of ['alone', 'join'] as const)
     expect((await start(2, how)).outcome()).toContain('with --id 2 and all 3 addresses in --nodes')
@@ -309,6 +304,9 @@ test('a member of a restored cluster of three needs the whole list', async () =>
     '0 peers',
     expect.stringContaining('initialVoters=2 has no effect'),
   ])
+  await node.stop()
+  const withList = await prepare('quorate node --nodes')
+  expect((await withList.start(2, 'join', { directory: path(2) })).outcome()).toBe('0 peers')
 })
 
 test('at an address that its peers do not know, a member warns, and a second copy of it stops', async () => {

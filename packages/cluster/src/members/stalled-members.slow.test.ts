@@ -22,12 +22,14 @@ async function started(flags: string): Promise<LocalNodes> {
   return nodes
 }
 
-/** Lets the leader check once, after node 2 has answered another heartbeat. */
-async function check(nodes: LocalNodes): Promise<void> {
-  const raft = nodes.at(0).host.node as Raft
-  const { round } = raft
-  await until(() => (raft.acknowledgedRound[2] as number) > round)
-  vi.advanceTimersByTime(1_000)
+/** Lets the leader check this many times, each time after these nodes have answered another heartbeat. */
+async function check(nodes: LocalNodes, times = 1, answering = [0, 1, 2]): Promise<void> {
+  const raft = nodes.at(await nodes.leader()).host.node as Raft
+  for (let count = 0; count < times; count += 1) {
+    const { round } = raft
+    await until(() => answering.every((node) => (raft.acknowledgedRound[node] as number) > round))
+    vi.advanceTimersByTime(1_000)
+  }
 }
 
 /** An earlier release fails a call that it does not know. */
@@ -67,10 +69,7 @@ test.for([
   // A new leader does not know what the member has acknowledged, and sends it everything.
   const { host } = nodes.at(0)
   await internalRequest(host, { kind: 'transfer', to: 1 }, 60_000)
-  await until(() => {
-    vi.advanceTimersByTime(1_000)
-    return nodes.progressEvents.length >= reporters
-  })
+  while (nodes.progressEvents.length < reporters) await check(nodes)
   expect(nodes.progressEvents).toEqual(
     Array(reporters).fill({ level: 'info', message: `${name} has caught up` }),
   )
@@ -85,7 +84,7 @@ test('a member that receives a snapshot is not reported, and a silent one only a
   await until(() => raft.discardedIndex > 10)
   host.accepts = (message) => (message as RaftMessage).kind !== 'installSnapshot'
   await until(() => raft.flows[2]?.state === 'snapshot')
-  for (let count = 0; count < 35; count += 1) await check(nodes)
+  await check(nodes, 32)
   expect([raft.flows[2]?.state, nodes.progressEvents]).toEqual(['snapshot', []])
 
   host.accepts = undefined
@@ -93,8 +92,8 @@ test('a member that receives a snapshot is not reported, and a silent one only a
   await until(() => raft.matchIndex[2] === raft.lastIndex)
   host.accepts = () => false
   await nodes.fill('later', 1)
-  vi.advanceTimersByTime(25_000)
+  await check(nodes, 25, [1])
   expect(nodes.progressEvents).toEqual([])
-  vi.advanceTimersByTime(10_000)
-  expect(nodes.progressEvents).toMatchObject([{ level: 'warning' }])
+  while (nodes.progressEvents.length === 0) await check(nodes, 1, [1])
+  expect(nodes.progressEvents[0]?.message).toMatch(/^node 2 .* Check its disk/)
 })

@@ -68,30 +68,6 @@ test('commands through any replica run once, and reach a late replica and a rest
   expect(await again.read((state) => state.balances.get('ada'))).toBe(60n)
 })
 
-test('a replica that has lost its data is refused, and recovers it by joining', async () => {
-  const optionsOf = await prepareReplicas(3)
-  const [a, b, lost] = await Promise.all([
-    startBank(optionsOf(0)),
-    startBank(optionsOf(1)),
-    startBank(optionsOf(2)),
-  ])
-  await lost.run.pay('ada', 7n)
-  await lost.close()
-  const failure = new Promise(
-    (_, onFailure) =>
-      void startBank({ ...optionsOf(2), directory: temporaryDirectory(), onFailure }).catch(
-        onFailure,
-      ),
-  )
-  await expect(failure).rejects.toThrow("'join: true'")
-  await Promise.all([a.ready(), b.ready()])
-  const anew = { ...optionsOf(2), directory: temporaryDirectory() }
-  const joined = await startBank({ ...anew, join: true })
-  expect(await joined.run.pay('ada', 1n)).toBe(8n)
-  await joined.close()
-  expect(await (await startBank(anew)).read(({ balances }) => balances.get('ada'))).toBe(8n)
-})
-
 test('errors of commands reach their caller, reads are copies, and observers see changes', async () => {
   const replica = await startBank((await prepareReplicas(1))(0))
   const seen = replica.observe(({ balances }) => balances.get('ada'))
@@ -153,21 +129,7 @@ test('a lost directory is reported to onFailure before any call fails, and calls
   expect(failures).toEqual([expect.stringMatching(lostData), 'rejected'])
 })
 
-test('recoverReplica makes a new cluster from one survivor, with its state and higher revisions', async () => {
-  const optionsOf = await prepareReplicas(3)
-  const replicas = await Promise.all([0, 1, 2].map((index) => startBank(optionsOf(index))))
-  await replicas[0]?.run.pay('ada', 7n)
-  await Promise.all(replicas.map((replica) => replica.close()))
-  const { directory: from, members } = optionsOf(0)
-  const directory = temporaryDirectory()
-  expect(await recoverReplica({ from, directory, machine: bank })).toEqual({ damage: undefined })
-  const first = await startBank({ ...optionsOf(0), members: members.slice(0, 1), directory })
-  expect((await first.put('k', 'v')).revision).toBeGreaterThan(1e9)
-  const second = await startBank({ ...optionsOf(1), directory: temporaryDirectory(), join: true })
-  expect(await second.run.pay('ada', 1n)).toBe(8n)
-})
-
-test('recoverReplica refuses an emptied directory, and prefers a survivor to it', async () => {
+test('recoverReplica refuses an emptied directory, and makes a new cluster from a survivor', async () => {
   const optionsOf = await prepareReplicas(3)
   const replicas = await Promise.all([0, 1, 2].map((index) => startBank(optionsOf(index))))
   await replicas[0]?.run.pay('ada', 7n)
@@ -177,6 +139,8 @@ test('recoverReplica refuses an emptied directory, and prefers a survivor to it'
   const options = { from, directory: temporaryDirectory(), machine: bank }
   await expect(recoverReplica(options)).rejects.toThrow('check that it was not emptied')
   const { directory, members } = optionsOf(0)
+  const fromSurvivor = { ...options, from: directory, directory: temporaryDirectory() }
+  expect(await recoverReplica(fromSurvivor)).toEqual({ damage: undefined })
   const { damage } = await recoverReplica({ ...options, others: [directory] })
   expect(damage).toContain(`${from} was left out`)
   const first = await startBank({
@@ -184,5 +148,7 @@ test('recoverReplica refuses an emptied directory, and prefers a survivor to it'
     members: members.slice(0, 1),
     directory: options.directory,
   })
-  expect(await first.run.pay('ada', 1n)).toBe(8n)
+  expect((await first.put('k', 'v')).revision).toBeGreaterThan(1e9)
+  const second = await startBank({ ...optionsOf(1), directory: temporaryDirectory(), join: true })
+  expect(await second.run.pay('ada', 1n)).toBe(8n)
 })
