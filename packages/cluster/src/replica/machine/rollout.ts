@@ -39,9 +39,11 @@ export class Rollout {
     this.#parts = parts
     this.#clock = clock
     const own = parts.machine.versions.map(({ number, commands }) => [number, [...commands.keys()]])
-    parts.node.transport.calls.serve(method, () =>
-      Buffer.from(JSON.stringify(Object.fromEntries(own))),
-    )
+    parts.node.transport.calls.serve(method, (_, from) => {
+      // A peer that was still starting did not know this call either. Release 0.4 never makes it.
+      if (this.#old.delete(from)) this.#asked.delete(from)
+      return Buffer.from(JSON.stringify(Object.fromEntries(own)))
+    })
   }
 
   get hasOldPeer(): boolean {
