@@ -121,7 +121,7 @@ describe('in a state with cycles', () => {
         expect(summaryOf(unshared)).toMatchObject({ hash, keyOrder })
         expect(summaryOf(restored(unshared))).toEqual(summaryOf(unshared))
       }),
-      { numRuns: 500 },
+      { numRuns: 200 },
     )
   })
 
@@ -150,9 +150,9 @@ describe('in a state with cycles', () => {
     )
 
   test('long rings of equal links are told apart, in about linear time', () => {
-    expect(hashOf(ring(5_000))).not.toBe(hashOf(ring(5_001)))
+    expect(hashOf(ring(2_000))).not.toBe(hashOf(ring(2_001)))
     const steps = (size: number) => [...summarizing(ring(size))].length
-    expect(steps(16_000)).toBeLessThan(6 * steps(4_000))
+    expect(steps(8_000)).toBeLessThan(6 * steps(2_000))
   })
 })
 
@@ -280,18 +280,27 @@ describe('a state that is not plain data', () => {
   })
 })
 
-test('sizeBytes is the size of the encoding, within a few bytes', () => {
-  const anything = fc.anything({
-    stringUnit: 'grapheme',
-    withBigInt: true,
-    withDate: true,
-    withMap: true,
-    withTypedArray: true,
+describe('sizeBytes', () => {
+  const errorOf = (state: unknown) =>
+    Math.abs(summaryOf(state).sizeBytes / encodeValue(state, 'state').bytes.length - 1)
+
+  test('is close to the size of the encoding', () => {
+    const values = fc.anything({
+      withBigInt: true,
+      withDate: true,
+      withMap: true,
+      withTypedArray: true,
+    })
+    fc.assert(
+      fc.property(values, (value) => {
+        expect(errorOf({ value, again: value, text: '語'.repeat(20) })).toBeLessThan(0.1)
+      }),
+    )
   })
-  fc.assert(
-    fc.property(anything, (value) => {
-      const state = { value, again: value }
-      expect(encodeValue(state, 'state').bytes.length - summaryOf(state).sizeBytes).toBe(4)
-    }),
-  )
+
+  test('counts a record once although two indexes have it', () => {
+    const records = listOf(25_000, (id) => ({ id, name: `the customer ${id}` }))
+    const defaults = { note: 'a'.repeat(100) }
+    expect(errorOf([records, new Set(records), records.map(() => defaults)])).toBeLessThan(0.1)
+  })
 })

@@ -57,7 +57,9 @@ const seeds = { text: 1, other: 2, number: 3, cycle: 4, key: 5, edge: 6, notPlai
 /** The hashes of an open object, as far as its items have been visited. */
 interface Frame {
   readonly parts: Parts
-  readonly id: number
+  /** A leaf that is not remembered has none. */
+  readonly id: number | undefined
+  readonly startBytes: number
   hash: number
   legacyHash: number
   keyOrder: number
@@ -67,6 +69,24 @@ interface Frame {
 /** In place of the depth of an object that is no longer open. */
 const closed = -1
 const closedAndReachesCycle = -2
+
+/** Up to this many objects, the leaves are remembered too, which makes the size of a small state exact. */
+const minRememberedObjects = 10_000
+const maxLeafItems = 16
+const maxLeafTextLength = 256
+
+/**
+ * Such an object is in no cycle, and can be hashed again wherever it repeats. Most objects of a large state are like
+ * that, and remembering them would cost more than hashing them.
+ */
+function isSmallLeaf({ items, bytes }: Parts): boolean {
+  if ((bytes?.length ?? 0) > maxLeafTextLength || items.length > maxLeafItems) return false
+  for (const item of items) {
+    if (typeof item === 'object' && item !== null) return false
+    if (typeof item === 'string' && item.length > maxLeafTextLength) return false
+  }
+  return true
+}
 
 class Hasher implements Visitor {
   refusal: Error | undefined
@@ -122,14 +142,19 @@ class Hasher implements Visitor {
     const seed = this.#isSubstituteNext
       ? seeds.notPlain
       : seeds.firstKind + kindIndexes[kind === 'Buffer' ? 'Uint8Array' : kind]
+    const isRemembered =
+      this.#ids.size < minRememberedObjects || this.#isSubstituteNext || !isSmallLeaf(parts)
     this.#isSubstituteNext = false
     const hash = mix(seed, size)
-    const id = this.#ids.add(object)
-    const frame = { parts, id, hash, legacyHash: hash, keyOrder: 0, reachesCycle: false }
-    this.#depths.push(this.#open.length)
-    this.#hashes.push(0)
-    this.#legacyHashes.push(0)
-    this.#keyOrders.push(0)
+    const frame = {
+      parts,
+      id: isRemembered ? this.#remember(object) : undefined,
+      startBytes: this.#size.bytes,
+      hash,
+      legacyHash: hash,
+      keyOrder: 0,
+      reachesCycle: false,
+    }
     this.#open.push(frame)
     this.#size.object(parts)
     if (bytes?.length) {
@@ -142,14 +167,30 @@ class Hasher implements Visitor {
     return undefined
   }
 
+  #remember(object: object): number {
+    this.#depths.push(this.#open.length)
+    this.#hashes.push(0)
+    this.#legacyHashes.push(0)
+    this.#keyOrders.push(0)
+    return this.#ids.add(object)
+  }
+
   close(parts: Parts): void {
-    const { id, hash, legacyHash, keyOrder, reachesCycle } = this.#open.pop() as Frame
+    const frame = this.#open.pop() as Frame
+    const { id, legacyHash, reachesCycle } = frame
     const text = comparableTextOf(parts)
-    this.#hashes[id] =
-      text === undefined ? hash : hashOfText(text, seeds.firstKind + kindIndexes[parts.kind])
+    const hash =
+      text === undefined ? frame.hash : hashOfText(text, seeds.firstKind + kindIndexes[parts.kind])
+    // With the hash in it, the colors of a cyclic graph differ from the start, and little is left to refine.
+    const keyOrder = mix(frame.keyOrder, hash)
+    if (id === undefined) {
+      this.#size.leaf(parts.object, mixFully(hash, 0), frame.startBytes)
+      this.#add(hash, legacyHash, keyOrder)
+      return
+    }
+    this.#hashes[id] = hash
     this.#legacyHashes[id] = legacyHash
-    // With the hash in it, this tells apart the vertices that the hash does, and the graph is refined as quickly.
-    this.#keyOrders[id] = mix(keyOrder, this.#hashes[id] as number)
+    this.#keyOrders[id] = keyOrder
     this.#depths[id] = reachesCycle ? closedAndReachesCycle : closed
     if (reachesCycle) this.#graph.vertices.push(id)
     this.#addObject(id)
@@ -163,7 +204,7 @@ class Hasher implements Visitor {
       hash: hash >>> 0,
       legacyHash: this.refusal ? undefined : this.#root.legacyHash >>> 0,
       keyOrder: keyOrder >>> 0,
-      sizeBytes: this.#size.bytes,
+      sizeBytes: Math.max(0, this.#size.bytes),
       notPlain: this.refusal?.message,
     }
   }
@@ -180,7 +221,7 @@ class Hasher implements Visitor {
     const top = this.#open.at(-1)
     if (!top) return
     top.reachesCycle = true
-    this.#graph.addEdge(top.id, mixFully(seeds.edge, label), id)
+    this.#graph.addEdge(top.id as number, mixFully(seeds.edge, label), id)
   }
 
   /** Adds an item to the innermost open object. @returns the hash of the item's key, or its index */
@@ -198,10 +239,17 @@ class Hasher implements Visitor {
       return next - 1
     }
     const key = keys[next - 1] as string
-    const label = hashOfText(key, seeds.key)
+    let label = mix(seeds.key, key.length)
+    let legacyTerm = mix(mix(seeds.key, legacyHash), key.length)
+    // This is `hashOfText` for both, in one pass.
+    for (let i = 0; i < key.length; i += 1) {
+      const unit = key.charCodeAt(i)
+      label = mix(label, unit)
+      legacyTerm = mix(legacyTerm, unit)
+    }
     // A sum does not depend on the order of the properties.
     top.hash = (top.hash + mixFully(label, hash)) | 0
-    top.legacyHash = (top.legacyHash + hashOfText(key, mix(seeds.key, legacyHash))) | 0
+    top.legacyHash = (top.legacyHash + legacyTerm) | 0
     top.keyOrder = mix(mix(top.keyOrder, label), keyOrder)
     return label
   }

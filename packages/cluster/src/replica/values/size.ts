@@ -2,10 +2,18 @@ import { Numbering } from './numbering.ts'
 import type { Parts } from './parts.ts'
 import { minNativeTextLength } from './value-writer.ts'
 
+/** One in this many leaves is remembered. */
+const samplingInterval = 16
+const recentSlots = 4_096
+/** A tag and the number of an object, in a large state. */
+const repeatBytes = 4
+
 /** Adds up about as many bytes as the encoder would write. */
 export class SizeEstimate {
   bytes = 0
   readonly #keys = new Numbering<string>()
+  readonly #sampledLeaves = new Numbering<object>()
+  #recentLeaves: (object | undefined)[] | undefined
 
   primitive(value: unknown): void {
     this.bytes += 1
@@ -24,6 +32,23 @@ export class SizeEstimate {
     this.bytes += 1 + (bytes ? sizeWithLength(bytes.length) : varintSize(items.length))
   }
 
+  /**
+   * Corrects the count for a leaf that is visited wherever it repeats, since the encoder writes it only once. A cache
+   * finds the leaves that repeat often, and a sample finds the others.
+   * @param startBytes the count before the leaf was opened
+   */
+  leaf(leaf: object, hash: number, startBytes: number): void {
+    const excess = this.bytes - startBytes - repeatBytes
+    const slot = (hash >>> 16) & (recentSlots - 1)
+    this.#recentLeaves ??= Array.from({ length: recentSlots })
+    if (this.#recentLeaves[slot] === leaf) this.bytes -= excess
+    else if ((hash & (samplingInterval - 1)) === 0) {
+      if (this.#sampledLeaves.numberOf(leaf) < 0) this.#sampledLeaves.add(leaf)
+      else this.bytes -= samplingInterval * excess
+    }
+    this.#recentLeaves[slot] = leaf
+  }
+
   key(key: string): void {
     const index = this.#keys.numberOf(key)
     this.bytes += varintSize(index < 0 ? this.#keys.add(key) : index)
@@ -39,9 +64,11 @@ function varintSize(value: number): number {
   return size
 }
 
+/** A short text counts as ASCII if it begins and ends so. */
 function utf8Size(text: string): number {
-  if (text.length >= minNativeTextLength) return Buffer.byteLength(text)
-  for (let i = 0; i < text.length; i += 1)
-    if (text.charCodeAt(i) >= 0x80) return Buffer.byteLength(text)
-  return text.length
+  const { length } = text
+  if (length === 0) return 0
+  const isAscii =
+    length < minNativeTextLength && (text.charCodeAt(0) | text.charCodeAt(length - 1)) < 0x80
+  return isAscii ? length : Buffer.byteLength(text)
 }
