@@ -54,6 +54,7 @@ export class Encoder implements Visitor {
   readonly #keys = new Numbering<string>()
   /** The binary arrays, by the number of their buffer. */
   #views: { readonly buffers: Numbering<ArrayBufferLike>; readonly lists: View[][] } | undefined
+  #isBufferShared = false
   #depth = 0
 
   /** Also the number that the next object gets. */
@@ -88,14 +89,17 @@ export class Encoder implements Visitor {
   #primitive(value: unknown): void {
     const writer = this.#writer
     if (typeof value === 'string') {
+      if (writer.shortAscii(tags.text, value)) return
       const isWellFormed = value.isWellFormed()
       writer.byte(isWellFormed ? tags.text : tags.utf16)
       if (isWellFormed) writer.text(value)
       else writer.bytes(Buffer.from(value, 'utf16le'))
       this.#fitsLegacy &&= isWellFormed
     } else if (typeof value === 'bigint') {
+      const digits = value.toString()
+      if (writer.shortAscii(tags.bigint, digits)) return
       writer.byte(tags.bigint)
-      writer.text(value.toString())
+      writer.text(digits)
     } else if (typeof value !== 'number') writer.byte(tags[String(value) as 'null'])
     else if (Number.isSafeInteger(value) && (value > 0 || Object.is(value, 0))) {
       writer.byte(tags.natural)
@@ -163,6 +167,7 @@ export class Encoder implements Visitor {
     const index = buffers.numberOf(buffer)
     if (index < 0) lists[buffers.add(buffer)] = [view]
     else lists[index]?.push(view)
+    this.#isBufferShared ||= index >= 0
     if (length > bytesPerStep) return this.#longBytes(bytes)
     this.#writer.bytes(bytes)
     return undefined
@@ -178,7 +183,7 @@ export class Encoder implements Visitor {
 
   /** `finishing` without pauses. Most values of a command need no generator for it. */
   finish(): Encoded {
-    if (this.#views) return withoutPauses(this.finishing())
+    if (this.#isBufferShared) return withoutPauses(this.finishing())
     this.#listLength(0)
     const bytes = this.#writer.written ?? withoutPauses(this.#writer.joining())
     return { bytes, fitsLegacy: this.#fitsLegacy }

@@ -42,14 +42,6 @@ export function* summarizing(state: object): Steps<StateSummary> {
   return yield* hasher.finishing()
 }
 
-/** The hash of release 0.5. @throws BadRequestError if the value is not plain data */
-export function* hashing(value: unknown, name: string): Steps<number> {
-  const hasher = new Hasher()
-  for (const walk = new Walk(value, name, hasher); walk.step(); ) yield
-  if (hasher.refusal) throw hasher.refusal
-  return (yield* hasher.finishing()).legacyHash as number
-}
-
 /** Each sort of value starts its hash from another number. An object starts from `firstKind` plus its kind. */
 // biome-ignore format: one line
 const seeds = { text: 1, other: 2, number: 3, cycle: 4, key: 5, edge: 6, notPlain: 7, firstKind: 16 }
@@ -89,7 +81,7 @@ function isSmallLeaf({ items, bytes }: Parts): boolean {
 }
 
 class Hasher implements Visitor {
-  refusal: Error | undefined
+  #notPlain: string | undefined
   #isSubstituteNext = false
   readonly #open: Frame[] = []
   #root = { hash: 0, legacyHash: 0, keyOrder: 0 }
@@ -129,7 +121,7 @@ class Hasher implements Visitor {
   }
 
   notPlain(value: object, what: string, refusal: () => Error): Listing {
-    this.refusal ??= refusal()
+    this.#notPlain ??= refusal().message
     this.#isSubstituteNext = true
     // One key '__proto__' must not hide all other entries of a table from the comparison.
     if (what !== replacedPrototype) return named(value, 'Object', [], [])
@@ -202,10 +194,10 @@ class Hasher implements Visitor {
     const keyOrder = isCyclic ? yield* this.#graph.hashing(this.#keyOrders) : this.#root.keyOrder
     return {
       hash: hash >>> 0,
-      legacyHash: this.refusal ? undefined : this.#root.legacyHash >>> 0,
+      legacyHash: this.#notPlain ? undefined : this.#root.legacyHash >>> 0,
       keyOrder: keyOrder >>> 0,
       sizeBytes: Math.max(0, this.#size.bytes),
-      notPlain: this.refusal?.message,
+      notPlain: this.#notPlain,
     }
   }
 

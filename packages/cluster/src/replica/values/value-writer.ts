@@ -78,24 +78,28 @@ export class ValueWriter {
 
   /** UTF-8 with its length. The text must have no lone surrogate. */
   text(value: string): void {
-    if (value.length < minNativeTextLength && this.#shortAscii(value)) return
     const length = Buffer.byteLength(value)
     this.natural(length)
     this.#reserve(length)
     this.#position += this.#buffer.write(value, this.#position, length)
   }
 
-  /** @returns false, having written nothing, if the text is not ASCII */
-  #shortAscii(value: string): boolean {
+  /**
+   * A tag, and then what `text` writes.
+   * @returns false, having written nothing, if the text is long or not ASCII
+   */
+  shortAscii(tag: number, value: string): boolean {
     const count = value.length
-    this.#reserve(1 + count)
+    if (count >= minNativeTextLength) return false
+    this.#reserve(2 + count)
     const buffer = this.#buffer
-    const start = this.#position + 1
+    const start = this.#position + 2
     for (let i = 0; i < count; i += 1) {
       const unit = value.charCodeAt(i)
       if (unit >= 0x80) return false
       buffer[start + i] = unit
     }
+    buffer[start - 2] = tag
     buffer[start - 1] = count
     this.#position = start + count
     return true

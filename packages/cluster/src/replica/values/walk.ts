@@ -54,9 +54,12 @@ export class Walk {
     this.#workBytes = 0
     while (this.#workBytes < bytesPerStep && stack.length > 0 && !this.#unfinished) {
       const top = stack[stack.length - 1] as Parts
-      this.#workBytes += bytesPerItem + (top.keys?.[top.next]?.length ?? 0)
-      if (top.next < top.items.length) this.#visit(top.items[top.next++])
-      else this.#visitor.close(stack.pop() as Parts)
+      this.#workBytes += bytesPerItem
+      if (top.next >= top.items.length) this.#visitor.close(stack.pop() as Parts)
+      else {
+        if (top.keys) this.#workBytes += (top.keys[top.next] as string).length
+        this.#visit(top.items[top.next++])
+      }
     }
     return stack.length > 0 || this.#unfinished !== undefined
   }
