@@ -21,7 +21,7 @@ const isAvailable = {
   python3: isInstalled('python3'),
   'redis-server': isInstalled('redis-server'),
   rustc: isInstalled('rustc'),
-  'the full git history': commitNamed('278efdff') !== undefined,
+  'the full git history': commitNamed('ed16890f') !== undefined,
 }
 
 /** Without these, a benchmark measures nothing or leaves out some of its rows. */

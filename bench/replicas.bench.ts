@@ -1,8 +1,9 @@
 /**
  * Measures durable commands of `createReplica` on three processes, beside hashicorp/raft and an earlier commit,
- * and then snapshots of a large state. docs/service/speed.md has the method.
+ * then how long a large state blocks the event loop, and then commands during an upgrade.
+ * docs/service/speed.md has the method.
  * `--callers 1,16,256` and `--rounds N` set the load, `--baseline COMMIT` the earlier commit, and
- * `--parts commands,snapshots` picks parts.
+ * `--parts commands,blocks,upgrade` picks parts. `snapshots` is another name for `blocks`.
  */
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -10,32 +11,34 @@ import { checkoutOf, commitNamed } from './earlier-commit.ts'
 import { hashicorpRaft, Missing } from './peers/programs.ts'
 import { refuse } from './refuse.ts'
 import { compareCommands } from './replicas/command-costs.ts'
-import { measureLargeSnapshots } from './replicas/large-snapshot.ts'
+import { measureLargeSnapshots, shapes } from './replicas/large-snapshot.ts'
 import { ReplicaGroup } from './replicas/replica-group.ts'
+import { measureUpgrade, migrations, printUpgradeHeading } from './replicas/upgrade.ts'
 import { countFlag } from './service/count-flag.ts'
 import { print } from './service/table.ts'
 import { sized } from './size.ts'
 
+const allParts = ['commands', 'blocks', 'upgrade']
 const { values } = parseArgs({
   options: {
     callers: { type: 'string', default: '1,16,256' },
     rounds: { type: 'string', default: sized('5', '1') },
-    // The last commit whose replicas did not compare their states.
-    baseline: { type: 'string', default: '278efdff' },
-    parts: { type: 'string', default: 'commands,snapshots' },
+    // Release 0.5.0.
+    baseline: { type: 'string', default: 'ed16890f' },
+    parts: { type: 'string', default: allParts.join() },
   },
 })
 const callerCounts = values.callers.split(',').map((text) => countFlag('--callers', text))
 const rounds = countFlag('--rounds', values.rounds)
-const parts = values.parts.split(',')
-if (parts.some((part) => part !== 'commands' && part !== 'snapshots'))
-  refuse(`--parts is '${values.parts}': the parts are commands and snapshots`)
+const parts = values.parts.split(',').map((part) => (part === 'snapshots' ? 'blocks' : part))
+if (parts.some((part) => !allParts.includes(part)))
+  refuse(`--parts is '${values.parts}': the parts are ${allParts.join(', ')}`)
 
 type Program = readonly [name: string, command: readonly string[]]
 
-function quorateIn(name: string, benchFolder: string): Program {
+function quorateIn(name: string, benchFolder: string, ...flags: string[]): Program {
   const script = join(benchFolder, 'replicas/replica-process.ts')
-  return [name, [process.execPath, '--conditions=quorate-source', script]]
+  return [name, [process.execPath, '--conditions=quorate-source', script, ...flags]]
 }
 
 function otherPrograms(): Program[] {
@@ -79,6 +82,13 @@ else {
     await withGroups([own, ...otherPrograms()], (groups) =>
       compareCommands(groups, callerCounts, rounds),
     )
-  if (parts.includes('snapshots'))
-    await withGroups([own], ([group]) => measureLargeSnapshots(group as ReplicaGroup))
+  for (const shape of parts.includes('blocks') ? shapes : []) {
+    const program = quorateIn('Quorate', import.meta.dirname, `--machine=${shape.machine}`)
+    await withGroups([program], ([group]) => measureLargeSnapshots(group as ReplicaGroup, shape))
+  }
+  if (parts.includes('upgrade')) {
+    printUpgradeHeading()
+    for (const migration of migrations)
+      await withGroups([own], ([group]) => measureUpgrade(group as ReplicaGroup, migration))
+  }
 }

@@ -5,7 +5,7 @@ export interface Job {
   readonly createdMs: number
 }
 
-interface Queue {
+export interface Queue {
   first: number
   next: number
   readonly jobs: Map<number, Job>

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { maxOf } from '@quorate/core/model'
 import { freePorts } from '../../packages/cluster/src/runtime/free-ports.ts'
 import { processorMicrosOf } from '../service/process-time.ts'
 import type { Answers, Request } from './requests.ts'
@@ -17,6 +18,7 @@ interface ReplicaProcess {
 }
 
 export const replicas = [0, 1, 2]
+const jobsPerFill = 10_000
 
 /** Three processes of one program, each with a replica of the job queue. */
 export class ReplicaGroup {
@@ -44,10 +46,16 @@ export class ReplicaGroup {
     return processorMicrosOf(this.#processes.map(({ child }) => child.pid as number))
   }
 
-  startReplica(replica: number): void {
+  startReplica(replica: number, ...flags: string[]): void {
     const directory = join(this.#directory, String(replica))
     mkdirSync(directory, { recursive: true })
-    const [program, ...words] = [...this.#command, this.#members, String(replica), directory]
+    const [program, ...words] = [
+      ...this.#command,
+      ...flags,
+      this.#members,
+      String(replica),
+      directory,
+    ]
     const child = spawn(program as string, words, { stdio: ['pipe', 'pipe', 'inherit'] })
     // `ask` reports a process that has ended.
     child.stdin.on('error', () => {})
@@ -64,6 +72,22 @@ export class ReplicaGroup {
     const { done, value } = await lines.next()
     if (done) throw new Error(`replica ${replica} of ${this.name} has ended`)
     return JSON.parse(value)
+  }
+
+  askAll<Kind extends Request['kind']>(
+    request: Request & { readonly kind: Kind },
+  ): Promise<Answers[Kind][]> {
+    return Promise.all(replicas.map((replica) => this.ask<Kind>(replica, request)))
+  }
+
+  /** Adds the jobs with several commands, since one would block the event loop for long. */
+  async fill(replica: number, jobs: number, payloadBytes: number): Promise<void> {
+    for (let left = jobs; left > 0; left -= jobsPerFill)
+      await this.ask(replica, { kind: 'fill', jobs: Math.min(left, jobsPerFill), payloadBytes })
+  }
+
+  async highestTerm(): Promise<number> {
+    return maxOf((await this.askAll({ kind: 'status' })).map(({ term }) => term))
   }
 
   /** Waits until there is one. */

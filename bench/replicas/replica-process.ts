@@ -1,17 +1,25 @@
 /**
  * One replica of the job queue. It also runs on earlier commits.
- * Usage: replica-process.ts MEMBERS SELF DIRECTORY
+ * Usage: replica-process.ts [--machine=NAME] MEMBERS SELF DIRECTORY
  */
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { createInterface } from 'node:readline'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
 import { createReplica } from '@quorate/cluster'
 import { ClusterNode } from '../../packages/cluster/src/node/cluster-node.ts'
-import { jobOf, jobQueue } from './job-queue.ts'
-import type { Answers, Request } from './requests.ts'
+import { BlockMonitor } from './block-monitor.ts'
+import { jobOf, type jobQueue } from './job-queue.ts'
+import { type MachineName, machines } from './machines.ts'
+import type { Answers, PacedCalls, Request } from './requests.ts'
 
-const [members = '', self, directory = ''] = process.argv.slice(2)
+const { values, positionals } = parseArgs({
+  options: { machine: { type: 'string', default: 'map' } },
+  allowPositionals: true,
+})
+const [members = '', self, directory = ''] = positionals
 
 // A replica of release 0.4 has no `status()`, so the leader and the term come from its node.
 let node!: ClusterNode
@@ -19,15 +27,16 @@ const startNode = ClusterNode.start.bind(ClusterNode)
 ClusterNode.start = async (...given) => (node = await startNode(...given))
 
 const replica = await createReplica({
-  machine: jobQueue,
+  machine: machines[values.machine as MachineName] as typeof jobQueue,
   members: members.split(','),
   self: Number(self),
   directory,
   // Commands wait while a large state is hashed or saved. That is measured, and must not end the run.
   timeoutMs: 120_000,
 })
-/** Started on request, since its timer costs processor time. */
+/** Started on request, since their timers cost processor time. */
 let delays: ReturnType<typeof monitorEventLoopDelay> | undefined
+let blocks: BlockMonitor | undefined
 
 for await (const line of createInterface({ input: process.stdin }))
   process.stdout.write(`${JSON.stringify(await answer(JSON.parse(line)))}\n`)
@@ -36,6 +45,7 @@ await replica.close()
 async function answer(request: Request): Promise<Answers[Request['kind']]> {
   if (request.kind === 'status') return status()
   if (request.kind === 'load') return await load(request)
+  if (request.kind === 'paced') return await paced(request)
   if (request.kind === 'delay') return maxDelay()
   await (request.kind === 'fill'
     ? replica.run.fill(request.jobs, request.payloadBytes)
@@ -52,6 +62,10 @@ function status(): Answers['status'] {
   return { isLeader, term, snapshots: Number(latest.split('-')[1]), snapshotBytes }
 }
 
+function addOrTake(i: number, payloadBytes: number): Promise<unknown> {
+  return i % 2 === 0 ? replica.run.add(jobOf(i, payloadBytes, Date.now())) : replica.run.take()
+}
+
 async function load(request: Extract<Request, { kind: 'load' }>): Promise<Answers['load']> {
   const { callers, commands, payloadBytes } = request
   const latenciesMs = new Float64Array(commands)
@@ -59,7 +73,7 @@ async function load(request: Extract<Request, { kind: 'load' }>): Promise<Answer
   const caller = async () => {
     for (let i = next++; i < commands; i = next++) {
       const calledMs = performance.now()
-      await (i % 2 === 0 ? replica.run.add(jobOf(i, payloadBytes, Date.now())) : replica.run.take())
+      await addOrTake(i, payloadBytes)
       latenciesMs[i] = performance.now() - calledMs
     }
   }
@@ -76,10 +90,40 @@ async function load(request: Extract<Request, { kind: 'load' }>): Promise<Answer
   }
 }
 
+async function paced(request: Extract<Request, { kind: 'paced' }>): Promise<Answers['paced']> {
+  const { durationMs, readsPerSecond, commandsPerSecond, payloadBytes } = request
+  const readOne = () => replica.read(({ jobs, next }) => jobs.get(next - 1)?.attempts)
+  const [reads, commands] = await Promise.all([
+    callAtRate(readsPerSecond, durationMs, readOne),
+    callAtRate(commandsPerSecond, durationMs, (i) => addOrTake(i, payloadBytes)),
+  ])
+  return { reads, commands }
+}
+
+async function callAtRate(
+  perSecond: number,
+  durationMs: number,
+  call: (i: number) => Promise<unknown>,
+): Promise<PacedCalls> {
+  const latenciesMs: number[] = []
+  let errors = 0
+  const startMs = performance.now()
+  for (let i = 0; perSecond > 0 && performance.now() < startMs + durationMs; i += 1) {
+    const calledMs = performance.now()
+    await call(i).then(
+      () => latenciesMs.push(performance.now() - calledMs),
+      () => (errors += 1),
+    )
+    await sleep(Math.max(0, calledMs + 1000 / perSecond - performance.now()))
+  }
+  return { latenciesMs, errors, elapsedMs: performance.now() - startMs }
+}
+
 function maxDelay(): Answers['delay'] {
   delays ??= monitorEventLoopDelay()
   delays.enable()
   const maxMs = delays.max / 1e6
   delays.reset()
-  return { maxMs }
+  blocks ??= new BlockMonitor()
+  return { maxMs, blockMs: blocks.takeMaxMs() }
 }

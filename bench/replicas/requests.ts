@@ -12,8 +12,23 @@ export type Request =
     }
   /** Only for Quorate: waits until the replica has caught up. */
   | { readonly kind: 'ready' }
-  /** Only for Quorate: the longest event-loop delay since the last such request. */
+  /** Only for Quorate: the longest event-loop delay and the longest block since the last such request. */
   | { readonly kind: 'delay' }
+  /** Only for Quorate: one caller reads a job, and another runs commands. A late call delays the caller's next one. */
+  | {
+      readonly kind: 'paced'
+      readonly durationMs: number
+      readonly readsPerSecond: number
+      readonly commandsPerSecond: number
+      readonly payloadBytes: number
+    }
+
+export interface PacedCalls {
+  /** Of the calls that succeeded. */
+  readonly latenciesMs: readonly number[]
+  readonly errors: number
+  readonly elapsedMs: number
+}
 
 export interface Answers {
   readonly status: {
@@ -32,5 +47,6 @@ export interface Answers {
     readonly maxMs: number
   }
   readonly ready: object
-  readonly delay: { readonly maxMs: number }
+  readonly delay: { readonly maxMs: number; readonly blockMs: number }
+  readonly paced: { readonly reads: PacedCalls; readonly commands: PacedCalls }
 }
