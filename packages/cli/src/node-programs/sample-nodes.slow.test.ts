@@ -1,7 +1,9 @@
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { describe, expect, test } from 'vitest'
+import { build } from 'rolldown'
+import { beforeAll, describe, expect, test } from 'vitest'
 import { quorateJson, temporaryFolder } from '../testing/command.ts'
 
 /** Each workload must pass a correct node, and catch the bugs that are planted in it. */
@@ -99,12 +101,21 @@ async function outcomeOf(bin: string, flags: string) {
 }
 
 describe.each(samples)('$workload', ({ workload, flags, bugs }) => {
-  const bin = fileURLToPath(
+  const source = fileURLToPath(
     new URL(
       `../../../engines/src/node-programs/testing/sample-nodes/${workload}.ts`,
       import.meta.url,
     ),
   )
+  let bin = ''
+
+  // Otherwise each process of each run would load a TypeScript compiler, which takes a third of the tests' time.
+  beforeAll(async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'quorate-sample-'))
+    bin = join(folder, `${workload}.mjs`)
+    await build({ input: source, platform: 'node', output: { file: bin } })
+    return () => rmSync(folder, { recursive: true, force: true })
+  })
 
   test('the correct node passes', async () => {
     expect(await outcomeOf(bin, `-w ${workload} ${flags}`)).toEqual({

@@ -18,7 +18,7 @@ import { type NodeOptions, parseNodeOptions } from '@quorate/cluster/config/node
 import { ClusterNode } from '@quorate/cluster/node/cluster-node'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { quorate, start } from '../testing/command.ts'
+import { bundled, quorate, start } from '../testing/command.ts'
 import { EtcdMembers } from '../testing/etcd-members.ts'
 import { copyOf, released } from './testing/released-files.ts'
 
@@ -26,6 +26,11 @@ import { copyOf, released } from './testing/released-files.ts'
 const expected = JSON.parse(readFileSync(new URL('testing/expected.json', import.meta.url), 'utf8'))
 const root = { user: 'root', password: 'throwaway-root' }
 const timeoutMs = 90_000
+/** With the default timeouts, most of a test would be the wait for the first election. */
+const quickRaft =
+  '--protocol raft --param electionTimeoutMs=300 --param electionSpreadMs=150 --param heartbeatMs=50'
+const quickMultiPaxos =
+  '--protocol multi-paxos --param leaderTimeoutMs=300 --param leaderSpreadMs=150 --param heartbeatMs=50'
 
 const at = (port: number | undefined) => `127.0.0.1:${port}`
 const eventually = <T>(check: () => Promise<T>) => vi.waitFor(check, { timeout: timeoutMs })
@@ -59,8 +64,9 @@ async function startNode(directory: string, flags: string, overrides: Partial<No
   onTestFinished(() => node.stop())
 }
 
+/** Its nodes run the bundle, as installed, which starts in a third of the time that the sources take. */
 async function startCluster(options: SupervisorOptions): Promise<Supervisor> {
-  const cluster = await Supervisor.start(options)
+  const cluster = await Supervisor.start({ ...options, program: bundled('node-process.js') })
   onTestFinished(() => cluster.stop())
   return cluster
 }
@@ -90,7 +96,7 @@ async function expectResponses(file: string, flags: string, lines: string[]): Pr
 }
 
 test.for(released('{raft,multi-paxos}-{log,checkpoint}'))('%s has its keys', async (file) => {
-  await expectResponses(file, `--protocol ${file.includes('raft') ? 'raft' : 'multi-paxos'}`, [
+  await expectResponses(file, file.includes('raft') ? quickRaft : quickMultiPaxos, [
     'get k0 = ok value-0-é%20日本',
     'get k8 = ok changed',
     'get k59 = ok value-59-é%20日本',
@@ -157,7 +163,7 @@ test.for(released('store'))('%s has its data and its members', async (file) => {
       id === 3
         ? `--listen ${peers[3]} --join ${peers[0]}`
         : `--id ${id} --nodes ${peers.slice(0, 3).join()}`
-    const flags = `--protocol raft --param snapshotEntries=40 --client-port ${ports[id]} ${addresses}`
+    const flags = `${quickRaft} --param snapshotEntries=40 --client-port ${ports[id]} ${addresses}`
     await startNode(join(folder, `${id}`), flags, { proxyFor })
   }
   const endpoints = [0, 1, 3].map((id) => at(ports[id]))

@@ -6,6 +6,9 @@ export { temporaryFolder } from '@quorate/engines/testing/temporary-folder'
 /** The bundled entry point, as installed. It starts twice as fast as the sources: see `vitest.bundle.ts`. */
 export const launcher = fileURLToPath(new URL('../../bundle-under-test/main.js', import.meta.url))
 
+/** A file of that bundle, such as `cluster.js`. */
+export const bundled = (name: string) => new URL(`../../bundle-under-test/${name}`, import.meta.url)
+
 export interface Result {
   readonly exitCode: number | null
   readonly stdout: string
