@@ -1,36 +1,25 @@
-import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Client } from '../../client/client.ts'
 import { eventually } from '../../etcd/testing/eventually.ts'
 import { isUpgradedDirectory } from '../../members/member-identity.ts'
 import { readBackup } from '../../storage/backup-file.ts'
+import { extractRelease, hasCommit, root } from '../../testing/earlier-release.ts'
 import { temporaryDirectory } from '../../testing/temporary-directory.ts'
 import { Supervisor } from '../supervisor.ts'
 
-const root = fileURLToPath(new URL('../../../../..', import.meta.url))
 /** The commit of version 0.2.0. */
 const firstRelease = '3da3959'
 /** A later release, which has the same cluster version as this one. */
 const previousRelease = '74732a22'
-const hasCommit = (commit: string) =>
-  spawnSync('git', ['cat-file', '-e', commit], { cwd: root }).status === 0
 
 /** Writes a node program that runs a release if its last word is `old`, and this version otherwise. */
 function programOfBothVersions(release: string): URL {
   const folder = temporaryDirectory()
-  const archive = execFileSync('git', ['archive', release, 'packages/core', 'packages/cluster'], {
-    cwd: root,
-    maxBuffer: 1 << 28,
-  })
-  execFileSync('tar', ['-x'], { cwd: folder, input: archive })
-  mkdirSync(join(folder, 'node_modules/@quorate'), { recursive: true })
-  symlinkSync(join(folder, 'packages/core'), join(folder, 'node_modules/@quorate/core'))
-  for (const name of ['pino', 'devalue', 'bcryptjs'])
-    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name))
+  extractRelease(release, folder)
   const mainIn = (top: string) =>
     JSON.stringify(pathToFileURL(join(top, 'packages/cluster/src/node-main.ts')))
   const program = join(folder, 'packages/cluster/either.ts')

@@ -1,0 +1,115 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { freePorts } from '@quorate/cluster'
+import { extractRelease, hasCommit } from '@quorate/cluster/testing/earlier-release'
+import { build } from 'rolldown'
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { bundled, temporaryFolder } from '../testing/command.ts'
+import { ReplicaProcess } from './testing/replica-process.ts'
+import type { OpenOptions } from './testing/replica-program.ts'
+
+/** The commit of version 0.5.0, the first whose replicas compare their states. */
+const earlierCommit = 'ed16890f'
+
+const eventually = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 60_000 })
+
+/** Bundling the sources once is much quicker than loading them in each process. */
+async function bundleEarlierRelease(folder: string): Promise<URL> {
+  extractRelease(earlierCommit, folder)
+  const file = join(folder, 'cluster.mjs')
+  await build({
+    input: join(folder, 'packages/cluster/src/index.ts'),
+    platform: 'node',
+    tsconfig: false,
+    resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },
+    output: { file, codeSplitting: false },
+  })
+  return pathToFileURL(file)
+}
+
+/** The replica at `lone` is of one release, and the two others are of the other. */
+const lone = 2
+const all = [0, 1, lone]
+
+async function startCluster(processes: readonly ReplicaProcess[]) {
+  const members = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
+  const folder = temporaryFolder()
+  const at = (index: number) => processes[index] as ReplicaProcess
+  const restart = async (self: number, release: Pick<OpenOptions, 'version' | 'isFlawed'>) => {
+    await at(self).call('close')
+    await at(self).call('open', { members, self, directory: join(folder, `${self}`), ...release })
+  }
+  /** Reads wait until a replica has caught up, so the statuses after them are about the same state. */
+  const expectAgreement = async (total: number, version: number, indexes = all) => {
+    const states = await Promise.all(indexes.map((index) => at(index).call('read')))
+    expect(states).toEqual(indexes.map(() => ({ ...states[0], total })))
+    for (const index of indexes)
+      await eventually(async () =>
+        expect(await at(index).call('status')).toMatchObject({ agreement: 'agreed', version }),
+      )
+  }
+  onTestFinished(async () => void (await Promise.all(processes.map((one) => one.call('close')))))
+  await Promise.all(all.map((index) => restart(index, { version: 1 })))
+  return { at, restart, expectAgreement }
+}
+
+describe.runIf(hasCommit(earlierCommit))(
+  `replicas of ${earlierCommit} and of this version (needs the git history)`,
+  () => {
+    let processes: { readonly [Release in 'earlier' | 'current']: ReplicaProcess[] }
+
+    beforeAll(async () => {
+      const folder = mkdtempSync(join(tmpdir(), 'quorate-release-'))
+      const earlier = await bundleEarlierRelease(folder)
+      const twoOf = (release: URL) => [new ReplicaProcess(release), new ReplicaProcess(release)]
+      processes = { earlier: twoOf(earlier), current: twoOf(bundled('cluster.js')) }
+      return async () => {
+        await Promise.all([...processes.earlier, ...processes.current].map((one) => one.kill()))
+        rmSync(folder, { recursive: true, force: true })
+      }
+    })
+
+    test.for([
+      ['earlier', 'current'],
+      ['current', 'earlier'],
+    ] as const)('two %s replicas and one %s replica are one cluster', async ([two, one]) => {
+      const { at, restart, expectAgreement } = await startCluster([
+        ...processes[two],
+        processes[one][0] as ReplicaProcess,
+      ])
+      for (const index of all) expect(await at(index).call('add', 1)).toBe(index + 1)
+      await expectAgreement(3, 1)
+
+      // Only a replica of the other release can send the snapshot.
+      await at(lone).call('close')
+      for (let i = 0; i < 97; i++) await at(0).call('add', 1)
+      await restart(lone, { version: 1 })
+      await expectAgreement(100, 1)
+      expect((await at(lone).call('status')).commandsSinceOpen).toBeLessThan(97)
+
+      for (const index of all) await restart(index, { version: 2 })
+      for (const index of all)
+        await eventually(async () => expect((await at(index).call('status')).version).toBe(2))
+      for (const index of all) expect(await at(index).call('add', 1)).toBe(10_001 + index)
+      let total = 10_003
+      await expectAgreement(total, 2)
+
+      // A majority of the other release stops the first of these, and a majority of both releases the second.
+      for (const flawed of [lone, 0]) {
+        const healthy = all.filter((index) => index !== flawed)
+        await restart(flawed, { version: 2, isFlawed: true })
+        await at(1).call('add', 1_000)
+        total += 1_000
+        await eventually(async () =>
+          expect((await at(flawed).call('status')).failure).toBe('DivergedError'),
+        )
+        await expectAgreement(total, 2, healthy)
+        await at(1).call('keepThisState')
+        await restart(flawed, { version: 2 })
+        await expectAgreement(total, 2)
+      }
+    })
+  },
+)

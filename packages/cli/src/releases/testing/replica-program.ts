@@ -1,0 +1,92 @@
+// A process that runs one replica at a time, as its parent asks. Its argument is the URL of a release's `quorate/cluster`.
+import type * as Cluster from '@quorate/cluster'
+
+export interface OpenOptions {
+  readonly members: readonly string[]
+  readonly self: number
+  readonly directory: string
+  readonly version: 1 | 2
+  /** Makes the replica diverge: it adds one more to each amount of version 2 that is 1,000 or more. */
+  readonly isFlawed?: boolean
+}
+
+const { createReplica }: typeof Cluster = await import(process.argv[2] as string)
+
+/** The commands that this process has run since it opened its replica. */
+let commandsSinceOpen = 0
+let failure: string | undefined
+let replica: Awaited<ReturnType<typeof open>>
+
+/** The state has several kinds of value, since both releases must hash and save each alike. */
+function machineOf({ version, isFlawed }: OpenOptions) {
+  const state = { total: 0, amounts: new Map<string, bigint>(), last: [Buffer.of(), new Date(0)] }
+  const add = (current: typeof state, amount: number) => {
+    commandsSinceOpen += 1
+    current.amounts.set(`é${amount % 7}`, BigInt(amount))
+    current.last = [Buffer.of(amount), new Date(amount)]
+    current.total += amount
+    return current.total
+  }
+  const first = { state, commands: { add } }
+  const second = {
+    version: 2,
+    previous: first,
+    migrate: (old: typeof state) => ({ ...old, total: 100 * old.total }),
+    state,
+    commands: {
+      add: (current: typeof state, amount: number) =>
+        add(current, isFlawed && amount >= 1_000 ? amount + 1 : amount),
+    },
+  }
+  return version === 1 ? first : second
+}
+
+function open(options: OpenOptions) {
+  const { members, self, directory } = options
+  return createReplica({
+    machine: machineOf(options),
+    members,
+    self,
+    directory,
+    parameters: {
+      snapshotEntries: 20,
+      trailingEntries: 0,
+      electionTimeoutMs: 300,
+      electionSpreadMs: 150,
+      heartbeatMs: 50,
+    },
+    timeoutMs: 60_000,
+    onEvent() {},
+    onFailure(error) {
+      failure = error.name
+    },
+  })
+}
+
+const methods = {
+  async open(options: OpenOptions) {
+    commandsSinceOpen = 0
+    failure = undefined
+    replica = await open(options)
+  },
+  close: () => replica?.close(),
+  add: (amount: number) => replica.run.add(amount),
+  read: () => replica.read((state) => state),
+  keepThisState: () => replica.keepThisState(),
+  status() {
+    const { role, machine } = replica.status()
+    return { role, ...machine, commandsSinceOpen, failure }
+  },
+}
+
+export type Methods = typeof methods
+
+async function answer([name, argument]: [keyof Methods, never]): Promise<void> {
+  try {
+    process.send?.({ result: await methods[name](argument) })
+  } catch (error) {
+    process.send?.({ error: String(error) })
+  }
+}
+
+process.on('message', (call: [keyof Methods, never]) => void answer(call))
