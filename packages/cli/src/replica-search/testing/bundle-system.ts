@@ -1,0 +1,45 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { build } from 'rolldown'
+import type { PlantedBug } from './planted-bugs.ts'
+
+const clusterSources = join(import.meta.dirname, '../../../../cluster/src')
+
+/**
+ * Bundles the system with the product. A host then starts in a small part of the time that loading the sources takes.
+ * The bundle is CommonJS, so that all hosts on the fast path share its compiled code.
+ * @returns the system's file
+ * @throws Error if the bug no longer fits the product's source
+ */
+export async function bundleSystem(folder: string, bug: PlantedBug = []): Promise<string> {
+  const unplanted = new Set(bug)
+  const transform = (code: string, path: string) => {
+    const change = bug.find(({ file }) => path === join(clusterSources, file))
+    const parts = change && code.split(change.right)
+    if (!change || parts?.length !== 2) return undefined
+    unplanted.delete(change)
+    return parts.join(change.wrong)
+  }
+  await build({
+    input: join(import.meta.dirname, 'replicas.system.ts'),
+    platform: 'node',
+    resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },
+    plugins: [{ name: 'planted bug', transform }],
+    output: {
+      dir: folder,
+      entryFileNames: 'bundle.cjs',
+      chunkFileNames: '[name].cjs',
+      format: 'cjs',
+      dynamicImportInCjs: false,
+      comments: false,
+    },
+    logLevel: 'warn',
+  })
+  for (const { file, right } of unplanted)
+    throw new Error(
+      `${file} does not have "${right}" exactly once: adapt planted-bugs.ts to the code that is there now`,
+    )
+  const file = join(folder, 'replicas.system.mjs')
+  writeFileSync(file, "export { default } from './bundle.cjs'\n")
+  return file
+}

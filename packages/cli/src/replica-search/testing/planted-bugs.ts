@@ -1,0 +1,32 @@
+// Bugs that release 0.5.0 had. They are put back into a bundle, to show that the search finds them.
+
+/** Replacements in the product's sources, at most one per file. Each `right` must occur exactly once in its file. */
+export type PlantedBug = readonly {
+  /** Relative to `packages/cluster/src`. */
+  readonly file: string
+  readonly right: string
+  readonly wrong: string
+}[]
+
+/** A restored directory that is started with `join: true` ignores its peers, and founds a cluster of its own. */
+export const restoredDirectoryIgnoresPeers: PlantedBug = [
+  {
+    file: 'replica/member-options.ts',
+    right: 'if (isSeeded(saved)) return true',
+    wrong: '',
+  },
+  {
+    file: 'members/sole-member.ts',
+    right: 'if (!isSoleMember(own)) return []',
+    wrong: 'return []',
+  },
+]
+
+/** The replay of a `keepThisState()` forgets the saved hashes, also those of later states. */
+export const replayForgetsLaterHashes: PlantedBug = [
+  {
+    file: 'replica/machine/divergence-detector.ts',
+    right: 'this.forgetBefore(commandsRun)',
+    wrong: 'this.forgetBefore(Number.POSITIVE_INFINITY)',
+  },
+]
