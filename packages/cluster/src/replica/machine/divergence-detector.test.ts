@@ -52,7 +52,13 @@ test.each<[string, HashVote[], Partial<HashRound>, string]>([
   ['all three differ', [vote('a', 2), vote('b', 3)], {}, 'no majority'],
   ['one peer differs, and one is down', [vote('a', 2)], {}, 'no majority'],
   ['nobody answers', [], {}, 'unchecked'],
-  ['the peers abstain', [2, 2].map((hash) => vote('a', hash, { abstains: true })), {}, 'unchecked'],
+  [
+    'both peers differ, but abstain',
+    [2, 2].map((hash) => vote('a', hash, { abstains: true })),
+    {},
+    'no majority',
+  ],
+  ['a peer agrees, but abstains', [vote('a', 1, { abstains: true })], {}, 'unchecked'],
   ['only a learner agrees', [vote('a', 1, { isVoter: false })], {}, 'unchecked'],
   [
     'it is a learner, and the one voter differs',

@@ -153,15 +153,17 @@ export class DivergenceDetector {
     const { hasMajority, isOutvoted, different } = this.#tally(round)
     if (hasMajority) return this.#agree(round)
     if (isOutvoted) return this.#differ(round, different)
+    // A peer that abstains outvotes nobody. But it may be the leader, which computes the results that callers get here.
+    const dissenting = round.votes.filter((vote) => vote.isVoter && !isSameState(round.own, vote))
     this.#incompleteSinceMs ??= nowMs
     if (round.isIncomplete && nowMs < this.#incompleteSinceMs + maxWaitMs) {
-      if (different.length > 0 && !this.#options.onlyWarns)
+      if (dissenting.length > 0 && !this.#options.onlyWarns)
         this.objection ??= 'the replicas are comparing their states'
       return 'waiting'
     }
     // Without this, replicas that restart with a corrected command would agree on a state that none of them ever had.
     if (!this.abstains) this.#save(round.commandsRun, round.own, 'own')
-    if (this.abstains || different.length > 0) this.#dispute(round, different)
+    if (this.abstains || dissenting.length > 0) this.#dispute(round, dissenting)
     // A dispute does not end because the other side is down.
     else if (this.agreement !== 'no majority') this.#conclude('unchecked')
     return 'open'

@@ -64,6 +64,25 @@ describe('replicas that differ', () => {
     expect(await corrected.read(itemsOf)).toEqual([10])
   })
 
+  test('a healthy one does not answer beside only a peer whose replay differs, since that peer may lead', async () => {
+    const { start, startThree } = await prepareReplicas(3, list)
+    const all = await startThree()
+    await all[0].run.push(1)
+    for (const one of all) await one.ready()
+    await closeAll(all)
+    const { errors, onFailure } = failures()
+    const [healthy] = await Promise.all([
+      start(0),
+      start(1, { machine: listWith((given) => -given), onFailure }),
+    ])
+    await poll(() => healthy.status().machine?.agreement).toBe('no majority')
+    await expect(healthy.run.push(2)).rejects.toThrow('Start any replica that is down')
+    await start(2)
+    await poll(() => errors).toEqual([expect.any(DivergedError)])
+    await healthy.ready()
+    expect(await healthy.read(itemsOf)).toEqual([1])
+  })
+
   test('one whose program changes the state outside a command stops, even without further commands', async () => {
     let kept: unknown[] = []
     const keeping = {
