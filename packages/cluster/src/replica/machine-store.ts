@@ -6,7 +6,7 @@ import type { SnapshotTiming } from '../storage/snapshot-files.ts'
 import {
   comparisonEntry,
   machineEntry,
-  pack,
+  packing,
   packLegacy,
   Settings,
   settingsPieces,
@@ -131,5 +131,5 @@ function* serializing(saved: SavedMachine, hasOldPeer = false): Generator<void, 
   const isSmallAndExact = encoded.fitsLegacy && encoded.bytes.length <= maxLegacyBytes
   return saved.version === 1 && saved.timeMs === undefined && (isSmallAndExact || hasOldPeer)
     ? packLegacy(saved.state)
-    : pack(encoded)
+    : yield* packing(encoded)
 }

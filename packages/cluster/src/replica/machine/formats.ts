@@ -5,6 +5,7 @@ import { CommandError } from '../machine.ts'
 import { decodeValue, decoding } from '../values/decode.ts'
 import { type Encoded, encodeValue } from '../values/encode.ts'
 import { parseFlat, stringifyFlat } from '../values/flat-json.ts'
+import { copyingBytes, type Steps } from '../values/steps.ts'
 import type { Stamp } from './current-command.ts'
 
 // How a machine's entries, outcomes and state are written. Release 0.4 wrote devalue's JSON, which loses a Buffer's
@@ -76,6 +77,14 @@ export function pack({ bytes }: Encoded): Uint8Array {
   const packed = Buffer.allocUnsafe(marker.length + bytes.length)
   packed.set(marker)
   packed.set(bytes, marker.length)
+  return packed
+}
+
+/** `pack` in steps, for a whole state. */
+export function* packing({ bytes }: Encoded): Steps<Uint8Array> {
+  const packed = Buffer.allocUnsafe(marker.length + bytes.length)
+  packed.set(marker)
+  yield* copyingBytes(bytes, packed, marker.length)
   return packed
 }
 

@@ -1,4 +1,4 @@
-import { mix } from '../values/hash.ts'
+import { mix } from '../values/murmur.ts'
 
 const keptCommands = 1 << 16
 

@@ -283,6 +283,23 @@ describe('a new release', () => {
     expect(await cleaned.read(itemsOf)).toEqual([2, 4, 6])
   })
 
+  test('can repair a state that is not plain data', async () => {
+    type Users = { users: Record<string, object> }
+    const previous = {
+      state: { users: {} } as Users,
+      commands: { put: ({ users }: Users, id: string) => void Reflect.set(users, id, { id }) },
+    }
+    const { start } = await prepareReplicas(1, previous)
+    const first = await start(0)
+    for (const id of ['a', '__proto__']) await first.run.put(id)
+    await poll(() => first.warnings('machine').join()).toContain("the key '__proto__'")
+    await first.close()
+    const migrate = ({ users }: Users) => ({ users: { ...users } })
+    const repaired = await start(0, { machine: { ...previous, version: 2, previous, migrate } })
+    await poll(() => repaired.status().machine).toMatchObject({ version: 2, agreement: 'agreed' })
+    expect(await repaired.read(({ users }) => users)).toStrictEqual({ a: { id: 'a' } })
+  })
+
   test('whose migration throws leaves the old version running', async () => {
     const { start } = await prepareReplicas(1, list)
     const first = await start(0)

@@ -1,4 +1,5 @@
-import { mix, type StateSummary, summarizing } from '../values/hash.ts'
+import { type StateSummary, summarizing } from '../values/hash.ts'
+import { mix } from '../values/murmur.ts'
 import type { RunningMachine } from './running-machine.ts'
 import type { StateReader } from './state-readers.ts'
 import type { Version } from './versions.ts'

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { inSlices } from '../../runtime/time-slices.ts'
-import { copying, decoding } from '../values/decode.ts'
-import { encoding } from '../values/encode.ts'
+import { copying } from '../values/decode.ts'
+import { capturingLeniently } from '../values/lenient-copy.ts'
 import { deriveFrom, selectFrom } from '../values/read-only.ts'
+import type { Steps } from '../values/steps.ts'
 import { CommandContext } from './current-command.ts'
 import type { MachineCoordinator } from './machine-coordinator.ts'
 import { StateReader } from './state-readers.ts'
@@ -103,7 +104,7 @@ export class StateReads {
     const { versions, version: from, commandsRun } = machine
     const later = versionsBetween(versions, from, target)
     if (later.length === 0) return
-    const encoder = machine.readers.start(encoding(machine.state, 'state'))
+    const encoder = machine.readers.start(capturingLeniently(machine.state))
     const migration = new StateReader(this.#migrating(encoder, later))
     const outcome = await encoder
       .result()
@@ -135,11 +136,8 @@ export class StateReads {
     }
   }
 
-  *#migrating(
-    encoder: StateReader<{ readonly bytes: Uint8Array }>,
-    later: readonly Version[],
-  ): Generator<void, object> {
-    let state = (yield* decoding((yield* encoder.finishing()).bytes)) as object
+  *#migrating(encoder: StateReader<Steps<object>>, later: readonly Version[]): Steps<object> {
+    let state = yield* yield* encoder.finishing()
     for (const to of later) {
       state = runMigration(state, to, this.#context())
       // The next migration must not change an object that the program keeps.

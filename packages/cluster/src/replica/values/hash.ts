@@ -15,8 +15,6 @@ import { bytesPerStep, forEachInSteps, itemsPerStep, piecesOfText, type Steps } 
 import { comparableHref } from './url.ts'
 import { type Visitor, Walk } from './walk.ts'
 
-export { mix }
-
 /** What one walk through a replica's state finds. */
 export interface StateSummary {
   /** Equal states share it, on every version of Node.js. Whatever is not plain data counts as one placeholder. */

@@ -11,10 +11,15 @@ import { Walk } from './walk.ts'
  * class can reach, is kept by reference.
  */
 export function* copyingLeniently<T>(value: T): Steps<T> {
+  return yield* yield* capturingLeniently(value)
+}
+
+/** The first half of `copyingLeniently`. It returns the second half, during which the value may change again. */
+export function* capturingLeniently<T>(value: T): Steps<Steps<T>> {
   const encoder = new LenientEncoder()
   for (const walk = new Walk(value, '', encoder); walk.step(); ) yield
   const { bytes } = yield* encoder.finishing()
-  return (yield* decoding(bytes, encoder.given)) as T
+  return decoding(bytes, encoder.given) as Steps<T>
 }
 
 /** Encodes what is not plain data as a plain object, and notes which object the decoder shall fill in its place. */
