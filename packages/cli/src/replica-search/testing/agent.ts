@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { DivergedError, RefusedError, type ReplicaStatus, restoreReplica } from '@quorate/cluster'
 import { type Deployment, loadDeployment, saveDeployment } from './deployment.ts'
-import { check, leads, log } from './facts.ts'
+import { check, holds, leads, log } from './facts.ts'
 import { centsOf, machinesOf, type Payment } from './ledger.ts'
 import { type LedgerReplica, openLedger } from './ledger-replica.ts'
 
@@ -52,11 +52,6 @@ export class Agent {
     await installed
   }
 
-  /** From now on, the replica counts as healthy again. It goes on running. */
-  expectNoFailure(serial: number): void {
-    this.#save({ ...this.#deployed(serial), expectedFailure: undefined })
-  }
-
   status(): AgentStatus {
     return { failure: this.#failure, replica: this.#ledger?.replica.status() }
   }
@@ -79,7 +74,9 @@ export class Agent {
   }
 
   async keepThisState(serial: number): Promise<void> {
-    this.#deployed(serial)
+    // A call that was delayed could find a release with a flaw here.
+    if (serial !== this.#deployment?.serial)
+      throw new RefusedError('the call was meant for another deployment')
     await this.#running().replica.keepThisState()
   }
 
@@ -90,24 +87,15 @@ export class Agent {
     this.#ledger = undefined
     await ledger?.replica.close()
     if (backup !== undefined) await restore(backup, deployment)
-    this.#save(deployment)
+    saveDeployment(deployment)
+    this.#deployment = deployment
+    log(`deployed ${JSON.stringify(deployment)}`)
     return true
-  }
-
-  #deployed(serial: number): Deployment {
-    if (this.#deployment?.serial === serial) return this.#deployment
-    throw new RefusedError('the call was meant for another deployment')
   }
 
   #running() {
     if (!(this.#ledger && this.#deployment)) throw new RefusedError('the replica is not running')
     return { ...this.#ledger, generation: this.#deployment.generation }
-  }
-
-  #save(deployment: Deployment): void {
-    saveDeployment(deployment)
-    this.#deployment = deployment
-    log(`deployed ${JSON.stringify(deployment)}`)
   }
 
   async #open(): Promise<void> {
@@ -136,7 +124,7 @@ export class Agent {
         },
       })
       this.#ledger = ledger
-      check('no healthy replica stops', false)
+      holds('no healthy replica stops')
     } catch (error) {
       if (/cannot join through/.test(String(error)))
         return this.#openLater(deployment, error as Error)

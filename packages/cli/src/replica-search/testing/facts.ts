@@ -36,6 +36,10 @@ export function check(property: string, violation: string | false | undefined): 
   console.error(`[quorate] always ${!violation} ${property}`)
 }
 
+export function holds(property: string): void {
+  check(property, undefined)
+}
+
 /** Lets the search aim its faults at the leader. */
 export function leads(term: number): void {
   console.error(`[quorate] leader ${term}`)

@@ -1,6 +1,6 @@
 // How the operator waits for healthy replicas, and the manual's remedy for one that has diverged.
 import type { AgentStatus } from './agent.ts'
-import { check, reached } from './facts.ts'
+import { holds, reached } from './facts.ts'
 import { allHosts, type Hosts, retry } from './hosts.ts'
 
 export function isAgreed(status: AgentStatus | undefined): boolean {
@@ -32,5 +32,5 @@ export async function awaitHealth(hosts: Hosts): Promise<void> {
       throw new Error(`n${unhealthy} reports ${JSON.stringify(statuses[unhealthy])}`)
     await Promise.all(allHosts.map((host) => hosts.read(host)))
   })
-  check('all replicas answer after the remedies', false)
+  holds('all replicas answer after the remedies')
 }

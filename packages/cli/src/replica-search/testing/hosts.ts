@@ -53,7 +53,10 @@ export class Hosts {
     return this.#agent(host).call('keepThisState', serial, 2 * callTimeoutMs)
   }
 
-  /** Restarts or stops the replicas on these hosts at the same time, with a change of their deployments. */
+  /**
+   * Restarts or stops the replicas on these hosts at the same time, with a change of their deployments. No failure is
+   * expected unless the change names one.
+   */
   async deploy(
     hosts: readonly number[],
     change: Partial<Deployment>,
@@ -62,7 +65,13 @@ export class Hosts {
     const deployTo = (host: number) => {
       const before = this.deploymentOf(host)
       const serial = before.serial + 1
-      const deployment = { ...before, isRunning: true, ...change, serial }
+      const deployment = {
+        ...before,
+        isRunning: true,
+        expectedFailure: undefined,
+        ...change,
+        serial,
+      }
       const argument = { deployment, ...(backup && { backup }) }
       this.#deployments[host] = deployment
       return retry(`n${host} takes its deployment`, () =>
@@ -70,14 +79,6 @@ export class Hosts {
       )
     }
     await Promise.all(hosts.map(deployTo))
-  }
-
-  async expectNoFailure(host: number): Promise<void> {
-    const deployment = this.deploymentOf(host)
-    this.#deployments[host] = { ...deployment, expectedFailure: undefined }
-    await retry(`n${host} takes its deployment`, () =>
-      this.#agent(host).call('expectNoFailure', deployment.serial, callTimeoutMs),
-    )
   }
 
   #agent(host: number): Caller<Agent> {

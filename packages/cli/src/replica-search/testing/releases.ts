@@ -81,13 +81,15 @@ export async function deployCanary(hosts: Hosts, host: number, canary: Canary): 
     if (canary.isFixedPartly) {
       await hosts.deploy([host], { isRunning: false })
       const to = await countPayments(hosts, witness)
-      await hosts.deploy([host], { release: { ...release, flaw: { ...flaw, to } } })
+      await hosts.deploy([host], {
+        release: { ...release, flaw: { ...flaw, to } },
+        expectedFailure: 'divergence',
+      })
       await awaitHealth(hosts)
     }
     await hosts.deploy([host], { release })
     await awaitHealth(hosts)
   })
-  await hosts.expectNoFailure(host)
 }
 
 /**
@@ -108,5 +110,4 @@ export async function changeCommand(hosts: Hosts, host: number): Promise<void> {
   await Promise.allSettled(allHosts.map((one) => hosts.read(one)))
   await hosts.deploy(allHosts, { release })
   await awaitHealth(hosts)
-  await Promise.all(allHosts.map((one) => hosts.expectNoFailure(one)))
 }

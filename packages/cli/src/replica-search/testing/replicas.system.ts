@@ -58,6 +58,13 @@ export default defineSystem({
   finalRequests: allHosts.map((host) => ({ type: 'read' as const, host })),
   // The other properties are checked as the run goes: see `AnswerChecker`, `Agent` and `awaitHealth`.
   properties: {
+    'each action of the operator ends'(operations) {
+      const broken = operations.find(
+        ({ request, outcome }) => request.type === 'operate' && outcome === 'info',
+      )
+      return broken && { message: 'an action threw an error, or never ended', operations: [broken] }
+    },
+
     'all replicas end with the same number of payments'(operations) {
       const reads = operations.filter(({ isFinal, outcome }) => isFinal && outcome === 'ok')
       const counts = new Set(reads.map(({ reply }) => reply))

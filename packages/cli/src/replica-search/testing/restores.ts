@@ -49,14 +49,13 @@ export async function restore(
   else {
     const restored = way === 'on every machine' ? allHosts : [host]
     await Promise.all(restored.map((one) => restoreOn(one, mistakenStart)))
-    if (await isRefused(hosts, host))
-      await hosts.deploy([host], { start: 'alone', expectedFailure: undefined })
+    if (await isRefused(hosts, host)) await hosts.deploy([host], { start: 'alone' })
   }
   // An operator sees no reason to empty a directory that was not refused.
   const wasAccepted = way === 'on every machine' && hosts.deploymentOf(host).start !== 'alone'
   if (!wasAccepted) await joinAnew(hosts, others)
   await awaitHealth(hosts)
-  await hosts.deploy([host], { start: 'standing', expectedFailure: undefined })
+  await hosts.deploy([host], { start: 'standing' })
   await awaitHealth(hosts)
   reached(done)
 }
@@ -68,9 +67,10 @@ function newDirectory(hosts: Hosts, host: number): Pick<Deployment, 'directory'>
 }
 
 async function joinAnew(hosts: Hosts, joining: readonly number[]): Promise<void> {
-  const change = { start: 'standing', expectedFailure: undefined } as const
   await Promise.all(
-    joining.map((host) => hosts.deploy([host], { ...newDirectory(hosts, host), ...change })),
+    joining.map((host) =>
+      hosts.deploy([host], { ...newDirectory(hosts, host), start: 'standing' }),
+    ),
   )
 }
 
