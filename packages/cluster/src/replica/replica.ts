@@ -5,7 +5,7 @@ import { RefusedError } from '../client/client-errors.ts'
 import { counter, gauge } from '../etcd/prometheus-text.ts'
 import { CommandCalls } from './machine/command-calls.ts'
 import type { MachineCoordinator } from './machine/machine-coordinator.ts'
-import { StateReads } from './machine/state-reads.ts'
+import { ReadCalls } from './machine/read-calls.ts'
 import type { Commands, Runners } from './machine.ts'
 import { type OperationParts, ReplicaOperations } from './operations.ts'
 import type { ReplicaStatus } from './status.ts'
@@ -32,13 +32,13 @@ export class Replica<
    */
   readonly run: Runners<UserCommands>
   readonly #coordinator: MachineCoordinator
-  readonly #reads: StateReads
+  readonly #reads: ReadCalls
   #closing: Promise<void> | undefined
 
   constructor(parts: OperationParts, coordinator: MachineCoordinator) {
     super(parts)
     this.#coordinator = coordinator
-    this.#reads = new StateReads(coordinator)
+    this.#reads = new ReadCalls(coordinator)
     const calls = new CommandCalls(coordinator, this.channel)
     const names = [...coordinator.machine.newest.commands.keys()]
     const runners = names.map((name) => [

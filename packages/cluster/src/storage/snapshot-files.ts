@@ -235,6 +235,7 @@ export class SnapshotFiles implements SnapshotStore {
     const approval = approve?.(signal)
     this.#enqueue(async () => {
       const prepared = await inSlices(preparation, signal).catch(reject)
+      // The protocol drops a damaged snapshot and keeps its log. The state machine reports why it has refused.
       if (approval && !(await approval)) this.#damaged.add(number)
       if (!this.#damaged.has(number)) {
         const checksums = new BlockChecksums()

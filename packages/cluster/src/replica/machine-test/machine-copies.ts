@@ -114,11 +114,11 @@ export class MachineCopies {
   }
 
   #run({ name, operands, stamp }: Extract<Step, { kind: 'run' }>): void {
-    const { version: running, newest } = this.machine
+    const { version: running, versions } = this.machine
     const [next, ...rest] = this.later
     const state = next && copyOf(this.machine.state)
     const call = translate(this.later, name, copyOf(operands))
-    if (call) this.#apply(entryOf(call, running, newest, stamp))
+    if (call) this.#apply(entryOf(call, running, versions, stamp))
     const nextCall = translate(rest, name, copyOf(operands))
     if (next && state && nextCall && !this.#options.inexact.includes(name))
       checkAcrossSwitch({ running, next, state, call: nextCall, stamp })

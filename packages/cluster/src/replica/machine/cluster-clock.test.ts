@@ -9,21 +9,26 @@ const yearMs = 365 * 86_400_000
 /** The clock of node 0, whose peers' clocks are ahead of its own by these times. `undefined` is release 0.5. */
 function clockAmong(aheadMs: readonly (number | undefined)[]) {
   const nodes = [0, ...aheadMs].map((_, node) => ({ node }))
+  const network = { isUp: true }
   const all: PeerCalls[] = nodes.map(
     ({ node }) =>
       new PeerCalls(
         (to, frame) => all[to]?.receive(node, Uint8Array.from(frame)),
-        () => true,
+        () => network.isUp,
       ),
   )
   for (const [index, ms] of aheadMs.entries())
     if (ms !== undefined)
       all[index + 1]?.serve('machine.clock', () => encode(natural, Date.now() + ms))
   const transport = { calls: all[0], connected: () => nodes.slice(1).map(({ node }) => node) }
-  const node = { transport, members: { list: () => nodes } } as object as ClusterNode
+  const node = {
+    transport,
+    host: { self: 0 },
+    members: { list: () => nodes },
+  } as object as ClusterNode
   const warnings: string[] = []
   const clock = new ClusterClock({ node, report: ({ message }) => void warnings.push(message) })
-  return { clock, warnings }
+  return { clock, warnings, network }
 }
 
 test.each([
@@ -36,17 +41,20 @@ test.each([
   ['its peers run an earlier release', [undefined, undefined], 0],
 ])('the time of a command if %s', async (_, aheadMs, years) => {
   const { clock, warnings } = clockAmong(aheadMs)
-  await clock.sample()
+  await clock.sampleIfDue()
   expect((clock.nowMs() - Date.now()) / yearMs).toBeCloseTo(years)
   expect(warnings).toHaveLength(Math.abs(years))
 })
 
-test('a clock that is set needs a new sample', async () => {
-  const { clock } = clockAmong([0, 0])
-  expect(clock.needsSample).toBe(true)
-  await clock.sample()
-  expect(clock.needsSample).toBe(false)
+test('a clock is unknown until a peer answers, and again once it is set', async () => {
+  const { clock, network } = clockAmong([0, 0])
+  network.isUp = false
+  await clock.sampleIfDue()
+  expect(clock.isKnown).toBe(false)
+  network.isUp = true
+  await clock.sampleIfDue()
+  expect(clock.isKnown).toBe(true)
   vi.setSystemTime(Date.now() + yearMs)
   onTestFinished(() => void vi.useRealTimers())
-  expect(clock.needsSample).toBe(true)
+  expect(clock.isKnown).toBe(false)
 })

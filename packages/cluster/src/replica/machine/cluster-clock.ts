@@ -1,10 +1,10 @@
 import { decode, encode, type NodeId, natural } from '@quorate/core/model'
+import { isUnknownCall } from '../../network/peer-calls.ts'
 import type { MachineParts } from './machine-parts.ts'
 
 const method = 'machine.clock'
 const intervalMs = 10_000
-/** A slower answer says too little about a peer's clock. */
-const timeoutMs = 500
+const timeoutMs = 5_000
 /** A clock that is within this of the median is taken as it is. */
 const toleranceMs = 1_000
 
@@ -20,21 +20,21 @@ export class ClusterClock {
   readonly #parts: Pick<MachineParts, 'node' | 'report'>
   /** By peer: how far its wall clock is ahead of this replica's monotonic clock. */
   readonly #offsetsMs = new Map<NodeId, number>()
-  /** This replica's own offset at the last sample. */
-  #sampledOffsetMs: number | undefined
-  #nextSampleMs = 0
-  #sampling: Promise<void> | undefined
+  readonly #asked = new Set<NodeId>()
+  /** This replica's own offset, for which the correction holds. */
+  #ownOffsetMs: number | undefined
   #correctionMs = 0
+  #nextSampleMs = 0
 
   constructor(parts: Pick<MachineParts, 'node' | 'report'>) {
     this.#parts = parts
     parts.node.transport.calls.serve(method, () => encode(natural, Math.max(0, Date.now())))
   }
 
-  /** Whether `nowMs` needs a `sample` first, since there has been none since this replica's clock was set. */
-  get needsSample(): boolean {
-    const sampled = this.#sampledOffsetMs
-    return sampled === undefined || Math.abs(ownOffsetMs() - sampled) > toleranceMs
+  /** False until a peer has answered, at the start and after this replica's clock was set. */
+  get isKnown(): boolean {
+    const known = this.#ownOffsetMs
+    return known !== undefined && Math.abs(ownOffsetMs() - known) <= toleranceMs
   }
 
   nowMs(): number {
@@ -46,36 +46,48 @@ export class ClusterClock {
     this.#nextSampleMs = 0
   }
 
-  sampleIfDue(): void {
-    if (performance.now() >= this.#nextSampleMs) void this.sample()
-  }
-
-  /** Asks the peers for their clocks. */
-  sample(): Promise<void> {
-    this.#sampling ??= this.#askPeers().finally(() => {
-      this.#sampling = undefined
-    })
-    return this.#sampling
-  }
-
-  async #askPeers(): Promise<void> {
-    const { transport, members } = this.#parts.node
+  /** Asks the peers for their clocks. A peer that is down keeps its last answer. */
+  async sampleIfDue(): Promise<void> {
+    const { transport, members, host } = this.#parts.node
+    if (this.isKnown && performance.now() < this.#nextSampleMs) return
     this.#nextSampleMs = performance.now() + intervalMs
-    const ask = async (peer: NodeId) => {
-      const answer = await transport.calls.call(peer, method, new Uint8Array(), timeoutMs)
-      this.#offsetsMs.set(peer, decode(natural, answer) - performance.now())
+    // The others may have been set too.
+    if (!this.isKnown) this.#offsetsMs.clear()
+    if (members.list().every(({ node, isLearner }) => node === host.self || isLearner))
+      this.#correct()
+    const peers = transport.connected().filter((peer) => !this.#asked.has(peer))
+    await Promise.all(peers.map((peer) => this.#ask(peer)))
+    if (this.#correctionMs === 0 || this.#asked.size > 0) return
+    const direction = this.#correctionMs < 0 ? 'ahead of' : 'behind'
+    const message = `this replica's clock is more than a second ${direction} those of its peers, so its commands use the peers' time. Synchronize the clocks`
+    this.#parts.report({ kind: 'settings', level: 'warning', message })
+  }
+
+  async #ask(peer: NodeId): Promise<void> {
+    const { calls } = this.#parts.node.transport
+    const sentMs = performance.now()
+    this.#asked.add(peer)
+    try {
+      const timeMs = decode(natural, await calls.call(peer, method, new Uint8Array(), timeoutMs))
+      // The peer has read its clock at some point of the round trip. A slow answer alone must not look like a difference.
+      const [min, max] = [timeMs - performance.now(), timeMs - sentMs]
+      this.#offsetsMs.set(peer, Math.min(max, Math.max(min, ownOffsetMs())))
+    } catch (error) {
+      // Release 0.5 does not tell its time, so there is nothing to wait for.
+      if (!isUnknownCall(error)) return
+    } finally {
+      this.#asked.delete(peer)
     }
-    // A peer that is down keeps its last sample. Release 0.5 has none, and does not count.
-    await Promise.allSettled(transport.connected().map(ask))
+    this.#correct()
+  }
+
+  #correct(): void {
     const own = ownOffsetMs()
-    const offsets = members.list().flatMap(({ node }) => this.#offsetsMs.get(node) ?? [])
+    const members = this.#parts.node.members.list()
+    const offsets = members.flatMap(({ node }) => this.#offsetsMs.get(node) ?? [])
     // Of two in the middle it takes the earlier, since a time that is too late cannot be undone.
     const median = [own, ...offsets].sort((a, b) => a - b)[offsets.length >> 1] as number
-    this.#sampledOffsetMs = own
+    this.#ownOffsetMs = own
     this.#correctionMs = Math.abs(median - own) > toleranceMs ? Math.round(median - own) : 0
-    if (this.#correctionMs === 0) return
-    const direction = this.#correctionMs < 0 ? 'ahead of' : 'behind'
-    const message = `this replica's clock is more than a second ${direction} those of its peers, so its commands get their time. Synchronize the clocks`
-    this.#parts.report({ kind: 'settings', level: 'warning', message })
   }
 }

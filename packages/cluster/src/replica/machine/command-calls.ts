@@ -3,6 +3,7 @@ import type { Channel } from '../../client/channel.ts'
 import { RefusedError } from '../../client/client-errors.ts'
 import { runMethod } from '../local-route.ts'
 import { copying } from '../values/decode.ts'
+import { copyOf } from '../values/read-only.ts'
 import { newSeed } from './current-command.ts'
 import { encodeEntry, type Outcome, resultOf, unpack } from './formats.ts'
 import type { MachineCoordinator } from './machine-coordinator.ts'
@@ -22,21 +23,23 @@ export class CommandCalls {
   async run(name: string, given: unknown[]): Promise<unknown> {
     const coordinator = this.#coordinator
     const { machine, rollout, detector, clock } = coordinator
-    const mustWait = detector.objection !== undefined || rollout.answers || clock.needsSample
+    const mustWait = detector.objection !== undefined || rollout.answers || !clock.isKnown
     const mayRetry = machine.version !== machine.newest || machine.commandsRun === 0
     // The caller may change its objects meanwhile.
     const operands =
       mustWait || mayRetry ? withoutPauses(copying(given, `${name}.arguments`)) : given
-    const deadlineMs = mayRetry ? performance.now() + coordinator.timeoutMs : 0
+    const deadlineMs = mustWait || mayRetry ? performance.now() + coordinator.timeoutMs : 0
     if (mustWait) {
       await coordinator.permission(name)
       await rollout.answers
-      if (clock.needsSample) await clock.sample()
+      if (!(await coordinator.until(() => clock.isKnown, deadlineMs)))
+        throw await coordinator.refusal(name, 'no peer answers')
     }
     for (;;) {
       const running = rollout.runningVersion
       const later = versionsBetween(machine.versions, running, machine.newest)
-      const call = translate(later, name, operands)
+      // A conversion may change the arguments, which another attempt needs as they were.
+      const call = translate(later, name, later.length > 0 ? copyOf(operands) : operands)
       if (call) {
         const outcome = unpack(await this.#send(name, call, running)) as Outcome
         if (!(mayRetry && 'refused' in outcome))
@@ -53,7 +56,10 @@ export class CommandCalls {
     const { machine, rollout, clock } = this.#coordinator
     const reason = rollout.reasonToRefuse(call.name, running)
     if (reason) throw new RefusedError(`'${what}' was not done: ${reason}`)
-    const entry = entryOf(call, running, machine.newest, { timeMs: clock.nowMs(), seed: newSeed() })
+    const entry = entryOf(call, running, machine.versions, {
+      timeMs: clock.nowMs(),
+      seed: newSeed(),
+    })
     const request = encodeEntry(entry, rollout.hasOldPeer)
     return this.#channel.call({ method: runMethod, request, effect: 'write', what })
   }

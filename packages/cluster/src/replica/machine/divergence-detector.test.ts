@@ -8,7 +8,7 @@ import {
 
 const summaryOf = (hash: number) => ({
   hash,
-  legacyHash: hash + 1_000,
+  hashV1: hash + 1_000,
   keyOrder: 0,
   sizeBytes: 0,
   notPlain: undefined,
@@ -19,8 +19,9 @@ const vote = (member: string, hash: number, more: Partial<HashVote> = {}): HashV
   member,
   isVoter: true,
   commandsRun: 10,
-  abstains: false,
+  contradictedAt: 0,
   agreedAt: 0,
+  witnessedAt: 0,
   hasOtherOutcomes: false,
   ...more,
 })
@@ -43,8 +44,8 @@ function replica(saved: readonly SavedHash[] = []) {
   return { detector, judge, warnings, file }
 }
 
-const legacy = { hash: undefined, keyOrder: undefined } as never
-const notPlain = { ...summaryOf(1), legacyHash: undefined, notPlain: 'state.x is not plain data' }
+const release05 = { hash: undefined, keyOrder: undefined } as never
+const notPlain = { ...summaryOf(1), hashV1: undefined, notPlain: 'state.x is not plain data' }
 
 test.each<[string, HashVote[], Partial<HashRound>, string]>([
   ['one peer agrees', [vote('a', 1), vote('b', 2)], {}, 'agreed'],
@@ -53,12 +54,29 @@ test.each<[string, HashVote[], Partial<HashRound>, string]>([
   ['one peer differs, and one is down', [vote('a', 2)], {}, 'no majority'],
   ['nobody answers', [], {}, 'unchecked'],
   [
-    'both peers differ, but abstain',
-    [2, 2].map((hash) => vote('a', hash, { abstains: true })),
+    'both peers differ, but so do their replays',
+    [2, 2].map((hash) => vote('a', hash, { contradictedAt: 8 })),
     {},
     'no majority',
   ],
-  ['a peer agrees, but abstains', [vote('a', 1, { abstains: true })], {}, 'unchecked'],
+  [
+    "a peer's replay has changed to this state",
+    [vote('a', 1, { contradictedAt: 8 })],
+    {},
+    'no majority',
+  ],
+  [
+    'another peer confirms that replay',
+    [vote('a', 1, { contradictedAt: 8 }), vote('b', 1, { witnessedAt: 8 })],
+    {},
+    'agreed',
+  ],
+  [
+    'another peer has only replayed too',
+    [vote('a', 1, { contradictedAt: 8 }), vote('b', 1)],
+    {},
+    'no majority',
+  ],
   ['only a learner agrees', [vote('a', 1, { isVoter: false })], {}, 'unchecked'],
   [
     'it is a learner, and the one voter differs',
@@ -72,11 +90,16 @@ test.each<[string, HashVote[], Partial<HashRound>, string]>([
     { isVoter: false },
     'unchecked',
   ],
-  ['a peer of release 0.5 agrees', [vote('a', 1, legacy)], {}, 'agreed'],
-  ['peers of two releases have another state', [vote('a', 2, legacy), vote('b', 2)], {}, 'differs'],
+  ['a peer of release 0.5 agrees', [vote('a', 1, release05)], {}, 'agreed'],
+  [
+    'peers of two releases have another state',
+    [vote('a', 2, release05), vote('b', 2)],
+    {},
+    'differs',
+  ],
   [
     'only its state is not plain data',
-    [vote('a', 1, legacy), vote('b', 1, legacy)],
+    [vote('a', 1, release05), vote('b', 1, release05)],
     { own: notPlain },
     'differs',
   ],
@@ -115,17 +138,19 @@ describe('a replay that differs from the saved hash', () => {
   test('is refused, and the hash stays saved for a rollback', () => {
     const { detector, judge, file } = replayed('agreed')
     judge([], { voters: 1 })
-    expect([detector.abstains, detector.agreement]).toEqual([true, 'no majority'])
+    expect([detector.contradictedAt, detector.agreement]).toEqual([8, 'no majority'])
     expect(file.saved).toEqual([{ commandsRun: 8, hash: 7, kind: 'agreed' }])
   })
 
   test.each([
-    ['agreed', 0, 'no majority'],
-    ['agreed', 8, 'agreed'],
-    ['own', 0, 'agreed'],
-  ] as const)('(%s) beside a peer that last agreed at %i is: %s', (kind, agreedAt, agreement) => {
+    ['agreed', { witnessedAt: 8 }, 'no majority'],
+    ['agreed', { agreedAt: 8 }, 'agreed'],
+    ['own', { witnessedAt: 7 }, 'no majority'],
+    ['own', { witnessedAt: 8 }, 'agreed'],
+    ['v1', { witnessedAt: 7 }, 'no majority'],
+  ] as const)('(%s) beside an equal peer with %o is: %s', (kind, evidence, agreement) => {
     const { detector, judge } = replayed(kind)
-    judge([vote('a', 1, { agreedAt })])
+    judge([vote('a', 1, evidence)])
     expect(detector.agreement).toBe(agreement)
   })
 
@@ -137,14 +162,22 @@ describe('a replay that differs from the saved hash', () => {
     if (commandsRun <= 8) detector.replaced(commandsRun)
     detector.replayed(8, summaryOf(1))
     if (commandsRun > 8) detector.replaced(commandsRun)
-    expect(detector.abstains).toBe(counts)
+    expect(detector.contradictedAt > 0).toBe(counts)
   })
 
   test('of release 0.5 is told by the hash of that release', () => {
-    const { detector } = replica([{ commandsRun: 8, hash: 1_001, kind: 'legacy' }])
+    const { detector } = replica([{ commandsRun: 8, hash: 1_001, kind: 'v1' }])
     detector.replayed(8, summaryOf(1))
-    expect(detector.abstains).toBe(false)
+    expect(detector.contradictedAt).toBe(0)
   })
+})
+
+test('a replica is a witness only of the commands that ran after it had caught up', () => {
+  const { detector, judge, file } = replica()
+  judge([vote('a', 1, { contradictedAt: 8 })])
+  expect([detector.witnessedAt, file.saved]).toEqual([0, []])
+  judge([vote('a', 2)], { commandsRun: 12 })
+  expect(detector.witnessedAt).toBe(12)
 })
 
 test('the latest agreement stays saved beside a later hash', () => {

@@ -11,16 +11,17 @@ import type { StateSummary } from '../values/hash.ts'
 // A majority alone is not enough, since all replicas may restart with a changed command and agree on a history that
 // never happened. So each one saves its latest hashes, and its replay must pass through them.
 
-/** What a replica says about its state after some number of commands. Release 0.5 gives only `legacyHash`. */
-export interface HashVote extends Partial<Pick<StateSummary, 'hash' | 'legacyHash' | 'keyOrder'>> {
+/** What a replica says about its state after some number of commands. Release 0.5 gives only `hashV1`. */
+export interface HashVote extends Partial<Pick<StateSummary, 'hash' | 'hashV1' | 'keyOrder'>> {
   /** Its address. */
   readonly member: string
   readonly isVoter: boolean
   readonly commandsRun: number
-  /** Its replay differs from its own past, so its state is no evidence. */
-  readonly abstains: boolean
-  /** The latest agreement of a majority that its state has passed through. */
+  /** Where its replay has differed from its own past, or 0. After such a replay its state is no evidence. */
+  readonly contradictedAt: number
+  /** These two are as in `DivergenceDetector`. */
   readonly agreedAt: number
+  readonly witnessedAt: number
   /** Whether its commands have returned other results than this replica's. */
   readonly hasOtherOutcomes: boolean
 }
@@ -41,7 +42,7 @@ export interface SavedHash {
   readonly commandsRun: number
   readonly hash: number
   /** `agreed` by a majority, only this replica's `own`, or saved by release 0.5, which did not say. */
-  readonly kind: 'agreed' | 'own' | 'legacy'
+  readonly kind: 'agreed' | 'own' | 'v1'
 }
 
 export type AgreementStatus = 'agreed' | 'unchecked' | 'no majority' | 'differs'
@@ -68,6 +69,7 @@ export interface DetectorOptions {
 
 /** Votes and agreements are kept this long, since they arrive in any order. */
 const keptRounds = 64
+const goBack = 'If its release has changed a command, go back to the earlier one'
 
 /** Compares this replica's state with those of its peers, and with its own past. */
 export class DivergenceDetector {
@@ -76,6 +78,9 @@ export class DivergenceDetector {
   objection: string | undefined = 'this replica has not caught up since it started'
   /** The latest agreement of a majority that this state has passed through. */
   agreedAt = 0
+  /** Up to here, this state is more than a replay: the replica had it before its restart, or saw it come about. */
+  witnessedAt = 0
+  #firstRoundAt: number | undefined
   /** Rounds before this point are void, since the state was replaced there. */
   #replacedAt = 0
   #saved: readonly SavedHash[]
@@ -96,9 +101,9 @@ export class DivergenceDetector {
     this.#expected = options.saved
   }
 
-  /** Whether the replay has contradicted this replica's past. */
-  get abstains(): boolean {
-    return this.#contradicted.length > 0
+  /** Where the replay has contradicted this replica's past, or 0. */
+  get contradictedAt(): number {
+    return this.#contradicted.at(-1)?.commandsRun ?? 0
   }
 
   /** The commands up to here need no further comparison. */
@@ -111,12 +116,12 @@ export class DivergenceDetector {
     return this.#expected.length > 0 && this.#expected.some(isAt(commandsRun))
   }
 
-  replayed(commandsRun: number, { hash, legacyHash }: StateSummary): void {
+  replayed(commandsRun: number, { hash, hashV1 }: StateSummary): void {
     for (const saved of this.#expected.filter(isAt(commandsRun))) {
       this.#expected = this.#expected.filter((other) => other !== saved)
-      if (saved.hash !== (saved.kind === 'legacy' ? legacyHash : hash))
+      if (saved.hash !== (saved.kind === 'v1' ? hashV1 : hash))
         this.#contradicted = [...this.#contradicted, saved]
-      else if (saved.kind === 'agreed') this.agreedAt = Math.max(this.agreedAt, commandsRun)
+      else this.#witness(commandsRun, saved.kind === 'agreed')
     }
   }
 
@@ -133,6 +138,7 @@ export class DivergenceDetector {
   replaced(commandsRun: number): void {
     this.forgetBefore(commandsRun)
     this.#replacedAt = commandsRun
+    this.#witness(commandsRun, false)
   }
 
   endDispute(): void {
@@ -150,20 +156,25 @@ export class DivergenceDetector {
    */
   judge(round: HashRound, nowMs: number, maxWaitMs: number): RoundVerdict {
     if (round.commandsRun < this.#replacedAt) return 'settled'
-    const { hasMajority, isOutvoted, different } = this.#tally(round)
+    this.#firstRoundAt ??= round.commandsRun
+    const { hasMajority, isOutvoted, different, doubting } = this.#tally(round)
     if (hasMajority) return this.#agree(round)
     if (isOutvoted) return this.#differ(round, different)
-    // A peer that abstains outvotes nobody. But it may be the leader, which computes the results that callers get here.
+    // A peer whose replay differs outvotes nobody. But it may be the leader, which computes the results that callers get here.
     const dissenting = round.votes.filter((vote) => vote.isVoter && !isSameState(round.own, vote))
     this.#incompleteSinceMs ??= nowMs
     if (round.isIncomplete && nowMs < this.#incompleteSinceMs + maxWaitMs) {
-      if (dissenting.length > 0 && !this.#options.onlyWarns)
+      if (dissenting.length + doubting.length > 0 && !this.#options.onlyWarns)
         this.objection ??= 'the replicas are comparing their states'
       return 'waiting'
     }
+    const isReplaySound = this.contradictedAt === 0 && doubting.length === 0
+    if (isReplaySound && round.commandsRun > this.#firstRoundAt)
+      this.#witness(round.commandsRun, false)
     // Without this, replicas that restart with a corrected command would agree on a state that none of them ever had.
-    if (!this.abstains) this.#save(round.commandsRun, round.own, 'own')
-    if (this.abstains || dissenting.length > 0) this.#dispute(round, dissenting)
+    if (isReplaySound) this.#save(round.commandsRun, round.own, 'own')
+    if (!isReplaySound || dissenting.length > 0)
+      this.#dispute(this.#causeOfDispute(round, dissenting, doubting))
     // A dispute does not end because the other side is down.
     else if (this.agreement !== 'no majority') this.#conclude('unchecked')
     return 'open'
@@ -185,17 +196,27 @@ export class DivergenceDetector {
   }
 
   #tally({ own, isVoter, voters, votes }: HashRound) {
-    const counted = votes.filter((vote) => vote.isVoter && !vote.abstains)
+    const counted = votes.filter((vote) => vote.isVoter && vote.contradictedAt === 0)
     const same = counted.filter((vote) => isSameState(own, vote))
     const different = counted.filter((vote) => !isSameState(own, vote))
     // A replay may differ on the way, and still end in the right state. Only a peer that was there can confirm that.
-    const isVouchedFor = this.#contradicted.every(({ kind, commandsRun }) =>
-      same.some(({ agreedAt }) => kind !== 'agreed' || agreedAt >= commandsRun),
+    const isConfirmed = this.#contradicted.every(({ kind, commandsRun }) =>
+      same.some((vote) => (kind === 'agreed' ? vote.agreedAt : vote.witnessedAt) >= commandsRun),
+    )
+    // A replica that was down has no hash of the commands that it missed. A peer with the same state may have one.
+    const witnessedAt = maxOf(
+      same.map((vote) => vote.witnessedAt),
+      this.witnessedAt,
+    )
+    const doubting = votes.filter(
+      (vote) => vote.contradictedAt > witnessedAt && isSameState(own, vote),
     )
     const isMajority = (count: number) => 2 * count > voters
     return {
       different,
-      hasMajority: isVouchedFor && isMajority(same.length + Number(isVoter)),
+      doubting,
+      hasMajority:
+        isConfirmed && doubting.length === 0 && isMajority(same.length + Number(isVoter)),
       isOutvoted: different.some((one) =>
         isMajority(different.filter((other) => isSameState(one, other)).length),
       ),
@@ -213,7 +234,7 @@ export class DivergenceDetector {
     for (const old of [...this.#agreements.keys()].slice(0, -keptRounds))
       this.#agreements.delete(old)
     this.#reviewVotes()
-    this.agreedAt = commandsRun
+    this.#witness(commandsRun, true)
     this.#contradicted = []
     this.#save(commandsRun, own, 'agreed')
     // What is not plain data was left out of the hash.
@@ -225,7 +246,7 @@ export class DivergenceDetector {
     const remedy =
       round.commandsRun === 0
         ? 'Give all replicas the same initial state, and set what differs between hosts with a command'
-        : 'If its release has changed a command, go back to the earlier one. Otherwise call keepThisState() on one of those, and start this replica again'
+        : `${goBack}. Otherwise call keepThisState() on ${different[0]?.member}, and start this replica again`
     const message = `${this.#difference(round, different)}. ${remedy}`
     if (!this.#options.onlyWarns) {
       this.#conclude('differs', message)
@@ -236,14 +257,22 @@ export class DivergenceDetector {
     return 'settled'
   }
 
-  #dispute(round: HashRound, different: readonly HashVote[]): void {
-    const [replay] = this.#contradicted
-    const cause = replay
-      ? `this replica's replay of ${this.#options.describe(0, replay.commandsRun)} gives another state than before it started. If its release has changed a command, go back to the earlier one`
-      : `${this.#difference(round, different)}, and no majority agrees. Start any replica that is down, with its old release`
+  #dispute(cause: string): void {
     const message = `${cause}. Otherwise call keepThisState() on the replica whose state is right, before you restart it`
     if (this.agreement !== 'no majority') this.#warn(message)
     this.#conclude('no majority', this.#options.onlyWarns ? undefined : message)
+  }
+
+  #causeOfDispute(
+    round: HashRound,
+    dissenting: readonly HashVote[],
+    [doubting]: readonly HashVote[],
+  ): string {
+    if (this.contradictedAt > 0)
+      return `this replica's replay of ${this.#options.describe(0, this.contradictedAt)} gives another state than before it started. ${goBack}`
+    if (doubting)
+      return `this replica's replay gives the same state as that of ${doubting.member}, which had another state before it started. ${goBack}`
+    return `${this.#difference(round, dissenting)}, and no majority agrees. Start any replica that is down, with its old release`
   }
 
   #difference({ commandsRun, own }: HashRound, different: readonly HashVote[]): string {
@@ -289,7 +318,7 @@ export class DivergenceDetector {
 
   /** Keeps the latest agreement, and the latest hash if that is a later one. */
   #save(commandsRun: number, { hash }: StateSummary, kind: 'agreed' | 'own'): void {
-    // Until a command has run, a release may change the initial state.
+    // Until a command has run, there is no history that a restart could rewrite.
     if (commandsRun === 0) return
     const isKnown = (saved: SavedHash) =>
       saved.commandsRun === commandsRun &&
@@ -301,6 +330,11 @@ export class DivergenceDetector {
     )
     this.#saved = [...earlier, { commandsRun, hash, kind }]
     this.#options.save(this.#saved)
+  }
+
+  #witness(commandsRun: number, isAgreed: boolean): void {
+    this.witnessedAt = Math.max(this.witnessedAt, commandsRun)
+    if (isAgreed) this.agreedAt = Math.max(this.agreedAt, commandsRun)
   }
 
   #conclude(agreement: AgreementStatus, objection?: string): void {
@@ -316,10 +350,10 @@ export class DivergenceDetector {
 
 const isAt = (commandsRun: number) => (saved: SavedHash) => saved.commandsRun === commandsRun
 
-type Hashes = Pick<HashVote, 'hash' | 'legacyHash'>
+type Hashes = Pick<HashVote, 'hash' | 'hashV1'>
 
 function isSameState(one: Hashes, other: Hashes): boolean {
   return one.hash === undefined || other.hash === undefined
-    ? one.legacyHash === other.legacyHash
+    ? one.hashV1 === other.hashV1
     : one.hash === other.hash
 }

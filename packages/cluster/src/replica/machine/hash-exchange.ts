@@ -8,11 +8,12 @@ import {
   option,
   struct,
 } from '@quorate/core/model'
+import { isUnknownCall } from '../../network/peer-calls.ts'
 import { type MemberView, membersOf } from '../status.ts'
 import type { StateSummary } from '../values/hash.ts'
 import type { DivergenceDetector, HashRound, HashVote } from './divergence-detector.ts'
 import type { MachineParts } from './machine-parts.ts'
-import { isUnknownCall, type Rollout } from './rollout.ts'
+import type { Rollout } from './rollout.ts'
 import type { StateHash, StateHashes } from './state-hashes.ts'
 
 // The messages with which replicas compare their states.
@@ -24,10 +25,11 @@ const Vote = struct({
   /** 0 for a replica without a machine. */
   version: natural,
   hash: natural,
-  legacyHash: option(natural),
+  hashV1: option(natural),
   keyOrder: natural,
-  abstains: bool,
+  contradictedAt: natural,
   agreedAt: natural,
+  witnessedAt: natural,
 })
 type Vote = Infer<typeof Vote>
 /**
@@ -38,9 +40,9 @@ const Question = struct({ from: natural, to: natural, vote: Vote })
 const Answer = struct({ vote: option(Vote), outcomes: option(natural) })
 
 /** All that release 0.5 knows. Without `wantsState`, it is also the way to compare only the outcomes. */
-const legacyMethod = 'machine.hashes'
-const LegacyQuestion = struct({ from: natural, to: natural, wantsState: bool })
-const LegacyAnswer = struct({
+const methodV1 = 'machine.hashes'
+const QuestionV1 = struct({ from: natural, to: natural, wantsState: bool })
+const AnswerV1 = struct({
   isBehind: bool,
   abstains: bool,
   state: option(natural),
@@ -71,15 +73,15 @@ export class HashExchange {
     calls.serve(method, async (body, from) =>
       encode(Answer, await this.#answer(decode(Question, body), from)),
     )
-    calls.serve(legacyMethod, async (body) =>
-      encode(LegacyAnswer, await this.#answerLegacy(decode(LegacyQuestion, body))),
+    calls.serve(methodV1, async (body) =>
+      encode(AnswerV1, await this.#answerV1(decode(QuestionV1, body))),
     )
   }
 
   /** Whether a peer has other outcomes for these commands. It costs no hash of the state. */
   async outcomesDiffer(span: Span): Promise<boolean> {
     const answers = await Promise.all(
-      this.#peers().map((peer) => this.#askLegacy(peer, span, false).catch(() => undefined)),
+      this.#peers().map((peer) => this.#askV1(peer, span, false).catch(() => undefined)),
     )
     return answers.some((answer) => this.#hasOtherOutcomes(answer?.outcomes, span))
   }
@@ -126,25 +128,30 @@ export class HashExchange {
       return voteOf(peer, question.to, vote, this.#hasOtherOutcomes(outcomes, question))
     } catch (error) {
       if (!isUnknownCall(error)) throw error
-      return await this.#askLegacyPeer(peer, question)
+      return await this.#askForVoteV1(peer, question)
     }
   }
 
-  async #askLegacyPeer(peer: MemberView, question: Infer<typeof Question>): Promise<PeerAnswer> {
+  async #askForVoteV1(peer: MemberView, question: Infer<typeof Question>): Promise<PeerAnswer> {
     const { to, vote } = question
     if (!isComparable(to, this.#parts.rollout.newestVersionOf(peer.node), vote.version))
       return 'no vote'
-    const { state, abstains, outcomes } = await this.#askLegacy(peer, question, true)
+    const { state, abstains, outcomes } = await this.#askV1(peer, question, true)
     // It gives no hash of a state that is not plain data, so there is nothing to wait for.
-    if (state === undefined) return vote.legacyHash === undefined ? 'no vote' : 'not yet'
-    const legacyVote = { legacyHash: state, abstains, agreedAt: to }
-    return voteOf(peer, to, legacyVote, this.#hasOtherOutcomes(outcomes, question))
+    if (state === undefined) return vote.hashV1 === undefined ? 'no vote' : 'not yet'
+    const voteV1 = {
+      hashV1: state,
+      contradictedAt: abstains ? to : 0,
+      agreedAt: to,
+      witnessedAt: to,
+    }
+    return voteOf(peer, to, voteV1, this.#hasOtherOutcomes(outcomes, question))
   }
 
-  async #askLegacy(peer: MemberView, { from, to }: Span, wantsState: boolean) {
-    const body = encode(LegacyQuestion, { from, to, wantsState })
+  async #askV1(peer: MemberView, { from, to }: Span, wantsState: boolean) {
+    const body = encode(QuestionV1, { from, to, wantsState })
     const { calls } = this.#parts.node.transport
-    return decode(LegacyAnswer, await calls.call(peer.node, legacyMethod, body, timeoutMs))
+    return decode(AnswerV1, await calls.call(peer.node, methodV1, body, timeoutMs))
   }
 
   async #answer(
@@ -160,13 +167,13 @@ export class HashExchange {
     return { vote: own, outcomes }
   }
 
-  async #answerLegacy(question: Infer<typeof LegacyQuestion>): Promise<Infer<typeof LegacyAnswer>> {
+  async #answerV1(question: Infer<typeof QuestionV1>): Promise<Infer<typeof AnswerV1>> {
     const { from, to, wantsState } = question
     const { commandsRun, history } = this.#parts.machine
     const outcomes = history.hashOf(from, to)
     const own = wantsState ? await this.#voteAt(to) : undefined
-    const abstains = own?.abstains ?? false
-    return { isBehind: commandsRun < to, abstains, state: own?.legacyHash, outcomes }
+    const abstains = own !== undefined && own.contradictedAt > 0
+    return { isBehind: commandsRun < to, abstains, state: own?.hashV1, outcomes }
   }
 
   async #voteAt(commandsRun: number): Promise<Vote | undefined> {
@@ -177,10 +184,10 @@ export class HashExchange {
     return this.#voteOn(hash, summary)
   }
 
-  #voteOn({ version }: StateHash, { hash, legacyHash, keyOrder }: StateSummary): Vote {
-    const { abstains, agreedAt } = this.#parts.detector
+  #voteOn({ version }: StateHash, { hash, hashV1, keyOrder }: StateSummary): Vote {
+    const { contradictedAt, agreedAt, witnessedAt } = this.#parts.detector
     const number = version.commands.size === 0 ? 0 : version.number
-    return { version: number, hash, legacyHash, keyOrder, abstains, agreedAt }
+    return { version: number, hash, hashV1, keyOrder, contradictedAt, agreedAt, witnessedAt }
   }
 
   #hasOtherOutcomes(outcomes: number | undefined, { from, to }: Span): boolean {
@@ -207,7 +214,7 @@ function isComparable(commandsRun: number, one?: number, other?: number): boolea
 function voteOf(
   { address, isLearner }: MemberView,
   commandsRun: number,
-  vote: Pick<HashVote, 'hash' | 'legacyHash' | 'keyOrder' | 'abstains' | 'agreedAt'>,
+  vote: Omit<HashVote, 'member' | 'isVoter' | 'commandsRun' | 'hasOtherOutcomes'>,
   hasOtherOutcomes: boolean,
 ): HashVote {
   return { ...vote, member: address, isVoter: !isLearner, commandsRun, hasOtherOutcomes }

@@ -160,6 +160,20 @@ describe('replicas that differ', () => {
     expect(await (await start(2)).read(itemsOf)).toEqual(Array(30).fill(1))
   })
 
+  test('one that was down does not serve a history that a changed command has rewritten', async () => {
+    const { start, startThree } = await prepareReplicas(3, list)
+    const [a, b, c] = await startThree()
+    await c.close()
+    await a.run.push(1)
+    await b.ready()
+    await closeAll([a, b])
+    const machine = listWith((given) => -given)
+    const changed = await Promise.all([0, 1, 2].map((index) => start(index, { machine })))
+    for (const one of changed) await poll(() => one.status().machine?.agreement).toBe('no majority')
+    await closeAll(changed)
+    for (const one of await startThree()) expect(await one.read(itemsOf)).toEqual([1])
+  })
+
   test('a replay with a changed command is refused, even on a single replica and after keepThisState', async () => {
     const { start } = await prepareReplicas(1, list)
     const first = await start(0)

@@ -231,7 +231,7 @@ export class MachineCoordinator implements StoreCoordinator {
   async #tick(): Promise<void> {
     const { machine, rollout } = this
     void rollout.refresh()
-    this.clock.sampleIfDue()
+    void this.clock.sampleIfDue()
     if (machine.commandsRun === 0) await rollout.answers
     machine.assumeFirst(rollout.runningVersion)
     await this.rounds.advance()

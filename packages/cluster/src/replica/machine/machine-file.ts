@@ -63,7 +63,8 @@ export class MachineFile {
 
   get savedHashes(): SavedHash[] {
     const { agreed, hashes = [] } = this.#content
-    return agreed ? [...hashes, { ...agreed, kind: 'legacy' }] : [...hashes]
+    // A hash of the initial state would keep a later release from adding a machine.
+    return agreed?.commandsRun ? [...hashes, { ...agreed, kind: 'v1' }] : [...hashes]
   }
 
   saveHashes(hashes: readonly SavedHash[]): void {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { checkShape } from '@quorate/core/base/json-shape'
 import { maxOf } from '@quorate/core/base/long-lists'
 import type { NodeId } from '@quorate/core/model'
+import { isUnknownCall } from '../../network/peer-calls.ts'
 import { type MemberView, membersOf } from '../status.ts'
 import type { ClusterClock } from './cluster-clock.ts'
 import { CommandContext, newSeed } from './current-command.ts'
@@ -15,11 +16,6 @@ const maxWaitMs = 500
 const retryMigrationMs = 5_000
 /** Commands wait during a trial of the migration, so trials take at most a twentieth of the time. */
 const retryPauseFactor = 20
-
-/** Whether a peer has refused a call because it runs an earlier release. */
-export function isUnknownCall(error: unknown): boolean {
-  return (error as Error).message.includes('does not know this call')
-}
 
 /** Knows which commands and versions the members have. It keeps out of the log what one of them could not apply. */
 export class Rollout {

@@ -69,12 +69,12 @@ export class StateHashes {
 
   *#summarizing(state: object, version: number): Generator<void, StateSummary> {
     const summary = yield* summarizing(state)
-    const { hash, legacyHash, sizeBytes } = summary
+    const { hash, hashV1, sizeBytes } = summary
     this.sizeBytes = sizeBytes
     return {
       ...summary,
       hash: mix(version, hash) >>> 0,
-      legacyHash: legacyHash === undefined ? undefined : mix(version, legacyHash) >>> 0,
+      hashV1: hashV1 === undefined ? undefined : mix(version, hashV1) >>> 0,
     }
   }
 }

@@ -38,15 +38,20 @@ export function translate(
 export function entryOf(
   { name, operands, isConverted }: TranslatedCall,
   running: Version,
-  newest: Version,
+  versions: readonly Version[],
   { timeMs, seed }: Required<Stamp>,
 ): Entry {
-  const version = (isConverted ? running : newest).number
+  const version = (isConverted ? running : (versions.at(-1) as Version)).number
   const entry = { name, arguments: operands, version, timeMs, seed }
   const first = running.number
   if (first === 1) return entry
-  const isNew = (running.untilSwitch.get(name) ?? 'same arguments') !== 'same arguments'
-  return isNew ? { ...entry, first, minVersion: first } : { ...entry, first }
+  // Another caller's first command may begin the machine with an earlier version.
+  const isSameEarlier = versions.every(
+    ({ number, commands, untilSwitch }) =>
+      number > first ||
+      (commands.has(name) && (untilSwitch.get(name) ?? 'same arguments') === 'same arguments'),
+  )
+  return isSameEarlier ? { ...entry, first } : { ...entry, first, minVersion: first }
 }
 
 const unchanged = (result: unknown) => result

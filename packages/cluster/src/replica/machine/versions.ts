@@ -138,7 +138,7 @@ export function* migrating(
   context: CommandContext,
 ): Generator<void, object> {
   const copy = yield* copyingLeniently(state)
-  // The second copy parts it from any object that the program keeps.
+  // Copy again, so that the new state shares no object with the program.
   return yield* copying(runMigration(copy, to, context), 'the migrated state')
 }
 

@@ -19,7 +19,7 @@ function team(): object {
   return { first: members[0], state }
 }
 
-test.each<[string, unknown, legacyHash: number, hash: number]>([
+test.each<[string, unknown, hashV1: number, hash: number]>([
   [
     'simple values',
     {
@@ -55,8 +55,8 @@ test.each<[string, unknown, legacyHash: number, hash: number]>([
     2538916087,
     2555868650,
   ],
-])('the hashes of %s are the same in every release', (_, state, legacyHash, hash) => {
-  expect(summaryOf(state)).toMatchObject({ legacyHash, hash })
+])('the hashes of %s are the same in every release', (_, state, hashV1, hash) => {
+  expect(summaryOf(state)).toMatchObject({ hashV1, hash })
 })
 
 /** Objects that refer to each other by their index. The first is the root. */
@@ -267,7 +267,7 @@ describe('a state that is not plain data', () => {
   test('is hashed with a placeholder, and its first such value is named', () => {
     const summary = summaryOf({ a: [new Error()], b: () => 1, count: 1 })
     expect(summary.notPlain).toMatch(/^state.a\[0\] is not plain data: an instance of Error/)
-    expect(summary.legacyHash).toBeUndefined()
+    expect(summary.hashV1).toBeUndefined()
     expect(hashOf({ a: [Symbol()], b: new WeakMap(), count: 1 })).toBe(summary.hash)
     expect(hashOf({ a: [Symbol()], b: new WeakMap(), count: 2 })).not.toBe(summary.hash)
     expect(hashOf({ a: [{}], b: {}, count: 1 })).not.toBe(summary.hash)

@@ -19,8 +19,8 @@ import { type Visitor, Walk } from './walk.ts'
 export interface StateSummary {
   /** Equal states share it, on every version of Node.js. Whatever is not plain data counts as one placeholder. */
   readonly hash: number
-  /** The hash that release 0.5 computes; undefined if the state is not plain data. */
-  readonly legacyHash: number | undefined
+  /** The first version of the hash, which release 0.5 computes; undefined if the state is not plain data. */
+  readonly hashV1: number | undefined
   /** Differs between equal states whose objects have their properties in another order. */
   readonly keyOrder: number
   /** About the size of the state in a snapshot. */
@@ -51,7 +51,7 @@ interface Frame {
   readonly id: number | undefined
   readonly startBytes: number
   hash: number
-  legacyHash: number
+  hashV1: number
   keyOrder: number
   reachesCycle: boolean
 }
@@ -82,14 +82,14 @@ class Hasher implements Visitor {
   #notPlain: string | undefined
   #isSubstituteNext = false
   readonly #open: Frame[] = []
-  #root = { hash: 0, legacyHash: 0, keyOrder: 0 }
+  #root = { hash: 0, hashV1: 0, keyOrder: 0 }
   readonly #size = new SizeEstimate()
   readonly #graph = new CyclicGraph()
   readonly #ids = new Numbering<object>()
   // These are by id. An object for each would be more work for the garbage collector.
   readonly #depths: number[] = []
   readonly #hashes: number[] = []
-  readonly #legacyHashes: number[] = []
+  readonly #hashesV1: number[] = []
   readonly #keyOrders: number[] = []
 
   primitive(value: unknown): Steps | undefined {
@@ -141,7 +141,7 @@ class Hasher implements Visitor {
       id: isRemembered ? this.#remember(object) : undefined,
       startBytes: this.#size.bytes,
       hash,
-      legacyHash: hash,
+      hashV1: hash,
       keyOrder: 0,
       reachesCycle: false,
     }
@@ -160,14 +160,14 @@ class Hasher implements Visitor {
   #remember(object: object): number {
     this.#depths.push(this.#open.length)
     this.#hashes.push(0)
-    this.#legacyHashes.push(0)
+    this.#hashesV1.push(0)
     this.#keyOrders.push(0)
     return this.#ids.add(object)
   }
 
   close(parts: Parts): void {
     const frame = this.#open.pop() as Frame
-    const { id, legacyHash, reachesCycle } = frame
+    const { id, hashV1, reachesCycle } = frame
     const text = comparableTextOf(parts)
     const hash =
       text === undefined ? frame.hash : hashOfText(text, seeds.firstKind + kindIndexes[parts.kind])
@@ -175,11 +175,11 @@ class Hasher implements Visitor {
     const keyOrder = mix(frame.keyOrder, hash)
     if (id === undefined) {
       this.#size.leaf(parts.object, mixFully(hash, 0), frame.startBytes)
-      this.#add(hash, legacyHash, keyOrder)
+      this.#add(hash, hashV1, keyOrder)
       return
     }
     this.#hashes[id] = hash
-    this.#legacyHashes[id] = legacyHash
+    this.#hashesV1[id] = hashV1
     this.#keyOrders[id] = keyOrder
     this.#depths[id] = reachesCycle ? closedAndReachesCycle : closed
     if (reachesCycle) this.#graph.vertices.push(id)
@@ -192,7 +192,7 @@ class Hasher implements Visitor {
     const keyOrder = isCyclic ? yield* this.#graph.hashing(this.#keyOrders) : this.#root.keyOrder
     return {
       hash: hash >>> 0,
-      legacyHash: this.#notPlain ? undefined : this.#root.legacyHash >>> 0,
+      hashV1: this.#notPlain ? undefined : this.#root.hashV1 >>> 0,
       keyOrder: keyOrder >>> 0,
       sizeBytes: Math.max(0, this.#size.bytes),
       notPlain: this.#notPlain,
@@ -201,13 +201,13 @@ class Hasher implements Visitor {
 
   #addObject(id: number): void {
     const depth = this.#depths[id] as number
-    const legacyHash =
-      depth < 0 ? (this.#legacyHashes[id] as number) : mix(seeds.cycle, this.#open.length - depth)
+    const hashV1 =
+      depth < 0 ? (this.#hashesV1[id] as number) : mix(seeds.cycle, this.#open.length - depth)
     if (depth === closed) {
-      this.#add(this.#hashes[id] as number, legacyHash, this.#keyOrders[id] as number)
+      this.#add(this.#hashes[id] as number, hashV1, this.#keyOrders[id] as number)
       return
     }
-    const label = this.#add(seeds.cycle, legacyHash, 0)
+    const label = this.#add(seeds.cycle, hashV1, 0)
     const top = this.#open.at(-1)
     if (!top) return
     top.reachesCycle = true
@@ -215,31 +215,31 @@ class Hasher implements Visitor {
   }
 
   /** Adds an item to the innermost open object. @returns the hash of the item's key, or its index */
-  #add(hash: number, legacyHash: number, keyOrder: number): number {
+  #add(hash: number, hashV1: number, keyOrder: number): number {
     const top = this.#open.at(-1)
     if (!top) {
-      this.#root = { hash, legacyHash, keyOrder }
+      this.#root = { hash, hashV1, keyOrder }
       return 0
     }
     const { keys, next } = top.parts
     if (!keys) {
       top.hash = mix(top.hash, hash)
-      top.legacyHash = mix(top.legacyHash, legacyHash)
+      top.hashV1 = mix(top.hashV1, hashV1)
       top.keyOrder = mix(top.keyOrder, keyOrder)
       return next - 1
     }
     const key = keys[next - 1] as string
     let label = mix(seeds.key, key.length)
-    let legacyTerm = mix(mix(seeds.key, legacyHash), key.length)
+    let termV1 = mix(mix(seeds.key, hashV1), key.length)
     // This is `hashOfText` for both, in one pass.
     for (let i = 0; i < key.length; i += 1) {
       const unit = key.charCodeAt(i)
       label = mix(label, unit)
-      legacyTerm = mix(legacyTerm, unit)
+      termV1 = mix(termV1, unit)
     }
     // A sum does not depend on the order of the properties.
     top.hash = (top.hash + mixFully(label, hash)) | 0
-    top.legacyHash = (top.legacyHash + legacyTerm) | 0
+    top.hashV1 = (top.hashV1 + termV1) | 0
     top.keyOrder = mix(mix(top.keyOrder, label), keyOrder)
     return label
   }
@@ -261,15 +261,15 @@ function* hashingBytes(frame: Frame, bytes: Uint8Array): Steps {
   const { object, kind } = frame.parts
   const floats = kind.startsWith('Float') ? (object as Float64Array) : undefined
   let checksum = 0
-  let legacyChecksum = 0
+  let checksumV1 = 0
   for (let start = 0; start < bytes.length; start += bytesPerStep) {
     if (start > 0) yield
     const piece = bytes.subarray(start, start + bytesPerStep)
-    legacyChecksum = crc32(piece, legacyChecksum)
-    checksum = floats ? crc32(withOneNaN(piece, floats, start), checksum) : legacyChecksum
+    checksumV1 = crc32(piece, checksumV1)
+    checksum = floats ? crc32(withOneNaN(piece, floats, start), checksum) : checksumV1
   }
   frame.hash = mix(frame.hash, checksum)
-  frame.legacyHash = mix(frame.legacyHash, legacyChecksum)
+  frame.hashV1 = mix(frame.hashV1, checksumV1)
 }
 
 /** The bytes of `floats` from `start` on, with all bits set in each NaN. */

@@ -4,7 +4,13 @@ import { deriveFrom } from './read-only.ts'
 function stateOf(count: number) {
   const owner = { name: 'a' }
   const records = new Map(Array.from({ length: count }, (_, id) => [id, { id }]))
-  return { owner, roles: new Map([[owner, 'admin']]), records, note: 'old' }
+  return {
+    owner,
+    roles: new Map([[owner, 'admin']]),
+    records,
+    shop: { prices: Uint8Array.of(1) },
+    note: 'old',
+  }
 }
 type State = ReturnType<typeof stateOf>
 const derive = (state: State, change: (state: State) => object) =>
@@ -25,6 +31,7 @@ test.each<[string, (state: State) => object]>([
 test.each<[string, (state: State) => object]>([
   ['reads too much', (state) => ({ records: [...state.records] })],
   ['changes a part', (state) => ({ ...state, owner: Object.assign(state.owner, { name: 'b' }) })],
+  ['changes a typed array', (state) => ({ ...state, prices: state.shop.prices.fill(2) })],
   ['clones', (state) => structuredClone(state)],
   [
     'catches the refusal',

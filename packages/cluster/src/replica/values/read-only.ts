@@ -1,4 +1,4 @@
-import { types } from 'node:util'
+import { isDeepStrictEqual, types } from 'node:util'
 import { withoutPauses } from '@quorate/core/machines'
 import { BadRequestError } from '../../client/client-errors.ts'
 import { copying } from './decode.ts'
@@ -47,7 +47,9 @@ export function deriveFrom(
     const isRecord = Object.prototype.toString.call(state) === '[object Object]'
     const derived = views.withoutViews(derive(isRecord ? { ...view } : view), new Map())
     // The function may have caught the error.
-    return views.wasChanged || views.readsLeft < 0 ? undefined : (derived as object)
+    return views.wasChanged || views.readsLeft < 0 || views.hasChangedCopy()
+      ? undefined
+      : (derived as object)
   } catch {
     return undefined
   }
@@ -124,6 +126,13 @@ class ReadOnlyViews {
       ))
         Object.defineProperty(copy, key, { ...flags, value: real(item) })
     return copy
+  }
+
+  /** Whether the copy of a Date or a Buffer no longer equals its object. */
+  hasChangedCopy(): boolean {
+    for (const [object, view] of this.#views)
+      if (!(types.isProxy(view) || isDeepStrictEqual(object, view))) return true
+    return false
   }
 
   #countRead(count = 1): void {

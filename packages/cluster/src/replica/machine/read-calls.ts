@@ -32,7 +32,7 @@ const maxSleepMs = 100
  * Runs readers. Until the cluster has switched to this release's version, a reader without a function for the old state
  * gets a preview of the migration. Reads then wait for it, and commands hardly do.
  */
-export class StateReads {
+export class ReadCalls {
   readonly #coordinator: MachineCoordinator
   /** By the version that they show. */
   readonly #previews = new Map<Version, Preview>()

@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest'
+import { encodeEntry, unpack } from './formats.ts'
+import { RunningMachine } from './running-machine.ts'
+import { entryOf, type TranslatedCall, translate } from './until-switch.ts'
+import { type Version, versionsOf } from './versions.ts'
+
+const echo = (_: object, amount: number) => amount
+const first = { state: {}, commands: { pay: echo, get: echo } }
+const second = {
+  version: 2,
+  previous: first,
+  migrate: () => ({}),
+  state: {},
+  commands: { ...first.commands, refund: echo },
+  untilSwitch: {
+    pay: { arguments: (cents: number) => [cents / 100], result: (units: number) => units * 100 },
+  },
+}
+const versions = versionsOf({
+  ...second,
+  version: 3,
+  previous: second,
+  commands: { ...second.commands, charge: echo },
+  untilSwitch: { charge: { command: 'pay', result: (cents: number) => `${cents} cents` } },
+})
+
+test('a call is converted through every version in between', () => {
+  const call = translate(versions.slice(1), 'charge', [250])
+  expect([call?.name, call?.operands, call?.resultOf(2.5)]).toEqual(['pay', [2.5], '250 cents'])
+})
+
+test.each([
+  ['get', 'result'],
+  ['pay', 'refused'],
+  ['refund', 'refused'],
+])('if another caller has begun with version 1, %s of version 3 gives: %s', (name, outcome) => {
+  const machine = new RunningMachine(versions)
+  const apply = (command: string, assumed: number) => {
+    const call = translate(versions.slice(assumed), command, [1]) as TranslatedCall
+    const entry = entryOf(call, versions[assumed - 1] as Version, versions, { timeMs: 0, seed: 0 })
+    return Object.keys(unpack(machine.apply(encodeEntry(entry))) as object)
+  }
+  expect([apply('get', 1), apply(name, 3)]).toEqual([['result'], [outcome]])
+})
