@@ -37,7 +37,7 @@ import {
 import { checkAddressAtPeer } from './own-address.ts'
 import { commitTimeoutMs, RaftMembership } from './raft-membership.ts'
 import { howToRejoin } from './remedies.ts'
-import { SoleMemberCheck } from './sole-member.ts'
+import { dialledWarning, SoleMemberCheck } from './sole-member.ts'
 import { StalledMembers } from './stalled-members.ts'
 import { warnOfUnmetVoters } from './unmet-voters-warning.ts'
 
@@ -88,6 +88,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   #isUpgraded = false
   #wasDialled = false
   #hasCheckedAddress = false
+  #hasWarnedOfOtherCluster = false
 
   constructor(parts: ClusterMembersParts) {
     const { options, identity, host, transport, evicted } = parts
@@ -234,9 +235,14 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     return this.#known.standingOf(node)
   }
 
-  dialled(cluster: string): void {
+  dialled(cluster: string, from?: NodeId): void {
     this.#wasDialled = true
     if (this.#firstElection?.isForbiddenBy(cluster)) this.#parts.evicted('address taken')
+    else if (!this.#hasWarnedOfOtherCluster) {
+      const warning = dialledWarning(this.#known.identity, from, this.#parts.options)
+      this.#hasWarnedOfOtherCluster = warning !== undefined
+      if (warning) this.#parts.warn(warning)
+    }
   }
 
   refusalOf(peer: NodeId, identity: Uint8Array, isOutgoing: boolean): string | undefined {

@@ -279,6 +279,16 @@ describe('a cluster of one whose options name other machines', () => {
     expect(refused.length).toBeGreaterThanOrEqual(2)
   })
 
+  test('warns if the members of another cluster dial it', async () => {
+    const { path, start, startThree, restore } = await prepare('createReplica')
+    await (await startThree())[2]?.stop()
+    await restore('restored')
+    const restored = await start(2, 'alone', { directory: path('restored') })
+    await expect
+      .poll(() => restored.warnings, pollOptions)
+      .toContainEqual(expect.stringContaining('a node of another cluster expects'))
+  })
+
   test('warns of a survivor of the old cluster, and stops once that cluster has a majority', async () => {
     const { path, start, startThree, restore } = await prepare('quorate node --listen')
     await Promise.all((await startThree()).map((node) => node.stop()))

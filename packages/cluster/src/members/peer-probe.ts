@@ -15,7 +15,7 @@ import { sendHandshake } from '../network/handshake-request.ts'
 /** A start waits this long for a machine that is down. */
 export const probeTimeoutMs = 1_000
 /** No member has this number. Peers of every release welcome an unknown node, since it may have joined recently. */
-const unknownNode = 1_000_000
+export const unknownNode = 1_000_000
 
 /**
  * Finds out which node runs at a peer address, from the first half of a handshake.

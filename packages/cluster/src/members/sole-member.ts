@@ -4,12 +4,13 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InitialCluster, type MemberIdentity } from '@quorate/core/members/member-identity'
 import { maxRedialMs } from '@quorate/core/members/redial-backoff'
+import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { activeEntries } from './member-table.ts'
 import { peerAddressOf } from './peer-addresses.ts'
-import { probePeer, probeTimeoutMs } from './peer-probe.ts'
+import { probePeer, probeTimeoutMs, unknownNode } from './peer-probe.ts'
 import { howToJoin } from './remedies.ts'
 
 /** A node that runs at an address in the flags. */
@@ -30,6 +31,19 @@ export function isSoleMember({ initialCluster, self, table }: MemberIdentity): b
 export async function checkBeforeStart(own: MemberIdentity, options: NodeOptions): Promise<void> {
   const [running] = await probeListed(own, options)
   if (running) throw secondClusterError(running, options)
+}
+
+/**
+ * A warning if a node that has never had a peer is dialled as a member. It does not stop, since the caller may be a
+ * survivor of the cluster that it replaces, and a greeting proves nothing.
+ */
+export function dialledWarning(
+  own: MemberIdentity,
+  from: NodeId | undefined,
+  options: NodeOptions,
+): string | undefined {
+  if (from === unknownNode || !isSoleMember(own) || own.table.entries.length > 1) return undefined
+  return `${options.directory} belongs to a cluster of one member, but a node of another cluster expects one of its own members at this address. If that cluster still serves, stop this node, and start it with an empty directory and ${howToJoin(options)}. Otherwise stop the nodes of that cluster`
 }
 
 /** Repeats the check while the node runs, since the listed nodes may start later, or may have been cut off. */

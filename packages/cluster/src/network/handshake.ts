@@ -94,7 +94,7 @@ export interface PeerAuthorizer {
   readonly isRestored?: boolean
   standingOf?(node: NodeId): PeerStanding
   /** Called when a node of the cluster with this name sends `hello`, whether or not it is then accepted. */
-  dialled?(cluster: string): void
+  dialled?(cluster: string, from: NodeId): void
   /**
    * Why the peer with this identity is refused; undefined if it is accepted.
    * @throws if the identity is malformed
@@ -121,7 +121,9 @@ export function refusalOf(hello: Hello, party: LocalNode, hasGate: boolean): str
     wanted('the magic', hello.magic, magic) ??
     versionRefusal(Math.min(hello.version, version)) ??
     clusterRefusal(hello, party) ??
-    wanted('the node dialled,', hello.to, party.self) ??
+    (hello.to === party.self
+      ? undefined
+      : `it is node ${party.self}, but node ${hello.to} was dialled`) ??
     ((hello.from >= party.nodes && !hasGate) || hello.from === party.self
       ? `node ${hello.from} is not a peer: there are nodes 0 to ${party.nodes - 1}`
       : undefined) ??

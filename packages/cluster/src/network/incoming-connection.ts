@@ -151,7 +151,7 @@ export class IncomingConnection {
 
   #onHello(hello: Hello): void {
     const { party, gate } = this.#options
-    if (hello.magic === magic) gate?.dialled?.(hello.cluster)
+    if (hello.magic === magic) gate?.dialled?.(hello.cluster, hello.from)
     const isUnknown = gate?.standingOf?.(hello.from) === 'unknown'
     // One end may be an emptied member, whose flags have an outdated node number or lack a restored cluster's name.
     // Only the identities can tell it so. These two mismatches are therefore refused after the proof.

@@ -107,7 +107,7 @@ test('nodes with the wrong protocol, cluster or id are refused with a reason', a
   })
   const cases = [
     [{ cluster: 'd' }, "cluster 'd' is not 'c'"],
-    [{ to: 1 }, "the node dialled, '1' is not '0'"],
+    [{ to: 1 }, 'it is node 0, but node 1 was dialled'],
     [{ from: 2 }, 'node 2 is not a peer: there are nodes 0 to 1'],
     [{ from: 0 }, 'node 0 is not a peer: there are nodes 0 to 1'],
     [{ version: 1 }, 'wire version 1 is not among 2 to 3: upgrade the older node'],

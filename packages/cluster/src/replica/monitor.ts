@@ -15,8 +15,7 @@ const repeatMs = 60_000
 /** A peer chooses the text of its refusals, so it could otherwise cause any number of warnings. */
 const maxCausesPerOutage = 3
 /** The reasons for which a handshake with a replica of another cluster fails. */
-const foreignPeer =
-  /another list of members|another cluster|the node dialled|is not a peer|cluster '/
+const foreignPeer = /another list of members|another cluster|dialled|is not a peer|cluster '/
 
 /** The time for which a peer has been unreachable, and the causes that were reported. */
 interface Outage {
