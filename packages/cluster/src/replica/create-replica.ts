@@ -1,12 +1,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Channel } from '../client/channel.ts'
-import { BadRequestError } from '../client/client-errors.ts'
 import { wholeNumber } from '../client/entries.ts'
 import { RetryingChannel } from '../client/retrying-channel.ts'
 import { ClusterNode } from '../node/cluster-node.ts'
 import { methods } from '../wire/etcd-api.ts'
 import { isolated, printWarning } from './events.ts'
 import { LocalRoute } from './local-route.ts'
+import { onlyWarnsOf } from './machine/hash-rounds.ts'
 import { MachineCoordinator } from './machine/machine-coordinator.ts'
 import { warningsAbout } from './machine/versions.ts'
 import type { Commands, Machine } from './machine.ts'
@@ -40,15 +40,14 @@ export async function createReplica<
 ): Promise<Replica<State, UserCommands, PreviousState>> {
   const {
     machine,
-    onDivergence = 'stop',
+    onDivergence,
     timeoutMs = 10_000,
     onFailure = crash,
     onEvent = printWarning,
     ...nodeOptions
   } = options
   wholeNumber('timeoutMs', timeoutMs, 1)
-  if (onDivergence !== 'stop' && onDivergence !== 'warn')
-    throw new BadRequestError("onDivergence must be 'stop' or 'warn'")
+  const onlyWarns = onlyWarnsOf(onDivergence)
   const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
   const report = isolated(onEvent)
   const monitor = new Monitor(report)
@@ -80,7 +79,7 @@ export async function createReplica<
     store,
     directory: member.directory,
     report,
-    onlyWarns: onDivergence === 'warn',
+    onlyWarns,
     timeoutMs,
     withFailure: failure.addTo,
   })

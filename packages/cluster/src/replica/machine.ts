@@ -24,29 +24,31 @@ export interface Machine<
   /** The version before this one. Its commands run until every replica has this version, and replay the old log. */
   readonly previous?: AnyMachine & { readonly state: PreviousState }
   /** Returns this version's state for a copy of the previous version's. Like a command, it must be deterministic. */
-  migrate?(previous: never): NoInfer<State>
+  migrate?(previous: NoInfer<PreviousState>): NoInfer<State>
   /**
    * For each command that has changed: how this release calls it until the cluster has switched to this version. The
    * old command takes the `'same arguments'`, or callers `'wait'` for the switch, or the call is converted.
    */
-  readonly untilSwitch?: NoInfer<{
-    readonly [Name in keyof UserCommands]?:
+  readonly untilSwitch?: {
+    // In a machine that is declared apart, TypeScript widens the two texts to `string`.
+    readonly [name: string]:
       | 'same arguments'
       | 'wait'
-      // In a machine that is declared apart, TypeScript widens these texts to `string`.
       | (string & Record<never, never>)
-      | OldCommand<Parameters<Runners<UserCommands>[Name]>>
-  }>
+      | OldCommand
+  }
 }
 
 /** How a call of a new command is converted to one of the previous version. */
-export interface OldCommand<Operands extends readonly unknown[]> {
+export interface OldCommand {
   /** The old command's name, if it had another. */
   readonly command?: string
   /** Returns the old command's arguments. */
-  arguments?(...operands: Operands): readonly unknown[]
+  // biome-ignore lint/suspicious/noExplicitAny: TypeScript infers no command's type while it infers the machine's.
+  arguments?(...operands: any[]): readonly unknown[]
   /** Returns the caller's result for that of the old command. */
-  result?(result: never): unknown
+  // biome-ignore lint/suspicious/noExplicitAny: as above.
+  result?(result: any): unknown
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: each version has a state of its own type.

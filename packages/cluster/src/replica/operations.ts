@@ -65,7 +65,7 @@ export class ReplicaOperations extends StoreWithMembers {
       throw new BadRequestError('backup needs the path of the file to write')
     const { store } = this.#node.clientSide.etcd as EtcdService
     const save = async () => {
-      await this.catchUp()
+      await this.catchUp('backup')
       const { revision } = store
       const snapshot = store.pieces()
       await this.confirmBackup()
@@ -94,10 +94,10 @@ export class ReplicaOperations extends StoreWithMembers {
   protected async confirmBackup(): Promise<void> {}
 
   /** Resolves once this replica has applied every write that was acknowledged before the call. */
-  protected async catchUp(): Promise<void> {
+  protected async catchUp(what: string): Promise<void> {
     // Any linearizable read does that.
     const request = rangeRequest.encode({ key: '\0', countOnly: true })
-    await this.channel.call({ method: methods.range, request, effect: 'read', what: 'catch up' })
+    await this.channel.call({ method: methods.range, request, effect: 'read', what })
   }
 
   #idOf(member: string): string {

@@ -8,6 +8,8 @@ import { recoveryRevisionBump } from '../node/stopped-node.ts'
 import { findSurvivor } from '../node/survivor.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { readReplicaBackup } from './backup.ts'
+import { DivergedError, onlyWarnsOf } from './machine/hash-rounds.ts'
+import { watchReplay } from './machine/offline-replay.ts'
 import type { Commands, Machine } from './machine.ts'
 import { MachineStore } from './machine-store.ts'
 
@@ -21,14 +23,17 @@ export interface RecoverReplicaOptions<State extends object, UserCommands extend
   readonly directory: string
   /** The machine that the replicas ran. */
   readonly machine?: Machine<State, UserCommands>
+  /** With `warn`, it also recovers a state that differs from the one that the survivor had (default: `stop`). */
+  readonly onDivergence?: 'stop' | 'warn'
 }
 
 /**
  * Makes a new cluster of one replica from a survivor, after a majority has been lost for good. Start it with
  * itself as the only member, and the others with `join`. Commands that never reached the survivor are lost.
- * The revision is raised, so that fencing tokens do not repeat.
+ * The revision is raised, so that fencing tokens do not repeat. The commands in the log run again, in this process.
  * @returns what is wrong with the survivors' directories, if one was left out or could only be read in part
- * @throws LogDamageError if nothing can be recovered or the survivors are of different clusters, RangeError if `directory` holds data
+ * @throws LogDamageError if nothing can be recovered or the survivors are of different clusters, RangeError if `directory` holds data,
+ * DivergedError if the commands give another state than the survivor had
  */
 export async function recoverReplica<
   State extends object = object,
@@ -37,15 +42,28 @@ export async function recoverReplica<
   options: RecoverReplicaOptions<State, UserCommands>,
 ): Promise<{ readonly damage: string | undefined }> {
   const { from, others = [], directory, machine } = options
+  const onlyWarns = onlyWarnsOf(options.onDivergence)
+  const replays = new Map<MachineStore<State>, () => string | undefined>()
   const isEmpty = (store: MachineStore<State>) => store.revision <= 1 && store.commandsRun === 0
   const { node, store, sessions, problems, warnings } = await findSurvivor([from, ...others], {
-    create: () => new MachineStore<State>(machine ?? { state: {} as State, commands: {} }),
+    create(survivor) {
+      const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
+      replays.set(store, watchReplay(store.machine, survivor))
+      return store
+    },
     isEmpty,
   })
-  const damage = [...problems, ...warnings].join('; ') || undefined
+  const changed = replays.get(store)?.()
+  const difference = `the replay of ${changed} gives another state than ${node.directory} had`
+  const damage =
+    [...problems, ...warnings, ...(changed ? [difference] : [])].join('; ') || undefined
   // A program may ignore the result, and would then go on with its initial state.
   if (isEmpty(store)) throw new LogDamageError(`nothing can be recovered: ${damage}`)
   const snapshot = snapshotOf(store)
+  if (changed && !onlyWarns)
+    throw new DivergedError(
+      `${difference}. Recover with the release, the environment, the time zone and the locale that the replica ran with. To accept the new state, pass onDivergence: 'warn'`,
+    )
   await seedDataDirectory({
     directory,
     protocol: node.protocol,

@@ -52,7 +52,7 @@ export class Replica<
   async ready(): Promise<void> {
     for (;;) {
       try {
-        return await this.catchUp()
+        return await this.catchUp('ready')
       } catch (error) {
         if (this.#closing || !(error instanceof RefusedError)) throw error
         await sleep(retryMs)
@@ -70,7 +70,7 @@ export class Replica<
     select: (state: Readonly<State>) => Result,
     options: ReaderOptions<PreviousState, Result> & { readonly stale?: boolean } = {},
   ): Promise<Result> {
-    await (options.stale ? this.#coordinator.permission('read') : this.catchUp())
+    await (options.stale ? this.#coordinator.permission('read') : this.catchUp('read'))
     return await this.#reads.select(select, options.previous)
   }
 
@@ -163,9 +163,9 @@ export class Replica<
     return this.#closing
   }
 
-  protected override async catchUp(): Promise<void> {
-    await super.catchUp()
-    await this.#coordinator.permission('read')
+  protected override async catchUp(what: string): Promise<void> {
+    await super.catchUp(what)
+    await this.#coordinator.permission(what)
   }
 
   protected override async confirmBackup(): Promise<void> {

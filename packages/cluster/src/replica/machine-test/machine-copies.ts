@@ -1,16 +1,15 @@
-import { withoutPauses } from '@quorate/core/machines'
 import { decodeAnswer } from '@quorate/core/machines/etcd'
 import { CommandContext, type Stamp } from '../machine/current-command.ts'
 import { type Entry, encodeEntry, type Outcome, unpack } from '../machine/formats.ts'
 import type { RunningMachine } from '../machine/running-machine.ts'
 import { entryOf, translate } from '../machine/until-switch.ts'
-import { migrating, type Version, versionsBetween } from '../machine/versions.ts'
+import { type Version, versionsBetween } from '../machine/versions.ts'
 import type { AnyMachine } from '../machine.ts'
 import { MachineStore } from '../machine-store.ts'
 import { copyOf } from '../values/read-only.ts'
 import { checkSame } from './compared-values.ts'
 import { type OtherHost, onHost } from './other-host.ts'
-import { checkAcrossSwitch } from './switch-check.ts'
+import { checkAcrossSwitch, migratedCopy } from './switch-check.ts'
 
 export type Step =
   | {
@@ -66,7 +65,7 @@ export class MachineCopies {
   newestState(): object {
     const { state, timeMs } = this.machine
     const migrated = (old: object, to: Version) =>
-      withoutPauses(migrating(old, to, new CommandContext(this.#latestStamp, timeMs)))
+      migratedCopy(old, to, new CommandContext(this.#latestStamp, timeMs))
     return this.later.length === 0 ? copyOf(state) : this.later.reduce(migrated, state)
   }
 
@@ -97,11 +96,10 @@ export class MachineCopies {
   }
 
   #take(step: Step): void {
-    const { version, commandsRun } = this.machine
+    const { commandsRun } = this.machine
     const [next] = this.later
     if (step.kind === 'run' && this.canRun(step.name)) this.#run(step)
-    else if (step.kind === 'migrate' && next && commandsRun > 0)
-      this.#apply({ kind: 'migrate', from: version.number, to: next.number, ...step.stamp })
+    else if (step.kind === 'migrate' && next && commandsRun > 0) this.#migrate(next, step.stamp)
     else if (step.kind === 'snapshot') [this.#snapshot, this.#log] = [this.#other.snapshot(), []]
     else if (step.kind === 'restart') this.#restart()
     checkSame('the replicas have different states', this.machine.state, this.#other.machine.state)
@@ -122,6 +120,13 @@ export class MachineCopies {
     const nextCall = translate(rest, name, copyOf(operands))
     if (next && state && nextCall && !this.#options.inexact.includes(name))
       checkAcrossSwitch({ running, next, state, call: nextCall, stamp })
+  }
+
+  #migrate(to: Version, stamp: Stamp): void {
+    const { version, state, timeMs } = this.machine
+    // As in a cluster, a trial comes first.
+    migratedCopy(state, to, new CommandContext(stamp, timeMs))
+    this.#apply({ kind: 'migrate', from: version.number, to: to.number, ...stamp })
   }
 
   #restart(): void {
@@ -146,7 +151,6 @@ export class MachineCopies {
         throw new Error(one.thrown)
       if (thrownByEngine.test(`${one.type}: ${one.thrown}`))
         throw new Error(`a command has a bug: ${one.type}: ${one.thrown}`)
-      if (entry.kind === 'migrate') throw new Error(`the migration fails: ${one.thrown}`)
     }
     if ('result' in one || 'result' in other)
       checkSame('the replicas have different results', one, other)

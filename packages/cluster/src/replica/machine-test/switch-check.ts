@@ -23,8 +23,7 @@ export function checkAcrossSwitch({ running, next, state, call, stamp }: EarlyCa
   const { name, operands } = call
   const isConverted = typeof next.untilSwitch.get(name) === 'object'
   if (!(isConverted || next.undeclaredChanges.includes(name))) return
-  const migrated = (old: object) =>
-    withoutPauses(migrating(old, next, new CommandContext(stamp, 0)))
+  const migrated = (old: object) => migratedCopy(old, next, new CommandContext(stamp, 0))
   const oldCall = translate([next], name, operands) as TranslatedCall
   const before = migrated(state)
   const early = outcomeOf(running, oldCall, state, stamp)
@@ -32,19 +31,29 @@ export function checkAcrossSwitch({ running, next, state, call, stamp }: EarlyCa
   const earlyAnswer = early.hasThrown ? 'an error' : show(oldCall.resultOf(early.result))
   const hasOtherAnswer =
     early.hasThrown !== late.hasThrown ||
-    !(early.hasThrown || isEqual(oldCall.resultOf(early.result), late.result))
+    !(early.hasThrown || !isConverted || isEqual(oldCall.resultOf(early.result), late.result))
   const difference =
     differenceIn('state', before, migrated(early.state), late.state) ??
-    (isConverted && hasOtherAnswer
+    (hasOtherAnswer
       ? `the caller gets ${earlyAnswer} instead of ${late.hasThrown ? 'an error' : show(late.result)}`
       : undefined)
   if (difference === undefined) return
   const remedy = isConverted
-    ? `Correct untilSwitch.${name}, or list '${name}' in the option 'inexact' if that is intended`
-    : `Say in untilSwitch.${name} how to convert the call, or that callers must 'wait'. If the difference is intended, say 'same arguments'`
+    ? `Either migrate or untilSwitch.${name} is wrong. If both are right, and the difference is intended, list '${name}' in the option 'inexact'`
+    : `Unless migrate is wrong, say in untilSwitch.${name} how to convert the call, or that callers must 'wait'. If the difference is intended, say 'same arguments'`
   throw new Error(
     `${name}(${operands.map(show).join(', ')}) does something else before the switch to version ${next.number} than after it: ${difference}. ${remedy}`,
   )
+}
+
+/** @throws Error that names the migration */
+export function migratedCopy(state: object, to: Version, context: CommandContext): object {
+  try {
+    return withoutPauses(migrating(state, to, context))
+  } catch (cause) {
+    const reason = (cause as Error)?.message
+    throw new Error(`the migration to version ${to.number} fails: ${reason}`, { cause })
+  }
 }
 
 function outcomeOf(version: Version, call: EarlyCall['call'], before: object, stamp: Stamp) {

@@ -76,15 +76,35 @@ describe('a command whose arguments change', () => {
   const toUnits = (cents: number) => [cents / 100]
 
   test.each([
-    [undefined, /state.cents becomes (\d+)00 instead of \1\. Say in untilSwitch.pay/],
+    [
+      undefined,
+      /state.cents becomes (\d+)00 instead of \1\. Unless migrate is wrong, say in untilSwitch.pay/,
+    ],
     [
       { arguments: (cents: number) => [cents * 100] },
-      /state.cents becomes .* Correct untilSwitch.pay/,
+      /state.cents becomes .* Either migrate or untilSwitch.pay/,
     ],
     [{ arguments: toUnits }, /the caller gets [\d.]+ instead of \d+/],
     [{ arguments: (cents: number) => cents / 100 }, /must return an array/],
   ])('is found with the rule %o', (rule, message) => {
     expect(stepsOf(() => testWith(rule))[0]).toMatch(message)
+  })
+
+  test('is found without a rule if the old command only refuses the new arguments', () => {
+    const refusing = (state: Queue, job: number) => {
+      if (job > 5) throw new Error('too large')
+      state.jobs.push(job)
+    }
+    const previous = queueWith(refusing)
+    const add = (state: Queue, job: number) => void state.jobs.push(job)
+    const machine = {
+      ...previous,
+      version: 2,
+      previous,
+      migrate: (old: Queue) => old,
+      commands: { ...previous.commands, add },
+    }
+    expect(() => testMachine(machine, { commands })).toThrow('the caller gets an error instead')
   })
 
   test('passes if it is converted, if callers wait, or if the difference is intended', () => {

@@ -43,6 +43,7 @@ export interface SavedHash {
   readonly hash: number
   /** `agreed` by a majority, only this replica's `own`, or saved by release 0.5, which did not say. */
   readonly kind: 'agreed' | 'own' | 'v1'
+  readonly isNotPlain?: true
 }
 
 export type AgreementStatus = 'agreed' | 'unchecked' | 'no majority' | 'differs'
@@ -301,7 +302,7 @@ export class DivergenceDetector {
       if (this.#differing.has(member)) return
       this.#differing.add(member)
       this.#warn(
-        `the state of ${member} differs from that of the majority ${this.#when(commandsRun)}. If its release has changed the machine, go back to the earlier one. Otherwise call keepThisState() on this replica`,
+        `the state of ${member} differs from that of the majority ${this.#when(commandsRun)}. If its release has changed the machine, go back to the earlier one. Otherwise call keepThisState() on a replica of the majority`,
       )
       return
     }
@@ -317,7 +318,7 @@ export class DivergenceDetector {
   }
 
   /** Keeps the latest agreement, and the latest hash if that is a later one. */
-  #save(commandsRun: number, { hash }: StateSummary, kind: 'agreed' | 'own'): void {
+  #save(commandsRun: number, { hash, notPlain }: StateSummary, kind: 'agreed' | 'own'): void {
     // Until a command has run, there is no history that a restart could rewrite.
     if (commandsRun === 0) return
     const isKnown = (saved: SavedHash) =>
@@ -328,7 +329,7 @@ export class DivergenceDetector {
     const earlier = this.#saved.filter(
       (saved) => kind === 'own' && saved.kind === 'agreed' && saved.commandsRun <= commandsRun,
     )
-    this.#saved = [...earlier, { commandsRun, hash, kind }]
+    this.#saved = [...earlier, { commandsRun, hash, kind, ...(notPlain && { isNotPlain: true }) }]
     this.#options.save(this.#saved)
   }
 

@@ -1,3 +1,4 @@
+import { BadRequestError } from '../../client/client-errors.ts'
 import type { StateSummary } from '../values/hash.ts'
 import { DivergenceDetector, type RoundVerdict } from './divergence-detector.ts'
 import { HashExchange } from './hash-exchange.ts'
@@ -5,9 +6,16 @@ import type { MachineParts } from './machine-parts.ts'
 import type { Rollout } from './rollout.ts'
 import { type StateHash, StateHashes } from './state-hashes.ts'
 
-/** This replica's state differs from that of a majority. */
+/** This replica's state differs from that of a majority, or from its own past. */
 export class DivergedError extends Error {
   override readonly name = 'DivergedError'
+}
+
+/** Reads the option `onDivergence`. @throws BadRequestError */
+export function onlyWarnsOf(onDivergence: unknown = 'stop'): boolean {
+  if (onDivergence !== 'stop' && onDivergence !== 'warn')
+    throw new BadRequestError("onDivergence must be 'stop' or 'warn'")
+  return onDivergence === 'warn'
 }
 
 const intervalMs = 250

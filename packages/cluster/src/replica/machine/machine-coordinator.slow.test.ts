@@ -174,15 +174,20 @@ describe('replicas that differ', () => {
     for (const one of await startThree()) expect(await one.read(itemsOf)).toEqual([1])
   })
 
-  test('a replay with a changed command is refused, even on a single replica and after keepThisState', async () => {
-    const { start } = await prepareReplicas(1, list)
+  test('a replay with a changed command is refused, on a single replica, after keepThisState and in a recovery', async () => {
+    const { start, folder } = await prepareReplicas(1, list)
     const first = await start(0)
     await first.keepThisState()
     await first.run.push(1)
     await first.close()
-    const changed = await start(0, { machine: listWith((given) => -given) })
+    const machine = listWith((given) => -given)
+    const changed = await start(0, { machine })
     await expect(changed.read(itemsOf)).rejects.toThrow('another state than before it started')
     await changed.close()
+    const recovery = { from: `${folder}/0`, directory: `${folder}/new`, machine }
+    await expect(recoverReplica(recovery)).rejects.toThrow(DivergedError)
+    const { damage } = await recoverReplica({ ...recovery, onDivergence: 'warn' })
+    expect(damage).toContain('the replay of commands 1 to 2 (replace, push) gives another state')
     expect(await (await start(0)).read(itemsOf)).toEqual([1])
   })
 })
@@ -314,17 +319,26 @@ describe('a new release', () => {
     expect(await repaired.read(({ users }) => users)).toStrictEqual({ a: { id: 'a' } })
   })
 
-  test('whose migration throws leaves the old version running', async () => {
-    const { start } = await prepareReplicas(1, list)
-    const first = await start(0)
-    await first.run.push(1)
-    await first.close()
-    const broken = await start(0, { machine: doubling(() => expect.unreachable('a bug')) })
-    await poll(() => broken.warnings('machine').join()).toContain('version 1 goes on')
+  test('whose migration throws leaves the old version running, until every replica has the correction', async () => {
+    const { at, start, startThree } = await prepareReplicas(3, list)
+    const all = await startThree()
+    await all[0].run.push(1)
+    await closeAll(all)
+    const machine = doubling(() => expect.unreachable('a bug'))
+    const [a, b] = await Promise.all([start(0, { machine: second }), start(1, { machine: list })])
+    await a.ready()
+    const broken = await start(2, { machine })
+    await broken.ready()
+    await b.close()
+    const others = [a, await start(1, { machine: second })]
+    const warnings = () => [broken, ...others].flatMap((one) => one.warnings('machine')).join()
+    await poll(warnings).toContain(`fails at ${at(2)}, so version 1 goes on`)
     await expect(broken.read(itemsOf)).rejects.toThrow('its migration from version 1 fails')
     await broken.run.push(2)
-    await broken.close()
-    expect(await (await start(0)).read(itemsOf)).toEqual([1, 2])
+    await closeAll([broken, ...others])
+    const [corrected] = await startThree({ machine: second })
+    await poll(() => corrected.status().machine?.version).toBe(2)
+    expect(await corrected.read(itemsOf)).toEqual([2, 4])
   })
 
   test('cannot use a new command while a member lacks it, even one that is down', async () => {

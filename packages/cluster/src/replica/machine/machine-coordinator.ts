@@ -24,6 +24,7 @@ import { MachineFile } from './machine-file.ts'
 import { Rollout } from './rollout.ts'
 import { largeResultBytes, type MachineObserver, type RunningMachine } from './running-machine.ts'
 import { StateSender } from './state-sender.ts'
+import { VersionSwitch } from './version-switch.ts'
 
 export interface CoordinatorOptions {
   readonly node: ClusterNode
@@ -58,6 +59,8 @@ export class MachineCoordinator implements StoreCoordinator {
   /** Emits `change` whenever the node has committed something, and at each tick. */
   readonly changes = new EventEmitter().setMaxListeners(0)
   readonly #options: CoordinatorOptions
+  readonly #versionSwitch: VersionSwitch
+  #switching: Promise<void> | undefined
   readonly #stopped = new AbortController()
   readonly #warnedMs = new Map<string, number>()
 
@@ -74,7 +77,8 @@ export class MachineCoordinator implements StoreCoordinator {
       requestHash: (what: string) => this.#requestHash(what),
     }
     this.clock = new ClusterClock(parts)
-    this.rollout = new Rollout(parts, this.clock)
+    this.rollout = new Rollout(parts)
+    this.#versionSwitch = new VersionSwitch(parts, this.rollout, this.clock)
     this.rounds = new HashRounds(parts, this.rollout, onlyWarns)
     this.detector = this.rounds.detector
     this.sender = new StateSender(parts)
@@ -212,13 +216,7 @@ export class MachineCoordinator implements StoreCoordinator {
       try {
         await this.#tick()
       } catch (error) {
-        if (error instanceof CommandError)
-          this.report({
-            kind: 'machine',
-            level: 'warning',
-            message: `a migration has failed: ${error.message}`,
-          })
-        else if (error instanceof DivergedError || !(isOutage(error) || this.isStopped)) throw error
+        if (error instanceof DivergedError || !(isOutage(error) || this.isStopped)) throw error
       }
       this.changes.emit('change')
       const isStarting = detector.objection !== undefined && detector.agreement === 'unchecked'
@@ -236,6 +234,18 @@ export class MachineCoordinator implements StoreCoordinator {
     machine.assumeFirst(rollout.runningVersion)
     await this.rounds.advance()
     await this.sender.cancelIfAbandoned()
-    if (this.detector.objection === undefined) await rollout.migrateIfPossible()
+    // Comparisons go on meanwhile, since a peer may be slow to answer.
+    if (this.detector.objection === undefined) this.#switching ??= this.#switch()
+  }
+
+  async #switch(): Promise<void> {
+    try {
+      await this.#versionSwitch.switchIfPossible()
+    } catch (error) {
+      // A CommandError comes from a new leader of release 0.5, whose own migration has failed.
+      if (!(error instanceof CommandError || isOutage(error) || this.isStopped))
+        this.#options.node.host.fail(error as Error)
+    }
+    this.#switching = undefined
   }
 }

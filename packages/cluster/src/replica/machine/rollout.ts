@@ -4,36 +4,28 @@ import { maxOf } from '@quorate/core/base/long-lists'
 import type { NodeId } from '@quorate/core/model'
 import { isUnknownCall } from '../../network/peer-calls.ts'
 import { type MemberView, membersOf } from '../status.ts'
-import type { ClusterClock } from './cluster-clock.ts'
-import { CommandContext, newSeed } from './current-command.ts'
 import { type Capabilities, capabilitiesShape } from './machine-file.ts'
 import type { MachineParts } from './machine-parts.ts'
-import { migrating, type Version } from './versions.ts'
+import type { Version } from './versions.ts'
 
 const method = 'machine.capabilities'
 const timeoutMs = 5_000
 const maxWaitMs = 500
-const retryMigrationMs = 5_000
-/** Commands wait during a trial of the migration, so trials take at most a twentieth of the time. */
-const retryPauseFactor = 20
 
 /** Knows which commands and versions the members have. It keeps out of the log what one of them could not apply. */
 export class Rollout {
   /** Resolves once the peers that have just connected have answered; undefined if there are none. */
   answers: Promise<void> | undefined
   readonly #parts: MachineParts
-  readonly #clock: ClusterClock
   /** The connected peers. */
   readonly #asked = new Map<NodeId, { isAnswered: boolean }>()
   /** Peers that run release 0.4, which cannot say what it has. */
   readonly #old = new Set<NodeId>()
   /** By name: why a command is refused, or the empty text. It spares each call a look at all members. */
   readonly #reasons = new Map<string, string>()
-  #retryMigrationAtMs = 0
 
-  constructor(parts: MachineParts, clock: ClusterClock) {
+  constructor(parts: MachineParts) {
     this.#parts = parts
-    this.#clock = clock
     const own = parts.machine.versions.map(({ number, commands }) => [number, [...commands.keys()]])
     parts.node.transport.calls.serve(method, (_, from) => {
       // A peer that was still starting did not know this call either. Release 0.4 never makes it.
@@ -134,33 +126,11 @@ export class Rollout {
     )
   }
 
-  /** On the leader: switches to the next version once every member is known to have it. */
-  async migrateIfPossible(): Promise<void> {
-    const { machine, node, report, commit } = this.#parts
-    const { version: from, versions } = machine
-    const to = versions[versions.indexOf(from) + 1]
-    if (!to || machine.commandsRun === 0) return
-    if (!node.host.status.isLeader || performance.now() < this.#retryMigrationAtMs) return
-    if (
-      !this.#peers().every(
-        (peer) =>
-          this.#asked.get(peer.node)?.isAnswered !== false && this.#knownOf(peer.node)?.[to.number],
-      )
+  /** Whether every member is known to have this version, as of its latest start. */
+  haveAll({ number }: Version): boolean {
+    return this.#peers().every(
+      ({ node }) => this.#asked.get(node)?.isAnswered !== false && this.#knownOf(node)?.[number],
     )
-      return
-    // A migration that is in the log and fails would succeed in the replay of a corrected release.
-    const context = new CommandContext({ timeMs: this.#clock.nowMs() }, machine.timeMs)
-    const trial = machine.readers.start(migrating(machine.state, to, context))
-    try {
-      await trial.result()
-    } catch (error) {
-      const pauseMs = Math.max(retryMigrationMs, retryPauseFactor * trial.costMs)
-      this.#retryMigrationAtMs = performance.now() + pauseMs
-      const message = `the migration to version ${to.number} fails, so version ${from.number} goes on. Correct it, or roll back: ${(error as Error)?.message}`
-      return report({ kind: 'machine', level: 'warning', message })
-    }
-    const stamp = { timeMs: this.#clock.nowMs(), seed: newSeed() }
-    await commit({ kind: 'migrate', from: from.number, to: to.number, ...stamp }, 'migrate')
   }
 
   /** The members that are known to lack a version. */

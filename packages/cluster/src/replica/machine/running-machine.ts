@@ -163,7 +163,9 @@ export class RunningMachine {
       }
     const command = commands.get(entry.name)
     if (command === undefined)
-      throw new Error(`the log has the command '${entry.name}', which this program's machine lacks`)
+      throw new Error(
+        `the log has the command '${entry.name}', which this program's machine lacks: run a release that has it`,
+      )
     this.usedCommands.add(entry.name)
     const context = new CommandContext(entry, this.timeMs)
     try {
@@ -206,8 +208,14 @@ export class RunningMachine {
     try {
       const steps = this.#migration?.finishing() ?? this.#migrating(entry, version)
       this.#load(withoutPauses(steps))
-    } catch (error) {
-      return this.#thrown(error)
+    } catch (cause) {
+      // Release 0.5 went on with the old version, so a replay of its entries must do that too.
+      if (entry.seed === undefined) return this.#thrown(cause)
+      // Commands of the old version would follow, and a replay with a corrected migration would lose them.
+      throw new Error(
+        `the cluster has switched to version ${to}, but this release's migration fails. Correct it, and start this replica again: ${(cause as Error)?.message}`,
+        { cause },
+      )
     }
     this.observer.migrated?.(to)
     return { result: undefined }

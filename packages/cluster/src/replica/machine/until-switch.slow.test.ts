@@ -159,10 +159,17 @@ test.each([
   await expect(start(0, { machine: { ...second, untilSwitch } as never })).rejects.toThrow(message)
 })
 
-test("the option 'previous' has the old state's type", async () => {
+test("migrate and the option 'previous' get the old state's type", async () => {
   const { at, folder } = await prepareReplicas(1, second)
   const replica = await createReplica({
-    machine: second,
+    machine: {
+      version: 2,
+      previous: first,
+      migrate: ({ units }) => ({ cents: 100 * units }),
+      state: { cents: 0 },
+      commands: { pay: (state, cents: number) => state.cents + cents },
+      untilSwitch: { pay: { arguments: (cents) => [cents / 100], result: (units) => 100 * units } },
+    },
     members: [at(0)],
     self: 0,
     directory: folder,

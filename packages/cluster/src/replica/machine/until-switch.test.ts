@@ -29,6 +29,24 @@ test('a call is converted through every version in between', () => {
   expect([call?.name, call?.operands, call?.resultOf(2.5)]).toEqual(['pay', [2.5], '250 cents'])
 })
 
+test('a conversion that throws says whether the command has run', () => {
+  const fail = () => expect.unreachable('a bug')
+  const later = (pay: object) => versionsOf({ ...second, untilSwitch: { pay } }).slice(1)
+  expect(() => translate(later({ arguments: fail }), 'pay', [1])).toThrow("'pay' was not done")
+  expect(() => translate(later({ result: fail }), 'pay', [1])?.resultOf(1)).toThrow(
+    "'pay' was done",
+  )
+})
+
+test('a migration that fails in the log stops the replica, unless release 0.5 wrote the entry', () => {
+  const migrate = () => expect.unreachable('a bug')
+  const machine = new RunningMachine(versionsOf({ ...second, migrate }))
+  machine.apply(encodeEntry({ name: 'get', arguments: [] }))
+  const entry = { kind: 'migrate', from: 1, to: 2 } as const
+  expect(unpack(machine.apply(encodeEntry(entry)))).toHaveProperty('thrown')
+  expect(() => machine.apply(encodeEntry({ ...entry, seed: 0 }))).toThrow('Correct it')
+})
+
 test.each([
   ['get', 'result'],
   ['pay', 'refused'],

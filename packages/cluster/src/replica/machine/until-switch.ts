@@ -1,5 +1,5 @@
 import { BadRequestError } from '../../client/client-errors.ts'
-import type { OldCommand } from '../machine.ts'
+import { CommandError, type OldCommand } from '../machine.ts'
 import type { Stamp } from './current-command.ts'
 import type { Entry } from './formats.ts'
 import type { Version } from './versions.ts'
@@ -12,13 +12,14 @@ export interface TranslatedCall {
   readonly operands: unknown[]
   /** Whether it has been converted, so that it must not run after the switch. */
   readonly isConverted: boolean
+  /** @throws CommandError */
   resultOf(result: unknown): unknown
 }
 
 /**
  * @param later the versions after the running one, oldest first
  * @returns undefined if the caller must wait for the switch
- * @throws BadRequestError, and what a conversion throws
+ * @throws BadRequestError
  */
 export function translate(
   later: readonly Version[],
@@ -56,16 +57,32 @@ export function entryOf(
 
 const unchanged = (result: unknown) => result
 
-function converted(call: TranslatedCall, rule: OldCommand<unknown[]>): TranslatedCall {
-  const operands = rule.arguments ? rule.arguments(...call.operands) : call.operands
+function converted(call: TranslatedCall, rule: OldCommand): TranslatedCall {
+  const { name } = call
+  let operands: unknown
+  try {
+    operands = rule.arguments ? rule.arguments(...call.operands) : call.operands
+  } catch (cause) {
+    const reason = `untilSwitch.${name}.arguments has thrown: ${(cause as Error)?.message}`
+    throw new BadRequestError(`'${name}' was not done: ${reason}`, { cause })
+  }
   if (!Array.isArray(operands))
     throw new BadRequestError(
-      `untilSwitch.${call.name}.arguments must return an array with the old command's arguments`,
+      `untilSwitch.${name}.arguments must return an array with the old command's arguments`,
     )
   return {
-    name: rule.command ?? call.name,
+    name: rule.command ?? name,
     operands,
     isConverted: true,
-    resultOf: (result) => call.resultOf(rule.result ? rule.result(result as never) : result),
+    resultOf: (result) => call.resultOf(convertedResult(name, rule, result)),
+  }
+}
+
+function convertedResult(name: string, rule: OldCommand, result: unknown): unknown {
+  try {
+    return rule.result ? rule.result(result) : result
+  } catch (cause) {
+    const reason = `untilSwitch.${name}.result has thrown: ${(cause as Error)?.message}`
+    throw new CommandError(`'${name}' was done, but ${reason}`, { cause })
   }
 }

@@ -7,7 +7,7 @@ import { type Encoded, encoding } from '../values/encode.ts'
 import { copyingLeniently } from '../values/lenient-copy.ts'
 import { type CommandContext, nondeterminismIn, runAsCommand } from './current-command.ts'
 
-type SwitchRule = 'same arguments' | 'wait' | OldCommand<unknown[]>
+type SwitchRule = 'same arguments' | 'wait' | OldCommand
 
 /** One version of a machine, validated. */
 export interface Version {

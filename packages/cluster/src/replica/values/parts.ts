@@ -240,7 +240,10 @@ function kindOf(prototype: object | null): Kind | undefined {
   const known = kindsByPrototype.get(prototype)
   if (known || !prototype || !Object.hasOwn(prototype, 'constructor')) return known
   const { constructor: type } = prototype
-  const isBuiltIn = type?.prototype === prototype && /\{\s*\[native code\]\s*\}$/.test(String(type))
+  const isBuiltIn =
+    typeof type === 'function' &&
+    type.prototype === prototype &&
+    /\{\s*\[native code\]\s*\}$/.test(String(type))
   const kind = isBuiltIn ? kinds.find((name) => name === type.name) : undefined
   if (kind) kindsByPrototype.set(prototype, kind)
   return kind

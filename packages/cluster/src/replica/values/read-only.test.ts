@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { deriveFrom } from './read-only.ts'
+import { deriveFrom, selectFrom } from './read-only.ts'
 
 function stateOf(count: number) {
   const owner = { name: 'a' }
@@ -15,6 +15,13 @@ function stateOf(count: number) {
 type State = ReturnType<typeof stateOf>
 const derive = (state: State, change: (state: State) => object) =>
   deriveFrom(state, change as (state: object) => object, 100)
+
+test.each<[string, (state: State) => unknown]>([
+  ['must not return an iterator', ({ records }) => records.values()],
+  ['must not be async', async ({ note }) => await note],
+])('a reader %s', (message, select) => {
+  expect(() => selectFrom(stateOf(1), select, () => {})).toThrow(message)
+})
 
 test.each<[string, (state: State) => object]>([
   ['a spread', (state) => ({ ...state, note: 'new' })],

@@ -17,6 +17,7 @@ export function selectFrom<State, Result>(
   const views = new ReadOnlyViews()
   try {
     const result = select(views.of(state))
+    checkComplete(result)
     const copy = isObject(result)
       ? withoutPauses(copying(result, 'the result', views.real))
       : result
@@ -29,6 +30,18 @@ export function selectFrom<State, Result>(
   }
   if (views.wasChanged) changed()
   return copyOf(select(copyOf(state)))
+}
+
+/** @throws TypeError for a result that would go on reading the state after the reader has returned */
+function checkComplete(result: unknown): void {
+  if (types.isPromise(result)) {
+    result.catch(() => {})
+    throw new TypeError('a reader must not be async')
+  }
+  if (isObject(result) && Symbol.iterator in result && 'next' in result)
+    throw new TypeError(
+      'a reader must not return an iterator: make it an array, as in [...map.values()]',
+    )
 }
 
 /**
