@@ -21,11 +21,12 @@ test.each([
 
 test('a failed simulation names its small counts, is drawn, and replays', async () => {
   const folder = folderWithLog('application.snapshot()', 'application.snapshots()')
-  const checked = (...flags: string[]) => quorateIn(folder, 'check', './log.ts', ...flags)
-  const { failure } = JSON.parse((await checked('--json')).stdout).simulations
-  expect(failure.shrunk.scenario.parameters.snapshotEntries).toBeLessThan(10)
-  const { exitCode, stdout, stderr } = await checked('--trace', 'bug.trace', '--svg', 'bug.svg')
-  expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/with snapshotEntries=/)])
+  const flags = ['--trace', 'bug.trace', '--svg', 'bug.svg']
+  const { exitCode, stdout, stderr } = await quorateIn(folder, 'check', './log.ts', ...flags)
+  expect([exitCode, stdout]).toEqual([
+    1,
+    expect.stringMatching(/shrunk to .*with snapshotEntries=\d\b/s),
+  ])
   expect(stderr).toContain('quorate lab bug.trace')
   expect(readFileSync(join(folder, 'bug.svg'), 'utf8')).toContain('<svg')
   const replayed = await quorateIn(folder, 'replay', 'bug.trace')
@@ -118,7 +119,7 @@ test.each([
 
 test('many slow steps are not taken for a method that never returns', async () => {
   const slow =
-    'for (const end = Date.now() + (Date.now() < slowUntil ? 100 : 0); Date.now() < end; );'
+    'if (Date.now() < slowUntil) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100)'
   const returns = 'if (last <= after) return []'
   const folder = folderWithLog(returns, `${slow}\n${returns}`)
   appendFileSync(join(folder, 'log.ts'), '\nconst slowUntil = Date.now() + 7000\n')

@@ -3,7 +3,14 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, freePorts, Supervisor } from '@quorate/cluster'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { quorate, quorateJson, type Running, start, temporaryFolder } from '../testing/command.ts'
+import {
+  bundled,
+  quorate,
+  quorateJson,
+  type Running,
+  start,
+  temporaryFolder,
+} from '../testing/command.ts'
 
 /** Three addresses with a data directory each, for `quorate node`. */
 async function machines(protocol: string, nodes: number) {
@@ -242,7 +249,11 @@ test('a node that was removed while it was down and damaged is told to join anew
 })
 
 test('a damaged PBFT node that keeps only its key catches up, and helps to make a quorum', async () => {
-  const cluster = await Supervisor.start({ protocol: 'pbft', nodes: 4 })
+  const cluster = await Supervisor.start({
+    protocol: 'pbft',
+    nodes: 4,
+    program: bundled('node-process.js'),
+  })
   const client = cluster.connect({ timeoutMs: 60_000 })
   onTestFinished(async () => {
     await client.close()
