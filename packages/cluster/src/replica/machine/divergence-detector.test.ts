@@ -128,6 +128,24 @@ test('calls wait while one peer differs and the other is catching up, but not fo
   expect(detector.objection).toContain('after commands 6 to 10, and no majority agrees')
 })
 
+test('calls wait from the first vote that differs, until the silent peer has decided', () => {
+  const { detector, judge } = replica()
+  judge([vote('a', 1)], { commandsRun: 5 })
+  const round = {
+    commandsRun: 10,
+    own: summaryOf(1),
+    isVoter: true,
+    voters: 3,
+    isIncomplete: false,
+  }
+  detector.undecided({ ...round, votes: [] })
+  expect(detector.objection).toBeUndefined()
+  detector.undecided({ ...round, votes: [vote('a', 2)] })
+  expect(detector.objection).toContain('comparing')
+  judge([vote('a', 2), vote('b', 1)])
+  expect(detector.objection).toBeUndefined()
+})
+
 describe('a replay that differs from the saved hash', () => {
   const replayed = (kind: SavedHash['kind']) => {
     const one = replica([{ commandsRun: 8, hash: 7, kind }])

@@ -152,6 +152,13 @@ export class DivergenceDetector {
     return tally.hasMajority || tally.isOutvoted
   }
 
+  /** Makes calls wait from the first vote that differs, since the peer that would decide may be cut off for long. */
+  undecided(round: HashRound): void {
+    if (this.#options.onlyWarns || round.commandsRun < this.#replacedAt) return
+    if (dissentIn(round).length + this.#tally(round).doubting.length > 0)
+      this.objection ??= 'the replicas are comparing their states'
+  }
+
   /**
    * @param maxWaitMs how long a peer that is behind gets to catch up
    */
@@ -161,12 +168,10 @@ export class DivergenceDetector {
     const { hasMajority, isOutvoted, different, doubting } = this.#tally(round)
     if (hasMajority) return this.#agree(round)
     if (isOutvoted) return this.#differ(round, different)
-    // A peer whose replay differs outvotes nobody. But it may be the leader, which computes the results that callers get here.
-    const dissenting = round.votes.filter((vote) => vote.isVoter && !isSameState(round.own, vote))
+    const dissenting = dissentIn(round)
     this.#incompleteSinceMs ??= nowMs
     if (round.isIncomplete && nowMs < this.#incompleteSinceMs + maxWaitMs) {
-      if (dissenting.length + doubting.length > 0 && !this.#options.onlyWarns)
-        this.objection ??= 'the replicas are comparing their states'
+      this.undecided(round)
       return 'waiting'
     }
     const isReplaySound = this.contradictedAt === 0 && doubting.length === 0
@@ -352,6 +357,11 @@ export class DivergenceDetector {
 const isAt = (commandsRun: number) => (saved: SavedHash) => saved.commandsRun === commandsRun
 
 type Hashes = Pick<HashVote, 'hash' | 'hashV1'>
+
+/** A peer whose replay differs outvotes nobody. But it may be the leader, which computes the results that callers get here. */
+function dissentIn({ own, votes }: HashRound): HashVote[] {
+  return votes.filter((vote) => vote.isVoter && !isSameState(own, vote))
+}
 
 function isSameState(one: Hashes, other: Hashes): boolean {
   return one.hash === undefined || other.hash === undefined

@@ -19,6 +19,8 @@ import type { StateHash, StateHashes } from './state-hashes.ts'
 // The messages with which replicas compare their states.
 
 const timeoutMs = 10_000
+/** Once a peer has no hash yet, the others get this long to answer. A silent one must not delay asking that peer again. */
+const graceMs = 500
 
 const method = 'machine.compare'
 const Vote = struct({
@@ -99,9 +101,14 @@ export class HashExchange {
     const peers = this.#peers()
     const awaited = new Set(peers.filter(({ isLearner }) => !isLearner))
     return new Promise((resolve) => {
+      let isOver = false
+      const end = () => {
+        isOver = true
+        resolve({ ...round, votes: [...votes] })
+      }
       const endIfDecided = () => {
-        if (awaited.size === 0 || detector.isDecided(round))
-          resolve({ ...round, votes: [...votes] })
+        if (awaited.size === 0 || detector.isDecided(round)) end()
+        else if (!isOver) detector.undecided(round)
       }
       const ask = async (peer: MemberView) => {
         const vote = await this.#ask(peer, question).catch(() => 'no vote' as const)
@@ -109,7 +116,10 @@ export class HashExchange {
           votes.push(vote)
           detector.hear(vote)
         }
-        if (awaited.delete(peer) && vote === 'not yet') round.isIncomplete = true
+        if (awaited.delete(peer) && vote === 'not yet') {
+          round.isIncomplete = true
+          setTimeout(end, graceMs).unref()
+        }
         endIfDecided()
       }
       endIfDecided()
