@@ -1,11 +1,13 @@
 import { rmSync } from 'node:fs'
-import { DecodeError } from '@quorate/core/model'
+import { DecodeError, encode } from '@quorate/core/model'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { PeerAuthorizer } from '../network/handshake.ts'
 import { identityOf } from '../network/handshake.ts'
 import { LocalNodes, withRetries } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
+import type { ClusterMembers } from './cluster-members.ts'
+import { Change } from './member-table.ts'
 
 /** No election starts unless a test triggers it, however slow the machine is. */
 const steady = '--param electionTimeoutMs=600000'
@@ -50,6 +52,18 @@ test('a node that lost its directory is refused, and comes back as a new member 
   await nodes.stop(1)
   await nodes.agree()
   expect(nodes.valueAt(2, 'a0')).toBe('0')
+})
+
+test('a join that waits for a leader is dropped when its node asks again after a restart', async () => {
+  const nodes = await LocalNodes.prepare('raft', 3)
+  await nodes.startAll(steady)
+  const request = encode(Change, { kind: 'join', address: nodes.address(3), replaces: undefined })
+  const members = nodes.at(1).members as ClusterMembers
+  const [first, second] = [members.join(request), members.join(request)]
+  await expect(first).rejects.toMatchObject({ reason: 'timed out' })
+  nodes.at(0).host.setTimer('election', 0)
+  await second
+  expect(members.list().map(({ node }) => node)).toEqual([0, 1, 2, 3])
 })
 
 test('a node that never met the lost member learns of it from the others', async () => {

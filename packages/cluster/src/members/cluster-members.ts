@@ -86,6 +86,8 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   readonly #ids: bigint[] = []
   #isStopped = false
   #isUpgraded = false
+  /** The pending joins, by address. An earlier one is from a process that has died, and would replace its successor. */
+  readonly #latestJoins = new Map<string, Change>()
   #wasDialled = false
   #hasCheckedAddress = false
   #hasWarnedOfOtherCluster = false
@@ -264,8 +266,14 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
         `no member has the peer address ${address}: run 'etcdctl member add' first, and use the settings that it prints`,
       )
     }
-    const self = await this.#change({ ...change, address })
-    return encode(MemberIdentity, { ...this.#known.identity, self })
+    this.#latestJoins.set(address, change)
+    const isSuperseded = () => this.#latestJoins.get(address) !== change
+    try {
+      const self = await this.#change({ ...change, address }, isSuperseded)
+      return encode(MemberIdentity, { ...this.#known.identity, self })
+    } finally {
+      if (!isSuperseded()) this.#latestJoins.delete(address)
+    }
   }
 
   // ── Internals. ──
@@ -372,9 +380,10 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   }
 
   /** Returns the member that the change was about. */
-  async #change(change: Change): Promise<NodeId> {
+  async #change(change: Change, isSuperseded = () => false): Promise<NodeId> {
     const deadlineMs = performance.now() + changeTimeoutMs
     for (;;) {
+      if (isSuperseded()) throw new MembershipError('timed out')
       const answer = decode(Answer, await this.#sendToLeader(change))
       if (answer.kind === 'done') {
         this.#known.adopt({ ...answer.table, entries: [...answer.table.entries] })
