@@ -19,6 +19,7 @@ const vote = (member: string, hash: number, more: Partial<HashVote> = {}): HashV
   member,
   isVoter: true,
   commandsRun: 10,
+  version: 1,
   contradictedAt: 0,
   agreedAt: 0,
   witnessedAt: 0,
@@ -38,7 +39,7 @@ function replica(saved: readonly SavedHash[] = []) {
     describe: (from, to) => `commands ${from + 1} to ${to}`,
   })
   const judge = (votes: HashVote[], more: Partial<HashRound> = {}, nowMs = 0) => {
-    const round = { commandsRun: 10, own: summaryOf(1), isVoter: true, voters: 3 }
+    const round = { commandsRun: 10, version: 1, own: summaryOf(1), isVoter: true, voters: 3 }
     return detector.judge({ ...round, votes, isIncomplete: false, ...more }, nowMs, 2_000)
   }
   return { detector, judge, warnings, file }
@@ -133,6 +134,7 @@ test('calls wait from the first vote that differs, until the silent peer has dec
   judge([vote('a', 1)], { commandsRun: 5 })
   const round = {
     commandsRun: 10,
+    version: 1,
     own: summaryOf(1),
     isVoter: true,
     voters: 3,
@@ -220,4 +222,13 @@ test.each<[string, Partial<HashVote>]>([
   late.detector.hear(vote('b', 1, difference))
   for (const { warnings } of [early, late])
     expect(warnings).toEqual([expect.stringContaining(message)])
+})
+
+test('before the first command, a vote counts only against an agreement on its own version', () => {
+  const { detector, judge, warnings } = replica()
+  judge([vote('a', 1, { commandsRun: 0 })], { commandsRun: 0 })
+  detector.hear(vote('b', 2, { commandsRun: 0, version: 2 }))
+  expect(warnings).toEqual([])
+  detector.hear(vote('b', 2, { commandsRun: 0 }))
+  expect(warnings).toEqual([expect.stringContaining('before the first command')])
 })

@@ -17,6 +17,7 @@ export interface HashVote extends Partial<Pick<StateSummary, 'hash' | 'hashV1' |
   readonly member: string
   readonly isVoter: boolean
   readonly commandsRun: number
+  readonly version: number
   /** Where its replay has differed from its own past, or 0. After such a replay its state is no evidence. */
   readonly contradictedAt: number
   /** These two are as in `DivergenceDetector`. */
@@ -29,6 +30,7 @@ export interface HashVote extends Partial<Pick<StateSummary, 'hash' | 'hashV1' |
 /** This replica's state after some number of commands, and what its peers have said about theirs. */
 export interface HashRound {
   readonly commandsRun: number
+  readonly version: number
   readonly own: StateSummary
   readonly isVoter: boolean
   readonly voters: number
@@ -90,7 +92,7 @@ export class DivergenceDetector {
   /** The saved hashes at which the replay had another state. */
   #contradicted: readonly SavedHash[] = []
   #incompleteSinceMs: number | undefined
-  readonly #agreements = new Map<number, StateSummary>()
+  readonly #agreements = new Map<number, Pick<HashRound, 'own' | 'version'>>()
   #unreviewedVotes: readonly HashVote[] = []
   /** The peers that were reported to differ, and have not agreed since. */
   readonly #differing = new Set<string>()
@@ -229,14 +231,14 @@ export class DivergenceDetector {
     }
   }
 
-  #agree({ commandsRun, own }: HashRound): 'settled' {
+  #agree({ commandsRun, version, own }: HashRound): 'settled' {
     if (this.agreement === 'no majority' || this.agreement === 'differs')
       this.#options.report({
         kind: 'divergence',
         level: 'info',
         message: 'this replica agrees with a majority again',
       })
-    this.#agreements.set(commandsRun, own)
+    this.#agreements.set(commandsRun, { own, version })
     for (const old of [...this.#agreements.keys()].slice(0, -keptRounds))
       this.#agreements.delete(old)
     this.#reviewVotes()
@@ -296,8 +298,9 @@ export class DivergenceDetector {
   #reviewVotes(): void {
     this.#unreviewedVotes = this.#unreviewedVotes.filter((vote) => {
       const agreed = this.#agreements.get(vote.commandsRun)
-      if (agreed && vote.commandsRun >= this.#replacedAt) this.#review(vote, agreed)
-      return agreed === undefined
+      if (!(agreed && isComparable(vote.commandsRun, vote.version, agreed.version))) return true
+      if (vote.commandsRun >= this.#replacedAt) this.#review(vote, agreed.own)
+      return false
     })
   }
 
@@ -352,6 +355,14 @@ export class DivergenceDetector {
   #warn(message: string): void {
     this.#options.report({ kind: 'divergence', level: 'warning', message })
   }
+}
+
+/**
+ * Before the first command, each version has its own initial state. Replicas may assume different ones for a moment, and
+ * some have no machine yet while a release that adds one is deployed.
+ */
+export function isComparable(commandsRun: number, one?: number, other?: number): boolean {
+  return commandsRun > 0 || one === other
 }
 
 const isAt = (commandsRun: number) => (saved: SavedHash) => saved.commandsRun === commandsRun

@@ -11,7 +11,12 @@ import {
 import { isUnknownCall } from '../../network/peer-calls.ts'
 import { type MemberView, membersOf } from '../status.ts'
 import type { StateSummary } from '../values/hash.ts'
-import type { DivergenceDetector, HashRound, HashVote } from './divergence-detector.ts'
+import {
+  type DivergenceDetector,
+  type HashRound,
+  type HashVote,
+  isComparable,
+} from './divergence-detector.ts'
 import type { MachineParts } from './machine-parts.ts'
 import type { Rollout } from './rollout.ts'
 import type { StateHash, StateHashes } from './state-hashes.ts'
@@ -97,7 +102,16 @@ export class HashExchange {
     const voters = node.members.list().filter(({ isLearner }) => !isLearner)
     const isVoter = voters.some((member) => member.node === node.host.self)
     const votes: HashVote[] = []
-    const round = { commandsRun, own, isVoter, voters: voters.length, votes, isIncomplete: false }
+    const { version } = question.vote
+    const round = {
+      commandsRun,
+      version,
+      own,
+      isVoter,
+      voters: voters.length,
+      votes,
+      isIncomplete: false,
+    }
     const peers = this.#peers()
     const awaited = new Set(peers.filter(({ isLearner }) => !isLearner))
     return new Promise((resolve) => {
@@ -150,6 +164,7 @@ export class HashExchange {
     // It gives no hash of a state that is not plain data, so there is nothing to wait for.
     if (state === undefined) return vote.hashV1 === undefined ? 'no vote' : 'not yet'
     const voteV1 = {
+      version: vote.version,
       hashV1: state,
       contradictedAt: abstains ? to : 0,
       agreedAt: to,
@@ -172,8 +187,7 @@ export class HashExchange {
     const outcomes = machine.history.hashOf(from, to)
     const own = await this.#voteAt(to)
     const peer = this.#peers().find(({ node }) => node === caller)
-    if (peer && isComparable(to, vote.version, own?.version))
-      detector.hear(voteOf(peer, to, vote, false))
+    if (peer) detector.hear(voteOf(peer, to, vote, false))
     return { vote: own, outcomes }
   }
 
@@ -212,14 +226,6 @@ export class HashExchange {
 }
 
 type PeerAnswer = HashVote | 'not yet' | 'no vote'
-
-/**
- * Before the first command, each version has its own initial state. Replicas may assume different ones for a moment, and
- * some have no machine yet while a release that adds one is deployed.
- */
-function isComparable(commandsRun: number, one?: number, other?: number): boolean {
-  return commandsRun > 0 || one === other
-}
 
 function voteOf(
   { address, isLearner }: MemberView,

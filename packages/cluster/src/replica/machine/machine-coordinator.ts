@@ -60,7 +60,7 @@ export class MachineCoordinator implements StoreCoordinator {
   readonly changes = new EventEmitter().setMaxListeners(0)
   readonly #options: CoordinatorOptions
   readonly #versionSwitch: VersionSwitch
-  #switching: Promise<void> | undefined
+  #isSwitching = false
   readonly #stopped = new AbortController()
   readonly #warnedMs = new Map<string, number>()
 
@@ -235,10 +235,11 @@ export class MachineCoordinator implements StoreCoordinator {
     await this.rounds.advance()
     await this.sender.cancelIfAbandoned()
     // Comparisons go on meanwhile, since a peer may be slow to answer.
-    if (this.detector.objection === undefined) this.#switching ??= this.#switch()
+    if (this.detector.objection === undefined && !this.#isSwitching) void this.#switch()
   }
 
   async #switch(): Promise<void> {
+    this.#isSwitching = true
     try {
       await this.#versionSwitch.switchIfPossible()
     } catch (error) {
@@ -246,6 +247,6 @@ export class MachineCoordinator implements StoreCoordinator {
       if (!(error instanceof CommandError || isOutage(error) || this.isStopped))
         this.#options.node.host.fail(error as Error)
     }
-    this.#switching = undefined
+    this.#isSwitching = false
   }
 }

@@ -18,7 +18,7 @@ const derive = (state: State, change: (state: State) => object) =>
 
 test.each<[string, (state: State) => unknown]>([
   ['must not return an iterator', ({ records }) => records.values()],
-  ['must not be async', async ({ note }) => await note],
+  ['must not be async', ({ note }) => Promise.resolve(note)],
 ])('a reader %s', (message, select) => {
   expect(() => selectFrom(stateOf(1), select, () => {})).toThrow(message)
 })
