@@ -30,7 +30,7 @@ export interface StoreCoordinator {
   /** False while the state may differ from that of the others. A snapshot would make that permanent, and spread it. */
   readonly maySnapshot: boolean
   /** Whether the state, as it is now, turns out to be that of the others. */
-  confirmState(signal: AbortSignal): Promise<boolean>
+  confirmState(urgency: 'soon', signal: AbortSignal): Promise<boolean>
   /** Whether a member runs release 0.4, and so reads only its format. */
   readonly hasOldPeer: boolean
 }
@@ -74,7 +74,7 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   }
 
   async approveSnapshot(signal: AbortSignal): Promise<boolean> {
-    return (await this.coordinator?.confirmState(signal)) ?? true
+    return (await this.coordinator?.confirmState('soon', signal)) ?? true
   }
 
   logReplaced(): void {

@@ -172,7 +172,7 @@ export class Replica<
     const coordinator = this.#coordinator
     const { detector } = coordinator
     // A replica that closes compares no more, but lets its pending calls finish.
-    if ((await coordinator.confirmState()) || (this.#closing && detector.isUndisputed)) return
+    if ((await coordinator.confirmState('now')) || (this.#closing && detector.isUndisputed)) return
     throw await coordinator.refusal('backup', detector.objection ?? 'the replicas differ')
   }
 

@@ -37,7 +37,7 @@ const warningStateMegabytes = 40
 export class HashRounds {
   readonly detector: DivergenceDetector
   readonly hashes: StateHashes
-  /** The number of snapshots and backups that have waited for a comparison for a while. */
+  /** The number of snapshots and backups that cannot wait for the next regular comparison. */
   urgentWaiters = 0
   readonly #parts: MachineParts
   readonly #exchange: HashExchange

@@ -43,8 +43,8 @@ const tickMs = 100
 const startTickMs = 10
 /** A warning that still holds is repeated this often. */
 const repeatWarningMs = 600_000
-/** A snapshot waits this long for the next regular comparison, and then asks for one. */
-const regularConfirmationMs = 2_000
+/** A snapshot waits this long for the next regular comparison, since an extra one costs every replica a hash. */
+const regularConfirmationMs = 10_000
 /** If nobody has agreed or disagreed by then, the snapshot is taken anyway, so that the log does not grow for good. */
 const maxConfirmationMs = 30_000
 
@@ -56,7 +56,7 @@ export class MachineCoordinator implements StoreCoordinator {
   readonly rounds: HashRounds
   readonly detector: DivergenceDetector
   readonly sender: StateSender
-  /** Emits `change` whenever the node has committed something, and at each tick. */
+  /** Emits `change` whenever the node has committed something. At each tick, it emits that and `tick`. */
   readonly changes = new EventEmitter().setMaxListeners(0)
   readonly #options: CoordinatorOptions
   readonly #versionSwitch: VersionSwitch
@@ -154,10 +154,10 @@ export class MachineCoordinator implements StoreCoordinator {
   }
 
   /** @returns false if the deadline passes first, or the replica closes */
-  async until(holds: () => boolean, deadlineMs: number): Promise<boolean> {
+  async until(holds: () => boolean, deadlineMs: number, event = 'change'): Promise<boolean> {
     while (!holds()) {
       if (this.isStopped || performance.now() > deadlineMs) return false
-      await once(this.changes, 'change')
+      await once(this.changes, event)
     }
     return true
   }
@@ -171,25 +171,31 @@ export class MachineCoordinator implements StoreCoordinator {
    * A replica that has just diverged does not know it yet. If it saved its state, a rollback could not repair it. If it
    * sent that snapshot to a peer, the two would outvote a healthy replica.
    */
-  async confirmState(signal?: AbortSignal): Promise<boolean> {
+  async confirmState(urgency: 'now' | 'soon', signal?: AbortSignal): Promise<boolean> {
     const { detector, rounds } = this
     if (this.#options.onlyWarns || this.hasOldPeer) return true
-    signal?.addEventListener('abort', () => this.changes.emit('change'))
+    signal?.addEventListener('abort', () => this.#wakeAll())
     const { commandsRun } = this.machine
     const startMs = performance.now()
     const isAgreed = () => detector.agreedAt >= commandsRun
     const isKnown = () =>
       isAgreed() || detector.agreement === 'no majority' || signal?.aborted === true
-    if (await this.until(isKnown, startMs + regularConfirmationMs)) return isAgreed()
+    const regularEndMs = startMs + (urgency === 'now' ? 0 : regularConfirmationMs)
+    if (await this.until(isKnown, regularEndMs, 'tick')) return isAgreed()
     rounds.urgentWaiters += 1
-    const isDecided = await this.until(isKnown, startMs + maxConfirmationMs)
+    const isDecided = await this.until(isKnown, startMs + maxConfirmationMs, 'tick')
     rounds.urgentWaiters -= 1
     return isDecided ? isAgreed() : !this.isStopped && detector.objection === undefined
   }
 
   stop(): void {
     this.#stopped.abort()
+    this.#wakeAll()
+  }
+
+  #wakeAll(): void {
     this.changes.emit('change')
+    this.changes.emit('tick')
   }
 
   async #commit(entry: Entry, what: string): Promise<unknown> {
@@ -218,7 +224,7 @@ export class MachineCoordinator implements StoreCoordinator {
       } catch (error) {
         if (error instanceof DivergedError || !(isOutage(error) || this.isStopped)) throw error
       }
-      this.changes.emit('change')
+      this.#wakeAll()
       const isStarting = detector.objection !== undefined && detector.agreement === 'unchecked'
       await sleep(isStarting ? startTickMs : tickMs, undefined, {
         signal: this.#stopped.signal,

@@ -17,7 +17,7 @@ const anything = fc.anything({
   withSparseArray: true,
   withTypedArray: true,
 })
-const values = fc.oneof(json, anything).map((value) => [value, { again: value }])
+const values = fc.oneof(json, anything).map((value) => ({ list: [value, { again: value }] }))
 
 test("the text is devalue's, and is written only for a value that survives it", () => {
   fc.assert(

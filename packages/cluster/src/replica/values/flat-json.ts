@@ -16,13 +16,17 @@ const escaped = /[<\u2028\u2029]/g
 
 /**
  * What devalue's `stringify` returns.
+ * @param root an object literal. Only what it holds is checked, since a check costs more than the rest of the work.
  * @returns undefined unless the value has only JSON's types and `undefined`, is plain data, and survives exactly
  */
 export function stringifyFlat(root: object): string | undefined {
-  const flat: unknown[] = []
+  const flat: unknown[] = [root]
+  const seen = new Numbering<unknown>()
+  seen.add(root)
   // Some old libraries give every array a `toJSON`, which JSON would call.
-  if ('toJSON' in flat || Number.isNaN(flatten(root, flat, new Numbering(), 0))) return undefined
-  return JSON.stringify(flat).replace(escaped, escapeOf)
+  if ('toJSON' in flat) return undefined
+  flat[0] = indexesOf(Object.keys(root), Object.values(root), flat, seen, 0)
+  return flat[0] === undefined ? undefined : JSON.stringify(flat).replace(escaped, escapeOf)
 }
 
 const escapeOf = (character: string) =>
@@ -44,17 +48,27 @@ function flatten(value: unknown, flat: unknown[], seen: Numbering<unknown>, dept
     return unsupported
   const { kind, keys, items } = parts
   if (kind !== 'Object' && kind !== 'Array') return unsupported
+  flat[index] = indexesOf(keys, items, flat, seen, depth)
+  return flat[index] === undefined ? unsupported : index
+}
+
+/** An object or an array with the indexes of its items; undefined if one is not supported. */
+function indexesOf(
+  keys: readonly string[] | undefined,
+  items: readonly unknown[],
+  flat: unknown[],
+  seen: Numbering<unknown>,
+  depth: number,
+): object | undefined {
   const indexes = (keys ? {} : []) as Record<string | number, number>
   for (let i = 0; i < items.length; i += 1) {
     const item = flatten(items[i], flat, seen, depth + 1)
     const key = keys?.[i]
-    if (Number.isNaN(item) || key === '__proto__' || key?.isWellFormed() === false)
-      return unsupported
+    if (Number.isNaN(item) || key === '__proto__' || key?.isWellFormed() === false) return undefined
     if (key === undefined) indexes[i] = item
     else indexes[key] = item
   }
-  flat[index] = indexes
-  return index
+  return indexes
 }
 
 function isJsonPrimitive(value: unknown): boolean {
