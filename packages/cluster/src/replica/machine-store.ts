@@ -29,7 +29,7 @@ export interface StoreCoordinator {
   hashRequested(): void
   /** False while the state may differ from that of the others. A snapshot would make that permanent, and spread it. */
   readonly maySnapshot: boolean
-  /** Whether the state, as it is now, turns out to be that of the others. */
+  /** Waits for a comparison of the current state. Resolves to false if that state must not be saved. */
   confirmState(urgency: 'soon', signal: AbortSignal): Promise<boolean>
   /** Whether a member runs release 0.4, and so reads only its format. */
   readonly hasOldPeer: boolean

@@ -30,7 +30,7 @@ export interface Machine<
    * old command takes the `'same arguments'`, or callers `'wait'` for the switch, or the call is converted.
    */
   readonly untilSwitch?: {
-    // In a machine that is declared apart, TypeScript widens the two texts to `string`.
+    // If a machine is declared in its own variable, TypeScript widens these literals to `string`.
     readonly [name: string]:
       | 'same arguments'
       | 'wait'

@@ -171,7 +171,7 @@ export class Replica<
   protected override async confirmBackup(): Promise<void> {
     const coordinator = this.#coordinator
     const { detector } = coordinator
-    // A replica that closes compares no more, but lets its pending calls finish.
+    // Comparisons stop when the replica closes, but a pending backup may still finish.
     if ((await coordinator.confirmState('now')) || (this.#closing && detector.isUndisputed)) return
     throw await coordinator.refusal('backup', detector.objection ?? 'the replicas differ')
   }

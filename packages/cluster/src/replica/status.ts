@@ -54,6 +54,11 @@ export function membersOf({ members, host, transport }: ClusterNode): MemberView
   }))
 }
 
+/** The members other than this replica. */
+export function peersOf(node: ClusterNode): MemberView[] {
+  return membersOf(node).filter((member) => member.node !== node.host.self)
+}
+
 export function statusOf(node: ClusterNode): ReplicaStatus {
   const { host, members, clientSide } = node
   const { store, quotaBytes, alarms, isLearner } = clientSide.etcd as EtcdService

@@ -9,7 +9,7 @@ import {
   struct,
 } from '@quorate/core/model'
 import { isUnknownCall } from '../../network/peer-calls.ts'
-import { type MemberView, membersOf } from '../status.ts'
+import { type MemberView, peersOf } from '../status.ts'
 import type { StateSummary } from '../values/hash.ts'
 import {
   type DivergenceDetector,
@@ -88,7 +88,9 @@ export class HashExchange {
   /** Whether a peer has other outcomes for these commands. It costs no hash of the state. */
   async outcomesDiffer(span: Span): Promise<boolean> {
     const answers = await Promise.all(
-      this.#peers().map((peer) => this.#askV1(peer, span, false).catch(() => undefined)),
+      peersOf(this.#parts.node).map((peer) =>
+        this.#askV1(peer, span, false).catch(() => undefined),
+      ),
     )
     return answers.some((answer) => this.#hasOtherOutcomes(answer?.outcomes, span))
   }
@@ -112,7 +114,7 @@ export class HashExchange {
       votes,
       isIncomplete: false,
     }
-    const peers = this.#peers()
+    const peers = peersOf(this.#parts.node)
     const awaited = new Set(peers.filter(({ isLearner }) => !isLearner))
     return new Promise((resolve) => {
       let isOver = false
@@ -161,7 +163,7 @@ export class HashExchange {
     if (!isComparable(to, this.#parts.rollout.newestVersionOf(peer.node), vote.version))
       return 'no vote'
     const { state, abstains, outcomes } = await this.#askV1(peer, question, true)
-    // It gives no hash of a state that is not plain data, so there is nothing to wait for.
+    // Release 0.5 gives no hash of a state that is not plain data. If our state is like that, waiting is pointless.
     if (state === undefined) return vote.hashV1 === undefined ? 'no vote' : 'not yet'
     const voteV1 = {
       version: vote.version,
@@ -186,7 +188,7 @@ export class HashExchange {
     const { machine, detector } = this.#parts
     const outcomes = machine.history.hashOf(from, to)
     const own = await this.#voteAt(to)
-    const peer = this.#peers().find(({ node }) => node === caller)
+    const peer = peersOf(this.#parts.node).find(({ node }) => node === caller)
     if (peer) detector.hear(voteOf(peer, to, vote, false))
     return { vote: own, outcomes }
   }
@@ -217,11 +219,6 @@ export class HashExchange {
   #hasOtherOutcomes(outcomes: number | undefined, { from, to }: Span): boolean {
     const own = this.#parts.machine.history.hashOf(from, to)
     return own !== undefined && outcomes !== undefined && outcomes !== own
-  }
-
-  #peers(): MemberView[] {
-    const { node } = this.#parts
-    return membersOf(node).filter((member) => member.node !== node.host.self)
   }
 }
 

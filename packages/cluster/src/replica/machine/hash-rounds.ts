@@ -160,7 +160,7 @@ export class HashRounds {
       const message = `${notPlain}. Until a command removes it, the log grows, and replicas compare only the rest of the state`
       report({ kind: 'machine', level: 'warning', message })
     }
-    // In steps, since each new text is a new warning.
+    // The size is rounded, since a warning is only suppressed while its text stays the same.
     const megabytes = 10 * Math.floor(sizeBytes / 10e6)
     if (megabytes >= warningStateMegabytes) {
       const message = `the machine's state has more than ${megabytes} MB, and its limit is ${maxStateMegabytes} MB. Commands wait while it is saved or hashed, and may time out: remove what is no longer needed, or move large data to the key-value store`

@@ -30,7 +30,7 @@ const maxSleepMs = 100
 
 /**
  * Runs readers. Until the cluster has switched to this release's version, a reader without a function for the old state
- * gets a preview of the migration. Reads then wait for it, and commands hardly do.
+ * gets a preview of the migration. Previews are rate-limited, so they delay reads rather than commands.
  */
 export class ReadCalls {
   readonly #coordinator: MachineCoordinator

@@ -3,7 +3,7 @@ import { checkShape } from '@quorate/core/base/json-shape'
 import { maxOf } from '@quorate/core/base/long-lists'
 import type { NodeId } from '@quorate/core/model'
 import { isUnknownCall } from '../../network/peer-calls.ts'
-import { type MemberView, membersOf } from '../status.ts'
+import { type MemberView, peersOf } from '../status.ts'
 import { type Capabilities, capabilitiesShape } from './machine-file.ts'
 import type { MachineParts } from './machine-parts.ts'
 import type { Version } from './versions.ts'
@@ -35,7 +35,7 @@ export class Rollout {
   }
 
   get hasOldPeer(): boolean {
-    return this.#old.size > 0 && this.#peers().some(({ node }) => this.#old.has(node))
+    return this.#old.size > 0 && peersOf(this.#parts.node).some(({ node }) => this.#old.has(node))
   }
 
   /** The newest version in which a member has a command; 0 if it has no machine. */
@@ -116,7 +116,7 @@ export class Rollout {
     if (!commands.has(name)) return this.reasonToWait
     if (commandsRun === 0 && this.#without(number).length > 0)
       return lacks(this.#without(number), `version ${number} of the machine`)
-    const lacking = this.#peers().filter(
+    const lacking = peersOf(this.#parts.node).filter(
       ({ node }) => this.#knownOf(node)?.[number]?.includes(name) === false,
     )
     // A canary that has stopped because it lacks a command that is in use must not stop the others too.
@@ -128,14 +128,14 @@ export class Rollout {
 
   /** Whether every member is known to have this version, as of its latest start. */
   haveAll({ number }: Version): boolean {
-    return this.#peers().every(
+    return peersOf(this.#parts.node).every(
       ({ node }) => this.#asked.get(node)?.isAnswered !== false && this.#knownOf(node)?.[number],
     )
   }
 
   /** The members that are known to lack a version. */
   #without(version: number): MemberView[] {
-    return this.#peers().filter(({ node }) => {
+    return peersOf(this.#parts.node).filter(({ node }) => {
       const known = this.#knownOf(node)
       return this.#old.has(node) ? version > 1 : known !== undefined && !known[version]
     })
@@ -143,11 +143,6 @@ export class Rollout {
 
   #knownOf(node: NodeId): Capabilities | undefined {
     return this.#parts.file.members[node]
-  }
-
-  #peers(): MemberView[] {
-    const { node } = this.#parts
-    return membersOf(node).filter((member) => member.node !== node.host.self)
   }
 }
 
