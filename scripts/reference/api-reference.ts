@@ -27,7 +27,7 @@ const entryPoints = [
     'machines',
     'diagram',
     'causality',
-    'maelstrom/system',
+    'user-systems/system',
   ].map((folder) => join(root, 'packages/core/src', folder, 'index.ts')),
   join(root, 'packages/engines/src/index.ts'),
   join(root, 'packages/cluster/src/index.ts'),

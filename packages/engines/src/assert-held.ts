@@ -7,8 +7,8 @@ import {
   type SweepReport,
   sizeText,
 } from '@quorate/core/experiments'
-import { firstViolation, jsonText } from '@quorate/core/maelstrom'
 import { displayName } from '@quorate/core/model'
+import { firstViolation, jsonText } from '@quorate/core/user-systems/index'
 import { foundCounterexample } from './check/check-counterexample.ts'
 import type { CheckReport } from './check/check-report.ts'
 import { withCodeOf } from './job-code.ts'

@@ -1,5 +1,5 @@
 import { shellWord } from '@quorate/core/experiments'
-import { type RunListeners, recordingOfTest } from '@quorate/core/maelstrom'
+import { type RunListeners, recordingOfTest } from '@quorate/core/user-systems/index'
 import { planCommand, testProgram } from '@quorate/engines/node-programs/test'
 import { testJson } from '@quorate/engines/node-programs/test-document'
 import {

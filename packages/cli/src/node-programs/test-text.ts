@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { textDiagram } from '@quorate/core/diagram'
 import { pluralize } from '@quorate/core/experiments'
-import { type CheckedRun, diagramOfTest, firstViolation } from '@quorate/core/maelstrom'
 import { addAll } from '@quorate/core/model'
+import { type CheckedRun, diagramOfTest, firstViolation } from '@quorate/core/user-systems/index'
 import {
   evidenceRows,
   type Finding,

@@ -8,7 +8,7 @@ import {
   type TestPlan,
   type TestRun,
   testReportOf,
-} from '@quorate/core/maelstrom'
+} from '@quorate/core/user-systems/index'
 import type { Job } from '../job.ts'
 import type { ProgramRunner } from './program-runner.ts'
 

@@ -1,5 +1,5 @@
-import { parseTestFault } from '@quorate/core/maelstrom'
-import type { TestFault } from '@quorate/core/maelstrom/harness/test-fault'
+import type { TestFault } from '@quorate/core/user-systems/harness/test-fault'
+import { parseTestFault } from '@quorate/core/user-systems/index'
 
 /**
  * Parses a fault that the user has written. The simulator's parser sees `kill:n1` as `crash:1`, and its errors say so.

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { SimulatedDisk } from '@quorate/core/maelstrom/disk/simulated-disk'
+import { SimulatedDisk } from '@quorate/core/user-systems/disk/simulated-disk'
 import { expect, onTestFinished, test } from 'vitest'
 import { NodeDirectory } from './node-directory.ts'
 

@@ -1,6 +1,6 @@
 import { linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { isAbsolute, join, relative, resolve, sep, toNamespacedPath } from 'node:path'
-import type { FileTree, NodeFiles } from '@quorate/core/maelstrom/protocol/files'
+import type { FileTree, NodeFiles } from '@quorate/core/user-systems/protocol/files'
 
 /** The working directory of one node. */
 export class NodeDirectory implements NodeFiles {

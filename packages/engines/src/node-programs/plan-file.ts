@@ -1,4 +1,5 @@
 import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
+import { isAimed } from '@quorate/core/user-systems/harness/test-fault'
 import {
   drawPlan,
   isObject,
@@ -7,8 +8,7 @@ import {
   type TestPlan,
   type TestSettings,
   workloadNamed,
-} from '@quorate/core/maelstrom'
-import { isAimed } from '@quorate/core/maelstrom/harness/test-fault'
+} from '@quorate/core/user-systems/index'
 import { oneOf, onOrOff, repeatedText, text, wholeNumber } from '../input/option-types.ts'
 import { readText } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'

@@ -7,7 +7,7 @@ import {
   runInVirtualTime,
   type TestPlan,
   type TestRun,
-} from '@quorate/core/maelstrom'
+} from '@quorate/core/user-systems/index'
 import { UsageError } from '../usage-error.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'

@@ -6,7 +6,7 @@ import {
   type RunListeners,
   type TestPlan,
   TestRun,
-} from '@quorate/core/maelstrom'
+} from '@quorate/core/user-systems/index'
 import { plainReason } from '../input/text-file.ts'
 import { deferred } from '../process/deferred.ts'
 import { UsageError } from '../usage-error.ts'

@@ -1,5 +1,5 @@
-import { firstViolation, type TestReport } from '@quorate/core/maelstrom'
-import { worstVerdict } from '@quorate/core/maelstrom/results/report'
+import { firstViolation, type TestReport } from '@quorate/core/user-systems/index'
+import { worstVerdict } from '@quorate/core/user-systems/results/report'
 
 /** What is kept of each seed. A search has too many for their whole reports. */
 export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'sometimes'> {

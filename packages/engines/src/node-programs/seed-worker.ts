@@ -1,7 +1,7 @@
 // A thread of a search. It has a runner of its own, and runs the seeds that it is sent.
 
 import { parentPort, workerData } from 'node:worker_threads'
-import { EscapedAdapter, testReportOf } from '@quorate/core/maelstrom'
+import { EscapedAdapter, testReportOf } from '@quorate/core/user-systems/index'
 import { UsageError } from '../usage-error.ts'
 import { ProgramRunner } from './program-runner.ts'
 import { hasNoFailure, type SeedResult, seedResultOf } from './seed-result.ts'

@@ -6,7 +6,7 @@ import {
   type Shrunk,
   type TestReport,
   type TestSettings,
-} from '@quorate/core/maelstrom'
+} from '@quorate/core/user-systems/index'
 import type { Finding } from './test-summary.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { drawPlan, type TestPlan } from '@quorate/core/maelstrom'
+import { drawPlan, type TestPlan } from '@quorate/core/user-systems/index'
 import { describe, expect, test } from 'vitest'
 import { flagWords } from '../input/option-table.ts'
 import { temporaryFolder } from '../testing/temporary-folder.ts'

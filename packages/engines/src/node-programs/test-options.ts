@@ -1,10 +1,10 @@
+import { fileSystems } from '@quorate/core/user-systems/harness/settings'
 import {
   latencyDistributions,
   nemeses,
   type TestSettings,
   workloads,
-} from '@quorate/core/maelstrom'
-import { fileSystems } from '@quorate/core/maelstrom/harness/settings'
+} from '@quorate/core/user-systems/index'
 import {
   type OptionEntry,
   type TableOf,

@@ -1,12 +1,12 @@
 import { element, escaped } from '@quorate/core/diagram/markup'
+import type { TransactionReport } from '@quorate/core/transactions'
 import {
   type CheckedRun,
   diagramOfTest,
   firstViolation,
   type HistoryEvent,
   parseTestFault,
-} from '@quorate/core/maelstrom'
-import type { TransactionReport } from '@quorate/core/transactions'
+} from '@quorate/core/user-systems/index'
 import { verdictWords } from '../output/verdict-style.ts'
 import { diagramSection } from '../pictures/diagram-page.ts'
 import { type LineChart, lineChart } from '../pictures/line-chart.ts'

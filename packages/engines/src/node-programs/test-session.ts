@@ -1,4 +1,6 @@
 import { pluralize, wallTime } from '@quorate/core/experiments'
+import { addAll } from '@quorate/core/model'
+import { examined } from '@quorate/core/model/verdict'
 import {
   type CheckedRun,
   firstViolation,
@@ -7,11 +9,9 @@ import {
   type TestProperty,
   type TestRun,
   testReportOf,
-} from '@quorate/core/maelstrom'
-import { reportOfFaultsAlone, worstVerdict } from '@quorate/core/maelstrom/results/report'
-import { propertyResult } from '@quorate/core/maelstrom/workloads/properties'
-import { addAll } from '@quorate/core/model'
-import { examined } from '@quorate/core/model/verdict'
+} from '@quorate/core/user-systems/index'
+import { reportOfFaultsAlone, worstVerdict } from '@quorate/core/user-systems/results/report'
+import { propertyResult } from '@quorate/core/user-systems/workloads/properties'
 import type { Job } from '../job.ts'
 import { confirmAndShrink } from './confirm-and-shrink.ts'
 import type { ProgramRunner } from './program-runner.ts'

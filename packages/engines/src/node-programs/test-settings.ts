@@ -1,5 +1,5 @@
 import type { JsonShape } from '@quorate/core/base/json-shape'
-import { type TestSettings, workloadNamed } from '@quorate/core/maelstrom'
+import { type TestSettings, workloadNamed } from '@quorate/core/user-systems/index'
 import type { ValueOf } from '../input/option-table.ts'
 import { text, wholeNumber } from '../input/option-types.ts'
 import { UsageError } from '../usage-error.ts'

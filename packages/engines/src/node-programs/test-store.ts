@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
-import { type HistoryEvent, jsonText, type TestRun } from '@quorate/core/maelstrom'
+import { type HistoryEvent, jsonText, type TestRun } from '@quorate/core/user-systems/index'
 import { plainReason } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
 

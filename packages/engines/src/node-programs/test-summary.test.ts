@@ -1,5 +1,5 @@
-import { drawPlan } from '@quorate/core/maelstrom'
-import { runScript } from '@quorate/core/maelstrom/harness/testing/scripted-nodes'
+import { runScript } from '@quorate/core/user-systems/harness/testing/scripted-nodes'
+import { drawPlan } from '@quorate/core/user-systems/index'
 import { expect, test } from 'vitest'
 import { settingsOf } from './test-settings.ts'
 import { planRows } from './test-summary.ts'

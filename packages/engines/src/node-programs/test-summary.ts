@@ -1,4 +1,8 @@
 import { pluralize } from '@quorate/core/experiments'
+import { displayName } from '@quorate/core/model'
+import { statusOf } from '@quorate/core/model/verdict'
+import { hostsOf } from '@quorate/core/user-systems/harness/settings'
+import type { TestFault } from '@quorate/core/user-systems/harness/test-fault'
 import {
   type CheckedRun,
   faultWords,
@@ -7,17 +11,13 @@ import {
   type Shrunk,
   type TestProperty,
   type TestRun,
-} from '@quorate/core/maelstrom'
-import { hostsOf } from '@quorate/core/maelstrom/harness/settings'
-import type { TestFault } from '@quorate/core/maelstrom/harness/test-fault'
+} from '@quorate/core/user-systems/index'
 import {
   evidenceOf,
   type HarshModel,
   schedulesPerModel,
-} from '@quorate/core/maelstrom/results/shrink'
-import { propertyFinding } from '@quorate/core/maelstrom/workloads/properties'
-import { displayName } from '@quorate/core/model'
-import { statusOf } from '@quorate/core/model/verdict'
+} from '@quorate/core/user-systems/results/shrink'
+import { propertyFinding } from '@quorate/core/user-systems/workloads/properties'
 import { verdictWords } from '../output/verdict-style.ts'
 import type { TestOutcome } from './test-session.ts'
 

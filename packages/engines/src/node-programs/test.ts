@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { shellWord } from '@quorate/core/experiments'
-import { type RunListeners, workloadNamed } from '@quorate/core/maelstrom'
+import { type RunListeners, workloadNamed } from '@quorate/core/user-systems/index'
 import { flagWords } from '../input/option-table.ts'
 import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { budgetSecondsOf } from '../input/time-budget.ts'

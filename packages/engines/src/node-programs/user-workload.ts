@@ -1,20 +1,26 @@
 import { basename, extname } from 'node:path'
-import { isObject, type Json, type JsonObject, jsonText, parseJson } from '@quorate/core/maelstrom'
-import { registerWorkload } from '@quorate/core/maelstrom/harness/settings'
+import { type Random, thrownText } from '@quorate/core/model'
+import { examined } from '@quorate/core/model/verdict'
+import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
+import {
+  isObject,
+  type Json,
+  type JsonObject,
+  jsonText,
+  parseJson,
+} from '@quorate/core/user-systems/index'
 import type {
   WorkloadOperation,
   WorkloadRequest,
   WorkloadViolation,
-} from '@quorate/core/maelstrom/protocol/user-operations'
+} from '@quorate/core/user-systems/protocol/user-operations'
 import type {
   Invocation,
   PropertyResult,
   Workload,
-} from '@quorate/core/maelstrom/protocol/workload'
-import { isOk, type Operation, operationsOf } from '@quorate/core/maelstrom/workloads/operations'
-import { propertyResult } from '@quorate/core/maelstrom/workloads/properties'
-import { type Random, thrownText } from '@quorate/core/model'
-import { examined } from '@quorate/core/model/verdict'
+} from '@quorate/core/user-systems/protocol/workload'
+import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/workloads/operations'
+import { propertyResult } from '@quorate/core/user-systems/workloads/properties'
 import { oneLine, UsageError } from '../usage-error.ts'
 import { exportsOf } from '../user-files/user-protocol.ts'
 

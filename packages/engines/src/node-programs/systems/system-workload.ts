@@ -2,18 +2,23 @@ import { basename } from 'node:path'
 import { checkLinearizability } from '@quorate/core/checkers/linearizability'
 import { CompiledModel } from '@quorate/core/checkers/specification/command-model'
 import { plainValueWords } from '@quorate/core/checkers/specification/request-text'
-import { type HistoryEvent, type Json, type JsonObject, parseJson } from '@quorate/core/maelstrom'
-import { canonicalText } from '@quorate/core/maelstrom/protocol/json'
+import { examined } from '@quorate/core/model/verdict'
+import type { System } from '@quorate/core/system'
+import {
+  type HistoryEvent,
+  type Json,
+  type JsonObject,
+  parseJson,
+} from '@quorate/core/user-systems/index'
+import { canonicalText } from '@quorate/core/user-systems/protocol/json'
 import type {
   PropertyResult,
   SystemHosts,
   Workload,
-} from '@quorate/core/maelstrom/protocol/workload'
-import { isOk, type Operation, operationsOf } from '@quorate/core/maelstrom/workloads/operations'
-import { propertyResult } from '@quorate/core/maelstrom/workloads/properties'
-import { briefText } from '@quorate/core/maelstrom/workloads/replies'
-import { examined } from '@quorate/core/model/verdict'
-import type { System } from '@quorate/core/system'
+} from '@quorate/core/user-systems/protocol/workload'
+import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/workloads/operations'
+import { propertyResult } from '@quorate/core/user-systems/workloads/properties'
+import { briefText } from '@quorate/core/user-systems/workloads/replies'
 import { guardOf, type UserWorkload, workloadOf } from '../user-workload.ts'
 
 /** A step of a user's model is slow, and this many take a few seconds. */

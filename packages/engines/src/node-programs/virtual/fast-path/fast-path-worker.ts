@@ -1,7 +1,7 @@
 // The process of the fast path. It has a harness and all the nodes, and runs the plans that it is sent. When a node
 // does something that cannot be isolated, the process kills itself, and its parent runs the plan in processes.
 
-import type { LockstepProgram, TestPlan } from '@quorate/core/maelstrom'
+import type { LockstepProgram, TestPlan } from '@quorate/core/user-systems/index'
 import { BlockingPipe } from '../javascript/blocking-pipe.ts'
 import type { Entry, Setup } from './messages.ts'
 import { SharedProcess } from './shared-process.ts'
@@ -18,7 +18,7 @@ const pipe = new BlockingPipe()
 const setup = JSON.parse(pipe.readLine()) as Setup
 const shared = await SharedProcess.create(setup)
 // The harness is loaded only now, since the modules of Node.js that it imports must find the replaced timers.
-const { runInVirtualTime } = await import('@quorate/core/maelstrom/harness/virtual-time')
+const { runInVirtualTime } = await import('@quorate/core/user-systems/harness/virtual-time')
 const { remoteProgram } = await import('../lockstep/remote-node.ts')
 await shared.loadForHarness(loadUsersWorkload)
 // Node.js would write its cache at the exit, but this process is killed. Node.js 20 has no such cache.

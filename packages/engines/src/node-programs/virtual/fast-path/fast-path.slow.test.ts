@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { runInVirtualTime, testReportOf } from '@quorate/core/maelstrom'
+import { runInVirtualTime, testReportOf } from '@quorate/core/user-systems/index'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { emptyDirectory } from '../../node-directory.ts'
 import { loadSystem } from '../../systems/system-file.ts'

@@ -4,7 +4,7 @@ import {
   runInVirtualTime,
   type TestPlan,
   type TestRun,
-} from '@quorate/core/maelstrom'
+} from '@quorate/core/user-systems/index'
 import type { ProcessGroups } from '../../process-groups.ts'
 import type { AdapterSettings } from '../lockstep/adapter.ts'
 import type { NodeProgram, RunEnd } from './messages.ts'

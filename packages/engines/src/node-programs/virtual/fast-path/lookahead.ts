@@ -1,4 +1,4 @@
-import type { StepInput } from '@quorate/core/maelstrom'
+import type { StepInput } from '@quorate/core/user-systems/index'
 import type { Transport } from '../javascript/harness-link.ts'
 import type { StepReport } from '../lockstep/step-report.ts'
 import { giveUp } from './give-up.ts'

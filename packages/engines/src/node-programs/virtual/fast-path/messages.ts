@@ -1,6 +1,6 @@
 // What the fast path's process and its parent send each other, as one line of JSON each.
 
-import type { TestPlan } from '@quorate/core/maelstrom'
+import type { TestPlan } from '@quorate/core/user-systems/index'
 import type { ScriptLaunch } from '../launch/launch.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { StepReport } from '../lockstep/step-report.ts'

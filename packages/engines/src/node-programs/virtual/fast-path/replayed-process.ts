@@ -3,7 +3,11 @@ import { extname } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { deserialize } from 'node:v8'
-import { EscapedAdapter, type LockstepProgram, type TestPlan } from '@quorate/core/maelstrom'
+import {
+  EscapedAdapter,
+  type LockstepProgram,
+  type TestPlan,
+} from '@quorate/core/user-systems/index'
 import { isCheckout } from '../../../user-files/library-name.ts'
 import type { ProcessGroups } from '../../process-groups.ts'
 import type { AdapterSettings } from '../lockstep/adapter.ts'

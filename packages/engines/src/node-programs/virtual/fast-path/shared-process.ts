@@ -1,4 +1,4 @@
-import type { StepInput } from '@quorate/core/maelstrom'
+import type { StepInput } from '@quorate/core/user-systems/index'
 import { forbidSockets } from '../javascript/escapes.ts'
 import { HarnessLink } from '../javascript/harness-link.ts'
 import { NodeState } from '../javascript/node-state.ts'

@@ -1,5 +1,5 @@
 import type { FileHandle } from 'node:fs/promises'
-import type { FileOperation } from '@quorate/core/maelstrom/protocol/files'
+import type { FileOperation } from '@quorate/core/user-systems/protocol/files'
 
 const fs = process.getBuiltinModule('node:fs')
 const { tmpdir } = process.getBuiltinModule('node:os')

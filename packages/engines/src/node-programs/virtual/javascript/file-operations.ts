@@ -1,4 +1,4 @@
-import type { FileOperation } from '@quorate/core/maelstrom/protocol/files'
+import type { FileOperation } from '@quorate/core/user-systems/protocol/files'
 import { binding, observe } from './file-binding.ts'
 
 const fs = process.getBuiltinModule('node:fs')

@@ -1,4 +1,4 @@
-import type { StepInput } from '@quorate/core/maelstrom'
+import type { StepInput } from '@quorate/core/user-systems/index'
 import { PollingCost } from '../lockstep/polling-cost.ts'
 import { Reporter, type StepReport } from '../lockstep/step-report.ts'
 import { killProcess } from './blocking-pipe.ts'

@@ -1,4 +1,4 @@
-import type { FileOperation } from '@quorate/core/maelstrom/protocol/files'
+import type { FileOperation } from '@quorate/core/user-systems/protocol/files'
 import { replaceClocks } from './clocks.ts'
 import { reportEscapes } from './escapes.ts'
 import type { CurrentNode } from './node-state.ts'

@@ -1,5 +1,5 @@
-import type { SocketEvent } from '@quorate/core/maelstrom/protocol/sockets'
 import type { System, SystemClient } from '@quorate/core/system'
+import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
 import { HostSockets } from './sockets/host-sockets.ts'

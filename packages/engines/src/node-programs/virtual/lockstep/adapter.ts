@@ -1,5 +1,5 @@
-import type { LockstepProgram } from '@quorate/core/maelstrom'
 import type { HostContext } from '@quorate/core/system'
+import type { LockstepProgram } from '@quorate/core/user-systems/index'
 
 /** A program that is ready to start nodes in virtual time. */
 export interface Adapter {

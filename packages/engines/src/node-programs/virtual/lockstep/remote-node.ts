@@ -1,5 +1,10 @@
-import type { LockstepNode, LockstepProgram, StepInput, StepOutput } from '@quorate/core/maelstrom'
-import type { ReportedOperation } from '@quorate/core/maelstrom/protocol/files'
+import type {
+  LockstepNode,
+  LockstepProgram,
+  StepInput,
+  StepOutput,
+} from '@quorate/core/user-systems/index'
+import type { ReportedOperation } from '@quorate/core/user-systems/protocol/files'
 import { NodeDirectory } from '../../node-directory.ts'
 import type { AdapterSettings, NodeSettings } from './adapter.ts'
 import { countLines, type StepReport } from './step-report.ts'

@@ -1,5 +1,5 @@
-import type { StepOutput } from '@quorate/core/maelstrom'
-import type { FileOperation, ReportedOperation } from '@quorate/core/maelstrom/protocol/files'
+import type { StepOutput } from '@quorate/core/user-systems/index'
+import type { FileOperation, ReportedOperation } from '@quorate/core/user-systems/protocol/files'
 
 /**
  * What an adapter sends to the harness. A step has any number of reports with only output, and then

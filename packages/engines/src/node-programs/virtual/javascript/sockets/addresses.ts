@@ -1,4 +1,4 @@
-import type { localhost as protocolLocalhost } from '@quorate/core/maelstrom/protocol/sockets'
+import type { localhost as protocolLocalhost } from '@quorate/core/user-systems/protocol/sockets'
 
 // Importing the value would load another package at each start of a node.
 export const localhost: typeof protocolLocalhost = 'localhost'

@@ -2,7 +2,7 @@ import type {
   SocketCall,
   SocketErrorCode,
   SocketEvent,
-} from '@quorate/core/maelstrom/protocol/sockets'
+} from '@quorate/core/user-systems/protocol/sockets'
 import { addressOf, type Endpoint, hostAt, isIpv6, localhost, mappedToIpv6 } from './addresses.ts'
 import type { ErrorCode } from './bindings.ts'
 import type { HostSockets } from './host-sockets.ts'

@@ -1,4 +1,4 @@
-/** Tests of programs that speak Maelstrom's protocol. */
+/** The harness that tests a user's system. It was released as `quorate/maelstrom`, and keeps that export path. */
 export type { NodeProcess, NodeUnderTest } from './harness/node-under-test.ts'
 export { drawPlan, type PlannedRequest, type TestPlan } from './harness/plan.ts'
 export {
