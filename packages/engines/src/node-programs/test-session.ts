@@ -1,6 +1,7 @@
 import { pluralize, wallTime } from '@quorate/core/experiments'
 import { addAll } from '@quorate/core/model'
 import { examined } from '@quorate/core/model/verdict'
+import { propertyResult } from '@quorate/core/user-systems/history/properties'
 import {
   type CheckedRun,
   firstViolation,
@@ -11,7 +12,6 @@ import {
   testReportOf,
 } from '@quorate/core/user-systems/index'
 import { reportOfFaultsAlone, worstVerdict } from '@quorate/core/user-systems/results/report'
-import { propertyResult } from '@quorate/core/user-systems/workloads/properties'
 import type { Job } from '../job.ts'
 import { confirmAndShrink } from './confirm-and-shrink.ts'
 import type { ProgramRunner } from './program-runner.ts'

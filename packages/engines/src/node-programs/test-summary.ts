@@ -3,6 +3,7 @@ import { displayName } from '@quorate/core/model'
 import { statusOf } from '@quorate/core/model/verdict'
 import { hostsOf } from '@quorate/core/user-systems/harness/settings'
 import type { TestFault } from '@quorate/core/user-systems/harness/test-fault'
+import { propertyFinding } from '@quorate/core/user-systems/history/properties'
 import {
   type CheckedRun,
   faultWords,
@@ -17,7 +18,6 @@ import {
   type HarshModel,
   schedulesPerModel,
 } from '@quorate/core/user-systems/results/shrink'
-import { propertyFinding } from '@quorate/core/user-systems/workloads/properties'
 import { verdictWords } from '../output/verdict-style.ts'
 import type { TestOutcome } from './test-session.ts'
 

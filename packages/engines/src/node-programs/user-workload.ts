@@ -2,6 +2,8 @@ import { basename, extname } from 'node:path'
 import { type Random, thrownText } from '@quorate/core/model'
 import { examined } from '@quorate/core/model/verdict'
 import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
+import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/history/operations'
+import { propertyResult } from '@quorate/core/user-systems/history/properties'
 import {
   isObject,
   type Json,
@@ -19,8 +21,6 @@ import type {
   PropertyResult,
   Workload,
 } from '@quorate/core/user-systems/protocol/workload'
-import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/workloads/operations'
-import { propertyResult } from '@quorate/core/user-systems/workloads/properties'
 import { oneLine, UsageError } from '../usage-error.ts'
 import { exportsOf } from '../user-files/user-protocol.ts'
 

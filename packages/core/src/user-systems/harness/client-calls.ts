@@ -1,5 +1,5 @@
 import type { Micros } from '../../model/index.ts'
-import { errorCodes, MalformedReply, RequestFailed } from '../protocol/errors.ts'
+import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
 import { isClient, type Message, shortened } from './message.ts'
 import type { Timeline, Timer } from './timeline.ts'

@@ -1,5 +1,5 @@
 import { type Micros, microsPerSecond, minOf } from '../../model/index.ts'
-import { errorCodes } from '../protocol/errors.ts'
+import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, Workload } from '../protocol/workload.ts'
 import type { Facts } from './facts.ts'
 import { minLongOutageMicros } from './long-outage.ts'

@@ -1,5 +1,5 @@
 import { microsPerSecond } from '../../model/index.ts'
-import { errorCodes, MalformedReply, RequestFailed } from '../protocol/errors.ts'
+import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'
 import type { JsonObject } from '../protocol/json.ts'
 import type { ClientCalls } from './client-calls.ts'
 import type { Facts } from './facts.ts'

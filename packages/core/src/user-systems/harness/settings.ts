@@ -1,6 +1,6 @@
 import { Registry } from '../../user-protocols/registry.ts'
+import { workloads } from '../maelstrom/workloads/workloads.ts'
 import type { SystemHosts, Workload, WorkloadSettings } from '../protocol/workload.ts'
-import { workloads } from '../workloads/workloads.ts'
 
 export const latencyDistributions = ['constant', 'uniform', 'exponential'] as const
 export const basicNemeses = ['partition', 'kill', 'pause', 'power-loss'] as const

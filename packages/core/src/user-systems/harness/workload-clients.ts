@@ -1,5 +1,5 @@
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
-import { errorCodes, MalformedReply, RequestFailed } from '../protocol/errors.ts'
+import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'
 import { type Json, jsonText } from '../protocol/json.ts'
 import type { Client, HistoryEvent, Invocation, Workload } from '../protocol/workload.ts'
 import type { ClientCalls, Outcome } from './client-calls.ts'

@@ -3,7 +3,7 @@ import { supportFor } from '../harness/facts.ts'
 import { hostsOf, isExtraNemesis } from '../harness/settings.ts'
 import { isOnNetwork, isOutage, type OperatorKind, slowsDisk } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
-import { propertyResult } from '../workloads/properties.ts'
+import { propertyResult } from '../history/properties.ts'
 import type { TestProperty } from './test-property.ts'
 
 // A fault that touched nothing is no evidence.

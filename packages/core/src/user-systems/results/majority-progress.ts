@@ -8,7 +8,7 @@ import {
 } from '../harness/minority-outages.ts'
 import { hostsOf } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
-import { propertyResult } from '../workloads/properties.ts'
+import { propertyResult } from '../history/properties.ts'
 import type { TestProperty } from './test-property.ts'
 
 const name = 'a majority makes progress during the faults'

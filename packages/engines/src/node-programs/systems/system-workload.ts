@@ -4,21 +4,21 @@ import { CompiledModel } from '@quorate/core/checkers/specification/command-mode
 import { plainValueWords } from '@quorate/core/checkers/specification/request-text'
 import { examined } from '@quorate/core/model/verdict'
 import type { System } from '@quorate/core/system'
+import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/history/operations'
+import { propertyResult } from '@quorate/core/user-systems/history/properties'
 import {
   type HistoryEvent,
   type Json,
   type JsonObject,
   parseJson,
 } from '@quorate/core/user-systems/index'
+import { briefText } from '@quorate/core/user-systems/maelstrom/workloads/replies'
 import { canonicalText } from '@quorate/core/user-systems/protocol/json'
 import type {
   PropertyResult,
   SystemHosts,
   Workload,
 } from '@quorate/core/user-systems/protocol/workload'
-import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/workloads/operations'
-import { propertyResult } from '@quorate/core/user-systems/workloads/properties'
-import { briefText } from '@quorate/core/user-systems/workloads/replies'
 import { guardOf, type UserWorkload, workloadOf } from '../user-workload.ts'
 
 /** A step of a user's model is slow, and this many take a few seconds. */

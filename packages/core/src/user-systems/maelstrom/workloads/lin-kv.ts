@@ -1,20 +1,25 @@
-import type { Random } from '../../base/random.ts'
-import type { Operation as TimedOperation } from '../../checkers/history.ts'
-import { judgeHistory } from '../../checkers/linearizability/history-verdict.ts'
-import { checkLinearizability } from '../../checkers/linearizability/linearizability.ts'
-import type { PossibleStates } from '../../checkers/linearizability/possible-states.ts'
+import type { Random } from '../../../base/random.ts'
+import type { Operation as TimedOperation } from '../../../checkers/history.ts'
+import { judgeHistory } from '../../../checkers/linearizability/history-verdict.ts'
+import { checkLinearizability } from '../../../checkers/linearizability/linearizability.ts'
+import type { PossibleStates } from '../../../checkers/linearizability/possible-states.ts'
 import {
   type RegisterCommand,
   type RegisterResult,
   registerModel,
-} from '../../checkers/linearizability/register-model.ts'
-import type { ShortestViolation } from '../../checkers/linearizability/shortest-violation.ts'
-import { maxOf } from '../../model/index.ts'
-import { errorCodes, RequestFailed } from '../protocol/errors.ts'
-import { canonicalText, type Json, type JsonObject } from '../protocol/json.ts'
-import type { HistoryEvent, Invocation, Workload, WorkloadSettings } from '../protocol/workload.ts'
-import { type Operation, operationsOf } from './operations.ts'
-import { propertyResult, type Violation } from './properties.ts'
+} from '../../../checkers/linearizability/register-model.ts'
+import type { ShortestViolation } from '../../../checkers/linearizability/shortest-violation.ts'
+import { maxOf } from '../../../model/index.ts'
+import { type Operation, operationsOf } from '../../history/operations.ts'
+import { propertyResult, type Violation } from '../../history/properties.ts'
+import { canonicalText, type Json, type JsonObject } from '../../protocol/json.ts'
+import type {
+  HistoryEvent,
+  Invocation,
+  Workload,
+  WorkloadSettings,
+} from '../../protocol/workload.ts'
+import { errorCodes, RequestFailed } from '../errors.ts'
 import { anyValue, briefText, call } from './replies.ts'
 
 /** As in Jepsen: `[key, value]`, and `[key, [from, to]]` for a compare-and-set. */

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { WorkloadSettings } from '../protocol/workload.ts'
+import type { Random } from '../../../base/random.ts'
+import type { WorkloadSettings } from '../../protocol/workload.ts'
 
 /**
  * The keys that transactions and logs currently use. Each is half as popular as the one before it. A key is

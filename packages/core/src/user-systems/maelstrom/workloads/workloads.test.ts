@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
-import { MalformedReply, RequestFailed } from '../protocol/errors.ts'
-import type { Json, JsonObject } from '../protocol/json.ts'
-import type { Workload } from '../protocol/workload.ts'
+import { Random } from '../../../base/random.ts'
+import type { Json, JsonObject } from '../../protocol/json.ts'
+import type { Workload } from '../../protocol/workload.ts'
+import { MalformedReply, RequestFailed } from '../errors.ts'
 import { findings, historyOf, perform, type Step, settings } from './testing/histories.ts'
 import { workloads } from './workloads.ts'
 

@@ -4,15 +4,15 @@ import {
   consistencyModelOf,
   type TransactionModel,
   type TransactionReport,
-} from '../../checkers/transactions/index.ts'
-import { decidedModels } from '../../checkers/transactions/isolation-levels.ts'
-import { listText } from '../../model/caption-text.ts'
-import { maxOf, microsPerSecond } from '../../model/index.ts'
-import { examined } from '../../model/verdict.ts'
-import type { Json } from '../protocol/json.ts'
-import type { HistoryEvent, Invocation, PropertyResult, Workload } from '../protocol/workload.ts'
+} from '../../../checkers/transactions/index.ts'
+import { decidedModels } from '../../../checkers/transactions/isolation-levels.ts'
+import { listText } from '../../../model/caption-text.ts'
+import { maxOf, microsPerSecond } from '../../../model/index.ts'
+import { examined } from '../../../model/verdict.ts'
+import { propertyResult } from '../../history/properties.ts'
+import type { Json } from '../../protocol/json.ts'
+import type { HistoryEvent, Invocation, PropertyResult, Workload } from '../../protocol/workload.ts'
 import { KeyPool } from './key-pool.ts'
-import { propertyResult } from './properties.ts'
 import { anyValue, call, list, listOf, type Reader, tuple } from './replies.ts'
 
 export const txnListAppend = transactions('list-append', 'append', list)

@@ -1,5 +1,10 @@
-import type { Random } from '../../base/random.ts'
-import type { HistoryEvent, Invocation, Workload, WorkloadSettings } from '../protocol/workload.ts'
+import type { Random } from '../../../base/random.ts'
+import type {
+  HistoryEvent,
+  Invocation,
+  Workload,
+  WorkloadSettings,
+} from '../../protocol/workload.ts'
 import { checkKafka } from './kafka-checker.ts'
 import { kafkaClient, type Offset, type Sent } from './kafka-client.ts'
 import { KeyPool } from './key-pool.ts'

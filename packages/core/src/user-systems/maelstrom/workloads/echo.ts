@@ -1,8 +1,8 @@
-import { examined } from '../../model/verdict.ts'
-import { canonicalText } from '../protocol/json.ts'
-import type { Workload } from '../protocol/workload.ts'
-import { isOk, type Operation, operationsOf } from './operations.ts'
-import { propertyResult, type Violation } from './properties.ts'
+import { examined } from '../../../model/verdict.ts'
+import { isOk, type Operation, operationsOf } from '../../history/operations.ts'
+import { propertyResult, type Violation } from '../../history/properties.ts'
+import { canonicalText } from '../../protocol/json.ts'
+import type { Workload } from '../../protocol/workload.ts'
 import { anyValue, briefText, call } from './replies.ts'
 
 export const echo: Workload = {

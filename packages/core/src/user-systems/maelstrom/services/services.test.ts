@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
-import type { Json, JsonObject } from '../protocol/json.ts'
+import { Random } from '../../../base/random.ts'
+import type { Json, JsonObject } from '../../protocol/json.ts'
 import { newServices } from './services.ts'
 
 function serviceNamed(name: string, seed = 1) {

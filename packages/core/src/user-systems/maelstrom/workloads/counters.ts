@@ -1,8 +1,8 @@
-import { pluralize } from '../../base/quantity.ts'
-import { examined } from '../../model/verdict.ts'
-import type { HistoryEvent, Invocation, Workload, WorkloadResult } from '../protocol/workload.ts'
-import { isOk, type Operation, operationsOf } from './operations.ts'
-import { missingFinalRead, propertyResult, type Violation } from './properties.ts'
+import { pluralize } from '../../../base/quantity.ts'
+import { examined } from '../../../model/verdict.ts'
+import { isOk, type Operation, operationsOf } from '../../history/operations.ts'
+import { missingFinalRead, propertyResult, type Violation } from '../../history/properties.ts'
+import type { HistoryEvent, Invocation, Workload, WorkloadResult } from '../../protocol/workload.ts'
 import { call, integer } from './replies.ts'
 
 const read: Invocation = { f: 'read', value: null }

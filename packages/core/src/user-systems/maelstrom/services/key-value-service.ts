@@ -1,6 +1,6 @@
-import { errorCodes } from '../protocol/errors.ts'
-import { canonicalText, type Json, type JsonObject, jsonText } from '../protocol/json.ts'
-import type { Service } from '../protocol/workload.ts'
+import { canonicalText, type Json, type JsonObject, jsonText } from '../../protocol/json.ts'
+import type { Service } from '../../protocol/workload.ts'
+import { errorCodes } from '../errors.ts'
 
 /** A valid request. Any JSON value can be a key, so `key` is its canonical text. */
 export type KeyValueRequest = { readonly key: string } & (

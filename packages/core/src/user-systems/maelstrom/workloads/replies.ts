@@ -1,6 +1,6 @@
-import { listText } from '../../model/caption-text.ts'
-import { MalformedReply } from '../protocol/errors.ts'
-import { isObject, type Json, type JsonObject, jsonText } from '../protocol/json.ts'
+import { listText } from '../../../model/caption-text.ts'
+import { isObject, type Json, type JsonObject, jsonText } from '../../protocol/json.ts'
+import { MalformedReply } from '../errors.ts'
 
 /** Reads a value of a reply. `path` names it in the message of a `MalformedReply`. */
 export type Reader<T> = (value: Json, path: string) => T

@@ -1,11 +1,11 @@
-import { type Examined, examined } from '../../model/verdict.ts'
-import type { Json } from '../protocol/json.ts'
-import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
+import { type Examined, examined } from '../../../model/verdict.ts'
+import { isOk, type Operation, operationsOf } from '../../history/operations.ts'
+import { propertyResult, type Violation } from '../../history/properties.ts'
+import type { Json } from '../../protocol/json.ts'
+import type { HistoryEvent, PropertyResult, WorkloadResult } from '../../protocol/workload.ts'
 import { type Assigned, nextOffset, type Offset, type Offsets, type Sent } from './kafka-client.ts'
 import { earlyCommit, forgottenCommit } from './kafka-commits.ts'
 import { inLog, type Log, logsOf, type Observation, observationFrom } from './kafka-logs.ts'
-import { isOk, type Operation, operationsOf } from './operations.ts'
-import { propertyResult, type Violation } from './properties.ts'
 import { briefText } from './replies.ts'
 
 /** Checks that all operations agree on one log per key. Offsets may have gaps, and polls may be stale. */

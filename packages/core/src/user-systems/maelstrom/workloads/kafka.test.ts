@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Json } from '../protocol/json.ts'
+import type { Json } from '../../protocol/json.ts'
 import { kafka } from './kafka.ts'
 import type { Entry, Offset } from './kafka-client.ts'
 import { findings, historyOf, perform, type Step } from './testing/histories.ts'

@@ -1,6 +1,6 @@
-import type { Random } from '../../base/random.ts'
-import type { Json } from '../protocol/json.ts'
-import type { Service } from '../protocol/workload.ts'
+import type { Random } from '../../../base/random.ts'
+import type { Json } from '../../protocol/json.ts'
+import type { Service } from '../../protocol/workload.ts'
 import { effectOf, keyValueService } from './key-value-service.ts'
 
 interface Version {

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { Invocation, Workload } from '../protocol/workload.ts'
+import type { Random } from '../../../base/random.ts'
+import type { Invocation, Workload } from '../../protocol/workload.ts'
 import { call, list } from './replies.ts'
 import { checkSet } from './set-checker.ts'
 import { topologyOf } from './topologies.ts'

@@ -1,7 +1,7 @@
+import { isOk, type Operation } from '../../history/operations.ts'
+import type { Violation } from '../../history/properties.ts'
 import { type Assigned, nextOffset, type Offset, type Polled } from './kafka-client.ts'
 import { inLog, type Log, observationFrom } from './kafka-logs.ts'
-import { isOk, type Operation } from './operations.ts'
-import type { Violation } from './properties.ts'
 import { briefText } from './replies.ts'
 
 /** Finds a committed offset from which a new consumer would miss a message that nobody has processed. */

@@ -1,6 +1,6 @@
-import { MalformedReply } from '../protocol/errors.ts'
-import type { Json, JsonObject } from '../protocol/json.ts'
-import type { Client } from '../protocol/workload.ts'
+import type { Json, JsonObject } from '../../protocol/json.ts'
+import type { Client } from '../../protocol/workload.ts'
+import { MalformedReply } from '../errors.ts'
 import { call, integer, listOf, objectOf, type Reader, tuple } from './replies.ts'
 
 /** Some programs use timestamps in nanoseconds, which do not fit a number. */

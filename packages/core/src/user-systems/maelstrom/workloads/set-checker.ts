@@ -1,9 +1,9 @@
-import { pluralize } from '../../base/quantity.ts'
-import { examined } from '../../model/verdict.ts'
-import type { Json } from '../protocol/json.ts'
-import type { HistoryEvent, WorkloadResult } from '../protocol/workload.ts'
-import { isOk, type Operation, operationsOf } from './operations.ts'
-import { missingFinalRead, propertyResult, type Violation } from './properties.ts'
+import { pluralize } from '../../../base/quantity.ts'
+import { examined } from '../../../model/verdict.ts'
+import { isOk, type Operation, operationsOf } from '../../history/operations.ts'
+import { missingFinalRead, propertyResult, type Violation } from '../../history/properties.ts'
+import type { Json } from '../../protocol/json.ts'
+import type { HistoryEvent, WorkloadResult } from '../../protocol/workload.ts'
 import { briefText } from './replies.ts'
 
 /** What a workload calls its elements, and the past participle for adding one. */

@@ -1,7 +1,7 @@
-import type { Json } from '../protocol/json.ts'
+import { isOk, type Operation } from '../../history/operations.ts'
+import type { Violation } from '../../history/properties.ts'
+import type { Json } from '../../protocol/json.ts'
 import type { Entry, Offset, Polled, Sent } from './kafka-client.ts'
-import { isOk, type Operation } from './operations.ts'
-import type { Violation } from './properties.ts'
 import { briefText } from './replies.ts'
 
 /** An operation's claim that a message is at an offset. */
