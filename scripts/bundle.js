@@ -110,10 +110,10 @@ function copyDataFiles() {
   cpSync(join(cli, 'src/exercises/exercise-templates'), join(target, 'exercise-templates'), {
     recursive: true,
   })
-  cpSync(join(engines, 'src/node-programs/virtual/rust/preload'), join(target, 'preload'), {
+  cpSync(join(engines, 'src/user-systems/virtual/rust/preload'), join(target, 'preload'), {
     recursive: true,
   })
-  cpSync(join(engines, 'src/node-programs/virtual/python'), target, {
+  cpSync(join(engines, 'src/user-systems/virtual/python'), target, {
     recursive: true,
     filter: (path) => !/(\.ts|__pycache__)$/.test(path),
   })
@@ -128,7 +128,7 @@ function engineModules() {
   const others = [
     'program.ts',
     'user-files/program-preload.ts',
-    'node-programs/virtual/javascript/javascript-preload.ts',
+    'user-systems/virtual/javascript/javascript-preload.ts',
   ]
   return Object.fromEntries([
     ['engines', join(engines, 'src/index.ts')],

@@ -12,10 +12,10 @@ import { firstViolation, jsonText } from '@quorate/core/user-systems/index'
 import { foundCounterexample } from './check/check-counterexample.ts'
 import type { CheckReport } from './check/check-report.ts'
 import { withCodeOf } from './job-code.ts'
-import type { TestResult } from './node-programs/test-document.ts'
 import { abridgedLines } from './output/abridged-diagram.ts'
 import { displayedCommand, displayNameIn } from './output/display-names.ts'
 import type { RunResult } from './run/run.ts'
+import type { TestResult } from './user-systems/test-document.ts'
 
 /** Longer lists of requests or failures are cut off. */
 const maxListed = 20

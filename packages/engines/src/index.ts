@@ -16,15 +16,15 @@ export type { PaceReport } from './incentives/pace-report.ts'
 export type { Chance, PaymentsReport, ReversalChances } from './incentives/payments-report.ts'
 export type { ChainViolation } from './incentives/violations.ts'
 export type { JobOptions } from './job.ts'
-export { test } from './node-programs/test.ts'
-export type { TestResult } from './node-programs/test-document.ts'
-export type { TestOptions } from './node-programs/test-options.ts'
+export { type RunOptions, type RunResult, run } from './run/run.ts'
+export { type SweepOptions, sweep } from './sweep/sweep.ts'
+export { UsageError } from './usage-error.ts'
+export { test } from './user-systems/test.ts'
+export type { TestResult } from './user-systems/test-document.ts'
+export type { TestOptions } from './user-systems/test-options.ts'
 export type {
   UserWorkload,
   WorkloadOperation,
   WorkloadRequest,
   WorkloadViolation,
-} from './node-programs/user-workload.ts'
-export { type RunOptions, type RunResult, run } from './run/run.ts'
-export { type SweepOptions, sweep } from './sweep/sweep.ts'
-export { UsageError } from './usage-error.ts'
+} from './user-systems/user-workload.ts'

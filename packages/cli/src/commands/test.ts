@@ -1,7 +1,8 @@
 import { shellWord } from '@quorate/core/experiments'
 import { type RunListeners, recordingOfTest } from '@quorate/core/user-systems/index'
-import { planCommand, testProgram } from '@quorate/engines/node-programs/test'
-import { testJson } from '@quorate/engines/node-programs/test-document'
+import { UsageError } from '@quorate/engines/usage-error'
+import { planCommand, testProgram } from '@quorate/engines/user-systems/test'
+import { testJson } from '@quorate/engines/user-systems/test-document'
 import {
   isSearch,
   optionsReplacedByPlan,
@@ -9,15 +10,14 @@ import {
   type TestOptions,
   testOptions,
   withDefaults,
-} from '@quorate/engines/node-programs/test-options'
-import { UsageError } from '@quorate/engines/usage-error'
+} from '@quorate/engines/user-systems/test-options'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { addFlags, givenFlagNames, givenOptions } from '../input/table-flags.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
-import { testText } from '../node-programs/test-text.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
+import { testText } from '../user-systems/test-text.ts'
 
 /** What the command prints and opens. */
 interface Output {

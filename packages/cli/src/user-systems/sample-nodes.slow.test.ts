@@ -104,7 +104,7 @@ async function outcomeOf(bin: string, flags: string) {
 describe.each(samples)('$workload', ({ workload, flags, bugs }) => {
   const source = fileURLToPath(
     new URL(
-      `../../../engines/src/node-programs/testing/sample-nodes/${workload}.ts`,
+      `../../../engines/src/user-systems/testing/sample-nodes/${workload}.ts`,
       import.meta.url,
     ),
   )

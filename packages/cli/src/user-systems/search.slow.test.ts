@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
 
 const root = join(import.meta.dirname, '../../../..')
-const durableIds = join(root, 'packages/engines/src/node-programs/testing/durable-ids/node.mjs')
+const durableIds = join(root, 'packages/engines/src/user-systems/testing/durable-ids/node.mjs')
 const small = ['--node-count', '1', '--time-limit', '4', '--rate', '5', '--budget', '1h']
 const search = ['test', '-w', 'unique-ids', '--bin', durableIds, ...small]
 

@@ -4,6 +4,13 @@ import { pluralize } from '@quorate/core/experiments'
 import { addAll } from '@quorate/core/model'
 import { type CheckedRun, diagramOfTest, firstViolation } from '@quorate/core/user-systems/index'
 import {
+  columnsOf,
+  labelled,
+  labelledCommand,
+  shortened,
+} from '@quorate/engines/output/text-layout'
+import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
+import {
   evidenceRows,
   type Finding,
   figureRows,
@@ -15,14 +22,7 @@ import {
   sizeText,
   warnings,
   withoutRuntimeFrames,
-} from '@quorate/engines/node-programs/test-summary'
-import {
-  columnsOf,
-  labelled,
-  labelledCommand,
-  shortened,
-} from '@quorate/engines/output/text-layout'
-import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
+} from '@quorate/engines/user-systems/test-summary'
 import { diagramColumns } from '../counterexample/counterexample-text.ts'
 import { asTyped } from '../run/run-text.ts'
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { commandFor } from '@quorate/engines/node-programs/virtual/testing/scripted-node'
+import { commandFor } from '@quorate/engines/user-systems/virtual/testing/scripted-node'
 import { expect, onTestFinished, test } from 'vitest'
 import { start, temporaryFolder } from '../testing/command.ts'
 
