@@ -1,5 +1,5 @@
+export type { Estimate } from '../base/intervals.ts'
 export * from './deprecated.ts'
-export type { Estimate } from './intervals.ts'
 export { type RunRow, rowFrom, sweepRun } from './run-row.ts'
 export { type ShrunkRow, shrunkRowFrom, shrunkRun } from './shrunk-row.ts'
 export {

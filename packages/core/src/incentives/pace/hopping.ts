@@ -1,5 +1,5 @@
+import { mean } from '../../base/intervals.ts'
 import type { Random } from '../../model/index.ts'
-import { mean } from '../../sweep/intervals.ts'
 import { type HashPower, HonestChain, steadyMiners } from '../../user-chains/pace/honest-chain.ts'
 import { type DifficultyRange, difficultyRangeOf } from '../../user-chains/pace/steady-pace.ts'
 import type { Rules } from '../../user-chains/rules.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { mean } from '../../base/intervals.ts'
 import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
-import { mean } from '../../sweep/intervals.ts'
 import type { PolicyChoices } from '../../user-chains/built-in-policies.ts'
 import type { ChainRules } from '../../user-chains/declaration.ts'
 import { defineChain } from '../../user-chains/define-chain.ts'

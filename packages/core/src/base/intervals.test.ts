@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { Random } from '../base/random.ts'
 import { mean, median, proportion, quantile } from './intervals.ts'
+import { Random } from './random.ts'
 
 const ascending = (values: number[]) => values.sort((left, right) => left - right)
 

@@ -1,4 +1,4 @@
-import { sqrt } from '../base/exact-math.ts'
+import { sqrt } from './exact-math.ts'
 
 /** The level of all confidence intervals. They use no randomness, so the same runs give the same intervals. */
 export const confidence = 0.95
