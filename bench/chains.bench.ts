@@ -3,10 +3,10 @@
  * lottery loop and the simulator scale with the length of a chain.
  */
 import { Experiment, planOf } from '@quorate/core/experiments'
-import { mineBatches } from '@quorate/core/incentives/lottery'
-import { studyPace } from '@quorate/core/incentives/pace/study-pace'
 import { parameterValues, Random } from '@quorate/core/model'
 import { builtInPolicy, policyParameters } from '@quorate/core/user-chains/built-in-policies'
+import { mineBatches } from '@quorate/core/user-chains/incentives/lottery'
+import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
 import { Rules } from '@quorate/core/user-chains/rules'
 import { type IncentivesOptions, incentives } from '@quorate/engines'
 import { chainNamed } from '@quorate/engines/incentives/subject'

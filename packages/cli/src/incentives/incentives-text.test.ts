@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
-import { studyPace } from '@quorate/core/incentives/pace/study-pace'
 import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
+import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
 import { Rules } from '@quorate/core/user-chains/rules'
 import { incentivesPage } from '@quorate/engines/incentives/incentives-page'
 import type { IncentivesReport } from '@quorate/engines/incentives/incentives-report'

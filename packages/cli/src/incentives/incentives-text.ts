@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { metrics } from '@quorate/core/incentives/revenue'
+import { metrics } from '@quorate/core/user-chains/incentives/revenue'
 import { type Answer, answersOf } from '@quorate/engines/incentives/answers'
 import { type Finding, findingsOf, harmlessText } from '@quorate/engines/incentives/findings'
 import type { IncentivesReport } from '@quorate/engines/incentives/incentives-report'

@@ -1,5 +1,5 @@
-import { maxHashShare, minHashShare } from '@quorate/core/incentives/search'
 import { minOf } from '@quorate/core/model'
+import { maxHashShare, minHashShare } from '@quorate/core/user-chains/incentives/search'
 import type { IncentivesReport } from './incentives-report.ts'
 import { paceAnswer } from './pace-report.ts'
 import { paymentsAnswer } from './payments-report.ts'

@@ -1,5 +1,5 @@
-import { type Metric, metrics } from '@quorate/core/incentives/revenue'
-import { maxHashShare } from '@quorate/core/incentives/search'
+import { type Metric, metrics } from '@quorate/core/user-chains/incentives/revenue'
+import { maxHashShare } from '@quorate/core/user-chains/incentives/search'
 import { lineChart } from '../pictures/line-chart.ts'
 import { figure, figures, items, page, type Section, table } from '../pictures/page.ts'
 import { answersOf } from './answers.ts'

@@ -1,6 +1,6 @@
 import { formatInteger } from '@quorate/core/experiments'
-import type { Metric } from '@quorate/core/incentives/revenue'
-import { settlingProbeBlocks } from '@quorate/core/incentives/settling'
+import type { Metric } from '@quorate/core/user-chains/incentives/revenue'
+import { settlingProbeBlocks } from '@quorate/core/user-chains/pace/settling'
 import type { BestRevenue, IncentivesReport } from './incentives-report.ts'
 import { percent } from './percent.ts'
 

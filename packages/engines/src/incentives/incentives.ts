@@ -1,16 +1,16 @@
 import { availableParallelism } from 'node:os'
-import { metrics } from '@quorate/core/incentives/revenue'
-import { hashShareGrid } from '@quorate/core/incentives/search'
+import { parameterValues } from '@quorate/core/model'
+import { variantNamed } from '@quorate/core/protocols'
+import { policyParameters } from '@quorate/core/user-chains/built-in-policies'
+import { metrics } from '@quorate/core/user-chains/incentives/revenue'
+import { hashShareGrid } from '@quorate/core/user-chains/incentives/search'
 import {
   type AttackViolation,
   type Calibration,
   nodesOf,
   type Strategy,
   type StudySettings,
-} from '@quorate/core/incentives/study'
-import { parameterValues } from '@quorate/core/model'
-import { variantNamed } from '@quorate/core/protocols'
-import { policyParameters } from '@quorate/core/user-chains/built-in-policies'
+} from '@quorate/core/user-chains/incentives/study'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
 import { ThreadPool, ThreadsStopped, workerFile } from '../process/thread-pool.ts'

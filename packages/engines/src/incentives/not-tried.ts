@@ -1,5 +1,5 @@
-import { majorityShare } from '@quorate/core/incentives/pace-attacks'
-import type { Calibration } from '@quorate/core/incentives/study'
+import { majorityShare } from '@quorate/core/user-chains/incentives/pace-attacks'
+import type { Calibration } from '@quorate/core/user-chains/incentives/study'
 import type { Asked } from './shown-attack.ts'
 
 /**

@@ -1,13 +1,13 @@
 import { formatInteger, formatNumber, pluralize } from '@quorate/core/experiments'
-import { type Hopping, hopperPower, steadyPower } from '@quorate/core/incentives/pace/hopping'
-import { recoveryTolerance, type StepResponse } from '@quorate/core/incentives/pace/step-response'
-import type { Measured } from '@quorate/core/incentives/revenue'
+import type { Measured } from '@quorate/core/user-chains/incentives/revenue'
+import { type Hopping, hopperPower, steadyPower } from '@quorate/core/user-chains/pace/hopping'
 import {
   difficultyRangeText,
   intervalText,
   steadyFlawText,
 } from '@quorate/core/user-chains/pace/pace-text'
 import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
+import { recoveryTolerance, type StepResponse } from '@quorate/core/user-chains/pace/step-response'
 
 /**
  * How well a chain's difficulty keeps the time between blocks on target if all miners are honest. The nodes have equal

@@ -1,5 +1,5 @@
-import type { Hopping } from '@quorate/core/incentives/pace/hopping'
-import type { StepResponse } from '@quorate/core/incentives/pace/step-response'
+import type { Hopping } from '@quorate/core/user-chains/pace/hopping'
+import type { StepResponse } from '@quorate/core/user-chains/pace/step-response'
 import { lineChart } from '../pictures/line-chart.ts'
 import { figure, figures, type Section, table } from '../pictures/page.ts'
 import { hoppingModel, isConstant, type PaceReport, paceAnswer, paceRows } from './pace-report.ts'

@@ -1,6 +1,6 @@
 import { replayCommand, type Scenario } from '@quorate/core/experiments'
-import { strategyText } from '@quorate/core/incentives/strategy-text'
-import type { Strategy } from '@quorate/core/incentives/study'
+import { strategyText } from '@quorate/core/user-chains/incentives/strategy-text'
+import type { Strategy } from '@quorate/core/user-chains/incentives/study'
 
 /** A way to cheat, and how to watch it. */
 export interface ShownAttack {

@@ -1,14 +1,14 @@
-import { unlessBroken } from '@quorate/core/incentives/broken-chain'
-import { studyPace } from '@quorate/core/incentives/pace/study-pace'
-import { attackPace } from '@quorate/core/incentives/pace-attacks'
-import type { Measured, Metric } from '@quorate/core/incentives/revenue'
+import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
+import { unlessBroken } from '@quorate/core/user-chains/incentives/broken-chain'
+import { attackPace } from '@quorate/core/user-chains/incentives/pace-attacks'
+import type { Measured, Metric } from '@quorate/core/user-chains/incentives/revenue'
 import {
   type Best,
   improvedPoints,
   StrategySearch,
   type Threshold,
   thresholdOf,
-} from '@quorate/core/incentives/search'
+} from '@quorate/core/user-chains/incentives/search'
 import {
   type AttackViolation,
   type Calibration,
@@ -16,9 +16,9 @@ import {
   type Strategy,
   Study,
   type StudySettings,
-} from '@quorate/core/incentives/study'
-import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
+} from '@quorate/core/user-chains/incentives/study'
 import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
+import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
 import { RuleError, type Rules } from '@quorate/core/user-chains/rules'
 import type { Asked } from './shown-attack.ts'
 import { chainNamed } from './subject.ts'

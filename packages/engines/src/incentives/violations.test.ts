@@ -1,5 +1,5 @@
 import { defineChain } from '@quorate/core'
-import { selfishMining } from '@quorate/core/incentives/study'
+import { selfishMining } from '@quorate/core/user-chains/incentives/study'
 import { expect, test } from 'vitest'
 import { confirmAttack } from './violations.ts'
 

@@ -1,7 +1,7 @@
 import { Experiment, planOf, replayCommand } from '@quorate/core/experiments'
 import { lostPaceScenario } from '@quorate/core/experiments/verdict/pace'
-import { propertyOfFailure } from '@quorate/core/incentives/broken-chain'
-import type { AttackViolation } from '@quorate/core/incentives/study'
+import { propertyOfFailure } from '@quorate/core/user-chains/incentives/broken-chain'
+import type { AttackViolation } from '@quorate/core/user-chains/incentives/study'
 import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
 import { type Asked, type ShownAttack, shownAttack } from './shown-attack.ts'
 

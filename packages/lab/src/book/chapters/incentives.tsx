@@ -1,5 +1,5 @@
 import { eyalSirerRevenue } from '@quorate/core/experiments/reproduction/nakamoto'
-import { strategyText } from '@quorate/core/incentives/strategy-text'
+import { strategyText } from '@quorate/core/user-chains/incentives/strategy-text'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { toneOf } from '../../ui/period-tone.ts'
 import { Plot, percentText } from '../../ui/plot.tsx'

@@ -1,13 +1,13 @@
-import { type Best, StrategySearch, thresholdOf } from '@quorate/core/incentives/search'
+import type { Block } from '@quorate/core/user-chains/block'
+import type { ChainDeclaration } from '@quorate/core/user-chains/declaration'
+import { type Best, StrategySearch, thresholdOf } from '@quorate/core/user-chains/incentives/search'
 import {
   plainCalibration,
   type Strategy,
   Study,
   selfishMining,
   withChoices,
-} from '@quorate/core/incentives/study'
-import type { Block } from '@quorate/core/user-chains/block'
-import type { ChainDeclaration } from '@quorate/core/user-chains/declaration'
+} from '@quorate/core/user-chains/incentives/study'
 
 /** The figure shows these functions as they are written, so each must stay on one line. */
 export const tieRules = {

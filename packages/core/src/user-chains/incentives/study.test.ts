@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { eyalSirerRevenue } from '../reproduction/nakamoto/selfish-mining.ts'
-import type { ChainRules, MiningPolicy } from '../user-chains/declaration.ts'
-import { Rules } from '../user-chains/rules.ts'
+import { eyalSirerRevenue } from '../../reproduction/nakamoto/selfish-mining.ts'
+import type { ChainRules, MiningPolicy } from '../declaration.ts'
+import { settlingBlocksOf } from '../pace/settling.ts'
+import { Rules } from '../rules.ts'
 import { unlessBroken } from './broken-chain.ts'
-import { settlingBlocksOf } from './settling.ts'
 import { honestMining, type Study, selfishMining } from './study.ts'
 import { parameters, quickStudyOf, studyOf } from './testing/study.ts'
 

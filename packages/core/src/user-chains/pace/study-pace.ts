@@ -1,8 +1,8 @@
 import { Random } from '../../model/index.ts'
-import { type SteadyPace, steadyPaceOf } from '../../user-chains/pace/steady-pace.ts'
-import type { Rules } from '../../user-chains/rules.ts'
-import { settlingBlocksOf } from '../settling.ts'
+import type { Rules } from '../rules.ts'
 import { type Hopping, hoppingOf } from './hopping.ts'
+import { settlingBlocksOf } from './settling.ts'
+import { type SteadyPace, steadyPaceOf } from './steady-pace.ts'
 import { type StepResponse, stepResponseOf } from './step-response.ts'
 
 /** The hash power doubles, and it halves. */

@@ -1,4 +1,4 @@
-import type { ChainDeclaration } from '../../user-chains/declaration.ts'
+import type { ChainDeclaration } from '../../declaration.ts'
 import { plainCalibration, Study } from '../study.ts'
 
 type Members = Omit<ChainDeclaration, 'name'>

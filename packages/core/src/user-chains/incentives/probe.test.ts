@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { Block } from '../user-chains/block.ts'
-import type { ChainRules } from '../user-chains/declaration.ts'
-import { Rules } from '../user-chains/rules.ts'
+import type { Block } from '../block.ts'
+import type { ChainRules } from '../declaration.ts'
+import { Rules } from '../rules.ts'
 import { type DishonestBlock, probeRules } from './probe.ts'
 import { parameters } from './testing/study.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Block } from '../user-chains/block.ts'
-import type { ChainRules } from '../user-chains/declaration.ts'
+import type { Block } from '../block.ts'
+import type { ChainRules } from '../declaration.ts'
 import { attackPace, majorityShare } from './pace-attacks.ts'
 import { strategyText } from './strategy-text.ts'
 import { studyOf } from './testing/study.ts'

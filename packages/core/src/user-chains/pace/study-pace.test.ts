@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../model/index.ts'
-import type { ChainRules } from '../../user-chains/declaration.ts'
-import { steadyPaceOf } from '../../user-chains/pace/steady-pace.ts'
-import { RuleError, Rules } from '../../user-chains/rules.ts'
-import { retargeting } from '../../user-chains/testing/retargeting.ts'
+import type { ChainRules } from '../declaration.ts'
+import { RuleError, Rules } from '../rules.ts'
+import { retargeting } from '../testing/retargeting.ts'
 import {
   byzantiumMeanMs,
   byzantiumRules,
   testnetMeanIntervals,
   testnetRules,
-} from '../../user-chains/testing/timestamp-rules.ts'
-import { settlingBlocksOf } from '../settling.ts'
+} from '../testing/timestamp-rules.ts'
 import { oscillationOf } from './oscillation.ts'
+import { settlingBlocksOf } from './settling.ts'
+import { steadyPaceOf } from './steady-pace.ts'
 import { studyPace } from './study-pace.ts'
 
 const intervalMs = 10_000

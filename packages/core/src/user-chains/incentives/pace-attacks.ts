@@ -1,5 +1,5 @@
-import { policyParameters } from '../user-chains/built-in-policies.ts'
-import { timestampLies } from '../user-chains/false-timestamps.ts'
+import { policyParameters } from '../built-in-policies.ts'
+import { timestampLies } from '../false-timestamps.ts'
 import { unlessBroken } from './broken-chain.ts'
 import { honestMining, type Strategy, type Study, withChoices } from './study.ts'
 

@@ -1,5 +1,5 @@
-import { sqrt } from '../base/exact-math.ts'
-import { mean } from '../base/intervals.ts'
+import { sqrt } from '../../base/exact-math.ts'
+import { mean } from '../../base/intervals.ts'
 import type { Batch } from './lottery.ts'
 
 /**

@@ -1,5 +1,5 @@
-import { uncleChoices } from '../user-chains/chosen-uncles.ts'
-import { timestampLies } from '../user-chains/false-timestamps.ts'
+import { uncleChoices } from '../chosen-uncles.ts'
+import { timestampLies } from '../false-timestamps.ts'
 import type { Strategy } from './study.ts'
 
 const timestampTexts: { readonly [lie: number]: string } = {

@@ -1,17 +1,13 @@
-import { addAll, type ParameterValues, parameterValues, Random } from '../model/index.ts'
-import {
-  builtInPolicy,
-  type PolicyChoices,
-  policyParameters,
-} from '../user-chains/built-in-policies.ts'
-import type { ChainDeclaration, MiningPolicy } from '../user-chains/declaration.ts'
-import { timestampLies } from '../user-chains/false-timestamps.ts'
-import { RuleError, Rules } from '../user-chains/rules.ts'
+import { addAll, type ParameterValues, parameterValues, Random } from '../../model/index.ts'
+import { builtInPolicy, type PolicyChoices, policyParameters } from '../built-in-policies.ts'
+import type { ChainDeclaration, MiningPolicy } from '../declaration.ts'
+import { timestampLies } from '../false-timestamps.ts'
+import { settlingBlocksOf } from '../pace/settling.ts'
+import { RuleError, Rules } from '../rules.ts'
 import { BrokenChain, type Failure, unlessBroken } from './broken-chain.ts'
 import { type Batch, mineBatches } from './lottery.ts'
 import { type Probe, probeRules } from './probe.ts'
 import { difference, type Measured, type Metric, ratio, ratioOfSums } from './revenue.ts'
-import { settlingBlocksOf } from './settling.ts'
 
 /** A way to cheat, as `quorate run` names it. */
 export interface Strategy {

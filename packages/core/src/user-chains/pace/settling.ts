@@ -1,7 +1,7 @@
-import { LinkedBlock } from '../user-chains/block.ts'
-import { nextBlockTimeMs } from '../user-chains/next-block-time.ts'
-import type { Rules } from '../user-chains/rules.ts'
-import { evenEffortAt } from './pace/efforts.ts'
+import { LinkedBlock } from '../block.ts'
+import { nextBlockTimeMs } from '../next-block-time.ts'
+import type { Rules } from '../rules.ts'
+import { evenEffortAt } from './efforts.ts'
 
 /** Twenty of Bitcoin's periods. A rule must settle within the first half. */
 export const settlingProbeBlocks = 40_320

@@ -1,7 +1,7 @@
-import { type Block, LinkedBlock } from '../user-chains/block.ts'
-import type { ChainView } from '../user-chains/declaration.ts'
-import { honestBlock } from '../user-chains/own-block.ts'
-import { RuleError, type Rules } from '../user-chains/rules.ts'
+import { type Block, LinkedBlock } from '../block.ts'
+import type { ChainView } from '../declaration.ts'
+import { honestBlock } from '../own-block.ts'
+import { RuleError, type Rules } from '../rules.ts'
 
 // A check that is missing from `valid` changes nothing while all nodes make honest blocks. So before the search, the
 // rule is offered blocks that no honest node makes.

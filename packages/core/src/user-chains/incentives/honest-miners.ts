@@ -1,8 +1,8 @@
-import type { NodeId } from '../model/index.ts'
-import { type Block, LinkedBlock, noBlocks } from '../user-chains/block.ts'
-import type { ChainView } from '../user-chains/declaration.ts'
-import { honestBlock, stampHonestly } from '../user-chains/own-block.ts'
-import type { Rules } from '../user-chains/rules.ts'
+import type { NodeId } from '../../model/index.ts'
+import { type Block, LinkedBlock, noBlocks } from '../block.ts'
+import type { ChainView } from '../declaration.ts'
+import { honestBlock, stampHonestly } from '../own-block.ts'
+import type { Rules } from '../rules.ts'
 
 /** Its data is the round that found it. Everything else is in arrays by round, which spares the garbage collector. */
 export type FoundBlock = LinkedBlock<number>

@@ -1,7 +1,7 @@
 import type { Random } from '../../model/index.ts'
-import { HonestChain, steadyMiners } from '../../user-chains/pace/honest-chain.ts'
-import type { Rules } from '../../user-chains/rules.ts'
+import type { Rules } from '../rules.ts'
 import { stratifiedEfforts } from './efforts.ts'
+import { HonestChain, steadyMiners } from './honest-chain.ts'
 
 /** The interval has recovered once it is within this share of its value before the step. */
 export const recoveryTolerance = 0.1

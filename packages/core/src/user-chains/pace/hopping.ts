@@ -1,10 +1,10 @@
 import { mean } from '../../base/intervals.ts'
 import type { Random } from '../../model/index.ts'
-import { type HashPower, HonestChain, steadyMiners } from '../../user-chains/pace/honest-chain.ts'
-import { type DifficultyRange, difficultyRangeOf } from '../../user-chains/pace/steady-pace.ts'
-import type { Rules } from '../../user-chains/rules.ts'
-import type { Measured } from '../revenue.ts'
+import type { Measured } from '../incentives/revenue.ts'
+import type { Rules } from '../rules.ts'
+import { type HashPower, HonestChain, steadyMiners } from './honest-chain.ts'
 import { type Oscillation, oscillationOf } from './oscillation.ts'
+import { type DifficultyRange, difficultyRangeOf } from './steady-pace.ts'
 
 // The proportions are those of the steady and the variable miners in Toomim's simulator of Bitcoin Cash.
 
