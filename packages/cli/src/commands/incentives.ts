@@ -1,16 +1,16 @@
 import { shareIn } from '@quorate/core/simulator'
-import { searchIncentives } from '@quorate/engines/incentives/incentives'
-import { incentivesPage } from '@quorate/engines/incentives/incentives-page'
 import { OutputFile } from '@quorate/engines/output/output-file'
 import { columnsOf } from '@quorate/engines/output/text-layout'
 import { UsageError } from '@quorate/engines/usage-error'
+import { searchIncentives } from '@quorate/engines/user-chains/incentives'
+import { incentivesPage } from '@quorate/engines/user-chains/incentives-page'
 import type { Command } from 'commander'
 import { numbersOf } from '../check/world-flags.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { incentivesText } from '../incentives/incentives-text.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, withProgress } from '../process/terminal-job.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
+import { incentivesText } from '../user-chains/incentives-text.ts'
 
 interface IncentivesFlags {
   readonly gamma?: number

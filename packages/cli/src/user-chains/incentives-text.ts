@@ -1,8 +1,10 @@
 import { styleText } from 'node:util'
 import { metrics } from '@quorate/core/user-chains/incentives/revenue'
-import { type Answer, answersOf } from '@quorate/engines/incentives/answers'
-import { type Finding, findingsOf, harmlessText } from '@quorate/engines/incentives/findings'
-import type { IncentivesReport } from '@quorate/engines/incentives/incentives-report'
+import { inColumns, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
+import { styledAs } from '@quorate/engines/output/verdict-style'
+import { type Answer, answersOf } from '@quorate/engines/user-chains/answers'
+import { type Finding, findingsOf, harmlessText } from '@quorate/engines/user-chains/findings'
+import type { IncentivesReport } from '@quorate/engines/user-chains/incentives-report'
 import {
   curveCaption,
   curveRows,
@@ -10,17 +12,15 @@ import {
   metricNames,
   thresholdText,
   upperBound,
-} from '@quorate/engines/incentives/incentives-wording'
-import { paceRows } from '@quorate/engines/incentives/pace-report'
+} from '@quorate/engines/user-chains/incentives-wording'
+import { paceRows } from '@quorate/engines/user-chains/pace-report'
 import {
   type PaymentsReport,
   paymentsCaption,
   paymentsRows,
   paymentsTable,
-} from '@quorate/engines/incentives/payments-report'
-import { percent } from '@quorate/engines/incentives/percent'
-import { inColumns, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
-import { styledAs } from '@quorate/engines/output/verdict-style'
+} from '@quorate/engines/user-chains/payments-report'
+import { percent } from '@quorate/engines/user-chains/percent'
 import { asTyped } from '../run/run-text.ts'
 
 const questionWidth = 25
