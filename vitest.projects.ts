@@ -5,7 +5,7 @@ import type { ProjectConfig } from 'vitest/node'
 const conditions = ['quorate-source']
 
 export const minuteMs = 60_000
-const folders = '{packages/*/{src,bin},bench,scripts,lint}'
+const folders = '{packages/*/{src,bin},bench,scripts,lint,tests}'
 /** Their tests import the book's figures, whose JSX and style sheets only Vite can load. */
 const bookFolders = 'packages/lab/src/book/{chapters,landing}'
 

@@ -18,8 +18,8 @@ import { type NodeOptions, parseNodeOptions } from '@quorate/cluster/config/node
 import { ClusterNode } from '@quorate/cluster/node/cluster-node'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { bundled, quorate, start } from '../testing/command.ts'
-import { EtcdMembers } from '../testing/etcd-members.ts'
+import { bundled, quorate, start } from '../../packages/cli/src/testing/command.ts'
+import { EtcdMembers } from '../../packages/cli/src/testing/etcd-members.ts'
 import { copyOf, released } from './testing/released-files.ts'
 
 /** What each directory held when it was written. All releases were given the same requests. */

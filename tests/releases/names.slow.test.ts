@@ -3,10 +3,10 @@ import { nodeUsage } from '@quorate/cluster'
 import { catalogue } from '@quorate/core/protocols'
 import { Command } from 'commander'
 import { expect, test } from 'vitest'
-import { addCommands } from '../commands.ts'
+import { addCommands } from '../../packages/cli/src/commands.ts'
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8')
-const publicApi = read('../../../../scripts/api/public-api.txt')
+const publicApi = read('../../scripts/api/public-api.txt')
 const protocol = (name = '') => catalogue.find((one) => one.name === name)
 const program = new Command('quorate')
 await addCommands(program, () => true)
@@ -21,7 +21,7 @@ type Names = readonly string[] | undefined
 
 /** What this version offers, for each kind of line in `names.txt`. */
 const offered: Record<string, (owner: string[]) => Names | Promise<Names>> = {
-  paths: () => Object.keys(JSON.parse(read('../../../../package.json')).exports),
+  paths: () => Object.keys(JSON.parse(read('../../package.json')).exports),
   values: async ([entry = '']) => Object.keys(await import(entry)),
   types: ([entry]) =>
     publicApi.split(`module '${entry}' {`)[1]?.split('}')[0]?.match(/\w+$/gm) ?? [],

@@ -6,7 +6,7 @@ import { freePorts } from '@quorate/cluster'
 import { extractRelease, hasCommit } from '@quorate/cluster/testing/earlier-release'
 import { build } from 'rolldown'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { bundled, temporaryFolder } from '../testing/command.ts'
+import { bundled, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
 import { ReplicaProcess } from './testing/replica-process.ts'
 import type { OpenOptions } from './testing/replica-program.ts'
 

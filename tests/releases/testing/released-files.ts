@@ -5,7 +5,7 @@
  */
 import { cpSync, globSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { temporaryFolder } from '../../testing/command.ts'
+import { temporaryFolder } from '../../../packages/cli/src/testing/command.ts'
 
 /** The files of all releases that match the pattern, such as `0.1.0/raft.trace`. */
 export function released(pattern: string): string[] {
