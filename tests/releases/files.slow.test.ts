@@ -1,7 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { quorate, quorateIn, quorateJson, withoutProgress } from '../../packages/cli/src/testing/command.ts'
+import {
+  quorate,
+  quorateIn,
+  quorateJson,
+  withoutProgress,
+} from '../../packages/cli/src/testing/command.ts'
 import { copyOf, released } from './testing/released-files.ts'
 
 const scenario = '0.1.0/scenario.yaml'

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { build } from 'rolldown'
 import type { PlantedBug } from './planted-bugs.ts'
 
-const clusterSources = join(import.meta.dirname, '../../../../cluster/src')
+const clusterSources = join(import.meta.dirname, '../../../packages/cluster/src')
 
 /**
  * Bundles the system with the product. A host then starts in a small part of the time that loading the sources takes.

@@ -1,7 +1,7 @@
 // The short form of `npm run replica-search`: see "The search of embedded replicas" in CONTRIBUTING.md.
 import type { TestResult } from '@quorate/engines'
 import { expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
 import { bundleSystem } from './testing/bundle-system.ts'
 import {
   type PlantedBug,

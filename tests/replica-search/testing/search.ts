@@ -4,16 +4,16 @@ import { join } from 'node:path'
 import { bundleSystem } from './bundle-system.ts'
 import { searchFlags } from './search-flags.ts'
 
-const cli = join(import.meta.dirname, '../../..')
+const root = join(import.meta.dirname, '../../..')
 // The bundle stays, since the commands in a report name it.
-const folder = join(cli, 'dist/replica-search')
+const folder = join(root, 'tests/dist/replica-search')
 const flags = process.argv.slice(2)
 // A stored plan has its own settings.
 const settings = flags.some((flag) => flag.startsWith('--plan')) ? [] : searchFlags
 const words = ['test', await bundleSystem(folder), `--store=${join(folder, 'store')}`]
 const { status } = spawnSync(
   process.execPath,
-  [join(cli, 'bin/quorate.js'), ...words, ...settings, ...flags],
+  [join(root, 'packages/cli/bin/quorate.js'), ...words, ...settings, ...flags],
   { stdio: 'inherit' },
 )
 process.exitCode = status ?? 1
