@@ -16,7 +16,7 @@ const bookFolders = 'packages/lab/src/book/{chapters,landing}'
 export const slowOptions: ProjectConfig = { maxWorkers: 4, sequence: { groupOrder: 1 } }
 
 const defaults: ProjectConfig = {
-  setupFiles: ['vitest.setup.ts'],
+  setupFiles: ['tests/setup/each-file.ts'],
   // A guard against what never ends; a busy machine may take ten times as long as a quiet one.
   testTimeout: 3 * minuteMs,
   hookTimeout: 3 * minuteMs,

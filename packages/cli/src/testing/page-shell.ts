@@ -26,7 +26,6 @@ trap 'for file in */up.pid; do test ! -f $file || npx quorate down --data $(dirn
     LAUNCHER: launcher,
     NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
     QUORATE_PORT: String(await firstOfFreePorts(5)),
-    QUORATE_TEST_PORTS: process.env.QUORATE_TEST_PORTS,
     QUORATE_TIMEOUT: '60s',
   }
   const { stdout } = await promisify(execFile)('sh', ['-c', prelude + script], {

@@ -1,5 +1,7 @@
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
+import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
 import { freePorts } from './free-ports.ts'
 
@@ -18,4 +20,24 @@ test('ports that are in use or reserved are skipped', async () => {
   const ports = await freePorts(3, [last + 2])
   expect(ports).not.toContain(last + 1)
   expect(ports).not.toContain(last + 2)
+})
+
+test('another process avoids the ports of this one, although nothing listens on them', async () => {
+  const [taken = 0] = await freePorts(1)
+  // The other process may choose only among the nearby ports, and takes all that it can get.
+  const program = `
+    import { freePorts } from '${new URL('free-ports.ts', import.meta.url)}'
+    const distant = [...Array(32_000).keys()].filter((port) => Math.abs(port - ${taken}) > 200)
+    const ports = []
+    try {
+      for (;;) ports.push(...(await freePorts(1, distant)))
+    } catch ({ message }) {
+      console.log(JSON.stringify({ ports, message }))
+    }`
+  const options = { timeout: 60_000 }
+  const { stdout } = await promisify(execFile)(process.execPath, ['--eval', program], options)
+  expect(JSON.parse(stdout)).toEqual({
+    ports: expect.not.arrayContaining([taken]),
+    message: expect.stringContaining('the ports 10000 to 31999 of 127.0.0.1 are taken'),
+  })
 })
