@@ -2,6 +2,8 @@
  * `quorate incentives` on the example chains, beside published thresholds and losses to a hopping miner, and how the
  * lottery loop and the simulator scale with the length of a chain.
  */
+
+import { percentText } from '@quorate/core/base/quantity'
 import { Experiment, planOf } from '@quorate/core/experiments'
 import { parameterValues, Random } from '@quorate/core/model'
 import { builtInPolicy, policyParameters } from '@quorate/core/user-chains/built-in-policies'
@@ -37,7 +39,7 @@ for (const [chain, options, published = ''] of searches.slice(0, sized(searches.
   const before = processorSeconds()
   const { thresholds, wallSeconds } = await incentives(fileOf(chain), options)
   const shares = Object.values(thresholds).map((one) =>
-    one === null ? 'none' : `${(100 * one).toFixed(2)}%`,
+    one === null ? 'none' : percentText(one, { decimals: 2 }),
   )
   const times = [wallSeconds, processorSeconds() - before].map((one) => `${one.toFixed(1)} s`)
   rows.push([chain, JSON.stringify(options), ...shares, ...times, published])
@@ -72,7 +74,8 @@ for (const [chain, published] of hoppingChains.slice(0, sized(hoppingChains.leng
   hoppingRows.push([
     chain,
     ...[steadyLoss, hopperGain].map(
-      ({ value, margin }) => `${(100 * value).toFixed(2)}% ± ${(100 * margin).toFixed(2)}%`,
+      ({ value, margin }) =>
+        `${percentText(value, { decimals: 2 })} ± ${percentText(margin, { decimals: 2 })}`,
     ),
     oscillation.correlation.toFixed(2),
     String(oscillation.periodBlocks ?? 'none'),

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { print, row } from '../service/table.ts'
 import {
   type Conditions,
@@ -60,7 +61,7 @@ export function printReport({ deployments, machine, protocols, reads }: Report):
 function printProtocols(protocols: Report['protocols'], deployments: Report['deployments']): void {
   const { regions } = deployments.latency
   print('Median latency under light load, in ms: predicted / measured (ratio).\n')
-  header('protocol', ...regions, 'all clients', `within ${percent(targets.latency)}`)
+  header('protocol', ...regions, 'all clients', `within ${percentText(targets.latency)}`)
   for (const { title, latency } of protocols)
     row(title, ...latencyCells({ ...latency.medianByRegionMs, 'all clients': latency.medianMs }))
   printRegionLoss(protocols, deployments.regionLoss.regions)
@@ -70,11 +71,13 @@ function printProtocols(protocols: Report['protocols'], deployments: Report['dep
     'clients',
     'throughput',
     'uplinks in use',
-    `within ${percent(targets.throughput)}`,
+    `within ${percentText(targets.throughput)}`,
   )
   for (const { title, throughput } of protocols) {
     const { clients, perSecond, uplinkUtilisation } = throughput
-    const uplinks = uplinkUtilisation.map(percent).join(', ')
+    const uplinks = uplinkUtilisation
+      .map((share) => percentText(share, { maxDecimals: 0 }))
+      .join(', ')
     row(title, clients, sideBySide(perSecond), uplinks, perSecond.meetsTarget ? 'yes' : 'no')
   }
 }
@@ -83,7 +86,7 @@ function printReads(results: Report['reads'], regions: readonly string[]): void 
   print(
     "Raft's median latency with reads that need no quorum, in ms: predicted / measured (ratio).\n",
   )
-  header('deployment', 'requests', ...regions, `within ${percent(targets.latency)}`)
+  header('deployment', 'requests', ...regions, `within ${percentText(targets.latency)}`)
   for (const result of results)
     for (const kind of ['writes', 'reads'] as const)
       row(readTitles[result.experiment], kind, ...latencyCells(result[kind].medianByRegionMs))
@@ -94,7 +97,7 @@ function printRegionLoss(protocols: Report['protocols'], regions: readonly strin
   print(
     "\nMedian latency while the leader's region is down, in ms: predicted / measured (ratio).\n",
   )
-  header('protocol', 'down', 'new leader', ...regions, `within ${percent(targets.latency)}`)
+  header('protocol', 'down', 'new leader', ...regions, `within ${percentText(targets.latency)}`)
   for (const { title, regionLoss: loss } of protocols)
     if (loss) row(title, loss.lostRegion, loss.leaderRegion, ...latencyCells(loss.medianByRegionMs))
 }
@@ -114,8 +117,4 @@ function header(...names: string[]): void {
 
 function sideBySide({ predicted, measured, ratio }: Figure): string {
   return `${Math.round(predicted)} / ${Math.round(measured)} (${ratio.toFixed(2)})`
-}
-
-function percent(share: number): string {
-  return `${Math.round(100 * share)}%`
 }

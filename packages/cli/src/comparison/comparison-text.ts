@@ -1,4 +1,5 @@
 import { styleText } from 'node:util'
+import { percentText } from '@quorate/core/base/quantity'
 import { byteCount, type Comparison, pluralize, wallTime } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
 import { visibleText } from '@quorate/core/settings'
@@ -77,7 +78,9 @@ function briefPlacementText(comparison: Comparison, width: number): string {
 function footerOf({ assumptions, seed }: Comparison, width: number): string {
   const { requestBytes, readShare, readFrom, cores } = assumptions
   const reads =
-    readShare > 0 ? `, ${Math.round(100 * readShare)}% ${readNames[readFrom ?? 'quorum']}` : ''
+    readShare > 0
+      ? `, ${percentText(readShare, { maxDecimals: 0 })} ${readNames[readFrom ?? 'quorum']}`
+      : ''
   const load = `writes of ${byteCount(requestBytes)}${reads}, ${pluralize(cores, 'core')}`
   return wrapped(
     `Simulated with ${load} and seed ${seed}. --details has all figures and assumptions, such as the timeouts.`,

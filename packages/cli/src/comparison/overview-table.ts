@@ -1,7 +1,7 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { type Compared, type Comparison, formatInteger } from '@quorate/core/experiments'
 import { hasBlockLottery, perSecondText } from '@quorate/engines/comparison/comparison-rows'
 import { time } from '@quorate/engines/comparison/time-text'
-import { shortNumber } from '@quorate/engines/pictures/number-text'
 
 /** A cell that may need a footnote. */
 type Cell = string | { readonly text: string; readonly note: string }
@@ -70,7 +70,7 @@ function timeUntilFinal({ meanLatencyMs, finality: { risk, attackerShare } }: Co
   const tries = formatInteger(Number((1 / risk).toPrecision(2)))
   return {
     text,
-    note: `An attacker with ${shortNumber(100 * attackerShare)}% of the power can undo a payment once in ${tries} tries.`,
+    note: `An attacker with ${percentText(attackerShare)} of the power can undo a payment once in ${tries} tries.`,
   }
 }
 

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import type { CausalOrder, EventOrder, PairCount, SentMessage } from '@quorate/core/causality'
 import {
   type Experiment,
@@ -136,7 +137,7 @@ export function concurrencyText({ nodes, clients, pairs }: ConcurrencyDocument):
   const { steps, ordered, concurrent } = pairs
   const of = clients === 0 ? '' : ` and ${pluralize(clients, 'client')}`
   const share = (count: number) =>
-    `${((100 * count) / Math.max(1, ordered + concurrent)).toFixed(2)}%`
+    percentText(count / Math.max(1, ordered + concurrent), { decimals: 2 })
   const width = Math.max(formatInteger(ordered).length, formatInteger(concurrent).length)
   return `${[
     `${pluralize(steps, 'step')} of ${pluralize(nodes, 'node')}${of}: ${formatInteger(ordered + concurrent)} pairs`,

@@ -1,4 +1,5 @@
 import { styleText } from 'node:util'
+import { percentText } from '@quorate/core/base/quantity'
 import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
 import type { ChainReport, Experiment, PropertyReport, RunReport } from '@quorate/core/experiments'
 import {
@@ -231,10 +232,10 @@ function latencyLines({ metrics }: RunReport, { latency }: Experiment, row: Row)
 function attackerRows(chain: ChainReport, { plan, world }: Experiment, row: Row): string[] {
   const miners = [...plan.byzantine.keys()].filter((node) => world.mining.hasMined[node])
   if (miners.length === 0 || chain.height === 0) return []
-  const percent = (shares: readonly number[]) =>
-    `${formatNumber(100 * miners.reduce((sum, node) => sum + (shares[node] ?? 0), 0))}%`
-  const rewards = chain.rewardShares ? `${percent(chain.rewardShares)} of the rewards and ` : ''
-  const text = `${rewards}${percent(chain.minerShares)} of the chain, with ${percent(plan.hashShares)} of the hash power`
+  const theirShare = (shares: readonly number[]) =>
+    percentText(miners.reduce((sum, node) => sum + (shares[node] ?? 0), 0))
+  const rewards = chain.rewardShares ? `${theirShare(chain.rewardShares)} of the rewards and ` : ''
+  const text = `${rewards}${theirShare(chain.minerShares)} of the chain, with ${theirShare(plan.hashShares)} of the hash power`
   return [row('attacker', text)]
 }
 
@@ -251,7 +252,7 @@ function paceRows({ intervalSeconds, difficulty, paceRemark }: ChainReport, row:
 
 function chainLines(chain: ChainReport, row: Row): string[] {
   const { p50, p90, p100 } = chain.propagationSeconds
-  const stale = `${formatNumber(chain.staleRate * 100)}% of ${pluralize(chain.blocks, 'block')}`
+  const stale = `${percentText(chain.staleRate)} of ${pluralize(chain.blocks, 'block')}`
   const depth = chain.maxReorgDepth
   const lines = [
     ...paceRows(chain, row),

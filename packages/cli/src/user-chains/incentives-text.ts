@@ -1,4 +1,5 @@
 import { styleText } from 'node:util'
+import { percentText } from '@quorate/core/base/quantity'
 import { metrics } from '@quorate/core/user-chains/incentives/revenue'
 import { inColumns, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
 import { styledAs } from '@quorate/engines/output/verdict-style'
@@ -20,7 +21,6 @@ import {
   paymentsRows,
   paymentsTable,
 } from '@quorate/engines/user-chains/payments-report'
-import { percent } from '@quorate/engines/user-chains/percent'
 import { asTyped } from '../run/run-text.ts'
 
 const questionWidth = 25
@@ -80,7 +80,11 @@ function cheatingLines(report: IncentivesReport, columns: number): string[] {
     return [
       result,
       row('', attack.explanation, columns),
-      row('', `To see it with ${percent(attack.hashShare)} (--open shows it in the lab):`, columns),
+      row(
+        '',
+        `To see it with ${percentText(attack.hashShare, { maxDecimals: 2 })} (--open shows it in the lab):`,
+        columns,
+      ),
       labelledCommand('', labelWidth, asTyped(attack.command), columns),
     ]
   })

@@ -18,6 +18,24 @@ function grouped(number: string): string {
   return fraction === undefined ? thousands : `${thousands}.${fraction}`
 }
 
+/** How to round a number, where the digits of `formatNumber` do not suit. Only `decimals` keeps trailing zeros. */
+type Precision =
+  | { readonly decimals: number }
+  | { readonly maxDecimals: number }
+  | { readonly significantDigits: number }
+
+function numberText(value: number, precision: Precision | undefined): string {
+  if (precision === undefined) return formatNumber(value)
+  if ('decimals' in precision) return value.toFixed(precision.decimals)
+  if ('maxDecimals' in precision) return String(Number(value.toFixed(precision.maxDecimals)))
+  return String(Number(value.toPrecision(precision.significantDigits)))
+}
+
+/** A share of 1 as a percentage: `0.43%`, `33.3%`, `100%`. For the value of a flag, use `formatShare`. */
+export function percentText(share: number, precision?: Precision): string {
+  return `${numberText(100 * share, precision)}%`
+}
+
 /** `40.4 kB`, in powers of a thousand. */
 export function byteCount(value: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB']

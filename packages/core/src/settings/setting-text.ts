@@ -1,3 +1,4 @@
+import { percentText } from '../base/quantity.ts'
 import { userProtocolNamed } from '../user-protocols/registry.ts'
 import { type Setting, type SettingField, settings } from './settings.ts'
 
@@ -116,7 +117,7 @@ function decimalIn(text: string, label: string, least: number, most: number): nu
   const number = isPercentage ? text.slice(0, -1) : text
   const value = Number(number) / (isPercentage ? 100 : 1)
   if (isDecimal(number) && value >= least && value <= most) return value
-  const percentages = most === 1 ? `, or a percentage from ${least * 100}% to 100%` : ''
+  const percentages = most === 1 ? `, or a percentage from ${percentText(least)} to 100%` : ''
   throw new RangeError(
     `${label} is '${text}': it must be a number from ${least} to ${most}${percentages}`,
   )

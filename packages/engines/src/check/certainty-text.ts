@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { formatInteger, formatNumber, pluralize } from '@quorate/core/experiments'
 import type { Certainty } from '@quorate/core/model-checker'
 
@@ -12,7 +13,7 @@ export function certaintyText(certainty: Certainty): string | undefined {
     }
     case 'bitstate': {
       const { hashFactor, omittedShare } = certainty
-      return `bitstate, with ${formatNumber(hashFactor)} bits per state: about ${(omittedShare * 100).toPrecision(2)}% of the states were missed`
+      return `bitstate, with ${formatNumber(hashFactor)} bits per state: about ${percentText(omittedShare, { significantDigits: 2 })} of the states were missed`
     }
     case 'sampled': {
       const { walks, steps, seed } = certainty

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import {
   byteCount,
   type Compared,
@@ -7,7 +8,6 @@ import {
   timeSpan,
 } from '@quorate/core/experiments'
 import { listText } from '@quorate/core/model/caption-text'
-import { shortNumber } from '../pictures/number-text.ts'
 import { isChain } from './comparison-rows.ts'
 import { countsText, nodesText, placedNodesOf } from './placed-nodes.ts'
 import { time } from './time-text.ts'
@@ -149,8 +149,4 @@ function clientsText({ clientRegions, clientShares }: Comparison['assumptions'])
 
 function rateText(bitsPerSecond: number): string {
   return byteCount(bitsPerSecond).replace(/B$/, 'bit/s')
-}
-
-function percentText(share: number): string {
-  return `${shortNumber(share * 100)}%`
 }

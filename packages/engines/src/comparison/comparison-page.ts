@@ -1,4 +1,5 @@
 import { basename } from 'node:path'
+import { percentText } from '@quorate/core/base/quantity'
 import { element, escaped } from '@quorate/core/diagram/markup'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
@@ -118,7 +119,7 @@ function busiestBars({ protocols }: Comparison): string {
 
 function finalityBars(comparison: Comparison): string {
   const { protocols, attackerShare } = comparison
-  const against = `; a chain against ${shortNumber(attackerShare * 100)}% of the work or stake`
+  const against = `; a chain against ${percentText(attackerShare)} of the work or stake`
   const caption = `median time from the request until the result is final${hasChain(comparison) ? against : ''}; log scale`
   const bars = protocols.map(({ title, latencyMs }, hue) => ({
     name: title,

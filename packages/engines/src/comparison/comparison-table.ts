@@ -1,6 +1,8 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { type ComparisonSettings, defaultComparison } from '@quorate/core/experiments'
 import { settings as scenarioSettings, settingFrom, settingTexts } from '@quorate/core/settings'
 import { shareIn } from '@quorate/core/simulator'
+import { formatShare } from '@quorate/core/simulator/faults/units'
 import type { TableOf } from '../input/option-table.ts'
 import {
   decimal,
@@ -57,7 +59,7 @@ function shareUpTo(maximum: number): OptionType<number> {
       const share = shareIn(percentage)
       if (share !== undefined && share > 0 && share < maximum) return share
       throw new RangeError(
-        `${flag} is '${percentage}': it must be more than 0% and less than ${maximum * 100}%, such as 0.1%`,
+        `${flag} is '${percentage}': it must be more than 0% and less than ${percentText(maximum)}, such as 0.1%`,
       )
     },
     format: asPercentage,
@@ -65,7 +67,7 @@ function shareUpTo(maximum: number): OptionType<number> {
 }
 
 function asPercentage(share: number): string[] {
-  return [`${Number((share * 100).toPrecision(12))}%`]
+  return [formatShare(share)]
 }
 
 /** The options of a comparison. Its flags, its validation and the command that repeats it follow from this table. */

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { shortNumber } from '../pictures/number-text.ts'
 import { hasClients } from './comparison-rows.ts'
@@ -75,7 +76,7 @@ function costOfOpenness(
   // Without a formula for the risk, the latency is that of the chain's own rule for finality.
   const odds =
     depth > 0
-      ? `, when ${shortNumber(attackerShare * 100)}% of the hash power reverses it with probability ${shortNumber(risk * 100)}%`
+      ? `, when ${percentText(attackerShare)} of the hash power reverses it with probability ${percentText(risk, { significantDigits: 3 })}`
       : ', with a risk that was not computed'
   return `${chain.title} is open to anyone, and not to ${nodes} known nodes as ${closed.title} is. A payment is final after ${time(chain.latencyMs.p50)}${odds}.`
 }
@@ -86,7 +87,7 @@ function withStake(
 ): string {
   const depth =
     finality.depth > 0
-      ? `, at depth ${finality.depth} against ${shortNumber(attackerShare * 100)}% of the stake${finality.note ? ` (${finality.note})` : ''}`
+      ? `, at depth ${finality.depth} against ${percentText(attackerShare)} of the stake${finality.note ? ` (${finality.note})` : ''}`
       : ''
   return `With stake instead of work: ${title} includes a transaction after ${time(inclusionMs.p50)}, and makes it final after ${time(latencyMs.p50)}${depth}.`
 }

@@ -1,8 +1,8 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { element, escaped } from '@quorate/core/diagram/markup'
 import type { Comparison } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
 import { shortened } from '../output/text-layout.ts'
-import { shortNumber } from '../pictures/number-text.ts'
 import { figure } from '../pictures/page.ts'
 import { type PlacedNodes, placedNodesOf, rolesText } from './placed-nodes.ts'
 import { time } from './time-text.ts'
@@ -109,7 +109,7 @@ function rowsOf(comparison: Comparison, leader: string | undefined): Row[] {
 
 function contentsText({ nodes, clientShare }: Row): string {
   const clients =
-    clientShare > 0 ? `${shortNumber(Number((100 * clientShare).toPrecision(2)))}% of clients` : ''
+    clientShare > 0 ? `${percentText(clientShare, { significantDigits: 2 })} of clients` : ''
   const roles = nodes.voters + nodes.witnesses + nodes.nonVoters > 0 ? rolesText(nodes) : ''
   return [roles, clients].filter(Boolean).join(', ')
 }

@@ -1,7 +1,7 @@
+import { percentText } from '@quorate/core/base/quantity'
 import type { Loss } from '@quorate/core/comparison/compared'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { listText } from '@quorate/core/model/caption-text'
-import { shortNumber } from '../pictures/number-text.ts'
 import { hasClients, isChain } from './comparison-rows.ts'
 import { lossName, ofKind, worstLossOf } from './loss-rows.ts'
 import { countsText, nodesText, placedNodesOf } from './placed-nodes.ts'
@@ -140,7 +140,7 @@ export function latencySentences({ assumptions }: Comparison, column: Compared):
     return [
       `A write takes ${byRegion(writes)}.`,
       `A read takes ${byRegion(reads)}.${stale}`,
-      `With ${shortNumber(100 * assumptions.readShare)}% reads, the clients’ mean latency is ${time(meanLatencyMs)}.`,
+      `With ${percentText(assumptions.readShare)} reads, the clients’ mean latency is ${time(meanLatencyMs)}.`,
     ]
   const request = `A ${assumptions.readShare === 1 ? 'read' : 'write'} takes ${byRegion(latencyByRegionMs)}.${stale}`
   return clientRegions.length > 1

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import {
   type Estimate,
   formatInteger,
@@ -48,7 +49,7 @@ export function figureText({ measures, runs }: PointReport, { name, by }: Column
 
 /** `99.7% [99.1, 99.9]`. */
 export function shareText(share: Estimate): string {
-  return estimateText(share, percent).replace(' [', '% [')
+  return estimateText(share, shareOfRunsText).replace(/%(?=[,\]])/g, '')
 }
 
 /** The protocol of a point, which a sweep may vary. */
@@ -64,7 +65,7 @@ export function rateSentences({ points, sweep }: SweepReport): string[] {
   return points.flatMap(({ label, settings, runs, rates = [] }) =>
     rates.map(({ property, violated, rate, maxRate, exceeded }) => {
       const count = `${formatInteger(violated)} of ${formatInteger(runs)} runs, ${shareText(rate)}`
-      const bound = `${exceeded ? 'above' : 'consistent with'} its bound of ${shortNumber(100 * maxRate)}%`
+      const bound = `${exceeded ? 'above' : 'consistent with'} its bound of ${percentText(maxRate, { significantDigits: 3 })}`
       const name = displayNameIn(protocolAt(sweep, settings), property)
       return `${label === '' ? '' : `${label}: `}${name} was violated in ${count}, which is ${bound}.`
     }),
@@ -77,7 +78,7 @@ export function evidenceRows(report: SweepReport): [string, string][] {
   const rows = (all: typeof evidence, some: string, none: string) =>
     all.map(({ name, runs = 0 }): [string, string] => [
       displayNameIn(sweep.scenario.protocol, name),
-      runs === 0 ? none : `${some} ${pluralize(runs, 'run')} (${percent(runs / doneRuns)}%)`,
+      runs === 0 ? none : `${some} ${pluralize(runs, 'run')} (${shareOfRunsText(runs / doneRuns)})`,
     ])
   return [...rows(evidence, 'in', 'never'), ...rows(exercised, 'exercised in', 'not exercised')]
 }
@@ -97,9 +98,9 @@ function estimateText({ value, low, high }: Estimate, text: (value: number) => s
  * A percentage with one decimal, or with two near 0% and 100%, so that it does not look like none or
  * all.
  */
-function percent(share: number): string {
-  const digits = share > 0.99 || share < 0.01 ? 2 : 1
-  return String(Number((share * 100).toFixed(digits)))
+function shareOfRunsText(share: number): string {
+  const maxDecimals = share > 0.99 || share < 0.01 ? 2 : 1
+  return percentText(share, { maxDecimals })
 }
 
 /** Explains the brackets and, if needed, `of 7`. */

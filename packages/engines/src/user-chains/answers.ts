@@ -1,9 +1,9 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { minOf } from '@quorate/core/model'
 import { maxHashShare, minHashShare } from '@quorate/core/user-chains/incentives/search'
 import type { IncentivesReport } from './incentives-report.ts'
 import { paceAnswer } from './pace-report.ts'
 import { paymentsAnswer } from './payments-report.ts'
-import { percent } from './percent.ts'
 import type { ChainViolation } from './violations.ts'
 
 /** One of the three questions with which the report begins. */
@@ -67,28 +67,29 @@ function cheatingAnswer(report: IncentivesReport): string {
 
 function thresholdsText({ thresholds: { share, income }, curve }: IncentivesReport): string {
   const withShare = (hashShare: number) =>
-    `a miner with ${percent(hashShare)} of the hash power${hashShare === minHashShare ? ', the least that was tried' : ''}`
+    `a miner with ${percentText(hashShare, { maxDecimals: 2 })} of the hash power${hashShare === minHashShare ? ', the least that was tried' : ''}`
   if (income !== null && income + minThresholdGap < (share ?? 1)) {
-    const later = share === null ? 'does not grow' : `grows only from ${percent(share)}`
+    const later =
+      share === null ? 'does not grow' : `grows only from ${percentText(share, { maxDecimals: 2 })}`
     return `Cheating raises the income of ${withShare(income)}, because the whole chain pays more. Its share of the rewards ${later}.`
   }
   const found = [share, income].filter((one) => one !== null)
   if (found.length > 0) return `Cheating pays for ${withShare(minOf(found))}.`
   if (curve.every((point) => point.share))
-    return `No attack that was tried pays, with up to ${percent(maxHashShare)} of the hash power.`
+    return `No attack that was tried pays, with up to ${percentText(maxHashShare, { maxDecimals: 2 })} of the hash power.`
   return 'No attack was found that pays and leaves the chain intact.'
 }
 
 /** The violation in one sentence. */
 export function violationText({ failure, hashShare }: ChainViolation): string {
   if (hashShare === 0) return 'Honest miners alone lose the pace.'
-  return `An attacker with ${percent(hashShare)} of the hash power ${failureTexts[failure]}.`
+  return `An attacker with ${percentText(hashShare, { maxDecimals: 2 })} of the hash power ${failureTexts[failure]}.`
 }
 
 export function unconfirmedText({ failure, fromHashShare }: ChainViolation): string {
   const seen =
     fromHashShare === 0
       ? 'honest miners alone lose the pace'
-      : `an attacker with ${percent(fromHashShare)} of the hash power ${failureTexts[failure]}`
+      : `an attacker with ${percentText(fromHashShare, { maxDecimals: 2 })} of the hash power ${failureTexts[failure]}`
   return `In the search, ${seen}, but the simulator did not confirm that.`
 }

@@ -1,6 +1,6 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { unconfirmedText, violationText } from './answers.ts'
 import type { IncentivesReport } from './incentives-report.ts'
-import { percent } from './percent.ts'
 import type { ChainViolation } from './violations.ts'
 
 /** Something that is wrong with the chain's rules. */
@@ -35,7 +35,9 @@ function confirmedFinding(violation: ChainViolation): Finding {
   const sentences = [
     explanation,
     ...(fromHashShare < hashShare
-      ? [`The search, whose runs are longer, saw this from ${percent(fromHashShare)}.`]
+      ? [
+          `The search, whose runs are longer, saw this from ${percentText(fromHashShare, { maxDecimals: 2 })}.`,
+        ]
       : []),
     `The following run violates the property ‘${property}’: ${message}.`,
   ]

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { type Metric, metrics } from '@quorate/core/user-chains/incentives/revenue'
 import { maxHashShare } from '@quorate/core/user-chains/incentives/search'
 import { lineChart } from '../pictures/line-chart.ts'
@@ -15,7 +16,6 @@ import {
 } from './incentives-wording.ts'
 import { paceSection } from './pace-section.ts'
 import { paymentsSection } from './payments-section.ts'
-import { percent } from './percent.ts'
 
 const howToWatch = 'Add --open to a command to watch it in the lab.'
 
@@ -91,7 +91,13 @@ function plotOf(report: IncentivesReport, metric: Metric): string {
     shaded:
       threshold === null
         ? []
-        : [{ from: 100 * threshold, to: 100 * maxHashShare, label: `from ${percent(threshold)}` }],
+        : [
+            {
+              from: 100 * threshold,
+              to: 100 * maxHashShare,
+              label: `from ${percentText(threshold, { maxDecimals: 2 })}`,
+            },
+          ],
   })
   return figure(title, caption, chart)
 }

@@ -1,8 +1,8 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { formatInteger } from '@quorate/core/experiments'
 import type { Metric } from '@quorate/core/user-chains/incentives/revenue'
 import { settlingProbeBlocks } from '@quorate/core/user-chains/pace/settling'
 import type { BestRevenue, IncentivesReport } from './incentives-report.ts'
-import { percent } from './percent.ts'
 
 // The sentences about cheating that the terminal and the page share.
 
@@ -10,7 +10,7 @@ export const metricNames = { share: 'share of the rewards', income: 'income per 
 
 /** What the search assumed about the network. */
 export function gammaText({ gamma }: IncentivesReport): string {
-  return `In a tie, ${percent(gamma)} of the honest miners hear the attacker’s block first (γ = ${gamma}).`
+  return `In a tie, ${percentText(gamma, { maxDecimals: 2 })} of the honest miners hear the attacker’s block first (γ = ${gamma}).`
 }
 
 export function thresholdText(report: IncentivesReport, metric: Metric): string {
@@ -18,7 +18,7 @@ export function thresholdText(report: IncentivesReport, metric: Metric): string 
   const found = thresholds[metric]
   const isComplete = curve.every(({ share }) => share)
   const nothing = isComplete ? 'nothing found' : 'nothing found that leaves the chain intact'
-  const result = found === null ? nothing : `pays from ${percent(found)}`
+  const result = found === null ? nothing : `pays from ${percentText(found, { maxDecimals: 2 })}`
   if (metric === 'share') return result
   if (settlingBlocks === null)
     return `not measured: the difficulty does not settle within ${formatInteger(settlingProbeBlocks)} blocks`
@@ -42,14 +42,14 @@ export function curveRows({ curve }: IncentivesReport): string[][] {
     if (!best) return '–'
     if (!best.pays) return 'no gain'
     const gain =
-      honest > 0 ? ` (+${Number((100 * gainOf(best.value, honest)).toPrecision(2))}%)` : ''
-    return `${(100 * best.value).toFixed(2)}%${gain}`
+      honest > 0 ? ` (+${percentText(gainOf(best.value, honest), { significantDigits: 2 })})` : ''
+    return `${percentText(best.value, { decimals: 2 })}${gain}`
   }
   return [
     ['hash power', 'honest', metricNames.share, metricNames.income],
     ...curve.map(({ hashShare, honest, share, income }) => [
-      percent(hashShare),
-      percent(honest, 1),
+      percentText(hashShare, { maxDecimals: 2 }),
+      percentText(honest, { maxDecimals: 1 }),
       cell(share, honest),
       cell(income, honest),
     ]),

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { majorityShare } from '@quorate/core/user-chains/incentives/pace-attacks'
 import type { Calibration } from '@quorate/core/user-chains/incentives/study'
 import type { Asked } from './shown-attack.ts'
@@ -21,7 +22,7 @@ export function notTried(
       'splitting the honest miners in a tie: add --gamma 0.5 to try that',
     rules.readsTimestamps &&
       policy === undefined &&
-      `other patterns of false timestamps, and time warps with more than ${100 * majorityShare}% of the hash power`,
+      `other patterns of false timestamps, and time warps with more than ${percentText(majorityShare)} of the hash power`,
     rules.rewardsVary &&
       'choosing by its reward which block to withhold or to fork, as in fee sniping: write that as a policy',
     rules.readsMaker &&

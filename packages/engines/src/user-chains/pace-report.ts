@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { formatInteger, formatNumber, pluralize } from '@quorate/core/experiments'
 import type { Measured } from '@quorate/core/user-chains/incentives/revenue'
 import { type Hopping, hopperPower, steadyPower } from '@quorate/core/user-chains/pace/hopping'
@@ -91,10 +92,6 @@ function oscillationText({ oscillation, difficulty, meanIntervalMs }: Hopping): 
       ? 'does not oscillate'
       : `oscillates with a period of about ${formatInteger(periodBlocks)} blocks`
   return `with that miner, the difficulty ${what} (${difficultyRangeText(difficulty)}), and blocks come every ${durationText(meanIntervalMs)}`
-}
-
-function percentText(share: number): string {
-  return `${formatNumber(100 * share)}%`
 }
 
 /** A margin that would be rounded to 0 is left out. */

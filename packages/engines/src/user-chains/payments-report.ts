@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { defaultComparison } from '@quorate/core/comparison/comparison-settings'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { chanceText } from '@quorate/core/user-chains/double-spend/chance-text'
@@ -6,7 +7,6 @@ import type { PaymentsReport } from '@quorate/core/user-chains/double-spend/paym
 import type { ReversalChances } from '@quorate/core/user-chains/double-spend/reversal-chances'
 import type { Chance } from '@quorate/core/user-chains/double-spend/sampling'
 import { splitBlocks } from '@quorate/core/user-chains/double-spend/split'
-import { percent } from './percent.ts'
 
 // The sentences about double spending that the terminal and the page share.
 
@@ -15,7 +15,7 @@ export type { Chance, PaymentsReport, ReversalChances }
 /** A payment counts as safe below the same risk as in `compare`. */
 const { risk } = defaultComparison
 
-const riskText = percent(risk)
+const riskText = percentText(risk)
 const confirmationsText = (depth: number) => pluralize(depth, 'confirmation')
 
 /** The least depth at which the whole confidence interval is below the risk. */
@@ -26,7 +26,7 @@ function safeDepthOf({ depths }: PaymentsReport, { byDepth }: ReversalChances): 
 /** When a payment is safe against the weakest attacker, whether `final` is deep enough, and the split if there is one. */
 export function paymentsAnswer(payments: PaymentsReport): string {
   const weakest = payments.attackers[0] as ReversalChances
-  const share = percent(weakest.hashShare)
+  const share = percentText(weakest.hashShare)
   const depth = safeDepthOf(payments, weakest)
   const when =
     depth === undefined
@@ -34,22 +34,22 @@ export function paymentsAnswer(payments: PaymentsReport): string {
       : `After ${confirmationsText(depth)} against ${share} of the hash power (risk below ${riskText}).`
   const splitter = splitterOf(payments)
   const split = splitter
-    ? ` An attacker with ${percent(splitter.hashShare)} can split the nodes, with a chance of ${chanceText(splitter.split)}.`
+    ? ` An attacker with ${percentText(splitter.hashShare)} can split the nodes, with a chance of ${chanceText(splitter.split)}.`
     : ''
   return `${when} ${finalSentence(payments)}${split}`
 }
 
 function noSafeDepthText({ depths }: PaymentsReport, { hashShare, byDepth }: ReversalChances) {
   const chance = byDepth.at(-1) as Chance
-  const attacker = `after ${confirmationsText(depths.at(-1) as number)}, an attacker with ${percent(hashShare)} of the hash power undoes a payment with a chance of`
+  const attacker = `after ${confirmationsText(depths.at(-1) as number)}, an attacker with ${percentText(hashShare)} of the hash power undoes a payment with a chance of`
   return chance.low >= risk
     ? `At no depth that was tried: ${attacker} ${chanceText(chance)}.`
-    : `The races could not decide that: ${attacker} at most ${percent(chance.high)}.`
+    : `The races could not decide that: ${attacker} at most ${percentText(chance.high, { maxDecimals: 2 })}.`
 }
 
 function finalSentence({ attackers, finalDepth }: PaymentsReport): string {
   if (finalDepth === null) return `No block became final in ${formatInteger(historyBlocks)} blocks.`
-  const strongest = percent((attackers.at(-1) as ReversalChances).hashShare)
+  const strongest = percentText((attackers.at(-1) as ReversalChances).hashShare)
   if (attackers.every(({ final }) => final?.value === null))
     return `No final block was undone, even with ${strongest}.`
   const first = attackers.find(({ final }) => (final as Chance).high >= risk)
@@ -57,8 +57,8 @@ function finalSentence({ attackers, finalDepth }: PaymentsReport): string {
   const isClear = (first.final as Chance).low >= risk
   const last = attackers[attackers.indexOf(first) - 1]
   if (!last)
-    return `The rule final ${isClear ? 'is not' : 'may not be'} deep enough for ${percent(first.hashShare)}.`
-  return `The rule final is deep enough for ${percent(last.hashShare)}, but ${isClear ? 'not' : 'perhaps not'} for ${percent(first.hashShare)}.`
+    return `The rule final ${isClear ? 'is not' : 'may not be'} deep enough for ${percentText(first.hashShare)}.`
+  return `The rule final is deep enough for ${percentText(last.hashShare)}, but ${isClear ? 'not' : 'perhaps not'} for ${percentText(first.hashShare)}.`
 }
 
 /** The weakest attacker whose chance of a split reaches the risk, or else the strongest that has caused one. */
@@ -78,7 +78,7 @@ export function paymentsRows(payments: PaymentsReport): [label: string, text: st
   if (helped)
     rows.push([
       'false timestamps',
-      `An attacker with ${percent(helped.hashShare)} does better with the ${helped.falseTimestamps} valid timestamps. The chances include that.`,
+      `An attacker with ${percentText(helped.hashShare)} does better with the ${helped.falseTimestamps} valid timestamps. The chances include that.`,
     ])
   return [...rows, ['the attack', attackText(payments)]]
 }
@@ -88,14 +88,14 @@ function safeDepthsText(payments: PaymentsReport): string {
   const index = attackers.findIndex((attacker) => safeDepthOf(payments, attacker) === undefined)
   const safe = (index < 0 ? attackers : attackers.slice(0, index)).map((attacker, i) => {
     const depth = safeDepthOf(payments, attacker) as number
-    return `${i === 0 ? confirmationsText(depth) : formatInteger(depth)} against ${percent(attacker.hashShare)}`
+    return `${i === 0 ? confirmationsText(depth) : formatInteger(depth)} against ${percentText(attacker.hashShare)}`
   })
   const enough =
     safe.length > 0 ? [`For a risk below ${riskText}, wait for ${safe.join(', ')}.`] : []
   const first = attackers[index]
   if (!first) return enough.join(' ')
   const chance = chanceText(first.byDepth.at(-1) as Chance)
-  const rest = `Against ${percent(first.hashShare)}, the risk after ${confirmationsText(depths.at(-1) as number)} is ${chance}.`
+  const rest = `Against ${percentText(first.hashShare)}, the risk after ${confirmationsText(depths.at(-1) as number)} is ${chance}.`
   return [...enough, rest].join(' ')
 }
 
@@ -106,13 +106,13 @@ function finalText({ attackers, finalDepth }: PaymentsReport): string {
   const undone = attackers.filter(({ final }) => final?.value !== null)
   const shown = undone.find(({ final }) => (final as Chance).low >= risk) ?? undone.at(-1)
   if (!shown) return `${depth} No final block was undone in ${racesText(attackers)}.`
-  return `${depth} An attacker with ${percent(shown.hashShare)} undoes it with a chance of ${chanceText(shown.final as Chance)}.`
+  return `${depth} An attacker with ${percentText(shown.hashShare)} undoes it with a chance of ${chanceText(shown.final as Chance)}.`
 }
 
 function splitText(payments: PaymentsReport): string {
   const splitter = splitterOf(payments)
   if (!splitter) return `None was seen in ${racesText(payments.attackers)}.`
-  return `With a chance of ${chanceText(splitter.split)}, an attacker with ${percent(splitter.hashShare)} gets a branch that the online nodes refuse. A node that is new or was offline, and receives that branch first, still follows it ${splitBlocks} honest blocks later.`
+  return `With a chance of ${chanceText(splitter.split)}, an attacker with ${percentText(splitter.hashShare)} gets a branch that the online nodes refuse. A node that is new or was offline, and receives that branch first, still follows it ${splitBlocks} honest blocks later.`
 }
 
 function racesText(attackers: readonly ReversalChances[]): string {
@@ -152,7 +152,7 @@ export function paymentsTable(payments: PaymentsReport): string[][] {
   return [
     ['hash power', ...shown.map(formatInteger), ...events],
     ...attackers.map((attacker) => [
-      percent(attacker.hashShare),
+      percentText(attacker.hashShare),
       ...shown.map((depth) => chanceText(attacker.byDepth[depths.indexOf(depth)] as Chance)),
       ...events.map((event) => chanceText(attacker[event] as Chance)),
     ]),

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { element } from '@quorate/core/diagram/markup'
 import { isMeasured } from '@quorate/core/user-chains/double-spend/chance-text'
 import { lineChart } from '../pictures/line-chart.ts'
@@ -10,7 +11,6 @@ import {
   paymentsRows,
   paymentsTable,
 } from './payments-report.ts'
-import { percent } from './percent.ts'
 
 /** The chart has five hues. */
 const plottedShares = [0.1, 0.2, 0.3, 0.4, 0.51]
@@ -37,7 +37,7 @@ function plotOf({ attackers, depths }: PaymentsReport): string {
   const series = attackers
     .filter(({ hashShare }) => plottedShares.includes(hashShare))
     .map(({ hashShare, byDepth }) => ({
-      name: `${percent(hashShare)} of the hash power`,
+      name: `${percentText(hashShare)} of the hash power`,
       style: 'line' as const,
       points: depths.flatMap((depth, i) => {
         const chance = byDepth[i] as Chance

@@ -1,3 +1,5 @@
+import { percentText } from '@quorate/core/base/quantity'
+
 /**
  * Says what the page is waiting for. It floats over the middle of the nearest positioned ancestor, so it moves
  * nothing. `lab.html` has the same markup, for the time before the scripts have run.
@@ -8,7 +10,7 @@ export function Loading({ text, share = 0 }: { readonly text: string; readonly s
     <p class="loading" role="status">
       {text}
       {/* A screen reader would otherwise announce every percent. */}
-      {share > 0 && <span aria-hidden="true">{Math.round(share * 100)}%</span>}
+      {share > 0 && <span aria-hidden="true">{percentText(share, { maxDecimals: 0 })}</span>}
     </p>
   )
 }

@@ -86,9 +86,3 @@ export function roundTicks(max: number): number[] {
     Number((i * step).toPrecision(12)),
   )
 }
-
-/** A share as a percentage, with two significant digits below 10%. */
-export function percentText(share: number): string {
-  const percent = 100 * share
-  return `${percent >= 10 ? Math.round(percent) : Number(percent.toPrecision(2))}%`
-}

@@ -1,3 +1,4 @@
+import { percentText } from '../../base/quantity.ts'
 import type { AnyNode, Checker, Moment, NodeId, Output, Violation } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
 
@@ -39,7 +40,7 @@ export class StakeChainQuality<N extends AnyNode & { readonly activeChain: reado
       if (height < minChainLength) continue
       this.examined = examined(height, 'block')
       if (others <= maxShare * height) continue
-      const message = `Byzantine nodes with ${Math.round(100 * this.#attackerShare)}% of the stake made ${others} of the ${height} blocks of node ${id}’s chain`
+      const message = `Byzantine nodes with ${percentText(this.#attackerShare, { maxDecimals: 0 })} of the stake made ${others} of the ${height} blocks of node ${id}’s chain`
       this.violation = {
         property: this.property,
         message,

@@ -1,3 +1,4 @@
+import { percentText } from '../../base/quantity.ts'
 import { type NodeId, type Protocol, stakeShare } from '../../model/index.ts'
 import type { Plan } from './plan.ts'
 
@@ -16,5 +17,5 @@ export function excessStakeOf(
 ): string | undefined {
   const share = stakes ? stakeShare(stakes, faulty) : 0
   if (share === 0 || share < faultyStakeBound(protocol)) return undefined
-  return `${Math.round(share * 1_000) / 10}% of the stake`
+  return `${percentText(share, { maxDecimals: 1 })} of the stake`
 }

@@ -1,4 +1,4 @@
-import { pluralize, timeSpan } from '../../base/quantity.ts'
+import { percentText, pluralize, timeSpan } from '../../base/quantity.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { Fault, FaultAction, MessageAction } from '../../simulator/faults/fault.ts'
 import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
@@ -137,7 +137,7 @@ function excessFaultyNodes(
   const { title, family, resilience } = protocol
   if (family === 'proof-of-work') {
     const power = [...byzantine.keys()].reduce((sum, node) => sum + (hashShares[node] ?? 0), 0)
-    const share = `${Math.round(power * 100)}% of the hash power`
+    const share = `${percentText(power, { maxDecimals: 0 })} of the hash power`
     return power >= 0.5
       ? [`Byzantine nodes have ${share}: ${title} assumes ${resilience.bound}`]
       : []

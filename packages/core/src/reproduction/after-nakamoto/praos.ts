@@ -1,4 +1,5 @@
 import { sqrt } from '../../base/exact-math.ts'
+import { percentText } from '../../base/quantity.ts'
 import { Experiment } from '../../experiments/experiment.ts'
 import { planOf } from '../../experiments/plan/plan-of.ts'
 import { rosenfeldProbability } from '../../protocols/nakamoto/presentation/reversal-risk.ts'
@@ -85,7 +86,7 @@ const settlement: Reproduction = {
   run: (effort) => [
     ...settlementTable.map(([share, theirs, decimals]) =>
       computedRow({
-        name: `the best attack with ${100 * share}%, after 50 slots with a leader`,
+        name: `the best attack with ${percentText(share)}, after 50 slots with a leader`,
         theirs,
         ours: settlementErrorAfter(50, share),
         decimals,

@@ -1,3 +1,4 @@
+import { percentText } from '../../base/quantity.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import type { NetworkProfile } from '../../simulator/network/profile.ts'
 import type { Reproduction, Row } from '../reproduction.ts'
@@ -75,7 +76,7 @@ function growthRow(delay: number, blocks: number): Row {
     name: `chain growth, λΔ = ${delay}`,
     theirs,
     ours,
-    tolerance: `${closeGrowth * 100}%`,
+    tolerance: percentText(closeGrowth),
     agrees: Math.abs(ours / theirs - 1) <= closeGrowth,
     runs: blocks,
     how: `${miners} equal miners, all as far from each other, ${blocks} blocks, seed 1`,
@@ -93,10 +94,10 @@ function raceRow({ attackers, delay }: (typeof races)[number], blocks: number): 
   const theirs = attackers / chainGrowth(honest, delay)
   const ours = (attackers * seconds) / spacingSeconds / height
   return {
-    name: `blocks of attackers with ${attackers * 100}% for each of the honest chain, λΔ = ${delay}`,
+    name: `blocks of attackers with ${percentText(attackers)} for each of the honest chain, λΔ = ${delay}`,
     theirs,
     ours,
-    tolerance: `${closeRace * 100}%, and on the same side of 1`,
+    tolerance: `${percentText(closeRace)}, and on the same side of 1`,
     agrees: Math.abs(ours / theirs - 1) <= closeRace && ours > 1 === theirs > 1,
     runs: blocks,
     how: `growth of the chain of ${miners} honest miners, ${blocks} blocks, seed 1; the attackers find β a block interval`,
@@ -119,7 +120,7 @@ function qualityRow({ hashShare, gamma }: (typeof qualities)[number]): Row {
   const measuredShare = measureChainShare('selfish-mining', hashShare, gamma, 'quick')
   const { share, standardError, blocks, how } = measuredShare
   return {
-    name: `chain quality: share of attackers with ${hashShare * 100}%, γ = ${gamma}`,
+    name: `chain quality: share of attackers with ${percentText(hashShare)}, γ = ${gamma}`,
     theirs: bound,
     ours: share,
     standardError,

@@ -1,3 +1,4 @@
+import { percentText } from '../../base/quantity.ts'
 import { addAll } from '../../model/index.ts'
 import {
   computedRow,
@@ -188,7 +189,7 @@ function simulatedRows(
   const weighted =
     simulatedShare === hashShare
       ? ''
-      : `, importance sampling with an attacker of ${Math.round(simulatedShare * 100)}%`
+      : `, importance sampling with an attacker of ${percentText(simulatedShare, { maxDecimals: 0 })}`
   const how = `attack double-spend against one honest miner, seeds 1 to ${worlds}${weighted}`
   const exact = rosenfeldProbability(hashShare, confirmations)
   const byNakamoto = nakamotoProbability(hashShare, confirmations)

@@ -1,4 +1,5 @@
 import { pow } from '../../base/exact-math.ts'
+import { percentText } from '../../base/quantity.ts'
 import { addAll } from '../../model/index.ts'
 import { bitcoin } from '../../simulator/network/profiles.ts'
 import { computedRow, measuredRow, type Reproduction, type Row } from '../reproduction.ts'
@@ -69,7 +70,7 @@ function observedRows(measured: PropagationAverage): Row[] {
       name: 'mean delay, s (set)',
       theirs: observedDelaySeconds,
       ours: meanDelaySeconds,
-      tolerance: `${closeDelay * 100}%`,
+      tolerance: percentText(closeDelay),
       agrees: Math.abs(meanDelaySeconds / observedDelaySeconds - 1) <= closeDelay,
       runs: blocks,
       how,
@@ -78,7 +79,7 @@ function observedRows(measured: PropagationAverage): Row[] {
       name: 'median delay, s',
       theirs: observedMedianSeconds,
       ours: half,
-      tolerance: `${closeMedian * 100}%`,
+      tolerance: percentText(closeMedian),
       agrees: Math.abs(half / observedMedianSeconds - 1) <= closeMedian,
       runs: blocks,
       how,

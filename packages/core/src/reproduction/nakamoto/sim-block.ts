@@ -1,4 +1,5 @@
 import { sqrt } from '../../base/exact-math.ts'
+import { percentText } from '../../base/quantity.ts'
 import { bitcoin } from '../../simulator/network/profiles.ts'
 import { measuredRow, type Reproduction, type Row } from '../reproduction.ts'
 import { averagePropagation, type PropagationAverage } from './propagation-average.ts'
@@ -124,7 +125,7 @@ function reachRows({ name, reachedSeconds }: SimBlockRun, measured: PropagationA
         name: `${name}: ${partNames[part]} of the nodes reached, s`,
         theirs,
         ours,
-        tolerance: `${close * 100}%`,
+        tolerance: percentText(close),
         agrees: Math.abs(ours / theirs - 1) <= close,
         runs: measured.blocks,
         how: measured.how,

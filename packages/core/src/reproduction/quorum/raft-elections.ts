@@ -1,3 +1,4 @@
+import { percentText } from '../../base/quantity.ts'
 import { Random } from '../../base/random.ts'
 import { Experiment } from '../../experiments/experiment.ts'
 import { planOf } from '../../experiments/plan/plan-of.ts'
@@ -100,7 +101,7 @@ export const raftElections: Reproduction = {
         theirs: theirs ?? Number.NaN,
         ours,
         tolerance:
-          theirs === undefined ? 'none: the paper gives no value' : `${maxDeviation * 100}%`,
+          theirs === undefined ? 'none: the paper gives no value' : percentText(maxDeviation),
         agrees: theirs === undefined || Math.abs(ours / theirs - 1) <= maxDeviation,
         runs: trials,
         how,

@@ -1,3 +1,4 @@
+import { percentText } from '../../base/quantity.ts'
 import type { Chance } from './sampling.ts'
 
 /** Smaller chances are only shown as below this. */
@@ -15,7 +16,7 @@ export function isMeasured(chance: Chance): chance is Chance & { readonly value:
 export function chanceText(chance: Chance): string {
   if (!isMeasured(chance)) return `<${roundedUp(100 * Math.max(minShownChance, chance.high))}%`
   if (chance.value > 0.99) return `>${Math.min(99, Math.floor(100 * chance.low))}%`
-  return `${Number((100 * chance.value).toPrecision(2))}%`
+  return percentText(chance.value, { significantDigits: 2 })
 }
 
 /** To two significant digits. */

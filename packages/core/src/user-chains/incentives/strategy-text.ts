@@ -1,3 +1,4 @@
+import { percentText } from '../../base/quantity.ts'
 import { uncleChoices } from '../chosen-uncles.ts'
 import { timestampLies } from '../false-timestamps.ts'
 import type { Strategy } from './study.ts'
@@ -45,6 +46,6 @@ function withholdingText(parameters: Strategy['parameters']): string {
     return 'mines selfishly, with the policy that is optimal under Bitcoin’s rules'
   if (!attackWithholds) return 'publishes its blocks at once'
   if (attackTieOdds)
-    return `keeps a block secret only if its hash would win ${Math.round(100 * attackTieOdds)}% of ties, and then mines selfishly`
+    return `keeps a block secret only if its hash would win ${percentText(attackTieOdds, { maxDecimals: 0 })} of ties, and then mines selfishly`
   return 'keeps its blocks secret and publishes just enough of them to make honest blocks stale (selfish mining)'
 }

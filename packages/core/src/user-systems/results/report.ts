@@ -1,3 +1,4 @@
+import { percentText } from '../../base/quantity.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import { examined, judge } from '../../model/verdict.ts'
 import { isAnswerAboutState } from '../harness/minority-outages.ts'
@@ -238,7 +239,7 @@ function availability(
   const name =
     share === 1
       ? 'every operation succeeds'
-      : `${Number((100 * share).toFixed(4))}% of the operations succeed`
+      : `${percentText(share, { maxDecimals: 4 })} of the operations succeed`
   const { ok, invoked } = countsOf(history)
   const first = history.find(({ error }) => error !== undefined)
   if (!first || ok >= share * invoked) return [propertyResult(name, examined(invoked, 'operation'))]

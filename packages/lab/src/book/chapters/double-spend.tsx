@@ -1,6 +1,7 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { rosenfeldProbability } from '@quorate/core/protocols/nakamoto/presentation/reversal-risk'
 import { useState } from 'preact/hooks'
-import { Plot, percentText } from '../../ui/plot.tsx'
+import { Plot } from '../../ui/plot.tsx'
 import { Controls, Narration, Slider } from '../controls.tsx'
 import { oddsRace } from '../games/nakamoto/odds-race.tsx'
 
@@ -22,7 +23,7 @@ export function oddsText(percent: number): string {
   const share = percent / 100
   return percent >= 50
     ? 'With half of the hash power or more, the attacker always catches up in the end. Waiting does not help.'
-    : `After six confirmations the attacker’s chance is ${percentText(rosenfeldProbability(share, 6))}. To get it under 0.1%, wait for ${confirmationsNeeded(share)}.`
+    : `After six confirmations the attacker’s chance is ${percentText(rosenfeldProbability(share, 6), { significantDigits: 2 })}. To get it under 0.1%, wait for ${confirmationsNeeded(share)}.`
 }
 
 export function Odds() {

@@ -1,8 +1,9 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { eyalSirerRevenue } from '@quorate/core/experiments/reproduction/nakamoto'
 import { strategyText } from '@quorate/core/user-chains/incentives/strategy-text'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { toneOf } from '../../ui/period-tone.ts'
-import { Plot, percentText } from '../../ui/plot.tsx'
+import { Plot } from '../../ui/plot.tsx'
 import { Choice, Controls, Narration, Slider } from '../controls.tsx'
 import type { FigureProps, RunFigure } from '../figure.ts'
 import { useSimulation } from '../use-simulation.ts'
@@ -30,7 +31,7 @@ export function Rewards() {
     return {
       name: `Rewards of node ${node}`,
       length: share,
-      text: percentText(share),
+      text: percentText(share, { significantDigits: 2 }),
       tone: toneOf(node + 1),
       guide,
     }
@@ -146,7 +147,7 @@ export function SelfishRevenue() {
       <Narration>
         {share === undefined
           ? status
-          : `In this run of ${selfishBlocks.toLocaleString('en')} blocks, the selfish miner got ${percentText(share)} of the rewards. Honest mining would pay about ${percent}%.`}
+          : `In this run of ${selfishBlocks.toLocaleString('en')} blocks, the selfish miner got ${percentText(share, { significantDigits: 2 })} of the rewards. Honest mining would pay about ${percent}%.`}
       </Narration>
       <Controls address={address}>
         <Slider
@@ -228,7 +229,7 @@ export function TieRules({ isVisible }: FigureProps) {
       </RevenuePlot>
       <Narration>
         {threshold
-          ? `Cheating pays from ${Number((100 * threshold.hashShare).toFixed(2))}% of the hash power. ${strategyText(threshold.strategy)}`
+          ? `Cheating pays from ${percentText(threshold.hashShare, { maxDecimals: 2 })} of the hash power. ${strategyText(threshold.strategy)}`
           : status}
       </Narration>
       <p class="key">The threshold is the least share that was found to pay, not a guarantee.</p>

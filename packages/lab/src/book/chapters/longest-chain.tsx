@@ -1,6 +1,7 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { mainnet, retarget, workOf } from '@quorate/core/bitcoin-rules'
 import { useState } from 'preact/hooks'
-import { Plot, percentText } from '../../ui/plot.tsx'
+import { Plot } from '../../ui/plot.tsx'
 import { Controls, Narration, Slider } from '../controls.tsx'
 import type { RunFigure } from '../figure.ts'
 import { useSimulation } from '../use-simulation.ts'
@@ -85,7 +86,7 @@ export function StaleBlocks() {
           {
             name: 'Blocks that went stale',
             length: staleRate,
-            text: percentText(staleRate),
+            text: percentText(staleRate, { significantDigits: 2 }),
             tone: 'attacker',
           },
         ]}

@@ -1,6 +1,6 @@
+import { percentText } from '@quorate/core/base/quantity'
 import type { RunReport } from '@quorate/core/experiments'
 import { useState } from 'preact/hooks'
-import { percentText } from '../../ui/plot.tsx'
 import { Controls, Narration, Slider } from '../controls.tsx'
 import { useSimulation } from '../use-simulation.ts'
 import { Bars } from './pictures/bars.tsx'
@@ -37,7 +37,7 @@ export function SybilAttack() {
           {
             name: 'Your share of the votes',
             length: share,
-            text: percentText(share),
+            text: percentText(share, { significantDigits: 2 }),
             tone: 'attacker',
             guide,
           },
@@ -89,13 +89,13 @@ export function SybilAgainstWork() {
           {
             name: 'Your share of the identities',
             length: names,
-            text: percentText(names),
+            text: percentText(names, { significantDigits: 2 }),
             tone: 'none',
           },
           {
             name: 'Your share of the wins',
             length: wins,
-            text: percentText(wins),
+            text: percentText(wins, { significantDigits: 2 }),
             tone: 'attacker',
             guide: { at: 1 / (honestNodes + 1), text: 'one computer in seven' },
           },

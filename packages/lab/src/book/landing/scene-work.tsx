@@ -1,4 +1,5 @@
 import { toHex } from '@quorate/core/base/hex'
+import { percentText } from '@quorate/core/base/quantity'
 import { sha256 } from '@quorate/core/base/sha256'
 import { utf8Bytes } from '@quorate/core/base/utf8'
 import { Button } from '../controls.tsx'
@@ -150,7 +151,7 @@ function Race({
           anchor="end"
           kind="strong"
           tone="fault"
-          text={`${Math.round((100 * count(wins)) / racedBlocks)}% are yours`}
+          text={`${percentText(count(wins) / racedBlocks, { maxDecimals: 0 })} are yours`}
         />
       )}
       {Array.from({ length: racedBlocks }, (_, block) => (

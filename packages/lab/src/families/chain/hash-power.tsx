@@ -1,6 +1,7 @@
 import { useComputed } from '@preact/signals'
 import type { FamilyProps } from '../playback.ts'
 import './chain.css'
+import { percentText } from '@quorate/core/base/quantity'
 import { chainAt, type Work } from './chain-at.ts'
 
 /** The hash power of the miners, by the block that each builds on. */
@@ -31,7 +32,7 @@ export default function HashPower({ playback }: FamilyProps) {
                 </i>
               ))}
             </span>
-            <b>{Math.round(100 * work.share)}%</b>
+            <b>{percentText(work.share, { maxDecimals: 0 })}</b>
             <small title={nameOf(work)}>{nameOf(work)}</small>
           </li>
         ))}

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import type { ReversalRisk } from '@quorate/core/recording'
 import { Plot } from '../../ui/plot.tsx'
 import type { Playback } from '../playback.ts'
@@ -20,7 +21,7 @@ function pointsOf({ byDepth, measured }: ReversalRisk): Point[] {
     depth,
     chance,
     isUpperBound: false,
-    text: percent(chance),
+    text: chanceText(chance),
   }))
 }
 
@@ -41,7 +42,9 @@ export function Reversal({
   const points = pointsOf(risk)
   const now = points.findLast((point) => point.depth <= depth) as Point
   const threat = isReal ? threatTo(paid, at, risk) : undefined
-  const who = isReal ? `the attacker with ${percent(share)}` : `somebody with ${percent(share)}`
+  const who = isReal
+    ? `the attacker with ${percentText(share, { maxDecimals: 1 })}`
+    : `somebody with ${percentText(share, { maxDecimals: 1 })}`
   return (
     <section class="reversal" aria-labelledby="reversal-title">
       <h3 id="reversal-title">Can a payment in block {paid} still be reversed?</h3>
@@ -75,7 +78,7 @@ function ThreatFigure({ own, others, chance }: Threat) {
           ? 'blocks in its private branch and in the chain, since they forked'
           : 'given the current length of its private branch'}
       </dt>
-      <dd>{chance === undefined ? `${own} to ${others}` : percent(chance)}</dd>
+      <dd>{chance === undefined ? `${own} to ${others}` : chanceText(chance)}</dd>
     </div>
   )
 }
@@ -100,7 +103,7 @@ function RiskPlot({
           (depth) => depth % 2 === 0 || depth === deepest,
         ),
       }}
-      y={{ title: '', ticks: [floor, 0.001, 0.01, 0.1, 1], text: percent, isLogarithmic: true }}
+      y={{ title: '', ticks: [floor, 0.001, 0.01, 0.1, 1], text: chanceText, isLogarithmic: true }}
       height={164}
     >
       {({ x, y, line }) => (
@@ -125,8 +128,6 @@ function RiskPlot({
   )
 }
 
-function percent(chance: number): string {
-  const value = 100 * chance
-  if (value >= 99.95) return '100%'
-  return `${Number(value.toPrecision(value >= 10 ? 3 : 2))}%`
+function chanceText(chance: number): string {
+  return percentText(chance, { significantDigits: chance < 0.1 ? 2 : 3 })
 }

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import type { EpochAt } from './epochs-at.ts'
 
 export const epochWidth = 66
@@ -5,7 +6,6 @@ const radius = 11
 const baseline = 62
 
 const centreOf = (column: number) => (column + 0.5) * epochWidth
-const percent = (share: number) => `${Math.round(100 * share)}%`
 
 function stateOf({ isFinal, isJustified }: EpochAt): string {
   return isFinal ? 'final' : isJustified ? 'justified' : ''
@@ -18,7 +18,7 @@ export function EpochOverview({ epochs }: { readonly epochs: readonly EpochAt[] 
       `epoch ${one.epoch}`,
       stateOf(one),
       hasLink(one) &&
-        `${percent(one.votes)} of the stake links to it from epoch ${one.sourceEpoch}`,
+        `${percentText(one.votes, { maxDecimals: 0 })} of the stake links to it from epoch ${one.sourceEpoch}`,
     ]
       .filter(Boolean)
       .join(', '),
@@ -47,7 +47,9 @@ export function EpochOverview({ epochs }: { readonly epochs: readonly EpochAt[] 
             <text class="number" y={4}>
               {one.epoch}
             </text>
-            <text y={radius + 15}>{one.epoch > 0 ? percent(one.votes) : 'genesis'}</text>
+            <text y={radius + 15}>
+              {one.epoch > 0 ? percentText(one.votes, { maxDecimals: 0 }) : 'genesis'}
+            </text>
             <text class="checkpoint" y={radius + 30}>
               {stateOf(one)}
             </text>

@@ -4,6 +4,7 @@ import { useSize } from '../../ui/use-size.ts'
 import { type FamilyProps, isCorrectAt } from '../playback.ts'
 import '../family.css'
 import './slots.css'
+import { percentText } from '@quorate/core/base/quantity'
 import { EpochOverview, epochWidth } from './epoch-overview.tsx'
 import { epochsAt } from './epochs-at.ts'
 import { type BlockAt, type SlotsAt, slotsAt } from './slots-at.ts'
@@ -17,7 +18,6 @@ const rulerHeight = 74
 
 const leftOf = (column: number) => 12 + column * columnWidth
 const topOf = (row: number) => rulerHeight + row * rowHeight
-const percent = (share: number) => `${Math.round(100 * share)}%`
 
 /** The tree of blocks over a ruler of slots, with one node's fork-choice weights and checkpoints. */
 export default function SlotsView({ playback }: FamilyProps) {
@@ -147,7 +147,9 @@ function Block({ block, at: { position } }: { readonly block: BlockAt; readonly 
         ? 'head'
         : ''
   const votes =
-    weight === undefined ? '' : percent(weight) + (boost > 0 ? `+${Math.round(100 * boost)}` : '')
+    weight === undefined
+      ? ''
+      : percentText(weight, { maxDecimals: 0 }) + (boost > 0 ? `+${Math.round(100 * boost)}` : '')
   const label = [
     `slot ${slot}: block ${key.slice(-4)}`,
     proposer === undefined ? 'genesis' : `by node ${proposer}`,

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import {
   byteCount,
   type ChainReport,
@@ -77,7 +78,7 @@ function chainFigures(chain: ChainReport): readonly Figure[] {
   const largest = maxOf(chain.minerShares, 0)
   return [
     {
-      value: `${formatNumber(chain.staleRate * 100)}%`,
+      value: percentText(chain.staleRate),
       label: 'stale',
       note: `of ${pluralize(chain.blocks, 'block')} mined`,
     },
@@ -88,7 +89,7 @@ function chainFigures(chain: ChainReport): readonly Figure[] {
       note: `90% in ${formatNumber(p90)} s, all in ${formatNumber(p100)} s`,
     },
     {
-      value: `${formatNumber(largest * 100)}%`,
+      value: percentText(largest),
       label: 'mined by the top miner',
       note: `node ${chain.minerShares.indexOf(largest)}`,
     },

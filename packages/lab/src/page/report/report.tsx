@@ -1,6 +1,6 @@
+import { percentText } from '@quorate/core/base/quantity'
 import {
   formatInteger,
-  formatNumber,
   type PropertyReport,
   type RunReport,
   timeSpan,
@@ -17,7 +17,7 @@ import { figuresOf } from './figures.ts'
 /** The report of a finished run: its properties, its metrics, and the command that reproduces it. */
 export default function Report({ run }: { readonly run: Run }) {
   const ended = run.outcome.value
-  if (!ended) return <p role="status">Finishing the run: {formatNumber(run.share.value * 100)}%.</p>
+  if (!ended) return <p role="status">Finishing the run: {percentText(run.share.value)}.</p>
   const { report, latency } = ended
   const shown = (text: string) => displayName(listedProtocol(report.protocol), text)
   return (

@@ -1,5 +1,6 @@
 /** The properties that are judged from the signed blocks and votes, above all those of Casper FFG. */
 
+import { percentText } from '../../../base/quantity.ts'
 import { blockText } from '../../../checkers/chain/block-text.ts'
 import type { Checker, CheckerContext, Moment, NodeId, Violation } from '../../../model/index.ts'
 import { examined } from '../../../model/verdict.ts'
@@ -160,11 +161,11 @@ export class FinalisedCheckpointsAgree extends LedgerChecker {
       const key = `of node ${node.ownerOf(index)} for ${offence.kind}s`
       groups.set(key, [...(groups.get(key) ?? []), index])
     }
-    const share = Math.round((1_000 * offences.size) / node.parameters.validators) / 10
+    const share = percentText(offences.size / node.parameters.validators, { maxDecimals: 1 })
     const culprits = [...groups].map(
       ([offence, indices]) => `${validatorsText(indices)} ${offence}`,
     )
-    return `${share}% of the stake is slashable: ${culprits.join('; ')}`
+    return `${share} of the stake is slashable: ${culprits.join('; ')}`
   }
 }
 

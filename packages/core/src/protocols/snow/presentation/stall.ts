@@ -1,4 +1,5 @@
 import { exp, ln } from '../../../base/exact-math.ts'
+import { percentText } from '../../../base/quantity.ts'
 import { type Caption, type FaultState, stakesOf } from '../../../model/index.ts'
 import type { PollingNode } from '../polls.ts'
 
@@ -32,7 +33,7 @@ export function stallCaption(
   const success = chanceOfAtLeast(alphaConfidence, k, worst.share)
   const polls = expectedPolls(success, beta)
   if (polls < minSlowdown * beta) return undefined
-  const silent = `${Math.round(100 * (1 - worst.share))}% of the stake`
+  const silent = `${percentText(1 - worst.share, { maxDecimals: 0 })} of the stake`
   const often = success < 0.01 ? 'Less than 1%' : `At most ${Math.ceil(100 * success)}%`
   const many = polls < 1e6 ? `about ${Number(polls.toPrecision(2))}` : 'over a million'
   return {

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import type { RecordedBlock } from '@quorate/core/recording'
 import type { FunctionComponent } from 'preact'
 import { useRef } from 'preact/hooks'
@@ -83,7 +84,7 @@ export function branches({
                 {block.miner !== undefined && <text y={15}>by {block.miner}</text>}
                 {share !== undefined && (
                   <text class="block-share" y={4 + outward * 34}>
-                    {Math.round(100 * share)}%
+                    {percentText(share, { maxDecimals: 0 })}
                   </text>
                 )}
               </g>

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { rosenfeldProbability } from '@quorate/core/protocols/nakamoto/presentation/reversal-risk'
 import { Choice } from '../../controls.tsx'
 import { gameFigure, type PictureProps } from '../../kit/game-figure.tsx'
@@ -23,7 +24,7 @@ const gameAt = (share: number) =>
 const barHeight = 50
 
 function chanceText(chance: number): string {
-  return `${chance === 1 ? 100 : Number((100 * chance).toPrecision(chance < 0.01 ? 1 : 2))}%`
+  return percentText(chance, { significantDigits: chance < 0.01 ? 1 : 2 })
 }
 
 function Picture(props: PictureProps<RaceState>) {

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { Button } from '../../controls.tsx'
 import type { PictureProps } from '../../kit/game-figure.tsx'
 import { Area, Box, Canvas, type Fill, Label, Line } from '../../kit/shapes.tsx'
@@ -58,14 +59,14 @@ export function Branches({ state: { race, tally }, isNarrow }: PictureProps<Race
         y={84}
         anchor="start"
         tone="A"
-        text={`Everybody else: ${Math.round(100 - 100 * setting.share)}% of the power`}
+        text={`Everybody else: ${percentText(1 - setting.share, { maxDecimals: 0 })} of the power`}
       />
       <Label
         x={left}
         y={163}
         anchor="start"
         tone="B"
-        text={`Sam${isPublished ? '' : ', in secret'}: ${Math.round(100 * setting.share)}%`}
+        text={`Sam${isPublished ? '' : ', in secret'}: ${percentText(setting.share, { maxDecimals: 0 })}`}
       />
       {tally.attempts > 0 && (
         <Label

@@ -1,1 +1,0 @@
-export const percent = (share: number, digits = 2) => `${Number((100 * share).toFixed(digits))}%`
