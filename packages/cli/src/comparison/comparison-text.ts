@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { percentText } from '@quorate/core/base/quantity'
+import { durationText, percentText } from '@quorate/core/base/quantity'
 import { byteCount, type Comparison, pluralize, wallTime } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
 import { visibleText } from '@quorate/core/settings'
@@ -13,7 +13,6 @@ import {
 import { conclusions, leftOutSentences } from '@quorate/engines/comparison/conclusions'
 import { nodesText, placedNodesOf } from '@quorate/engines/comparison/placed-nodes'
 import { isAboutPlacement, regionWarnings } from '@quorate/engines/comparison/region-sentences'
-import { time } from '@quorate/engines/comparison/time-text'
 import { labelled, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs } from '@quorate/engines/output/verdict-style'
 import { placementParagraphs } from './placement-text.ts'
@@ -56,7 +55,7 @@ function briefPlacementText(comparison: Comparison, width: number): string {
   const { protocols } = comparison
   const means = {
     name: 'mean latency',
-    cells: protocols.map(({ meanLatencyMs }) => time(meanLatencyMs)),
+    cells: protocols.map(({ meanLatencyMs }) => durationText(meanLatencyMs)),
   }
   const rows = [...(protocols.length > 1 ? [means] : []), ...loadRows(comparison)]
   const load =

@@ -1,8 +1,8 @@
+import { durationText } from '@quorate/core/base/quantity'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { listText } from '@quorate/core/model/caption-text'
 import { protocolNamed } from '@quorate/core/protocols'
 import { perSecondText } from '@quorate/engines/comparison/comparison-rows'
-import { time } from '@quorate/engines/comparison/time-text'
 import { isOpen } from './overview-table.ts'
 
 /** What a protocol that is open to anyone gains over the others, and what that costs. Only runs that held count. */
@@ -29,7 +29,7 @@ function gainSentence(open: Compared, closed: readonly Compared[]): string {
 function costSentence(open: Compared, fastest: Compared): string[] {
   const costs = [
     open.meanLatencyMs > fastest.meanLatencyMs &&
-      `a payment takes ${time(open.meanLatencyMs)} instead of ${fastest.title}’s ${time(fastest.meanLatencyMs)}`,
+      `a payment takes ${durationText(open.meanLatencyMs)} instead of ${fastest.title}’s ${durationText(fastest.meanLatencyMs)}`,
     open.throughput.perSecond < fastest.throughput.perSecond &&
       `only ${perSecondText(open)} payments go through per second`,
     open.finality.kind === 'probabilistic' && 'even a final payment can be undone',

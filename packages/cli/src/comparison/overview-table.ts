@@ -1,7 +1,6 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { durationText, percentText } from '@quorate/core/base/quantity'
 import { type Compared, type Comparison, formatInteger } from '@quorate/core/experiments'
 import { hasBlockLottery, perSecondText } from '@quorate/engines/comparison/comparison-rows'
-import { time } from '@quorate/engines/comparison/time-text'
 
 /** A cell that may need a footnote. */
 type Cell = string | { readonly text: string; readonly note: string }
@@ -65,7 +64,7 @@ function attackersTolerated({ family, tolerance: { maximumFaulty, bound } }: Com
 }
 
 function timeUntilFinal({ meanLatencyMs, finality: { risk, attackerShare } }: Compared): Cell {
-  const text = time(meanLatencyMs)
+  const text = durationText(meanLatencyMs)
   if (risk === 0) return text
   const tries = formatInteger(Number((1 / risk).toPrecision(2)))
   return {
@@ -79,7 +78,7 @@ function afterLeaderCrash(column: Compared): Cell {
   const { secondsWithoutProgress, lastingSeconds } = column.leaderCrash
   if (secondsWithoutProgress >= lastingSeconds) return 'stops'
   // An election depends on random timeouts, which leave the third digit to chance.
-  return `${time(1000 * Number(secondsWithoutProgress.toPrecision(2)))} pause`
+  return `${durationText(1000 * Number(secondsWithoutProgress.toPrecision(2)))} pause`
 }
 
 function duringOutage({ offline: { includes, finalises } }: Compared): Cell {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { percentText } from './quantity.ts'
+import { durationText, percentText } from './quantity.ts'
 
 test.each([
   [0, undefined, '0%'],
@@ -13,4 +13,18 @@ test.each([
   [0.999, { significantDigits: 2 }, '100%'],
 ])('a share of %d with the precision %j is %s', (share, precision, text) => {
   expect(percentText(share, precision)).toBe(text)
+})
+
+test.each([
+  [0.4, '0.4 ms'],
+  [999, '999 ms'],
+  [1_349, '1.35 s'],
+  [119_000, '119 s'],
+  [120_000, '2 min'],
+  [3_430_000, '57 min'],
+  [9_000_000, '2.5 h'],
+  [172_800_000, '2 days'],
+  [Number.NaN, '–'],
+])('a duration of %d ms is %s', (durationMs, text) => {
+  expect(durationText(durationMs)).toBe(text)
 })

@@ -48,16 +48,35 @@ export function byteCount(value: number): string {
   return `${formatNumber(scaled)} ${units[unit]}`
 }
 
+/**
+ * A duration in the unit that suits it: `0.4 ms`, `1.3 s`, `57 min`, `2.5 h`, `14 days`. A dash stands for one that
+ * is unknown or endless. For the value of a flag, use `formatDuration`.
+ */
+export function durationText(durationMs: number, precision?: Precision): string {
+  if (!Number.isFinite(durationMs)) return '–'
+  const seconds = durationMs / 1_000
+  const hours = seconds / 3_600
+  if (seconds < 1) return `${numberText(durationMs, precision)} ms`
+  if (seconds < 120) return `${numberText(seconds, precision)} s`
+  if (hours < 2) return `${Math.round(seconds / 60)} min`
+  if (hours < 48) return `${numberText(hours, precision)} h`
+  return `${numberText(hours / 24, precision)} days`
+}
+
+/** Always in seconds, for times that the reader compares with each other or with a run's clock: `0.250 s`. */
+export function secondsText(micros: number, precision?: Precision): string {
+  return `${numberText(micros / 1_000_000, precision)} s`
+}
+
 /** `200 µs`, `5 ms`, `1 s`. */
 export function timeSpan(micros: number): string {
   if (micros < 1_000) return `${formatNumber(micros)} µs`
-  if (micros < 1_000_000) return `${formatNumber(micros / 1_000)} ms`
-  return `${formatNumber(micros / 1_000_000)} s`
+  return micros < 1_000_000 ? durationText(micros / 1_000) : secondsText(micros)
 }
 
 /** `4.2 ms`, `1.35 s`, `1,025 s`. */
 export function wallTime(seconds: number): string {
-  return seconds < 1 ? `${formatNumber(seconds * 1000)} ms` : `${formatNumber(seconds)} s`
+  return seconds < 1 ? durationText(seconds * 1_000) : `${formatNumber(seconds)} s`
 }
 
 /** `1 block`, `20 blocks`. */

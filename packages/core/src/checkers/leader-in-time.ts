@@ -1,3 +1,4 @@
+import { secondsText } from '../base/quantity.ts'
 import {
   type AnyNode,
   type Checker,
@@ -111,17 +112,13 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
     for (const { from, to, event } of long) {
       const micros = to - Math.max(from, settled)
       if (micros <= allowedMicros) continue
-      const allowed = `a node waits for a leader for ${seconds(this.maxWaitMicros)} at most`
+      const allowed = `a node waits for a leader for ${secondsText(this.maxWaitMicros, { decimals: 1 })} at most`
       this.violation ??= {
         property: this.property,
-        message: `nobody ${what} for ${seconds(micros)} once the faults were over, though ${allowed}`,
+        message: `nobody ${what} for ${secondsText(micros, { decimals: 1 })} once the faults were over, though ${allowed}`,
         nodes: [],
         events: [event],
       }
     }
   }
-}
-
-function seconds(micros: Micros): string {
-  return `${(micros / 1_000_000).toFixed(1)} s`
 }

@@ -1,3 +1,4 @@
+import { secondsText } from '../base/quantity.ts'
 import type {
   AnyNode,
   Checker,
@@ -83,7 +84,7 @@ export class ReplicasCatchUp<N extends AnyNode> implements Checker<N> {
       if (micros <= this.catchUp.allowedMicros) continue
       this.violation ??= {
         property: this.property,
-        message: `node ${node} was behind, and stayed at position ${executed} for ${(micros / 1_000_000).toFixed(2)} s once the faults were over`,
+        message: `node ${node} was behind, and stayed at position ${executed} for ${secondsText(micros, { decimals: 2 })} once the faults were over`,
         nodes: [node],
         events: [event],
       }

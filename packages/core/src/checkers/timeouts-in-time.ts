@@ -1,3 +1,4 @@
+import { secondsText } from '../base/quantity.ts'
 import {
   type AnyNode,
   type Checker,
@@ -74,7 +75,7 @@ export class TimeoutsInTime<N extends AnyNode> implements Checker<N> {
       if (micros <= allowedMicros(timeoutMicros)) continue
       this.violation ??= {
         property: this.property,
-        message: `node ${node} waited for ${seconds(micros)} once the faults were over, though its timeout is ${seconds(timeoutMicros)}`,
+        message: `node ${node} waited for ${secondsText(micros, { decimals: 2 })} once the faults were over, though its timeout is ${secondsText(timeoutMicros, { decimals: 2 })}`,
         nodes: [node],
         events: [to.event],
       }
@@ -92,8 +93,4 @@ export class TimeoutsInTime<N extends AnyNode> implements Checker<N> {
 
 function allowedMicros(timeoutMicros: Micros): Micros {
   return allowance * timeoutMicros + allowanceMicros
-}
-
-function seconds(micros: Micros): string {
-  return `${(micros / 1_000_000).toFixed(2)} s`
 }

@@ -29,6 +29,6 @@ export function intervalMicrosOf(deployment: Deployment): Micros {
 }
 
 /** A time in the syntax of a scenario. */
-export function durationText(micros: number): string {
+export function scenarioDuration(micros: number): string {
   return `${Math.ceil(micros)}us`
 }

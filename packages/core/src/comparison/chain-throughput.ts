@@ -3,7 +3,7 @@ import type { Experiment } from '../experiments/experiment.ts'
 import type { Plan } from '../experiments/plan/plan.ts'
 import { type Micros, microsPerSecond } from '../model/index.ts'
 import type { Judgement } from '../model/verdict.ts'
-import { chainPlan, durationText, intervalMicrosOf, startChainRun } from './chain-run.ts'
+import { chainPlan, intervalMicrosOf, scenarioDuration, startChainRun } from './chain-run.ts'
 import type { Throughput } from './compared.ts'
 import type { Deployment } from './deployment.ts'
 import { watchBusiestNode } from './resource-use.ts'
@@ -92,7 +92,7 @@ function runWithFullBlocks(
   const clients = perBlock === undefined ? defaultClients : 2 * perBlock
   const plan = chainPlan(deployment, {
     ...(requests.submit && { clients, thinkTime: '1ms' }),
-    for: durationText((warmUpBlocks + blocks + coolDownBlocks) * intervalMicros),
+    for: scenarioDuration((warmUpBlocks + blocks + coolDownBlocks) * intervalMicros),
   })
   // The fast path does not report its messages.
   const experiment = startChainRun(plan, { fastPath: false })

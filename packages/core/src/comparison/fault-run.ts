@@ -5,7 +5,7 @@ import type { Plan } from '../experiments/plan/plan.ts'
 import { propertiesKnown } from '../experiments/verdict/properties.ts'
 import type { Micros, NodeId } from '../model/index.ts'
 import { type Judgement, judge } from '../model/verdict.ts'
-import { durationText, startChainRun } from './chain-run.ts'
+import { scenarioDuration, startChainRun } from './chain-run.ts'
 import { sampleSize } from './deployment.ts'
 import { nodesByRegion } from './fault-targets.ts'
 import type { Trial } from './fault-trial.ts'
@@ -113,10 +113,10 @@ function verdictOf(
 }
 
 function planWith(trial: Trial, fault: string | undefined): Plan {
-  const when = `@${durationText(trial.struckMicros)}+${durationText(trial.lastingMicros)}`
+  const when = `@${scenarioDuration(trial.struckMicros)}+${scenarioDuration(trial.lastingMicros)}`
   const plan = trial.planOf(trial.deployment, {
     faults: fault === undefined ? [] : [fault + when],
-    for: durationText(endMicrosOf(trial)),
+    for: scenarioDuration(endMicrosOf(trial)),
   })
   if (!fault?.startsWith('partition')) return plan
   // These properties would end the run as soon as a long fork is undone, and that reorg is the row's figure.

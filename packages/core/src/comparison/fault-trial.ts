@@ -2,7 +2,7 @@ import type { Plan } from '../experiments/plan/plan.ts'
 import type { Scenario } from '../experiments/scenario/scenario.ts'
 import { type Micros, microsPerSecond, minOf } from '../model/index.ts'
 import { defaultDelayBound } from '../simulator/network/synchrony.ts'
-import { chainPlan, durationText, intervalMicrosOf } from './chain-run.ts'
+import { chainPlan, intervalMicrosOf, scenarioDuration } from './chain-run.ts'
 import { busyMicros, deployedPlan } from './deployed-plan.ts'
 import { type Deployment, sampleSize } from './deployment.ts'
 import type { Finality } from './finality.ts'
@@ -105,7 +105,7 @@ export function chainTrial(deployment: Deployment, { kind, depth, secondsP50 }: 
   // Finality begins later than it continues.
   const struckBlocks = Math.max(minFaultBlocks / 2, Math.ceil(2 * finalBlocks))
   // With a short pause, clients that got their replies together would stay together, and leave blocks empty.
-  const thinkTime = durationText(Math.max(shortThinkBlocks, finalBlocks) * intervalMicros)
+  const thinkTime = scenarioDuration(Math.max(shortThinkBlocks, finalBlocks) * intervalMicros)
   const clients = clientsOf(deployment, awaitsOnlyInclusion)
   return {
     deployment,

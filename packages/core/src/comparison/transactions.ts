@@ -1,6 +1,6 @@
 import type { Judgement } from '../model/verdict.ts'
 import { LatencyHistogram } from '../simulator/latency-histogram.ts'
-import { chainPlan, durationText, intervalMicrosOf, startChainRun } from './chain-run.ts'
+import { chainPlan, intervalMicrosOf, scenarioDuration, startChainRun } from './chain-run.ts'
 import type { Quantiles } from './compared.ts'
 import { clientRegionsOf, type Deployment, withEvenClients } from './deployment.ts'
 import { safetyOf } from './run-verdict.ts'
@@ -36,8 +36,8 @@ export function transactionLatency(
   const finalClients = awaitsFinality ? perRegion * regions.length : 0
   const plan = chainPlan(withEvenClients(deployment), {
     clients: finalClients + Math.max(minClients, regions.length),
-    thinkTime: durationText(meanPauseBlocks * intervalMicros),
-    for: durationText(blocks * intervalMicros),
+    thinkTime: scenarioDuration(meanPauseBlocks * intervalMicros),
+    for: scenarioDuration(blocks * intervalMicros),
   })
   const experiment = startChainRun(plan)
   const { world } = experiment

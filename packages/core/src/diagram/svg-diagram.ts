@@ -1,3 +1,4 @@
+import { secondsText } from '../base/quantity.ts'
 import { diagramStyle, standaloneStyle } from './diagram-style.ts'
 import { element, escaped } from './markup.ts'
 import { type Mark, type MessageDiagram, outagesOf } from './message-diagram.ts'
@@ -161,7 +162,7 @@ function momentGroup(
 ): string {
   const moment = diagram.moments[index] as MessageDiagram['moments'][number]
   const time =
-    moment.timeMicros === undefined ? '' : `${(moment.timeMicros / 1_000_000).toFixed(4)} s`
+    moment.timeMicros === undefined ? '' : secondsText(moment.timeMicros, { decimals: 4 })
   const timeX = 8 * String(diagram.moments.at(-1)?.number ?? 0).length + 12
   const kinds = layout.arrows
     .filter(({ arrow, label }) => label && arrow.ended === index)

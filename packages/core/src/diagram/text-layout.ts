@@ -1,3 +1,4 @@
+import { secondsText } from '../base/quantity.ts'
 import { maxOf } from '../model/index.ts'
 import type { Row } from './diagram-rows.ts'
 import { type DiagramMoment, type MessageDiagram, outagesOf } from './message-diagram.ts'
@@ -107,7 +108,7 @@ export function layoutOf(
 }
 
 function timeText(micros: number | undefined): string {
-  return micros === undefined ? '' : `${(micros / 1_000_000).toFixed(6)} s`
+  return micros === undefined ? '' : secondsText(micros, { decimals: 6 })
 }
 
 /** The columns to the left of the lanes. */

@@ -1,4 +1,4 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { durationText, percentText } from '@quorate/core/base/quantity'
 import {
   byteCount,
   type Compared,
@@ -10,7 +10,6 @@ import {
 import { listText } from '@quorate/core/model/caption-text'
 import { isChain } from './comparison-rows.ts'
 import { countsText, nodesText, placedNodesOf } from './placed-nodes.ts'
-import { time } from './time-text.ts'
 
 const maxNamed = 12
 const readTexts = {
@@ -25,7 +24,7 @@ type Labelled = readonly [label: string, text: string]
 export function throughputRows({ protocols }: Comparison): Labelled[] {
   return protocols.map((column) => {
     const { how, parameters, latencyMs } = column.throughput
-    const load = latencyMs ? `${how}, at a median latency of ${time(latencyMs)}` : how
+    const load = latencyMs ? `${how}, at a median latency of ${durationText(latencyMs)}` : how
     const tuned = parametersText(parameters)
     return [column.protocol, tuned === '' ? load : `${load}; ${tuned}`]
   })
@@ -109,7 +108,7 @@ function networkText({
   const { min, max } = bitsPerSecond
   const rate = min === max ? rateText(min) : `${rateText(min)} to ${rateText(max)}`
   const delay = jitter === undefined ? '' : `, ${percentText(jitter)} of each at random`
-  return `the delays of ${network}${delay}; up to ${time(localRoundTripMs)} per round trip within a region; no loss; an uplink of ${rate} per node, and no queue on downlinks`
+  return `the delays of ${network}${delay}; up to ${durationText(localRoundTripMs)} per round trip within a region; no loss; an uplink of ${rate} per node, and no queue on downlinks`
 }
 
 function diskText({ fsyncMicros, diskBytesPerSecond }: Comparison['assumptions']): string {

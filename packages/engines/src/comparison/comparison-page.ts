@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { percentText } from '@quorate/core/base/quantity'
+import { durationText, percentText } from '@quorate/core/base/quantity'
 import { element, escaped } from '@quorate/core/diagram/markup'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
@@ -12,7 +12,6 @@ import { bytesText, comparisonRows, isChain } from './comparison-rows.ts'
 import { conclusions } from './conclusions.ts'
 import { placementSections } from './placement-sections.ts'
 import { isAboutPlacement, placementHeadline, regionWarnings } from './region-sentences.ts'
-import { time } from './time-text.ts'
 
 /**
  * The comparison as a page with plots, which opens from a file.
@@ -98,7 +97,7 @@ function inclusionBars({ protocols }: Comparison): string {
   const bars = protocols.map(({ title, inclusionMs: { p50 } }, hue) => ({
     name: title,
     value: p50,
-    text: time(p50),
+    text: durationText(p50),
     hue,
   }))
   const title = 'Time until included'
@@ -124,7 +123,7 @@ function finalityBars(comparison: Comparison): string {
   const bars = protocols.map(({ title, latencyMs }, hue) => ({
     name: title,
     value: latencyMs.p50,
-    text: time(latencyMs.p50),
+    text: durationText(latencyMs.p50),
     hue,
   }))
   const title = 'Time until final'
@@ -200,7 +199,7 @@ function regionSection({ protocols, assumptions: { clientRegions } }: Comparison
     const caption = `median ${what}${leader ? `, with the leader in ${leader.region}` : ''}`
     const bars = clientRegions.map((name) => {
       const { p50 = Number.NaN, p99 = Number.NaN } = byRegionMs[name] ?? {}
-      return { name, value: p50, text: `${time(p50)}; p99 ${time(p99)}`, hue }
+      return { name, value: p50, text: `${durationText(p50)}; p99 ${durationText(p99)}`, hue }
     })
     const alsoFits = isChain(column) ? [] : ofLogs
     return figure(title, caption, barChart({ title, caption, scale: 'linear', bars, alsoFits }))
@@ -220,7 +219,7 @@ function timelines({ leaderCrash, partition, title }: Compared, hue: number): st
     const [unit, unitSeconds] = bucketSeconds >= 60 ? ['hours', 3600] : ['seconds', 1]
     const from = struckSeconds / unitSeconds
     const name = `${title}: ${what}`
-    const caption = `replies per ${time(1000 * bucketSeconds)}`
+    const caption = `replies per ${durationText(1000 * bucketSeconds)}`
     const points = timeline.map((count, i) => ({ x: (i * bucketSeconds) / unitSeconds, y: count }))
     const chart = lineChart({
       title: name,

@@ -1,3 +1,4 @@
+import { durationText } from '@quorate/core/base/quantity'
 import type { Loss } from '@quorate/core/comparison/compared'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { byteCount, pluralize } from '@quorate/core/experiments'
@@ -6,7 +7,6 @@ import { synchronyText } from '../output/synchrony-text.ts'
 import { noBreakSpace } from '../output/text-layout.ts'
 import { shortNumber } from '../pictures/number-text.ts'
 import { distinctLosses, ofKind, worstLossOf } from './loss-rows.ts'
-import { time } from './time-text.ts'
 
 /** One criterion: its name, and the cell of each protocol. */
 export interface Row {
@@ -41,7 +41,7 @@ export function comparisonRows(comparison: Comparison): RowGroup[] {
     ...(hasLeader ? [row('leader in', ({ leader }) => leader?.region ?? '–')] : []),
     row('included', ({ inclusionMs }) => quantiles(inclusionMs)),
     row('final', ({ latencyMs }) => quantiles(latencyMs)),
-    row('mean', ({ meanLatencyMs }) => time(meanLatencyMs)),
+    row('mean', ({ meanLatencyMs }) => durationText(meanLatencyMs)),
     ...rateRows(comparison, quantiles),
   ]
   const { clientRegions } = comparison.assumptions
@@ -59,7 +59,7 @@ export function comparisonRows(comparison: Comparison): RowGroup[] {
   const clientRow: typeof row = (name, cell) =>
     row(name, (column) => (hasClients(column) ? cell(column) : 'no clients'))
   const faults = [
-    row('faults last', ({ leaderCrash }) => time(1000 * leaderCrash.lastingSeconds)),
+    row('faults last', ({ leaderCrash }) => durationText(1000 * leaderCrash.lastingSeconds)),
     clientRow('no fault', ({ leaderCrash }) => gap(leaderCrash.usualSeconds)),
     clientRow('leader crash', ({ leaderCrash }) => gap(leaderCrash.secondsWithoutProgress)),
     clientRow('partition', ({ partition }) => gap(partition.secondsWithoutProgress)),
@@ -96,7 +96,7 @@ export function mainRows(comparison: Comparison, maxRegions: number): RowGroup[]
   const clientRow: typeof row = (name, cell) =>
     row(name, (column) => (hasClients(column) ? cell(column) : 'no clients'))
   const slowest = ({ latencyByRegionMs }: Compared) =>
-    time(maxOf(Object.values(latencyByRegionMs).map(({ p50 }) => p50)))
+    durationText(maxOf(Object.values(latencyByRegionMs).map(({ p50 }) => p50)))
   const byRegion =
     clientRegions.length > maxRegions
       ? [row('slowest region', slowest)]
@@ -110,7 +110,7 @@ export function mainRows(comparison: Comparison, maxRegions: number): RowGroup[]
     ...(protocols.some(({ leader }) => leader)
       ? [row('leader in', ({ leader }) => leader?.region ?? '–')]
       : []),
-    row('mean latency', ({ meanLatencyMs }) => time(meanLatencyMs)),
+    row('mean latency', ({ meanLatencyMs }) => durationText(meanLatencyMs)),
     ...(clientRegions.length > 1 ? byRegion : []),
     ...loadRows(comparison),
     row('verdict', ({ verdict }) => verdict),
@@ -120,7 +120,7 @@ export function mainRows(comparison: Comparison, maxRegions: number): RowGroup[]
     clientRow('leader crash', (column) =>
       hasBlockLottery(column)
         ? 'no leader'
-        : time(1000 * column.leaderCrash.secondsWithoutProgress),
+        : durationText(1000 * column.leaderCrash.secondsWithoutProgress),
     ),
     ...losses,
     row('timeout', mainTimeout),
@@ -135,7 +135,8 @@ export function mainRows(comparison: Comparison, maxRegions: number): RowGroup[]
   ]
 }
 
-const median = (latencyMs: Compared['latencyMs'] | undefined) => time(latencyMs?.p50 ?? Number.NaN)
+const median = (latencyMs: Compared['latencyMs'] | undefined) =>
+  durationText(latencyMs?.p50 ?? Number.NaN)
 
 /** The latency at the given rate, and the maximum throughput. */
 export function loadRows(comparison: Comparison): Row[] {
@@ -145,7 +146,7 @@ export function loadRows(comparison: Comparison): Row[] {
   // The median of mostly local reads would say nothing about the writes.
   if (rate !== undefined && comparison.assumptions.readFrom !== undefined) {
     const cells = protocols.map(({ atRate }) =>
-      atRate?.latencyMs ? time(atRate.meanLatencyMs ?? Number.NaN) : 'overloaded',
+      atRate?.latencyMs ? durationText(atRate.meanLatencyMs ?? Number.NaN) : 'overloaded',
     )
     return [{ name: `mean at ${shortNumber(rate)}/s`, cells }, throughput]
   }
@@ -200,12 +201,12 @@ function withLongestGap(losses: readonly Loss[]): Loss | undefined {
 
 function lossText({ gapMs, meanLatencyMs, leaders }: Loss): string {
   const leader = leaders ? `, led from ${leaders.worst}` : ''
-  return `${time(gapMs ?? Number.NaN)}; ${time(meanLatencyMs?.worst ?? Number.NaN)}${leader}`
+  return `${durationText(gapMs ?? Number.NaN)}; ${durationText(meanLatencyMs?.worst ?? Number.NaN)}${leader}`
 }
 
 function briefLossText({ gapMs, meanLatencyMs }: Loss, column: Compared): string {
-  const gapText = hasBlockLottery(column) ? 'continues' : time(gapMs ?? Number.NaN)
-  return `${gapText}; ${time(meanLatencyMs?.worst ?? Number.NaN)}`
+  const gapText = hasBlockLottery(column) ? 'continues' : durationText(gapMs ?? Number.NaN)
+  return `${gapText}; ${durationText(meanLatencyMs?.worst ?? Number.NaN)}`
 }
 
 /**
@@ -236,7 +237,7 @@ export function perSecondText({ throughput }: Compared): string {
 function throughputText(column: Compared): string {
   if (!hasClients(column)) return '–'
   const { latencyMs } = column.throughput
-  return `${perSecondText(column)}/s${latencyMs ? ` at ${time(latencyMs)}` : ''}`
+  return `${perSecondText(column)}/s${latencyMs ? ` at ${durationText(latencyMs)}` : ''}`
 }
 
 /** Leaves out the latency at the peak: the peak may lie anywhere on a plateau, along which the latency grows tenfold. */
@@ -249,7 +250,7 @@ function briefThroughputText(column: Compared): string {
 function timeoutTexts({ faultTimeouts }: Compared): string[] {
   return Object.entries(faultTimeouts.parameters).map(
     ([name, durationMs]) =>
-      `${name.replace(/Ms$/, '').replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)} ${time(durationMs)}`,
+      `${name.replace(/Ms$/, '').replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)} ${durationText(durationMs)}`,
   )
 }
 
@@ -261,7 +262,7 @@ function mainTimeout(column: Compared): string {
 }
 
 function clientRetry({ faultTimeouts: { clientRetryMs } }: Compared): string {
-  return clientRetryMs === undefined ? '–' : time(clientRetryMs)
+  return clientRetryMs === undefined ? '–' : durationText(clientRetryMs)
 }
 
 /** Only a protocol that takes no requests has no throughput at all. */
@@ -335,7 +336,7 @@ export function isChain({ alone }: Compared): boolean {
 
 function quantiles(latencyMs: Compared['latencyMs'] | undefined): string {
   if (!latencyMs || !Number.isFinite(latencyMs.p50)) return '–'
-  return `${time(latencyMs.p50)}; ${`p99 ${time(latencyMs.p99)}`.replaceAll(' ', noBreakSpace)}`
+  return `${durationText(latencyMs.p50)}; ${`p99 ${durationText(latencyMs.p99)}`.replaceAll(' ', noBreakSpace)}`
 }
 
 function offline({ offline: { includes, finalises } }: Compared): string {
@@ -353,7 +354,7 @@ function evenSplit({
 }
 
 function gap(seconds: number): string {
-  return `gap of ${time(1000 * seconds)}`
+  return `gap of ${durationText(1000 * seconds)}`
 }
 
 function finality({ finality: { kind, depth, note }, axes }: Compared): string {

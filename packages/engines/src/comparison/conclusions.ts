@@ -1,4 +1,4 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { durationText, percentText } from '@quorate/core/base/quantity'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { shortNumber } from '../pictures/number-text.ts'
 import { hasClients } from './comparison-rows.ts'
@@ -8,7 +8,6 @@ import {
   survivalSentence,
   worstLossSentence,
 } from './region-sentences.ts'
-import { time } from './time-text.ts'
 
 /** A factor in words, with two digits: `3.9 times`, `4.5 million times`, or `about` for 1. */
 function times(factor: number): string {
@@ -78,7 +77,7 @@ function costOfOpenness(
     depth > 0
       ? `, when ${percentText(attackerShare)} of the hash power reverses it with probability ${percentText(risk, { significantDigits: 3 })}`
       : ', with a risk that was not computed'
-  return `${chain.title} is open to anyone, and not to ${nodes} known nodes as ${closed.title} is. A payment is final after ${time(chain.latencyMs.p50)}${odds}.`
+  return `${chain.title} is open to anyone, and not to ${nodes} known nodes as ${closed.title} is. A payment is final after ${durationText(chain.latencyMs.p50)}${odds}.`
 }
 
 function withStake(
@@ -89,5 +88,5 @@ function withStake(
     finality.depth > 0
       ? `, at depth ${finality.depth} against ${percentText(attackerShare)} of the stake${finality.note ? ` (${finality.note})` : ''}`
       : ''
-  return `With stake instead of work: ${title} includes a transaction after ${time(inclusionMs.p50)}, and makes it final after ${time(latencyMs.p50)}${depth}.`
+  return `With stake instead of work: ${title} includes a transaction after ${durationText(inclusionMs.p50)}, and makes it final after ${durationText(latencyMs.p50)}${depth}.`
 }

@@ -1,8 +1,8 @@
+import { durationText } from '@quorate/core/base/quantity'
 import type { Loss } from '@quorate/core/comparison/compared'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
 import { noBreakSpace } from '../output/text-layout.ts'
-import { time } from './time-text.ts'
 
 /** A head, and its rows. */
 export type Table = readonly [head: readonly string[], ...rows: (readonly string[])[]]
@@ -57,7 +57,7 @@ export function lossTable(column: Compared, maxRows = Number.POSITIVE_INFINITY):
       : lossName(loss, losses)
   return [
     ['if you lose', 'pause', 'mean latency'],
-    ['nothing', 'none', time(meanLatencyMs)],
+    ['nothing', 'none', durationText(meanLatencyMs)],
     ...shown.map((loss) => [nameOf(loss), pauseText(loss, column), latencyText(loss)]),
   ]
 }
@@ -81,12 +81,12 @@ function pauseText({ gapMs, meanLatencyMs }: Loss, column: Compared): string {
     meanLatencyMs.worst,
     ...writesMs,
   ])
-  return gapMs > chanceFactor * normalMs ? time(gapMs) : 'none'
+  return gapMs > chanceFactor * normalMs ? durationText(gapMs) : 'none'
 }
 
 function latencyText({ meanLatencyMs }: Loss): string {
   if (!meanLatencyMs) return '–'
-  const [best, worst] = [time(meanLatencyMs.best), time(meanLatencyMs.worst)]
+  const [best, worst] = [durationText(meanLatencyMs.best), durationText(meanLatencyMs.worst)]
   if (best === worst) return best
   return `${best.endsWith(' ms') && worst.endsWith(' ms') ? best.slice(0, -3) : best} to ${worst}`
 }
@@ -112,9 +112,9 @@ export function runnerUpTable({ placements: all = [], protocols }: Comparison): 
       ({ regions, meanLatencyMs, worstNodeLoss, worstZoneLoss, worstCase }, rank) => [
         rank === 0 ? 'the one above' : nameOf(regions),
         // The choice has had a longer run, and one figure must not appear with two values.
-        time((rank === 0 ? protocols[0]?.meanLatencyMs : undefined) ?? meanLatencyMs),
+        durationText((rank === 0 ? protocols[0]?.meanLatencyMs : undefined) ?? meanLatencyMs),
         ...[worstNodeLoss, ...(hasZones ? [worstZoneLoss] : []), worstCase].map((loss) =>
-          time(loss?.meanLatencyMs ?? Number.NaN),
+          durationText(loss?.meanLatencyMs ?? Number.NaN),
         ),
       ],
     ),

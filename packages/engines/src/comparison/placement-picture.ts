@@ -1,11 +1,10 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { durationText, percentText } from '@quorate/core/base/quantity'
 import { element, escaped } from '@quorate/core/diagram/markup'
 import type { Comparison } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
 import { shortened } from '../output/text-layout.ts'
 import { figure } from '../pictures/page.ts'
 import { type PlacedNodes, placedNodesOf, rolesText } from './placed-nodes.ts'
-import { time } from './time-text.ts'
 
 // A table of round trips has no coordinates, and locations that are near each other would hide each other's labels on a
 // map. So each location has a row, and a line from the leader's location whose length shows the round trip.
@@ -55,7 +54,7 @@ export function placementPicture(comparison: Comparison): string {
       element(
         'text',
         { x: x - 6, y: y - 6, 'text-anchor': 'end', class: 'value' },
-        time(roundTripMs ?? Number.NaN),
+        durationText(roundTripMs ?? Number.NaN),
       ),
       boxOf(comparison, row, x, yOf(i + 1), false),
     ].join('')

@@ -1,3 +1,4 @@
+import { durationText } from '@quorate/core/base/quantity'
 import { element, escaped } from '@quorate/core/diagram/markup'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { noBreakSpace } from '../output/text-layout.ts'
@@ -12,7 +13,6 @@ import {
   searchSentence,
   survivalSentence,
 } from './region-sentences.ts'
-import { time } from './time-text.ts'
 
 /** A wider table of round trips cannot be read. */
 const maxLocations = 12
@@ -65,7 +65,7 @@ function roundTripSection({ assumptions: { roundTripsMs } }: Comparison): Sectio
   if (locations.length > maxLocations) return []
   const rows = locations.map((from) => [
     from,
-    ...locations.map((to) => time(roundTripsMs[from]?.[to] ?? Number.NaN)),
+    ...locations.map((to) => durationText(roundTripsMs[from]?.[to] ?? Number.NaN)),
   ])
   return [
     {

@@ -1,11 +1,10 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { durationText, percentText } from '@quorate/core/base/quantity'
 import type { Loss } from '@quorate/core/comparison/compared'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { listText } from '@quorate/core/model/caption-text'
 import { hasClients, isChain } from './comparison-rows.ts'
 import { lossName, ofKind, worstLossOf } from './loss-rows.ts'
 import { countsText, nodesText, placedNodesOf } from './placed-nodes.ts'
-import { time } from './time-text.ts'
 
 /** Whether the report is mainly about where the nodes of the first protocol are. */
 export function isAboutPlacement(comparison: Comparison): boolean {
@@ -86,7 +85,7 @@ export function worstLossSentence({ losses, meanLatencyMs }: Compared): string[]
     const worst = worstLossOf(ofKind(losses, kind))
     if (!worst?.meanLatencyMs) return []
     const leader = worst.leaders ? `, if the new leader is in ${worst.leaders.worst}` : ''
-    return `The worst ${kind} to lose is ${kind === 'node' ? lossName(worst, losses) : worst.name}: the mean latency goes from ${time(meanLatencyMs)} to ${time(worst.meanLatencyMs.worst)}${leader}.`
+    return `The worst ${kind} to lose is ${kind === 'node' ? lossName(worst, losses) : worst.name}: the mean latency goes from ${durationText(meanLatencyMs)} to ${durationText(worst.meanLatencyMs.worst)}${leader}.`
   })
 }
 
@@ -110,7 +109,9 @@ export function leaderSentence({ placement }: Comparison, { title, leader }: Com
     return [
       `${title}’s leader is in ${leader.region}, but the other locations that can lead are about as good.`,
     ]
-  return [`${keep} With the worst leader, in ${region}, the mean latency is ${time(worstMs)}.`]
+  return [
+    `${keep} With the worst leader, in ${region}, the mean latency is ${durationText(worstMs)}.`,
+  ]
 }
 
 /** How long the clients of a log wait while nothing is lost. */
@@ -121,7 +122,8 @@ export function latencySentences({ assumptions }: Comparison, column: Compared):
       region,
       timeMs: medians[region]?.p50 ?? Number.NaN,
     }))
-    const text = ({ region, timeMs }: (typeof all)[number]) => `${time(timeMs)} in ${region}`
+    const text = ({ region, timeMs }: (typeof all)[number]) =>
+      `${durationText(timeMs)} in ${region}`
     if (all.length <= 4) return listText(all.map(text))
     const sorted = all.toSorted((left, right) => left.timeMs - right.timeMs).map(text)
     return `at least ${sorted[0]}, and at most ${sorted.at(-1)}`
@@ -140,10 +142,10 @@ export function latencySentences({ assumptions }: Comparison, column: Compared):
     return [
       `A write takes ${byRegion(writes)}.`,
       `A read takes ${byRegion(reads)}.${stale}`,
-      `With ${percentText(assumptions.readShare)} reads, the clients’ mean latency is ${time(meanLatencyMs)}.`,
+      `With ${percentText(assumptions.readShare)} reads, the clients’ mean latency is ${durationText(meanLatencyMs)}.`,
     ]
   const request = `A ${assumptions.readShare === 1 ? 'read' : 'write'} takes ${byRegion(latencyByRegionMs)}.${stale}`
   return clientRegions.length > 1
-    ? [`${request} The clients’ mean latency is ${time(meanLatencyMs)}.`]
+    ? [`${request} The clients’ mean latency is ${durationText(meanLatencyMs)}.`]
     : [request]
 }

@@ -1,3 +1,4 @@
+import { durationText } from '@quorate/core/base/quantity'
 import { formatInteger, formatNumber, pluralize, type SweepPlan } from '@quorate/core/experiments'
 import type { Job } from '../job.ts'
 import type { Engine } from './engine.ts'
@@ -48,15 +49,9 @@ function liveLine(
   return [
     `${formatInteger(done)} of ${formatInteger(runs)} runs`,
     `${formatNumber(rate)} per second`,
-    ...(rate > 0 ? [`${timeLeft((runs - done) / rate)} left`] : []),
+    ...(rate > 0 ? [`${durationText(1_000 * Math.ceil((runs - done) / rate))} left`] : []),
     ...(failed > 0 ? [`${formatInteger(failed)} failed`] : []),
     ...(crashed > 0 ? [`${formatInteger(crashed)} crashed`] : []),
     workers,
   ].join(', ')
-}
-
-function timeLeft(seconds: number): string {
-  if (seconds < 100) return `${Math.ceil(seconds)} s`
-  const minutes = Math.ceil(seconds / 60)
-  return minutes < 100 ? `${minutes} min` : `${formatNumber(minutes / 60)} h`
 }

@@ -1,5 +1,5 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { formatInteger, formatNumber, pluralize } from '@quorate/core/experiments'
+import { durationText, percentText } from '@quorate/core/base/quantity'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import type { Measured } from '@quorate/core/user-chains/incentives/revenue'
 import { type Hopping, hopperPower, steadyPower } from '@quorate/core/user-chains/pace/hopping'
 import {
@@ -48,7 +48,7 @@ export function paceRows({ steady, steps, hopping }: PaceReport): [label: string
   const rows: [string, string][] = [
     [
       'interval',
-      `${durationText(steady.meanIntervalMs)} on average, and the target is ${durationText(steady.targetIntervalMs)}`,
+      `${paceTimeText(steady.meanIntervalMs)} on average, and the target is ${paceTimeText(steady.targetIntervalMs)}`,
     ],
     ['difficulty', difficultyRangeText(steady.difficulty)],
   ]
@@ -75,10 +75,10 @@ function stepText(step: StepResponse | undefined): string {
   if (!step) return runsAway
   const { recovery, blocks, finalIntervalMs } = step
   if (!recovery)
-    return `the interval is still ${durationText(finalIntervalMs)} after ${pluralize(blocks, 'block')}`
+    return `the interval is still ${paceTimeText(finalIntervalMs)} after ${pluralize(blocks, 'block')}`
   const within = `within ${percentText(recoveryTolerance)} of its old value`
   if (recovery.blocks === 0) return `the interval stays ${within}`
-  return `the interval is back ${within} after ${pluralize(recovery.blocks, 'block')} (${durationText(recovery.afterMs)})`
+  return `the interval is back ${within} after ${pluralize(recovery.blocks, 'block')} (${paceTimeText(recovery.afterMs)})`
 }
 
 function hoppingLossText({ steadyLoss, hopperGain }: Hopping): string {
@@ -91,7 +91,7 @@ function oscillationText({ oscillation, difficulty, meanIntervalMs }: Hopping): 
     periodBlocks === null
       ? 'does not oscillate'
       : `oscillates with a period of about ${formatInteger(periodBlocks)} blocks`
-  return `with that miner, the difficulty ${what} (${difficultyRangeText(difficulty)}), and blocks come every ${durationText(meanIntervalMs)}`
+  return `with that miner, the difficulty ${what} (${difficultyRangeText(difficulty)}), and blocks come every ${paceTimeText(meanIntervalMs)}`
 }
 
 /** A margin that would be rounded to 0 is left out. */
@@ -100,11 +100,10 @@ function measuredText({ value, margin }: Measured): string {
 }
 
 const hourMs = 3_600_000
+const centuryMs = 36_525 * 24 * hourMs
 
 /** Up to an hour in seconds, as intervals are everywhere else. */
-function durationText(timeMs: number): string {
+function paceTimeText(timeMs: number): string {
   if (timeMs < hourMs) return intervalText(timeMs)
-  const hours = timeMs / hourMs
-  if (hours > 24 * 36_525) return 'over a century'
-  return hours < 48 ? `${formatNumber(hours)} h` : `${formatNumber(hours / 24)} days`
+  return timeMs > centuryMs ? 'over a century' : durationText(timeMs)
 }

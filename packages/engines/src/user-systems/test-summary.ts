@@ -1,3 +1,4 @@
+import { secondsText } from '@quorate/core/base/quantity'
 import { pluralize } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
 import { statusOf } from '@quorate/core/model/verdict'
@@ -203,13 +204,11 @@ export function sizeText({ run }: CheckedRun): string {
   return `${requests}, ${pluralize(run.plan.faults.length, 'fault')}`
 }
 
-const secondsText = (micros: number) => `${(micros / 1e6).toFixed(3)} s`
-
 /** The test ends all faults soon after `endMicros`, so a longer duration is not the one that the diagram shows. */
-function durationText({ action, atMicros, forMicros }: TestFault, endMicros: number): string {
+function durationClause({ action, atMicros, forMicros }: TestFault, endMicros: number): string {
   if (forMicros === undefined || 'message' in action) return ''
   if (atMicros + forMicros > endMicros) return ', until after the last request'
-  return forMicros < 1_000 ? ', for an instant' : `, for ${secondsText(forMicros)}`
+  return forMicros < 1_000 ? ', for an instant' : `, for ${secondsText(forMicros, { decimals: 3 })}`
 }
 
 /**
@@ -223,7 +222,7 @@ export function planRows(run: TestRun, maxRows = Number.POSITIVE_INFINITY): stri
     ({ atMicros, node, what }) => [atMicros, `${node}’s disk: ${what}`] as const,
   )
   const ofFaults = nemesis.struck.map(
-    (fault) => [fault.atMicros, faultWords(fault) + durationText(fault, plan.endMicros)] as const,
+    (fault) => [fault.atMicros, faultWords(fault) + durationClause(fault, plan.endMicros)] as const,
   )
   const ofRequests = invokedRequests(run).map(
     ({ atMicros, client, f, value }) =>
@@ -236,7 +235,7 @@ export function planRows(run: TestRun, maxRows = Number.POSITIVE_INFINITY): stri
   const firstRequest = Math.max(0, ofRequests.length - (maxRows - others.length))
   const rows = [...others, ...ofRequests.slice(firstRequest)]
     .sort(([one], [other]) => one - other)
-    .map(([micros, text]) => [secondsText(micros), text])
+    .map(([micros, text]) => [secondsText(micros, { decimals: 3 }), text])
   const leftOut = ofFaults.length + ofDisks.length + ofRequests.length - rows.length
   return leftOut === 0 ? rows : [...rows, ['', `and ${leftOut} more`]]
 }
@@ -245,7 +244,7 @@ export function planRows(run: TestRun, maxRows = Number.POSITIVE_INFINITY): stri
 export function evidenceRows(checked: CheckedRun): string[][] {
   return evidenceOf(checked)
     .slice(0, maxListed)
-    .map((event) => [secondsText(event.timeMicros), historyWords(event)])
+    .map((event) => [secondsText(event.timeMicros, { decimals: 3 }), historyWords(event)])
 }
 
 /** Node.js's own stack frames, and those of the adapter, would push the cause of a crash out of a short excerpt. */

@@ -1,3 +1,4 @@
+import { durationText } from '@quorate/core/base/quantity'
 import { seconds } from '../../ui/time-text.ts'
 import type { BlockAt } from './chain-at.ts'
 
@@ -24,17 +25,6 @@ function offsetMsOf({ shownFields, foundMicros, height }: BlockAt): number {
   return Math.abs(offsetMs) < minShownOffsetMs ? 0 : offsetMs
 }
 
-const units = [
-  ['days', 86_400_000],
-  ['h', 3_600_000],
-  ['min', 60_000],
-] as const
-
-function durationText(ms: number): string {
-  const [unit, unitMs] = units.find(([, size]) => ms >= 2 * size) ?? ['s', 1_000]
-  return `${Math.round(ms / unitMs)} ${unit}`
-}
-
 function difficultyText(difficulty: number, digits: number): string {
   const isPlain = difficulty >= 0.001 && difficulty < 1e6
   return isPlain ? String(Number(difficulty.toPrecision(digits))) : difficulty.toExponential(1)
@@ -51,7 +41,7 @@ export function BlockFacts({ block }: { readonly block: BlockAt }) {
       {offsetMs !== 0 && (
         <span class="fault">
           {offsetMs > 0 ? '+' : '−'}
-          {durationText(Math.abs(offsetMs))}
+          {durationText(Math.abs(offsetMs), { maxDecimals: 0 })}
         </span>
       )}
       {uncles.length > 0 && (
@@ -68,7 +58,7 @@ export function BlockDetails({ block }: { readonly block: BlockAt }) {
   if (!block.shownFields) return null
   const { difficulty, timeMs, uncles } = block.shownFields
   const offsetMs = offsetMsOf(block)
-  const offset = `${durationText(Math.abs(offsetMs))} ${offsetMs > 0 ? 'after' : 'before'} it was found`
+  const offset = `${durationText(Math.abs(offsetMs), { maxDecimals: 0 })} ${offsetMs > 0 ? 'after' : 'before'} it was found`
   const cited = uncles.map(({ name, height }) => `${name} at height ${height}`)
   return (
     <section class="block-details" aria-labelledby="block-details-title">

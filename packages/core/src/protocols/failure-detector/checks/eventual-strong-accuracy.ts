@@ -1,7 +1,8 @@
+import { secondsText } from '../../../base/quantity.ts'
 import type { Micros, Moment, NodeId } from '../../../model/index.ts'
 import type { DetectorParameters, FailureDetector } from '../failure-detector.ts'
 import { SuspicionWatcher } from './suspicion-watcher.ts'
-import { graceMicros, secondsText, suspectedSince } from './suspicions.ts'
+import { graceMicros, suspectedSince } from './suspicions.ts'
 
 /**
  * The number of false suspicions tolerated after the deadline. A timeout may be too short by a fraction of a
@@ -39,7 +40,7 @@ export class EventualStrongAccuracy extends SuspicionWatcher {
     const how = neverTrusted ? 'permanently' : `${late} times after the deadline, most recently`
     this.violation ??= {
       property: this.property,
-      message: `node ${p} suspects node ${q}, which has not crashed, ${how} since ${secondsText(last.timeMicros)}`,
+      message: `node ${p} suspects node ${q}, which has not crashed, ${how} since ${secondsText(last.timeMicros, { maxDecimals: 6 })}`,
       nodes: [p, q],
       events: [last.event],
     }

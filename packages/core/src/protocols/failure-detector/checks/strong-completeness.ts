@@ -1,8 +1,9 @@
+import { secondsText } from '../../../base/quantity.ts'
 import type { Micros, Moment, NodeId } from '../../../model/index.ts'
 import { examined } from '../../../model/verdict.ts'
 import { type DetectorParameters, type FailureDetector, tickMicros } from '../failure-detector.ts'
 import { SuspicionWatcher } from './suspicion-watcher.ts'
-import { graceMicros, mistakesOf, secondsText, suspectedSince } from './suspicions.ts'
+import { graceMicros, mistakesOf, suspectedSince } from './suspicions.ts'
 
 /**
  * Strong completeness: eventually every process that crashed is permanently suspected by every process
@@ -31,10 +32,10 @@ export class StrongCompleteness extends SuspicionWatcher {
     const how =
       since === undefined
         ? `node ${p} does not suspect it at the end`
-        : `node ${p} suspects it only since ${secondsText(since)}`
+        : `node ${p} suspects it only since ${secondsText(since, { maxDecimals: 6 })}`
     this.violation = {
       property: this.property,
-      message: `node ${q} crashed at ${secondsText(crash.timeMicros)}, and ${how}`,
+      message: `node ${q} crashed at ${secondsText(crash.timeMicros, { maxDecimals: 6 })}, and ${how}`,
       nodes: [p, q],
       events: [crash.event],
     }

@@ -85,7 +85,3 @@ function noOpinion(): Opinion {
 export function graceMicros(parameters: DetectorParameters): Micros {
   return 3 * microsPerSecond + 20 * parameters.heartbeatTicks * tickMicros(parameters)
 }
-
-export function secondsText(micros: Micros): string {
-  return `${micros / microsPerSecond} s`
-}
