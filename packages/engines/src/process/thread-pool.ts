@@ -1,10 +1,12 @@
 import { availableParallelism } from 'node:os'
 import { extname } from 'node:path'
-import { parentPort, type ResourceLimits, type Worker } from 'node:worker_threads'
+import { parentPort, type Worker, type WorkerOptions } from 'node:worker_threads'
 import type { Job } from '../job.ts'
 import { threadWithCode } from '../job-code.ts'
 import { type Deferred, deferred } from './deferred.ts'
 import { threadArguments } from './thread-arguments.ts'
+
+type Command<Task> = { readonly kind: 'run'; readonly task: Task } | { readonly kind: 'stop' }
 
 type Answer<Result> =
   | { readonly kind: 'progress'; readonly line: string }
@@ -22,6 +24,14 @@ export function workerFile(name: string, moduleUrl: string): URL {
   return new URL(`./${name}${extname(new URL(moduleUrl).pathname)}`, moduleUrl)
 }
 
+interface ThreadOptions extends Pick<WorkerOptions, 'resourceLimits' | 'workerData'> {
+  /**
+   * Asks a thread to clean up and exit, instead of terminating it, which would leave its child processes and files
+   * behind. The thread sees the request only when its task yields to the event loop.
+   */
+  readonly stopsGracefully?: boolean
+}
+
 /** Threads that run one task at a time. They start when they are needed, and one that dies is replaced. */
 export class ThreadPool<Task, Result> {
   readonly size: number
@@ -29,12 +39,15 @@ export class ThreadPool<Task, Result> {
   readonly #free: Worker[] = []
   readonly #waiting: Deferred<Worker>[] = []
   readonly #all = new Set<Worker>()
-  readonly #limits: ResourceLimits
+  readonly #workerOptions: WorkerOptions
+  readonly #stop: (thread: Worker) => Promise<unknown>
   #isClosed = false
 
   /** @param file a module that calls `answerTasks` */
-  constructor(file: URL, size = availableParallelism(), limits: ResourceLimits = {}) {
-    this.#limits = limits
+  constructor(file: URL, size = availableParallelism(), options: ThreadOptions = {}) {
+    const { stopsGracefully, ...workerOptions } = options
+    this.#workerOptions = workerOptions
+    this.#stop = stopsGracefully ? stopGracefully : (thread) => thread.terminate()
     this.#file = file
     this.size = size
   }
@@ -55,7 +68,7 @@ export class ThreadPool<Task, Result> {
       throw new ThreadsStopped()
     }
     try {
-      const result = await resultOf<Result>(thread, task, signal, onProgress)
+      const result = await this.#resultOf(thread, task, signal, onProgress)
       this.#release(thread)
       return result
     } catch (error) {
@@ -69,7 +82,7 @@ export class ThreadPool<Task, Result> {
   async close(): Promise<void> {
     this.#isClosed = true
     for (const { reject } of this.#waiting.splice(0)) reject(new ThreadsStopped())
-    await Promise.all([...this.#all].map((thread) => thread.terminate()))
+    await Promise.all([...this.#all].map(this.#stop))
   }
 
   async #freeThread(): Promise<Worker> {
@@ -86,7 +99,7 @@ export class ThreadPool<Task, Result> {
     if (this.#waiting.length === 0 || this.#all.size >= this.size) return
     const thread = threadWithCode(this.#file, {
       execArgv: threadArguments(),
-      resourceLimits: this.#limits,
+      ...this.#workerOptions,
     })
     this.#all.add(thread)
     this.#release(thread)
@@ -97,38 +110,57 @@ export class ThreadPool<Task, Result> {
     if (waiting) waiting.resolve(thread)
     else this.#free.push(thread)
   }
-}
 
-async function resultOf<Result>(
-  thread: Worker,
-  task: unknown,
-  signal: AbortSignal | undefined,
-  onProgress: ((line: string) => void) | undefined,
-): Promise<Result> {
-  const { promise, resolve, reject } = deferred<Result>()
-  const stop = () => void thread.terminate()
-  const ended = (code: number) => reject(new Error(`its thread ended with code ${code}`))
-  const answered = (answer: Answer<Result>) =>
-    answer.kind === 'done' ? resolve(answer.result) : onProgress?.(answer.line)
-  thread.on('message', answered).on('error', reject).on('exit', ended)
-  signal?.addEventListener('abort', stop)
-  try {
-    thread.postMessage(task)
-    return await promise
-  } finally {
-    // Only these listeners: `terminate` also listens for the end of the thread.
-    thread.off('message', answered).off('error', reject).off('exit', ended)
-    signal?.removeEventListener('abort', stop)
+  async #resultOf(
+    thread: Worker,
+    task: Task,
+    signal: AbortSignal | undefined,
+    onProgress: ((line: string) => void) | undefined,
+  ): Promise<Result> {
+    const { promise, resolve, reject } = deferred<Result>()
+    const ended = (code: number) => reject(new Error(`its thread ended with code ${code}`))
+    const answered = (answer: Answer<Result>) =>
+      answer.kind === 'done' ? resolve(answer.result) : onProgress?.(answer.line)
+    const stop = () => {
+      // A thread may still answer while it stops, and must not get another task then.
+      thread.off('message', answered)
+      void this.#stop(thread)
+    }
+    thread.on('message', answered).on('error', reject).on('exit', ended)
+    signal?.addEventListener('abort', stop)
+    try {
+      thread.postMessage({ kind: 'run', task } satisfies Command<Task>)
+      return await promise
+    } finally {
+      // Only these listeners: `#stop` also listens for the end of the thread.
+      thread.off('message', answered).off('error', reject).off('exit', ended)
+      signal?.removeEventListener('abort', stop)
+    }
   }
 }
 
-/** In a thread of a pool: runs the tasks that it is sent. */
+async function stopGracefully(thread: Worker): Promise<void> {
+  const hasExited = thread.threadId === -1
+  if (hasExited) return
+  thread.postMessage({ kind: 'stop' } satisfies Command<never>)
+  await new Promise((resolve) => thread.once('exit', resolve))
+}
+
+/**
+ * In a thread of a pool: runs the tasks that it is sent.
+ * @param cleanUp runs before the thread exits, even during a task, if the pool has the option `stopsGracefully`
+ */
 export function answerTasks<Task, Result>(
   run: (task: Task, progress: (line: string) => void) => Result | Promise<Result>,
+  cleanUp = async () => {},
 ): void {
   const answer = (message: Answer<Result>) => parentPort?.postMessage(message)
-  parentPort?.on('message', (task: Task) => {
-    const result = run(task, (line) => answer({ kind: 'progress', line }))
+  parentPort?.on('message', (command: Command<Task>) => {
+    if (command.kind === 'stop') {
+      void cleanUp().then(() => process.exit())
+      return
+    }
+    const result = run(command.task, (line) => answer({ kind: 'progress', line }))
     // A rejection is left unhandled, so that it ends the thread as an exception does.
     if (result instanceof Promise)
       void result.then((value) => answer({ kind: 'done', result: value }))

@@ -174,9 +174,9 @@ class Search {
 
   constructor(protocol: string, settings: StudySettings, threads: number, job: Job) {
     // The blocks of a run then die young, which nearly doubles the speed.
-    const limits = { maxYoungGenerationSizeMb: 192 }
+    const options = { resourceLimits: { maxYoungGenerationSizeMb: 192 } }
     const size = Math.min(threads, hashShareGrid.length)
-    this.pool = new ThreadPool(workerFile('incentives-worker', import.meta.url), size, limits)
+    this.pool = new ThreadPool(workerFile('incentives-worker', import.meta.url), size, options)
     this.#protocol = protocol
     this.#settings = settings
     this.#job = job

@@ -1,7 +1,8 @@
 // A thread of a search. It has a runner of its own, and runs the seeds that it is sent.
 
-import { parentPort, workerData } from 'node:worker_threads'
+import { workerData } from 'node:worker_threads'
 import { EscapedAdapter, testReportOf } from '@quorate/core/user-systems/index'
+import { answerTasks } from '../process/thread-pool.ts'
 import { UsageError } from '../usage-error.ts'
 import { ProgramRunner } from './program-runner.ts'
 import { hasNoFailure, type SeedResult, seedResultOf } from './seed-result.ts'
@@ -16,9 +17,6 @@ export interface SeedWork {
   readonly reference: Reference | undefined
 }
 
-/** The index of a run, or the end of the thread. */
-export type SeedCommand = number | 'close'
-
 export interface SeedAnswer {
   /** Undefined if the run must be repeated by the main thread, which confirms a violation or reports an error. */
   readonly result: SeedResult | undefined
@@ -26,7 +24,6 @@ export interface SeedAnswer {
 }
 
 const { options, reference } = workerData as SeedWork
-const port = parentPort!
 const closing = new AbortController()
 const { bin = '', args = [] } = options
 const system = options.system === undefined ? undefined : await loadSystem(options.system)
@@ -42,19 +39,19 @@ const prepared = runner.prepare().catch((error) => {
   if (!closing.signal.aborted) throw error
 })
 
-port.on('message', (command: SeedCommand) => void obey(command))
 process.on('exit', () => runner.close())
+answerTasks(answerOf, cleanUp)
 
-async function obey(command: SeedCommand): Promise<void> {
-  if (command === 'close') closing.abort()
+async function answerOf(index: number): Promise<SeedAnswer> {
   await prepared
-  if (command !== 'close') {
-    const result = await resultOf(command)
-    const answer: SeedAnswer = { result, fastPathObstacle: runner.fastPathObstacle }
-    return port.postMessage(answer)
-  }
+  const result = await resultOf(index)
+  return { result, fastPathObstacle: runner.fastPathObstacle }
+}
+
+async function cleanUp(): Promise<void> {
+  closing.abort()
+  await prepared
   await runner.stopFastPath()
-  process.exit()
 }
 
 async function resultOf(index: number): Promise<SeedResult | undefined> {

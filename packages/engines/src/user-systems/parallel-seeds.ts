@@ -1,11 +1,7 @@
-import { once } from 'node:events'
-import { availableParallelism } from 'node:os'
 import type { Job } from '../job.ts'
-import { threadWithCode } from '../job-code.ts'
-import { threadArguments } from '../process/thread-arguments.ts'
-import { workerFile } from '../process/thread-pool.ts'
+import { ThreadPool, workerFile } from '../process/thread-pool.ts'
 import type { SeedResult } from './seed-result.ts'
-import type { SeedAnswer, SeedCommand, SeedWork } from './seed-worker.ts'
+import type { SeedAnswer, SeedWork } from './seed-worker.ts'
 
 /**
  * Runs seeds on all cores, from the index `first` on and while `isWanted`. It returns the results in order, up to
@@ -18,24 +14,21 @@ export async function runSeedsInThreads(
   job: Job,
   progressLine: (done: number) => string,
 ): Promise<SeedResult[]> {
+  const file = workerFile('seed-worker', import.meta.url)
+  const pool = new ThreadPool<number, SeedAnswer>(file, seedWork.options.threads, {
+    workerData: seedWork,
+    stopsGracefully: true,
+  })
   const results: SeedAnswer['result'][] = []
   let next = first
   let done = first
   let isOver = false
   let isObstacleAnnounced = seedWork.reference === undefined
   const work = async (): Promise<void> => {
-    const thread = threadWithCode(workerFile('seed-worker', import.meta.url), {
-      workerData: seedWork,
-      execArgv: threadArguments(),
-    })
-    const exited = new Promise((resolve) => thread.once('exit', resolve))
-    const send = (command: SeedCommand) => thread.postMessage(command)
     try {
       while (!isOver && isWanted(next)) {
         const index = next++
-        send(index)
-        const [answer] = (await once(thread, 'message', { signal: job.signal })) as [SeedAnswer]
-        const { result, fastPathObstacle } = answer
+        const { result, fastPathObstacle } = await pool.run(index, job.signal)
         results[index - first] = result
         isOver ||= result === undefined || result.verdict === 'violated'
         if (fastPathObstacle !== undefined && !isObstacleAnnounced && !isOver && isWanted(next)) {
@@ -49,14 +42,10 @@ export async function runSeedsInThreads(
       }
     } finally {
       isOver = true
-      // The thread itself ends its nodes and removes their files.
-      send('close')
-      await exited
     }
   }
-  const outcomes = await Promise.allSettled(
-    Array.from({ length: seedWork.options.threads ?? availableParallelism() }, work),
-  )
+  const outcomes = await Promise.allSettled(Array.from({ length: pool.size }, work))
+  await pool.close()
   for (const outcome of outcomes)
     if (outcome.status === 'rejected' && !job.signal.aborted) throw outcome.reason
   const inOrder: SeedResult[] = []
