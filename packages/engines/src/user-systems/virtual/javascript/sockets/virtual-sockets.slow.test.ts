@@ -15,27 +15,43 @@ test('hosts have names, addresses and ephemeral ports of their own', async () =>
     server: `net.createServer((socket) => socket.end(os.hostname() + ' ' + socket.remoteAddress)).listen(80)`,
     client: `const ask = async (host) => String(await once(net.connect(80, host), 'data'))
       const listener = net.createServer().listen(0)
-      return [
-        await ask('n0'), await ask('10.0.0.1'), await ask('localhost'), await ask('::1'),
-        await dns.promises.resolve4('N0.'), await dns.promises.reverse('10.0.0.2'),
-        listener.address().port,
-      ]`,
+      return {
+        byName: await ask('n0'),
+        byAddress: await ask('10.0.0.1'),
+        byLocalhost: await ask('localhost'),
+        byIpv6Loopback: await ask('::1'),
+        addressesOfServer: await dns.promises.resolve4('N0.'),
+        namesOfClient: await dns.promises.reverse('10.0.0.2'),
+        ephemeralPort: listener.address().port,
+      }`,
   })
   const [remote, local] = ['n0 ::ffff:10.0.0.2', 'n0 ::ffff:127.0.0.1']
-  expect(value).toEqual([remote, remote, local, local, ['10.0.0.1'], ['n1'], 46_884])
+  expect(value).toEqual({
+    byName: remote,
+    byAddress: remote,
+    byLocalhost: local,
+    byIpv6Loopback: local,
+    addressesOfServer: ['10.0.0.1'],
+    namesOfClient: ['n1'],
+    ephemeralPort: 46_884,
+  })
 })
 
 test('a writer waits once the peer has 256 KiB that it has not read', async () => {
   const { value } = await runOnTwoHosts({
-    server: `net.createServer({ pauseOnConnect: true }, (socket) => setTimeout(() => socket.resume(), 5000)).listen(80)`,
-    client: `const socket = net.connect(80, 'n0'), start = Date.now(), seconds = []
-      for (const length of [262_144, 1]) {
+    server:
+      'net.createServer({ pauseOnConnect: true }, (socket) => setTimeout(() => socket.resume(), 5000)).listen(80)',
+    client: `const socket = net.connect(80, 'n0'), start = Date.now()
+      async function secondsUntilWritten(length) {
         await new Promise((resolve) => socket.write(Buffer.alloc(length), resolve))
-        seconds.push(Math.round((Date.now() - start) / 1000))
+        return Math.round((Date.now() - start) / 1000)
       }
-      return seconds`,
+      return {
+        fullBufferSeconds: await secondsUntilWritten(262_144),
+        nextByteSeconds: await secondsUntilWritten(1),
+      }`,
   })
-  expect(value).toEqual([0, 5])
+  expect(value).toEqual({ fullBufferSeconds: 0, nextByteSeconds: 5 })
 })
 
 test('a program exits once no listener or connection has a reference', async () => {
@@ -83,15 +99,22 @@ test('the default timeouts of node:http and fetch run in virtual time', async ()
         return minutesOf(once(socket, 'close'))
       }
       const date = (await fetch('http://n0/')).headers.get('date')
-      return [
-        Math.abs(Date.parse(date) - Date.now()) < 2000,
-        await silentAfter('GET / HTTP/1.1\\r\\nHost: n0\\r\\n\\r\\n'),
-        await silentAfter('GET /'),
-        await silentAfter('PUT /slow HTTP/1.1\\r\\nHost: n0\\r\\nContent-Length: 1\\r\\n\\r\\n'),
-        Math.abs((await minutesOf(fetch('http://n0/slow'))) - 4.5),
-      ]`,
+      return {
+        isDateHeaderCurrent: Math.abs(Date.parse(date) - Date.now()) < 2000,
+        keepAliveTimeoutMinutes: await silentAfter('GET / HTTP/1.1\\r\\nHost: n0\\r\\n\\r\\n'),
+        headersTimeoutMinutes: await silentAfter('GET /'),
+        requestTimeoutMinutes: await silentAfter('PUT /slow HTTP/1.1\\r\\nHost: n0\\r\\nContent-Length: 1\\r\\n\\r\\n'),
+        fetchTimeoutMinutes: await minutesOf(fetch('http://n0/slow')),
+      }`,
   })
-  expect(value).toEqual([true, 0, 1, 5, 0.5])
+  expect(value).toEqual({
+    isDateHeaderCurrent: true,
+    keepAliveTimeoutMinutes: 0,
+    headersTimeoutMinutes: 1,
+    requestTimeoutMinutes: 5,
+    // The timers of fetch are coarse, so its 300 s may end just before the fifth minute does.
+    fetchTimeoutMinutes: expect.toBeOneOf([4, 5]),
+  })
 })
 
 describe('a seed gives the same trace', () => {
@@ -164,22 +187,33 @@ describe('nothing reaches the real network', () => {
       client: `const codeOf = (promise) => promise.catch((error) => (error.cause ?? error).code)
         const resolver = new dns.promises.Resolver()
         resolver.setServers(['127.0.0.1:${udpPort}'])
-        return Promise.all([
-          once(net.connect(${tcpPort}, '127.0.0.1'), 'connect'),
-          once(tls.connect(${tcpPort}, '127.0.0.1'), 'connect'),
-          once(https.get('https://localhost:${tcpPort}'), 'response'),
-          fetch('http://127.0.0.1:${tcpPort}'),
-          resolver.resolve4('a.invalid'),
-          resolver.resolveTxt('a.invalid'),
-          dns.promises.lookup('a.invalid'),
-          fetch('https://a.invalid'),
-          once(net.connect(80, '192.0.2.1'), 'connect'),
-        ].map(codeOf))`,
+        const attempts = {
+          tcp: once(net.connect(${tcpPort}, '127.0.0.1'), 'connect'),
+          tls: once(tls.connect(${tcpPort}, '127.0.0.1'), 'connect'),
+          https: once(https.get('https://localhost:${tcpPort}'), 'response'),
+          fetch: fetch('http://127.0.0.1:${tcpPort}'),
+          resolve4: resolver.resolve4('a.invalid'),
+          resolveTxt: resolver.resolveTxt('a.invalid'),
+          lookup: dns.promises.lookup('a.invalid'),
+          fetchByName: fetch('https://a.invalid'),
+          outsideAddress: once(net.connect(80, '192.0.2.1'), 'connect'),
+        }
+        const codes = Object.entries(attempts).map(async ([name, attempt]) => [name, await codeOf(attempt)])
+        return Object.fromEntries(await Promise.all(codes))`,
     }
     const { value, result } = await runOnTwoHosts(programs, { store: temporaryFolder() })
     const report = readFileSync(join(result.store!, 'report.html'), 'utf8')
-    const fourTimes = (code: string) => Array<string>(4).fill(code)
-    expect(value).toEqual([...fourTimes('ECONNREFUSED'), ...fourTimes('ENOTFOUND'), 'ENETUNREACH'])
+    expect(value).toEqual({
+      tcp: 'ECONNREFUSED',
+      tls: 'ECONNREFUSED',
+      https: 'ECONNREFUSED',
+      fetch: 'ECONNREFUSED',
+      resolve4: 'ENOTFOUND',
+      resolveTxt: 'ENOTFOUND',
+      lookup: 'ENOTFOUND',
+      fetchByName: 'ENOTFOUND',
+      outsideAddress: 'ENETUNREACH',
+    })
     expect(report).toMatch(/n1 looked up a\.invalid, which is not a host/)
     expect(report).toMatch(/n1 tried to reach 192\.0\.2\.1:80, which is not/)
     expect(contacts).toEqual([])
