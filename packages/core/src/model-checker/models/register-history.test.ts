@@ -68,11 +68,11 @@ test('assigning timestamps preserves the real-time order', () => {
   )
 })
 
-test('overlapping operations of one client, or a response without a request, are violations', () => {
+test.each([
+  ['sent a request while another was pending', [asks(3, 'A'), asks(3, 'B')]],
+  ['got a response without a request', [isAnswered(3)]],
+])('it is a violation if a client %s', (mistake, steps) => {
   const { initial, after, always } = registerHistory
-  const twice = after(after(initial, asks(3, 'A')), asks(3, 'B'))
-  const unasked = after(initial, isAnswered(3))
-  for (const history of [twice, unasked]) {
-    expect(always[0]?.broken(history)?.message).toBe('a client got a response without a request')
-  }
+  const history = steps.reduce((before, step) => after(before, step), initial)
+  expect(always[0]?.broken(history)?.message).toContain(mistake)
 })

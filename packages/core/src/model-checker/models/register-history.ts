@@ -114,7 +114,9 @@ function linearizable(): HistoryInvariant<RegisterHistory> {
     broken: (history) => {
       const clients = [...history.completed.keys()]
       if (!history.valid) {
-        return { nodes: clients, message: 'a client got a response without a request' }
+        const message =
+          'a client sent a request while another was pending, or got a response without a request'
+        return { nodes: clients, message }
       }
       const verdict = checkLinearizability(timed(history), registerModel)
       switch (verdict.verdict) {
