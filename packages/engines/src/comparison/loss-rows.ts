@@ -1,5 +1,6 @@
 import { durationText } from '@quorate/core/base/quantity'
 import type { Loss } from '@quorate/core/comparison/compared'
+import { isBetterAfterSomeLoss } from '@quorate/core/comparison/placement-order'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
 import { noBreakSpace } from '../output/text-layout.ts'
@@ -95,7 +96,9 @@ function latencyText({ meanLatencyMs }: Loss): string {
 export function runnerUpTable({ placements: all = [], protocols }: Comparison): Table | undefined {
   // A runner-up that is better after no loss gives the reader no choice.
   const placements = all.filter((one, rank) =>
-    all.slice(0, rank).every((before) => isBetterAfterSomeLoss(one, before)),
+    all
+      .slice(0, rank)
+      .every((before) => isBetterAfterSomeLoss(lossesMsOf(one), lossesMsOf(before))),
   )
   if (placements.length < 2) return undefined
   const hasZones = placements.some(({ worstZoneLoss }) => worstZoneLoss)
@@ -123,10 +126,8 @@ export function runnerUpTable({ placements: all = [], protocols }: Comparison): 
 
 type Placement = NonNullable<Comparison['placements']>[number]
 
-function isBetterAfterSomeLoss(one: Placement, other: Placement): boolean {
-  return (['worstNodeLoss', 'worstZoneLoss', 'worstCase'] as const).some(
-    (loss) => (one[loss]?.meanLatencyMs ?? 0) < 0.99 * (other[loss]?.meanLatencyMs ?? 0),
-  )
+function lossesMsOf({ worstNodeLoss, worstZoneLoss, worstCase }: Placement): number[] {
+  return [worstNodeLoss, worstZoneLoss, worstCase].map((loss) => loss?.meanLatencyMs ?? 0)
 }
 
 export const runnerUpLegend =
