@@ -88,10 +88,10 @@ function OwnActions<State>(props: {
   readonly isStepped: boolean
 }) {
   const { control, shown, Actions, isStepped } = props
-  const { game, state, rulesOff, nextMove } = control.session.playthrough
-  const [ruleOff] = rulesOff
-  if (ruleOff && offersRuleChoice(game) && game.isWon(state))
-    return <ReplayOffer control={control} rule={ruleOff} />
+  const { playthrough, beatenRule } = control.session
+  const { game, nextMove } = playthrough
+  if (beatenRule && offersRuleChoice(game))
+    return <ReplayOffer control={control} rule={beatenRule} />
   return (
     <div class="figure-controls game-actions">
       {isStepped && (
@@ -153,11 +153,10 @@ const replayNotices = {
 
 /** What the narration says first: where the moves come from, how a replay has ended, or that a rule is broken. */
 function Notice<State>({ session }: { readonly session: Session<State> }) {
-  const { link, endedReplay } = session
+  const { link, endedReplay, beatenRule, playthrough } = session
   if (endedReplay) return <b>{replayNotices[endedReplay.kind]} </b>
   if (link) return <b class="fault">{linkNotices[link]} </b>
-  const { game, state } = session.playthrough
-  return offersRuleChoice(game) && game.isWon(state) ? <b>You did it. </b> : null
+  return beatenRule && offersRuleChoice(playthrough.game) ? <b>You did it. </b> : null
 }
 
 function GeneralControls<State>(props: {

@@ -32,7 +32,7 @@ export function RuleChoice<State>({ control }: RulesProps<State>) {
           Choose another rule
         </Button>
       )}
-      {ruleOff && !playthrough.game.isWon(playthrough.state) && (
+      {ruleOff && !control.session.beatenRule && (
         <Hints key={ruleOff.name} rule={ruleOff} hasMoved={playthrough.moves.length > 0} />
       )}
     </fieldset>
@@ -41,13 +41,12 @@ export function RuleChoice<State>({ control }: RulesProps<State>) {
 
 /** The switch of a figure with a single rule, which the reader first tries to beat. */
 export function OnlyRule<State>({ control }: RulesProps<State>) {
-  const { game, state, rulesOff } = control.session.playthrough
-  const isBeaten = rulesOff.length > 0 && game.isWon(state)
+  const { game } = control.session.playthrough
   return (
     <fieldset class="game-rules">
       <legend>
         <b>The rules.</b>{' '}
-        {isBeaten ? (
+        {control.session.beatenRule ? (
           <b>Turn the rule back on, and see where it blocks this attack.</b>
         ) : (
           game.rulesNote

@@ -47,6 +47,12 @@ export class Session<State> {
     return this.replay?.moves.length === this.playthrough.moves.length ? this.replay : undefined
   }
 
+  /** The first rule that is turned off, once the attack has won without it. */
+  get beatenRule(): Rule | undefined {
+    const { game, state, rulesOff } = this.playthrough
+    return game.isWon(state) ? rulesOff[0] : undefined
+  }
+
   play(move: string): void {
     this.#change(() => this.playthrough.play(move))
     if (!this.playthrough.isShown && !this.replay) this.replaced = undefined
@@ -142,14 +148,14 @@ export class Session<State> {
 
   #change(change: () => unknown): void {
     change()
-    const { game, state, rulesOff, moves, planned, isShown, address } = this.playthrough
+    const { rulesOff, moves, planned, isShown, address } = this.playthrough
     this.isPlaying = false
     if (!isShown || this.link !== 'shown') this.link = undefined
     if (moves.length + planned.length === 0) this.isBorrowed = false
     if (moves.some((move, index) => move !== this.replay?.moves[index])) this.replay = undefined
     if (address === this.replaced?.address) this.replaced = undefined
-    const [rule, ...others] = rulesOff
-    if (rule && others.length === 0 && !this.isBorrowed && game.isWon(state))
+    const rule = this.beatenRule
+    if (rule && rulesOff.length === 1 && !this.isBorrowed)
       this.solved = [...new Set([...this.solved, rule.name])]
     this.#noteChoices()
   }
