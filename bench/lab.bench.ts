@@ -10,6 +10,7 @@ import { addAll } from '@quorate/core/base/long-lists'
 import { maxOf } from '@quorate/core/model'
 import type { Page } from 'playwright-core'
 import { chapterNames } from '../packages/lab/src/book/testing/chapter-texts.ts'
+import { firstMoveSelectors } from '../packages/lab/src/book/testing/operate.ts'
 import { buildAndServe } from '../packages/lab/src/testing/built-page.ts'
 import { chromiumFound, launchChromium, unlessFound } from '../packages/lab/src/testing/chromium.ts'
 import { downloadSizes, loadedFiles } from '../packages/lab/src/testing/download-sizes.ts'
@@ -212,7 +213,7 @@ async function measureFigures(paths: readonly string[]): Promise<void> {
     for (const figure of await page.locator('.site-text > .live-figure').all()) {
       await figure.scrollIntoViewIfNeeded()
       await figure.and(page.locator('.is-loaded')).waitFor()
-      addAll(actions, await figure.evaluate(timeActions))
+      addAll(actions, await figure.evaluate(timeActions, firstMoveSelectors))
     }
   }
   if (actions.length === 0) throw new Error('no figure could be operated')
@@ -228,7 +229,7 @@ async function measureFigures(paths: readonly string[]): Promise<void> {
 }
 
 /** Runs in the browser. Each time is by the clock, from the click until the next frame is painted. */
-async function timeActions(figure: HTMLElement) {
+async function timeActions(figure: HTMLElement, firstMoves: readonly string[]) {
   const actions: { name: string; ms: number }[] = []
   const press = async (control: Element | null | undefined, label: string) => {
     if (!control) return
@@ -238,8 +239,7 @@ async function timeActions(figure: HTMLElement) {
     actions.push({ name: `${figure.dataset.figure}, ${label}`, ms: performance.now() - started })
   }
   // Next and Back appear only after the first move.
-  const ownActions = ['.game-rules input', '.is-primary', '.target.is-suggested', '.target']
-  const firstMove = ownActions.map((selector) => figure.querySelector(`.game ${selector}`))
+  const firstMove = firstMoves.map((selector) => figure.querySelector(`.game ${selector}`))
   await press(firstMove.find(Boolean), 'the first move')
   for (const label of [...Array<string>(15).fill('Next'), 'Back']) {
     const buttons = figure.querySelectorAll('.game-buttons [aria-disabled=false]')

@@ -5,7 +5,6 @@ import { chromiumFound, launchChromium, unlessFound } from '../testing/chromium.
 import { loadedFiles } from '../testing/download-sizes.ts'
 import { Visitor } from '../testing/visitor.ts'
 import { chapterNames } from './testing/chapter-texts.ts'
-import { coveredLabels } from './testing/covered-labels.ts'
 import { operate } from './testing/operate.ts'
 
 /** What a browser's own bars leave of a phone's screen. */
@@ -76,14 +75,13 @@ describe.skipIf(!chromiumFound)(`the book in a browser${unlessFound}`, () => {
     async ({ path, index }) => {
       const user = await open(`${path}.html`, { colorScheme: index % 2 === 0 ? 'light' : 'dark' })
       if (path !== 'index') await expectEarlyFigure(user.page)
-      const findCovered = await user.page.evaluateHandle<typeof coveredLabels>(`(${coveredLabels})`)
       for (const question of await user.page.locator('.question').all())
         await question.getByRole('button', { name: 'Just show me' }).click()
       for (const figure of await user.page.locator('.live-figure').all()) {
         await load(figure)
         const [name, stage] = [await figure.getAttribute('data-figure'), figure.locator('.stage')]
         expect(await stage.textContent(), `${name}`).not.toMatch(/cannot run|could not be loaded/)
-        expect(await figure.evaluate(operate, findCovered), `${name}`).toEqual([])
+        expect(await operate(figure), `${name}`).toEqual([])
       }
       expect(await user.barriers()).toEqual([])
     },

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Browser, BrowserContextOptions } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { coveredLabels } from '../book/testing/covered-labels.ts'
 import { operate } from '../book/testing/operate.ts'
 import { brokenLinks } from '../testing/broken-links.ts'
 import { type BuiltPage, buildAndServe } from '../testing/built-page.ts'
@@ -130,9 +129,8 @@ describe.skipIf(!chromiumFound)(`the site in a subfolder, in a browser${unlessFo
       await figure.scrollIntoViewIfNeeded()
       await figure.locator('.stage > :not(noscript)').first().waitFor()
     }
-    const findCovered = await user.page.evaluateHandle<typeof coveredLabels>(`(${coveredLabels})`)
     // Its security policy reports an attempt to load a file as an error.
-    expect(await figures[0]?.evaluate(operate, findCovered)).toEqual([])
+    expect(await operate(figures[0]!)).toEqual([])
     expect(await user.barriers()).toEqual([])
   })
 

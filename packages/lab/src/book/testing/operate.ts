@@ -1,12 +1,34 @@
+import type { Locator } from 'playwright-core'
+import { coveredLabels } from './covered-labels.ts'
+
+/** The controls within `.game` that can make a figure's first move, the most prominent first. */
+export const firstMoveSelectors = [
+  '.game-rules input',
+  '.is-primary',
+  '.target:is(.is-suggested, :has(> .is-solid.tone-ink))',
+  '.target',
+]
+
 /**
- * Runs in the browser. Makes a figure's first move, presses Next until it ends, Back once, and then its first
- * target and each of its switches. Returns what went wrong.
- * @param findCovered `coveredLabels`, which code in the browser cannot import
+ * Makes a figure's first move, presses Next until it ends, Back once, and then its first target and each of its
+ * switches. Returns what went wrong.
  */
-export async function operate(
+export async function operate(figure: Locator): Promise<string[]> {
+  const findCovered = await figure
+    .page()
+    .evaluateHandle<typeof coveredLabels>(`(${String(coveredLabels)})`)
+  return figure.evaluate(operateInBrowser, { findCovered, firstMoves: firstMoveSelectors })
+}
+
+/**
+ * The part of `operate` that runs in the browser.
+ * @param imports `coveredLabels` and `firstMoveSelectors`, which code in the browser cannot import
+ */
+async function operateInBrowser(
   figure: HTMLElement,
-  findCovered: (stage: Element) => string[],
+  imports: { findCovered: (stage: Element) => string[]; firstMoves: string[] },
 ): Promise<string[]> {
+  const { findCovered, firstMoves } = imports
   const maxSteps = 25
   const stage = figure.querySelector('.stage') as HTMLElement
   const problems = findCovered(stage)
@@ -33,14 +55,7 @@ export async function operate(
     buttons.some((button) => !button.matches('.is-primary[aria-disabled=false]'))
   )
     problems.push('the figure opens with a button that is not its own action')
-  const ownAction = [
-    '.game-rules input',
-    '.is-primary',
-    '.target:is(.is-suggested, :has(> .is-solid.tone-ink))',
-    '.target',
-  ]
-    .map((selector) => game?.querySelector(selector))
-    .find(Boolean)
+  const ownAction = firstMoves.map((selector) => game?.querySelector(selector)).find(Boolean)
   if (game && !ownAction) problems.push('the figure has no prominent action')
   await press(ownAction)
   for (let step = 0; step < maxSteps && enabled('Next'); step += 1) await press(enabled('Next'))
