@@ -443,7 +443,10 @@ export interface Attack<N extends AnyNode = AnyNode> {
    * other Byzantine nodes in `AttackerHost.accomplices`.
    */
   readonly node: AnyNodeClass<N>
-  /** Whether chaos may choose this attack. False for attacks that work only in a specific setting. */
+  /**
+   * Whether chaos may give this attack to any Byzantine node that it draws. False for an attack that needs specific
+   * settings. The protocol's swarm settings may still draw such an attack, together with those settings.
+   */
   readonly inChaos: boolean
   /**
    * The first seed for which chaos may choose this attack. Runs with smaller seeds therefore stay unchanged when the

@@ -11,8 +11,9 @@ import { SelfishMining } from './attacks/selfish-mining.ts'
 import { TimeWarp } from './attacks/time-warp.ts'
 
 /**
- * The known attacks on mining. Each needs a particular share of the hash power, so chaos never selects
- * one. A scenario names it, together with `hashPower` and the `attack*` parameters.
+ * The known attacks on mining. Each needs a particular share of the hash power, so none is `inChaos`.
+ * A scenario names an attack together with `hashPower` and the `attack*` parameters, and
+ * `nakamotoSwarmSettings` draws such scenarios for chaos runs.
  */
 export const nakamotoAttacks: readonly Attack<Nakamoto>[] = [
   {
