@@ -1,6 +1,6 @@
 import { durationText, percentText } from '@quorate/core/base/quantity'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
-import type { Measured } from '@quorate/core/user-chains/incentives/revenue'
+import type { Measured } from '@quorate/core/user-chains/measured'
 import { type Hopping, hopperPower, steadyPower } from '@quorate/core/user-chains/pace/hopping'
 import {
   difficultyRangeText,

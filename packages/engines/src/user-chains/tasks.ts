@@ -1,7 +1,7 @@
 import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
 import { unlessBroken } from '@quorate/core/user-chains/incentives/broken-chain'
 import { attackPace } from '@quorate/core/user-chains/incentives/pace-attacks'
-import type { Measured, Metric } from '@quorate/core/user-chains/incentives/revenue'
+import type { Metric } from '@quorate/core/user-chains/incentives/revenue'
 import {
   type Best,
   improvedPoints,
@@ -17,6 +17,7 @@ import {
   Study,
   type StudySettings,
 } from '@quorate/core/user-chains/incentives/study'
+import type { Measured } from '@quorate/core/user-chains/measured'
 import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
 import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
 import { RuleError, type Rules } from '@quorate/core/user-chains/rules'

@@ -1,5 +1,5 @@
-import { sqrt } from '../../base/exact-math.ts'
 import { mean } from '../../base/intervals.ts'
+import type { Measured } from '../measured.ts'
 import type { Batch } from './lottery.ts'
 
 /**
@@ -9,27 +9,9 @@ import type { Batch } from './lottery.ts'
 export type Metric = 'share' | 'income'
 export const metrics: readonly Metric[] = ['share', 'income']
 
-/** A measured number. */
-export interface Measured {
-  readonly value: number
-  /** Half the width of its 95% confidence interval. */
-  readonly margin: number
-}
-
-export function difference(left: Measured, right: Measured): Measured {
-  return { value: left.value - right.value, margin: combined(left.margin, right.margin) }
-}
-
-export function ratio(left: Measured, right: Measured): Measured {
-  const value = left.value / right.value
-  return { value, margin: combined(left.margin, value * right.margin) / Math.abs(right.value) }
-}
-
 const defaultControls = ['excessWins', 'excessTime'] as const
 /** A control that explains nothing only widens the margin, so the third is for rewards that vary. */
 const allControls = [...defaultControls, 'excessLongWins'] as const
-
-const combined = (left: number, right: number) => sqrt(left * left + right * right)
 
 /**
  * The ratio of two sums over batches. Most of its noise comes from the lottery, whose expected outcome is known.

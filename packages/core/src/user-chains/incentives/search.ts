@@ -1,9 +1,10 @@
 import { type PolicyChoices, policyParameters } from '../built-in-policies.ts'
 import { uncleChoices } from '../chosen-uncles.ts'
 import { timestampLies } from '../false-timestamps.ts'
+import { difference, type Measured } from '../measured.ts'
 import { unlessBroken } from './broken-chain.ts'
 import type { Batch } from './lottery.ts'
-import { difference, type Measured, type Metric } from './revenue.ts'
+import type { Metric } from './revenue.ts'
 import {
   honestMining,
   negligible,

@@ -2,12 +2,13 @@ import { addAll, type ParameterValues, parameterValues, Random } from '../../mod
 import { builtInPolicy, type PolicyChoices, policyParameters } from '../built-in-policies.ts'
 import type { ChainDeclaration, MiningPolicy } from '../declaration.ts'
 import { timestampLies } from '../false-timestamps.ts'
+import { difference, type Measured, ratio } from '../measured.ts'
 import { settlingBlocksOf } from '../pace/settling.ts'
 import { RuleError, Rules } from '../rules.ts'
 import { BrokenChain, type Failure, unlessBroken } from './broken-chain.ts'
 import { type Batch, mineBatches } from './lottery.ts'
 import { type Probe, probeRules } from './probe.ts'
-import { difference, type Measured, type Metric, ratio, ratioOfSums } from './revenue.ts'
+import { type Metric, ratioOfSums } from './revenue.ts'
 
 /** A way to cheat, as `quorate run` names it. */
 export interface Strategy {

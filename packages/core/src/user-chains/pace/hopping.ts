@@ -1,6 +1,6 @@
 import { mean } from '../../base/intervals.ts'
 import type { Random } from '../../model/index.ts'
-import type { Measured } from '../incentives/revenue.ts'
+import type { Measured } from '../measured.ts'
 import type { Rules } from '../rules.ts'
 import { type HashPower, HonestChain, steadyMiners } from './honest-chain.ts'
 import { type Oscillation, oscillationOf } from './oscillation.ts'

@@ -4,7 +4,7 @@ import { Experiment, planOf, type Scenario } from '../../../experiments/index.ts
 import type { PolicyChoices } from '../../built-in-policies.ts'
 import type { ChainRules } from '../../declaration.ts'
 import { defineChain } from '../../define-chain.ts'
-import { difference } from '../revenue.ts'
+import { difference } from '../../measured.ts'
 import { Study } from '../study.ts'
 
 const fastAttacker = {
