@@ -1,12 +1,6 @@
 import { dirname } from 'node:path'
-import {
-  defaultComparison,
-  planOf,
-  type Scenario,
-  scenarioFrom,
-  scenarioSchema,
-  shellWord,
-} from '@quorate/core/experiments'
+import { type Scenario, scenarioFrom, scenarioSchema, shellWord } from '@quorate/core/experiments'
+import { checkNodeCount } from '@quorate/core/experiments/plan/plan-network'
 import { checkData } from '@quorate/core/experiments/scenario/scenario'
 import { comparisonOnlyShapes, splitComparisonOnly } from '@quorate/core/settings/comparison-only'
 import type { ComparisonOptions } from '@quorate/engines/comparison/comparison-options'
@@ -60,9 +54,7 @@ export function optionsFrom(
     printNotice,
   )
   // The settings always have a number of nodes, so only here can a given one contradict the regions.
-  const { nodes, regions, network = defaultComparison.network } = options
-  if (nodes !== undefined && regions !== undefined)
-    planOf({ protocol: 'raft', nodes, regions, network })
+  checkNodeCount(options.nodes, options.regions)
   const used = [...optionsInScenario, ...descriptiveFields]
   return { options, unused: Object.keys(scenario).filter((field) => !used.includes(field)) }
 }

@@ -41,12 +41,21 @@ function clusterOf(
   }
   if (regions === undefined) return { nodes: scenario.nodes ?? protocol.defaultNodes, network }
   const counts = within('regions: ', () => parseRegions(regions))
-  const nodes = totalNodes(counts)
-  if (scenario.nodes !== undefined && scenario.nodes !== nodes)
+  checkNodeCount(scenario.nodes, regions)
+  return {
+    nodes: totalNodes(counts),
+    network: within('regions: ', () => inRegions(network, counts)),
+  }
+}
+
+/** @throws ScenarioError if both settings are given, and the regions have another number of nodes */
+export function checkNodeCount(nodes: Scenario['nodes'], regions: Scenario['regions']): void {
+  if (nodes === undefined || regions === undefined) return
+  const total = totalNodes(within('regions: ', () => parseRegions(regions)))
+  if (nodes !== total)
     throw new ScenarioError(
-      `regions: they have ${nodes} nodes in all, but nodes is ${scenario.nodes}: leave nodes out`,
+      `regions: they have ${total} nodes in all, but nodes is ${nodes}: leave nodes out`,
     )
-  return { nodes, network: within('regions: ', () => inRegions(network, counts)) }
 }
 
 /**
