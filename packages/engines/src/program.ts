@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
 import { UsageError } from './usage-error.ts'
+import { isCheckout } from './user-files/library-name.ts'
 import { loadedCodeHash, loadedFiles, loadInheritedProtocols } from './user-files/user-protocol.ts'
 import { version } from './version.ts'
 
@@ -62,8 +63,7 @@ function isInstalled(hash: string): boolean {
 }
 
 function installedHash(): string {
-  const isBundle = !import.meta.url.endsWith('.ts')
-  return isBundle ? readFileSync(codeHashFile, 'utf8') : sourcesHash()
+  return isCheckout ? sourcesHash() : readFileSync(codeHashFile, 'utf8')
 }
 
 /**

@@ -4,9 +4,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { maxOf } from '@quorate/core/model'
 import { UsageError } from '@quorate/engines/usage-error'
+import { isCheckout } from '@quorate/engines/user-files/library-name'
 import { appFolder } from '@quorate/lab'
-
-const isCheckout = import.meta.url.endsWith('.ts')
 
 /** The site's static files, keyed by path: `index.html`. In a checkout, they are rebuilt if they are out of date. */
 export function appFiles(): Map<string, Uint8Array> {

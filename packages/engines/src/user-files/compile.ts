@@ -14,11 +14,18 @@ export interface Compiled {
   readonly code: string
 }
 
-const typeScript = /\.[cm]?ts$/i
+export function isTypeScript(path: string): boolean {
+  return /\.[cm]?ts$/i.test(path)
+}
+
+/** Whether the file is JavaScript or TypeScript, and not JSON or a native addon, for example. */
+export function isSourceCode(path: string): boolean {
+  return isTypeScript(path) || /\.[cm]?js$/i.test(path)
+}
 
 /** Whether the file needs `compile`. The JavaScript of an installed package does not: its manifest is right. */
 export function needsCompiling(path: string): boolean {
-  if (typeScript.test(path)) return true
+  if (isTypeScript(path)) return true
   return ['.js', ''].includes(extname(path)) && !/[\\/]node_modules[\\/]/.test(path)
 }
 
@@ -28,7 +35,7 @@ export function needsCompiling(path: string): boolean {
  */
 export function compile(path: string, text: string): Compiled {
   const source = text.replace(/^\ufeff/, '')
-  const code = typeScript.test(path) ? withoutTypes(path, source) : source
+  const code = isTypeScript(path) ? withoutTypes(path, source) : source
   // Nothing is left of a module that has only types.
   const isModule = /\.m[jt]s$/i.test(path) || !isCommonJs(code) || wordsOf(code) === ''
   return { format: isModule ? 'module' : 'commonjs', code }

@@ -5,7 +5,7 @@ import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { isModuleNamespaceObject } from 'node:util/types'
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
-import { locatedError } from './compile.ts'
+import { isSourceCode, locatedError } from './compile.ts'
 import { isLibraryFile, libraryName } from './library-name.ts'
 import { fileHash, type Import } from './module-copies.ts'
 import { addModuleHooks } from './module-hooks.ts'
@@ -109,9 +109,7 @@ async function loadCopy(path: string): Promise<LoadedFile & Sources> {
 /** Adds the file and the line to a syntax error that lacks them. */
 function withLocation(error: unknown, paths: readonly string[]): unknown {
   if (!(error instanceof SyntaxError)) return error
-  for (const path of paths.filter(
-    (one) => /\.[cm]?[jt]s$/.test(one) && !one.includes('node_modules'),
-  )) {
+  for (const path of paths.filter((one) => isSourceCode(one) && !one.includes('node_modules'))) {
     const located = locatedError(path, readFileSync(path, 'utf8'), error.message)
     if (located) return located
   }

@@ -22,6 +22,7 @@ import type {
   Workload,
 } from '@quorate/core/user-systems/protocol/workload'
 import { oneLine, UsageError } from '../usage-error.ts'
+import { isSourceCode } from '../user-files/compile.ts'
 import { exportsOf } from '../user-files/user-protocol.ts'
 
 export type { WorkloadOperation, WorkloadRequest, WorkloadViolation }
@@ -51,7 +52,7 @@ export interface UserWorkload {
  * @throws UsageError if the file defines none
  */
 export async function loadWorkload(file: string): Promise<void> {
-  if (!/\.[cm]?[jt]s$/.test(file)) return
+  if (!isSourceCode(file)) return
   const given = Object((await exportsOf(file)).default) as Partial<UserWorkload>
   if ('roles' in given)
     throw new UsageError(

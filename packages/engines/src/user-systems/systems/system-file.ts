@@ -7,6 +7,7 @@ import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
 import { nemeses } from '@quorate/core/user-systems/index'
 import { readText } from '../../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../../usage-error.ts'
+import { isSourceCode } from '../../user-files/compile.ts'
 import { exportsOf } from '../../user-files/user-protocol.ts'
 import { guardOf } from '../user-workload.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
@@ -69,7 +70,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
   const advice =
     "export default defineSystem({ ... }). A node that speaks Maelstrom's protocol goes after --bin"
   // Importing a server by mistake would start it for real.
-  if (!/\.[cm]?[jt]s$/.test(file) || !/\bdefault\b|module\.exports/.test(readText(file)))
+  if (!isSourceCode(file) || !/\bdefault\b|module\.exports/.test(readText(file)))
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   const system = (await exportsOf(file, environmentQuery(resolve(file)))).default as
     | System

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { compile } from '../../../user-files/compile.ts'
+import { compile, isSourceCode } from '../../../user-files/compile.ts'
 import { filesNamedBy } from '../javascript/loader-options.ts'
 import type { NodeProgram } from './messages.ts'
 
@@ -16,7 +16,7 @@ const reflection =
  */
 export function isSelfContained({ launch, host }: NodeProgram): boolean {
   const paths = filesNamedBy(launch.script)
-  if (host || !paths.every((path) => /\.[cm]?[jt]s$/.test(path) && existsSync(path))) return false
+  if (host || !paths.every((path) => isSourceCode(path) && existsSync(path))) return false
   const files = paths.map((path) => compile(path, readFileSync(path, 'utf8')))
   return files.every(
     ({ format, code }) =>

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { UsageError } from '../../../usage-error.ts'
-import { compile } from '../../../user-files/compile.ts'
+import { compile, isSourceCode, isTypeScript } from '../../../user-files/compile.ts'
 import { completeSpecifier } from '../../../user-files/complete-specifier.ts'
 import { isCheckout, programPreload } from '../../../user-files/library-name.ts'
 import type { ScriptLaunch } from '../launch/launch.ts'
@@ -16,7 +16,7 @@ import type { ScriptLaunch } from '../launch/launch.ts'
 export function loaderOptions({ options, script }: ScriptLaunch, importsSystem = false): string[] {
   if (options.some((option) => /^--(import|(experimental-)?loader)(=|$)/.test(option))) return []
   const paths = filesNamedBy(script)
-  for (const path of paths.filter((one) => /\.[cm]?ts$/.test(one) && isFile(one))) {
+  for (const path of paths.filter((one) => isTypeScript(one) && isFile(one))) {
     try {
       compile(path, readFileSync(path, 'utf8'))
     } catch (error) {
@@ -31,7 +31,7 @@ export function loaderOptions({ options, script }: ScriptLaunch, importsSystem =
 export function filesNamedBy(script: string): string[] {
   const paths = new Set([script])
   for (const path of paths) {
-    if (!/\.[cm]?[jt]s$/.test(path) || !isFile(path)) continue
+    if (!isSourceCode(path) || !isFile(path)) continue
     const text = readFileSync(path, 'utf8')
     for (const [, specifier = ''] of text.matchAll(relativeImport))
       paths.add(resolve(dirname(path), completeSpecifier(specifier, pathToFileURL(path).href)))
