@@ -94,8 +94,11 @@ export function newWorldFlags(flags: WorldFlags): string[] {
  */
 export function worldWith(base: CheckWorld, flags: WorldFlags): CheckWorld {
   const commands = [
-    ...(flags.write ?? []).map((text) => ({ write: valueIn(text), ...nodeOf(text) })),
-    ...(flags.propose ?? []).map((text) => ({ propose: valueIn(text), ...nodeOf(text) })),
+    ...(flags.write ?? []).map((text) => ({ write: valueIn(text), ...nodeOf('write', text) })),
+    ...(flags.propose ?? []).map((text) => ({
+      propose: valueIn(text),
+      ...nodeOf('propose', text),
+    })),
     ...(flags.read ?? []).map(readOf),
     ...(flags.command ?? []).map(commandOf),
   ] satisfies WorldCommand[]
@@ -183,7 +186,7 @@ function commandOf(text: string): WorldCommand {
   const wrong = (why: string) => new UsageError(`--command '${text}': ${why}`)
   if (end === 0 || !/^(@[^@]*)?$/.test(text.slice(end)))
     throw wrong("expected a value like '{kind: transfer, to: 1}@0'")
-  const node = nodeOf(text.slice(end))
+  const node = nodeOf('command', text.slice(end))
   try {
     return { command: dataIn(text.slice(0, end)) as NonNullable<WorldCommand['command']>, ...node }
   } catch (error) {
@@ -196,11 +199,12 @@ function valueIn(text: string): string {
   return text.replace(/@[^@]*$/, '')
 }
 
-function nodeOf(text: string): Pick<WorldCommand, 'node'> {
+function nodeOf(flag: string, text: string): Pick<WorldCommand, 'node'> {
   const [, node] = /@([^@]*)$/.exec(text) ?? []
   if (node === undefined || node === 'any') return {}
   if (node === 'all') return { node }
-  if (!/^\d+$/.test(node)) throw new UsageError(`'${text}': after @ comes a node, any or all`)
+  if (!/^\d+$/.test(node))
+    throw new UsageError(`--${flag} '${text}': after @ comes a node, any or all`)
   return { node: Number(node) }
 }
 

@@ -9,7 +9,7 @@ const attributesOfKeys: ReadonlyMap<string, string> = new Map([
 ])
 
 /** The key at the start of a message, perhaps with an index. A sweep first says which of its points is meant. */
-const leadingKey = /(?<=^(?:at [^:]*: )?)(\w+)(?:\[\d+\])?(?=: | is )/
+const leadingKey = /(?<=^(?:at [^:]*: )?)(\w+)(?:\[\d+\])?(?=: | is |(?<=\]) must )/
 
 /**
  * The library's errors begin with the key of an option, such as `clientsIn: `. This replaces the key by its

@@ -174,22 +174,25 @@ function boundsOf(bounds: WorldBounds = {}): Bounds {
 function isWithin(nodes: ReadonlyMap<NodeId, AnyNode>, { atMost = {}, only = [] }: CheckWorld) {
   for (const [id, node] of nodes) {
     for (const [field, most] of Object.entries(atMost)) {
-      if (Number(fieldAt(node, field)) > most) return false
+      if (Number(fieldAt(node, field, 'atMost')) > most) return false
     }
     for (const { field, is, nodes: which } of only) {
       if (which && !which.includes(id)) continue
-      if (!is.includes(fieldAt(node, field) as string)) return false
+      if (!is.includes(fieldAt(node, field, 'only') as string)) return false
     }
   }
   return true
 }
 
-/** @param path names of fields, joined by dots */
-function fieldAt(node: AnyNode, path: string): unknown {
+/**
+ * @param path names of fields, joined by dots
+ * @param setting where the path was given, for the error
+ */
+function fieldAt(node: AnyNode, path: string, setting: keyof CheckWorld): unknown {
   let value: unknown = node
   for (const name of path.split('.')) {
     if (typeof value !== 'object' || value === null || !(name in value)) {
-      throw new RangeError(`the node has no field '${path}'`)
+      throw new RangeError(`${setting}: the node has no field '${path}'`)
     }
     value = (value as { readonly [field: string]: unknown })[name]
   }

@@ -64,7 +64,7 @@ function commandOf(
       ? signatures.sign(clientSigner(request.client), signedRequest(request, body))
       : undefined
   if (propose !== undefined) {
-    if (!requests.propose) throw new RangeError(`${title} does not decide on proposals`)
+    if (!requests.propose) throw new RangeError(`propose: ${title} does not decide on proposals`)
     const body = utf8Bytes(propose)
     return { kind: 'propose', body, command: requests.propose(body) }
   }
