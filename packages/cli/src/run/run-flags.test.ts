@@ -119,3 +119,7 @@ test('a name is never mistaken for a file in the current folder', async () => {
     network: 'docs',
   })
 })
+
+test('the name of a system is refused with the protocol to use', async () => {
+  await expect(scenarioBy(['etcd'])).rejects.toThrow(/^'etcd' is a system.*use the protocol raft$/)
+})

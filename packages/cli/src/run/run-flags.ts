@@ -14,6 +14,7 @@ import {
   settings,
   wholeNumberIn,
 } from '@quorate/core/settings'
+import { checkNotSystemName } from '@quorate/engines/comparison/system-names'
 import {
   looksLikeFile,
   networkNamed,
@@ -154,6 +155,7 @@ async function baseOf(subject: string, { regions }: RunFlags): Promise<Scenario>
   const load = (protocol: string) => loadNamedProtocols([protocol])
   if (isName(subject)) {
     const protocol = read('protocol', subject, 'protocol') as string
+    checkNotSystemName(protocol)
     await load(protocol)
     return { protocol }
   }

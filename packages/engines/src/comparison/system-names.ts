@@ -86,6 +86,15 @@ export function protocolsNamed(names: readonly string[]): { protocols: string[];
   return { protocols, notes }
 }
 
+/** @throws UsageError that says which protocol to use, if this is the name of a system */
+export function checkNotSystemName(name: string): void {
+  const system = systems.get(name.toLowerCase())
+  if (system && !protocolNamed(name))
+    throw new UsageError(
+      `'${name}' is a system, and only compare takes the names of systems: use the protocol ${system.protocol}`,
+    )
+}
+
 function systemNamed(name: string): System | undefined {
   if (protocolNamed(name)) return undefined
   if (name.toLowerCase() === 'kafka')
