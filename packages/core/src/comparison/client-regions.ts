@@ -1,4 +1,4 @@
-import { regionNamed } from '../simulator/network/region-name.ts'
+import { findRegion, regionList, regionNamed } from '../simulator/network/region-name.ts'
 
 /** Regions by name, as in `Frankfurt,Tokyo`, or with weights, as in `Frankfurt=3,Tokyo=1`. */
 export type RegionList = string | readonly string[] | { readonly [region: string]: number }
@@ -10,10 +10,15 @@ export interface ClientShare {
 }
 
 /**
+ * @param zones the region of each location that is a zone, for the error if the list names such a region
  * @returns the shares, which add up to 1, in the order in which they were written
  * @throws RangeError with a one-line message that says how to fix the input
  */
-export function parseRegionList(list: RegionList, regions: readonly string[]): ClientShare[] {
+export function parseRegionList(
+  list: RegionList,
+  regions: readonly string[],
+  zones?: ReadonlyMap<string, string>,
+): ClientShare[] {
   const known = new Set(regions.map(plain))
   const parts = typeof list === 'string' ? splitNames(list, known) : list
   const entries = Array.isArray(parts)
@@ -24,13 +29,28 @@ export function parseRegionList(list: RegionList, regions: readonly string[]): C
   const shares = entries.map(([name, weight]) => {
     if (!(weight > 0 && Number.isFinite(weight)))
       throw new RangeError(`the weight of '${name}' must be a number above 0, as in ${name}=3`)
-    return { region: regionNamed(regions, name), share: weight / total }
+    return { region: locationNamed(regions, name, zones), share: weight / total }
   })
   const twice = shares.find(
     ({ region }, i) => shares.findIndex((one) => one.region === region) !== i,
   )
   if (twice) throw new RangeError(`'${regions[twice.region]}' is named twice: name it once`)
   return shares
+}
+
+function locationNamed(
+  locations: readonly string[],
+  name: string,
+  zones: ReadonlyMap<string, string> = new Map(),
+): number {
+  const itsZones = [...zones].flatMap(([zone, region]) =>
+    plain(region) === plain(name) ? [zone] : [],
+  )
+  if (itsZones.length > 0 && findRegion(locations, name) === undefined)
+    throw new RangeError(
+      `'${name}' is a region with zones: name one or more of ${regionList(itsZones)}`,
+    )
+  return regionNamed(locations, name)
 }
 
 function plain(name: string): string {

@@ -14,13 +14,14 @@ import {
 } from '../simulator/network/regions.ts'
 import type { Costs } from '../simulator/node/costs.ts'
 import { parseRequestSize } from '../simulator/sizes.ts'
-import { type ClientShare, parseRegionList, type RegionList } from './client-regions.ts'
+import { type ClientShare, parseRegionList } from './client-regions.ts'
 import {
   type ComparisonSettings,
   defaultBandwidth,
   defaultRequestSize,
 } from './comparison-settings.ts'
 import { networkInUse } from './network-in-use.ts'
+import { zonesOf } from './zones.ts'
 
 /** The size of an Ed25519 signature. */
 export const signatureBytes = 64
@@ -56,7 +57,7 @@ export interface Deployment {
 
 /** @throws ScenarioError with a one-line message that says what is wrong, and how to fix it */
 export function deploymentOf(name: string, settings: ComparisonSettings): Deployment {
-  const { network, seed, disk, clientsIn, requestSize = defaultRequestSize } = settings
+  const { network, seed, disk, requestSize = defaultRequestSize } = settings
   const parameters = parametersFor(name, settings)
   const groups = nodeGroupsOf(name, settings)
   const regions = groups && regionsInUse(name, settings, groups)
@@ -80,7 +81,7 @@ export function deploymentOf(name: string, settings: ComparisonSettings): Deploy
     protocol: plan.protocol,
     scenario: { ...scenario, nodes: plan.nodes },
     regions: plan.network.regions,
-    clients: within('clientsIn: ', () => clientsOf(plan.network.regions, clientsIn, groups)),
+    clients: within('clientsIn: ', () => clientsOf(plan.network.regions, settings, groups)),
     cores: settings.cores ?? 1,
     regionOfNode,
     roleOfNode,
@@ -137,7 +138,9 @@ function regionsInUse(
   const { clientsIn } = settings
   const all = allRegionsOf(name, settings)
   const ofClients =
-    clientsIn === undefined ? [] : within('clientsIn: ', () => parseRegionList(clientsIn, all))
+    clientsIn === undefined
+      ? []
+      : within('clientsIn: ', () => parseRegionList(clientsIn, all, zonesOf(settings)))
   const names = new Set([
     ...groups.map(({ region }) => region),
     ...ofClients.map(({ region }) => all[region] as string),
@@ -165,11 +168,14 @@ function nodesOf(
 /** By default the clients are in every region, except those that are there only for a witness. */
 function clientsOf(
   regions: readonly string[],
-  given: RegionList | undefined,
+  settings: ComparisonSettings,
   groups: readonly NodeGroup[] | undefined,
 ): ClientShare[] {
-  if (given !== undefined)
-    return parseRegionList(given, regions).sort((one, other) => one.region - other.region)
+  const { clientsIn } = settings
+  if (clientsIn !== undefined)
+    return parseRegionList(clientsIn, regions, zonesOf(settings)).sort(
+      (one, other) => one.region - other.region,
+    )
   const served = [...regions.keys()].filter(
     (i) => groups?.some(({ region, role }) => region === regions[i] && role !== 'witness') ?? true,
   )

@@ -16,10 +16,12 @@ export function placementProblemOf(settings: ComparisonSettings, size: number) {
   checkPlaceable(protocol, settings)
   const network = wholeNetworkOf({ protocol: protocol.name, network: settings.network }, protocol)
   const { regions } = network
+  const zones = zonesOf(settings)
   const allowed = within('candidates: ', () =>
     parseRegionList(
       settings.candidates ?? Object.fromEntries(regions.map((name) => [name, 1])),
       regions,
+      zones,
     ),
   )
   if (allowed.some(({ share }) => share !== allowed[0]?.share))
@@ -28,12 +30,12 @@ export function placementProblemOf(settings: ComparisonSettings, size: number) {
   const clients =
     clientsIn === undefined
       ? allowed
-      : within('clientsIn: ', () => parseRegionList(clientsIn, regions))
+      : within('clientsIn: ', () => parseRegionList(clientsIn, regions, zones))
   if (clients.length > maxClientRegions)
     throw new ScenarioError(
       `place: clients in ${clients.length} regions are too many to simulate: name at most ${maxClientRegions} with --clients-in`,
     )
-  const formula = new PlacementFormula(protocol, size, network, clients, zonesOf(settings))
+  const formula = new PlacementFormula(protocol, size, network, clients, zones)
   const candidates = allowed
     .map(({ region }) => region)
     .filter((region) => Number.isFinite(formula.reachMs(region)))

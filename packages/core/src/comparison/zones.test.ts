@@ -42,3 +42,17 @@ test('zones are checked before anything runs', () => {
     "zones: unknown region 'Kyoto'",
   )
 })
+
+test.each([{}, { regions: 'London=2,Tokyo=1' }, { place: 3 }])(
+  'with %j, the error for clients in a region with zones lists the zones',
+  (nodes) => {
+    const settings = {
+      protocols: ['raft'],
+      zones: 'Europe=London+Frankfurt',
+      clientsIn: 'europe=2,Tokyo',
+    }
+    expect(() => checkComparison({ ...defaultComparison, ...settings, ...nodes })).toThrow(
+      "clientsIn: 'europe' is a region with zones: name one or more of London, Frankfurt",
+    )
+  },
+)
