@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
@@ -62,6 +62,19 @@ describe('a power loss', () => {
 
   test('takes nothing from a server that syncs', async () => {
     expect((await run(counter(), { fault })).verdict).toBe('held')
+  })
+
+  test('has its lost writes in the diagram, even long before the violation', async () => {
+    const members = `model: undefined, properties: { 'fails at the end': () => ({ message: 'no', operations: [] }) }`
+    const { lostWrites, store } = await run(counter({ sync: '', members }), {
+      fault: [...fault, 'pause:0@5s+100ms'],
+      timeLimit: 6,
+      store: temporaryFolder(),
+    })
+    const page = readFileSync(join(store!, 'report.html'), 'utf8')
+    const pictures = page.match(/<svg.*?<\/svg>/gs)?.join('')
+    expect(lostWrites).not.toEqual([])
+    for (const { node, what } of lostWrites) expect(pictures).toContain(`${node}’s disk: ${what}`)
   })
 
   test('shows a missing sync, which is shrunk to a plan that fails again', async () => {
