@@ -7,6 +7,7 @@ import { budgetSecondsOf } from '../input/time-budget.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { junitReport } from './junit-report.ts'
+import { optionWarnings } from './option-warnings.ts'
 import { planText } from './plan-file.ts'
 import { ProgramRunner } from './program-runner.ts'
 import { loadSystem } from './systems/system-file.ts'
@@ -68,7 +69,9 @@ export async function testProgram(
   const system = given.system === undefined ? undefined : await loadSystem(given.system)
   const planOf = await plansOf(given, system)
   // Bad settings are refused before anything starts.
-  const workload = workloadNamed(planOf(0, true).settings.workload).name
+  const firstPlan = planOf(0, true)
+  for (const warning of optionWarnings(given, firstPlan)) notify(warning)
+  const workload = workloadNamed(firstPlan.settings.workload).name
   const junit = given.junit === undefined ? undefined : new OutputFile(given.junit)
   const runner = new ProgramRunner({ program: system ?? bin, args, isRealTime, signal, notify })
   try {
