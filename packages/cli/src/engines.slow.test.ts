@@ -7,6 +7,7 @@ import {
   compare,
   type JobOptions,
   run,
+  ScenarioError,
   sweep,
   test as testProgram,
 } from '@quorate/engines'
@@ -184,6 +185,10 @@ test.for<[string, () => Promise<unknown>]>([
   ['bin is missing', () => testProgram({} as never)],
 ])('a misspelt option or one out of range is refused: %s', async ([message, job]) => {
   await expect(job()).rejects.toThrow(message)
+})
+
+test('a deployment that cannot exist is refused with the exported ScenarioError', async () => {
+  await expect(compare({ ...small, clientsIn: 'Atlantis' })).rejects.toThrow(ScenarioError)
 })
 
 test('an option that is undefined keeps its default', async () => {

@@ -4,6 +4,7 @@
  * @module quorate/engines
  */
 
+export { ScenarioError } from '@quorate/core/experiments'
 export { assertHeld } from './assert-held.ts'
 export { check } from './check/check.ts'
 export type { CheckOptions } from './check/check-options.ts'

@@ -16,6 +16,7 @@ export interface ColumnTask {
 
 /**
  * Compares protocols on one deployment, as `quorate compare` does. Give your own protocol as a file name.
+ * @throws UsageError or ScenarioError for options that cannot be used
  * @throws the signal's reason if it is aborted, since a partial comparison has no figures
  */
 export async function compare(
