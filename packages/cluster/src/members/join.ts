@@ -6,6 +6,7 @@ import type { Address } from '../network/address.ts'
 import { addressText } from '../network/address.ts'
 import { type HandshakeMessage, joinTimeoutMs } from '../network/handshake.ts'
 import { sendHandshake } from '../network/handshake-request.ts'
+import { sanitizePeerText } from '../network/peer-text.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { Change } from './member-table.ts'
 import { peerAddressOf } from './peer-addresses.ts'
@@ -65,7 +66,7 @@ async function askMembers(
       if (answer.kind === 'joined') return decode(MemberIdentity, answer.identity)
       wasRefused ||= answer.kind === 'refused'
       const reason = answer.kind === 'welcome' ? 'its reply is not one to a join' : answer.reason
-      failures.push(`${addressText(member)}: ${reason.replaceAll(/\p{Cc}+/gu, ' ')}`)
+      failures.push(`${addressText(member)}: ${sanitizePeerText(reason)}`)
     }
     if (wasRefused || performance.now() > deadlineMs) {
       throw new NotAMemberError(`cannot join through ${failures.join('; ')}`)

@@ -1,5 +1,6 @@
 import type { NodeId } from '@quorate/core/model'
 import { allHaveMet } from '../members/unmet-voters-warning.ts'
+import { sanitizePeerText } from '../network/peer-text.ts'
 import type { TransportEvent } from '../network/transport.ts'
 import type { ClusterNode, NodeEvents } from '../node/cluster-node.ts'
 import { storageMessages } from '../node/storage-messages.ts'
@@ -139,8 +140,8 @@ export class Monitor {
   }
 
   #emit(kind: ReplicaEvent['kind'], level: ReplicaEvent['level'], text: string): void {
-    // Parts of the text come from peers, which must not be able to forge lines of a log.
-    this.#report({ kind, level, message: inOptionNames(text.replaceAll(/\p{Cc}+/gu, ' ')) })
+    // The text may quote a peer.
+    this.#report({ kind, level, message: inOptionNames(sanitizePeerText(text)) })
   }
 }
 

@@ -1,5 +1,6 @@
 import { decode, encode, natural, option, text } from '@quorate/core/model'
 import { isUnknownCall } from '../../network/peer-calls.ts'
+import { sanitizePeerText } from '../../network/peer-text.ts'
 import { type MemberView, membersOf } from '../status.ts'
 import type { ClusterClock } from './cluster-clock.ts'
 import { CommandContext, newSeed } from './current-command.ts'
@@ -68,8 +69,8 @@ export class VersionSwitch {
     if (node === host.self) return await this.#try(to)
     try {
       const answer = await transport.calls.call(node, method, encode(natural, to.number), timeoutMs)
-      // The text comes from a peer, which must not be able to forge lines of a log.
-      return decode(Failure, answer)?.replaceAll(/\p{Cc}+/gu, ' ')
+      const failure = decode(Failure, answer)
+      return failure && sanitizePeerText(failure)
     } catch (error) {
       // Release 0.5 cannot be asked, and a member that has gone down meanwhile counts like any that is down.
       const isDown = !transport.connected().includes(node)
