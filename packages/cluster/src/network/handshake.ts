@@ -155,6 +155,15 @@ export function clusterRefusal(
   )
 }
 
+/**
+ * Whether a refusal, by `refusalOf` or by `KnownMembers.checkPeer`, suggests that the two nodes belong to different
+ * clusters. `refused` carries only text, and its encoding is fixed. Released versions send and match these phrases, so
+ * they are part of the wire format and must not be reworded.
+ */
+export function suggestsOtherCluster(reason: string): boolean {
+  return /another list of members|another cluster|dialled|is not a peer|cluster '/.test(reason)
+}
+
 function wanted(what: string, theirs: string | number, ours: string | number): string | undefined {
   return theirs === ours ? undefined : `${what} '${theirs}' is not '${ours}'`
 }

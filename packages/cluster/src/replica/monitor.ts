@@ -1,5 +1,6 @@
 import type { NodeId } from '@quorate/core/model'
 import { allHaveMet } from '../members/unmet-voters-warning.ts'
+import { suggestsOtherCluster } from '../network/handshake.ts'
 import { sanitizePeerText } from '../network/peer-text.ts'
 import type { TransportEvent } from '../network/transport.ts'
 import type { ClusterNode, NodeEvents } from '../node/cluster-node.ts'
@@ -15,8 +16,6 @@ const graceMs = 5_000
 const repeatMs = 60_000
 /** A peer chooses the text of its refusals, so it could otherwise cause any number of warnings. */
 const maxCausesPerOutage = 3
-/** The reasons for which a handshake with a replica of another cluster fails. */
-const foreignPeer = /another list of members|another cluster|dialled|is not a peer|cluster '/
 
 /** The time for which a peer has been unreachable, and the causes that were reported. */
 interface Outage {
@@ -149,7 +148,7 @@ function adviceFor(cause: string): string {
   if (/certificate|SSL|TLS/.test(cause))
     return 'Check that each replica has a certificate for its address, from the authority in tls.ca'
   // The replica is running, so removing it would only hide a second cluster.
-  if (foreignPeer.test(cause))
+  if (suggestsOtherCluster(cause))
     return "The replica at that address is not this member, and may be serving as another cluster. Check 'members' on both replicas, and start the one with the wrong data with an empty directory and 'join: true'"
   return 'If it is gone for good, call removeMember'
 }
