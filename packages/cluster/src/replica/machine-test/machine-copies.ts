@@ -2,7 +2,7 @@ import { decodeAnswer } from '@quorate/core/machines/etcd'
 import { CommandContext, type Stamp } from '../machine/current-command.ts'
 import { type Entry, encodeEntry, type Outcome, unpack } from '../machine/formats.ts'
 import type { RunningMachine } from '../machine/running-machine.ts'
-import { entryOf, translate } from '../machine/until-switch.ts'
+import { entryOf, resolveCommand, translate } from '../machine/until-switch.ts'
 import { type Version, versionsBetween } from '../machine/versions.ts'
 import type { AnyMachine } from '../machine.ts'
 import { MachineStore } from '../machine-store.ts'
@@ -71,13 +71,8 @@ export class MachineCopies {
 
   /** Whether a call of the newest version's command would run now. */
   canRun(name: string): boolean {
-    let oldName = name
-    for (const { untilSwitch } of this.later.toReversed()) {
-      const rule = untilSwitch.get(oldName)
-      if (rule === 'wait') return false
-      if (typeof rule === 'object') oldName = rule.command ?? oldName
-    }
-    return this.machine.version.commands.has(oldName)
+    const { oldName } = resolveCommand(this.later, name)
+    return oldName !== undefined && this.machine.version.commands.has(oldName)
   }
 
   failureIn(steps: readonly Step[]): string | undefined {

@@ -26,13 +26,32 @@ export function translate(
   name: string,
   operands: unknown[],
 ): TranslatedCall | undefined {
-  let call: TranslatedCall = { name, operands, isConverted: false, resultOf: unchanged }
+  const { conversions, oldName } = resolveCommand(later, name)
+  const original: TranslatedCall = { name, operands, isConverted: false, resultOf: unchanged }
+  // Arguments that cannot be converted are refused at once, even if the call would have to wait.
+  const call = conversions.reduce(converted, original)
+  return oldName === undefined ? undefined : call
+}
+
+/**
+ * Follows a command of the newest version back through the `untilSwitch` rules, without running any of them.
+ * @returns the rules to apply, newest first, and the name in the running version, unless a call must wait for the switch
+ */
+export function resolveCommand(
+  later: readonly Version[],
+  name: string,
+): { readonly conversions: readonly OldCommand[]; readonly oldName?: string } {
+  const conversions: OldCommand[] = []
+  let oldName = name
   for (const { untilSwitch } of later.toReversed()) {
-    const rule = untilSwitch.get(call.name)
-    if (rule === 'wait') return undefined
-    if (typeof rule === 'object') call = converted(call, rule)
+    const rule = untilSwitch.get(oldName)
+    if (rule === 'wait') return { conversions }
+    if (typeof rule === 'object') {
+      conversions.push(rule)
+      oldName = rule.command ?? oldName
+    }
   }
-  return call
+  return { conversions, oldName }
 }
 
 /** The entry for a call, which no version runs whose command takes other arguments. */
