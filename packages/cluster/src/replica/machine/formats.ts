@@ -74,13 +74,10 @@ export function packLegacy(value: unknown): Uint8Array {
 }
 
 export function pack({ bytes }: Encoded): Uint8Array {
-  const packed = Buffer.allocUnsafe(marker.length + bytes.length)
-  packed.set(marker)
-  packed.set(bytes, marker.length)
-  return packed
+  return Buffer.concat([marker, bytes])
 }
 
-/** `pack` in steps, for a whole state. */
+/** `pack` for a whole state, which is too large to copy in one step. */
 export function* packing({ bytes }: Encoded): Steps<Uint8Array> {
   const packed = Buffer.allocUnsafe(marker.length + bytes.length)
   packed.set(marker)
