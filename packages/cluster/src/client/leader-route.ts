@@ -18,6 +18,7 @@ const probeIntervalMs = 1_000
  * a partitioned node. It dials only the configured endpoints.
  */
 export class LeaderRoute implements Route {
+  readonly closedMessage = 'the client is closed'
   readonly #endpoints: readonly Endpoint[]
   readonly #login: Login | undefined
   readonly #reached = new Map<Endpoint, Reached>()

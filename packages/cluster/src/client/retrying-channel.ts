@@ -14,6 +14,8 @@ export type Target = Pick<Link, 'call' | 'open'>
 
 /** Chooses the node for the next attempt. */
 export interface Route {
+  /** Why calls fail after `close`. */
+  readonly closedMessage: string
   /** @throws CallError if no node is reached in time */
   target(timeoutMs: number): Target | Promise<Target>
   /** Records a failed attempt, and classifies its error. */
@@ -135,7 +137,7 @@ export class RetryingChannel implements Channel {
   }
 
   #target(deadlineMs: number): Target | Promise<Target> {
-    if (this.#isClosed) throw new CallError(codes.unavailable, 'the client is closed')
+    if (this.#isClosed) throw new CallError(codes.unavailable, this.#route.closedMessage)
     return this.#route.target(deadlineMs - performance.now())
   }
 

@@ -12,6 +12,8 @@ const maxRevokeWaitMs = 2_000
 
 /** The replicated store, with watches, leases, locks and elections. Both a client and a replica have these methods. */
 export class Store extends KeyValues {
+  /** Why locks and elections fail after `close`. */
+  protected readonly closedMessage: string = 'the client is closed'
   readonly #closed = new AbortController()
   readonly #leases = new Set<Lease>()
 
@@ -91,7 +93,7 @@ export class Store extends KeyValues {
    */
   async close(): Promise<void> {
     const revoking = revokeAll([...this.#leases])
-    this.#closed.abort(new RefusedError('the client is closed'))
+    this.#closed.abort(new RefusedError(this.closedMessage))
     const left = await revoking
     this.channel.close()
     if (left > 0) {

@@ -22,12 +22,15 @@ export const runMethod = 'run'
 /** The proposer looks for expired requests only now and then. */
 const marginMs = 1_000
 
+export const replicaClosed = 'the replica is closed'
+
 export function closedError(): CallError {
-  return new CallError(codes.unavailable, 'the replica is closed')
+  return new CallError(codes.unavailable, replicaClosed)
 }
 
 /** Routes the library's calls to the node in this process, which forwards them to the leader. */
 export class LocalRoute implements Route, Target {
+  readonly closedMessage = replicaClosed
   readonly #service: EtcdService
   readonly #host: ProcessHost
   readonly #connection: Connection = { unreadBytes: 0, close: () => {} }

@@ -81,6 +81,8 @@ test('close lets pending calls finish under their lock, and refuses new ones', a
     new RefusedError("'add' was not done: the replica is closed", { cause: expect.anything() }),
   )
   await Promise.all([added, guarded, closed])
+  await expect(a.get('key')).rejects.toThrow('the replica is closed')
+  await expect(a.lock('job')).rejects.toThrow('the replica is closed')
   expect(await b.read(({ count }) => count)).toBe(20)
   expect([await b.get('key'), await b.leader('job')]).toEqual(['guarded', undefined])
 })

@@ -9,6 +9,7 @@ import type { ClusterNode } from '../node/cluster-node.ts'
 import { methods } from '../wire/etcd-api.ts'
 import { writeBackup } from './backup.ts'
 import { DrainingChannel } from './draining-channel.ts'
+import { replicaClosed } from './local-route.ts'
 import { membersOf, type ReplicaStatus, statusOf } from './status.ts'
 
 export interface OperationParts {
@@ -18,6 +19,7 @@ export interface OperationParts {
 
 /** What a replica offers whatever its machine is. */
 export class ReplicaOperations extends StoreWithMembers {
+  protected override readonly closedMessage: string = replicaClosed
   readonly #node: ClusterNode
   readonly #calls: DrainingChannel
   #closing: Promise<void> | undefined

@@ -6,7 +6,7 @@ import { BadRequestError, RefusedError } from '../../client/client-errors.ts'
 import { isOutage } from '../../client/failures.ts'
 import type { ClusterNode } from '../../node/cluster-node.ts'
 import type { Report } from '../events.ts'
-import { runMethod } from '../local-route.ts'
+import { replicaClosed, runMethod } from '../local-route.ts'
 import { CommandError } from '../machine.ts'
 import type { MachineStore, StoreCoordinator } from '../machine-store.ts'
 import { ClusterClock } from './cluster-clock.ts'
@@ -163,7 +163,7 @@ export class MachineCoordinator implements StoreCoordinator {
   }
 
   refusal(what: string, reason: string): Promise<Error> {
-    const cause = this.isStopped ? 'the replica is closed' : reason
+    const cause = this.isStopped ? replicaClosed : reason
     return this.#options.withFailure(new RefusedError(`'${what}' was not done: ${cause}`))
   }
 

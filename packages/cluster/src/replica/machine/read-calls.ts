@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { BadRequestError } from '../../client/client-errors.ts'
 import { inSlices } from '../../runtime/time-slices.ts'
+import { replicaClosed } from '../local-route.ts'
 import { copying } from '../values/decode.ts'
 import { capturingLeniently } from '../values/lenient-copy.ts'
 import { deriveFrom, selectFrom } from '../values/read-only.ts'
@@ -136,7 +137,7 @@ export class ReadCalls {
     for (;;) {
       const leftMs = this.#nextCopyMs - performance.now()
       if (leftMs <= 0 || machine.version === machine.newest) return
-      if (coordinator.isStopped) throw await coordinator.refusal('read', 'the replica is closed')
+      if (coordinator.isStopped) throw await coordinator.refusal('read', replicaClosed)
       await sleep(Math.min(maxSleepMs, leftMs))
     }
   }
