@@ -6,8 +6,8 @@ import { ClusterNode } from '../node/cluster-node.ts'
 import { methods } from '../wire/etcd-api.ts'
 import { isolated, printWarning } from './events.ts'
 import { LocalRoute } from './local-route.ts'
-import { onlyWarnsOf } from './machine/hash-rounds.ts'
 import { MachineCoordinator } from './machine/machine-coordinator.ts'
+import { parseOnDivergence } from './machine/on-divergence.ts'
 import { warningsAbout } from './machine/versions.ts'
 import type { Commands, Machine } from './machine.ts'
 import { MachineStore } from './machine-store.ts'
@@ -51,7 +51,7 @@ export async function createReplica<
     ...nodeOptions
   } = options
   wholeNumber('timeoutMs', timeoutMs, 1)
-  const onlyWarns = onlyWarnsOf(onDivergence)
+  const onlyWarns = parseOnDivergence(onDivergence) === 'warn'
   const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
   const report = isolated(onEvent)
   const monitor = new Monitor(report)

@@ -8,8 +8,8 @@ import { recoveryRevisionBump } from '../node/stopped-node.ts'
 import { findSurvivor } from '../node/survivor.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { readReplicaBackup } from './backup.ts'
-import { DivergedError, onlyWarnsOf } from './machine/hash-rounds.ts'
 import { watchReplay } from './machine/offline-replay.ts'
+import { DivergedError, parseOnDivergence } from './machine/on-divergence.ts'
 import type { Commands, Machine } from './machine.ts'
 import { MachineStore } from './machine-store.ts'
 
@@ -51,7 +51,7 @@ export async function recoverReplica<
   options: RecoverReplicaOptions<State, UserCommands>,
 ): Promise<{ readonly damage: string | undefined }> {
   const { from, others = [], directory, machine } = options
-  const onlyWarns = onlyWarnsOf(options.onDivergence)
+  const onlyWarns = parseOnDivergence(options.onDivergence) === 'warn'
   const replays = new Map<MachineStore<State>, () => string | undefined>()
   const isEmpty = (store: MachineStore<State>) => store.revision <= 1 && store.commandsRun === 0
   const { node, store, sessions, problems, warnings } = await findSurvivor([from, ...others], {

@@ -1,42 +1,35 @@
-import { BadRequestError } from '../../client/client-errors.ts'
-import type { StateSummary } from '../values/hash.ts'
 import { DivergenceDetector, type RoundVerdict } from './divergence-detector.ts'
 import { HashExchange } from './hash-exchange.ts'
+import {
+  comparisonIntervalMs,
+  idleIntervalMs,
+  isOutcomeCheckDue,
+  maxPeerWaitMs,
+  minIntervalMs,
+} from './hash-pacing.ts'
 import type { MachineParts } from './machine-parts.ts'
+import { DivergedError } from './on-divergence.ts'
 import type { Rollout } from './rollout.ts'
 import { type StateHash, StateHashes } from './state-hashes.ts'
+import { warnAboutState } from './state-warnings.ts'
+
+interface FinishedRound {
+  readonly hash: StateHash
+  readonly verdict: RoundVerdict
+  readonly endedMs: number
+}
 
 /**
- * This replica's state has diverged. Either it differs from the state of a majority, or the replica ran the same
- * commands again and reached a different state than the first time.
+ * Compares this replica's state with the states of its peers. A comparison has three steps:
+ *
+ * 1. A replica, usually the leader, appends a hash request to the log. `hash-pacing.ts` says how often.
+ * 2. Each replica hashes its state when it applies that entry, so all hashes describe the same point of the log.
+ * 3. Each replica runs a round: `HashExchange` collects the peers' hashes, and `DivergenceDetector` judges them. The
+ *    round is repeated until it is settled, or there is a newer hash.
+ *
+ * While a restarted replica replays its log, it also hashes the states whose hashes it saved before the restart. The
+ * detector then sees whether the replay has rewritten history.
  */
-export class DivergedError extends Error {
-  override readonly name = 'DivergedError'
-}
-
-/** Reads the option `onDivergence`. @throws BadRequestError */
-export function onlyWarnsOf(onDivergence: unknown = 'stop'): boolean {
-  if (onDivergence !== 'stop' && onDivergence !== 'warn')
-    throw new BadRequestError("onDivergence must be 'stop' or 'warn'")
-  return onDivergence === 'warn'
-}
-
-const intervalMs = 250
-/** Hashes take at most a fiftieth of the time. */
-const pauseFactor = 50
-/** While calls or a snapshot wait for a comparison. With a shorter pause, the peers would skip the request. */
-const urgentPauseFactor = 6
-/** Without commands, the state is hashed this many times less often. */
-const idleFactor = 10
-const outcomesIntervalMs = 1_000
-/** How long a peer that is behind gets to catch up, besides the time between hashes. */
-const catchUpMs = 2_000
-
-/** The limit that the manual states. Beyond it, commands may time out while the state is saved. */
-const maxStateMegabytes = 50
-const warningStateMegabytes = 40
-
-/** Decides when the state is hashed, and takes each hash to the peers and then to the detector. */
 export class HashRounds {
   readonly detector: DivergenceDetector
   readonly hashes: StateHashes
@@ -45,10 +38,10 @@ export class HashRounds {
   readonly #parts: MachineParts
   readonly #exchange: HashExchange
   #phase: 'catching up' | 'first comparison' | 'running' = 'catching up'
-  #judged: { hash: StateHash; readonly verdict: RoundVerdict; readonly atMs: number } | undefined
-  #outcomesAskedMs = 0
-  /** By the number of commands: the hashes that the detector needs of the replay. */
-  readonly #replayed = new Map<number, StateHash>()
+  #lastRound: FinishedRound | undefined
+  #lastOutcomeCheckMs = 0
+  /** The hashes of replayed states that the detector has not seen yet. The key is the number of commands run. */
+  readonly #replayHashes = new Map<number, StateHash>()
 
   constructor(parts: MachineParts, rollout: Rollout, onlyWarns: boolean) {
     this.#parts = parts
@@ -62,133 +55,60 @@ export class HashRounds {
       describe: (from, to) => machine.history.describe(from, to),
     })
     const { hashes, detector } = this
-    // The replay begins with this replica's snapshot.
+    // The replay begins with this replica's snapshot, so it cannot reach any earlier state.
     detector.forgetBefore(machine.commandsRun)
     const checkReplay = () => this.#checkReplay()
     this.#exchange = new HashExchange({ ...parts, hashes, detector, rollout, checkReplay })
   }
 
-  /** To be called before the state changes. */
+  /** Called before the machine leaves its current state. Hashes that state if there is a saved hash to check it against. */
   leaving(): void {
     const { commandsRun } = this.#parts.machine
-    if (this.detector.expects(commandsRun) && !this.#replayed.has(commandsRun))
-      this.#replayed.set(commandsRun, this.hashes.at(commandsRun) as StateHash)
+    if (this.detector.expects(commandsRun) && !this.#replayHashes.has(commandsRun))
+      this.#replayHashes.set(commandsRun, this.#currentHash())
   }
 
-  /** To be called for an entry that asks for a hash. */
+  /** Called when the replica applies a hash request. */
   hashRequested(): void {
+    // Calls wait for the first comparison, so its request must not be skipped.
     if (this.#phase === 'first comparison') this.hashes.take()
     else this.hashes.takeUnlessBusy()
   }
 
-  /** All replicas are given one state, by the command with this number. */
+  /** Called when `keepThisState()` has replaced the state of all replicas, as the command with this number. */
   replaced(commandsRun: number): void {
     this.detector.replaced(commandsRun)
-    if (this.#phase === 'running' && this.#judged) this.detector.endDispute()
+    // A replica that is starting may only be replaying that command, and still needs its first comparison.
+    if (this.#phase === 'running' && this.#lastRound) this.detector.endDispute()
   }
 
-  /** One step of the work. @throws DivergedError, and what a commit throws */
+  /**
+   * Requests a hash and runs a round, if either is due. The coordinator calls this at each tick.
+   * @throws DivergedError, or the error of a hash request that could not be committed
+   */
   async advance(): Promise<void> {
     const { node, requestHash } = this.#parts
     const { hashes } = this
     if (node.host.status.leader === undefined) return
-    if (this.#phase !== 'running') await this.#catchUp()
-    else if (await this.#isDue()) await requestHash('compare')
-    else if (hashes.pace.sinceMs > idleFactor * this.#pauseMs(pauseFactor))
+    if (this.#phase !== 'running') await this.#takeFirstHash()
+    else if (await this.#isComparisonDue()) await requestHash('compare')
+    else if (hashes.pace.sinceMs > idleIntervalMs(hashes.pace.costMs))
       await this.hasChangedByItself()
     const hash = hashes.latest as StateHash
     if (this.#needsRound(hash)) await this.#runRound(hash)
   }
 
-  async #catchUp(): Promise<void> {
-    const { requestHash } = this.#parts
-    // The first entry only brings this replica up to date. The hashes that it took on the way are too old.
-    await requestHash('compare')
-    this.#phase = 'first comparison'
-    const old = this.hashes.latest
-    await requestHash('compare')
-    this.#phase = 'running'
-    // The entry may have come in a snapshot.
-    if (this.hashes.latest === old && !this.hashes.current) this.hashes.take()
-  }
-
-  #pauseMs(factor: number): number {
-    return Math.max(intervalMs, factor * this.hashes.pace.costMs)
-  }
-
-  async #isDue(): Promise<boolean> {
-    const { machine, node } = this.#parts
-    const { latest, current, pace } = this.hashes
-    const mayAnswer = this.detector.objection === undefined
-    // Only an entry starts a snapshot, and a replica that has migrated while it was catching up still needs one.
-    if (current && !(machine.isLogOutdated && mayAnswer)) return false
-    const factor = mayAnswer && this.urgentWaiters === 0 ? pauseFactor : urgentPauseFactor
-    // The leader asks first. The others do so if it runs an earlier release.
-    const pauseMs = this.#pauseMs(factor) * (node.host.status.isLeader ? 1 : 2)
-    if (pace.sinceMs > pauseMs) return true
-    // A large state is seldom hashed, so a difference in the outcomes brings that forward.
-    if (
-      pauseMs < 2 * outcomesIntervalMs ||
-      performance.now() < this.#outcomesAskedMs + outcomesIntervalMs
-    )
-      return false
-    this.#outcomesAskedMs = performance.now()
-    const from = Math.max(latest?.commandsRun ?? 0, machine.history.start)
-    return await this.#exchange.outcomesDiffer({ from, to: machine.commandsRun })
-  }
-
-  #needsRound(hash: StateHash): boolean {
-    if (hash !== this.#judged?.hash) return true
-    const { verdict, atMs } = this.#judged
-    // A replica that has missed its comparison in an outage must not wait for the next command.
-    return verdict === 'waiting' || (verdict === 'open' && performance.now() > atMs + intervalMs)
-  }
-
-  async #runRound(hash: StateHash): Promise<void> {
-    const { detector } = this
-    const own = await hash.reader.result()
-    await this.#checkReplay()
-    const round = await this.#exchange.collect(hash, own)
-    const maxWaitMs = catchUpMs + 2 * pauseFactor * hash.reader.costMs
-    const atMs = performance.now()
-    const verdict = detector.judge(round, atMs, maxWaitMs)
-    this.#judged = { hash, verdict, atMs }
-    if (verdict === 'stop') throw new DivergedError(detector.objection)
-    this.#warnAbout(own)
-  }
-
-  #warnAbout({ notPlain, sizeBytes }: StateSummary): void {
-    const { report } = this.#parts
-    if (notPlain !== undefined) {
-      const message = `${notPlain}. Until a command removes it, the log grows, and replicas compare only the rest of the state`
-      report({ kind: 'machine', level: 'warning', message })
-    }
-    // The size is rounded, since a warning is only suppressed while its text stays the same.
-    const megabytes = 10 * Math.floor(sizeBytes / 10e6)
-    if (megabytes >= warningStateMegabytes) {
-      const message = `the machine's state has more than ${megabytes} MB, and its limit is ${maxStateMegabytes} MB. Commands wait while it is saved or hashed, and may time out: remove what is no longer needed, or move large data to the key-value store`
-      report({ kind: 'space', level: 'warning', message })
-    }
-  }
-
-  async #checkReplay(): Promise<void> {
-    this.leaving()
-    for (const [commandsRun, { reader }] of this.#replayed) {
-      this.detector.replayed(commandsRun, await reader.result())
-      this.#replayed.delete(commandsRun)
-    }
-  }
-
   /**
-   * Hashes the state again, if no command has run since the last time. The program may have kept a reference to it.
-   * @returns whether it has changed
+   * Checks whether the program has changed the state outside a command, through a reference that it kept, and warns if
+   * so. Such a change can be detected only if no command has run since the latest hash.
    */
   async hasChangedByItself(): Promise<boolean> {
     const before = this.hashes.current
     if (before === undefined) return false
     const after = this.hashes.take()
     if ((await before.reader.result()).hash === (await after.reader.result()).hash) {
-      if (this.#judged?.hash === before) this.#judged.hash = after
+      // The last verdict also holds for the new hash, which therefore needs no round of its own.
+      if (this.#lastRound?.hash === before) this.#lastRound = { ...this.#lastRound, hash: after }
       return false
     }
     this.#parts.report({
@@ -205,9 +125,79 @@ export class HashRounds {
     const { machine, file } = this.#parts
     const { commandsRun } = machine
     if (this.detector.isUndisputed && commandsRun > 0) {
-      const { reader } = this.hashes.at(commandsRun) as StateHash
+      const { reader } = this.#currentHash()
       this.detector.closing(commandsRun, await reader.result())
     }
     await file.close()
+  }
+
+  #currentHash(): StateHash {
+    return this.hashes.current ?? this.hashes.take()
+  }
+
+  async #takeFirstHash(): Promise<void> {
+    const { requestHash } = this.#parts
+    // The first request only waits until this replica has caught up. The hashes that it takes meanwhile are too old to
+    // compare, so a second request follows.
+    await requestHash('compare')
+    this.#phase = 'first comparison'
+    const outdated = this.hashes.latest
+    await requestHash('compare')
+    this.#phase = 'running'
+    // If a snapshot from the leader covered the second request, this replica has never applied it.
+    if (this.hashes.latest === outdated && !this.hashes.current) this.hashes.take()
+  }
+
+  async #isComparisonDue(): Promise<boolean> {
+    const { machine, node } = this.#parts
+    const { latest, current, pace } = this.hashes
+    const isServing = this.detector.objection === undefined
+    const hasNewState = current === undefined
+    // After a migration, a snapshot must replace the old version's log entries. A replica starts a snapshot only when it
+    // applies an entry while it is serving. If it migrated before it began to serve, a hash request provides that entry.
+    const needsEntryForSnapshot = machine.isLogOutdated && isServing
+    if (!(hasNewState || needsEntryForSnapshot)) return false
+
+    const urgency = isServing && this.urgentWaiters === 0 ? 'regular' : 'urgent'
+    const intervalMs = comparisonIntervalMs(pace.costMs, urgency, node.host.status.isLeader)
+    if (pace.sinceMs > intervalMs) return true
+
+    // A large state is seldom hashed. In between, replicas compare the outcomes of their commands, which is cheap. If
+    // those differ, the states are compared at once.
+    const nowMs = performance.now()
+    if (!isOutcomeCheckDue(nowMs - this.#lastOutcomeCheckMs, intervalMs)) return false
+    this.#lastOutcomeCheckMs = nowMs
+    const from = Math.max(latest?.commandsRun ?? 0, machine.history.start)
+    return await this.#exchange.outcomesDiffer({ from, to: machine.commandsRun })
+  }
+
+  #needsRound(hash: StateHash): boolean {
+    if (hash !== this.#lastRound?.hash) return true
+    const { verdict, endedMs } = this.#lastRound
+    if (verdict === 'waiting') return true
+    // An outage can leave a round without a majority. The round is repeated, since an idle cluster brings no new hash.
+    return verdict === 'open' && performance.now() > endedMs + minIntervalMs
+  }
+
+  async #runRound(hash: StateHash): Promise<void> {
+    const { detector } = this
+    const summary = await hash.reader.result()
+    await this.#checkReplay()
+    const round = await this.#exchange.collect(hash, summary)
+    const endedMs = performance.now()
+    const verdict = detector.judge(round, endedMs, maxPeerWaitMs(hash.reader.costMs))
+    this.#lastRound = { hash, verdict, endedMs }
+    if (verdict === 'stop') throw new DivergedError(detector.objection)
+    warnAboutState(summary, this.#parts.report)
+  }
+
+  /** Gives the detector the hashes of the replay so far. */
+  async #checkReplay(): Promise<void> {
+    // The replay may have ended in a state that has a saved hash.
+    this.leaving()
+    for (const [commandsRun, { reader }] of this.#replayHashes) {
+      this.detector.replayed(commandsRun, await reader.result())
+      this.#replayHashes.delete(commandsRun)
+    }
   }
 }

@@ -6,7 +6,7 @@ import { pollOptions } from '../../testing/library-clients.ts'
 import { prepareReplicas } from '../../testing/prepare-replicas.ts'
 import { quickRaft } from '../../testing/start-cluster.ts'
 import { recoverReplica } from '../recover-replica.ts'
-import { DivergedError } from './hash-rounds.ts'
+import { DivergedError } from './on-divergence.ts'
 
 type List = { items: unknown[] }
 const listWith = (itemOf: (given: number) => unknown) => ({

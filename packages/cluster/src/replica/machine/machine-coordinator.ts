@@ -19,8 +19,9 @@ import {
   resultOf,
   unpack,
 } from './formats.ts'
-import { DivergedError, HashRounds } from './hash-rounds.ts'
+import { HashRounds } from './hash-rounds.ts'
 import { MachineFile } from './machine-file.ts'
+import { DivergedError } from './on-divergence.ts'
 import { Rollout } from './rollout.ts'
 import { largeResultBytes, type MachineObserver, type RunningMachine } from './running-machine.ts'
 import { StateSender } from './state-sender.ts'

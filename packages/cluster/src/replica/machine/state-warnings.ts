@@ -1,0 +1,20 @@
+import type { Report } from '../events.ts'
+import type { StateSummary } from '../values/hash.ts'
+
+/** The limit that the manual states. Beyond it, commands may time out while the state is saved. */
+const maxStateMegabytes = 50
+const warningStateMegabytes = 40
+
+/** Warns if the state is not plain data, or is close to its size limit. */
+export function warnAboutState({ notPlain, sizeBytes }: StateSummary, report: Report): void {
+  if (notPlain !== undefined) {
+    const message = `${notPlain}. Until a command removes it, the log grows, and replicas compare only the rest of the state`
+    report({ kind: 'machine', level: 'warning', message })
+  }
+  // The size is rounded down to 10 MB, because a repeated warning is suppressed only if its text is the same.
+  const megabytes = 10 * Math.floor(sizeBytes / 10e6)
+  if (megabytes >= warningStateMegabytes) {
+    const message = `the machine's state has more than ${megabytes} MB, and its limit is ${maxStateMegabytes} MB. Commands wait while it is saved or hashed, and may time out: remove what is no longer needed, or move large data to the key-value store`
+    report({ kind: 'space', level: 'warning', message })
+  }
+}
