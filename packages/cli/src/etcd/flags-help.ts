@@ -23,7 +23,7 @@ function groupsOf(kind: Support['kind']): string {
   for (const [flag, support] of etcdFlags) {
     if (support.kind !== kind) continue
     const note = noteOf(support)
-    groups.set(note, [...(groups.get(note) ?? []), `--${flag}`])
+    groups.set(note, [...(groups.get(note) ?? []), labelOf(flag, support)])
   }
   return [...groups]
     .flatMap(([note, flags]) => [...indented('  ', flags.join(' ')), ...indented('      ', note)])
@@ -33,8 +33,13 @@ function groupsOf(kind: Support['kind']): string {
 function noteOf(support: Support): string {
   if (support.kind === 'honoured') return ''
   if (support.kind === 'ignored') return support.reason
-  const accepted = support.accepted.find(Boolean)
-  return accepted ? `only the value ${accepted} is accepted: ${support.remedy}` : support.remedy
+  return support.remedy
+}
+
+/** A refused flag may have one value that asks for what Quorate does anyway. */
+function labelOf(flag: string, support: Support): string {
+  const accepted = support.kind === 'refused' && support.accepted.find(Boolean)
+  return accepted ? `--${flag} (unless set to ${accepted})` : `--${flag}`
 }
 
 function indented(indent: string, text: string): string[] {
