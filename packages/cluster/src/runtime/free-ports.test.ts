@@ -35,7 +35,8 @@ test('another process avoids the ports of this one, although nothing listens on 
       console.log(JSON.stringify({ ports, message }))
     }`
   const options = { timeout: 60_000 }
-  const { stdout } = await promisify(execFile)(process.execPath, ['--eval', program], options)
+  const words = ['--conditions=quorate-source', '--eval', program]
+  const { stdout } = await promisify(execFile)(process.execPath, words, options)
   expect(JSON.parse(stdout)).toEqual({
     ports: expect.not.arrayContaining([taken]),
     message: expect.stringContaining('the ports 10000 to 31999 of 127.0.0.1 are taken'),

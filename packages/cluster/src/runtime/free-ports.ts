@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
+import { addAll } from '@quorate/core/base/long-lists'
 
 // A port looks free until its node has started, and again while the node is stopped. To keep other processes, such as
 // parallel tests, from choosing it then, each process takes its ports from blocks that it has locked. The lock is a
@@ -29,7 +30,7 @@ export async function freePorts(
   const ports: number[] = []
   while (ports.length < count) {
     const port = untriedPorts.shift()
-    if (port === undefined) untriedPorts.push(...(await lockNextBlock(reserved)))
+    if (port === undefined) addAll(untriedPorts, await lockNextBlock(reserved))
     else if (!reserved.includes(port) && !ports.includes(port) && (await isFreePort(port)))
       ports.push(port)
   }
