@@ -1,24 +1,23 @@
 // The short form of `npm run replica-search`: see "The search of embedded replicas" in CONTRIBUTING.md.
 import type { TestResult } from '@quorate/engines'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
-import { bundleSystem } from './testing/bundle-system.ts'
+import { bundleSystem, type SystemVariant } from './testing/bundle-system.ts'
+import type { Case } from './testing/facts.ts'
 import {
   type PlantedBug,
   replayForgetsLaterHashes,
   restoredDirectoryIgnoresPeers,
 } from './testing/planted-bugs.ts'
+import type { Request } from './testing/requests.ts'
+import { writeScenarioPlan } from './testing/scenario-plan.ts'
 import { searchFlags } from './testing/search-flags.ts'
 
-async function search(flags: string, bug?: PlantedBug): Promise<TestResult> {
+async function testSystem(flags: readonly string[], variant?: SystemVariant): Promise<TestResult> {
   const folder = temporaryFolder()
-  const words = [...searchFlags, ...`${flags} --threads 1 --no-shrink --json`.split(' ')]
-  const { stdout, stderr } = await quorateIn(
-    folder,
-    'test',
-    await bundleSystem(folder, bug),
-    ...words,
-  )
+  const system = await bundleSystem(folder, variant)
+  const words = ['test', system, ...flags, '--no-shrink', '--json']
+  const { stdout, stderr } = await quorateIn(folder, ...words)
   expect(stdout, stderr).not.toBe('')
   return JSON.parse(stdout)
 }
@@ -27,7 +26,8 @@ const namesWith = (verdict: string, { properties }: TestResult) =>
   properties.filter((one) => one.verdict === verdict).map(({ name }) => name)
 
 test('replicas keep their promises through upgrades, restores and a diverging release', async () => {
-  const result = await search('--seed 31 --test-count 3 --time-limit 12')
+  const flags = ['--seed=31', '--test-count=3', '--time-limit=12', '--threads=1']
+  const result = await testSystem([...searchFlags, ...flags])
   expect(namesWith('violated', result)).toEqual([])
   expect(namesWith('held', result)).toEqual(
     expect.arrayContaining([
@@ -42,33 +42,66 @@ test('replicas keep their promises through upgrades, restores and a diverging re
   )
 })
 
-// Any change to the replicas can change a seed's timing, so a bug has more seeds than the first, which is enough today.
-test.for([
+/** Requests of the kinds that the search draws, in an order that triggers a bug with any seed. */
+interface Scenario {
+  readonly name: string
+  readonly bug: PlantedBug
+  readonly requests: readonly Request[]
+  /** The property that the bug violates. */
+  readonly property: string
+  /** What happens instead without the bug. */
+  readonly safeguard: Case
+}
+
+const scenarios: Scenario[] = [
   {
-    name: 'a restored directory that ignores its peers',
+    name: 'a restore beside a running cluster',
     bug: restoredDirectoryIgnoresPeers,
-    seeds: [178, 351, 136],
-    // Which of these fails first depends on the replica that is asked next.
-    property: /^(the replicas keep one ledger|no acknowledged payment is lost)$/,
+    requests: [
+      { type: 'operate', action: { kind: 'restore', way: 'beside the running cluster', host: 0 } },
+      { type: 'pay', host: 1, id: 1 },
+      { type: 'read', host: 0 },
+    ],
+    property: 'no acknowledged payment is lost',
+    safeguard: 'a restored directory is refused',
   },
   {
-    name: 'a replay that forgets the saved hashes',
+    name: 'a changed command after keepThisState',
     bug: replayForgetsLaterHashes,
-    seeds: [66, 722],
-    property: /^acknowledged history is not rewritten$/,
+    requests: [
+      { type: 'operate', action: { kind: 'keep state', host: 0 } },
+      { type: 'pay', host: 0, id: 1 },
+      { type: 'operate', action: { kind: 'change command', host: 0 } },
+    ],
+    property: 'acknowledged history is not rewritten',
+    safeguard: 'a command that was changed in place is refused',
   },
-])('the search finds $name', async ({ bug, seeds, property }) => {
-  let violated: string[] = []
-  for (const seed of seeds) {
-    violated = namesWith('violated', await search(`--seed ${seed} --test-count 1`, bug))
-    if (violated.length > 0) break
-  }
-  expect(violated).toEqual([expect.stringMatching(property)])
+]
+
+describe.for(scenarios)('$name', ({ bug, requests, property, safeguard }) => {
+  // No snapshot is due within a scenario, so a restart replays the whole log.
+  const runWith = (planted: PlantedBug) =>
+    testSystem(['--plan', writeScenarioPlan(requests), '--test-count=1'], {
+      bug: planted,
+      snapshotEntriesChoices: [1_000],
+    })
+
+  test(`violates '${property}' with the bug`, async () => {
+    expect(namesWith('violated', await runWith(bug))).toEqual([property])
+  })
+
+  test('violates nothing without the bug', async () => {
+    const result = await runWith([])
+    expect(namesWith('violated', result)).toEqual([])
+    expect(namesWith('held', result)).toEqual(
+      expect.arrayContaining([property, `sometimes: ${safeguard}`]),
+    )
+  })
 })
 
 test('a planted bug that no longer fits the sources is refused', async () => {
   const bug = [{ file: 'replica/replica.ts', right: 'no such code', wrong: '' }]
-  await expect(bundleSystem(temporaryFolder(), bug)).rejects.toThrow(
+  await expect(bundleSystem(temporaryFolder(), { bug })).rejects.toThrow(
     'replica/replica.ts does not have "no such code" exactly once',
   )
 })

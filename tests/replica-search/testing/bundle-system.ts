@@ -5,13 +5,24 @@ import type { PlantedBug } from './planted-bugs.ts'
 
 const clusterSources = join(import.meta.dirname, '../../../packages/cluster/src')
 
+/** With the smallest, snapshots are sent all the time. With the largest, a restart replays the whole log. */
+const defaultSnapshotEntriesChoices = [10, 40, 200, 1_000]
+
+export interface SystemVariant {
+  readonly bug?: PlantedBug
+  readonly snapshotEntriesChoices?: readonly number[]
+}
+
 /**
  * Bundles the system with the product. A host then starts in a small part of the time that loading the sources takes.
  * The bundle is CommonJS, so that all hosts on the fast path share its compiled code.
  * @returns the system's file
  * @throws Error if the bug no longer fits the product's source
  */
-export async function bundleSystem(folder: string, bug: PlantedBug = []): Promise<string> {
+export async function bundleSystem(
+  folder: string,
+  { bug = [], snapshotEntriesChoices = defaultSnapshotEntriesChoices }: SystemVariant = {},
+): Promise<string> {
   const unplanted = new Set(bug)
   const transform = (code: string, path: string) => {
     const change = bug.find(({ file }) => path === join(clusterSources, file))
@@ -40,6 +51,9 @@ export async function bundleSystem(folder: string, bug: PlantedBug = []): Promis
       `${file} does not have "${right}" exactly once: adapt planted-bugs.ts to the code that is there now`,
     )
   const file = join(folder, 'replicas.system.mjs')
-  writeFileSync(file, "export { default } from './bundle.cjs'\n")
+  writeFileSync(
+    file,
+    `import { replicasSystem } from './bundle.cjs'\nexport default replicasSystem([${snapshotEntriesChoices.join()}])\n`,
+  )
   return file
 }

@@ -1,4 +1,4 @@
-// Bugs that release 0.5.0 had. They are put back into a bundle, to show that the search finds them.
+// Bugs that release 0.5.0 had. They are put back into a bundle, to show that the search's checks catch them.
 
 /** Replacements in the product's sources, at most one per file. Each `right` must occur exactly once in its file. */
 export type PlantedBug = readonly {

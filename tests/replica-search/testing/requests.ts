@@ -3,7 +3,7 @@ import { allHosts } from './hosts.ts'
 import type { Action } from './operator.ts'
 import { restoreWays } from './restores.ts'
 
-type Request =
+export type Request =
   | { readonly type: 'pay'; readonly host: number; readonly id: number }
   | { readonly type: 'read'; readonly host: number }
   | { readonly type: 'operate'; readonly action: Action }
