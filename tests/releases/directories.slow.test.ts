@@ -8,7 +8,7 @@ import {
   type Client,
   type ConnectOptions,
   connect,
-  createReplica,
+  currentCommand,
   type Entry,
   freePorts,
   Supervisor,
@@ -20,6 +20,7 @@ import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { bundled, quorate, start } from '../../packages/cli/src/testing/command.ts'
 import { EtcdMembers } from '../../packages/cli/src/testing/etcd-members.ts'
+import { openReplica } from './testing/open-replica.ts'
 import { copyOf, released } from './testing/released-files.ts'
 
 /** What each directory held when it was written. All releases were given the same requests. */
@@ -241,20 +242,24 @@ test.for(released('replica'))('%s has the state of its machine', async (file) =>
     current.count += amount
     return current.count
   }
-  const replica = await createReplica({
-    machine: { state: structuredClone(state), commands: { add } },
-    members: (await freePorts(1)).map(at),
-    self: 0,
-    directory: copyOf(file),
-    parameters: { snapshotEntries: 20 },
-    timeoutMs,
-  })
-  onTestFinished(() => replica.close())
-  await replica.ready()
+  const machine = { state: structuredClone(state), commands: { add } }
+  const replica = await openReplica(copyOf(file), machine)
   for (let amount = 1; amount <= 47; amount += 1) add(state, amount, `name ${amount % 5} é`)
   expect(await replica.read((current) => current)).toEqual(state)
   expect(await replica.entry('key')).toMatchObject({ value: 'value', modRevision: 2 })
   expect(await replica.run.add(1, 'later')).toBe(state.count + 1)
+})
+
+test.for(released('timed-replica'))('%s replays its times and random numbers', async (file) => {
+  const { draws, next } = JSON.parse(readFileSync(copyOf(`${file}.expected.json`), 'utf8'))
+  const state = { draws: [] as [timeMs: number, ticket: number][] }
+  const draw = (current: typeof state) => {
+    const { timeMs, random } = currentCommand()
+    return current.draws.push([timeMs, random.below(1_000_000)])
+  }
+  const replica = await openReplica(copyOf(file), { state, commands: { draw } })
+  expect(await replica.read((current) => current.draws)).toEqual(draws)
+  expect(await replica.run.draw()).toBe(next)
 })
 
 test.for(released('bitcoin'))('%s has its chain, and its wallet can spend', async (file) => {

@@ -76,3 +76,20 @@ test.for(released('plan.json'))('%s still loses its message', async (file) => {
   expect({ exitCode, stderr: withoutProgress(stderr) }).toEqual({ exitCode: 1, stderr: '' })
   expect(JSON.parse(stdout)).toMatchObject({ details: { lost: 1 } })
 })
+
+test.for(released('programs/{asert,broadcast,lease-lock,register}.ts'))(
+  '%s still runs without a violation',
+  async (file) => {
+    const { exitCode, stdout, stderr } = await quorate('run', copyOf(file))
+    expect(exitCode, stdout + stderr).toBe(0)
+  },
+)
+
+test.for(released('programs/plan.json'))('%s still shows its stale read', async (file) => {
+  const words = ['test', 'register.system.ts', '--plan', 'plan.json', '--no-shrink', '--json']
+  const { exitCode, stdout, stderr } = await quorateIn(copyOf(dirname(file)), ...words)
+  expect(exitCode, stderr).toBe(1)
+  expect(JSON.parse(stdout).properties).toContainEqual(
+    expect.objectContaining({ name: expect.stringMatching(/lineariz/), verdict: 'violated' }),
+  )
+})

@@ -1,5 +1,6 @@
-import { createReplica, freePorts, restoreReplica } from '@quorate/cluster'
-import { expect, onTestFinished, test } from 'vitest'
+import { restoreReplica } from '@quorate/cluster'
+import { expect, test } from 'vitest'
+import { openReplica } from './testing/open-replica.ts'
 import { copyOf, released } from './testing/released-files.ts'
 
 interface FirstState {
@@ -43,16 +44,7 @@ function expectedState(): SecondState {
 }
 
 async function expectStateIn(directory: string): Promise<void> {
-  const replica = await createReplica({
-    machine,
-    members: (await freePorts(1)).map((port) => `127.0.0.1:${port}`),
-    self: 0,
-    directory,
-    parameters: { snapshotEntries: 20 },
-    timeoutMs: 90_000,
-  })
-  onTestFinished(() => replica.close())
-  await replica.ready()
+  const replica = await openReplica(directory, machine)
   const expected = expectedState()
   expect(await replica.read((state) => state)).toStrictEqual(expected)
   expect(await replica.get('key')).toBe('value')

@@ -10,14 +10,17 @@ import { bundled, temporaryFolder } from '../../packages/cli/src/testing/command
 import { ReplicaProcess } from './testing/replica-process.ts'
 import type { OpenOptions } from './testing/replica-program.ts'
 
-/** The commit of version 0.5.0, the first whose replicas compare their states. */
-const earlierCommit = 'ed16890f'
+/** Replicas have compared their states since 0.5.0. They have done so with other messages since 0.6.0. */
+const releases = [
+  { name: '0.5.0', commit: 'ed16890f' },
+  { name: '0.6.0', commit: '25d17db6' },
+]
 
 const eventually = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 60_000 })
 
 /** Bundling the sources once is much quicker than loading them in each process. */
-async function bundleEarlierRelease(folder: string): Promise<URL> {
-  extractRelease(earlierCommit, folder)
+async function bundleEarlierRelease(commit: string, folder: string): Promise<URL> {
+  extractRelease(commit, folder)
   const file = join(folder, 'cluster.mjs')
   await build({
     input: join(folder, 'packages/cluster/src/index.ts'),
@@ -55,14 +58,14 @@ async function startCluster(processes: readonly ReplicaProcess[]) {
   return { at, restart, expectAgreement }
 }
 
-describe.runIf(hasCommit(earlierCommit))(
-  `replicas of ${earlierCommit} and of this version (needs the git history)`,
-  () => {
+describe.runIf(releases.every(({ commit }) => hasCommit(commit))).for(releases)(
+  'replicas of $name and of this version (needs the git history)',
+  ({ commit }) => {
     let processes: { readonly [Release in 'earlier' | 'current']: ReplicaProcess[] }
 
     beforeAll(async () => {
       const folder = mkdtempSync(join(tmpdir(), 'quorate-release-'))
-      const earlier = await bundleEarlierRelease(folder)
+      const earlier = await bundleEarlierRelease(commit, folder)
       const twoOf = (release: URL) => [new ReplicaProcess(release), new ReplicaProcess(release)]
       processes = { earlier: twoOf(earlier), current: twoOf(bundled('cluster.js')) }
       return async () => {

@@ -1,4 +1,6 @@
 import { testMixedVersions, testRollingUpgrade } from './testing/upgrade-tests.ts'
 
 testRollingUpgrade('multi-paxos')
-testMixedVersions('multi-paxos')
+testMixedVersions('multi-paxos', 'oldest')
+testMixedVersions('multi-paxos', 'newest')
+testMixedVersions('raft', 'newest')

@@ -1,4 +1,4 @@
 import { testMixedVersions, testRollingUpgrade } from './testing/upgrade-tests.ts'
 
 testRollingUpgrade('raft')
-testMixedVersions('raft')
+testMixedVersions('raft', 'oldest')

@@ -13,8 +13,8 @@ import { Supervisor } from '../supervisor.ts'
 
 /** The commit of version 0.2.0. */
 const firstRelease = '3da3959'
-/** A later release, which has the same cluster version as this one. */
-const previousRelease = '74732a22'
+/** The commits of the oldest and the newest release that have the same cluster version as this one. */
+const laterReleases = { oldest: '74732a22', newest: '25d17db6' }
 
 /** Writes a node program that runs a release if its last word is `old`, and this version otherwise. */
 function programOfBothVersions(release: string): URL {
@@ -111,16 +111,17 @@ export function testRollingUpgrade(protocol: string): void {
   )
 }
 
-export function testMixedVersions(protocol: string): void {
-  test.runIf(hasCommit(previousRelease))(
-    `a cluster of ${protocol} with nodes of ${previousRelease} applies each write once, whichever version leads (needs the git history)`,
+export function testMixedVersions(protocol: string, release: keyof typeof laterReleases): void {
+  const commit = laterReleases[release]
+  test.runIf(hasCommit(commit))(
+    `a cluster of ${protocol} with nodes of ${commit} applies each write once, whichever version leads (needs the git history)`,
     async () => {
       const versions = ['old', 'old', 'old']
       const cluster = await Supervisor.start({
         protocol,
         nodes: 3,
         parameters: snapshotsEvery(100, protocol),
-        program: programOfBothVersions(previousRelease),
+        program: programOfBothVersions(commit),
         flags: (node) => [versions[node] as string],
       })
       const client = cluster.connect({ timeoutMs: 60_000 })
