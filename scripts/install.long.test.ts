@@ -1,9 +1,12 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { test } from 'vitest'
+import { describe, test } from 'vitest'
 import { installAndUse } from './testing/install-and-use.ts'
-import { root } from './testing/project.ts'
+import { packBeforeAll } from './testing/pack.ts'
+import { projectWith, root } from './testing/project.ts'
+import { runStarters } from './testing/starters.ts'
+import { expectVersion, hasVersions, nodeOf, npm12Folder } from './testing/versions.ts'
 
 test.skipIf(!existsSync(join(root, '.git')))(
   'the latest commit installs by its git URL, runs and is a library with types (needs a clone)',
@@ -12,3 +15,30 @@ test.skipIf(!existsSync(join(root, '.git')))(
     await installAndUse(wanted, { node: process.execPath })
   },
 )
+
+describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 12)', () => {
+  const packed = packBeforeAll()
+
+  test.for(['20.19', '22.16'])(
+    'the starters run in a new project with Node.js %s',
+    async (version) => {
+      const project = await projectWith([packed()], { node: nodeOf(version) })
+      await expectVersion(project, 'node', version)
+      await runStarters(project)
+    },
+  )
+
+  test('the starters run in a new project with Node.js 26 and npm 12', async () => {
+    const project = await projectWith([packed()], {
+      node: process.execPath,
+      npmFolder: npm12Folder,
+    })
+    await expectVersion(project, 'node', '26')
+    await expectVersion(project, 'npm', '12')
+    await runStarters(project)
+  })
+
+  test('the package is a command and a library on the oldest Node.js', async () => {
+    await installAndUse([packed()], { node: nodeOf('20.19') })
+  })
+})

@@ -1,66 +1,46 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { entryPointsOf } from './entry-points.js'
-import { installAndUse, run } from './testing/install-and-use.ts'
-import { projectWith, root, type Toolchain } from './testing/project.ts'
+import { installAndUse } from './testing/install-and-use.ts'
+import { packBeforeAll } from './testing/pack.ts'
+import { projectWith, root } from './testing/project.ts'
 import { runStarters } from './testing/starters.ts'
+import { expectVersion, hasVersions, nodeOf } from './testing/versions.ts'
 import { hasWindowsNode, useUnderWine } from './testing/wine.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'quorate-packed-'))
-let packed = ''
+const packed = packBeforeAll()
 
-beforeAll(async () => {
-  const { stdout } = await run('npm', ['pack', '--silent', '--pack-destination', folder], {
-    cwd: root,
-  })
-  packed = join(folder, stdout.trim())
-  // Packing builds everything, which can take three minutes beside other tests.
-}, 600_000)
-
-afterAll(() => rmSync(folder, { recursive: true, force: true }))
-
-/** `.ci/run` installs these. */
-const versions = join(root, 'node_modules/.cache/versions')
-const nodeOf = (version: string) => join(versions, `node-${version}/node`)
-
-describe.runIf(existsSync(versions))(
+// `install.long.test.ts` has the other versions.
+describe.runIf(hasVersions)(
   'on other versions (needs Node.js 20 to 24 and npm 12)',
+  { timeout: 600_000 },
   () => {
-    test.for<[string, Toolchain]>([
-      ['Node.js 20.19', { node: nodeOf('20.19') }],
-      ['Node.js 22.16', { node: nodeOf('22.16') }],
-      ['Node.js 24', { node: nodeOf('24') }],
-      [
-        'Node.js 26 and npm 12',
-        { node: process.execPath, npmFolder: join(versions, 'node_modules/.bin') },
-      ],
-    ])(
-      'the starters run in a new project with %s',
-      { timeout: 600_000 },
-      async ([name, toolchain]) => {
-        const project = await projectWith([packed], toolchain)
-        const versionOf = async (program: string) =>
-          (await project.run(program, ['--version'])).stdout
-        const [node, npm = ''] = name.match(/\d[\d.]*/g) ?? []
-        expect(await versionOf('node')).toMatch(new RegExp(`^v${node}\\.`))
-        expect(await versionOf('npm')).toMatch(new RegExp(`^${npm}`))
-        await runStarters(project)
-      },
-    )
+    test('the starters run in a new project with Node.js 24', async () => {
+      const project = await projectWith([packed()], { node: nodeOf('24') })
+      await expectVersion(project, 'node', '24')
+      await runStarters(project)
+    })
 
-    test('the package is a command and a library on the oldest Node.js', {
-      timeout: 600_000,
-    }, async () => {
-      await installAndUse([packed], { node: nodeOf('20.19') })
+    test('the package is a command and a library on Node.js 24', async () => {
+      await installAndUse([packed()], { node: nodeOf('24') })
+    })
+
+    test('a new protocol is checked on the oldest Node.js', async () => {
+      const project = await projectWith([packed()], { node: nodeOf('20.19') })
+      await expectVersion(project, 'node', '20.19')
+      await project.run('quorate', ['new', 'my-protocol'])
+      expect(await project.run('quorate', ['check', './my-protocol.ts'])).toMatchObject({
+        exitCode: 1,
+        stdout: expect.stringMatching(/agreement/i),
+      })
     })
   },
 )
 
 test.for(['README.md', 'docs/install.md'])('%s installs the file that npm packs', (page) => {
   const named = readFileSync(join(root, page), 'utf8').match(/quorate-[\d.]+tgz/g)
-  expect(new Set(named)).toEqual(new Set([basename(packed)]))
+  expect(new Set(named)).toEqual(new Set([basename(packed())]))
 })
 
 test('the packed manifest has no script that a package manager would run or warn of', () => {
@@ -74,7 +54,7 @@ test.runIf(hasWindowsNode)(
   'it runs on Node.js for Windows (needs Wine and node.exe)',
   { timeout: 600_000 },
   async () => {
-    expect(await useUnderWine(packed)).toEqual([
+    expect(await useUnderWine(packed())).toEqual([
       'ok run',
       'ok compare',
       'ok check',
