@@ -1,11 +1,74 @@
 import { join } from 'node:path'
-import { defineConfig } from 'vitest/config'
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
 import type { ProjectConfig } from 'vitest/node'
-import { bookProject, minuteMs, nodeProject, slowOptions } from './vitest.projects.ts'
-import { LongRunningFirst } from './vitest.sequencer.ts'
+import { LongRunningFirst } from './tests/setup/sequencer.ts'
 
 // Tests start hundreds of processes. With this, Node.js compiles each module only once.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, 'node_modules/.cache/node')
+
+/** Packages import each other's TypeScript sources; see CONTRIBUTING.md, "No build step". */
+const conditions = ['quorate-source']
+
+const minuteMs = 60_000
+const folders = '{packages/*/{src,bin},bench,scripts,lint,tests}'
+/** Their tests import the book's figures, whose JSX and style sheets only Vite can load. */
+const bookFolders = 'packages/lab/src/book/{chapters,landing}'
+
+/**
+ * Many slow tests wait for timeouts and other processes, so it takes four workers to keep two cores busy.
+ * Vitest needs a separate group for another number of workers.
+ */
+const slowOptions: ProjectConfig = { maxWorkers: 4, sequence: { groupOrder: 1 } }
+
+const defaults: ProjectConfig = {
+  setupFiles: ['tests/setup/each-file.ts'],
+  // A guard against what never ends; a busy machine may take ten times as long as a quiet one.
+  testTimeout: 3 * minuteMs,
+  hookTimeout: 3 * minuteMs,
+  pool: 'forks',
+  // Also for the threads and processes that tests start with `process.execArgv`.
+  execArgv: conditions.map((condition) => `--conditions=${condition}`),
+  maxWorkers: 2,
+}
+
+/** A project whose tests Node.js loads itself, as it does for users. */
+function nodeProject(
+  name: string,
+  files: string,
+  options: ProjectConfig,
+): TestProjectInlineConfiguration {
+  return {
+    extends: false,
+    test: {
+      ...defaults,
+      include: [`${folders}/**/${files}`],
+      ...options,
+      name,
+      exclude: ['**/node_modules/**', `${bookFolders}/**`, ...(options.exclude ?? [])],
+      experimental: { viteModuleRunner: false, nodeLoader: false },
+    },
+  }
+}
+
+/** A project for the tests of the book. */
+function bookProject(
+  name: string,
+  files: string,
+  options: ProjectConfig,
+): TestProjectInlineConfiguration {
+  return {
+    extends: false,
+    ssr: { resolve: { conditions } },
+    test: {
+      ...defaults,
+      ...options,
+      name,
+      include: [`${bookFolders}/**/${files}`],
+      exclude: ['**/node_modules/**', ...(options.exclude ?? [])],
+      server: { deps: { external: [/packages.core/] } },
+    },
+  }
+}
 
 function tier(name: string, files: string, options: ProjectConfig) {
   return [nodeProject(name, files, options), bookProject(`${name}-book`, files, options)]
@@ -14,13 +77,18 @@ function tier(name: string, files: string, options: ProjectConfig) {
 /** A file's name says which tier it is in: see "Tests" in CONTRIBUTING.md. */
 export default defineConfig({
   test: {
-    globalSetup: ['vitest.bundle.ts', 'vitest.run-folder.ts'],
+    globalSetup: ['tests/setup/bundle.ts', 'tests/setup/run-folder.ts'],
     sequence: { sequencer: LongRunningFirst },
     projects: [
       // These files share their processes, since loading the sources takes longer than most of them.
       ...tier('quick', '*.test.ts', { exclude: ['**/*.{slow,long}.test.ts'], isolate: false }),
-      './vitest.slow.config.ts',
-      bookProject('slow-book', '*.slow.test.ts', slowOptions),
+      ...tier('slow', '*.slow.test.ts', { ...slowOptions, exclude: ['packages/core/**'] }),
+      // The core has no I/O, so its tests leave no sockets or timers behind. Sharing processes saves a second per file.
+      nodeProject('slow-core', '*.slow.test.ts', {
+        ...slowOptions,
+        include: ['packages/core/src/**/*.slow.test.ts'],
+        isolate: false,
+      }),
       ...tier('long', '*.long.test.ts', {
         testTimeout: 20 * minuteMs,
         sequence: { groupOrder: 2 },

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 
 export { temporaryFolder } from '@quorate/engines/testing/temporary-folder'
 
-/** The bundled entry point, as installed. It starts twice as fast as the sources: see `vitest.bundle.ts`. */
+/** The bundled entry point, as installed. It starts twice as fast as the sources: see `tests/setup/bundle.ts`. */
 export const launcher = fileURLToPath(new URL('../../bundle-under-test/main.js', import.meta.url))
 
 /** A file of that bundle, such as `cluster.js`. */

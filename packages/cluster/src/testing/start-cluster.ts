@@ -7,7 +7,7 @@ export const quickRaft = { electionTimeoutMs: 150, electionSpreadMs: 150, heartb
 /** Timeouts with which a leader stays leader even if the machine stalls for a second. */
 export const steadyRaft = { electionTimeoutMs: 1_500, electionSpreadMs: 500, heartbeatMs: 50 }
 
-/** A node starts four times as fast from the bundle as from the sources: see `vitest.bundle.ts`. */
+/** A node starts four times as fast from the bundle as from the sources: see `tests/setup/bundle.ts`. */
 const program = new URL('../../../cli/bundle-under-test/node-process.js', import.meta.url)
 
 /** Starts a cluster that ends with the test. If the test fails, it prints the logs of the nodes. */

@@ -51,7 +51,7 @@ async function builtSite(parent: string): Promise<string> {
   return site
 }
 
-/** Builds the site, and serves it on this machine. The files of one test run share a build: see `vitest.run-folder.ts`. */
+/** Builds the site, and serves it on this machine. The files of one test run share a build: see `tests/setup/run-folder.ts`. */
 export async function buildAndServe(): Promise<BuiltPage> {
   const runFolder = process.env.QUORATE_TEST_RUN_FOLDER
   const parent = runFolder ?? mkdtempSync(join(tmpdir(), 'quorate-lab-'))

@@ -10,7 +10,7 @@ export default function setup(): void {
     !filters.every((filter) => /^packages.(core|engines|lab|bitcoin)/.test(filter))
   if (!isNeeded) return
   const { status } = spawnSync(process.execPath, ['scripts/bundle.js', '--tests'], {
-    cwd: import.meta.dirname,
+    cwd: new URL('../..', import.meta.url),
     stdio: 'inherit',
   })
   if (status !== 0) throw new Error('the command could not be bundled for its tests')
