@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { WriteAheadLog } from '@quorate/cluster'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
+import { WriteAheadLog } from '@quorate/cluster/storage/write-ahead-log'
 import { decode, encode, type LogPosition } from '@quorate/core/model'
 import { NakamotoRecord } from '@quorate/core/protocols/nakamoto'
 import type { RecordLog } from '../node/machine-host.ts'

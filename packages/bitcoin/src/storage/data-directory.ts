@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { DirectoryLock } from '@quorate/cluster'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
+import { DirectoryLock } from '@quorate/cluster/storage/directory-lock'
 import { ChainLog, type ChainLogOptions } from './chain-log.ts'
 
 /** Clients of Bitcoin Core look for the cookie file in a folder with the name of the chain. */

@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
-import { type ComparisonOptions, compare } from '@quorate/engines'
+import { compare } from '@quorate/engines/comparison/compare'
+import type { ComparisonOptions } from '@quorate/engines/comparison/comparison-options'
 import { comparisonPage } from '@quorate/engines/comparison/comparison-page'
 import { expect, test } from 'vitest'
 import { briefText } from './comparison-text.ts'
