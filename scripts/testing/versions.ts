@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect } from 'vitest'
 import { type Project, root } from './project.ts'
 
-/** `.ci/run` installs other versions of Node.js and npm here. */
+/** `.ci/install-tools` installs other versions of Node.js and npm here. */
 const versions = join(root, 'node_modules/.cache/versions')
 
 export const hasVersions = existsSync(versions)

@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../packages/engines/src/testing/temporary-fo
 import { run } from './install-and-use.ts'
 import { root } from './project.ts'
 
-/** `.ci/run` puts it there. */
+/** `.ci/install-tools` puts it there. */
 const windowsNode = join(root, 'node_modules/.cache/windows/node.exe')
 
 export const hasWindowsNode =

@@ -254,13 +254,13 @@ test('the server stops reading from a client that pings and never reads', async 
 })
 
 const isInstalled = (program: string) => spawnSync(program, ['--help']).error === undefined
-/** .ci/run installs h2spec wherever Go is, so there a missing h2spec is a failure. */
+/** .ci/install-tools installs h2spec wherever Go is, so there a missing h2spec is a failure. */
 const mustRunH2spec = Boolean(process.env.CI) && isInstalled('go')
 
 test.runIf(mustRunH2spec || isInstalled('h2spec'))(
   'it passes the conformance suite (needs h2spec)',
   async () => {
-    expect(isInstalled('h2spec'), 'h2spec is installed, as in .ci/run').toBe(true)
+    expect(isInstalled('h2spec'), 'h2spec is installed, as by .ci/install-tools').toBe(true)
     const { port } = await startEcho()
     const options = ['--strict', '--host', '127.0.0.1', '--port', String(port), '--timeout', '20']
     const { stdout } = await promisify(execFile)('h2spec', options).catch(

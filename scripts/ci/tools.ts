@@ -1,4 +1,4 @@
-/** The tools that `.ci/run` installs or finds, and how the title of a skipped test names each. */
+/** The tools that `.ci/install-tools` installs or finds, and how the title of a skipped test names each. */
 const patterns = {
   avalanchego: /snow --install/,
   bash: /needs bash/,

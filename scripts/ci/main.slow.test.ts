@@ -1,0 +1,127 @@
+// Runs CI in a small repository with our folder names, with real git, npm and Vitest.
+
+import { execFileSync, spawnSync } from 'node:child_process'
+import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { temporaryFolder } from '../../packages/engines/src/testing/temporary-folder.ts'
+import { stageNames } from './stages.ts'
+
+const root = join(import.meta.dirname, '../..')
+const bitcoinSource = 'packages/bitcoin/src/wallet/answer.js'
+
+const vitest = `node ${root}/node_modules/vitest/vitest.mjs run --reporter=${import.meta.dirname}/reporter.ts`
+const testFile = (body: string) => `import { expect, test } from 'vitest'\n${body}`
+
+const files = {
+  '.gitignore': 'node_modules\n.ci/failed\n',
+  '.ci/install-tools': `#!/bin/sh
+mkdir -p node_modules/.cache/tools && echo curl > node_modules/.cache/tools/installed.txt`,
+  '.ci/lint-other-languages': '#!/bin/sh',
+  'package.json': JSON.stringify({
+    type: 'module',
+    scripts: {
+      lint: 'true',
+      hygiene: 'true',
+      typecheck: `node --check ${bitcoinSource}`,
+      test: vitest,
+    },
+  }),
+  'packages/bitcoin/layers.json': readFileSync(join(root, 'packages/bitcoin/layers.json'), 'utf8'),
+  [bitcoinSource]: 'export const answer = 1',
+  'packages/bitcoin/src/wallet/answer.test.js': testFile(`import { answer } from './answer.js'
+    test('the answer is 1', () => expect(answer).toBe(1))`),
+  'packages/lab/src/page.test.js': testFile(`test('it passes', () => console.log('noise'))
+    test.skip('it is drawn (needs Chromium)', () => {})`),
+}
+
+function repository() {
+  const folder = temporaryFolder()
+  const write = (path: string, text: string) => {
+    mkdirSync(dirname(join(folder, path)), { recursive: true })
+    writeFileSync(join(folder, path), text)
+    if (text.startsWith('#!')) chmodSync(join(folder, path), 0o755)
+  }
+  const git = (...words: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...words], {
+      cwd: folder,
+    })
+  for (const [path, text] of Object.entries(files)) write(path, text)
+  mkdirSync(join(folder, 'node_modules'))
+  symlinkSync(join(root, 'node_modules/vitest'), join(folder, 'node_modules/vitest'))
+  git('init', '--quiet')
+  git('add', '.')
+  git('commit', '--quiet', '--no-gpg-sign', '--message', 'Begin')
+  const ci = (...words: string[]) =>
+    spawnSync(process.execPath, [join(import.meta.dirname, 'main.ts'), ...words], {
+      cwd: folder,
+      encoding: 'utf8',
+      env: { ...process.env, NO_COLOR: '1' },
+    })
+  const listed = (...words: string[]) => ci('--list', ...words).stdout.match(/^\S+/gm)
+  return { write, git, ci, listed }
+}
+
+const ending = (status: number, lastLine: string) => ({
+  status,
+  stdout: expect.stringMatching(new RegExp(`^${lastLine}\\n$(?!.)`, 'ms')),
+})
+
+test('a whole run calls npm test, which names no passing file, and says why it skipped a test', () => {
+  const result = repository().ci()
+  expect(result).toMatchObject(ending(0, '2 passed, 0 failed, 1 skipped'))
+  expect(result.stdout).toContain('Skipped 1 in page.test.js (needs Chromium)\n')
+  expect(result.stdout).toContain('npm test took')
+  expect(result.stdout).not.toMatch(/noise|answer\.test|Not run/)
+})
+
+test('--since finds an uncommitted break, and --failed repeats its stage until it passes', () => {
+  const { write, ci, listed } = repository()
+  write(bitcoinSource, 'export const answer = 2')
+  const broken = ci('--since', 'HEAD')
+  expect(broken).toMatchObject(ending(1, '0 passed, 1 failed'))
+  expect(broken.stdout).toContain('answer.test.js: the answer is 1\nNot passed: bitcoin.')
+  expect(broken.stderr).toContain('expected 2 to be 1')
+
+  expect(ci('lab')).toMatchObject(ending(0, '1 passed, 0 failed, 1 skipped'))
+  expect(listed('--failed')).toEqual(['lint', 'bitcoin'])
+
+  write(bitcoinSource, 'export const answer = 1')
+  expect(ci('--failed')).toMatchObject(ending(0, '1 passed, 0 failed'))
+  expect(listed('--failed')).toEqual(['lint'])
+})
+
+test('a type error stops the run before the tests, and leaves its stages to --failed', () => {
+  const { write, ci, listed } = repository()
+  write(bitcoinSource, 'export const answer =')
+  const result = ci()
+  expect(result).toMatchObject(ending(1, '0 passed, 1 failed'))
+  expect(result.stdout).not.toContain('npm test')
+  expect(listed('--failed')).toEqual(stageNames)
+})
+
+test('--since sees both names of a moved file, and a file that git does not track yet', () => {
+  const { write, git, listed } = repository()
+  expect(listed('--since', 'HEAD')).toEqual(['lint'])
+  git('mv', bitcoinSource, 'packages/lab/src/é.js')
+  git('commit', '--quiet', '--no-gpg-sign', '--message', 'Move')
+  expect(listed('--since', 'HEAD~')).toEqual(expect.arrayContaining(['bitcoin', 'lab']))
+  expect(listed('--since', 'HEAD~')).not.toContain('cluster')
+  write('unknown.txt', '')
+  expect(listed('--since', 'HEAD')).toEqual(stageNames)
+})
+
+test.for([
+  [['bitcion'], 'there is no stage "bitcion"'],
+  [['--since', 'nowhere'], 'there is no commit "nowhere"'],
+  [['--since'], "'--since <value>' argument missing"],
+  [['--quick'], "Unknown option '--quick'"],
+  [['long', 'lab'], '"long" takes no other arguments'],
+] as const)('%j is refused in one line', ([words, message]) => {
+  const { status, stdout, stderr } = repository().ci(...words)
+  expect({ status, stdout, lines: stderr.trimEnd().split('\n') }).toEqual({
+    status: 2,
+    stdout: '',
+    lines: [expect.stringContaining(message)],
+  })
+})

@@ -1,0 +1,123 @@
+/** The command `.ci/run`: reads its arguments, chooses the stages and runs them. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { parseArgs } from 'node:util'
+import { stagesSince } from './changes.ts'
+import { closingLine, type Results } from './results.ts'
+import { runStages } from './run-stages.ts'
+import { lintStage, stageNames, stages } from './stages.ts'
+
+const usage = `Usage: .ci/run [STAGE...] [--since COMMIT] [--failed] [--list]
+       .ci/run long
+
+Without arguments, it runs all stages. A lint or type error stops the run before the tests.
+
+  --since COMMIT  the stages that the changes since COMMIT can affect, including uncommitted changes
+  --failed        the stages that failed or did not finish when they last ran
+  --list          print the chosen stages, and do not run them
+  long            run the long tier of tests
+
+--since and --failed always include "${lintStage}". Stages and flags add up.
+
+Stages:
+${Object.entries(stages)
+  .map(([name, { description }]) => `  ${name.padEnd(14)}  ${description}`)
+  .join('\n')}
+
+Examples:
+  .ci/run --since HEAD
+  .ci/run lint bitcoin
+  .ci/run --failed --since HEAD~3 --list`
+
+/** The stages that have not passed since they last started, one per line. */
+const failedFile = '.ci/failed'
+
+function readFailed(): string[] {
+  return existsSync(failedFile) ? readFileSync(failedFile, 'utf8').split('\n') : []
+}
+
+function writeFailed(names: readonly string[]): void {
+  const failed = stageNames.filter((name) => names.includes(name))
+  if (failed.length === 0) rmSync(failedFile, { force: true })
+  else writeFileSync(failedFile, `${failed.join('\n')}\n`)
+}
+
+function refuse(reason: string): never {
+  console.error(`.ci/run: ${reason}`)
+  process.exit(2)
+}
+
+function readArguments() {
+  try {
+    return parseArgs({
+      allowPositionals: true,
+      options: {
+        since: { type: 'string', multiple: true },
+        failed: { type: 'boolean' },
+        list: { type: 'boolean' },
+        help: { type: 'boolean', short: 'h' },
+      },
+    })
+  } catch (error) {
+    return refuse(`${(error as Error).message.split(/\.\s/)[0]}. See .ci/run --help.`)
+  }
+}
+
+/** The chosen stages in their order, each with the reason for which a flag chose it. */
+function choose(
+  named: readonly string[],
+  { since = [], failed = false }: { since?: readonly string[]; failed?: boolean },
+): Map<string, string> {
+  const unknown = named.find((name) => !stageNames.includes(name))
+  if (unknown !== undefined)
+    refuse(`there is no stage "${unknown}". The stages are ${stageNames.join(', ')}.`)
+  const hasFlag = since.length > 0 || failed
+  const reasons = new Map(
+    (named.length > 0 || hasFlag ? named : stageNames).map((name) => [name, '']),
+  )
+  for (const commit of since) {
+    const affected = stagesSince(commit) ?? refuse(`--since: there is no commit "${commit}".`)
+    for (const [name, reason] of affected) reasons.set(name, reason)
+  }
+  if (failed) for (const name of readFailed()) reasons.set(name, 'it has not passed')
+  if (hasFlag) reasons.set(lintStage, 'it always runs')
+  return new Map(
+    stageNames.filter((name) => reasons.has(name)).map((name) => [name, reasons.get(name) ?? '']),
+  )
+}
+
+function printResults(results: Results, notes: readonly string[]): void {
+  for (const { text } of results.failures) console.log(`FAILED ${text}`)
+  for (const note of notes) console.log(note)
+  console.log(closingLine(results))
+  process.exitCode = results.failures.length === 0 ? 0 : 1
+}
+
+async function runAndRecord(chosen: readonly string[]): Promise<void> {
+  const failedBefore = readFailed()
+  // An interrupted run leaves its stages in the file.
+  writeFailed([...failedBefore, ...chosen])
+  const results = await runStages(chosen, ['test', 'test:slow'])
+  const failed = chosen.filter((name) => results.failures.some((one) => one.stages.includes(name)))
+  writeFailed([...failedBefore.filter((name) => !chosen.includes(name)), ...failed])
+  const others = stageNames.filter((name) => !chosen.includes(name))
+  printResults(results, [
+    ...(failed.length > 0
+      ? [`Not passed: ${failed.join(', ')}. Repeat with .ci/run --failed`]
+      : []),
+    ...(others.length > 0 ? [`Not run: ${others.join(', ')}`] : []),
+  ])
+}
+
+const { values, positionals } = readArguments()
+if (values.help) {
+  console.log(usage)
+} else if (positionals.includes('long')) {
+  if (process.argv.length > 3) refuse('"long" takes no other arguments.')
+  printResults(await runStages(stageNames, ['test:long']), [])
+} else {
+  const chosen = choose(positionals, values)
+  for (const [name, reason] of chosen) {
+    if (values.list || reason !== '') console.log(`${name.padEnd(14)}${reason}`.trimEnd())
+  }
+  if (!values.list) await runAndRecord([...chosen.keys()])
+}

@@ -1,0 +1,84 @@
+import { expect, test } from 'vitest'
+import { closingLine, resultsOf, sum, type TierRun } from './results.ts'
+
+const root = '/checkout'
+const bitcoin = 'packages/bitcoin/src/a.test.ts'
+const lab = 'packages/lab/src/b.test.ts'
+
+const testOf = (status: string, title = 'a (needs zsh)') => ({ status, title, ancestorTitles: [] })
+
+/** A run in which the lab's file passes, and Bitcoin's file ends as given. */
+function runWith(status: string, tests: ReturnType<typeof testOf>[]): TierRun {
+  const testResults = [
+    { name: `${root}/${lab}`, status: 'passed', assertionResults: [testOf('passed')] },
+    { name: `${root}/${bitcoin}`, status, assertionResults: tests },
+  ]
+  return { files: [bitcoin, lab], hasSucceeded: status === 'passed', report: { testResults } }
+}
+
+function outcomeOf(run: TierRun, installed: readonly string[] = []) {
+  const results = resultsOf(run, root, installed)
+  return { line: closingLine(results), stages: results.failures.flatMap(({ stages }) => stages) }
+}
+
+const passing = runWith('passed', [testOf('passed')])
+
+test('a run without failures passes', () => {
+  expect(outcomeOf(passing)).toEqual({ line: '2 passed, 0 failed', stages: [] })
+})
+
+test('the count of skipped tests is shown only if it is not zero', () => {
+  const run = runWith('passed', [testOf('pending'), testOf('todo')])
+  expect(outcomeOf(run)).toEqual({ line: '1 passed, 0 failed, 2 skipped', stages: [] })
+})
+
+test('a failed test fails only its own stage', () => {
+  const run = runWith('failed', [testOf('passed'), testOf('failed')])
+  expect(outcomeOf(run)).toEqual({ line: '2 passed, 1 failed', stages: ['bitcoin'] })
+})
+
+test('a file that fails before its first test counts as a failure', () => {
+  expect(outcomeOf(runWith('failed', []))).toEqual({
+    line: '1 passed, 1 failed',
+    stages: ['bitcoin'],
+  })
+})
+
+test('a file that Vitest did not run fails its stage', () => {
+  const run = { ...passing, files: [...passing.files, 'bench/c.test.tsx'] }
+  expect(outcomeOf(run)).toEqual({ line: '2 passed, 1 failed', stages: ['benchmarks'] })
+})
+
+test('a run that failed outside its tests fails all its stages', () => {
+  expect(outcomeOf({ ...passing, hasSucceeded: false })).toEqual({
+    line: '2 passed, 1 failed',
+    stages: ['bitcoin', 'lab'],
+  })
+})
+
+test('a run that never wrote its report fails all its stages', () => {
+  expect(outcomeOf({ ...passing, report: undefined })).toEqual({
+    line: '0 passed, 1 failed',
+    stages: ['bitcoin', 'lab'],
+  })
+})
+
+test('the results of the tiers add up', () => {
+  const runs = [passing, passing, { ...passing, report: undefined }]
+  expect(closingLine(sum(runs.map((run) => resultsOf(run, root, []))))).toBe('4 passed, 1 failed')
+})
+
+test('a test that is skipped without a reason fails its stage', () => {
+  expect(outcomeOf(runWith('passed', [testOf('skipped', 'b')])).stages).toEqual(['bitcoin'])
+})
+
+test.for([
+  ['b (needs etcdctl and curl)', ['etcd', 'curl']],
+  ['b, unless there is no redis-server', ['redis-server']],
+  ['b (skipped without Wine and node.exe: see CONTRIBUTING.md)', ['wine', 'windows-node']],
+  ['b (needs outside data, and bzip2 or python3 to unpack it)', ['outside-data']],
+] as const)('skipping "%s" fails only if all its tools are installed', ([title, tools]) => {
+  const run = runWith('passed', [testOf('skipped', title)])
+  expect(outcomeOf(run, tools)).toEqual({ line: '1 passed, 1 failed', stages: ['bitcoin'] })
+  expect(outcomeOf(run, [...tools.slice(1), 'python3']).stages).toEqual([])
+})

@@ -1,0 +1,54 @@
+/** Says which tests were skipped, and why. A test gives its reason at the end of its title. */
+import { basename } from 'node:path'
+import { toolsNamedIn } from './tools.ts'
+
+/** A test, as Vitest's JSON report has it. */
+export interface Test {
+  readonly status: string
+  readonly title: string
+  readonly ancestorTitles: readonly string[]
+}
+
+export interface Skip {
+  readonly file: string
+  readonly reason: string
+}
+
+/** Titles end in their reason: `(needs X)`, `(skipped: X)`, `, skipped without X` or `, unless there is no X`. */
+const reasonInTitle = /\((?:skipped:? |(?=needs ))(.*)\)$|, (?:skipped |(?=unless there ))(.*)$/
+
+const noReason = 'no reason in the title'
+
+const hasRun = ({ status }: Test) => status === 'passed' || status === 'failed'
+
+export function skipsIn(file: string, tests: readonly Test[]): Skip[] {
+  // A suite's reason does not apply if some of its tests ran.
+  const suitesThatRan = new Set(tests.filter(hasRun).flatMap((test) => test.ancestorTitles))
+  return tests
+    .filter((test) => !hasRun(test))
+    .map(({ title, ancestorTitles }) => {
+      const titles = [...ancestorTitles.filter((suite) => !suitesThatRan.has(suite)), title]
+      const match = titles.map((one) => reasonInTitle.exec(one)).find(Boolean)
+      return { file, reason: match?.[1] ?? match?.[2] ?? noReason }
+    })
+}
+
+/** Whether a test was skipped without a reason, or although its tools are installed. */
+export function isUnexpected({ reason }: Skip, installed: readonly string[]): boolean {
+  const tools = toolsNamedIn(reason)
+  return (
+    reason === noReason || (tools.length > 0 && tools.every((tool) => installed.includes(tool)))
+  )
+}
+
+/** One line for each reason, with the number of skipped tests and their files. The most frequent is first. */
+export function skipLines(skips: readonly Skip[]): string[] {
+  return [...Map.groupBy(skips, ({ reason }) => reason)]
+    .sort(([, a], [, b]) => b.length - a.length)
+    .map(([reason, tests]) => {
+      const files = [...new Set(tests.map(({ file }) => file))]
+      const where =
+        files.length > 2 ? `${files.length} files` : files.map((file) => basename(file)).join(', ')
+      return `Skipped ${tests.length} in ${where} (${reason})`
+    })
+}

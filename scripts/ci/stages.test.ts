@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest'
+import { stagesAffectedBy } from './changes.ts'
+import { lintStage, stageNames, stageOf, stages } from './stages.ts'
+import { gitPaths, testFiles, testFilesOf } from './test-files.ts'
+import { filesUsedBy } from './testing/used-files.ts'
+
+test('every test file belongs to a stage, and every stage has tests', () => {
+  const files = testFiles()
+  expect(files.filter((file) => stageOf(file) === undefined)).toEqual([])
+  expect(new Set(files.map(stageOf))).toEqual(new Set(stageNames))
+})
+
+test('every path that a stage lists exists', () => {
+  const files = gitPaths('ls-files', '--cached', '--others', '--exclude-standard')
+  const listed = new Set(Object.values(stages).flatMap(({ has, uses }) => [...has, ...uses]))
+  expect([...listed].filter((path) => !files.some((file) => file.startsWith(path)))).toEqual([])
+})
+
+test.for(stageNames.filter((name) => name !== lintStage))(
+  'a change of anything that the tests of %s use chooses that stage',
+  (stage) => {
+    const tests = [...testFilesOf('test'), ...testFilesOf('test:slow')]
+    const used = filesUsedBy(tests.filter((file) => stageOf(file) === stage))
+    const missing = [...used].filter((file) => !stagesAffectedBy([file]).has(stage))
+    expect(missing, `add these to "uses" of ${stage} in scripts/ci/stages.ts`).toEqual([])
+  },
+)

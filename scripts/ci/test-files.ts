@@ -1,0 +1,34 @@
+/** Finds the test files in the current folder. It does not ask Vitest, so that a file which Vitest overlooks fails CI. */
+import { execFileSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+
+/** The npm script that runs a tier. */
+export type Tier = 'test' | 'test:slow' | 'test:long'
+
+export const isTestFile = (path: string) => /\.test\.[cm]?[jt]sx?$/.test(path)
+
+/** The paths that a git command prints. */
+export function gitPaths(command: string, ...words: string[]): string[] {
+  const options = { encoding: 'utf8', maxBuffer: Number.POSITIVE_INFINITY } as const
+  return execFileSync('git', [command, '-z', ...words], options)
+    .split('\0')
+    .filter(Boolean)
+}
+
+export function testFiles(): string[] {
+  return (
+    gitPaths('ls-files', '--cached', '--others', '--exclude-standard')
+      .filter((path) => isTestFile(path) && existsSync(path))
+      // `job-queue.slow.test.ts` runs the tests of that example, with the runner that its users have.
+      .filter((path) => !path.startsWith('examples/job-queue/'))
+  )
+}
+
+function tierOf(testFile: string): Tier {
+  if (testFile.includes('.slow.test.')) return 'test:slow'
+  return testFile.includes('.long.test.') ? 'test:long' : 'test'
+}
+
+export function testFilesOf(tier: Tier): string[] {
+  return testFiles().filter((file) => tierOf(file) === tier)
+}
