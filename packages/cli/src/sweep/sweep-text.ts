@@ -21,6 +21,9 @@ import {
   evidenceRows,
   figureText,
   intervalsText,
+  missedRateRows,
+  missedRateText,
+  missedRateTitle,
   rateSentences,
   shareText,
 } from '@quorate/engines/sweep/sweep-columns'
@@ -45,6 +48,7 @@ export function sweepText(report: SweepReport, columns: number): string {
     ...coverageBlocks(report, width),
     ...(drawn === '' ? [] : [wrapped(`Each seed draws: ${drawn}.`, width).join('\n')]),
     pointLines(report, columns).join('\n'),
+    ...missedRateBlocks(report, width),
     ...placementBlocks(report, width),
     ...rateBlocks(report, width),
     wrapped(intervalsText(report), width).join('\n'),
@@ -133,6 +137,17 @@ function pointLines(report: SweepReport, width: number): string[] {
     `  ${styleText('bold', label)}`,
     ...cells.map((cell, i) => `    ${(heads[i + 1] ?? '').padEnd(nameWidth)}${cell}`),
   ])
+}
+
+function missedRateBlocks(report: SweepReport, width: number): string[] {
+  const lines = missedRateRows(report).flatMap(({ text, replay }) => [
+    labelled('  ', 2, text, width),
+    labelledCommand('    replay', labelWidth + 4, asTyped(replay), width),
+  ])
+  if (lines.length === 0) return []
+  return [
+    [styleText('bold', missedRateTitle), ...wrapped(missedRateText, width), ...lines].join('\n'),
+  ]
 }
 
 function placementBlocks(report: SweepReport, width: number): string[] {

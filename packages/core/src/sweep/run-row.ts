@@ -38,6 +38,8 @@ export interface RunRow {
   readonly latencyMs?: NonNullable<RunReport['metrics']['latencyMs']>
   /** Operations that clients gave up; absent if there are none. */
   readonly givenUp?: number
+  /** Present if the run did not reach the scenario's `rate`; absent in older rows. */
+  readonly missedRate?: true
   /** The longest outage; absent if there were no operations, and in older rows. */
   readonly longestOutageMs?: number
   readonly faults: number
@@ -98,6 +100,7 @@ function rowOf(run: number, report: RunReport): RunRow {
     bytes: metrics.bytes,
     ...(metrics.latencyMs ? { latencyMs: metrics.latencyMs } : {}),
     ...(metrics.givenUp > 0 ? { givenUp: metrics.givenUp } : {}),
+    ...(report.rate?.reached === false && { missedRate: true }),
     ...(typeof longestOutageMs === 'number' ? { longestOutageMs } : {}),
     faults: metrics.faults,
     events: metrics.events,
@@ -141,6 +144,7 @@ const rowShape: JsonShape = record(
     examined: { type: 'object', additionalProperties: count },
     latencyMs: record({ p50: measure, p99: measure, max: measure }),
     givenUp: count,
+    missedRate: { type: 'boolean' },
     evidence: { type: 'object', additionalProperties: { type: 'boolean' } },
     hasRequests: { type: 'boolean' },
     longestOutageMs: measure,

@@ -41,6 +41,8 @@ export interface PointReport {
   }[]
   /** The properties that are judged by their rate. Absent if the protocol has none. */
   readonly rates?: readonly RateReport[]
+  /** The runs that did not reach the scenario's `rate`, and the command that repeats the first. Absent if there are none. */
+  readonly missedRate?: { readonly runs: number; readonly replay: string }
   readonly measures: { readonly [name in MeasureName]?: Measure }
   /** Quantiles of the runs' median latencies: the minimum, then 5%, 10% and so on. */
   readonly latencyQuantilesMs?: readonly number[]
@@ -286,11 +288,19 @@ function pointReport(plan: SweepPlan, point: number, rows: readonly RunRow[]): P
         }),
     properties: propertiesOf(rows),
     ...(rates.length > 0 && { rates }),
+    ...missedRateOf(plan, rows),
     measures,
     ...(latency.length === 0
       ? {}
       : { latencyQuantilesMs: Array.from({ length: 21 }, (_, i) => quantile(latency, i / 20)) }),
   }
+}
+
+function missedRateOf(plan: SweepPlan, rows: readonly RunRow[]): Pick<PointReport, 'missedRate'> {
+  const missed = rows.filter((row) => row.missedRate)
+  const [first] = missed
+  if (!first) return {}
+  return { missedRate: { runs: missed.length, replay: replayCommand(plan.scenarioOf(first.run)) } }
 }
 
 /** In ascending order. */

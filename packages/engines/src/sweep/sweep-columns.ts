@@ -72,6 +72,19 @@ export function rateSentences({ points, sweep }: SweepReport): string[] {
   )
 }
 
+export const missedRateTitle = 'Rate not reached'
+export const missedRateText =
+  'These runs did not keep up with the requested rate, so their latencies may include time spent in a queue. Replay a run to see the likely cause.'
+
+/** For each point with runs that did not reach the scenario's `rate`: how many they are, and how to replay the first. */
+export function missedRateRows({ points }: SweepReport): { text: string; replay: string }[] {
+  return points.flatMap(({ label, runs, missedRate }) => {
+    if (!missedRate) return []
+    const count = `${formatInteger(missedRate.runs)} of ${pluralize(runs, 'run')}`
+    return [{ text: label === '' ? count : `${label}: ${count}`, replay: missedRate.replay }]
+  })
+}
+
 /** How often each witness and `sometimes` condition was reached, and each property was exercised. */
 export function evidenceRows(report: SweepReport): [string, string][] {
   const { evidence = [], exercised = [], doneRuns, sweep } = report

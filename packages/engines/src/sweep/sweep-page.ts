@@ -22,6 +22,9 @@ import {
   evidenceRows,
   figureText,
   intervalsText,
+  missedRateRows,
+  missedRateText,
+  missedRateTitle,
   protocolAt,
   rateSentences,
   shareText,
@@ -51,6 +54,7 @@ export function sweepPage(report: SweepReport): string {
       text: [intervalsText(report), ...rateSentences(report)].join(' '),
       content: table('The points of the sweep', ...pointTable(report)),
     },
+    ...missedRateSection(report),
     ...evidenceSection(report),
     ...placementSection(report),
     ...verdictSection(report),
@@ -104,6 +108,16 @@ function pointTable(report: SweepReport): [string[], string[][]] {
 
 function heading({ title, unit }: Column): string {
   return unit === '' ? title : `${title}, ${unit}`
+}
+
+function missedRateSection(report: SweepReport): Section[] {
+  const points = missedRateRows(report).map(({ text, replay }) => ({
+    title: text,
+    sentences: [],
+    commands: [`npx ${displayedCommand(replay)}`],
+  }))
+  if (points.length === 0) return []
+  return [{ title: missedRateTitle, text: missedRateText, content: items(points) }]
 }
 
 function evidenceSection(report: SweepReport): Section[] {
