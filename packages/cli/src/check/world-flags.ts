@@ -82,6 +82,16 @@ export const worldFlags = {
 
 type WorldFlags = GivenOptions<typeof worldFlags>
 
+/** The flags that add a request, in the order of the world's clients. */
+const requestFlags = ['write', 'propose', 'read', 'command'] as const
+
+const requestOf = {
+  write: (text: string): WorldCommand => ({ write: valueIn(text), ...nodeOf('write', text) }),
+  propose: (text: string): WorldCommand => ({ propose: valueIn(text), ...nodeOf('propose', text) }),
+  read: readOf,
+  command: commandOf,
+}
+
 /** The given flags that describe a new world. Parameters and properties apply to all the worlds of a protocol. */
 export function newWorldFlags(flags: WorldFlags): string[] {
   const { parameters: _parameters, property: _property, ...describing } = worldFlags
@@ -93,21 +103,13 @@ export function newWorldFlags(flags: WorldFlags): string[] {
  * @throws UsageError for a flag that cannot be parsed
  */
 export function worldWith(base: CheckWorld, flags: WorldFlags): CheckWorld {
-  const commands = [
-    ...(flags.write ?? []).map((text) => ({ write: valueIn(text), ...nodeOf('write', text) })),
-    ...(flags.propose ?? []).map((text) => ({
-      propose: valueIn(text),
-      ...nodeOf('propose', text),
-    })),
-    ...(flags.read ?? []).map(readOf),
-    ...(flags.command ?? []).map(commandOf),
-  ] satisfies WorldCommand[]
+  const commands = requestFlags.flatMap((flag) => (flags[flag] ?? []).map(requestOf[flag]))
   const { nodes, disk, ignored, draws, atMost, twin, property } = flags
-  const twins = twin?.map(twinOf)
+  const twins = twin && twinsOf(twin)
   const given = {
     nodes,
-    disk,
-    ignored,
+    disk: choiceOf('disk', disk, ['instant', 'asynchronous']),
+    ignored: choiceOf('ignored', ignored, ['kept', 'consumed']),
     commands: commands.length > 0 ? alternating(commands, twins ?? base.twins ?? []) : undefined,
     // The given requests replace the clients' own choices.
     clients: commands.length > 0 && base.clients ? [] : undefined,
@@ -119,6 +121,31 @@ export function worldWith(base: CheckWorld, flags: WorldFlags): CheckWorld {
   }
   const set = Object.entries(given).filter(([, value]) => value !== undefined)
   return { ...base, ...Object.fromEntries(set) }
+}
+
+/**
+ * Checks that the flags agree with the number of nodes in the world that they have changed. The model checker
+ * checks this too, but it cannot say which flag is wrong.
+ * @throws UsageError if a request or a twin is at a node that the world lacks
+ */
+export function checkNodes(
+  { nodes, commands = [], twins = [] }: CheckWorld,
+  flags: WorldFlags,
+): void {
+  const isMissing = (node: WorldCommand['node']) => typeof node === 'number' && node >= nodes
+  for (const flag of requestFlags) {
+    for (const text of flags[flag] ?? []) {
+      const { node } = requestOf[flag](text)
+      if (isMissing(node))
+        throw new UsageError(`--${flag} '${text}': the node must be from 0 to ${nodes - 1}`)
+    }
+  }
+  if (flags.nodes === undefined) return
+  const inherited = [...commands, ...(flags.twin ? [] : twins)].find(({ node }) => isMissing(node))
+  if (inherited)
+    throw new UsageError(
+      `--nodes is ${nodes}, but the world has a request or a twin at node ${inherited.node}: give more nodes, or choose another --world`,
+    )
 }
 
 /** The requests to a twin go to its copies in turn. If one copy got them all, it would not equivocate. */
@@ -229,6 +256,19 @@ function numberOf(flag: string, text: string, given = text): number {
     )
   }
   return value
+}
+
+function choiceOf(flag: string, text: string | undefined, choices: readonly string[]) {
+  if (text === undefined || choices.includes(text)) return text
+  throw new UsageError(`--${flag} '${text}': give ${choices.join(' or ')}`)
+}
+
+function twinsOf(texts: readonly string[]): { node: number; second: number[] }[] {
+  const twins = texts.map(twinOf)
+  const repeated = twins.find(({ node }, i) => twins.findIndex((one) => one.node === node) < i)
+  if (repeated)
+    throw new UsageError(`--twin is given twice for node ${repeated.node}: give it once`)
+  return twins
 }
 
 function twinOf(text: string): { node: number; second: number[] } {

@@ -1,5 +1,6 @@
 import { shellWord } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
+import type { CheckWorld } from '@quorate/core/model-checker'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
 import { prepareCheck } from '@quorate/engines/check/check'
 import {
@@ -18,7 +19,7 @@ import { loadProtocols } from '@quorate/engines/user-files/user-protocol'
 import type { Command } from 'commander'
 import { type CheckFlags, checkFlags } from '../check/check-flags.ts'
 import { checkText } from '../check/check-text.ts'
-import { newWorldFlags, numbersOf, worldWith } from '../check/world-flags.ts'
+import { checkNodes, newWorldFlags, numbersOf, worldWith } from '../check/world-flags.ts'
 import { checkExercise } from '../exercises/check-exercise.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { addFlags, givenFlagNames, givenOptions } from '../input/table-flags.ts'
@@ -155,25 +156,28 @@ async function prepare(
     checkModelFlags(flags)
     return { subject: modelSubject(flags.model, parameters ?? {}, limitsOf(flags)), choice }
   }
+  if (name === undefined) {
+    const names = catalogue.map((known) => known.name).join(', ')
+    throw new UsageError(`check what? The protocols are ${names}; or give a --model`)
+  }
   // A check repeats steps, so it finds a protocol's impure calls and needs no warning of them.
-  if (name !== undefined)
-    return prepareCheck(
-      name,
-      { ...flags, parameters },
-      printNotice,
-      {
-        isCustom: newWorldFlags(flags).length > 0,
-        apply: (world) => worldWith(world, flags),
-      },
-      (work) =>
-        withWatchdog(
-          name,
-          () => {},
-          async () => work(),
-        ),
-    )
-  const names = catalogue.map((known) => known.name).join(', ')
-  throw new UsageError(`check what? The protocols are ${names}; or give a --model`)
+  const prepared = await prepareCheck(
+    name,
+    { ...flags, parameters },
+    printNotice,
+    {
+      isCustom: newWorldFlags(flags).length > 0,
+      apply: (world) => worldWith(world, flags),
+    },
+    (work) =>
+      withWatchdog(
+        name,
+        () => {},
+        async () => work(),
+      ),
+  )
+  for (const { data } of prepared.subject.worlds) checkNodes(data as CheckWorld, flags)
+  return prepared
 }
 
 /** A model has one world, whose parameters are all that can be chosen. */

@@ -6,6 +6,7 @@ const attributesOfKeys: ReadonlyMap<string, string> = new Map([
   ['interventions', 'intervene'],
   ['parameters', 'param'],
   ['properties', 'property'],
+  ['twins', 'twin'],
 ])
 
 /** The key at the start of a message, perhaps with an index. A sweep first says which of its points is meant. */

@@ -73,7 +73,7 @@ describe('a replayed counterexample', () => {
     expect(() => replayCounterexample({ ...twoLeaders, world: { nodes: 3 } })).toThrow(RangeError)
     const other = { ...twoLeaders.world, bounds: { timeouts: { heart: 1 } } }
     expect(() => replayCounterexample({ ...twoLeaders, world: other })).toThrow(
-      "bounds: 'heart' is not a timer",
+      "timeouts: 'heart' is not a timer",
     )
   })
 })

@@ -170,7 +170,7 @@ describe('bounds', () => {
 
   test('that are invalid are rejected with a reason', () => {
     expect(() => explore({ ...election, bounds: { timeouts: { rise: 1 } } })).toThrow(
-      new RangeError("bounds: 'rise' is not a timer: the timers are stand"),
+      new RangeError("timeouts: 'rise' is not a timer: the timers are stand"),
     )
     expect(() => explore({ ...election, bounds: { crashes: -1 } })).toThrow(
       new RangeError('bounds: crashes is -1: must be a natural number or Infinity'),

@@ -86,7 +86,7 @@ function propertiesOf<N extends AnyNode>(
   )
   if (unknownName !== undefined)
     throw new RangeError(
-      `${protocol.title} has no property '${unknownName}': it has ${known.join(', ')}${didYouMean(unknownName, known)}`,
+      `properties: ${protocol.title} has no property '${unknownName}': it has ${known.join(', ')}${didYouMean(unknownName, known)}`,
     )
   const isWanted = ({ property }: { readonly property: string }) =>
     names.some((name) => isNameOf(protocol, property, name))

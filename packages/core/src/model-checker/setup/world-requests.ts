@@ -71,13 +71,13 @@ function commandOf(
   if (write !== undefined) {
     if (!requests.write)
       throw new RangeError(
-        `${title} has no log to write to${requests.submit ? ': give a transaction as submit' : ''}`,
+        `write: ${title} has no log to write to${requests.submit ? ': give a transaction as submit' : ''}`,
       )
     const body = utf8Bytes(write)
     return { kind: 'write', body, command: requests.write(body, sign(body)) }
   }
   if (read !== undefined) {
-    if (!requests.read) throw new RangeError(`${title} has no linearizable reads`)
+    if (!requests.read) throw new RangeError(`read: ${title} has no linearizable reads`)
     return {
       kind: 'read',
       body: readBody,

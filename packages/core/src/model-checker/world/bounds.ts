@@ -75,7 +75,7 @@ export class Budgets {
     for (const name of Object.keys(timeouts)) {
       if (!timers.includes(name)) {
         throw new RangeError(
-          `bounds: '${name}' is not a timer: the timers are ${timers.join(', ') || 'none'}`,
+          `timeouts: '${name}' is not a timer: the timers are ${timers.join(', ') || 'none'}`,
         )
       }
     }

@@ -36,10 +36,10 @@ export class Twins {
     for (const { node, second = [] } of twins) {
       for (const id of [node, ...second]) {
         if (!(Number.isSafeInteger(id) && id >= 0 && id < nodes)) {
-          throw new RangeError(`a twin of node ${id}: must be 0 to ${nodes - 1}`)
+          throw new RangeError(`twins: a twin of node ${id}: must be 0 to ${nodes - 1}`)
         }
       }
-      if (second.includes(node)) throw new RangeError(`twin ${node} cannot see itself`)
+      if (second.includes(node)) throw new RangeError(`twins: twin ${node} cannot see itself`)
     }
   }
 
