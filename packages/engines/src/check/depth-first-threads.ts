@@ -119,7 +119,11 @@ async function inSlices(search: InSlices<Tally>, between: () => void): Promise<T
   }
 }
 
-/** The threads beside the main one. They are started once, and invited once. */
+/**
+ * The threads beside the main one. They are started once, and invited once. A `ThreadPool` starts a thread only when
+ * it has a task for it, whereas these must load while the main thread still searches alone. They then take their work
+ * from shared memory, not from a queue of tasks.
+ */
 class OtherThreads {
   readonly #count: number
   readonly #onError: () => void
