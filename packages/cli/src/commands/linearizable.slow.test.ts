@@ -1,9 +1,17 @@
 import { writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateJson, type Result, start, temporaryFolder } from '../testing/command.ts'
+import {
+  quorate,
+  quorateJson,
+  type Result,
+  type Running,
+  start,
+  temporaryFolder,
+} from '../testing/command.ts'
 
 const log = (...events: string[]) =>
   events.map((event) => `INFO  jepsen.util - ${event.replaceAll(' ', '\t')}\n`).join('')
@@ -35,6 +43,16 @@ const hard = [
 
 function operation(client: number, f: string, call: number, end: number, value: unknown): string {
   return JSON.stringify({ client, f, key: 'a', value, call, return: end })
+}
+
+/** Sends one SIGINT, as soon as the command has printed this text on stderr. */
+function interruptedAfter(text: string, { process, result }: Running): Promise<Result> {
+  let stderr = ''
+  process.stderr?.on('data', (chunk) => {
+    stderr += chunk
+    if (stderr.includes(text) && !process.killed) process.kill('SIGINT')
+  })
+  return result
 }
 
 function file(content: string | Uint8Array, name = 'history'): string {
@@ -294,11 +312,15 @@ describe('quorate linearizable', () => {
   })
 
   test('stops on Ctrl-C with partial results', async () => {
-    const run = start(['linearizable', file(hard), '--json'])
-    // There is no output to wait for, and a signal kills the command silently until its handler is
-    // installed.
-    setTimeout(() => run.process.kill('SIGINT'), 3000)
-    const { exitCode, stdout } = await run.result
+    // A signal kills the command until its handler is installed, and the search prints nothing to wait for.
+    const announcer = file(
+      `process.on('newListener', (event) => event === 'SIGINT' && console.error('listening'))`,
+      'announcer.mjs',
+    )
+    const run = start(['linearizable', file(hard), '--json'], {
+      NODE_OPTIONS: `--import=${pathToFileURL(announcer)}`,
+    })
+    const { exitCode, stdout } = await interruptedAfter('listening', run)
     expect(exitCode).toBe(130)
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'inconclusive', reason: 'interrupted' })
   })
@@ -383,12 +405,10 @@ describe('a custom model', () => {
   })
 
   test('that never returns is stopped by Ctrl-C', async () => {
-    const model = file('export default { initial: 0, step() { for (;;); } }', 'model.ts')
+    const endless = `export default { initial: 0, step() { console.log('looping'); for (;;); } }`
+    const model = file(endless, 'model.ts')
     const run = start(['linearizable', file(history), '--model', model, '--json'])
-    // There is no output to wait for, and a signal kills the command silently until its handler is
-    // installed.
-    setTimeout(() => run.process.kill('SIGINT'), 3000)
-    const { exitCode, stdout } = await run.result
+    const { exitCode, stdout } = await interruptedAfter('looping', run)
     expect(exitCode).toBe(130)
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'inconclusive', reason: 'interrupted' })
   })
