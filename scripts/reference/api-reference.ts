@@ -1,6 +1,6 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, relative, sep } from 'node:path'
 import {
   Application,
   Comment,
@@ -145,16 +145,19 @@ function splitMain(context: Context): void {
     part.comment = new Comment([{ kind: 'text', text: `${about} Import these from \`quorate\`.` }])
     project.registerReflection(part, undefined, undefined)
     project.addChild(part)
-    const isInPart = (child: DeclarationReflection) =>
-      files.test(
-        context.getSymbolFromReflection(child)?.declarations?.[0]?.getSourceFile().fileName ?? '',
-      )
+    const isInPart = (child: DeclarationReflection) => files.test(fileOf(child, context))
     for (const child of main.children?.filter(isInPart) ?? []) {
       main.removeChild(child)
       child.parent = part
       part.addChild(child)
     }
   }
+}
+
+/** The file that declares a name. It is relative to the repository, whose own path must not match a part. */
+function fileOf(name: DeclarationReflection, context: Context): string {
+  const source = context.getSymbolFromReflection(name)?.declarations?.[0]?.getSourceFile()
+  return source ? relative(root, source.fileName).replaceAll(sep, '/') : ''
 }
 
 /**
