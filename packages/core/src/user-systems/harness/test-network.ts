@@ -29,8 +29,8 @@ const sampleSize = 3
 const minReorderingMicros = 10_000
 
 /**
- * Maelstrom's network. Messages from and to clients take no time, and those of services take the latency. Only
- * messages between two nodes can be cut, lost, duplicated or reordered.
+ * The network of a test. As in Maelstrom, messages from and to clients take no time, and those of services take the
+ * latency. Only messages between two nodes can be cut, lost, duplicated or reordered.
  */
 export class TestNetwork {
   /** The network faults that are in effect. */

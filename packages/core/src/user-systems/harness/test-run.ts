@@ -65,7 +65,7 @@ const maxWarnings = 100
 const maxInFlightBytes = 512 << 20
 
 /**
- * One run of Maelstrom's test: it starts the nodes, sends the plan's requests, injects its faults, lets the nodes
+ * One run of a test: it starts the nodes, sends the plan's requests, injects its faults, lets the nodes
  * recover, and reads from them once more. It does no I/O. Whoever moves its timeline decides if time is real.
  */
 export class TestRun {

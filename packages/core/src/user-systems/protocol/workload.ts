@@ -84,8 +84,9 @@ export interface SystemHosts {
 }
 
 /**
- * A workload of Maelstrom. Its requests are drawn before the run, and any of them may be skipped: because the
- * client is still busy, or because the run is being shrunk. Neither its client nor its checker may depend on them all.
+ * The workload of a test: one of Maelstrom's, or that of a user's system. Its requests are drawn before the run, and
+ * any of them may be skipped: because the client is still busy, or because the run is being shrunk. Neither its client
+ * nor its checker may depend on them all.
  */
 export interface Workload {
   readonly name: string
