@@ -1,3 +1,4 @@
+import { secondsText } from '@quorate/core/base/quantity'
 import { diagramOfRun, type MessageDiagram } from '@quorate/core/diagram'
 import {
   type Comparison,
@@ -108,7 +109,7 @@ function testLines(result: TestResult): string[] {
   const name = property && displayName(undefined, property.name)
   const requests = (shrunk?.requests ?? []).map(
     ({ atMicros, client, f, value }) =>
-      `  at ${atMicros / 1e6} s, client ${client}: ${f} ${jsonText(value)}`,
+      `  at ${secondsText(atMicros, { maxDecimals: 6 })}, client ${client}: ${f} ${jsonText(value)}`,
   )
   return [
     `${workload}, seed ${seed}: ${verdict}: ${[name, property?.detail].filter(Boolean).join(': ')}`,

@@ -1,3 +1,4 @@
+import { percentText } from '@quorate/core/base/quantity'
 import { type Html, html } from '@quorate/core/diagram/html'
 import { rosenfeldProbability } from '@quorate/core/protocols/nakamoto'
 
@@ -35,8 +36,8 @@ export function riskSettingsForm({ attackerPercent, finalDepth }: RiskSettings):
 /** The probability that the attacker reverses a payment of this depth. */
 export function riskText({ attackerPercent }: RiskSettings, depth: number): string {
   const risk = rosenfeldProbability(attackerPercent / 100, Math.min(depth, maxDepth))
-  if (risk < 10 ** -decades) return `under ${10 ** 2 / 10 ** decades}%`
-  return `${depth > maxDepth && risk < 1 ? 'under ' : ''}${Number((100 * risk).toPrecision(3))}%`
+  if (risk < 10 ** -decades) return `under ${percentText(10 ** -decades, { significantDigits: 1 })}`
+  return `${depth > maxDepth && risk < 1 ? 'under ' : ''}${percentText(risk, { significantDigits: 3 })}`
 }
 
 /** The risk at each depth, from the mempool to the final depth. */

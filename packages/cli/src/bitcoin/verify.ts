@@ -8,6 +8,7 @@ import {
   StartError,
   withoutMask,
 } from '@quorate/bitcoin/verify'
+import { secondsText } from '@quorate/core/base/quantity'
 import type { ChainParameters } from '@quorate/core/bitcoin-rules'
 import { formatInteger } from '@quorate/core/experiments'
 import { readFileOrStdin } from '@quorate/engines/input/file-or-stdin'
@@ -33,7 +34,7 @@ export async function verify(file: string, flags: VerifyFlags): Promise<number> 
       () => !check.advance(),
       (seconds) => {
         const { verified, total } = check
-        return `${formatInteger(verified)} of ${formatInteger(total)} in ${seconds.toFixed(0)} s`
+        return `${formatInteger(verified)} of ${formatInteger(total)} in ${secondsText(seconds * 1e6, { decimals: 0 })}`
       },
     ),
   )

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { secondsText } from '@quorate/core/base/quantity'
 import { shellWord } from '@quorate/core/experiments'
 import type { Variant } from '@quorate/core/protocols'
 import { didYouMean } from '@quorate/core/settings'
@@ -143,7 +144,10 @@ async function chaosOptions(
     rounds: flags.rounds ?? Number.POSITIVE_INFINITY,
     signal,
     onFault: ({ seconds, text }) => {
-      if (!flags.json) process.stderr.write(`${seconds.toFixed(1).padStart(6)} s  ${text}\n`)
+      if (!flags.json)
+        process.stderr.write(
+          `${secondsText(seconds * 1e6, { decimals: 1 }).padStart(8)}  ${text}\n`,
+        )
     },
   }
 }

@@ -1,4 +1,5 @@
 import { styleText } from 'node:util'
+import { secondsText } from '@quorate/core/base/quantity'
 import { partName } from '@quorate/core/checkers'
 import { pluralize } from '@quorate/core/experiments'
 import {
@@ -69,5 +70,5 @@ function evidence(report: HistoryReport, violated: Located): [string, string][] 
 }
 
 function searchedText({ outcome, seconds }: HistoryReport): string {
-  return `${pluralize(outcome.states, 'state')} in ${seconds.toFixed(seconds < 10 ? 2 : 0)} s`
+  return `${pluralize(outcome.states, 'state')} in ${secondsText(seconds * 1e6, { decimals: seconds < 10 ? 2 : 0 })}`
 }

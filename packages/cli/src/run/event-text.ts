@@ -1,3 +1,4 @@
+import { secondsText } from '@quorate/core/base/quantity'
 import type { EventNames, RecordedRun } from '@quorate/core/experiments'
 import type { TraceEvent } from '@quorate/core/simulator'
 import { readerCaughtUp } from '../output/standard-streams.ts'
@@ -7,7 +8,7 @@ const textPerWriting = 1 << 16
 /** One event of a trace in words: `0.150240 s  node 2  deliver requestVote from 1`. */
 export function eventText(event: TraceEvent, names: EventNames): string {
   const { timeMicros, node } = event
-  const time = `${(timeMicros / 1_000_000).toFixed(6)} s`
+  const time = secondsText(timeMicros, { decimals: 6 })
   const where = event.kind === 'fault' ? 'fault' : `node ${node}  ${whatHappened(event, names)}`
   return `${time}  ${where}`
 }

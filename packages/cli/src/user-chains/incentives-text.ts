@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { percentText } from '@quorate/core/base/quantity'
+import { percentText, secondsText } from '@quorate/core/base/quantity'
 import { metrics } from '@quorate/core/user-chains/incentives/revenue'
 import { inColumns, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
 import { styledAs } from '@quorate/engines/output/verdict-style'
@@ -41,7 +41,7 @@ export function incentivesText(report: IncentivesReport, columns: number): strin
           notTriedLines(report, columns),
         ]
       : []),
-    [`${protocol}, seed ${seed}: ${searched}${wallSeconds.toFixed(1)} s`],
+    [`${protocol}, seed ${seed}: ${searched}${secondsText(wallSeconds * 1e6, { decimals: 1 })}`],
   ]
   return `${paragraphs.map((lines) => lines.join('\n')).join('\n\n')}\n`
 }

@@ -1,5 +1,6 @@
 import { closeSync, openSync } from 'node:fs'
 import { NodeStartError } from '@quorate/cluster'
+import { durationText } from '@quorate/core/base/quantity'
 import { Random } from '@quorate/core/model'
 import { sleepUnlessAborted } from '../process/sleep.ts'
 import { Bursts } from './bursts.ts'
@@ -193,7 +194,7 @@ class ChaosRun {
   async #servesAgain(): Promise<boolean> {
     const serves = !this.#hasNodeFailed() && (await this.#acknowledgesMore(recoveryMs))
     if (!this.#hasNodeFailed() && !serves)
-      this.#result.nodeFailure = `all nodes ran for ${recoveryMs / 1_000} s without a fault, and did not serve`
+      this.#result.nodeFailure = `all nodes ran for ${durationText(recoveryMs)} without a fault, and did not serve`
     return this.#result.nodeFailure === undefined
   }
 

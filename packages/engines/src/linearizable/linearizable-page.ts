@@ -1,3 +1,4 @@
+import { secondsText } from '@quorate/core/base/quantity'
 import type { RecordedOperation } from '@quorate/core/checkers'
 import { operationText } from '@quorate/core/checkers'
 import { element, escaped } from '@quorate/core/diagram/markup'
@@ -26,7 +27,7 @@ export function linearizablePage(report: HistoryReport): string {
       ...drawn.flatMap((part) => partSections(report, part)),
       {
         title: 'The check',
-        text: `${sentence(contentText(report))}. ${sentence(report.examined.text)} examined. ${pluralize(outcome.states, 'state')} searched in ${report.seconds.toFixed(2)} s.`,
+        text: `${sentence(contentText(report))}. ${sentence(report.examined.text)} examined. ${pluralize(outcome.states, 'state')} searched in ${secondsText(report.seconds * 1e6, { decimals: 2 })}.`,
         content: [`Certainty: ${certaintyText(report)}.`, ...doubtsOf(report).map(doubtSentence)]
           .map((text) => element('p', {}, escaped(text)))
           .join(''),

@@ -1,9 +1,5 @@
-import {
-  type Experiment,
-  formatInteger,
-  formatNumber,
-  type RunReport,
-} from '@quorate/core/experiments'
+import { secondsText } from '@quorate/core/base/quantity'
+import { type Experiment, formatInteger, type RunReport } from '@quorate/core/experiments'
 import type { Ended, Job } from '../job.ts'
 import { HeapMonitor } from '../process/heap-monitor.ts'
 
@@ -73,10 +69,10 @@ export function runReport(experiment: Experiment, { wallSeconds, interrupted }: 
 function liveLine({ world, plan, chain, decisions }: Experiment, seconds: number): string {
   const what = chain ? 'blocks' : 'decisions'
   const virtual = (world.nowMicros / 1_000_000).toFixed(1)
-  const end = formatNumber(plan.endMicros / 1_000_000)
+  const end = secondsText(plan.endMicros)
   const parts =
     plan.until === undefined
-      ? [`${virtual} of ${end} s`, `${formatInteger(decisions)} ${what}`]
+      ? [`${virtual} of ${end}`, `${formatInteger(decisions)} ${what}`]
       : [`${formatInteger(decisions)} of ${formatInteger(plan.until)} ${what}`, `${virtual} s`]
   const events = world.trace.length
   const speed = `${formatInteger(Math.round(events / seconds))} per second`

@@ -1,3 +1,4 @@
+import { secondsText } from '@quorate/core/base/quantity'
 import { pluralize, wallTime } from '@quorate/core/experiments'
 import { addAll } from '@quorate/core/model'
 import { examined } from '@quorate/core/model/verdict'
@@ -238,12 +239,12 @@ function withProperties({ run, report }: CheckedRun, more: readonly TestProperty
 }
 
 function progressText({ timeline, plan, clients }: TestRun): string {
-  const seconds = timeline.testMicros / 1e6
+  const time = secondsText(timeline.testMicros, { decimals: 0 })
   const phase =
     timeline.testMicros > plan.endMicros
       ? 'waiting for the nodes to recover'
-      : `of ${plan.endMicros / 1e6} s`
-  return `${seconds.toFixed(0)} s ${phase}, ${clients.invoked.size} operations`
+      : `of ${secondsText(plan.endMicros, { maxDecimals: 6 })}`
+  return `${time} ${phase}, ${clients.invoked.size} operations`
 }
 
 function searchProgress(done: number, { search, job, runs }: SessionOptions): string {

@@ -97,7 +97,7 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
     ],
     [
       'time',
-      `${report.testSeconds.toFixed(1)} s of the test; the command took ${finding.wallSeconds.toFixed(1)} s`,
+      `${secondsText(report.testSeconds * 1e6, { decimals: 1 })} of the test; the command took ${secondsText(finding.wallSeconds * 1e6, { decimals: 1 })}`,
     ],
     finding.isVirtual && finding.isReplayable !== false
       ? ['trace hash', run.trace.hash]
@@ -145,7 +145,7 @@ const maxWarningsOfKind = 3
 export function warnings({ run, report }: CheckedRun): string[] {
   const silent = report.silentNodes.map(
     ({ node, sinceSeconds }) =>
-      `${node} has printed no message since a request at ${sinceSeconds.toFixed(3)} s: it may hang or spin`,
+      `${node} has printed no message since a request at ${secondsText(sinceSeconds * 1e6, { decimals: 3 })}: it may hang or spin`,
   )
   const thrown = report.exceptions.map(
     ({ node, text, count: times }) =>

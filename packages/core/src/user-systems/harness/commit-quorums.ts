@@ -1,3 +1,4 @@
+import { secondsText } from '../../base/quantity.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import type { Facts } from './facts.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
@@ -56,7 +57,7 @@ export class CommitQuorums {
     const names = lacking.map(({ name }) => name).join(', ')
     this.#context.violated(
       node,
-      `reported that index ${index} is committed, but ${reportDelayMicros / microsPerSecond} s later ${lacking.length} of ${servers.length} nodes had never stored it: ${names}`,
+      `reported that index ${index} is committed, but ${secondsText(reportDelayMicros)} later ${lacking.length} of ${servers.length} nodes had never stored it: ${names}`,
     )
   }
 }

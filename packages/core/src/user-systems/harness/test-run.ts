@@ -1,3 +1,4 @@
+import { secondsText } from '../../base/quantity.ts'
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { NodeDisk } from '../disk/node-disk.ts'
@@ -390,14 +391,14 @@ export class TestRun {
 /** Why the host of a system's client did not become ready. */
 function startFailure(error: Error): string {
   return error instanceof RequestFailed && error.code === errorCodes.timeout
-    ? `did not finish client() within ${setUpTimeoutMicros / microsPerSecond} s`
+    ? `did not finish client() within ${secondsText(setUpTimeoutMicros)}`
     : `could not start: ${error.message.replace(/^crash: /, '')}`
 }
 
 function setUpFailure(type: string, error: Error, { unfinishedLine }: NodeUnderTest): string {
   if (!(error instanceof RequestFailed && error.code === errorCodes.timeout))
     return `did not accept ${type}: ${error.message}`
-  const what = `did not answer ${type} within ${setUpTimeoutMicros / microsPerSecond} s`
+  const what = `did not answer ${type} within ${secondsText(setUpTimeoutMicros)}`
   if (unfinishedLine !== '')
     return `${what}. It printed ${shortened(unfinishedLine)} without a line break`
   return error.message.includes(':')

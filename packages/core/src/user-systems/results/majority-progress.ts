@@ -1,3 +1,4 @@
+import { secondsText } from '../../base/quantity.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
 import { minLongOutageMicros } from '../harness/long-outage.ts'
@@ -49,5 +50,5 @@ function whyUnchecked({ plan, workload, nemesis, facts }: TestRun): string | und
   // In a search, the seeds with a long outage give the result.
   return plan.isSwarm
     ? undefined
-    : `no fault of only a minority lasted ${minLongOutageMicros / microsPerSecond} s while the others were asked to write`
+    : `no fault of only a minority lasted ${secondsText(minLongOutageMicros)} while the others were asked to write`
 }

@@ -1,4 +1,4 @@
-import { microsPerSecond } from '../../model/index.ts'
+import { secondsText } from '../../base/quantity.ts'
 import { examined } from '../../model/verdict.ts'
 import { probingMicrosOf } from '../harness/backoff.ts'
 import { majorityStores } from '../harness/commit-quorums.ts'
@@ -47,7 +47,7 @@ function progress(run: TestRun): TestProperty[] {
   if (completions.some(({ type }) => type === 'ok'))
     return [propertyResult(name, examined(completions.length, 'final operation'))]
   const what = workload.probes
-    ? `no operation succeeded on any node in ${probingMicrosOf(run) / microsPerSecond} s`
+    ? `no operation succeeded on any node in ${secondsText(probingMicrosOf(run), { maxDecimals: 6 })}`
     : 'no final operation succeeded on any node'
   const detail = `${what}; the last one, on ${last.node}, ended with ${last.error}`
   return [{ name, verdict: 'violated', detail, node: last.node, events: [last.index] }]
@@ -60,8 +60,8 @@ function systemProgress(completions: readonly HistoryEvent[]): TestProperty {
   const failed = completions.find(({ type }) => type !== 'ok')
   if (!failed) return propertyResult(name, examined(completions.length, 'final operation'))
   const { node, f, error, index, timeMicros } = failed
-  const seconds = Math.round(timeMicros / microsPerSecond)
-  const detail = `the final ${f} of ${node} was retried until ${seconds} s, and still ended with ${error}`
+  const end = secondsText(timeMicros, { decimals: 0 })
+  const detail = `the final ${f} of ${node} was retried until ${end}, and still ended with ${error}`
   return { name, verdict: 'violated', detail, events: [index] }
 }
 
@@ -69,7 +69,7 @@ function eachNodeRecovers(run: TestRun): TestProperty[] {
   const { catchUp, facts, plan, clients, operator } = run
   if (!catchUp) return []
   const { target, mustAllServe, lagging, notServing, livelocked } = catchUp
-  const waited = `${probingMicrosOf(run) / microsPerSecond} s after the others had recovered`
+  const waited = `${secondsText(probingMicrosOf(run), { maxDecimals: 6 })} after the others had recovered`
   const resultOf = (
     name: string,
     [node]: readonly string[],

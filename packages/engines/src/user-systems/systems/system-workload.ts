@@ -1,4 +1,5 @@
 import { basename } from 'node:path'
+import { secondsText } from '@quorate/core/base/quantity'
 import { checkLinearizability } from '@quorate/core/checkers/linearizability'
 import { CompiledModel } from '@quorate/core/checkers/specification/command-model'
 import { plainValueWords } from '@quorate/core/checkers/specification/request-text'
@@ -87,8 +88,8 @@ function convergence(operations: readonly Operation[]): PropertyResult {
       compared += 1
     else {
       const [one, other] = aroundDifference(first.completion.value, completion.value)
-      const seconds = Math.round(completion.timeMicros / 1e6)
-      const detail = `at ${seconds} s, long after the faults, ${invocation.f} still gave ${one} on ${first.invocation.node} and ${other} on ${invocation.node}`
+      const time = secondsText(completion.timeMicros, { decimals: 0 })
+      const detail = `at ${time}, long after the faults, ${invocation.f} still gave ${one} on ${first.invocation.node} and ${other} on ${invocation.node}`
       return propertyResult(name, examined(compared + 1, 'comparison'), {
         detail,
         operations: [first, operation],

@@ -1,3 +1,4 @@
+import { durationText } from '@quorate/core/base/quantity'
 import type { Recording } from '@quorate/core/recording'
 import { useState } from 'preact/hooks'
 import { Plot } from '../../ui/plot.tsx'
@@ -117,7 +118,7 @@ export function Synchrony() {
     title: 'delay of a message',
     ticks: [10, 100, 1_000, 10_000],
     isLogarithmic: true,
-    text: (ms: number) => (ms < 1_000 ? `${ms} ms` : `${ms / 1_000} s`),
+    text: (ms: number) => durationText(ms),
   }
   return (
     <>

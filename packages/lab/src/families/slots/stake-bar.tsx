@@ -1,6 +1,7 @@
 import type { NodeId } from '@quorate/core/model'
 import { type Tone, toneOf } from '../../ui/period-tone.ts'
 import '../chain/chain.css'
+import { percentText } from '@quorate/core/base/quantity'
 import { type FamilyProps, isByzantineAt } from '../playback.ts'
 import { positionsAt } from './slots-at.ts'
 
@@ -60,8 +61,10 @@ export default function StakeBar({ playback }: FamilyProps) {
               ))}
             </span>
             <b>
-              {Math.round(100 * nodes.reduce((sum, node) => sum + shareOf(node) * leftOf(node), 0))}
-              %
+              {percentText(
+                nodes.reduce((sum, node) => sum + shareOf(node) * leftOf(node), 0),
+                { decimals: 0 },
+              )}
             </b>
             <small>{head === '' ? 'Byzantine' : `block ${head.slice(-4)}`}</small>
           </li>

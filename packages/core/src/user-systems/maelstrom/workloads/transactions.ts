@@ -1,3 +1,4 @@
+import { secondsText } from '../../../base/quantity.ts'
 import {
   type AnomalyExample,
   checkTransactions,
@@ -7,7 +8,7 @@ import {
 } from '../../../checkers/transactions/index.ts'
 import { decidedModels } from '../../../checkers/transactions/isolation-levels.ts'
 import { listText } from '../../../model/caption-text.ts'
-import { maxOf, microsPerSecond } from '../../../model/index.ts'
+import { maxOf } from '../../../model/index.ts'
 import { examined } from '../../../model/verdict.ts'
 import { propertyResult } from '../../history/properties.ts'
 import type { Json } from '../../protocol/json.ts'
@@ -115,10 +116,10 @@ function sentenceOf(example: AnomalyExample, history: readonly HistoryEvent[]): 
   for (const { name, invocationLine } of transactions) {
     const invocation = history[(invocationLine ?? 0) - 1]
     if (!invocation) continue
-    const seconds = (invocation.timeMicros / microsPerSecond).toFixed(3)
+    const time = secondsText(invocation.timeMicros, { decimals: 3 })
     sentence = sentence.replace(
       new RegExp(`\\b${name}\\b`),
-      `${name} (${invocation.node}, ${seconds} s)`,
+      `${name} (${invocation.node}, ${time})`,
     )
   }
   return sentence

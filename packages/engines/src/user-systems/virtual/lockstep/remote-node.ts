@@ -1,3 +1,4 @@
+import { secondsText } from '@quorate/core/base/quantity'
 import type {
   LockstepNode,
   LockstepProgram,
@@ -102,7 +103,7 @@ class RemoteNode implements LockstepNode {
     if (escaped !== undefined) return this.#end({ escape: escaped }, true)
     if (this.#secondsInStep++ * 1000 < this.#stepTimeoutMs) return
     const failure =
-      `ran for ${this.#stepTimeoutMs / 1000} s of real time without waiting for a message or a timer: ` +
+      `ran for ${secondsText(this.#stepTimeoutMs * 1000)} of real time without waiting for a message or a timer: ` +
       'look for an endless loop or a blocking call. With --bin, you can also try --real-time'
     this.#link.flush?.()
     this.#end({ failure }, true)
