@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { globSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { checkoutOf, commitNamed } from './earlier-commit.ts'
-import { refuse } from './refuse.ts'
+import { refuse, refusedCode } from './refuse.ts'
 import { sideBySide } from './side-by-side.ts'
 
 const all = globSync('*.bench.ts', { cwd: import.meta.dirname })
@@ -50,24 +50,26 @@ for (const name of names) {
   if (earlier === undefined) run(name, import.meta.dirname, 'inherit')
   else {
     const before = run(name, join(earlier, 'bench'), 'pipe')
-    process.stdout.write(sideBySide(run(name, import.meta.dirname, 'pipe'), before, label))
+    if (before.status === refusedCode) continue
+    const now = run(name, import.meta.dirname, 'pipe')
+    process.stdout.write(sideBySide(now.printed, before.printed, label))
   }
 }
 
-/** Returns what the benchmark printed, if that is piped. */
-function run(name: string, folder: string, output: 'inherit' | 'pipe'): string {
+/** Returns the benchmark's exit code, and what it printed if that is piped. */
+function run(name: string, folder: string, output: 'inherit' | 'pipe') {
+  const isEarlier = folder !== import.meta.dirname
+  const preload = isEarlier ? [`--import=${import.meta.resolve('./refuse-missing-import.ts')}`] : []
   const { status, stdout } = spawnSync(
     process.execPath,
-    [...process.execArgv, '--expose-gc', join(folder, `${name}.bench.ts`), ...flags],
+    [...process.execArgv, ...preload, '--expose-gc', join(folder, `${name}.bench.ts`), ...flags],
     { env, stdio: ['inherit', output, 'inherit'], encoding: 'utf8' },
   )
-  if (status !== 0) {
-    process.stderr.write(
-      `bench: ${name} failed${folder === import.meta.dirname ? '' : ` on ${label}`}\n`,
-    )
-    process.exitCode = status ?? 1
-  }
-  return stdout ?? ''
+  if (status !== 0) process.exitCode = status ?? 1
+  // A benchmark that refuses to run has already said why.
+  if (status !== 0 && status !== refusedCode)
+    process.stderr.write(`bench: ${name} failed${isEarlier ? ` on ${label}` : ''}\n`)
+  return { status, printed: stdout ?? '' }
 }
 
 /** Removes a flag of this many words from the command line, and returns them. */
