@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { encodeHeader, headerBytes, headerOffset, regtest } from '@quorate/core/bitcoin-rules'
+import { secondsText } from './quantity.ts'
 import { sized } from './size.ts'
 
 const root = join(import.meta.dirname, '..')
@@ -74,7 +75,9 @@ async function start(...words: string[]) {
   const lap = async (what: string) => {
     child.send('time')
     const [{ user, system }] = await once(child, 'message')
-    process.stdout.write(`${what.padEnd(30)}${((user + system - usedMicros) / 1e6).toFixed(2)} s\n`)
+    process.stdout.write(
+      `${what.padEnd(30)}${secondsText(user + system - usedMicros, { decimals: 2 })}\n`,
+    )
     usedMicros = user + system
   }
   return { child, printed: JSON.parse(String(text)), lap }

@@ -33,6 +33,7 @@ import election from './bugs/specifications/election.ts'
 import orSet from './bugs/specifications/or-set.ts'
 import twoPhaseCommit from './bugs/specifications/two-phase-commit.ts'
 import { violatedProperty } from './bugs/violated-property.ts'
+import { secondsText } from './quantity.ts'
 import { refuse } from './refuse.ts'
 import { isTiny, sized } from './size.ts'
 
@@ -105,7 +106,7 @@ async function measureBugs(folder: string): Promise<void> {
     const count = `${times.length - misses} of ${times.length} seeds`
     print(
       basename(file, '.ts'),
-      `${isFound ? `found in ${median.toFixed(1)} s` : 'missed'}, ${count}  ${finding}`,
+      `${isFound ? `found in ${secondsText(median * 1e6, { decimals: 1 })}` : 'missed'}, ${count}  ${finding}`,
     )
   }
   print('found', `${found} of ${files.length}`)
@@ -116,7 +117,10 @@ async function measureFixed(): Promise<void> {
   for (const file of [...filesIn('tuning'), ...filesIn('held-out')]) {
     const { verdict, violation, seconds } = await timedCheck(file, { parameters: { fixed: 1 } })
     const alarm = violation ? `  ${violation.because}` : ''
-    print(basename(file, '.ts'), `${verdict} in ${seconds.toFixed(1)} s${alarm}`)
+    print(
+      basename(file, '.ts'),
+      `${verdict} in ${secondsText(seconds * 1e6, { decimals: 1 })}${alarm}`,
+    )
   }
 }
 
@@ -135,7 +139,7 @@ async function measurePlanted(): Promise<void> {
     if (isFound) found += 1
     print(
       name,
-      `${isFound ? 'found' : 'missed'} in ${seconds.toFixed(1)} s  ${violation?.property ?? ''}`,
+      `${isFound ? 'found' : 'missed'} in ${secondsText(seconds * 1e6, { decimals: 1 })}  ${violation?.property ?? ''}`,
     )
   }
   print('found', `${found} of ${sample.length}`)
@@ -154,16 +158,20 @@ async function measureSpecifications(): Promise<void> {
       const finding = violation ? `${violation.property}, by ${violation.engine}` : verdict
       print(
         `${protocol.name}+${mutant.name}`,
-        `${violation ? 'found' : 'missed'} in ${seconds.toFixed(1)} s  ${finding}`,
+        `${violation ? 'found' : 'missed'} in ${secondsText(seconds * 1e6, { decimals: 1 })}  ${finding}`,
       )
     }
   }
   const median = times.sort((left, right) => left - right)[Math.floor(times.length / 2)]
   print('found', `${times.filter(Number.isFinite).length} of ${times.length}`)
-  if (median !== undefined) print('median, with a miss as infinite', `${median.toFixed(1)} s`)
+  if (median !== undefined)
+    print('median, with a miss as infinite', secondsText(median * 1e6, { decimals: 1 }))
   for (const file of filesIn('specifications')) {
     const { verdict, because = '', seconds } = await timedCheck(file, {})
-    print(basename(file, '.ts'), `${verdict} in ${seconds.toFixed(1)} s  ${because}`)
+    print(
+      basename(file, '.ts'),
+      `${verdict} in ${secondsText(seconds * 1e6, { decimals: 1 })}  ${because}`,
+    )
   }
 }
 

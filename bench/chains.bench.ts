@@ -3,7 +3,6 @@
  * lottery loop and the simulator scale with the length of a chain.
  */
 
-import { percentText } from '@quorate/core/base/quantity'
 import { Experiment, planOf } from '@quorate/core/experiments'
 import { parameterValues, Random } from '@quorate/core/model'
 import { builtInPolicy, policyParameters } from '@quorate/core/user-chains/built-in-policies'
@@ -14,6 +13,7 @@ import { type IncentivesOptions, incentives } from '@quorate/engines'
 import { inColumns } from '@quorate/engines/output/text-layout'
 import { chainNamed } from '@quorate/engines/user-chains/subject'
 import { loadProtocols } from '@quorate/engines/user-files/user-protocol'
+import { percentText, secondsText } from './quantity.ts'
 import { sized } from './size.ts'
 
 type Search = readonly [chain: string, options: IncentivesOptions, published?: string]
@@ -41,7 +41,9 @@ for (const [chain, options, published = ''] of searches.slice(0, sized(searches.
   const shares = Object.values(thresholds).map((one) =>
     one === null ? 'none' : percentText(one, { decimals: 2 }),
   )
-  const times = [wallSeconds, processorSeconds() - before].map((one) => `${one.toFixed(1)} s`)
+  const times = [wallSeconds, processorSeconds() - before].map((one) =>
+    secondsText(one * 1e6, { decimals: 1 }),
+  )
   rows.push([chain, JSON.stringify(options), ...shares, ...times, published])
 }
 console.log(inColumns(rows))
@@ -79,7 +81,7 @@ for (const [chain, published] of hoppingChains.slice(0, sized(hoppingChains.leng
     ),
     oscillation.correlation.toFixed(2),
     String(oscillation.periodBlocks ?? 'none'),
-    `${(processorSeconds() - before).toFixed(1)} s`,
+    secondsText((processorSeconds() - before) * 1e6, { decimals: 1 }),
     published,
   ])
 }

@@ -35,6 +35,7 @@ export function checkoutOf(commit: string): string {
       // The test runner would find the copies.
       filter: (path) => !path.endsWith('.test.ts'),
     })
+  cpSync(join(root, 'packages/core/src/base/quantity.ts'), join(folder, 'bench/quantity.ts'))
   // Both versions read the outside data of this checkout.
   const locator = 'packages/core/src/testing'
   rmSync(join(folder, locator), { recursive: true, force: true })

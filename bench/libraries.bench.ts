@@ -16,6 +16,7 @@ import type { Fix } from './libraries/fixes.ts'
 import { pythonLibrary } from './libraries/python-library.ts'
 import { type KnownBug, type Search, searches } from './libraries/searches.ts'
 import { type TestResult, timedTest, violationOf } from './libraries/timed-test.ts'
+import { secondsText } from './quantity.ts'
 import { refuse } from './refuse.ts'
 import { sized } from './size.ts'
 
@@ -75,11 +76,13 @@ function measure(search: Search): number {
     const label = bug
       ? `${bug.name} ${seconds <= maxSeconds ? 'found' : 'too late'}`
       : 'passed over'
-    console.log(`  ${label.padEnd(12)} seed ${result.seed}, ${seconds.toFixed(0)} s  ${violation}`)
+    console.log(
+      `  ${label.padEnd(12)} seed ${result.seed}, ${secondsText(seconds * 1e6, { decimals: 0 })}  ${violation}`,
+    )
   }
   for (const { name } of missing)
     console.log(
-      `  ${`${name} missed`.padEnd(12)} ${seed - firstSeed} seeds, ${seconds.toFixed(0)} s`,
+      `  ${`${name} missed`.padEnd(12)} ${seed - firstSeed} seeds, ${secondsText(seconds * 1e6, { decimals: 0 })}`,
     )
   return search.bugs.length - missing.size
 }

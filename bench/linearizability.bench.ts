@@ -21,6 +21,7 @@ import { minOf } from '@quorate/core/model'
 import { Random } from '../packages/core/src/base/random.ts'
 import { etcdLogs } from '../packages/core/src/testing/etcd-logs.ts'
 import { ifPresent, outsideText } from '../packages/core/src/testing/outside-data.ts'
+import { secondsText } from './quantity.ts'
 import { sized } from './size.ts'
 
 const counted = sized(5, 1)
@@ -43,7 +44,7 @@ function measure(what: string, check: () => Checked): void {
   }
   const [first = 0, ...more] = seconds
   process.stdout.write(
-    `${what.padEnd(44)} ${first.toFixed(3)} s at first, ${minOf(more).toFixed(3)} s warm; ${formatInteger(last.operations)} operations, ${formatInteger(last.states)} states\n`,
+    `${what.padEnd(44)} ${secondsText(first * 1e6, { decimals: 3 })} at first, ${secondsText(minOf(more) * 1e6, { decimals: 3 })} warm; ${formatInteger(last.operations)} operations, ${formatInteger(last.states)} states\n`,
   )
 }
 

@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { childSeconds, timed } from './child-time.ts'
+import { secondsText } from './quantity.ts'
 import { isTiny, sized } from './size.ts'
 
 const launcher = join(import.meta.dirname, '../packages/cli/bin/quorate.js')
@@ -76,7 +77,7 @@ function measureEtcdSeed(): void {
   secondsOf(1)
   const seconds = (secondsOf(11) - secondsOf(1)) / 10
   process.stdout.write(
-    `etcd Go       ${seconds.toFixed(2)} s of processor time per seed (target 0.3: ${seconds <= 0.3 ? 'met' : 'MISSED'})\n`,
+    `etcd Go       ${secondsText(seconds * 1e6, { decimals: 2 })} of processor time per seed (target 0.3: ${seconds <= 0.3 ? 'met' : 'MISSED'})\n`,
   )
 }
 
@@ -102,7 +103,7 @@ function measureHttpSeed(): void {
   secondsOf(1)
   const seconds = (secondsOf(41) - secondsOf(1)) / 40
   process.stdout.write(
-    `http JavaScript ${seconds.toFixed(2)} s of processor time per seed (target 1: ${seconds <= 1 ? 'met' : 'MISSED'})\n`,
+    `http JavaScript ${secondsText(seconds * 1e6, { decimals: 2 })} of processor time per seed (target 1: ${seconds <= 1 ? 'met' : 'MISSED'})\n`,
   )
 }
 
@@ -122,9 +123,9 @@ try {
       const real = measure(file, 'real', sized(flags, warmUp))
       const ratio = real.elapsedSeconds / virtual.processorSeconds
       const times = [
-        `real time ${real.elapsedSeconds.toFixed(1)} s`,
-        `virtual time ${virtual.processorSeconds.toFixed(1)} s of processor time`,
-        `${virtual.elapsedSeconds.toFixed(1)} s elapsed`,
+        `real time ${secondsText(real.elapsedSeconds * 1e6, { decimals: 1 })}`,
+        `virtual time ${secondsText(virtual.processorSeconds * 1e6, { decimals: 1 })} of processor time`,
+        `${secondsText(virtual.elapsedSeconds * 1e6, { decimals: 1 })} elapsed`,
       ].join(', ')
       const verdict = `target ${target}: ${ratio >= target ? 'met' : 'MISSED'}`
       process.stdout.write(

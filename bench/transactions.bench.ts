@@ -17,6 +17,7 @@ import {
   type Behaviour,
   simulatedHistory,
 } from '../packages/core/src/checkers/transactions/testing/simulated-database.ts'
+import { secondsText } from './quantity.ts'
 import { sized } from './size.ts'
 
 const maxRatio = 2.5
@@ -110,7 +111,7 @@ async function measure(
   const megabytes = maxOf(samples.map((sample) => sample.megabytes))
   const found = anomalies.reduce((sum, { count }) => sum + count, 0)
   process.stdout.write(
-    `${behaviour.padEnd(20)} ${formatInteger(transactions).padStart(9)} transactions, ${Math.round(statSync(path).size / 1e6)} MB, ${formatInteger(found)} anomalies: ${seconds.toFixed(2)} s, JSON.parse ${parse.toFixed(2)} s, ratio ${(seconds / parse).toFixed(2)}, memory ${Math.round(megabytes)} MB\n`,
+    `${behaviour.padEnd(20)} ${formatInteger(transactions).padStart(9)} transactions, ${Math.round(statSync(path).size / 1e6)} MB, ${formatInteger(found)} anomalies: ${secondsText(seconds * 1e6, { decimals: 2 })}, JSON.parse ${secondsText(parse * 1e6, { decimals: 2 })}, ratio ${(seconds / parse).toFixed(2)}, memory ${Math.round(megabytes)} MB\n`,
   )
   rmSync(path)
   return { seconds, isOnTarget: seconds / parse <= maxRatio && megabytes < maxMegabytes }
@@ -121,7 +122,9 @@ try {
   const startSeconds = minOf(
     Array.from({ length: runs }, () => check(tiny, 'strict-serializable').seconds),
   )
-  process.stdout.write(`start-up from the sources: ${startSeconds.toFixed(2)} s\n`)
+  process.stdout.write(
+    `start-up from the sources: ${secondsText(startSeconds * 1e6, { decimals: 2 })}\n`,
+  )
   for (const behaviour of sized(behaviours, behaviours.slice(1, 2))) {
     const small = await measure(behaviour, sized(100_000, 500), startSeconds)
     const large = await measure(behaviour, sized(1_000_000, 5_000), startSeconds)

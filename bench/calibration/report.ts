@@ -1,4 +1,4 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { percentText } from '../quantity.ts'
 import { print, row } from '../service/table.ts'
 import {
   type Conditions,

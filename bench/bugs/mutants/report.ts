@@ -1,3 +1,4 @@
+import { secondsText } from '../../quantity.ts'
 import type { Outcome } from './outcome.ts'
 import type { DrawnMutant } from './sample.ts'
 
@@ -10,7 +11,7 @@ export function mutantLine(mutant: DrawnMutant, { kind, seconds, because }: Outc
     `${subject.name}.ts:${line}`.padEnd(34),
     `${abridged(original, 40)} → ${abridged(replacement, 40)}`.padEnd(60),
     kind.padEnd(10),
-    `${seconds.toFixed(1)} s`.padStart(7),
+    secondsText(seconds * 1e6, { decimals: 1 }).padStart(7),
     abridged(because, 160),
   ].join('  ')
 }
@@ -27,7 +28,10 @@ export function summaryLines(outcomes: readonly Outcome[]): string[] {
   const rows: [string, string | number][] = [
     ['found by plain check', share(times.length)],
     [`found within ${quickSeconds} s`, share(times.filter((one) => one <= quickSeconds).length)],
-    ['median processor time to find one', median === undefined ? 'none' : `${median.toFixed(1)} s`],
+    [
+      'median processor time to find one',
+      median === undefined ? 'none' : secondsText(median * 1e6, { decimals: 1 }),
+    ],
     ['found only by the larger budget', count('missed')],
     ['detected by nothing', count('undetected')],
     ['invalid', count('invalid')],
