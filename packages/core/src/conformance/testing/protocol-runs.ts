@@ -1,8 +1,7 @@
 import { Random } from '../../base/random.ts'
+import { Experiment } from '../../experiments/experiment.ts'
 import {
   type AnyNodeClass,
-  type Checker,
-  type DefinedProtocol,
   decode,
   encode,
   type FieldObject,
@@ -10,83 +9,63 @@ import {
   Reader,
   type Type,
   type UnionType,
+  type Violation,
   Writer,
 } from '../../model/index.ts'
 import type { Passing } from '../../simulator/network/transmission.ts'
 import { decodeHostile, HostileBytes, simplestOf } from './hostile-decoding.ts'
-import type { Effort, ProtocolTest } from './protocol-under-test.ts'
-import { type ProtocolUnderTest, runOf, trafficOf, watchRun } from './protocol-under-test.ts'
+import type { Effort, ProtocolTest, SharedRuns } from './protocol-under-test.ts'
+import { type ProtocolUnderTest, watchRun, withSharedRuns } from './protocol-under-test.ts'
 import { mustEqual, mustHold } from './trial.ts'
 
 /**
  * Also tests that the durable fields equal the fold of the records: the run verifies it at every
  * step.
  */
-function sameInEveryPassing(under: ProtocolUnderTest, { seeds, encodedSeeds }: Effort): void {
-  const hashOf = (seed: number, passing: Passing): string => {
-    const { violation, trace } = runOf(under, seed, passing).world
+function sameInEveryPassing(under: SharedRuns, { seeds, encodedSeeds }: Effort): void {
+  const mustPass = (seed: number, passing: Passing, violation: Violation | undefined): void => {
     const where = `seed ${seed}, messages ${passing}`
     mustHold(violation === undefined, `${where}: ${violation?.property}: ${violation?.message}`)
-    return trace.hash
   }
   for (const seed of seeds) {
-    const byReference = hashOf(seed, 'reference')
+    const byReference = under.verified(seed)
+    mustPass(seed, 'reference', byReference.violation)
     const others: Passing[] = encodedSeeds.includes(seed) ? ['frozen', 'encoded'] : ['frozen']
     for (const passing of others) {
+      // Only decoded messages are other values than in the verified run, so only they can change the fold.
+      const options = { verifyFold: passing === 'encoded' }
+      const { violation, trace } = new Experiment(under.plan(seed, passing), options).complete()
+        .world
+      mustPass(seed, passing, violation)
       mustEqual(
         `seed ${seed}: the trace with messages ${passing}`,
-        hashOf(seed, passing),
-        byReference,
+        trace.hash,
+        byReference.traceHash,
       )
     }
   }
 }
 
 /** The test above is vacuous if the protocol never writes a record, or never crashes. */
-function recordsAndCrashes(under: ProtocolUnderTest, { seeds }: Effort): void {
-  let recorded = 0
-  let crashed = 0
-  let restarted = 0
-  const counter: Checker = {
-    property: 'counted',
-    kind: 'safety',
-    violation: undefined,
-    recorded: () => {
-      recorded += 1
-    },
-    crashed: () => {
-      crashed += 1
-    },
-    restarted: () => {
-      restarted += 1
-    },
-  }
+function recordsAndCrashes(under: SharedRuns, { seeds }: Effort): void {
   const { protocol } = under
-  const counted: DefinedProtocol = {
-    ...protocol,
-    checkers: (context) => [...protocol.checkers(context), counter],
-  }
-  for (const seed of seeds) {
-    runOf(
-      {
-        protocol: counted,
-        plan: (some, passing) => ({ ...under.plan(some, passing), protocol: counted }),
-      },
-      seed,
-    )
-  }
-  mustHold(protocol.node.schema.record.kinds.length === 0 || recorded > 0, 'nothing was recorded')
+  const ever = (what: 'recorded' | 'crashed' | 'restarted'): boolean =>
+    seeds.some((seed) => under.verified(seed).counts[what] > 0)
+  mustHold(
+    protocol.node.schema.record.kinds.length === 0 || ever('recorded'),
+    'nothing was recorded',
+  )
   if (protocol.crashes === 'recover') {
-    mustHold(restarted > 0, 'no node ever crashed and restarted')
+    mustHold(ever('restarted'), 'no node ever crashed and restarted')
   } else if (protocol.family !== 'byzantine') {
     // In a BFT protocol, a few runs may have Byzantine nodes and no crashes.
-    mustHold(crashed > 0, 'no node ever crashed')
+    mustHold(ever('crashed'), 'no node ever crashed')
   }
 }
 
-function repeatsBySeed(under: ProtocolUnderTest, { seeds }: Effort): void {
-  const hashes = seeds.map((seed) => runOf(under, seed).world.trace.hash)
-  const again = seeds.map((seed) => runOf(under, seed).world.trace.hash)
+function repeatsBySeed(under: SharedRuns, { seeds }: Effort): void {
+  const hashes = seeds.map((seed) => under.verified(seed).traceHash)
+  const again = seeds.map((seed) => under.sampled(seed).traceHash)
   mustEqual('the traces of the same seeds', again, hashes)
   mustEqual('the number of different traces', new Set(hashes).size, seeds.length)
 }
@@ -162,9 +141,9 @@ function hasPlainState(under: ProtocolUnderTest, { seeds, watchedEvents }: Effor
   }
 }
 
-function sendsToKnownNodes(under: ProtocolUnderTest, { seeds }: Effort): void {
+function sendsToKnownNodes(under: SharedRuns, { seeds }: Effort): void {
   for (const seed of seeds) {
-    mustEqual('messages to an unknown node', trafficOf(under, seed).misdirected, 0)
+    mustEqual('messages to an unknown node', under.sampled(seed).traffic.misdirected, 0)
   }
 }
 
@@ -175,10 +154,7 @@ const moreSeeds = Array.from({ length: 12 }, (_, i) => 1_001 + i)
  * Real encodings of every kind of message, record and command. A kind that no run produces gets its simplest
  * encoding.
  */
-function corporaOf(
-  under: ProtocolUnderTest,
-  { seeds }: Effort,
-): Map<UnionType<Kinds>, Uint8Array[]> {
+function corporaOf(under: SharedRuns, { seeds }: Effort): Map<UnionType<Kinds>, Uint8Array[]> {
   const { message, record, command } = under.protocol.node.schema
   const corpora = new Map([message, record, command].map((type) => [type, [] as Uint8Array[]]))
   const unseen = (type: UnionType<Kinds>, corpus: readonly Uint8Array[]): number[] =>
@@ -190,7 +166,7 @@ function corporaOf(
     }
   }
   for (const [i, seed] of [...seeds, ...moreSeeds].entries()) {
-    const { messages, records, commands } = trafficOf(under, seed)
+    const { messages, records, commands } = under.sampled(seed).traffic
     corpora.get(message)?.push(...messages.values())
     corpora.get(record)?.push(...records.values())
     corpora.get(command)?.push(...commands.values())
@@ -201,7 +177,7 @@ function corporaOf(
   return corpora
 }
 
-function survivesHostileBytes(under: ProtocolUnderTest, effort: Effort): void {
+function survivesHostileBytes(under: SharedRuns, effort: Effort): void {
   const random = new Random(effort.seeds[0] ?? 1).split('hostile bytes')
   const corpora = [...corporaOf(under, effort)].filter(([, corpus]) => corpus.length > 0)
   mustHold(corpora.length > 0, 'nothing was ever encoded')
@@ -225,10 +201,11 @@ function survivesHostileBytes(under: ProtocolUnderTest, effort: Effort): void {
 
 /** Tests of a protocol's duties towards its host, in chaos runs. */
 export function runTests(under: ProtocolUnderTest, effort: Effort): ProtocolTest[] {
-  const test = (
-    name: string,
-    run: (under: ProtocolUnderTest, effort: Effort) => void,
-  ): ProtocolTest => ({ name, run: () => run(under, effort) })
+  const shared = withSharedRuns(under)
+  const test = (name: string, run: (under: SharedRuns, effort: Effort) => void): ProtocolTest => ({
+    name,
+    run: () => run(shared, effort),
+  })
   return [
     test(
       'derives its durable fields from its records, and runs the same by reference, frozen and encoded',

@@ -3,6 +3,7 @@ import type { Plan } from '../../experiments/plan/plan.ts'
 import {
   type AnyNode,
   type AnyNodeClass,
+  type Checker,
   type DefinedProtocol,
   encode,
   finish,
@@ -10,8 +11,10 @@ import {
   type NodeId,
   type RequestId,
   type Type,
+  type Violation,
 } from '../../model/index.ts'
 import type { Passing } from '../../simulator/network/transmission.ts'
+import { memoized } from '../../testing/memoized.ts'
 
 /** A protocol, and chaos runs of it. */
 export interface ProtocolUnderTest {
@@ -27,7 +30,7 @@ const maxKeptPerKind = 32
  * A sample of what a run put through the codecs of its protocol: a few encodings of each kind of
  * value.
  */
-export class Traffic {
+class Traffic {
   readonly messages = new Map<string, Uint8Array>()
   readonly records = new Map<string, Uint8Array>()
   readonly commands = new Map<string, Uint8Array>()
@@ -90,21 +93,63 @@ function withTrafficRecording(nodeClass: AnyNodeClass, traffic: Traffic): AnyNod
   }
 }
 
-/** Runs to the end, and compares the durable fields with the fold of the records after every step. */
-export function runOf(
-  under: ProtocolUnderTest,
-  seed: number,
-  passing: Passing = 'reference',
-): Experiment {
-  return new Experiment(under.plan(seed, passing), { verifyFold: true }).complete()
+/** A run in which the durable fields were compared with the fold of the records after every step. */
+interface VerifiedRun {
+  readonly violation: Violation | undefined
+  readonly traceHash: string
+  readonly counts: { recorded: number; crashed: number; restarted: number }
 }
 
-/** Returns the traffic between the nodes, disks and clients of a run. */
-export function trafficOf(under: ProtocolUnderTest, seed: number): Traffic {
+function verifiedRun(under: ProtocolUnderTest, seed: number): VerifiedRun {
+  const counts = { recorded: 0, crashed: 0, restarted: 0 }
+  const counter: Checker = {
+    property: 'counted',
+    kind: 'safety',
+    violation: undefined,
+    recorded: () => {
+      counts.recorded += 1
+    },
+    crashed: () => {
+      counts.crashed += 1
+    },
+    restarted: () => {
+      counts.restarted += 1
+    },
+  }
+  const plan = under.plan(seed, 'reference')
+  const protocol: DefinedProtocol = {
+    ...under.protocol,
+    checkers: (context) => [...under.protocol.checkers(context), counter],
+  }
+  const { world } = new Experiment({ ...plan, protocol }, { verifyFold: true }).complete()
+  return { violation: world.violation, traceHash: world.trace.hash, counts }
+}
+
+/** A run in which the traffic between the nodes, disks and clients was sampled. */
+interface SampledRun {
+  readonly traffic: Traffic
+  readonly traceHash: string
+}
+
+function sampledRun(under: ProtocolUnderTest, seed: number): SampledRun {
   const traffic = new Traffic()
   const plan = under.plan(seed, 'reference')
-  new Experiment({ ...plan, node: withTrafficRecording(plan.node, traffic) }).complete()
-  return traffic
+  const node = withTrafficRecording(plan.node, traffic)
+  return { traffic, traceHash: new Experiment({ ...plan, node }).complete().world.trace.hash }
+}
+
+/** A protocol with the runs that several tests read. Each run is made when a test first asks for its seed. */
+export interface SharedRuns extends ProtocolUnderTest {
+  verified(seed: number): VerifiedRun
+  sampled(seed: number): SampledRun
+}
+
+export function withSharedRuns(under: ProtocolUnderTest): SharedRuns {
+  return {
+    ...under,
+    verified: memoized((seed: number) => verifiedRun(under, seed)),
+    sampled: memoized((seed: number) => sampledRun(under, seed)),
+  }
 }
 
 /** Inspects the live nodes after each of the first events, and then periodically until the run ends. */
