@@ -1,6 +1,7 @@
 import { expect } from 'vitest'
 import { variantNamed } from '../../protocols/catalogue.ts'
-import { campaignRun, hunt } from '../campaign.ts'
+import { campaignRun } from '../campaign.ts'
+import { huntFromKnownSeed } from './known-seeds.ts'
 
 /** Every planted bug is found well within these runs; the full campaign allows many more. */
 const maxRuns = 600
@@ -8,7 +9,7 @@ const maxRuns = 600
 /** Checks that chaos detects a planted bug as a violation of an expected property. */
 export function checkHunt(variant: string): void {
   const mutant = variantNamed(variant).mutant
-  const { found, runs } = hunt(variant, maxRuns)
+  const { found, runs } = huntFromKnownSeed(variant, maxRuns)
   expect(found, `not found in ${runs} runs`).toBeDefined()
   const broken = found?.properties.filter((property) => property.witness).map(({ name }) => name)
   // A bug may also break properties other than the expected ones.

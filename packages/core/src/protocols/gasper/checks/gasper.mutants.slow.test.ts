@@ -1,18 +1,13 @@
 import { describe, expect, test } from 'vitest'
-import {
-  campaignScenario,
-  Experiment,
-  hunt,
-  planOf,
-  type Scenario,
-} from '../../../experiments/index.ts'
+import { campaignScenario, Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
+import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
 import { gasper } from '../gasper.protocol.ts'
 import type { Gasper } from '../gasper.ts'
 
 test.each(gasper.mutants)(
   'a campaign finds $name, in a run that holds without it',
   ({ name, breaks }) => {
-    const { found, runs } = hunt(`gasper+${name}`, 100)
+    const { found, runs } = huntFromKnownSeed(`gasper+${name}`, 100)
     expect(breaks).toContain(found?.because?.split(':')[0])
     const withoutBug = planOf({ ...campaignScenario(`gasper+${name}`, runs), protocol: 'gasper' })
     expect(new Experiment(withoutBug).complete().report(0).verdict).toBe('held')

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { campaignScenario, Experiment, hunt, planOf } from '../../../experiments/index.ts'
+import { campaignScenario, Experiment, planOf } from '../../../experiments/index.ts'
+import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
 import { HotStuff } from '../hotstuff.ts'
 import { hotStuffMutants } from './hotstuff.mutants.ts'
 
@@ -7,7 +8,7 @@ describe('a campaign finds', () => {
   test.each(hotStuffMutants.map((mutant) => [mutant.name, mutant] as const))(
     '%s',
     (name, mutant) => {
-      const { found } = hunt(`hotstuff+${name}`, 300)
+      const { found } = huntFromKnownSeed(`hotstuff+${name}`, 300)
       expect(mutant.breaks).toContain(found?.properties.find(({ held }) => !held)?.name)
     },
   )

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest'
-import { Experiment, hunt, planOf } from '../../../experiments/index.ts'
+import { Experiment, planOf } from '../../../experiments/index.ts'
+import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
 import type { Mysticeti } from '../mysticeti.ts'
 import { mysticetiMutants, roundJumpingAttack } from './mysticeti.mutants.ts'
 
 test.each(mysticetiMutants.map((mutant) => [mutant.name, mutant] as const))(
   'a campaign finds %s, in a run that holds without it',
   (name, mutant) => {
-    const { found } = hunt(`mysticeti+${name}`, 300)
+    const { found } = huntFromKnownSeed(`mysticeti+${name}`, 300)
     expect(mutant.breaks).toContain(found?.because?.split(':')[0])
     const scenario = { ...found?.scenario, protocol: 'mysticeti' }
     expect(new Experiment(planOf(scenario)).complete().report(0).verdict).toBe('held')

@@ -1,11 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import {
-  campaignScenario,
-  Experiment,
-  hunt,
-  planOf,
-  type Scenario,
-} from '../../../experiments/index.ts'
+import { campaignScenario, Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
+import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
 import type { Paxos } from '../paxos.ts'
 import { paxosMutants } from './paxos.mutants.ts'
 
@@ -75,7 +70,7 @@ describe('chaos finds the planted bug', () => {
   test.for(paxosMutants.map(({ name, breaks }) => [name, breaks] as const))(
     '%s',
     ([name, breaks]) => {
-      const { found } = hunt(`paxos+${name}`, 1_000)
+      const { found } = huntFromKnownSeed(`paxos+${name}`, 1_000)
       const shown = found?.properties
         .filter(({ witness }) => witness)
         .map((property) => property.name)

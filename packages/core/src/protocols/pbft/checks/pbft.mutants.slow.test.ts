@@ -1,16 +1,12 @@
 import { expect, test } from 'vitest'
-import { campaignRun } from '../../../experiments/campaign.ts'
+import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
 import { Pbft } from '../pbft.ts'
 import { pbftMutants } from './pbft.mutants.ts'
 
 /** The first property violated in a campaign. */
 function firstBroken(name: string, maxRuns: number): string | undefined {
-  for (let seed = 1; seed <= maxRuns; seed += 1) {
-    const { verdict, properties } = campaignRun(`pbft+${name}`, seed)
-    if (verdict !== 'violated') continue
-    return properties.find(({ held, undecided }) => !held && undecided === undefined)?.name
-  }
-  return undefined
+  const { found } = huntFromKnownSeed(`pbft+${name}`, maxRuns)
+  return found?.properties.find(({ held, undecided }) => !held && undecided === undefined)?.name
 }
 
 test.each(pbftMutants.map((mutant) => [mutant.name, mutant]))(

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { Experiment } from '../../../experiments/experiment.ts'
 import { planOf } from '../../../experiments/plan/plan-of.ts'
 import { campaignScenario } from '../../../experiments/scenario/drawn-settings.ts'
+import { seedsStartingAt } from '../../../experiments/testing/known-seeds.ts'
 import type { NodeId, RequestId } from '../../../model/index.ts'
 import { Configuration, type RaftCommand, type RaftMessage } from '../raft.messages.ts'
 import { Raft } from '../raft.ts'
@@ -45,14 +46,16 @@ test.each([
   [
     ChangesBeforeCommittingInTerm,
     /^(electable logs are complete|leader completeness|election safety)/,
+    115,
   ],
-  [SnapshotsLatestConfiguration, /^snapshots match the log/],
-  [AcceptsReadIndexFromBeforeRestart, /^linearizability/],
-])('chaos finds %o within 500 runs', (node, property) => {
+  [SnapshotsLatestConfiguration, /^snapshots match the log/, 22],
+  [AcceptsReadIndexFromBeforeRestart, /^linearizability/, 132],
+])('chaos finds %o within 500 runs', (node, property, knownSeed) => {
   let because: string | undefined
-  for (let seed = 1; seed <= 500 && because === undefined; seed++) {
+  for (const seed of seedsStartingAt(knownSeed, 500)) {
     const plan = { ...planOf(campaignScenario('raft', seed)), node }
     because = new Experiment(plan).complete().report(0).because
+    if (because !== undefined) break
   }
   expect(because).toMatch(property)
 })

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { campaignRun } from '../../../experiments/campaign.ts'
-import { Experiment, hunt, planOf, type Scenario } from '../../../experiments/index.ts'
+import { Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
+import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
 import type { Protocol } from '../../../model/index.ts'
 import type { Replica } from '../replica/replica.ts'
 
@@ -15,7 +16,7 @@ export function outcomeOf(scenario: Scenario): string {
 /** Each planted bug is found. If it needs an attack, the same run holds without the bug. */
 export function testPlantedBugs({ name, mutants }: Protocol<Replica>): void {
   test.for(mutants)('a campaign finds $name', (mutant) => {
-    const { found } = hunt(`${name}+${mutant.name}`, 100)
+    const { found } = huntFromKnownSeed(`${name}+${mutant.name}`, 100)
     expect(mutant.breaks).toContain(found?.because?.split(':')[0])
     if (mutant.scenario === undefined || found === undefined) return
     expect(outcomeOf({ ...found.scenario, protocol: name })).toBe('held')

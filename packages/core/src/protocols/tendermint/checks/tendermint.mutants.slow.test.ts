@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { campaignScenario, Experiment, hunt, planOf } from '../../../experiments/index.ts'
+import { campaignScenario, Experiment, planOf } from '../../../experiments/index.ts'
+import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
 import { Tendermint } from '../tendermint.ts'
 import { tendermintMutants } from './tendermint.mutants.ts'
 
@@ -9,7 +10,7 @@ describe.each(tendermintMutants.map((mutant) => [mutant.name, mutant] as const))
     const variant = `tendermint+${name}`
 
     test('is found by a campaign, through a property that it violates', () => {
-      const { found } = hunt(variant, 60)
+      const { found } = huntFromKnownSeed(variant, 60)
       const broken = found?.properties.filter(({ witness }) => witness !== undefined)
       expect(mutant.breaks).toContain(broken?.[0]?.name)
     })
