@@ -2,23 +2,26 @@ import { describe, expect, it } from 'vitest'
 import { breakages } from './testing/broken-hosts.ts'
 import { dutyTests, hostConformance } from './testing/host-conformance.ts'
 
-async function failuresOf(host: (typeof breakages)[number]['host']): Promise<string[]> {
+/** Runs only the tests that should detect the breakage, and returns those that fail. */
+async function failuresOf({ host, detectedBy }: (typeof breakages)[number]): Promise<string[]> {
   const failed: string[] = []
-  for (const { name, run } of hostConformance(host)) {
+  for (const test of hostConformance(host)) {
+    const name = test.name.replace(/^duty \d: it /, '')
+    if (!detectedBy.includes(name)) continue
     try {
-      await run()
+      await test.run()
     } catch {
-      failed.push(name.replace(/^duty \d: it /, ''))
+      failed.push(name)
     }
   }
   return failed
 }
 
 describe('the conformance suite detects a host that', () => {
-  for (const { name, detectedBy, host } of breakages) {
-    it(name, async () => {
-      const failed = await failuresOf(host)
-      expect(failed).toEqual(expect.arrayContaining([...detectedBy]))
+  for (const breakage of breakages) {
+    it(breakage.name, async () => {
+      const failed = await failuresOf(breakage)
+      expect(failed).toEqual(expect.arrayContaining([...breakage.detectedBy]))
     })
   }
 })

@@ -10,8 +10,7 @@ import {
   censusUnderTest,
 } from './testing/census.protocol.ts'
 import { protocolConformance } from './testing/protocol-conformance.ts'
-import { declarationTests } from './testing/protocol-declaration.ts'
-import type { Effort, ProtocolTest, ProtocolUnderTest } from './testing/protocol-under-test.ts'
+import type { Effort, ProtocolUnderTest } from './testing/protocol-under-test.ts'
 
 const effort: Effort = {
   seeds: [1, 2],
@@ -24,20 +23,16 @@ describe('the suite passes a protocol that', () => {
   for (const { name, run } of protocolConformance(censusUnderTest(), effort)) it(name, run)
 })
 
-/** Runs the suite, and returns the failure of each test. */
-function failuresOf(
-  under: ProtocolUnderTest,
-  tests: (under: ProtocolUnderTest, effort: Effort) => ProtocolTest[] = protocolConformance,
-): { [test: string]: string } {
-  const failures: { [test: string]: string } = {}
-  for (const { name, run } of tests(under, effort)) {
-    try {
-      run()
-    } catch (error) {
-      failures[name] = error instanceof Error ? error.message : String(error)
-    }
+/** Runs one test of the suite, and returns its failure. */
+function failureOf(title: string, under: ProtocolUnderTest): string | undefined {
+  const test = protocolConformance(under, effort).find(({ name }) => name === title)
+  if (!test) throw new Error(`the suite has no test '${title}'`)
+  try {
+    test.run()
+    return undefined
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error)
   }
-  return failures
 }
 
 const sameRuns =
@@ -52,7 +47,7 @@ describe('the suite detects a protocol that', () => {
         this.counted += 1
       }
     }
-    expect(failuresOf(censusUnderTest({}, Forgetful))[sameRuns]).toMatch(
+    expect(failureOf(sameRuns, censusUnderTest({}, Forgetful))).toMatch(
       /durable fields equal the fold of the records: node \d changed counted without a record/,
     )
   })
@@ -64,7 +59,7 @@ describe('the suite detects a protocol that', () => {
         ;(message.counted as number[])[0] = 0
       }
     }
-    expect(failuresOf(censusUnderTest({}, Scribbler))[sameRuns]).toMatch(
+    expect(failureOf(sameRuns, censusUnderTest({}, Scribbler))).toMatch(
       /messages frozen: assertion: .*read only/,
     )
   })
@@ -80,7 +75,7 @@ describe('the suite detects a protocol that', () => {
         record.counted = 0
       }
     }
-    expect(failuresOf(censusUnderTest({}, Rewriter))[sameRuns]).toMatch(/read only/)
+    expect(failureOf(sameRuns, censusUnderTest({}, Rewriter))).toMatch(/read only/)
   })
 
   it('sends a message that does not survive a codec round trip', () => {
@@ -109,8 +104,8 @@ describe('the suite detects a protocol that', () => {
         this.counted = record.counted
       }
     }
-    const failures = failuresOf(censusUnderTest({ roleOf: () => 'idle' }, Rounded))
-    expect(failures[sameRuns]).toMatch(/the schema does not declare message.counted/)
+    const under = censusUnderTest({ roleOf: () => 'idle' }, Rounded)
+    expect(failureOf(sameRuns, under)).toMatch(/the schema does not declare message.counted/)
   })
 
   it('decodes bytes that are not the encoding of any message', () => {
@@ -142,8 +137,8 @@ describe('the suite detects a protocol that', () => {
         this.counted = record.counted
       }
     }
-    const failures = failuresOf(censusUnderTest({ roleOf: () => 'idle' }, Rounded))
-    expect(failures[decodes]).toMatch(/is encoded again as/)
+    const under = censusUnderTest({ roleOf: () => 'idle' }, Rounded)
+    expect(failureOf(decodes, under)).toMatch(/is encoded again as/)
   })
 
   it('has a decoder that throws the wrong type of error', () => {
@@ -161,7 +156,7 @@ describe('the suite detects a protocol that', () => {
       record: union({ count: { counted: fragile } }),
     }) as unknown as typeof Census) {}
     Object.defineProperties(Fragile.prototype, methodsOf(Census))
-    expect(failuresOf(censusUnderTest({}, Fragile))[decodes]).toMatch(/RangeError: too many/)
+    expect(failureOf(decodes, censusUnderTest({}, Fragile))).toMatch(/RangeError: too many/)
   })
 
   it('draws random numbers that do not come from the seed', () => {
@@ -171,7 +166,7 @@ describe('the suite detects a protocol that', () => {
       }
     }
     expect(
-      failuresOf(censusUnderTest({}, Gambler))['is deterministic, and differs between seeds'],
+      failureOf('is deterministic, and differs between seeds', censusUnderTest({}, Gambler)),
     ).toMatch(/the traces of the same seeds/)
   })
 
@@ -183,9 +178,12 @@ describe('the suite detects a protocol that', () => {
         this.heard.set(-1, 5)
       }
     }
-    const failures = failuresOf(censusUnderTest({}, Hider))
+    const under = censusUnderTest({}, Hider)
     expect(
-      failures['has a state of plain data, which can be copied, encoded, hashed and displayed'],
+      failureOf(
+        'has a state of plain data, which can be copied, encoded, hashed and displayed',
+        under,
+      ),
     ).toMatch(/cannot encode -1/)
   })
 
@@ -196,7 +194,7 @@ describe('the suite detects a protocol that', () => {
         this.host.send(99, { kind: 'count', counted: [], remark: '' })
       }
     }
-    expect(failuresOf(censusUnderTest({}, Echo))['sends only to known nodes']).toMatch(
+    expect(failureOf('sends only to known nodes', censusUnderTest({}, Echo))).toMatch(
       /no node 99|unknown node/,
     )
   })
@@ -208,16 +206,17 @@ describe('the suite detects a protocol that', () => {
       }
     }
     expect(
-      failuresOf(censusUnderTest({}, Careless))[
-        'writes records, crashes and restarts in these runs'
-      ],
+      failureOf(
+        'writes records, crashes and restarts in these runs',
+        censusUnderTest({}, Careless),
+      ),
     ).toBe('nothing was recorded')
   })
 
   it('has an undeclared role, or a caption that is not exactly one sentence', () => {
     const captionTest = 'has a role and a one-sentence caption in every state'
     const failure = (changes: Parameters<typeof censusUnderTest>[0]): string | undefined =>
-      failuresOf(censusUnderTest(changes))[captionTest]
+      failureOf(captionTest, censusUnderTest(changes))
     expect(failure({ roleOf: () => 'king' })).toMatch(/is a 'king', which is not a declared role/)
     for (const told of ['', 'no capital.', 'No end', 'Two. Sentences.', 'A\nline.']) {
       expect(failure({ narrate: () => told })).toMatch(/not one sentence/)
@@ -267,8 +266,7 @@ describe('the suite detects a protocol that', () => {
     }
     for (const [test, all] of Object.entries(wrong)) {
       for (const changes of all) {
-        const failures = failuresOf(censusUnderTest(changes), declarationTests)
-        expect(Object.keys(failures)).toContain(test)
+        expect(failureOf(test, censusUnderTest(changes))).toBeDefined()
       }
     }
   })
