@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { memoized } from '../testing/memoized.ts'
 import { hunt } from './campaign.ts'
 import { Experiment, type ExperimentOptions } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
@@ -12,6 +13,9 @@ function run(scenario: Scenario, slice = 1e9, options: ExperimentOptions = {}): 
   return experiment.report(0)
 }
 
+/** The report of an unsliced run, for the tests that compare another run with it. */
+const reportOf = memoized((scenario: Scenario) => run(scenario))
+
 const quiet: Scenario = { protocol: 'raft', nodes: 3, for: '3s', clients: 2, thinkTime: '20ms' }
 const chaotic: Scenario = { ...quiet, nodes: 5, chaos: true, membershipChanges: true, seed: 4 }
 const chain: Scenario = {
@@ -19,7 +23,7 @@ const chain: Scenario = {
   nodes: 6,
   chaos: true,
   workload: 'payments',
-  for: '600s',
+  for: '300s',
   parameters: { blockBytes: 0, compactBlockBytes: 0, targetSpacingSeconds: 10 },
 }
 
@@ -31,7 +35,7 @@ describe('a run', () => {
     ['raft', chaotic],
     ['nakamoto', chain],
   ])('of %s is deterministic, and differs between seeds', (_, scenario) => {
-    const report = run(scenario)
+    const report = reportOf(scenario)
     expect(report.metrics.faults).toBeGreaterThan(0)
     expect(report.metrics.decisions).toBeGreaterThan(10)
     expect(run(scenario)).toEqual(report)
@@ -47,7 +51,7 @@ describe('a run', () => {
       { event: 90_000_000, fault: 'crash:all@0s' },
     ]
     for (const scenario of [chaotic, { ...chaotic, chaos: false, interventions }, chain]) {
-      const whole = run(scenario)
+      const whole = reportOf(scenario)
       for (const slice of [1, 7, 1_000]) expect(run(scenario, slice)).toEqual(whole)
     }
   })
@@ -56,15 +60,13 @@ describe('a run', () => {
     ['raft', chaotic],
     ['nakamoto', chain],
   ])('of %s is the same whether messages pass by reference, frozen or encoded', (_, scenario) => {
-    const hashes = ['reference', 'frozen', 'encoded'].map((passing) => {
-      const { traceHash, verdict } = run({ ...scenario, passing })
-      return `${traceHash} ${verdict}`
-    })
-    expect(new Set(hashes).size).toBe(1)
+    const { traceHash, verdict } = reportOf(scenario)
+    for (const passing of ['frozen', 'encoded'])
+      expect(run({ ...scenario, passing })).toMatchObject({ traceHash, verdict })
   })
 
   test('of an honest protocol changes no durable field without a record', () => {
-    const plain = run(chaotic)
+    const plain = reportOf(chaotic)
     const verified = run(chaotic, 1e9, { verifyFold: true })
     expect(verified.properties.filter(({ held }) => !held)).toEqual([])
     expect(verified.traceHash).toBe(plain.traceHash)

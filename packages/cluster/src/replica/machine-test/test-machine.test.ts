@@ -199,7 +199,7 @@ test('a test that exercises nothing does not pass', () => {
   const machine = queueWith(() => {
     throw new Error('no')
   })
-  expect(() => testMachine(machine, { commands })).toThrow("inconclusive: 'add' never ran")
+  expect(() => testMachine(machine, { commands, runs: 3 })).toThrow("inconclusive: 'add' never ran")
   expect(() => testMachine(machine, { commands: { take: commands.take } as never })).toThrow(
     'commands.add must be a function',
   )

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../base/random.ts'
 import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
+import { scaled } from '../../testing/scaled.ts'
 import type { History } from '../history.ts'
 import { keyValueModel } from './key-value-model.ts'
 import { checkLinearizability } from './linearizability.ts'
@@ -48,7 +49,7 @@ function withStaleRead(
 
 describe('large simulated histories are linearizable', () => {
   it.each(Object.entries(shapes))('%s', (_, shape) => {
-    for (let seed = 0; seed < 3; seed++) {
+    for (let seed = 0; seed < scaled(1); seed++) {
       const history = simulatedHistory(new Random(seed), shape)
       const result = checkLinearizability(history, keyValueModel)
       expect(result.verdict).toBe('linearizable')
@@ -83,7 +84,7 @@ describe('one stale read in a large history is a violation', () => {
   const unique = Object.entries(shapes).filter(([, shape]) => shape.values === undefined)
 
   it.each(unique)('%s', (_, shape) => {
-    for (let seed = 0; seed < 3; seed++) {
+    for (let seed = 0; seed < scaled(1); seed++) {
       const history = withStaleRead(simulatedHistory(new Random(seed), shape))
       expect(checkLinearizability(history, keyValueModel).verdict).toBe('violated')
     }

@@ -10,12 +10,13 @@ describe.each(['exact', 'hashed'] as const)('configurations, %s', (memory) => {
       fc.property(tuples, (all) => {
         const visited = visitedConfigurations(memory, 3)
         const expected = new Set<string>()
-        for (const tuple of all) {
+        const wrong = all.filter((tuple) => {
           visited.next.set(tuple)
-          expect(visited.visitNext()).toBe(!expected.has(tuple.join()))
+          const isNew = !expected.has(tuple.join())
           expected.add(tuple.join())
-          expect(visited.size).toBe(expected.size)
-        }
+          return visited.visitNext() !== isNew || visited.size !== expected.size
+        })
+        expect(wrong).toEqual([])
       }),
       { numRuns: 50 },
     )
@@ -24,12 +25,14 @@ describe.each(['exact', 'hashed'] as const)('configurations, %s', (memory) => {
   it('use as much memory as they predict', () => {
     const visited = visitedConfigurations(memory, 20)
     let most = 0
+    let fresh = 0
     for (let number = 0; number < 100_000; number++) {
       most = Math.max(most, visited.bytesForNext)
       visited.next[0] = number
       visited.next[7] = number * 31
-      expect(visited.visitNext()).toBe(true)
+      if (visited.visitNext()) fresh++
     }
+    expect(fresh).toBe(100_000)
     const perConfiguration = visited.bytesForNext / visited.size
     expect(perConfiguration).toBeLessThan(memory === 'hashed' ? 22 : 300)
     expect(most).toBeGreaterThan(visited.bytesForNext)

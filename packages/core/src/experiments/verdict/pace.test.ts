@@ -82,8 +82,8 @@ describe('with honest miners', () => {
 })
 
 test('a slow network is not blamed on the rules', () => {
-  const network = { regions: ['far'], roundTripMs: [[4_000]] }
-  const { pace } = run({ intervalMs: 10 }, { nodes: 16, network, for: '11s' })
+  const network = { regions: ['far'], roundTripMs: [[16_000]] }
+  const { pace } = run({ intervalMs: 10 }, { nodes: 14, network, for: '11s' })
   expect(pace).toMatchObject({
     held: true,
     examined: { count: 0, text: expect.stringContaining('delays') },

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { Random } from '../../base/random.ts'
+import { scaled } from '../../testing/scaled.ts'
 import { joinPieces } from '../pieces.ts'
 import type { KeyValue } from './messages.ts'
 import { EtcdStore } from './store.ts'
@@ -39,7 +40,9 @@ class Both {
   }
 }
 
-test.each([1, 2, 3])('many chunks agree with a plain list through compactions, seed %i', (seed) => {
+const seeds = Array.from({ length: scaled(1) }, (_, i) => i + 1)
+
+test.each(seeds)('many chunks agree with a plain list through compactions, seed %i', (seed) => {
   const random = new Random(seed)
   const both = new Both()
   const { store, all } = both

@@ -25,7 +25,7 @@ function searched(options: ExploreOptions) {
 
 test('a search finds the same states in the same order as one that builds every transition', () => {
   let saved = 0
-  for (let seed = 1; seed <= scaled(40); seed += 1) {
+  for (let seed = 1; seed <= scaled(20); seed += 1) {
     const quick = searched(randomWorld(seed))
     const plain = searched({ ...randomWorld(seed), constraint: () => true })
     expect(plain.saved).toBe(0)

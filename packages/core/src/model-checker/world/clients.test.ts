@@ -61,9 +61,12 @@ test('a monitor that reads the time judges nothing in a world without a clock', 
       replied: (_, { nowMicros }) => (nowMicros === 0 ? 'too early' : undefined),
     },
   ]
-  const still = explore(optionsOf({ monitors }))
+  const clients = [{ requests: 2 }, { requests: 1 }]
+  const still = explore(optionsOf({ monitors }, { clients }))
   expect([still.violation, still.examined?.late?.count]).toEqual([undefined, 0])
-  expect(explore(optionsOf({ monitors }, { clock: 'global' })).violation?.message).toBe('too early')
+  expect(explore(optionsOf({ monitors }, { clients, clock: 'global' })).violation?.message).toBe(
+    'too early',
+  )
 })
 
 test('a fair run ends although a client is refused for ever', () => {

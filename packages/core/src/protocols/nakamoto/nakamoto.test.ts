@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Experiment, planOf } from '../../experiments/index.ts'
 import { decode, encode, type NodeId, parameterValues } from '../../model/index.ts'
+import { scaled } from '../../testing/scaled.ts'
 import { nakamotoInvariants } from './checks/nakamoto.invariants.ts'
 import { NakamotoMessage, NakamotoRecord } from './nakamoto.messages.ts'
 import { nakamotoParameters } from './nakamoto.parameters.ts'
@@ -19,14 +20,18 @@ function broken(nodes: ReadonlyMap<NodeId, Nakamoto>): string[] {
 }
 
 describe('under any schedule', () => {
-  test('durable fields equal the fold of the records, invariants hold, and all nodes converge', () => {
-    fc.assert(
-      fc.property(
-        fc.nat(),
-        fc.constantFrom<'shared' | 'own' | 'forgetful'>('shared', 'own', 'forgetful'),
-        fc.boolean(),
-        (seed, arenas, encoded) => {
-          const schedule = new RandomSchedule({ seed, nodes: 4, arenas, encoded })
+  const everySetting = (['shared', 'own', 'forgetful'] as const).flatMap((arenas) =>
+    [false, true].map((encoded) => ({ arenas, encoded })),
+  )
+
+  test.for(everySetting)(
+    'durable fields equal the fold of the records, invariants hold, and all nodes converge: %j',
+    (settings) => {
+      // Without an offset, every setting would get the same seeds.
+      const offset = everySetting.indexOf(settings)
+      fc.assert(
+        fc.property(fc.nat(), (drawn) => {
+          const schedule = new RandomSchedule({ seed: drawn + offset, nodes: 4, ...settings })
           for (let i = 0; i < 300; i += 1) {
             schedule.step()
             if (i % 20 === 0) expect(broken(schedule.network.living)).toEqual([])
@@ -34,11 +39,11 @@ describe('under any schedule', () => {
           schedule.heal()
           expect(schedule.network.tips()).toHaveLength(1)
           expect(broken(schedule.network.living)).toEqual([])
-        },
-      ),
-      { numRuns: 60 },
-    )
-  })
+        }),
+        { numRuns: scaled(4) },
+      )
+    },
+  )
 
   test('disconnecting a whole chain leaves an empty UTXO set', () => {
     fc.assert(

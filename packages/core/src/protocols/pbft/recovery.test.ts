@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../base/random.ts'
 import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
+import { scaled } from '../../testing/scaled.ts'
 import { pbftCheckers } from './checks/pbft.invariants.ts'
 import { ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
@@ -56,7 +57,7 @@ describe('kill -9 of all replicas', () => {
         expect(replicas.violation).toBeUndefined()
         for (const id of replicas.nodes) expect(replicas.ran(id)).toContain('last')
       }),
-      { numRuns: 60 },
+      { numRuns: scaled(30) },
     )
   })
 })

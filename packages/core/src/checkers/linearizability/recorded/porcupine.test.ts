@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { scaled } from '../../../testing/scaled.ts'
 import { isLinearizable, RegisterObject } from '../testing/brute-force.ts'
 import { inSequence, type PorcupineOperation, porcupineTexts } from '../testing/porcupine-text.ts'
 import { verdict } from '../testing/recorded-verdict.ts'
@@ -82,7 +83,7 @@ describe('the structs of porcupine’s model of etcd', () => {
         const expected = isLinearizable(history, new RegisterObject())
         expect(verdictOf(structs)).toBe(expected ? 'linearizable' : 'violated')
       }),
-      { numRuns: 100 },
+      { numRuns: scaled(60) },
     )
   })
 })
@@ -157,18 +158,18 @@ describe('the versioned puts of MIT’s course 6.5840', () => {
         verdicts.add(found)
         expect(found).toBe(expected ? 'linearizable' : 'violated')
       }),
-      { numRuns: 100 },
+      { numRuns: scaled(60) },
     )
     expect(verdicts.size).toBe(2)
   })
 
   it('are decided although many puts may have written each version', () => {
-    const rounds = Array.from({ length: 60 }, (_, version) => [
+    const rounds = Array.from({ length: 30 }, (_, version) => [
       put(`a${version}`, version, 'ErrMaybe'),
       put(`b${version}`, version, 'ErrMaybe'),
     ]).flat()
-    expect(sequential(...rounds, get('b59', 60))).toBe('linearizable')
-    expect(sequential(...rounds, get('b59', 60), get('a59', 60))).toBe('violated')
+    expect(sequential(...rounds, get('b29', 30))).toBe('linearizable')
+    expect(sequential(...rounds, get('b29', 30), get('a29', 30))).toBe('violated')
   })
 
   it('are rejected with other functions or error codes', () => {

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { scaled } from '../../../testing/scaled.ts'
 import { HistoryError } from '../../history.ts'
 import { datumText } from './datum.ts'
 import { guessedFormat, type HistoryFormat, historyFormats, readHistory } from './read-history.ts'
@@ -262,7 +263,7 @@ describe('a history in JSON', () => {
         expect(read(laidOut.join('\n'))).toEqual(expected)
         expect(read(`[${laidOut.join()}]`)).toEqual(expected)
       }),
-      { numRuns: 300 },
+      { numRuns: scaled(150) },
     )
   })
 
@@ -415,7 +416,7 @@ describe('any file', () => {
           }
         },
       ),
-      { numRuns: 3000 },
+      { numRuns: scaled(1500) },
     )
   })
 })

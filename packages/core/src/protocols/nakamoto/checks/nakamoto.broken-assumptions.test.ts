@@ -11,8 +11,8 @@ function run(scenario: Partial<Scenario>, seed: number): RunReport {
 
 describe('outside the assumptions', () => {
   test.each(nakamotoBrokenAssumptions)('$name', ({ scenario, seeds }) => {
-    const shown = Array.from({ length: seeds }, (_, i) => run(scenario, i + 1).asExpected)
-    expect(shown).toContain(true)
+    const allSeeds = Array.from({ length: seeds }, (_, i) => i + 1)
+    expect(allSeeds.some((seed) => run(scenario, seed).asExpected)).toBe(true)
   })
 })
 

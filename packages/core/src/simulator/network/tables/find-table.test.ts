@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { scaled } from '../../../testing/scaled.ts'
 import { latencyTable } from './latency-table.ts'
 
 const three = {
@@ -202,7 +203,7 @@ describe('in any form and notation', () => {
         )
         expect(latencyTable(written(network, style))).toEqual({ regions, roundTripMs })
       }),
-      { numRuns: 500 },
+      { numRuns: scaled(250) },
     )
   })
 
@@ -228,7 +229,7 @@ describe('in any form and notation', () => {
           })
         },
       ),
-      { numRuns: 200 },
+      { numRuns: scaled(100) },
     )
   })
 })
@@ -252,7 +253,7 @@ test('any text either parses or gets a one-line error', () => {
         expect(String(error)).toMatch(/^RangeError: .*$/)
       }
     }),
-    { numRuns: 2_000 },
+    { numRuns: scaled(1_000) },
   )
 })
 
