@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { withoutStackTraces } from '../testing/without-stack-traces.ts'
 import { isUtf8, readUtf8, Utf8Error, utf8Length, writeUtf8 } from './utf8.ts'
 
 const encoder = new TextEncoder()
@@ -13,7 +14,7 @@ function encode(text: string): Uint8Array {
 
 function platformDecode(bytes: Uint8Array): string | undefined {
   try {
-    return decoder.decode(bytes)
+    return withoutStackTraces(() => decoder.decode(bytes))
   } catch {
     return undefined
   }
@@ -22,9 +23,9 @@ function platformDecode(bytes: Uint8Array): string | undefined {
 /** Invalid input must always throw the same error type. */
 function decode(bytes: Uint8Array): string | undefined {
   try {
-    return readUtf8(bytes, 0, bytes.length)
+    return withoutStackTraces(() => readUtf8(bytes, 0, bytes.length))
   } catch (error) {
-    expect(error).toBeInstanceOf(Utf8Error)
+    if (!(error instanceof Utf8Error)) throw error
     return undefined
   }
 }

@@ -1,6 +1,7 @@
 import { toHex } from '../../base/hex.ts'
 import type { Random } from '../../base/random.ts'
 import { DecodeError, decode, encode, equalBytes, type Type } from '../../model/index.ts'
+import { withoutStackTraces } from '../../testing/without-stack-traces.ts'
 
 /** Thrown if a decoder throws anything other than a DecodeError, or accepts a non-canonical encoding. */
 class HostileBytesError extends Error {
@@ -124,7 +125,7 @@ function joined(...parts: readonly Uint8Array[]): Uint8Array {
 export function decodeHostile(type: Type<unknown>, bytes: Uint8Array): boolean {
   let value: unknown
   try {
-    value = decode(type, bytes)
+    value = withoutStackTraces(() => decode(type, bytes))
   } catch (error) {
     if (error instanceof DecodeError) return false
     throw new HostileBytesError(`${toHex(bytes)}: ${String(error)}`)
