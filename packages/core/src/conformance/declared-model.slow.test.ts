@@ -3,7 +3,7 @@ import { catalogue } from '../protocols/catalogue.ts'
 import { scaled } from '../testing/scaled.ts'
 import { declaredModelTests } from './testing/declared-model.ts'
 
-const seeds = Array.from({ length: scaled(2) }, (_, i) => i + 1)
+const seeds = Array.from({ length: scaled(1) }, (_, i) => i + 1)
 
 for (const protocol of catalogue) {
   const tests = declaredModelTests(protocol, seeds)

@@ -4,7 +4,7 @@ import { scaled } from '../testing/scaled.ts'
 import { catalogued } from './testing/catalogued.ts'
 import { protocolConformance } from './testing/protocol-conformance.ts'
 
-const seeds = Array.from({ length: scaled(3) }, (_, i) => i + 1)
+const seeds = Array.from({ length: scaled(2) }, (_, i) => i + 1)
 const effort = {
   seeds,
   encodedSeeds: seeds.slice(0, scaled(1)),

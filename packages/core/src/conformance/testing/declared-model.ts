@@ -46,6 +46,7 @@ function holdsAtItsBound(
     const order = Array.from({ length: nodes }, (_, node) => node)
     draw.shuffle(order)
     const faulty = order.slice(0, protocol.resilience.maximumFaulty(nodes))
+    mustHold(faulty.length > 0, `seed ${seed} draws ${nodes} nodes, of which none may be Byzantine`)
     const report = runOf({
       ...swarmSettings,
       protocol: protocol.name,
