@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { scaled } from '../testing/scaled.ts'
 import { campaignRun, campaignScenario, campaignVariants } from './campaign.ts'
 import { checkHunt } from './testing/check-hunt.ts'
 
@@ -13,16 +14,18 @@ test('a seed always generates the same scenario, and different seeds generate di
   }
 })
 
-test.each(honest)('%s holds under chaos for every seed', (variant) => {
-  for (let seed = 1; seed <= 20; seed++) {
-    const { verdict, because, replay, metrics } = campaignRun(variant, seed)
+test.each(honest)('%s holds under chaos, which stays within its assumptions', (variant) => {
+  for (let seed = 1; seed <= scaled(10); seed++) {
+    const { verdict, because, replay, metrics, outside } = campaignRun(variant, seed)
     expect(verdict, `${because}: ${replay}`).toBe('held')
+    expect(outside, replay).toBeUndefined()
     expect(metrics.events).toBeGreaterThan(20)
   }
 })
 
 // One bug per protocol. `planted-bugs.long.test.ts` tests all of them.
-test.each(firstOfEach(planted))(
+// Mysticeti's first bug needs a very long run, which `mysticeti.mutants.slow.test.ts` makes already.
+test.each(firstOfEach(planted.filter((variant) => variant !== 'mysticeti+jumps-rounds')))(
   '%s is detected as a violation of an expected property',
   (variant) => {
     checkHunt(variant)

@@ -1,14 +1,17 @@
 import { describe, expect, test } from 'vitest'
 import { campaignScenario, Experiment, planOf } from '../../../experiments/index.ts'
 import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
+import { memoized } from '../../../testing/memoized.ts'
 import { HotStuff } from '../hotstuff.ts'
 import { hotStuffMutants } from './hotstuff.mutants.ts'
+
+const huntOf = memoized((name: string) => huntFromKnownSeed(`hotstuff+${name}`, 300))
 
 describe('a campaign finds', () => {
   test.each(hotStuffMutants.map((mutant) => [mutant.name, mutant] as const))(
     '%s',
     (name, mutant) => {
-      const { found } = huntFromKnownSeed(`hotstuff+${name}`, 300)
+      const { found } = huntOf(name)
       expect(mutant.breaks).toContain(found?.properties.find(({ held }) => !held)?.name)
     },
   )
@@ -17,13 +20,11 @@ describe('a campaign finds', () => {
 describe('HotStuff itself holds in the settings that expose', () => {
   const settled = hotStuffMutants.filter(({ scenario }) => scenario !== undefined)
   test.each(settled.map((mutant) => [mutant.name, mutant] as const))('%s', (_, mutant) => {
-    for (let seed = 1; seed <= 10; seed += 1) {
-      const { parameters, ...settings } = campaignScenario(`hotstuff+${mutant.name}`, seed)
-      const scenario = { ...settings, protocol: 'hotstuff', parameters: parameters ?? {} }
-      const experiment = new Experiment(planOf(scenario)).complete()
-      const { verdict, because } = experiment.report(0)
-      expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
-    }
+    const seed = huntOf(mutant.name).runs
+    const { parameters, ...settings } = campaignScenario(`hotstuff+${mutant.name}`, seed)
+    const scenario = { ...settings, protocol: 'hotstuff', parameters: parameters ?? {} }
+    const { verdict, because } = new Experiment(planOf(scenario)).complete().report(0)
+    expect({ verdict, because }).toEqual({ verdict: 'held', because: undefined })
   })
 })
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { campaignScenario, Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
+import { scaled } from '../../../testing/scaled.ts'
 import { defaultHotStuffParameters } from '../hotstuff.parameters.ts'
 
 function runOf(scenario: Scenario) {
@@ -7,7 +8,8 @@ function runOf(scenario: Scenario) {
 }
 
 test('under chaos and with Byzantine nodes, HotStuff keeps every property, and makes progress once the faults end', () => {
-  for (let seed = 1; seed <= 8; seed += 1) {
+  // `campaign.slow.test.ts` runs the first ten seeds.
+  for (let seed = 11; seed <= 10 + scaled(4); seed += 1) {
     const { verdict, because } = runOf(campaignScenario('hotstuff', seed))
     expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
   }

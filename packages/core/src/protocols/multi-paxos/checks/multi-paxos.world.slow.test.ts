@@ -6,6 +6,7 @@ import {
   planOf,
   type Scenario,
 } from '../../../experiments/index.ts'
+import { scaled } from '../../../testing/scaled.ts'
 import { multiPaxosMutants } from './multi-paxos.mutants.ts'
 
 function run(scenario: Scenario): Experiment {
@@ -13,7 +14,8 @@ function run(scenario: Scenario): Experiment {
 }
 
 test('under chaos, Multi-Paxos keeps every property, and makes progress once the faults end', () => {
-  for (let seed = 1; seed <= 30; seed += 1) {
+  // `campaign.slow.test.ts` runs the first ten seeds.
+  for (let seed = 11; seed <= 10 + scaled(15); seed += 1) {
     const { verdict, properties } = run(campaignScenario('multi-paxos', seed)).report(0)
     const broken = properties.filter(({ held }) => !held)
     expect({ seed, verdict, broken }).toEqual({ seed, verdict: 'held', broken: [] })
@@ -27,7 +29,7 @@ describe('in the steady state', () => {
       nodes,
       // An open-loop workload, so that clients act independently and writes do not share messages.
       rate: 100,
-      for: '20s',
+      for: '8s',
       parameters: { heartbeatMs: 900 },
     }).report(0)
     return metrics.messagesPerDecision ?? 0

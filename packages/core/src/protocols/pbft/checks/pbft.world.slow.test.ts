@@ -1,37 +1,25 @@
 import { describe, expect, test } from 'vitest'
-import { campaignRun } from '../../../experiments/campaign.ts'
-import { campaignScenario, Experiment, planOf } from '../../../experiments/index.ts'
+import { campaignScenario, Experiment, hunt, planOf } from '../../../experiments/index.ts'
+import { scaled } from '../../../testing/scaled.ts'
 import { powerCuts } from './pbft.mutants.ts'
 
 /** Random settings, faults and attacks from a seed, after which the faults end. */
-function chaos(seed: number, settings: object = {}) {
+function chaos(seed: number, settings: object) {
   const plan = planOf({ ...campaignScenario('pbft', seed), ...settings })
   return new Experiment(plan).complete().report(0)
 }
 
-describe('under chaos, PBFT', () => {
-  test('keeps every property despite Byzantine replicas, and makes progress once the faults end', () => {
-    for (let seed = 1; seed <= 15; seed += 1) {
-      const { verdict, properties } = chaos(seed)
-      const broken = properties.filter(({ held }) => !held)
-      expect({ seed, verdict, broken }).toEqual({ seed, verdict: 'held', broken: [] })
-    }
-  })
-})
-
 describe('repeated kill -9 of all replicas, with slow disks', () => {
   test('loses nothing that was committed, unless replicas forget what they prepared', () => {
-    for (let seed = 1; seed <= 20; seed += 1) {
+    const seeds = scaled(20)
+    for (let seed = 1; seed <= seeds; seed += 1) {
       const { scenario, parameters } = powerCuts
       const { verdict, properties, metrics } = chaos(seed, { ...scenario, parameters })
       const broken = properties.filter(({ held }) => !held)
       expect({ seed, verdict, broken }).toEqual({ seed, verdict: 'held', broken: [] })
       expect(metrics.decisions).toBeGreaterThan(0)
     }
-    const lost = Array.from({ length: 20 }, (_, i) =>
-      campaignRun('pbft+prepared-not-persisted', i + 1),
-    )
-    expect(lost.map(({ verdict }) => verdict)).toContain('violated')
+    expect(hunt('pbft+prepared-not-persisted', seeds).found).toBeDefined()
   })
 })
 

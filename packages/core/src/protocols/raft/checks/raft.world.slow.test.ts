@@ -1,13 +1,15 @@
 import { describe, expect, test } from 'vitest'
 import { campaignScenario, Experiment, planOf } from '../../../experiments/index.ts'
+import { memoized } from '../../../testing/memoized.ts'
+import { scaled } from '../../../testing/scaled.ts'
 
 /** Random settings, faults and membership changes from a seed, after which the faults end. */
-function chaos(seed: number, passing = 'reference') {
+const chaos = memoized((seed: number, passing: string = 'reference') => {
   const plan = planOf({ ...campaignScenario('raft', seed), membershipChanges: true, passing })
   return new Experiment(plan, { verifyFold: true }).complete().report(0)
-}
+})
 
-const seeds = Array.from({ length: 30 }, (_, i) => i + 1)
+const seeds = Array.from({ length: scaled(15) }, (_, i) => i + 1)
 
 describe('under chaos, Raft', () => {
   test('keeps every property, and makes progress once the faults end', () => {
@@ -19,7 +21,7 @@ describe('under chaos, Raft', () => {
   })
 
   test('behaves the same whether messages pass by reference, frozen or encoded', () => {
-    for (const seed of seeds.slice(0, 5)) {
+    for (const seed of seeds.slice(0, scaled(3))) {
       const { traceHash } = chaos(seed)
       expect(chaos(seed, 'frozen').traceHash).toBe(traceHash)
       expect(chaos(seed, 'encoded').traceHash).toBe(traceHash)

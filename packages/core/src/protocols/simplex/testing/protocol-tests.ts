@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import { campaignRun } from '../../../experiments/campaign.ts'
 import { Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
 import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
 import type { Protocol } from '../../../model/index.ts'
@@ -25,13 +24,6 @@ export function testPlantedBugs({ name, mutants }: Protocol<Replica>): void {
 
 /** Simulated runs that both protocols must pass. */
 export function testRuns({ name: protocol, defaultNodes = 0 }: Protocol<Replica>): void {
-  test('chaos runs hold', () => {
-    for (let seed = 1; seed <= 8; seed += 1) {
-      const { verdict, because } = campaignRun(protocol, seed)
-      expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
-    }
-  })
-
   test.each([1, 2, 5, 10])('a cluster of %d commits requests', (nodes) => {
     expect(outcomeOf({ protocol, nodes, until: 20 })).toBe('held')
   })

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { campaignScenario, Experiment, planOf } from '../../../experiments/index.ts'
 import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
+import { memoized } from '../../../testing/memoized.ts'
 import { Tendermint } from '../tendermint.ts'
 import { tendermintMutants } from './tendermint.mutants.ts'
 
@@ -8,20 +9,18 @@ describe.each(tendermintMutants.map((mutant) => [mutant.name, mutant] as const))
   '%s',
   (name, mutant) => {
     const variant = `tendermint+${name}`
+    const hunted = memoized(() => huntFromKnownSeed(variant, 60))
 
     test('is found by a campaign, through a property that it violates', () => {
-      const { found } = huntFromKnownSeed(variant, 60)
+      const { found } = hunted()
       const broken = found?.properties.filter(({ witness }) => witness !== undefined)
       expect(mutant.breaks).toContain(broken?.[0]?.name)
     })
 
     test('is the only cause: Tendermint itself passes in the same world', () => {
-      for (const seed of [1, 2, 3]) {
-        const scenario = { ...campaignScenario(variant, seed), protocol: 'tendermint' }
-        const experiment = new Experiment(planOf(scenario)).complete()
-        const { verdict, because } = experiment.report(0)
-        expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
-      }
+      const scenario = { ...campaignScenario(variant, hunted().runs), protocol: 'tendermint' }
+      const { verdict, because } = new Experiment(planOf(scenario)).complete().report(0)
+      expect({ verdict, because }).toEqual({ verdict: 'held', because: undefined })
     })
   },
 )

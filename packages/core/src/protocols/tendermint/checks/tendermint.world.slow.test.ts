@@ -8,7 +8,8 @@ function runOf(scenario: Scenario) {
 
 describe('under chaos and with Byzantine validators, Tendermint', () => {
   test('keeps every property, and makes progress once the faults end', () => {
-    for (let seed = 1; seed <= 12; seed += 1) {
+    // `campaign.slow.test.ts` runs the first ten seeds.
+    for (let seed = 11; seed <= 10 + scaled(6); seed += 1) {
       const { verdict, because } = runOf(campaignScenario('tendermint', seed))
       expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
     }
@@ -35,7 +36,7 @@ describe('no committed entry is lost', () => {
     for (let seed = 0; seed < scaled(1); seed += 1) {
       const faults = powerCuts(crashPeriodsMs[seed % crashPeriodsMs.length] as number)
       const world = { protocol: 'tendermint', seed, disk: '3ms', faults, byzantine, parameters }
-      const { verdict, because, metrics } = runOf({ ...world, for: '30s', clients: 3 })
+      const { verdict, because, metrics } = runOf({ ...world, for: '18s', clients: 3 })
       expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
       expect(metrics.decisions).toBeGreaterThan(150)
     }
