@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { type Invariant, machine, type Protocol, union } from '../../model/index.ts'
 import { benOr } from '../../protocols/ben-or/ben-or.protocol.ts'
 import { paxos } from '../../protocols/paxos/paxos.protocol.ts'
+import { memoized } from '../../testing/memoized.ts'
 import { type ExploreOptions, explore, replay } from '../index.ts'
 import { checkLiveness } from '../liveness/liveness.ts'
 import { Exploration } from '../search/exploration.ts'
@@ -39,8 +40,12 @@ function see(options: ExploreOptions): Seen {
 afterEach(() => vi.restoreAllMocks())
 
 describe('the reduction preserves terminal states, histories and the steps of nodes', () => {
-  test.for(reducibleWorlds)('%s', ([, options]) => {
-    const { states, ...full } = see(options)
+  const seeInFull = memoized((name: string) =>
+    see(new Map(reducibleWorlds).get(name) as ExploreOptions),
+  )
+
+  test.for(reducibleWorlds)('%s', ([name, options]) => {
+    const { states, ...full } = seeInFull(name)
     const { states: fewer, ...reduced } = see({ ...options, reduction: 'partial-order' })
     expect(reduced).toEqual(full)
     expect(fewer).toBeLessThanOrEqual(states)
@@ -76,14 +81,16 @@ describe('the reduction preserves terminal states, histories and the steps of no
       },
     ],
   ] as [string, () => void][])('%s is caught', ([, plant]) => {
-    const full = reducibleWorlds.map(([, options]) => see(options))
+    const full = reducibleWorlds.map(([name]) => seeInFull(name))
     plant()
-    const caught = reducibleWorlds.filter(([, options], i) => {
+    let caught = 0
+    for (const [i, [, options]] of reducibleWorlds.entries()) {
       const { states: _, ...reduced } = see({ ...options, reduction: 'partial-order' })
       const { states: __, ...expected } = full[i] as Seen
-      return JSON.stringify(reduced) !== JSON.stringify(expected)
-    })
-    expect(caught.length).toBeGreaterThan(2)
+      if (JSON.stringify(reduced) !== JSON.stringify(expected)) caught += 1
+      if (caught > 2) break
+    }
+    expect(caught).toBeGreaterThan(2)
   })
 })
 

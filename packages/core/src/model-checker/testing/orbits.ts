@@ -5,8 +5,8 @@ import { renamingsOf } from '../symmetry/renamings.ts'
 import { stateTexts } from './state-text.ts'
 
 /**
- * Counts the orbits of a world's states by exploring all of them. Each state is formatted under every
- * permutation of the nodes, and the smallest text identifies its orbit.
+ * Counts the orbits of a world's states by exploring all of them. The first state of each orbit is formatted
+ * under every permutation of the nodes, and those texts identify the other states of the orbit.
  */
 export function countOrbits<N extends AnyNode>(
   options: ExploreOptions<N>,
@@ -17,9 +17,13 @@ export function countOrbits<N extends AnyNode>(
   const { setting, space } = exploration.graph()
   const textOf = stateTexts(setting, space)
   const renamings = renamingsOf(interchangeable, options.nodes)
-  const orbits = new Set<string>()
+  const identity = Array.from({ length: options.nodes }, (_, node) => node)
+  const seen = new Set<string>()
+  let orbits = 0
   for (let state = 0; state < space.states.count; state += 1) {
-    orbits.add(renamings.map((renaming) => textOf(state, renaming)).sort()[0] as string)
+    if (seen.has(textOf(state, identity))) continue
+    orbits += 1
+    for (const renaming of renamings) seen.add(textOf(state, renaming))
   }
-  return { orbits: orbits.size, states: space.states.count }
+  return { orbits, states: space.states.count }
 }
