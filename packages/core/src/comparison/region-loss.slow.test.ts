@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { compared } from './comparison.ts'
 import { type ComparisonSettings, defaultComparison } from './comparison-settings.ts'
+import { figuresOf } from './testing/throughput-tests.ts'
 
 const network = {
   regions: ['Frankfurt', 'Washington', 'Tokyo', 'Paris, France'],
@@ -81,7 +82,7 @@ test.each([20, 60, 120])(
 
 test('more cores verify more signatures, and a rate beyond the throughput overloads', () => {
   const [one, four] = [1, 4].map((cores) =>
-    columnOf('pbft', { network: 'lan', nodes: 4, clients: [64, 1024], cores, rate: 20_000 }),
+    figuresOf('pbft', { network: 'lan', nodes: 4, clients: [64, 1024], cores, rate: 20_000 }),
   )
   // 5 µs for a request, and 80 µs for its signature.
   expect(

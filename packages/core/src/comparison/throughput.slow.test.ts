@@ -8,11 +8,20 @@ describe('the throughput and its limit', () => {
     // 5 µs to handle a request, and 80 µs to verify its signature.
     ['pbft', { network: 'lan' }, 'processor', 1_000_000 / 85],
     // 1 GB per second.
-    ['raft', { network: 'lan', bandwidth: '100Gbit', requestSize: '100kB' }, 'disk', 10_000],
+    [
+      'raft',
+      { network: 'lan', bandwidth: '100Gbit', requestSize: '100kB', clients: [16, 64, 256] },
+      'disk',
+      10_000,
+    ],
     // Two batches of 100 for the three message delays of 50 ms that a batch takes.
     [
       'pbft',
-      { network: { regions: ['one'], roundTripMs: [[100]] }, parameters: { maxBatch: 100 } },
+      {
+        network: { regions: ['one'], roundTripMs: [[100]] },
+        parameters: { maxBatch: 100 },
+        requestSize: '32B',
+      },
       'window',
       200 / 0.15,
     ],
