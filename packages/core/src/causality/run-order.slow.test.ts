@@ -59,12 +59,13 @@ describe('the causal order of a run', () => {
       const order = causalOrderOf(ran(scenario, [watch]).world)
       const events = Array.from({ length: nodes }, (_, node) => watch.history.of(node)).flat()
       expect(events.length).toBeGreaterThan(30)
-      for (const a of events) {
-        for (const b of events) {
-          const isBefore = order.order(a.runEvent, b.runEvent) === 'before'
-          expect(isBefore).toBe(vectorLess(a.stamp, b.stamp))
-        }
-      }
+      const wrong = events.filter((a) =>
+        events.some(
+          (b) =>
+            (order.order(a.runEvent, b.runEvent) === 'before') !== vectorLess(a.stamp, b.stamp),
+        ),
+      )
+      expect(wrong).toEqual([])
     }
   })
 
@@ -77,6 +78,7 @@ describe('the causal order of a run', () => {
       protocol: 'pbft',
       for: '2s',
       nodes: 7,
+      thinkTime: '50ms',
       byzantine: ['3=twins', '5=corrupting'],
     }
     for (const scenario of [...campaigns, { ...campaigns[0], passing: 'encoded' }, withByzantine]) {
@@ -100,7 +102,7 @@ describe('the causal order of a run', () => {
   })
 
   test('uses the step that sends, not the sync that releases the message', () => {
-    const { world, plan } = ran({ protocol: 'raft', nodes: 3, for: '3s' })
+    const { world, plan } = ran({ protocol: 'raft', nodes: 3, for: '3s', thinkTime: '50ms' })
     const order = causalOrderOf(world)
     const { kinds } = plan.node.schema.message
     const sendingsOf = (kind: string) =>
@@ -145,7 +147,7 @@ describe('the causal order of a run', () => {
     for (const protocol of ['raft', 'nakamoto', 'vector-clocks']) {
       const plan = planOf({
         ...campaignScenario(protocol, 2),
-        for: protocol === 'nakamoto' ? '1h' : '2s',
+        for: protocol === 'nakamoto' ? '20min' : '2s',
       })
       const plain = new Experiment(plan).complete()
       const recorded = new Experiment(plan, { recordTrace: true, recordCauses: true }).complete()

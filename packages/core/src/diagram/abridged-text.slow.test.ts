@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
 import { type Counterexample, replayCounterexample, type Step } from '../model-checker/index.ts'
+import { memoized } from '../testing/memoized.ts'
 import { diagramOfCounterexample, diagramOfRun, type MessageDiagram, textDiagram } from './index.ts'
 
 function diagramOf(scenario: Scenario): MessageDiagram {
@@ -115,7 +116,9 @@ describe('records that are not on disk', () => {
 
   test('are named by the crash that loses them in a run', () => {
     const faults = ['disk-lies:all@0s', 'crash:all@3s']
-    const experiment = new Experiment(planOf({ protocol: 'raft', for: '3001ms', faults }))
+    const experiment = new Experiment(
+      planOf({ protocol: 'raft', for: '3001ms', thinkTime: '50ms', faults }),
+    )
     const diagram = diagramOfRun(experiment.complete(), { maxEvents: 20 })
     expect(prose(abridged(diagram))).toMatch(/crashes, and loses what is not on disk: .*append/)
   })
@@ -148,9 +151,12 @@ describe('a long run', () => {
     )
   })
 
+  const staleReadText = memoized(() =>
+    prose(abridged(diagramOf({ protocol: 'raft+read-without-quorum', chaos: true, seed: 7 }))),
+  )
+
   test('with a stale read keeps that read and its reply, under the name that the violation uses', () => {
-    const diagram = diagramOf({ protocol: 'raft+read-without-quorum', chaos: true, seed: 7 })
-    const text = prose(abridged(diagram))
+    const text = staleReadText()
     const [, client, key] =
       /× linearizability: .*?(client \d+) asked at \S+ to get (\w+)/.exec(text) ?? []
     expect(text).toMatch(
@@ -160,8 +166,7 @@ describe('a long run', () => {
   })
 
   test('with a stale read names and draws the operation that it contradicts', () => {
-    const diagram = diagramOf({ protocol: 'raft+read-without-quorum', chaos: true, seed: 7 })
-    const text = prose(abridged(diagram))
+    const text = staleReadText()
     const [, client, command] =
       /before that, (client \d+) asked at \S+ to (.*?) and node/.exec(text) ?? []
     expect(text).toMatch(

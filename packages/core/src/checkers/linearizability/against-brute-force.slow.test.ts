@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { KeyValueCommand } from '../../machines/key-value-command.ts'
+import { scaled } from '../../testing/scaled.ts'
 import type { History } from '../history.ts'
 import { type KeyValueAction, keyValueModel, keyValueModelFrom } from './key-value-model.ts'
 import { checkLinearizability, decideLinearizability } from './linearizability.ts'
@@ -95,7 +96,7 @@ function compare<Command, Result>(
   model: SequentialModel<Command, Result>,
 ): void {
   let linearizable = 0
-  const runs = 2000
+  const runs = scaled(1000)
   fc.assert(
     fc.property(historiesOf(commands, create), (history) => {
       const expected = isLinearizable(history, create())

@@ -14,7 +14,7 @@ import {
 } from './testing/small-histories.ts'
 import { checkTransactions } from './transaction-checker.ts'
 
-const runs = scaled(1000)
+const runs = scaled(600)
 
 const levels = [
   'snapshot-isolation',

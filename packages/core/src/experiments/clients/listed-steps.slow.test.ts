@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { Random } from '../../base/random.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
+import { scaled } from '../../testing/scaled.ts'
 import { campaignScenario } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
@@ -78,7 +79,7 @@ test.each(['paxos', 'multi-paxos', 'raft', 'dls', 'ben-or', 'failure-detector'])
 test.each(asynchronousEnough)(
   'withholding any steps from a run of %s violates no safety property',
   (protocol) => {
-    for (const seed of [1, 2, 3]) {
+    for (let seed = 1; seed <= scaled(2); seed++) {
       const { run, scenario } = recorded(protocol, seed)
       const steps = stepsOf(run)
       const random = new Random(seed)

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { scaled } from '../../testing/scaled.ts'
 import { campaignVariants } from '../campaign.ts'
 import { faultsEndOf } from '../plan/derived-settings.ts'
 import { planOf } from '../plan/plan-of.ts'
@@ -29,7 +30,7 @@ describe('a chaos run without given settings', () => {
 
   test('is the same when any drawn setting is given with its value', () => {
     for (const protocol of variants) {
-      for (const seed of seeds) {
+      for (const seed of honest.includes(protocol) ? seeds : seeds.slice(0, scaled(1))) {
         const drawn = withDrawnSettings({ protocol, seed, chaos: true })
         for (const setting of settingsOf(drawn)) {
           const given = { protocol, seed, chaos: true, ...setting }

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { hunt } from '../campaign.ts'
+import { memoized } from '../../testing/memoized.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { huntFromKnownSeed } from '../testing/known-seeds.ts'
 import { explicitScenario } from './explicit-scenario.ts'
 import { withoutNodes } from './fewer-nodes.ts'
 import { Shrinking, type Shrunk, shrink } from './shrinking.ts'
@@ -24,12 +25,14 @@ const bugs = [
   ['hotstuff+lock-not-persisted', 20],
 ] as const
 
+const huntOf = memoized((variant: string) => huntFromKnownSeed(variant, 300))
+
 /** Shrinks the run of the first seed that exposes a planted bug. */
-function shrunkRunOf(variant: string): { given: Scenario; shrunk: Shrunk } {
-  const { found } = hunt(variant, 300)
+const shrunkRunOf = memoized((variant: string): { given: Scenario; shrunk: Shrunk } => {
+  const { found } = huntOf(variant)
   if (!found) throw new Error(`${variant} was not found`)
   return { given: found.scenario, shrunk: shrink(found.scenario) as Shrunk }
-}
+})
 
 /** Whether a scenario shows the violation of a property. */
 function shows(scenario: Scenario, property: string): boolean {
@@ -87,7 +90,7 @@ test('a run that is not violated is not reduced', () => {
 })
 
 test('an interrupted search returns the best result so far', () => {
-  const { found } = hunt('raft+stale-log-elected', 300)
+  const { found } = huntOf('raft+stale-log-elected')
   const shrinking = new Shrinking(found?.scenario as Scenario)
   expect(shrinking.result).toBeUndefined()
   const isShorter = ({ from, to }: Shrunk) => to.events < from.events
@@ -114,7 +117,7 @@ test('a single-node run with trivial partitions also has an explicit scenario', 
 })
 
 test('respects a limit, and marks the result as incomplete', () => {
-  const { found } = hunt('raft+stale-log-elected', 300)
+  const { found } = huntOf('raft+stale-log-elected')
   const limited = shrink(found?.scenario as Scenario, { maxEvents: 20_000 }) as Shrunk
   expect(limited.complete).toBe(false)
   // The limit excludes the original run, a last test, both of these without the bug, and the run that
@@ -124,7 +127,7 @@ test('respects a limit, and marks the result as incomplete', () => {
 })
 
 test('a liveness violation is not reduced by withholding steps', () => {
-  const { found } = hunt('ben-or+stops-at-once', 300)
+  const { found } = huntOf('ben-or+stops-at-once')
   const shrunk = shrink(found?.scenario as Scenario) as Shrunk
   expect(shrunk.property).toBe('termination')
   expect(shrunk.scenario.steps).toBeUndefined()

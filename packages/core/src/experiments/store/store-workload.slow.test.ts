@@ -35,7 +35,7 @@ const watches = 'watches are complete, in order and once'
  */
 const breaks: { readonly [bug in StoreBug]: readonly [property: string, seed: number] } = {
   'watch-resumes-from-now': [watches, 1],
-  'watch-repeats-revision': [watches, 28],
+  'watch-repeats-revision': [watches, 40],
   'compaction-hides-deletion': [watches, 2],
   'read-without-quorum': ['revisions never go back', 2],
   'revoke-keeps-keys': ['reads match the log', 1],

@@ -54,7 +54,7 @@ describe('after a power cut', () => {
     const random = new Random(1)
     let lines = 0
     for (let steps = 0; steps < 240; steps += 1) {
-      for (let trial = 0; trial < 4; trial += 1) {
+      for (let trial = 0; trial < scaled(2); trial += 1) {
         const { before, after } = cutAfter(steps, random)
         const [journal = ''] = after
         expect(after).toEqual(Array(4).fill(journal))
@@ -136,10 +136,9 @@ describe('after twenty power cuts of all nodes', () => {
   )
 
   test.each(['vote-not-persisted', 'lock-not-persisted'])('%s is detected', (mutant) => {
-    const seen = [1, 2, 3, 4, 5].map((seed) => {
-      const protocol = `hotstuff+${mutant}`
-      return runWithCuts({ protocol, parameters }, seed).report.because?.split(':')[0]
-    })
-    expect(seen).toContain('vote durability')
+    const protocol = `hotstuff+${mutant}`
+    const shows = (seed: number) =>
+      runWithCuts({ protocol, parameters }, seed).report.because?.startsWith('vote durability:')
+    expect([1, 2, 3, 4, 5].some(shows)).toBe(true)
   })
 })

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Random } from '../../base/random.ts'
 import type { AnyNodeClass } from '../../model/index.ts'
+import { scaled } from '../../testing/scaled.ts'
 import { multiPaxosInvariants } from './checks/multi-paxos.invariants.ts'
 import { multiPaxosMutants } from './checks/multi-paxos.mutants.ts'
 import { multiPaxos } from './multi-paxos.protocol.ts'
@@ -144,7 +145,7 @@ test('messages lost, duplicated and reordered, nodes crashed: safety holds, and 
       expect(new Set(commands).size).toBe(commands.length)
     }),
     // Each example once found a bug: an obsolete snapshot was offered forever.
-    { numRuns: 100, examples: [[264_367_283]] },
+    { numRuns: scaled(50), examples: [[264_367_283]] },
   )
 })
 

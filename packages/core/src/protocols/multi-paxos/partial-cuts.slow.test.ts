@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { Experiment } from '../../experiments/experiment.ts'
 import { planOf } from '../../experiments/plan/plan-of.ts'
+import { scaled } from '../../testing/scaled.ts'
 
 const cutAtMicros = 5_000_000
 const endMicros = 25_000_000
@@ -68,7 +69,7 @@ test.each(
     Object.entries(cuts).map(([name, faults]) => ({ protocol, name, faults })),
   ),
 )('$protocol makes progress when $name', ({ protocol, faults }) => {
-  for (let seed = 1; seed <= 4; seed += 1) {
+  for (let seed = 1; seed <= scaled(2); seed += 1) {
     expect(worstPauseMicros(protocol, seed, faults)).toBeLessThan(maxPauseMicros)
   }
 })

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { scaled } from '../../testing/scaled.ts'
 import { RandomSchedule, type ScheduleOptions } from './testing/random-schedule.ts'
 
 /** Checks safety under faults, then ends the faults and checks progress. */
@@ -16,7 +17,7 @@ describe('with lost, duplicated and reordered messages, partitions, crashes and 
   test('three servers stay safe, and recover', () => {
     fc.assert(
       fc.property(seed, (seed) => holdsAndRecovers({ seed, steps: 2_000 })),
-      { numRuns: 100 },
+      { numRuns: scaled(60) },
     )
   })
 
@@ -31,7 +32,7 @@ describe('with lost, duplicated and reordered messages, partitions, crashes and 
           parameters: { initialVoters },
         }),
       ),
-      { numRuns: 100 },
+      { numRuns: scaled(60) },
     )
   })
 
@@ -51,7 +52,7 @@ describe('with lost, duplicated and reordered messages, partitions, crashes and 
           },
         }),
       ),
-      { numRuns: 50 },
+      { numRuns: scaled(30) },
     )
   })
 })

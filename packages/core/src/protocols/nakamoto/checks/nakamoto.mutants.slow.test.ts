@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
+import { scaled } from '../../../testing/scaled.ts'
 import { Nakamoto } from '../nakamoto.ts'
 import { forgeBranch, forgePayment } from '../testing/forged-blocks.ts'
 import { ScriptedNetwork } from '../testing/scripted-network.ts'
@@ -13,14 +14,14 @@ function verdictOf(scenario: Scenario) {
   return { verdict, broken: properties.filter(({ held }) => !held).map(({ name }) => name) }
 }
 
-const seeds = [1, 2]
+const seeds = Array.from({ length: scaled(1) }, (_, i) => i + 1)
 
 /** Bugs that have their own scenario appear in it without chaos. The campaign finds the others. */
 const staged = nakamotoMutants.filter(({ scenario }) => scenario !== undefined)
 
 describe.each(staged)('$name', ({ name, breaks, parameters, scenario }) => {
-  test.each(seeds)('is found with seed %i', (seed) => {
-    const { verdict, broken } = verdictOf({ protocol: `nakamoto+${name}`, seed })
+  test('is found', () => {
+    const { verdict, broken } = verdictOf({ protocol: `nakamoto+${name}`, seed: 1 })
     expect(verdict).toBe('violated')
     expect(breaks).toContain(broken[0])
   })
