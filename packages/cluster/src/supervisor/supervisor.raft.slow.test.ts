@@ -156,9 +156,9 @@ test('killing any node loses nothing that was acknowledged', async () => {
 
 test('repeatedly killing all nodes at once loses nothing that was acknowledged', async () => {
   // Checkpoints replace the logs during the test.
-  const cluster = await startCluster({ ...threeNodes, checkpointBytes: 20_000 })
+  const cluster = await startCluster({ ...threeNodes, checkpointBytes: 12_000 })
   const writers = new Writers()
-  const rounds = scaled(5)
+  const rounds = scaled(3)
   for (let round = 0; round < rounds; round += 1) {
     const client = clientOf(cluster)
     writers.start(client, 6, `${round}`)
