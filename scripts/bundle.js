@@ -58,6 +58,7 @@ async function bundle() {
       ...libraryModules(),
       ...clusterModules(),
       bitcoin: join(root, 'packages/bitcoin/src/index.ts'),
+      ...(forTests && { 'command-loop': join(cli, 'src/testing/command-loop.ts') }),
     },
     platform: 'node',
     resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },

@@ -1,5 +1,6 @@
 import { type ChildProcess, execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
+import { runInReusedProcess } from './reused-process.ts'
 
 export { temporaryFolder } from '@quorate/engines/testing/temporary-folder'
 
@@ -21,15 +22,20 @@ export interface Running {
   readonly result: Promise<Result>
 }
 
-/** Starts the command in a child process, without the environment variables that the test runner adds. */
+/** The environment without the variables that the test runner adds. */
+function userEnvironment(): NodeJS.ProcessEnv {
+  const env = { ...process.env }
+  for (const name of ['NODE_OPTIONS', 'FORCE_COLOR', 'NO_COLOR', 'npm_command']) delete env[name]
+  return env
+}
+
+/** Starts the command in a process of its own, for a test of its signals, streams or environment. */
 export function start(
   args: readonly string[],
   environment: NodeJS.ProcessEnv = {},
   folder = process.cwd(),
 ): Running {
-  const env = { ...process.env }
-  for (const name of ['NODE_OPTIONS', 'FORCE_COLOR', 'NO_COLOR', 'npm_command']) delete env[name]
-  Object.assign(env, environment)
+  const env = { ...userEnvironment(), ...environment }
   let child: ChildProcess | undefined
   const result = new Promise<Result>((resolve) => {
     const options = { env, maxBuffer: 1 << 28, cwd: folder }
@@ -41,12 +47,16 @@ export function start(
 }
 
 export function quorate(...args: readonly string[]): Promise<Result> {
-  return start(args).result
+  return quorateIn(process.cwd(), ...args)
 }
 
-/** Runs the command in the given folder. */
+/** Other programs know a server by its process, and wait for that process to exit. */
+const servers = ['up', 'node', 'etcd', 'bitcoind']
+
+/** Runs the command in the given folder. Unless it is a server, it shares its process with earlier commands. */
 export function quorateIn(folder: string, ...args: readonly string[]): Promise<Result> {
-  return start(args, {}, folder).result
+  if (servers.includes(args[0] ?? '')) return start(args, {}, folder).result
+  return runInReusedProcess({ args, env: userEnvironment(), folder })
 }
 
 /** Runs the command with `--json` and parses its output. */
