@@ -20,7 +20,7 @@ const schema = 'quorate.sweep-results/1'
  * process.
  */
 const syncMs = 500
-const readAtOnce = 1 << 20
+const readAtOnce = 1 << 16
 
 /** The results that are kept. */
 type Kept = Exclude<Result, { kind: 'crashed' }>
