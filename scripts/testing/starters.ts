@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect } from 'vitest'
+import { breakPace } from '../../packages/cli/src/testing/broken-pace.ts'
 import type { Project } from './project.ts'
 import { importOfModules, modules } from './user-modules.ts'
 
@@ -23,8 +24,10 @@ export async function runStarters(project: Project): Promise<void> {
     stdout: expect.stringMatching(/agreement/i),
   })
   await quorate('new my-chain --chain')
-  expect(await quorate('incentives ./my-chain.ts --policy selfish-mining')).toMatchObject({
-    stdout: expect.stringContaining('33'),
+  const finding = breakPace(join(project.folder, 'my-chain.ts'))
+  expect(await quorate('incentives ./my-chain.ts --threads 1')).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining(finding),
   })
   // An exercise is a package of its own inside the project, and its README says to run `npx quorate` there.
   await quorate('new my-raft --exercise raft')

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { freePorts } from '@quorate/cluster'
 import { expect, onTestFinished, test } from 'vitest'
+import { breakPace } from './testing/broken-pace.ts'
 import { quorateIn, temporaryFolder } from './testing/command.ts'
 import { firstOfFreePorts } from './testing/consecutive-ports.ts'
 
@@ -20,7 +21,7 @@ const ending = (exitCode: number, text: string) => ({
 })
 
 test('the lab is built, and serves its page', async () => {
-  // The bundle of the tests has no lab, so this runs the sources.
+  // Only a checkout builds the lab, so this runs the sources.
   const launcher = join(import.meta.dirname, '../bin/quorate.js')
   const lab = spawn(process.execPath, [launcher, 'lab', '--no-open'], {
     stdio: ['ignore', 'pipe', 'ignore'],
@@ -37,17 +38,17 @@ test('check finds the flaw of a new protocol', async () => {
   expect(await quorate('check ./my-protocol.ts')).toMatchObject(ending(1, '‘agreement’'))
 })
 
-test('incentives finds the threshold of selfish mining on a new chain', async () => {
-  const quorate = inNewFolder()
+test('incentives finds a mistake in the difficulty rule of a new chain', async () => {
+  const folder = temporaryFolder()
+  const quorate = inNewFolder(folder)
   await quorate('new my-chain --chain')
-  expect((await quorate('incentives ./my-chain.ts --policy selfish-mining')).stdout).toContain(
-    'Cheating pays for a miner with 33',
-  )
+  const finding = breakPace(join(folder, 'my-chain.ts'))
+  expect(await quorate('incentives ./my-chain.ts --threads 1')).toMatchObject(ending(1, finding))
 })
 
 test('compare places nodes near their clients', async () => {
   const line =
-    'compare raft --place 3 --candidates Frankfurt,London,Madrid,Tokyo --clients-in London --clients 4'
+    'compare raft --place 3 --candidates Frankfurt,London,Madrid,Tokyo --clients-in London --clients 1'
   expect(await inNewFolder()(line)).toMatchObject(ending(0, 'Keep the leader in London.'))
 })
 
