@@ -2,17 +2,17 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, test } from 'vitest'
-import { installAndUse } from './testing/install-and-use.ts'
 import { packBeforeAll } from './testing/pack.ts'
 import { projectWith, root } from './testing/project.ts'
 import { runStarters } from './testing/starters.ts'
+import { usePackage } from './testing/use-package.ts'
 import { expectVersion, hasVersions, nodeOf, npm12Folder } from './testing/versions.ts'
 
 test.skipIf(!existsSync(join(root, '.git')))(
   'the latest commit installs by its git URL, runs and is a library with types (needs a clone)',
   async () => {
     const wanted = ['--allow-git=all', `git+${pathToFileURL(root).href}`]
-    await installAndUse(wanted, { node: process.execPath })
+    await usePackage(await projectWith(wanted, { node: process.execPath }))
   },
 )
 
@@ -39,6 +39,6 @@ describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 1
   })
 
   test('the package is a command and a library on the oldest Node.js', async () => {
-    await installAndUse([packed()], { node: nodeOf('20.19') })
+    await usePackage(await projectWith([packed()], { node: nodeOf('20.19') }))
   })
 })

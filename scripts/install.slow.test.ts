@@ -2,14 +2,15 @@ import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { entryPointsOf } from './entry-points.js'
-import { installAndUse } from './testing/install-and-use.ts'
 import { packBeforeAll } from './testing/pack.ts'
-import { projectWith, root } from './testing/project.ts'
+import { installBeforeAll, projectWith, root } from './testing/project.ts'
 import { runStarters } from './testing/starters.ts'
+import { usePackage } from './testing/use-package.ts'
 import { expectVersion, hasVersions, nodeOf } from './testing/versions.ts'
 import { hasWindowsNode, useUnderWine } from './testing/wine.ts'
 
 const packed = packBeforeAll()
+const newProject = installBeforeAll(packed, { node: hasVersions ? nodeOf('24') : process.execPath })
 
 // `install.long.test.ts` has the other versions.
 describe.runIf(hasVersions)(
@@ -17,13 +18,13 @@ describe.runIf(hasVersions)(
   { timeout: 600_000 },
   () => {
     test('the starters run in a new project with Node.js 24', async () => {
-      const project = await projectWith([packed()], { node: nodeOf('24') })
+      const project = newProject()
       await expectVersion(project, 'node', '24')
       await runStarters(project)
     })
 
     test('the package is a command and a library on Node.js 24', async () => {
-      await installAndUse([packed()], { node: nodeOf('24') })
+      await usePackage(newProject())
     })
 
     test('a new protocol is checked on the oldest Node.js', async () => {
@@ -54,7 +55,7 @@ test.runIf(hasWindowsNode)(
   'it runs on Node.js for Windows (needs Wine and node.exe)',
   { timeout: 600_000 },
   async () => {
-    expect(await useUnderWine(packed())).toEqual([
+    expect(await useUnderWine(newProject())).toEqual([
       'ok run',
       'ok compare',
       'ok check',

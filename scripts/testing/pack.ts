@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll } from 'vitest'
-import { run } from './install-and-use.ts'
 import { root } from './project.ts'
+import { run } from './use-package.ts'
 
 /** Runs `npm pack` once for the tests of a suite. The returned function gives the path of the packed file. */
 export function packBeforeAll(): () => string {

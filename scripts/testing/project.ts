@@ -1,6 +1,8 @@
 import { execFile } from 'node:child_process'
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
-import { expect } from 'vitest'
+import { beforeAll, expect } from 'vitest'
 import { temporaryFolder } from '../../packages/engines/src/testing/temporary-folder.ts'
 
 export const root = resolve(import.meta.dirname, '../..')
@@ -15,6 +17,8 @@ export interface Toolchain {
 /** A user's project. It is deleted after the test. */
 export interface Project {
   readonly folder: string
+  /** The executable of Node.js. */
+  readonly node: string
   readonly env: NodeJS.ProcessEnv
   /** Runs a command from the `PATH` or the project's packages, whatever its exit code. */
   run(
@@ -30,9 +34,32 @@ export interface Project {
  */
 export async function projectWith(
   wanted: readonly string[],
-  { node, npmFolder }: Toolchain,
+  toolchain: Toolchain,
 ): Promise<Project> {
-  const folder = temporaryFolder()
+  const project = projectIn(temporaryFolder(), toolchain)
+  await install(project, wanted)
+  return project
+}
+
+/**
+ * Creates such a project once for the tests of a suite, since npm takes long to unpack the package. The returned
+ * function gives a test its own copy.
+ */
+export function installBeforeAll(packed: () => string, toolchain: Toolchain): () => Project {
+  let original = ''
+  beforeAll(async () => {
+    original = mkdtempSync(join(tmpdir(), 'quorate-installed-'))
+    await install(projectIn(original, toolchain), [packed()])
+    return () => rmSync(original, { recursive: true, force: true })
+  }, 600_000)
+  return () => {
+    const folder = temporaryFolder()
+    cpSync(original, folder, { recursive: true, verbatimSymlinks: true })
+    return projectIn(folder, toolchain)
+  }
+}
+
+function projectIn(folder: string, { node, npmFolder }: Toolchain): Project {
   const path = [dirname(node), npmFolder, join(folder, 'node_modules/.bin'), process.env.PATH]
   // `npm test` passes on the checkout's settings, which silence npm's warnings.
   const inherited = Object.entries(process.env).filter(
@@ -46,9 +73,17 @@ export async function projectWith(
         done({ exitCode: child.exitCode, stdout, stderr }),
       )
     })
-  await run('npm', ['init', '-y'])
+  return { folder, node, env, run }
+}
+
+async function install(project: Project, wanted: readonly string[]): Promise<void> {
+  await project.run('npm', ['init', '-y'])
   // The registry is asked only for what the cache lacks: after npm ci, nothing.
-  const installed = await run('npm', ['install', '--prefer-offline', '--no-audit', ...wanted])
+  const installed = await project.run('npm', [
+    'install',
+    '--prefer-offline',
+    '--no-audit',
+    ...wanted,
+  ])
   expect(installed).toMatchObject({ exitCode: 0, stderr: expect.not.stringMatching(/script/i) })
-  return { folder, env, run }
 }

@@ -4,8 +4,7 @@ import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { temporaryFolder } from '../../packages/engines/src/testing/temporary-folder.ts'
-import { run } from './install-and-use.ts'
-import { root } from './project.ts'
+import { type Project, root } from './project.ts'
 
 /** `.ci/install-tools` puts it there. */
 const windowsNode = join(root, 'node_modules/.cache/windows/node.exe')
@@ -14,16 +13,15 @@ export const hasWindowsNode =
   existsSync(windowsNode) && spawnSync('wine', ['--version']).status === 0
 
 /**
- * Installs the package, and runs `use-on-windows.mjs` with Node.js for Windows under Wine.
+ * Runs `use-on-windows.mjs` in a project that has the package, with Node.js for Windows under Wine.
  * @returns the program's line for each thing that it tried
  */
-export async function useUnderWine(packed: string): Promise<string[]> {
-  const [project, prefix] = [temporaryFolder(), temporaryFolder()]
+export async function useUnderWine({ folder: project, run }: Project): Promise<string[]> {
+  const prefix = temporaryFolder()
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }')
-  await run('npm', ['install', '--silent', '--prefer-offline', packed], { cwd: project })
   copyFileSync(new URL('use-on-windows.mjs', import.meta.url), join(project, 'use.mjs'))
   const scenario = ['run', 'raft', '--chaos', '--seed', '7', '--for', '3s', '--json']
-  const onLinux = await run('npx', ['quorate', ...scenario], { cwd: project })
+  const onLinux = await run('quorate', scenario)
   // Wine would offer to download .NET and a browser engine.
   const env = {
     PATH: process.env.PATH,

@@ -8,7 +8,7 @@ import { expect, onTestFinished, vi } from 'vitest'
 import { firstOfFreePorts } from '../../packages/cli/src/testing/consecutive-ports.ts'
 import { sourcesHash } from '../../packages/engines/src/program.ts'
 import { chromiumFound, launchChromium } from '../../packages/lab/src/testing/chromium.ts'
-import { projectWith, root, type Toolchain } from './project.ts'
+import { type Project, root } from './project.ts'
 
 export const run = promisify(execFile)
 const scenario = ['run', 'raft', '--chaos', '--seed', '7', '--for', '3s', '--json']
@@ -38,13 +38,8 @@ console.log(regtest.height)
 await regtest.stop()
 `
 
-/** Installs the package in a new project, runs the main command and a program, and type-checks the program. */
-export async function installAndUse(
-  wanted: readonly string[],
-  toolchain: Toolchain,
-): Promise<void> {
-  const { node } = toolchain
-  const { folder: project, env } = await projectWith(wanted, toolchain)
+/** Runs the main command and a program in a project that has the package, and type-checks the program. */
+export async function usePackage({ folder: project, node, env }: Project): Promise<void> {
   vi.stubEnv('PATH', env.PATH)
   onTestFinished(() => {
     vi.unstubAllEnvs()
