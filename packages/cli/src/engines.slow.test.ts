@@ -1,18 +1,12 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { defineProtocol, protocolNamed } from '@quorate/core'
-import {
-  assertHeld,
-  check,
-  compare,
-  type JobOptions,
-  run,
-  ScenarioError,
-  sweep,
-  test as testProgram,
-} from '@quorate/engines'
+import type { JobOptions } from '@quorate/engines'
 import { describe, expect, test } from 'vitest'
-import { quorate, temporaryFolder } from './testing/command.ts'
+import { engines } from './testing/bundled-engines.ts'
+import { bundled, quorate, temporaryFolder } from './testing/command.ts'
+
+const { assertHeld, check, compare, run, ScenarioError, sweep, test: testProgram } = engines
+const core: typeof import('@quorate/core') = await import(bundled('index.js').href)
 
 /** A result as JSON, without the fields that depend on the clock or on how it was asked for. */
 function comparable(json: string): unknown {
@@ -60,8 +54,8 @@ describe('a job returns what its command prints with --json', () => {
 
   test('sweep', () =>
     expectSame(
-      sweep({ scenario: { protocol: 'paxos' }, seeds: '1-3' }),
-      `sweep paxos --runs 3 --results ${join(temporaryFolder(), 'results')}`,
+      sweep({ scenario: { protocol: 'paxos' }, seeds: '1-3' }, { threads: 1 }),
+      `sweep paxos --runs 3 --threads 1 --results ${join(temporaryFolder(), 'results')}`,
     ))
 
   test('compare', () =>
@@ -78,7 +72,7 @@ describe('a job returns what its command prints with --json', () => {
 
 describe('assertHeld', () => {
   test('draws the counterexample of a check', async () => {
-    const report = await check('raft+two-votes-in-a-term')
+    const report = await check('raft+two-votes-in-a-term', { steps: 0 })
     expect(() => assertHeld(report)).toThrow(/violated: .*\n\n.*RequestVote/is)
   })
 
@@ -157,8 +151,8 @@ test.for<[string, (options: JobOptions) => Promise<unknown>]>([
 })
 
 test('a protocol object can be checked, but a job in threads asks for its file', async () => {
-  const paxos = protocolNamed('paxos') ?? expect.unreachable()
-  const mine = defineProtocol({ ...paxos, name: 'my-paxos' })
+  const paxos = core.protocolNamed('paxos') ?? expect.unreachable()
+  const mine = core.defineProtocol({ ...paxos, name: 'my-paxos' })
   expect(await check(mine, { world: 1 })).toMatchObject({ subject: 'my-paxos', verdict: 'held' })
   await expect(sweep({ scenario: { protocol: 'my-paxos' } })).rejects.toThrow("'./my-paxos.ts'")
 })

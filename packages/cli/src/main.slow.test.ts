@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
 import { commands } from './commands.ts'
-import { quorate, temporaryFolder } from './testing/command.ts'
+import { launcher, quorate, temporaryFolder } from './testing/command.ts'
 
 describe('quorate', () => {
   test('without arguments lists the commands', async () => {
@@ -30,7 +30,7 @@ describe('quorate', () => {
   })
 
   test("does not load the commands' dependencies to print help", () => {
-    const launcher = fileURLToPath(new URL('../bin/quorate.js', import.meta.url))
+    const sources = fileURLToPath(new URL('../bin/quorate.js', import.meta.url))
     const hook = `import { registerHooks } from 'node:module'
       const urls = new Set()
       registerHooks({ load: (url, context, next) => (urls.add(url), next(url, context)) })
@@ -38,7 +38,7 @@ describe('quorate', () => {
     const options = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`]
     const { NODE_OPTIONS: _, ...env } = process.env
     for (const flag of ['--help', '--version']) {
-      const words = [...options, launcher, flag]
+      const words = [...options, sources, flag]
       const { stderr } = spawnSync(process.execPath, words, { env, encoding: 'utf8' })
       expect(Number(stderr)).toBeGreaterThan(10)
       expect(Number(stderr)).toBeLessThan(60)
@@ -70,7 +70,6 @@ describe('quorate', () => {
 
 /** Runs a shell command line in which `quorate` is this command. */
 function shell(line: string) {
-  const launcher = fileURLToPath(new URL('../bin/quorate.js', import.meta.url))
   const { NODE_OPTIONS: _, ...env } = process.env
   const script = `quorate() { "${process.execPath}" "${launcher}" "$@"; }\n${line}`
   return spawnSync('sh', ['-c', script], { env, encoding: 'utf8' })

@@ -1,17 +1,23 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { promisify } from 'node:util'
+import { appFolder } from '@quorate/lab'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { quorate, quorateIn, temporaryFolder } from '../testing/command.ts'
+import { appFiles } from '../lab/app-files.ts'
+import { bundled, launcher, quorate, quorateIn, temporaryFolder } from '../testing/command.ts'
 
 const example = new URL('first-come.ts', import.meta.url)
-const launcher = fileURLToPath(new URL('../../bin/quorate.js', import.meta.url))
 
-/** Starts the lab from the sources, as in a checkout, and waits for its address. */
+// The bundle of the tests has no lab, so it gets the checkout's. `main-jobs.test.ts` serves the lab from the sources.
+beforeAll(() => {
+  // This builds the lab if it is out of date.
+  appFiles()
+  cpSync(appFolder, bundled('lab'), { recursive: true })
+})
+
+/** Starts the lab, and waits for its address. */
 async function startLab(
   words: readonly string[] = [],
   cwd?: string,
@@ -120,7 +126,7 @@ describe("the lab's URL encodes its input", () => {
       },
       folder,
     )
-    const check = ['check', 'raft+two-votes-in-a-term']
+    const check = ['check', 'raft+two-votes-in-a-term', '--timeouts', 'election=2']
     expect((await quorate(...check)).stderr).toBe(
       `See it in the lab: quorate ${check.join(' ')} --open\n`,
     )
@@ -224,12 +230,8 @@ describe('quorate lab', () => {
 
   test('serves the files that --export writes', async () => {
     const folder = temporaryFolder()
-    const { stdout } = await promisify(execFile)(process.execPath, [
-      launcher,
-      'lab',
-      '--export',
-      folder,
-    ])
+    const { exitCode, stdout } = await quorate('lab', '--export', folder)
+    expect(exitCode).toBe(0)
     const paths = readFileSync(join(folder, '.quorate-export'), 'utf8').trim().split('\n')
     expect(stdout).toContain(`Wrote ${paths.length} files`)
     expect(paths).toEqual(expect.arrayContaining(['index.html', 'lab.html', 'book/index.html']))
@@ -244,12 +246,7 @@ describe('quorate lab', () => {
     const folder = temporaryFolder()
     const words = ['lab', '--export', folder, '--site-url', 'https://example.org/q']
     const repository = 'https://example.org/me/quorate'
-    await promisify(execFile)(process.execPath, [
-      launcher,
-      ...words,
-      '--repository-url',
-      repository,
-    ])
+    expect(await quorate(...words, '--repository-url', repository)).toMatchObject({ exitCode: 0 })
     const read = (page: string) => readFileSync(join(folder, page), 'utf8')
     for (const page of ['index.html', 'lab.html', 'book/raft.html', 'manual/index.html'])
       expect(read(page), page).toMatch(

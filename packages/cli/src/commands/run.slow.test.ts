@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { campaignScenario, hunt, type RunReport, type Scenario } from '@quorate/core/experiments'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateJson, start, temporaryFolder } from '../testing/command.ts'
+import { launcher, quorate, quorateJson, start, temporaryFolder } from '../testing/command.ts'
 import { refusal, short } from '../testing/short-run.ts'
 
 function written(name: string, content: string): string {
@@ -35,7 +35,7 @@ describe('quorate run', () => {
     expect(stdout).toMatch(/\n {2}ran {10}[\d.]+ ms of virtual time\n/)
     expect(stdout).toMatch(/\n {2}latency {6}p50 [\d.]+ ms/)
     const traitor = ['run', 'byzantine-generals', '--byzantine', '3=silent']
-    const [text, json] = await Promise.all([quorate(...traitor), quorateJson(...traitor)])
+    const [text, json] = [await quorate(...traitor), await quorateJson(...traitor)]
     expect(text.stdout).toMatch(
       /^byzantine-generals {2}7 nodes on lan, Byzantine 3=silent, seed 1\n/,
     )
@@ -54,7 +54,7 @@ describe('quorate run', () => {
       '5=false-decision',
     ]
     const broken = ['run', 'dls', ...flags, '--allow-excess-faults', '--seed', '2']
-    const [text, json] = await Promise.all([quorate(...broken), quorateJson(...broken)])
+    const [text, json] = [await quorate(...broken), await quorateJson(...broken)]
     expect(text.exitCode).toBe(1)
     expect(text.stdout).toMatch(
       /\n {2}decided {6}'.+' by \d of 4 correct nodes: [\d, and]+\n {15}'/,
@@ -122,11 +122,8 @@ describe('quorate run', () => {
 
   test('the trace hash depends on the seed, and the printed command reproduces it', async () => {
     const flags = [...short, '--chaos', '--fault', 'partition:0|1,2@300ms+200ms']
-    const [one, same, other] = (await Promise.all([
-      quorateJson(...flags, '--seed', '7'),
-      quorateJson(...flags, '--seed', '7'),
-      quorateJson(...flags, '--seed', '8'),
-    ])) as [RunReport, RunReport, RunReport]
+    const withSeed = (seed: string): Promise<RunReport> => quorateJson(...flags, '--seed', seed)
+    const [one, same, other] = [await withSeed('7'), await withSeed('7'), await withSeed('8')]
     expect(same.traceHash).toBe(one.traceHash)
     expect(other.traceHash).not.toBe(one.traceHash)
     const again = await shell(`${one.replay} --json`)
@@ -193,13 +190,13 @@ describe('a scenario file', () => {
       '--fault',
       'crash:leader@1s+200ms',
     ]
-    const [fromYaml, fromJson, fromFlags, text, changed] = await Promise.all([
-      quorateJson('run', yaml),
-      quorateJson('run', json),
-      quorateJson('run', 'raft', ...flags),
-      quorate('run', yaml),
-      quorateJson('run', yaml, '--fault', 'loss:1%@0s', '--seed', '5', '--clients', '1'),
-    ])
+    const [fromYaml, fromJson, fromFlags, text, changed] = [
+      await quorateJson('run', yaml),
+      await quorateJson('run', json),
+      await quorateJson('run', 'raft', ...flags),
+      await quorate('run', yaml),
+      await quorateJson('run', yaml, '--fault', 'loss:1%@0s', '--seed', '5', '--clients', '1'),
+    ]
     expect(fromYaml.traceHash).toBe(fromFlags.traceHash)
     expect(fromJson.traceHash).toBe(fromFlags.traceHash)
     expect(text.stdout).toMatch(/^A leader falls\nraft {2}3 nodes/)
@@ -246,11 +243,11 @@ describe('a scenario file', () => {
     const stuck = { ...scenario, faults: ['crash:majority@1s'] }
     const expected = { verdict: 'inconclusive', property: 'progress' }
     const inconclusive = written('i.json', JSON.stringify({ ...stuck, expect: expected }))
-    const [unmet, met, unmetJson] = await Promise.all([
-      quorate('run', violated),
-      quorate('run', inconclusive),
-      quorate('run', violated, '--json'),
-    ])
+    const [unmet, met, unmetJson] = [
+      await quorate('run', violated),
+      await quorate('run', inconclusive),
+      await quorate('run', violated, '--json'),
+    ]
     expect(unmet.exitCode).toBe(1)
     expect(unmet.stderr).toMatch(/^quorate: this is not what the scenario expects: violated\n/)
     expect(met.exitCode).toBe(0)
@@ -285,7 +282,6 @@ test('the campaign’s scenarios are those that the command runs', async () => {
 
 /** Runs a shell command line in which `quorate` is this command; anything on stderr fails the test. */
 function shell(line: string): Promise<string> {
-  const launcher = join(import.meta.dirname, '../../bin/quorate.js')
   const { NODE_OPTIONS: _, ...env } = process.env
   const script = `quorate() { "${process.execPath}" "${launcher}" "$@"; }\n${line}`
   return new Promise((resolve, reject) => {

@@ -1,12 +1,12 @@
 import { stripVTControlCharacters } from 'node:util'
-import { compare } from '@quorate/engines/comparison/compare'
-import type { ComparisonOptions } from '@quorate/engines/comparison/comparison-options'
+import type { ComparisonOptions } from '@quorate/engines'
 import { comparisonPage } from '@quorate/engines/comparison/comparison-page'
 import { expect, test } from 'vitest'
+import { engines } from '../testing/bundled-engines.ts'
 import { briefText } from './comparison-text.ts'
 
 async function reportOf(options: ComparisonOptions) {
-  const comparison = await compare({ protocols: ['raft'], ...options })
+  const comparison = await engines.compare({ protocols: ['raft'], ...options })
   const screen = stripVTControlCharacters(briefText(comparison, Number.POSITIVE_INFINITY))
   const lines = screen.trimEnd().split('\n')
   expect(lines.length).toBeLessThanOrEqual(40)

@@ -1,10 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runInNewContext } from 'node:vm'
-import { check, run, sweep } from '@quorate/engines'
 import { expect, test } from 'vitest'
+import { engines } from '../testing/bundled-engines.ts'
 import { quorate, temporaryFolder } from '../testing/command.ts'
 
+const { check, run, sweep } = engines
 const failing = ['paxos+ballots-shared', '--chaos']
 
 /** Makes the first library call that a report shows. */
