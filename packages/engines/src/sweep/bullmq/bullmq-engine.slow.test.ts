@@ -89,7 +89,16 @@ async function conducted(
   return results.report()
 }
 
-const alone = (plan: SweepPlan) => conducted(plan, new ThreadsEngine(1))
+/** The local sweeps share a thread, since its start takes longer than any of them. */
+const localThread = new ThreadsEngine(1)
+stops.push(() => localThread.close())
+
+const alone = (plan: SweepPlan) =>
+  conducted(plan, {
+    workers: localThread.workers,
+    perform: (...given) => localThread.perform(...given),
+    close: async () => {},
+  })
 
 async function collected(plan: SweepPlan, path?: string, signal?: AbortSignal, url = server.url) {
   return conducted(plan, await BullmqEngine.connected(url, plan, build, notify), path, signal)
