@@ -40,7 +40,8 @@ function checkAnnouncer(deciders: number, ...flags: string[]) {
 }
 
 test('a verdict comes with its evidence, and only the deep search has five nodes', async () => {
-  const { exitCode, stdout } = await checkAnnouncer(5, '--json')
+  const shortTrials = ['--steps', '2000000', '--threads', '1']
+  const { exitCode, stdout } = await checkAnnouncer(5, ...shortTrials, '--json')
   const { evidence, linesNeverRun, deepSearch } = JSON.parse(stdout)
   expect(exitCode).toBe(0)
   expect(evidence).toEqual([

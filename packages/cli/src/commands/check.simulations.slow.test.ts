@@ -13,7 +13,7 @@ test.each([
   ['gap-in-the-log', 'prefix order'],
   ['lease-read-at-any-node', 'linearizability'],
 ])('%s is found before any long trial, and reported in few lines', async (mistake, property) => {
-  const words = ['check', `${mistakes}+${mistake}`, '--steps', '2000000']
+  const words = ['check', `${mistakes}+${mistake}`, '--steps', '2000000', '--threads', '1']
   const { exitCode, stdout } = await quorateIn(repository, ...words)
   expect([exitCode, stdout]).toEqual([1, expect.stringContaining(`How ${property} breaks`)])
   expect(stdout.split('\n').length).toBeLessThan(90)
@@ -21,7 +21,7 @@ test.each([
 
 test('a failed simulation names its small counts, is drawn, and replays', async () => {
   const folder = folderWithLog('application.snapshot()', 'application.snapshots()')
-  const flags = ['--trace', 'bug.trace', '--svg', 'bug.svg']
+  const flags = ['--trace', 'bug.trace', '--svg', 'bug.svg', '--threads', '1']
   const { exitCode, stdout, stderr } = await quorateIn(folder, 'check', './log.ts', ...flags)
   expect([exitCode, stdout]).toEqual([
     1,
@@ -35,7 +35,7 @@ test('a failed simulation names its small counts, is drawn, and replays', async 
 
 test('followers that stop committing are found', async () => {
   const folder = folderWithLog('Math.min(leaderCommit, index)', 'Math.min(leaderCommit, index, 1)')
-  const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', '--json')
+  const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', '--json', '--threads=1')
   expect([exitCode, JSON.parse(stdout).because]).toEqual([
     1,
     expect.stringMatching(/replicas catch up: node \d stayed at index 1 /),
@@ -43,8 +43,16 @@ test('followers that stop committing are found', async () => {
 })
 
 test("the user's --param stays, and the verdict says that lines never ran", async () => {
+  const folder = withBrokenRestore()
+  // Only the random searches draw small counts, and the default worlds would take most of the time.
+  const world = "{ name: 'small', nodes: 3, commands: [{ write: 'a' }], bounds: { timeouts: 1 } }"
+  const file = join(folder, 'log.ts')
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8').replace('defineProtocol({', `$& worlds: [${world}],`),
+  )
   const flags = ['--param', 'snapshotEntries=10000', '--steps', '400000']
-  const { exitCode, stdout } = await quorateIn(withBrokenRestore(), 'check', './log.ts', ...flags)
+  const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', ...flags)
   expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/held, but \d+ lines never ran: /)])
   expect(stdout).toMatch(/^Simulations/m)
 })
@@ -111,7 +119,7 @@ test.each([
   ],
 ])('%s make the check inconclusive at once', async (_, from, to, cause) => {
   const folder = folderWithLog(from, to)
-  const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', '--json')
+  const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', '--json', '--threads=1')
   const { because, deepSearch } = JSON.parse(stdout)
   expect([exitCode, deepSearch]).toEqual([3, undefined])
   expect(because).toMatch(

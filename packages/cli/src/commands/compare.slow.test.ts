@@ -8,6 +8,15 @@ import { launcher, quorate, quorateIn, quorateJson, temporaryFolder } from '../t
 const root = fileURLToPath(new URL('../../../../', import.meta.url))
 const small = ['--nodes', '4', '--network', 'lan', '--clients', '4,16']
 
+const twoLogs = ['compare', 'raft', 'multi-paxos', ...small]
+let twoLogsResult: ReturnType<typeof quorateJson> | undefined
+
+/** Two tests need this result, which takes seconds. */
+function twoLogsAsJson(): ReturnType<typeof quorateJson> {
+  twoLogsResult ??= quorateJson(...twoLogs)
+  return twoLogsResult
+}
+
 test('quorate compare shows one column per protocol, and writes a self-contained page', async () => {
   const file = join(temporaryFolder(), 'comparison.html')
   const { exitCode, stdout } = await quorate(
@@ -81,7 +90,7 @@ test('--place chooses the regions, for a protocol that is named by its system', 
 })
 
 test('quorate compare --json prints one document', async () => {
-  const document = await quorateJson('compare', 'raft', ...small)
+  const document = await twoLogsAsJson()
   expect(Object.keys(document)[0]).toBe('schema')
   expect(document.schema).toBe('quorate.compare/1')
   const [raft] = document.protocols
@@ -191,7 +200,6 @@ const hasTaskset = spawnSync('taskset', ['--version']).status === 0
 test.runIf(hasTaskset)(
   'the result does not depend on the number of processors (needs taskset)',
   async () => {
-    const args = ['compare', 'raft', 'multi-paxos', ...small]
     const [cpu = '0'] =
       /(?<=Cpus_allowed_list:\s*)\d+/.exec(readFileSync('/proc/self/status', 'utf8')) ?? []
     const onOne = execFileSync('taskset', [
@@ -199,10 +207,10 @@ test.runIf(hasTaskset)(
       cpu,
       process.execPath,
       launcher,
-      ...args,
+      ...twoLogs,
       '--json',
     ])
-    expect(JSON.parse(onOne.toString()).protocols).toEqual((await quorateJson(...args)).protocols)
+    expect(JSON.parse(onOne.toString()).protocols).toEqual((await twoLogsAsJson()).protocols)
   },
 )
 

@@ -29,16 +29,16 @@ function folderWithHistories(): string {
   return folder
 }
 
-const planted = 'run raft+vote-not-persisted --chaos --seed 2'
+const planted = 'run raft+vote-not-persisted --chaos --seed 2 --no-shrink'
 const commands = [
   [`${planted} --trace run.trace`, 1],
   [`${planted} --json`, 1],
-  ['check raft+two-votes-in-a-term', 1],
-  ['sweep raft+vote-not-persisted --chaos --runs 2', 1],
+  ['check raft+two-votes-in-a-term --timeouts election=2', 1],
+  ['sweep raft+vote-not-persisted --chaos --seeds 2 --threads 1', 1],
   ['linearizable staleRead.jsonl staleRead.jsonl', 1],
   ['transactions abortedRead.jsonl abortedRead.jsonl', 1],
   ['run raft --fault crash:0,1,2@0s --for 2s', 3],
-  ['run raft --for 3s', 0],
+  ['run raft --for 3s --think-time 100ms', 0],
   ['list', 0],
 ] as const
 
@@ -55,7 +55,7 @@ describe('a reader that has gone does not change the exit code', () => {
 
   test('and a long listing stops', async () => {
     const trace = join(temporaryFolder(), 'run.trace')
-    await quorate('run', 'raft', '--for', '3s', '--trace', trace)
+    await quorate('run', 'raft', '--for', '3s', '--think-time', '5ms', '--trace', trace)
     const running = start(['replay', trace, '--events', '0-9999999'])
     running.process.stdout?.destroy()
     expect((await running.result).exitCode).toBe(0)
@@ -112,7 +112,7 @@ describe.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('%s is no success', (sig
   test.each([
     'run raft --for 100h',
     'check pbft --world 9',
-    'sweep raft --chaos --runs 100000',
+    'sweep raft --chaos --runs 100000 --threads 1',
     'compare mysticeti --nodes 40',
   ])('for %s', async (command) => {
     const running = start(command.split(' '))
@@ -158,9 +158,13 @@ test('a sweep reports a figure that is zero, and its CSV has the same columns wh
     '5',
     '--runs',
     '2',
+    '--threads',
+    '1',
   ]
   expect((await quorate(...chain)).stdout).toContain('stale')
   const headerOf = async (...words: string[]) =>
     (await quorate(...words, '--csv')).stdout.split('\n')[0]
-  expect(await headerOf(...chain)).toBe(await headerOf('sweep', 'paxos', '--runs', '2'))
+  expect(await headerOf(...chain)).toBe(
+    await headerOf('sweep', 'paxos', '--runs', '2', '--threads', '1'),
+  )
 })

@@ -19,10 +19,8 @@ function folderWith(members: string): string {
 test('the report is the same in any number of threads, and its run and page show the attack', async () => {
   const folder = folderWith('')
   const words = ['incentives', './chain.ts', '--policy', policy, '--json']
-  const [one, two] = await Promise.all([
-    quorateIn(folder, ...words, '--threads', '1'),
-    quorateIn(folder, ...words, '--threads', '2', '--html', 'page.html'),
-  ])
+  const one = await quorateIn(folder, ...words, '--threads', '1')
+  const two = await quorateIn(folder, ...words, '--threads', '2', '--html', 'page.html')
   const report: IncentivesReport = JSON.parse(one.stdout)
   expect(one.exitCode).toBe(0)
   expect({ ...JSON.parse(two.stdout), wallSeconds: 0 }).toEqual({ ...report, wallSeconds: 0 })
@@ -73,7 +71,7 @@ test.each([
   ],
 ])('%s is a violation, which the printed run shows', async (_, members, flags, expected) => {
   const folder = folderWith(members)
-  const words = ['incentives', './chain.ts', ...flags.split(' '), '--json']
+  const words = ['incentives', './chain.ts', ...flags.split(' '), '--threads', '1', '--json']
   const { exitCode, stdout } = await quorateIn(folder, ...words)
   const { violation }: IncentivesReport = JSON.parse(stdout)
   expect([exitCode, violation]).toMatchObject([1, expected])
@@ -123,7 +121,12 @@ describe('the example chains', () => {
     ['clique', 'chain growth'],
     ['aura', 'finalised blocks agree'],
   ])('plain check finds the flaw of %s', async (name, property) => {
-    const { exitCode, stdout } = await quorateIn(temporaryFolder(), 'check', example(name))
+    const { exitCode, stdout } = await quorateIn(
+      temporaryFolder(),
+      'check',
+      example(name),
+      '--threads=1',
+    )
     expect(exitCode).toBe(1)
     expect(stdout).toContain(`× ${property}`)
   })

@@ -86,10 +86,10 @@ describe('quorate list', () => {
   })
 
   test('with faults, explains each kind with a runnable example', async () => {
-    const [{ stdout }, document] = await Promise.all([
-      quorate('list', 'faults'),
-      quorateJson('list', 'faults'),
-    ])
+    const [{ stdout }, document] = [
+      await quorate('list', 'faults'),
+      await quorateJson('list', 'faults'),
+    ]
     expect(document.schema).toBe('quorate.faults/1')
     expect(document.faults).toHaveLength(25)
     for (const { kind, what, example } of document.faults) {

@@ -6,7 +6,7 @@ import { quorate, quorateJson, start, temporaryFolder } from '../testing/command
 import { refusal, short } from '../testing/short-run.ts'
 
 describe('a usage error prints one line, and nothing on stdout', () => {
-  test.concurrent.each<[string[], string]>([
+  test.each<[string[], string]>([
     [['run', 'raft', '--sed', '4'], "unknown option '--sed' (Did you mean --seed?)"],
     [['run', 'raft', 'wan'], "too many arguments for 'run'"],
     [['run'], "missing required argument 'protocol|scenario'"],
@@ -59,11 +59,11 @@ describe('quorate run --trace', () => {
   test('fails immediately on an unwritable path, and leaves no file', async () => {
     const folder = temporaryFolder()
     const missing = join(folder, 'missing', 'a.trace')
-    const [noFolder, isFolder, badScenario] = await Promise.all([
-      quorate('run', 'raft', '--for', '36500d', '--trace', missing),
-      quorate('run', 'raft', '--for', '36500d', '--trace', folder),
-      quorate('run', 'raft', '--fault', 'nonsense', '--trace', join(folder, 'a.trace')),
-    ])
+    const [noFolder, isFolder, badScenario] = [
+      await quorate('run', 'raft', '--for', '36500d', '--trace', missing),
+      await quorate('run', 'raft', '--for', '36500d', '--trace', folder),
+      await quorate('run', 'raft', '--fault', 'nonsense', '--trace', join(folder, 'a.trace')),
+    ]
     expect(refusal(noFolder)).toContain(
       `cannot write '${missing}': there is no such file or folder`,
     )
@@ -82,7 +82,7 @@ describe('quorate run --trace', () => {
 test('a run stops before it runs out of memory, with a verdict and its trace', async () => {
   const trace = join(temporaryFolder(), 'a.trace')
   const { result } = start(['run', 'raft', '--for', '600s', '--trace', trace], {
-    NODE_OPTIONS: '--max-old-space-size=60',
+    NODE_OPTIONS: '--max-old-space-size=40',
   })
   const { exitCode, stdout } = await result
   expect(exitCode).toBe(3)

@@ -5,6 +5,7 @@ import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
 const table =
   '| from | to | rtt |\n|-|-|-|\n| Oslo | <b>Lima | 20 |\n| Oslo | Pune | 30 |\n| <b>Lima | Pune | 40 |\n'
+const oneThread = ['--threads', '1']
 const short = ['--for', '4s', '--think-time', '200ms']
 
 /** A folder whose subfolder `files` has these files, and the table as `rtt.md`. */
@@ -26,10 +27,10 @@ test('a run and its replay say where each node is', async () => {
   const flags = ['--network', 'files/rtt.md', ...own, ...short, '--trace', 'run.trace']
   const report = await json(folder, 'run', 'raft', ...flags)
   expect(report.placement).toEqual(['Pune', 'Pune', 'Oslo'])
-  const [again, replayed] = await Promise.all([
-    json(folder, ...report.replay.split(' ').slice(1)),
-    quorateIn(folder, 'replay', 'run.trace'),
-  ])
+  const [again, replayed] = [
+    await json(folder, ...report.replay.split(' ').slice(1)),
+    await quorateIn(folder, 'replay', 'run.trace'),
+  ]
   expect(again.traceHash).toBe(report.traceHash)
   expect(replayed.stdout).toMatch(/nodes +0-1 in Pune; 2 in Oslo\n/)
   expect(replayed.stdout).toContain(report.traceHash)
@@ -51,7 +52,15 @@ test('a missing pair gets one line and exit code 2', async () => {
 
 test('a sweep over network files names each file, and the regions of its nodes', async () => {
   const folder = folderWith({ 'two.csv': 'x,y,10' })
-  const vary = ['--vary', 'network=files/rtt.md,files/two.csv,lan', '--nodes', '3', '--runs', '1']
+  const vary = [
+    '--vary',
+    'network=files/rtt.md,files/two.csv,lan',
+    '--nodes',
+    '3',
+    '--runs',
+    '1',
+    ...oneThread,
+  ]
   const { stdout } = await quorateIn(folder, 'sweep', 'raft', ...vary, ...short, '--html', 'p.html')
   expect(stdout).toContain('network files/rtt.md: 0 in Oslo; 1 in <b>Lima; 2 in Pune\n')
   expect(stdout).toContain('network files/two.csv: 0, 2 in x; 1 in y\n')
@@ -60,7 +69,12 @@ test('a sweep over network files names each file, and the regions of its nodes',
 
 test('a sweep varies the regions, the request size and the bandwidth', async () => {
   const vary = ['regions=Oslo=2,Pune=1;Pune=3', 'request-size=1kB,2kB', 'bandwidth=1Gbit,5MB/s']
-  const flags = [...vary.flatMap((text) => ['--vary', text]), '--network', 'files/rtt.md']
+  const flags = [
+    ...vary.flatMap((text) => ['--vary', text]),
+    '--network',
+    'files/rtt.md',
+    ...oneThread,
+  ]
   const report = await json(folderWith(), 'sweep', 'raft', ...flags, '--runs', '1', ...short)
   expect(report.doneRuns).toBe(8)
   expect(report.points[0].placement).toEqual(['Oslo', 'Oslo', 'Pune'])

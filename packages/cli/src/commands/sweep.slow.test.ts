@@ -4,7 +4,9 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { quorate, type Result, type Running, start, temporaryFolder } from '../testing/command.ts'
 
-const small = ['sweep', 'paxos', '--chaos', '--vary', 'nodes=3,5', '--runs', '20']
+/** Each thread loads and optimises the code again, which is most of the cost of a small sweep. */
+const sweep = ['sweep', '--threads', '1']
+const small = [...sweep, 'paxos', '--chaos', '--vary', 'nodes=3,5', '--runs', '20']
 
 // biome-ignore lint/suspicious/noExplicitAny: tests look at whatever they expect to find.
 type Document = any
@@ -46,13 +48,11 @@ describe('quorate sweep', () => {
 
   test('prints one document with --json, the same in one thread and in two', async () => {
     const folder = temporaryFolder()
-    const [one, two] = await Promise.all(
-      ['1', '2'].map((threads) =>
-        quorate(...small, '--json', '--threads', threads, '--results', join(folder, threads)),
-      ),
-    )
-    expect(one?.stdout).toBe(two?.stdout)
-    const report = reportOf(one as Result)
+    const inThreads = (threads: string) =>
+      quorate(...small, '--json', '--threads', threads, '--results', join(folder, threads))
+    const [one, two] = [await inThreads('1'), await inThreads('2')]
+    expect(one.stdout).toBe(two.stdout)
+    const report = reportOf(one)
     expect(Object.keys(report)[0]).toBe('schema')
     expect(report.schema).toBe('quorate.sweep/1')
     expect(report.complete).toBe(true)
@@ -64,9 +64,10 @@ describe('quorate sweep', () => {
 
   test('gives the same runs as quorate run', async () => {
     const file = join(temporaryFolder(), 'results')
-    await quorate('sweep', 'raft', '--for', '3s', '--seeds', '7', '--results', file)
+    const scenario = ['raft', '--for', '3s', '--think-time', '20ms']
+    await quorate(...sweep, ...scenario, '--seeds', '7', '--results', file)
     const { row } = JSON.parse(readFileSync(file, 'utf8').split('\n')[1] as string)
-    const run = reportOf(await quorate('run', 'raft', '--for', '3s', '--seed', '7', '--json'))
+    const run = reportOf(await quorate('run', ...scenario, '--seed', '7', '--json'))
     expect(row.traceHash).toBe(run.traceHash)
     expect(row.latencyMs).toEqual(run.metrics.latencyMs)
     expect(row.messages).toBe(run.metrics.messages)
@@ -80,8 +81,8 @@ describe('quorate sweep', () => {
       'scenario: { protocol: paxos, chaos: true }\nvary: { nodes: [3], clients: [1, 2] }\nseeds: 5-6\n',
     )
     const flags = ['--vary', 'nodes=5,7', '--json', '--results', join(folder, 'results')]
-    const { sweep, points, doneRuns } = reportOf(await quorate('sweep', file, ...flags))
-    expect(sweep.seeds).toBe('5-6')
+    const { sweep: asked, points, doneRuns } = reportOf(await quorate(...sweep, file, ...flags))
+    expect(asked.seeds).toBe('5-6')
     expect(points.map(({ label }: Document) => label)).toEqual([
       'nodes 5, clients 1',
       'nodes 5, clients 2',
@@ -103,7 +104,7 @@ describe('quorate sweep', () => {
     ]
     const vary = ['--vary', 'hash-power=30,70;20,80', '--runs', '2']
     const file = join(temporaryFolder(), 'results')
-    const { stdout } = await quorate('sweep', ...scenario, ...vary, '--csv', '--results', file)
+    const { stdout } = await quorate(...sweep, ...scenario, ...vary, '--csv', '--results', file)
     const [head = '', ...rows] = stdout.trimEnd().split('\n')
     expect(head).toMatch(/^hashPower0,hashPower1,runs,held,heldLow,heldHigh,/)
     const share = head.split(',').indexOf('byzantineShare')
@@ -132,7 +133,7 @@ describe('quorate sweep', () => {
 })
 
 describe('failing seeds', () => {
-  const failing = ['sweep', 'paxos+ballots-shared', '--chaos', '--runs', '30']
+  const failing = [...sweep, 'paxos+ballots-shared', '--chaos', '--runs', '30']
 
   test('are shrunk, with a command that shows the same violation', async () => {
     const folder = temporaryFolder()
@@ -160,7 +161,7 @@ describe('failing seeds', () => {
     const folder = temporaryFolder()
     const file = join(folder, 'scenario.yaml')
     writeFileSync(file, 'protocol: paxos\nexpect: { verdict: violated }\n')
-    const words = ['sweep', file, '--runs', '3', '--json', '--results', join(folder, 'results')]
+    const words = [...sweep, file, '--runs', '3', '--json', '--results', join(folder, 'results')]
     const { exitCode, stdout } = await quorate(...words)
     expect(exitCode).toBe(1)
     expect(JSON.parse(stdout).failures[0].because).toBe('it held')
@@ -169,13 +170,14 @@ describe('failing seeds', () => {
 
 describe('an interrupted sweep', () => {
   const short = ['--for', '5s', '--clients', '2', '--think-time', '50ms']
-  const long = ['sweep', 'raft', ...short, '--vary', 'nodes=3,5', '--runs', '60', '--json']
+  const long = [...sweep, 'raft', ...short, '--vary', 'nodes=3,5', '--runs', '60', '--json']
 
   test('resumes after kill -9, and gives the same report as an uninterrupted sweep', async () => {
     const folder = temporaryFolder()
     const [whole, killed] = [join(folder, 'whole'), join(folder, 'killed')]
     const { stdout } = await quorate(...long, '--results', whole)
-    const first = start([...long, '--results', killed])
+    // Two threads may leave gaps among the finished runs.
+    const first = start([...long, '--threads', '2', '--results', killed])
     await until(() => resultsIn(killed) >= 5, first)
     first.process.kill('SIGKILL')
     await first.result

@@ -81,7 +81,7 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: ti
     const server = await RedisServer.started()
     const folder = temporaryFolder()
     const [alone, shared] = [join(folder, 'alone'), join(folder, 'shared')]
-    const one = await quorate(...swept, '--results', alone)
+    const one = await quorate(...swept, '--threads', '1', '--results', alone)
     const [first, second] = [worker(server.url), worker(server.url)]
     const sweep = sweepOn(server.url, shared)
     await until(() => resultsIn(shared) >= 20, sweep)

@@ -155,7 +155,7 @@ describe('quorate replay --diagram', () => {
   test('draws the cause of a recorded violation, a range of events, or a causal past', async () => {
     const trace = join(temporaryFolder(), 'run.trace')
     const { seed } = hunt('raft+read-without-quorum', 50).found as RunReport
-    const flags = ['--chaos', '--seed', String(seed), '--trace', trace]
+    const flags = ['--chaos', '--seed', String(seed), '--no-shrink', '--trace', trace]
     const run = await quorateJson('run', 'raft+read-without-quorum', ...flags)
     const witness = run.properties.find(({ held }: { held: boolean }) => !held).witness
     const whole = await quorate('replay', trace, '--diagram')

@@ -50,6 +50,8 @@ test.for(['./a.ts --vary protocol=./a.ts,./b.ts', 'sweep.yaml'])(
       ...words.split(' '),
       '--runs',
       '1',
+      '--threads',
+      '1',
       '--json',
     )
     expect(JSON.parse(stdout)).toMatchObject({

@@ -147,7 +147,7 @@ describe('an error outside a step prints one line and exits with code 2', () => 
 
   test('a sweep attributes the error to the protocol', async () => {
     const { quorate, location } = protocolWith(checker)
-    const { exitCode, stdout } = await quorate('sweep', '--runs', '2')
+    const { exitCode, stdout } = await quorate('sweep', '--runs', '2', '--threads', '1')
     expect(stdout).toMatch(/error in the protocol: .*checker 'p' failed/)
     expect(stdout).toContain(location)
     expect(exitCode).toBe(2)

@@ -5,6 +5,7 @@ import { quorate, quorateIn, quorateJson, temporaryFolder } from '../testing/com
 
 const page = readFileSync(new URL('../../../../docs/your-own-protocol.md', import.meta.url), 'utf8')
 const [start = '', mended = ''] = [...page.matchAll(/```ts\n(.*?)```/gs)].map(([, code]) => code)
+const chaosRuns = (runs: number) => ['--chaos', '--runs', `${runs}`, '--threads', '1']
 const shortSearch = ['--steps', '50000']
 
 describe('the tutorial for protocol authors', () => {
@@ -34,7 +35,7 @@ describe('the tutorial for protocol authors', () => {
     expect(await quorateIn(folder, 'check', './first-come.ts', ...shortSearch)).toMatchObject({
       exitCode: 0,
     })
-    const sweep = await quorateIn(folder, 'sweep', './first-come.ts', '--chaos', '--runs', '60')
+    const sweep = await quorateIn(folder, 'sweep', './first-come.ts', ...chaosRuns(60))
     expect(sweep).toMatchObject({ exitCode: 0 })
   })
 })
@@ -49,7 +50,7 @@ describe('the log protocol of the reference for authors', () => {
     expect(await quorateIn(folder, 'check', './log.ts', ...shortSearch)).toMatchObject({
       exitCode: 0,
     })
-    const sweep = await quorateIn(folder, 'sweep', './log.ts', '--chaos', '--runs', '3')
+    const sweep = await quorateIn(folder, 'sweep', './log.ts', ...chaosRuns(3))
     expect(sweep).toMatchObject({ exitCode: 0 })
   })
 
