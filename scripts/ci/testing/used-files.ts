@@ -12,7 +12,7 @@ const commandFiles = new Map(
 )
 
 const imports =
-  /^(?:(?:import|export) (?!type)[^'()=]*from |import )'([^']+)'|\bimport\('([^']+)'\)/gm
+  /^(?:(?:import|export) (?!type)[^'()=]*from |import )'([^']+)'|(?<!typeof )\bimport\('([^']+)'\)/gm
 /** Such as `quorate('run', …)`, `quorateIn(folder, 'run', …)` and `start(['run', …])`. */
 const commandCalls = /\b(?:quorate\w*\(|start\(\s*\[)\s*(?:\w+,\s*)?['`]([a-z-]+)[ '`]/g
 const filesOutsideCode = /(?<=['`/])(?:(?:docs|examples|deploy|bench)\/[\w./-]+)(?=['`])/g
