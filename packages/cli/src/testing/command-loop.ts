@@ -3,7 +3,6 @@
 
 import { on, once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import { userProtocols } from '@quorate/core/user-protocols/registry'
 import { jobCode } from '@quorate/engines/job-code'
 
 export interface CommandRequest {
@@ -30,6 +29,8 @@ async function run({ args, env, folder, endMarker }: CommandRequest): Promise<vo
   await import(`${main.href}?${++count}`)
   // As in a process of its own, the command has ended only when nothing keeps the event loop alive.
   await once(process, 'beforeExit')
+  // A user's file cannot be unloaded, and a later command must not find what it has registered.
+  if (jobCode().files.size > 0) process.exit()
   process.channel?.ref()
 
   const exitCode = Number(process.exitCode ?? 0)
@@ -48,9 +49,6 @@ function undoCommand(): void {
     stream.removeAllListeners('error')
   }
   Error.stackTraceLimit = stackTraceLimit
-  jobCode().files.clear()
-  jobCode().protocols.clear()
-  userProtocols.clear()
 }
 
 for await (const [request] of on(process, 'message', { close: ['disconnect'] })) await run(request)

@@ -36,7 +36,7 @@ function keepAlive(child: ChildProcess, method: 'ref' | 'unref'): void {
     handle?.[method]()
 }
 
-/** The exit code comes in a message, unless the command calls `process.exit` or crashes. */
+/** The exit code comes in a message, unless the process ends with the command. */
 function exitCodeOf(child: ChildProcess): Promise<number | null> {
   return new Promise((resolve) => {
     const finish = (exitCode: number | null) => {
