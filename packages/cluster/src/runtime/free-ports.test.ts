@@ -3,12 +3,19 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
-import { freePorts } from './free-ports.ts'
+import { freePorts, isFreePort } from './free-ports.ts'
 
 test('a port is not returned again while its node may be stopped', async () => {
   const ports: number[] = []
   while (ports.length < 600) ports.push(...(await freePorts(3)))
   expect(new Set(ports).size).toBe(600)
+})
+
+test('many concurrent calls get ports whose blocks are still locked', async () => {
+  const ports = (await Promise.all(Array.from({ length: 100 }, () => freePorts(1)))).flat()
+  expect(new Set(ports).size).toBe(100)
+  const lastPortOfBlock = (port: number) => port - (port % 40) + 39
+  for (const lock of new Set(ports.map(lastPortOfBlock))) expect(await isFreePort(lock)).toBe(false)
 })
 
 test('ports that are in use or reserved are skipped', async () => {
@@ -26,7 +33,7 @@ test('another process avoids the ports of this one, although nothing listens on 
   const [taken = 0] = await freePorts(1)
   // The other process may choose only among the nearby ports, and takes all that it can get.
   const program = `
-    import { freePorts } from '${new URL('free-ports.ts', import.meta.url)}'
+    import { freePorts, isFreePort } from '${new URL('free-ports.ts', import.meta.url)}'
     const distant = [...Array(32_000).keys()].filter((port) => Math.abs(port - ${taken}) > 200)
     const ports = []
     try {

@@ -17,6 +17,7 @@ const maxLocks = 16
 const locks: Server[] = []
 const untriedPorts: number[] = []
 let lastBlock = randomInt(blockCount)
+let refill: Promise<void> | undefined
 
 /**
  * Finds ports of the loopback address on which nothing listens now. Calls in other processes avoid the latest few
@@ -30,7 +31,7 @@ export async function freePorts(
   const ports: number[] = []
   while (ports.length < count) {
     const port = untriedPorts.shift()
-    if (port === undefined) addAll(untriedPorts, await lockNextBlock(reserved))
+    if (port === undefined) await refillPorts(reserved)
     else if (!reserved.includes(port) && !ports.includes(port) && (await isFreePort(port)))
       ports.push(port)
   }
@@ -42,6 +43,16 @@ export async function isFreePort(port: number): Promise<boolean> {
   const server = await tryListen(port)
   if (server) await once(server.close(), 'close')
   return server !== undefined
+}
+
+/** Concurrent calls wait for the same block. If each locked its own, the last would release the lock of the first. */
+function refillPorts(reserved: readonly number[]): Promise<void> {
+  refill ??= lockNextBlock(reserved)
+    .then((ports) => addAll(untriedPorts, ports))
+    .finally(() => {
+      refill = undefined
+    })
+  return refill
 }
 
 /** Blocks are tried in order, so that a port is reused as late as possible. @returns the ports of the block */
