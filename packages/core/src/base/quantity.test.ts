@@ -28,3 +28,7 @@ test.each([
 ])('a duration of %d ms is %s', (durationMs, text) => {
   expect(durationText(durationMs)).toBe(text)
 })
+
+test('a small percentage or duration is not shown as zero', () => {
+  expect([percentText(0.000_04), durationText(0.004)]).toEqual(['0.004%', '0.004 ms'])
+})

@@ -25,7 +25,10 @@ type Precision =
   | { readonly significantDigits: number }
 
 function numberText(value: number, precision: Precision | undefined): string {
-  if (precision === undefined) return formatNumber(value)
+  if (precision === undefined) {
+    // `formatNumber` would round such a value to zero, or to a single digit.
+    return value > 0 && value < 0.01 ? String(Number(value.toPrecision(2))) : formatNumber(value)
+  }
   if ('decimals' in precision) return value.toFixed(precision.decimals)
   if ('maxDecimals' in precision) return String(Number(value.toFixed(precision.maxDecimals)))
   return String(Number(value.toPrecision(precision.significantDigits)))
