@@ -213,7 +213,7 @@ function commandOf(text: string): WorldCommand {
   const wrong = (why: string) => new UsageError(`--command '${text}': ${why}`)
   if (end === 0 || !/^(@[^@]*)?$/.test(text.slice(end)))
     throw wrong("expected a value like '{kind: transfer, to: 1}@0'")
-  const node = nodeOf('command', text.slice(end))
+  const node = nodeOf('command', text, end)
   try {
     return { command: dataIn(text.slice(0, end)) as NonNullable<WorldCommand['command']>, ...node }
   } catch (error) {
@@ -226,8 +226,9 @@ function valueIn(text: string): string {
   return text.replace(/@[^@]*$/, '')
 }
 
-function nodeOf(flag: string, text: string): Pick<WorldCommand, 'node'> {
-  const [, node] = /@([^@]*)$/.exec(text) ?? []
+/** @param start where the search for the @ begins */
+function nodeOf(flag: string, text: string, start = 0): Pick<WorldCommand, 'node'> {
+  const [, node] = /@([^@]*)$/.exec(text.slice(start)) ?? []
   if (node === undefined || node === 'any') return {}
   if (node === 'all') return { node }
   if (!/^\d+$/.test(node))

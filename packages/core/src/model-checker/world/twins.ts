@@ -36,7 +36,9 @@ export class Twins {
     for (const { node, second = [] } of twins) {
       for (const id of [node, ...second]) {
         if (!(Number.isSafeInteger(id) && id >= 0 && id < nodes)) {
-          throw new RangeError(`twins: a twin of node ${id}: must be 0 to ${nodes - 1}`)
+          throw new RangeError(
+            `twins: a twin of node ${id}: must be 0 to ${nodes - 1}, because the world has ${nodes} nodes`,
+          )
         }
       }
       if (second.includes(node)) throw new RangeError(`twins: twin ${node} cannot see itself`)
