@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { readdirSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { scaled } from '@quorate/core/testing/scaled'
 import { expect, onTestFinished, test } from 'vitest'
@@ -156,7 +157,7 @@ test('killing any node loses nothing that was acknowledged', async () => {
 
 test('repeatedly killing all nodes at once loses nothing that was acknowledged', async () => {
   // Checkpoints replace the logs during the test.
-  const cluster = await startCluster({ ...threeNodes, checkpointBytes: 12_000 })
+  const cluster = await startCluster({ ...threeNodes, checkpointBytes: 2_000 })
   const writers = new Writers()
   const rounds = scaled(3)
   for (let round = 0; round < rounds; round += 1) {
@@ -169,6 +170,8 @@ test('repeatedly killing all nodes at once loses nothing that was acknowledged',
     await Promise.all(cluster.nodes.map((node) => cluster.startNode(node)))
   }
   expect(writers.acknowledged.size).toBeGreaterThanOrEqual(15 * rounds)
+  const files = cluster.nodes.flatMap((node) => readdirSync(cluster.directoryOf(node)))
+  expect(files).toContainEqual(expect.stringMatching(/^checkpoint-\d+$/))
   await writers.check(clientOf(cluster))
 }, 300_000)
 
