@@ -30,9 +30,9 @@ test('a test file chooses only its own stage', () => {
 })
 
 test('a page chooses the manual, and the stages whose tests read it', () => {
-  expect(stagesFor('docs/glossary.md', 'CHANGELOG.md')).toEqual(['manual'])
+  expect(stagesFor('CONTRIBUTING.md', 'CHANGELOG.md')).toEqual(['manual'])
   expect(stagesFor('packages/core/src/model/README.md')).toEqual(['manual'])
-  expect(stagesFor('docs/bitcoin.md')).toEqual(['bitcoin', 'manual'])
+  expect(stagesFor('docs/bitcoin.md')).toEqual(['bitcoin', 'lab', 'manual'])
 })
 
 test.for([

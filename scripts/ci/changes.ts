@@ -46,10 +46,10 @@ function stagesThatUse(path: string): string[] {
   }
   return Object.entries(stages)
     .filter(
-      ([name, { has, uses }]) =>
+      ([name, { owns, uses }]) =>
         name === owner ||
         uses.some((listed) => path.startsWith(listed)) ||
-        [...has, ...uses].some((listed) => mayImport(listed, path)),
+        [...owns, ...uses].some((listed) => mayImport(listed, path)),
     )
     .map(([name]) => name)
 }

@@ -91,6 +91,19 @@ test('--since finds an uncommitted break, and --failed repeats its stage until i
   expect(listed('--failed')).toEqual(['lint'])
 })
 
+test('an unhandled error is not hidden by a failed test of another stage', () => {
+  const { write, ci, listed } = repository()
+  write(bitcoinSource, 'export const answer = 2')
+  write(
+    'packages/lab/src/page.test.js',
+    testFile(
+      `test('it passes', () => { Promise.reject(new Error('unhandled')); return new Promise(setImmediate) })`,
+    ),
+  )
+  expect(ci('bitcoin', 'lab')).toMatchObject(ending(1, '1 passed, 2 failed'))
+  expect(listed('--failed')).toEqual(['lint', 'bitcoin', 'lab'])
+})
+
 test('a type error stops the run before the tests, and leaves its stages to --failed', () => {
   const { write, ci, listed } = repository()
   write(bitcoinSource, 'export const answer =')

@@ -1,10 +1,15 @@
-/** The reporter of `npm test`: failures in full, the totals, and why tests were skipped. */
+/**
+ * The reporter of `npm test`: failures in full, the totals, and why tests were skipped.
+ * With `--outputFile`, it also writes the report that CI reads. Vitest's JSON report omits unhandled errors.
+ */
+import { writeFileSync } from 'node:fs'
 import {
   DefaultReporter,
   type TestCase,
   type TestModule,
   type TestSpecification,
 } from 'vitest/node'
+import type { Report } from './results.ts'
 import { skipLines, skipsIn, type Test } from './skips.ts'
 
 /** A terminal has Vitest's own live summary. A log gets a line at this interval. */
@@ -40,12 +45,24 @@ export default class SummaryReporter extends DefaultReporter {
   override onTestRunEnd(...args: Parameters<DefaultReporter['onTestRunEnd']>): void {
     clearInterval(this.#progress)
     super.onTestRunEnd(...args)
-    const [modules] = args
+    const [modules, errors] = args
+    const files = modules.map((module) => ({
+      path: module.moduleId,
+      status: module.state(),
+      tests: [...module.children.allTests()].map(testOf),
+    }))
+    const { outputFile, testNamePattern } = this.ctx.config
+    if (typeof outputFile === 'string') {
+      writeFileSync(
+        outputFile,
+        JSON.stringify({ files, unhandledErrors: errors.length } satisfies Report),
+      )
+    }
     // A filter skips the other tests, and so does a file's failed hook.
-    if (this.ctx.config.testNamePattern !== undefined) return
-    const skips = modules
-      .filter((module) => module.state() !== 'failed')
-      .flatMap((module) => skipsIn(module.moduleId, [...module.children.allTests()].map(testOf)))
+    if (testNamePattern !== undefined) return
+    const skips = files
+      .filter(({ status }) => status !== 'failed')
+      .flatMap(({ path, tests }) => skipsIn(path, tests))
     for (const line of skipLines(skips)) this.log(line)
   }
 }

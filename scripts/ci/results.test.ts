@@ -9,11 +9,15 @@ const testOf = (status: string, title = 'a (needs zsh)') => ({ status, title, an
 
 /** A run in which the lab's file passes, and Bitcoin's file ends as given. */
 function runWith(status: string, tests: ReturnType<typeof testOf>[]): TierRun {
-  const testResults = [
-    { name: `${root}/${lab}`, status: 'passed', assertionResults: [testOf('passed')] },
-    { name: `${root}/${bitcoin}`, status, assertionResults: tests },
+  const files = [
+    { path: `${root}/${lab}`, status: 'passed', tests: [testOf('passed')] },
+    { path: `${root}/${bitcoin}`, status, tests },
   ]
-  return { files: [bitcoin, lab], hasSucceeded: status === 'passed', report: { testResults } }
+  return {
+    files: [bitcoin, lab],
+    hasSucceeded: status === 'passed',
+    report: { files, unhandledErrors: 0 },
+  }
 }
 
 function outcomeOf(run: TierRun, installed: readonly string[] = []) {

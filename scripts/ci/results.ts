@@ -1,12 +1,19 @@
-/** Counts the tests in Vitest's JSON reports, and finds the stages that failed. */
+/** Counts the tests in the reports of Vitest's runs, and finds the stages that failed. */
 import { relative } from 'node:path'
 import { isUnexpected, skipsIn, type Test } from './skips.ts'
 import { stageOf } from './stages.ts'
 
 interface FileReport {
-  readonly name: string
+  readonly path: string
   readonly status: string
-  readonly assertionResults: readonly Test[]
+  readonly tests: readonly Test[]
+}
+
+/** What `reporter.ts` writes. */
+export interface Report {
+  readonly files: readonly FileReport[]
+  /** Errors outside any test, such as unhandled rejections and crashed workers. */
+  readonly unhandledErrors: number
 }
 
 /** One run of Vitest. */
@@ -15,10 +22,10 @@ export interface TierRun {
   readonly files: readonly string[]
   readonly hasSucceeded: boolean
   /** Undefined if Vitest ended before it wrote its report. */
-  readonly report: { readonly testResults: readonly FileReport[] } | undefined
+  readonly report: Report | undefined
 }
 
-export interface Failure {
+interface Failure {
   readonly stages: readonly string[]
   readonly text: string
 }
@@ -43,11 +50,11 @@ export function resultsOf(run: TierRun, root: string, installed: readonly string
     const text = 'Vitest ended without a report'
     return { passed: 0, skipped: 0, failures: [{ stages: stagesOf(run.files), text }] }
   }
-  const reports = new Map(run.report.testResults.map((one) => [relative(root, one.name), one]))
+  const reports = new Map(run.report.files.map((one) => [relative(root, one.path), one]))
   const files = [...new Set([...run.files, ...reports.keys()])]
   const results = sum(files.map((file) => resultsOfFile(file, reports.get(file), installed)))
-  const hasFailedFile = run.report.testResults.some(({ status }) => status === 'failed')
-  if (run.hasSucceeded || hasFailedFile) return results
+  const hasFailedFile = run.report.files.some(({ status }) => status === 'failed')
+  if (run.report.unhandledErrors === 0 && (run.hasSucceeded || hasFailedFile)) return results
   const text = 'Vitest failed outside the tests'
   return { ...results, failures: [...results.failures, { stages: stagesOf(run.files), text }] }
 }
@@ -59,7 +66,7 @@ function resultsOfFile(
 ): Results {
   const failure = (text: string) => ({ stages: stagesOf([file]), text: `${file}: ${text}` })
   if (report === undefined) return { passed: 0, skipped: 0, failures: [failure('did not run')] }
-  const tests = report.assertionResults
+  const tests = report.tests
   const passed = tests.filter(({ status }) => status === 'passed').length
   if (report.status === 'failed') {
     const titles = tests.filter(({ status }) => status === 'failed').map(({ title }) => title)

@@ -63,8 +63,7 @@ async function runTier(
     const hasSucceeded = await succeeds(tier === 'test' ? 'npm test' : `npm run ${tier}`, [
       '--silent',
       '--',
-      '--reporter=json',
-      `--outputFile.json=${reportFile}`,
+      `--outputFile=${reportFile}`,
       ...(isWhole ? [] : files),
     ])
     const report = existsSync(reportFile) ? JSON.parse(readFileSync(reportFile, 'utf8')) : undefined

@@ -2,7 +2,6 @@
 import { basename } from 'node:path'
 import { toolsNamedIn } from './tools.ts'
 
-/** A test, as Vitest's JSON report has it. */
 export interface Test {
   readonly status: string
   readonly title: string

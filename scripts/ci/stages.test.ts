@@ -12,7 +12,7 @@ test('every test file belongs to a stage, and every stage has tests', () => {
 
 test('every path that a stage lists exists', () => {
   const files = gitPaths('ls-files', '--cached', '--others', '--exclude-standard')
-  const listed = new Set(Object.values(stages).flatMap(({ has, uses }) => [...has, ...uses]))
+  const listed = new Set(Object.values(stages).flatMap(({ owns, uses }) => [...owns, ...uses]))
   expect([...listed].filter((path) => !files.some((file) => file.startsWith(path)))).toEqual([])
 })
 

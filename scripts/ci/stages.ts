@@ -7,7 +7,7 @@
 interface Stage {
   readonly description: string
   /** Its code and its tests. A file belongs to the stage with the longest matching path. */
-  readonly has: readonly string[]
+  readonly owns: readonly string[]
   /** What else its tests run or read. The layers below a folder need not be listed: see `changes.ts`. */
   readonly uses: readonly string[]
 }
@@ -34,6 +34,7 @@ const everyCommand = [
   ...engines('run'),
   'packages/engines/src/comparison/system-names.',
   ...cli('run'),
+  'packages/engines/src/queue/redis-address.',
   'packages/cli/bin/',
   'packages/cli/src/commands/testing/',
 ]
@@ -84,17 +85,17 @@ export const manualStage = 'manual'
 export const stages: { readonly [name: string]: Stage } = {
   [lintStage]: {
     description: 'lint, types and unused code',
-    has: ['lint/', 'scripts/ci/', 'scripts/complete-lock.', 'scripts/outside-data/download.'],
+    owns: ['lint/', 'scripts/ci/', 'scripts/complete-lock.', 'scripts/outside-data/download.'],
     uses: [],
   },
   protocols: {
     description: 'the built-in protocols, the simulator, the checkers and the model checker',
-    has: [...sources('core'), 'scripts/oracle', 'scripts/mutation', 'scripts/campaign'],
+    owns: [...sources('core'), 'scripts/oracle', 'scripts/mutation', 'scripts/campaign'],
     uses: [...library, 'docs/scenario.schema.json', 'docs/questions/what-can-go-wrong.md'],
   },
   design: {
     description: "check, run, sweep and replay, users' protocols, and the exercises",
-    has: [
+    owns: [
       ...engines('check', 'exercises', 'queue', 'run', 'sweep', 'user-files', 'worker'),
       ...cli('check', 'counterexample', 'exercises', 'flp', 'run', 'sweep', 'user-files'),
       ...commands('check', 'flp', 'replay', 'run', 'sweep', 'worker'),
@@ -104,6 +105,8 @@ export const stages: { readonly [name: string]: Stage } = {
     ],
     uses: [
       ...designCommands,
+      ...engines('comparison'),
+      ...commands('compare', 'lab'),
       // For `assertHeld`.
       ...core('user-systems'),
       'bench/bugs/',
@@ -115,7 +118,7 @@ export const stages: { readonly [name: string]: Stage } = {
   },
   'user-chains': {
     description: "users' chains, and their incentives",
-    has: [
+    owns: [
       ...core('user-chains'),
       ...engines('user-chains'),
       ...cli('user-chains'),
@@ -133,7 +136,7 @@ export const stages: { readonly [name: string]: Stage } = {
   },
   comparison: {
     description: 'comparisons, placement and published results',
-    has: [
+    owns: [
       ...core('comparison', 'reproduction'),
       ...engines('comparison', 'reproduction'),
       ...cli('comparison', 'reproduction'),
@@ -143,7 +146,7 @@ export const stages: { readonly [name: string]: Stage } = {
   },
   'user-systems': {
     description: "tests of users' systems and programs",
-    has: [
+    owns: [
       ...core('user-systems'),
       ...engines('user-systems'),
       ...cli('user-systems'),
@@ -162,7 +165,7 @@ export const stages: { readonly [name: string]: Stage } = {
   },
   histories: {
     description: 'the checks of recorded histories',
-    has: [
+    owns: [
       ...engines('linearizable', 'transactions'),
       ...cli('linearizable', 'transactions'),
       ...commands('linearizable', 'transactions'),
@@ -172,12 +175,12 @@ export const stages: { readonly [name: string]: Stage } = {
   },
   cluster: {
     description: "real nodes: storage, network, etcd's API and the client library",
-    has: sources('cluster'),
+    owns: sources('cluster'),
     uses: [...library, ...sources('cluster')],
   },
   replicas: {
     description: "replicas inside a user's program",
-    has: [
+    owns: [
       ...cluster('replica'),
       'tests/replica-search/',
       ...docsTests('job-queue'),
@@ -187,7 +190,7 @@ export const stages: { readonly [name: string]: Stage } = {
   },
   service: {
     description: 'the commands that run and use a replicated service',
-    has: [
+    owns: [
       ...engines('chaos', 'etcd-snapshot', 'service'),
       ...cli('chaos', 'etcd', 'service'),
       ...commands('certificates', 'chaos', 'etcd', 'key-values', 'recover', 'restore'),
@@ -206,7 +209,7 @@ export const stages: { readonly [name: string]: Stage } = {
   },
   bitcoin: {
     description: 'the regtest node',
-    has: [...sources('bitcoin'), ...cli('bitcoin', 'bitcoind'), ...commands('bitcoind')],
+    owns: [...sources('bitcoin'), ...cli('bitcoin', 'bitcoind'), ...commands('bitcoind')],
     uses: [
       ...everyCommand,
       ...cluster('network'),
@@ -217,23 +220,17 @@ export const stages: { readonly [name: string]: Stage } = {
   },
   lab: {
     description: 'the lab and the book',
-    has: [...sources('lab'), 'packages/lab/site/', ...cli('lab'), ...commands('lab')],
-    uses: [
-      ...everyCommand,
-      ...sources('lab'),
-      ...engines('linearizable', 'service'),
-      'docs/book/',
-      'docs/introduction.md',
-    ],
+    owns: [...sources('lab'), 'packages/lab/site/', ...cli('lab'), ...commands('lab')],
+    uses: [...designCommands, ...sources('lab'), 'docs/'],
   },
   commands: {
     description: 'what all commands share, and the starters of `new`',
-    has: [...sources('engines', 'cli'), 'packages/cli/bin/'],
+    owns: [...sources('engines', 'cli'), 'packages/cli/bin/'],
     uses: wholeProduct,
   },
   [manualStage]: {
     description: "the manual's links, search and reference, and the commands that it prints",
-    has: ['packages/lab/src/site/', ...cli('docs-tests'), 'scripts/reference/'],
+    owns: ['packages/lab/src/site/', ...cli('docs-tests'), 'scripts/reference/'],
     uses: [
       ...wholeProduct,
       'docs/',
@@ -246,27 +243,27 @@ export const stages: { readonly [name: string]: Stage } = {
   },
   releases: {
     description: 'the files, names and API of earlier releases',
-    has: ['tests/releases/', 'scripts/api/'],
+    owns: ['tests/releases/', 'scripts/api/'],
     uses: [...wholeProduct, 'docs/reference/'],
   },
   package: {
     description: 'the packed packages, installed in new projects',
-    has: ['scripts/install.', 'scripts/pack-and-import.', 'scripts/testing/'],
+    owns: ['scripts/install.', 'scripts/pack-and-import.', 'scripts/testing/'],
     uses: [...wholeProduct, 'README.md', 'docs/install.md', 'docs/library.md'],
   },
   benchmarks: {
     description: 'the benchmarks, at a tiny size',
-    has: ['bench/'],
+    owns: ['bench/'],
     uses: [...library, ...sources('cluster')],
   },
 }
 
 export const stageNames = Object.keys(stages)
 
-/** The stage that has a file, or undefined if no stage has it. */
+/** The stage that owns a file, or undefined if no stage owns it. */
 export function stageOf(file: string): string | undefined {
-  const matches = Object.entries(stages).flatMap(([name, { has }]) =>
-    has.filter((path) => file.startsWith(path)).map(({ length }) => ({ name, length })),
+  const matches = Object.entries(stages).flatMap(([name, { owns }]) =>
+    owns.filter((path) => file.startsWith(path)).map(({ length }) => ({ name, length })),
   )
   return matches.toSorted((left, right) => right.length - left.length)[0]?.name
 }
