@@ -215,7 +215,9 @@ function latencyLines({ metrics }: RunReport, { latency }: Experiment, row: Row)
   const figures = `p50 ${formatNumber(p50)} ms, p99 ${formatNumber(p99)} ms, at most ${formatNumber(max)} ms`
   const without = [
     ...(givenUp > 0 ? [`${formatInteger(givenUp)} timed out`] : []),
-    ...(stillWaiting > 0 ? [`${formatInteger(stillWaiting)} still waiting at the end`] : []),
+    ...(stillWaiting > 0
+      ? [`${formatInteger(stillWaiting)} still waiting at the end, longer than p99`]
+      : []),
   ].join(', ')
   const outage = timeSpan(Math.round((longestOutageMs ?? 0) * 1000))
   const rows = [

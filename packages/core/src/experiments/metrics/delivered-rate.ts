@@ -1,4 +1,4 @@
-import { pluralize, timeSpan } from '../../base/quantity.ts'
+import { formatInteger, pluralize, timeSpan } from '../../base/quantity.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
 import type { World } from '../../simulator/world.ts'
@@ -32,9 +32,12 @@ export function deliveredRateOf(
   const normalMicros = normalLatencyMicros(plan, workload, nowMicros)
   let overdue = 0
   for (const micros of workload.waits(world)) if (micros > normalMicros) overdue++
-  const reached = completed >= minCompletedShare * (completed + givenUp + overdue)
+  const due = completed + givenUp + overdue
+  const reached = completed >= minCompletedShare * due
   const startedLate = firstAnswerWaitMicros > normalMicros
   const remark = [
+    !reached &&
+      `Of ${pluralize(due, 'request')}, ${formatInteger(due - completed)} timed out or were overdue at the end.`,
     startedLate && lateStart(firstAnswerWaitMicros),
     tooFewClients(plan, offeredPerSecond, workload) ??
       (!reached && otherCause(plan, faults, startedLate)),
