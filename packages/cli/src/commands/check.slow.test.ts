@@ -99,7 +99,7 @@ describe('quorate check', () => {
     expect(leftOut.join()).not.toContain('timeoutNow')
     const wrong = await quorate(...flags, '{kind: transfer, too: 1}')
     expect(wrong.exitCode).toBe(2)
-    expect(wrong.stderr).toContain("commands[0].command has the unknown field 'too'")
+    expect(wrong.stderr).toContain("--command has the unknown field 'too'")
   })
 
   test('skips a world whose opening the protocol does not follow, and samples a large one', async () => {
@@ -341,7 +341,7 @@ describe('quorate check', () => {
     [['check', 'raft', '--at-most', 'foo=1'], "--at-most: the node has no field 'foo'"],
     [['check', 'raft', '--at-most', 'foo'], "--at-most 'foo': expected a value like name=2"],
     [['check', 'pbft', '--twin', '3'], "--twin '3': give the node, and the nodes that see"],
-    [['check', 'pbft', '--twin', '9:1'], 'a twin of node 9: must be 0 to'],
+    [['check', 'pbft', '--twin', '9:1'], '--twin: the world has no node 9: its nodes are 0 to'],
     [['check', 'raft', '--param', 'nope=1'], 'nope'],
     [['check', 'nope'], "unknown protocol 'nope': the protocols are"],
     [['check'], 'check what?'],

@@ -7,12 +7,16 @@ const command = new Command()
   .option('--await <what>')
   .option('--disk <time>')
   .option('--draws <values>')
-  .parse(['--draws', '0,2', '--clients-in', 'Tokio', '--await', 'soon'], { from: 'user' })
+  .option('--command <command>')
+  .parse(['--command', '{}', '--draws', '0,2', '--clients-in', 'Tokio', '--await', 'soon'], {
+    from: 'user',
+  })
 
 test.each([
   ["clientsIn: unknown region 'Tokio'", "--clients-in: unknown region 'Tokio'"],
   ["awaits is 'soon'", "--await is 'soon'"],
   ['draws[1] must be at most 1, not 2', '--draws must be at most 1, not 2'],
+  ['commands[0].command.value is missing', '--command: value is missing'],
   ['at nodes=3: clientsIn: no', 'at nodes=3: --clients-in: no'],
 ])('an error names the flag that was typed: %s', (message, shown) => {
   expect(withTypedFlag(message, command)).toBe(shown)

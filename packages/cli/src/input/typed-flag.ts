@@ -12,11 +12,16 @@ const attributesOfKeys: ReadonlyMap<string, string> = new Map([
 /** The key at the start of a message, perhaps with an index. A sweep first says which of its points is meant. */
 const leadingKey = /(?<=^(?:at [^:]*: )?)(\w+)(?:\[\d+\])?(?=: | is |(?<=\]) must )/
 
+/** The path of a command that `--command` has added to a world. A field's name may follow the dot. */
+const commandPath = /^commands\[\d+\]\.command(\.)?/
+
 /**
  * The library's errors begin with the key of an option, such as `clientsIn: `. This replaces the key by its
  * flag if the user typed that flag. Otherwise the value came from a file, which has the key.
  */
 export function withTypedFlag(message: string, command: Command): string {
+  if (command.getOptionValueSource('command') === 'cli' && commandPath.test(message))
+    return message.replace(commandPath, (_, dot) => (dot ? '--command: ' : '--command'))
   return message.replace(leadingKey, (found, key: string) => {
     const attribute = attributesOfKeys.get(key) ?? key
     if (command.getOptionValueSource(attribute) !== 'cli') return found

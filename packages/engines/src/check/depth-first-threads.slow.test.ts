@@ -94,7 +94,7 @@ describe('a multi-threaded search', () => {
   test('reports the error that a thread throws', async () => {
     const subject = { protocol: 'raft', world: { ...election, twins: [{ node: 7, second: [0] }] } }
     await expect(exploreInThreads(subject, { threads: 2 })).rejects.toThrow(
-      'a twin of node 7: must be 0 to 2',
+      'the world has no node 7: its nodes are 0 to 2',
     )
   })
 })

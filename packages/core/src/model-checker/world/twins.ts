@@ -37,7 +37,7 @@ export class Twins {
       for (const id of [node, ...second]) {
         if (!(Number.isSafeInteger(id) && id >= 0 && id < nodes)) {
           throw new RangeError(
-            `twins: a twin of node ${id}: must be 0 to ${nodes - 1}, because the world has ${nodes} nodes`,
+            `twins: the world has no node ${id}: its nodes are 0 to ${nodes - 1}`,
           )
         }
       }
