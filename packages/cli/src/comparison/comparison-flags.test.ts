@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { type CompareFlags, optionsFrom } from './comparison-flags.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-deployment-'))
@@ -44,10 +44,13 @@ test.for<[string, CompareFlags]>([
   ['place: 5\ncandidates: Tokyo,Osaka', { nodes: 3 }],
   ['regions: Tokyo=3\nnodes: 3\nleader: Tokyo', { place: 5 }],
 ])('a flag replaces the placement of %j', ([text, flags]) => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  onTestFinished(() => write.mockRestore())
   expect(read(`${text}\nclients-in: Tokyo`, flags).options).toEqual({
     ...flags,
     clientsIn: 'Tokyo',
   })
+  expect(write).toHaveBeenCalledWith(expect.stringMatching(/^--\w+ replaces the scenario’s /))
 })
 
 test.for([
