@@ -30,7 +30,8 @@ async function run({ args, env, folder, endMarker }: CommandRequest): Promise<vo
   // As in a process of its own, the command has ended only when nothing keeps the event loop alive.
   await once(process, 'beforeExit')
   // A user's file cannot be unloaded, and a later command must not find what it has registered.
-  if (jobCode().files.size > 0) process.exit()
+  const { files, protocols } = jobCode()
+  if (files.size > 0 || protocols.size > 0) process.exit()
   process.channel?.ref()
 
   const exitCode = Number(process.exitCode ?? 0)
