@@ -79,7 +79,7 @@ describe('twins', () => {
   test('must exist, be listed once, and not list itself', () => {
     const of = (...twins: { node: number; second: number[] }[]) =>
       explore(worldOptions(paxos, { ...two, twins }))
-    expect(() => of({ node: 2, second: [] })).toThrow('must be 0 to 1')
+    expect(() => of({ node: 2, second: [] })).toThrow('its nodes are 0 to 1')
     expect(() => of({ node: 1, second: [1] })).toThrow('cannot see itself')
     expect(() => of({ node: 1, second: [] }, { node: 1, second: [0] })).toThrow('once')
   })
