@@ -49,6 +49,8 @@ test.each([
     const delay = delaySnapshot(number)
     const nodes = await LocalNodes.prepare(protocol, 1)
     await nodes.startAll('--checkpoint-bytes 1000000')
+    // A new node proposes the cluster's version after a moment. That entry must not follow the snapshot's record.
+    await until(() => nodes.at(0).clientSide.etcd?.store.isUpgraded === true)
     for (let round = 0; !delay.hasBegun; round++) await nodes.fill(`before${round}-`, 1)
     await nodes.fill('during', 3)
     delay.release()
