@@ -1,5 +1,5 @@
+import { withoutRedisPassword } from '@quorate/engines/input/redis-address'
 import { plainReason } from '@quorate/engines/input/text-file'
-import { withoutRedisPassword } from '@quorate/engines/queue/redis-address'
 import { oneLine } from '@quorate/engines/usage-error'
 import { version } from '@quorate/engines/version'
 import { Command, CommanderError } from 'commander'

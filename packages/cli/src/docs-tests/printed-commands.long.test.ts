@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { brokenCommands } from '../testing/page-commands.ts'
-import { expectedOf } from '../testing/printed-command-exceptions.ts'
-import { printedCommands } from '../testing/printed-commands.ts'
+import { brokenCommands } from './testing/page-commands.ts'
+import { expectedOf } from './testing/printed-command-exceptions.ts'
+import { printedCommands } from './testing/printed-commands.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-pages-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { temporaryFolder } from '../testing/command.ts'
-import { brokenCommands } from '../testing/page-commands.ts'
-import { expectedOf } from '../testing/printed-command-exceptions.ts'
-import { printedCommands } from '../testing/printed-commands.ts'
+import { brokenCommands } from './testing/page-commands.ts'
+import { expectedOf } from './testing/printed-command-exceptions.ts'
+import { printedCommands } from './testing/printed-commands.ts'
 
 /** The test runs a hundred commands in sequence, which is slow on a busy machine. */
 const timeoutMs = 900_000

@@ -12,7 +12,7 @@ import {
   postgresFound,
   startPostgres,
   unlessPostgres,
-} from '../testing/postgres-server.ts'
+} from './testing/postgres-server.ts'
 
 /** The programs of the page on transactions, run as printed in a project that has the bundle installed. */
 

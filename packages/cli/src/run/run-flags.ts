@@ -14,13 +14,13 @@ import {
   settings,
   wholeNumberIn,
 } from '@quorate/core/settings'
-import { checkNotSystemName } from '@quorate/engines/comparison/system-names'
 import {
   looksLikeFile,
   networkNamed,
   readScenarioFile,
   scenarioIn,
 } from '@quorate/engines/run/scenario-file'
+import { checkNotSystemName } from '@quorate/engines/run/system-names'
 import { withUsageErrors } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { printNotice } from '../process/terminal-job.ts'

@@ -10,9 +10,9 @@ import { parseRegions, totalNodes } from '@quorate/core/simulator/network/region
 import { tableShapes } from '../input/option-table.ts'
 import { validOptions } from '../input/options.ts'
 import { withNetworkFile } from '../run/scenario-file.ts'
+import { protocolsNamed } from '../run/system-names.ts'
 import { UsageError } from '../usage-error.ts'
 import { comparisonOptions } from './comparison-table.ts'
-import { protocolsNamed } from './system-names.ts'
 
 /**
  * The settings of a comparison. Each setting may also be written in the format of its flag, such as `reads: '90%'` or

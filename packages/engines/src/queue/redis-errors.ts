@@ -1,4 +1,4 @@
-import { passwordVariable } from './redis-address.ts'
+import { passwordVariable } from '../input/redis-address.ts'
 
 /** Whether the server has answered a request with this error. */
 export function isReply(error: unknown): error is Error {

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Cluster, Redis } from 'ioredis'
+import { parseRedisAddress, type RedisAddress } from '../input/redis-address.ts'
 import { UsageError } from '../usage-error.ts'
-import { parseRedisAddress, type RedisAddress } from './redis-address.ts'
 import { isOfFailover, isReply, reasonOf } from './redis-errors.ts'
 
 const connectMs = 5_000

@@ -1,6 +1,6 @@
 import { shellWord } from '@quorate/core/experiments'
+import { passwordVariable, type RedisAddress } from '../input/redis-address.ts'
 import type { Build } from '../program.ts'
-import { passwordVariable, type RedisAddress } from './redis-address.ts'
 
 /** The flags with which a worker loads the protocols of a build. */
 export function protocolFlags({ files }: Build): string {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { workerHint } from '../queue/worker-flags.ts'
 import { parseRedisAddress, withoutRedisPassword } from './redis-address.ts'
-import { workerHint } from './worker-flags.ts'
 
 test('the password comes from the environment unless the URL has one', () => {
   expect(parseRedisAddress('redis://app@host', '5%@/').url).toBe('redis://app:5%25%40%2F@host')

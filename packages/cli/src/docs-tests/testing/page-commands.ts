@@ -1,4 +1,4 @@
-import { quorateIn } from './command.ts'
+import { quorateIn } from '../../testing/command.ts'
 import { expectedOf } from './printed-command-exceptions.ts'
 import type { PrintedCommand } from './printed-commands.ts'
 
