@@ -5,7 +5,7 @@ import { stageNames } from './stages.ts'
 const stagesFor = (...paths: string[]) => [...stagesAffectedBy(paths).keys()]
 
 /** These stages try the product as a whole. */
-const wholeProduct = ['commands', 'manual', 'releases', 'package']
+const wholeProduct = ['commands', 'manual', 'releases', 'benchmarks']
 
 test("a change of a job's code chooses its stage, and those of the whole product", () => {
   expect(stagesFor('packages/bitcoin/src/wallet/wallet.ts')).toEqual(['bitcoin', ...wholeProduct])
@@ -15,17 +15,44 @@ test("a change of a job's code chooses its stage, and those of the whole product
 test('a change in a lower layer chooses the stages above it, but not the other way round', () => {
   expect(stagesFor('packages/cluster/src/storage/any.ts')).toContain('bitcoin')
   expect(stagesFor('packages/cluster/src/etcd/any.ts')).not.toContain('bitcoin')
-  expect(stagesFor('packages/core/src/base/any.ts')).toEqual(stageNames.slice(1))
+  expect(stagesFor('packages/core/src/base/any.ts')).toEqual(
+    stageNames.filter((name) => name !== 'lint' && name !== 'package'),
+  )
+})
+
+test("a job's code in a lower layer chooses only the stages that list it", () => {
+  const chosen = stagesFor('packages/core/src/comparison/any.ts')
+  expect(chosen).toEqual(expect.arrayContaining(['comparison', 'incentives']))
+  expect(chosen).not.toContain('user-systems')
+})
+
+test('a listed folder does not include a subfolder with another owner, or its test code', () => {
+  expect(stagesFor('packages/core/src/user-chains/any.ts')).toContain('check')
+  expect(stagesFor('packages/core/src/user-chains/incentives/any.ts')).not.toContain('check')
+  expect(stagesFor('packages/cli/src/user-files/any.ts')).toContain('check')
+  expect(stagesFor('packages/cli/src/user-files/testing/any.ts')).not.toContain('check')
+})
+
+test.for([
+  'packages/core/src/index.ts',
+  'packages/cli/bin/quorate.js',
+  'packages/engines/src/user-files/module-hooks.ts',
+])('%s can break an installation, so it chooses that stage', (path) => {
+  expect(stagesFor(path)).toContain('package')
+})
+
+test("the linters' settings choose only the linters", () => {
+  expect(stagesFor('knip.json', 'packages/core/layers.json')).toEqual(['lint'])
 })
 
 test('a file that is in no layer chooses every stage that uses its package', () => {
   expect(stagesFor('packages/cluster/src/index.ts')).toEqual(
-    expect.arrayContaining(['bitcoin', 'cluster', 'design']),
+    expect.arrayContaining(['bitcoin', 'cluster', 'check']),
   )
 })
 
 test('a test file chooses only its own stage', () => {
-  expect(stagesFor('packages/core/src/base/any.test.ts')).toEqual(['protocols'])
+  expect(stagesFor('packages/core/src/base/any.test.ts')).toEqual(['simulator'])
   expect(stagesFor('packages/core/src/user-chains/any.slow.test.ts')).toEqual(['user-chains'])
 })
 

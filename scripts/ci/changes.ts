@@ -1,7 +1,7 @@
 /** Chooses the stages that a change can affect, by the folders of the stages and by the layers of the packages. */
 import { spawnSync } from 'node:child_process'
 import { layersOf } from '../../lint/layers.ts'
-import { lintStage, manualStage, stageNames, stageOf, stages } from './stages.ts'
+import { allCode, lintStage, manualStage, stageNames, stageOf, stages } from './stages.ts'
 import { gitPaths, isTestFile } from './test-files.ts'
 
 /** The stages that the changes since a commit can affect, each with a reason. Undefined if there is no such commit. */
@@ -46,12 +46,27 @@ function stagesThatUse(path: string): string[] {
   }
   return Object.entries(stages)
     .filter(
-      ([name, { owns, uses }]) =>
+      ([name, { owns, uses, usesAllCode }]) =>
         name === owner ||
-        uses.some((listed) => path.startsWith(listed)) ||
-        [...owns, ...uses].some((listed) => mayImport(listed, path)),
+        (usesAllCode && allCode.some((listed) => path.startsWith(listed))) ||
+        uses.some((listed) => includes(listed, path)) ||
+        (isShared(path) && [...owns, ...uses].some((listed) => mayImport(listed, path))),
     )
     .map(([name]) => name)
+}
+
+/** A listed folder does not include a subfolder that has another owner, or what only a job's own tests need. */
+function includes(listed: string, file: string): boolean {
+  if (!file.startsWith(listed)) return false
+  const owner = stageOf(listed)
+  if (owner === undefined) return true
+  const isForTests = /(^|\/)testing\//.test(file.slice(listed.length))
+  return owner === stageOf(file) && (isShared(file) || !isForTests)
+}
+
+/** Shared code belongs to the stage that owns the rest of its package, and not to a job. */
+function isShared(file: string): boolean {
+  return stageOf(file) === stageOf(file.replace(/(?<=\/src\/).*/, ''))
 }
 
 /** Whether the layers let a listed folder import a file of another folder. */

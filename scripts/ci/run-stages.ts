@@ -4,13 +4,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import { type Results, resultsOf, sum } from './results.ts'
-import { lintStage, stageNames, stageOf } from './stages.ts'
+import { lintStage, packageStage, stageNames, stageOf } from './stages.ts'
 import { type Tier, testFilesOf } from './test-files.ts'
 
 /** What runs before the tests. The build of `hygiene` comes before the type check, which can reuse its work. */
 const checks = [
   { stage: lintStage, command: 'npm run --silent lint' },
-  { stage: 'package', command: 'npm run --silent hygiene' },
+  { stage: packageStage, command: 'npm run --silent hygiene' },
   { stage: lintStage, command: 'npm run --silent typecheck' },
   { stage: lintStage, command: '.ci/lint-other-languages' },
 ]

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
+import { memoized } from '../../packages/core/src/testing/memoized.ts'
 import { stagesAffectedBy } from './changes.ts'
-import { lintStage, stageNames, stageOf, stages } from './stages.ts'
+import { lintStage, packageStage, stageNames, stageOf, stages } from './stages.ts'
 import { gitPaths, testFiles, testFilesOf } from './test-files.ts'
 import { filesUsedBy } from './testing/used-files.ts'
 
@@ -16,12 +17,18 @@ test('every path that a stage lists exists', () => {
   expect([...listed].filter((path) => !files.some((file) => file.startsWith(path)))).toEqual([])
 })
 
-test.for(stageNames.filter((name) => name !== lintStage))(
+const tests = [...testFilesOf('test'), ...testFilesOf('test:slow')]
+const stagesFor = memoized((file: string) => stagesAffectedBy([file]))
+
+test.for(stageNames.filter((name) => name !== lintStage && name !== packageStage))(
   'a change of anything that the tests of %s use chooses that stage',
   (stage) => {
-    const tests = [...testFilesOf('test'), ...testFilesOf('test:slow')]
-    const used = filesUsedBy(tests.filter((file) => stageOf(file) === stage))
-    const missing = [...used].filter((file) => !stagesAffectedBy([file]).has(stage))
+    // Tests also start commands from pages and scripts, where they cannot be found.
+    const commands = [...(stages[stage]?.owns ?? []), ...(stages[stage]?.uses ?? [])]
+      .filter((path) => /\/commands\/[\w-]+\.$/.test(path))
+      .map((path) => `${path}ts`)
+    const used = filesUsedBy([...tests.filter((file) => stageOf(file) === stage), ...commands])
+    const missing = [...used].filter((file) => !stagesFor(file).has(stage))
     expect(missing, `add these to "uses" of ${stage} in scripts/ci/stages.ts`).toEqual([])
   },
 )

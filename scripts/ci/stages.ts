@@ -8,8 +8,13 @@ interface Stage {
   readonly description: string
   /** Its code and its tests. A file belongs to the stage with the longest matching path. */
   readonly owns: readonly string[]
-  /** What else its tests run or read. The layers below a folder need not be listed: see `changes.ts`. */
+  /**
+   * What else its tests run or read. A folder stands also for the shared code in the layers below it. It does not stand
+   * for a subfolder that has another owner, or for a job's `testing` folder.
+   */
   readonly uses: readonly string[]
+  /** Its tests run or read the code of every job. */
+  readonly usesAllCode?: true
 }
 
 const foldersIn =
@@ -24,22 +29,32 @@ const commands = (...names: string[]) => names.map((name) => `packages/cli/src/c
 const docsTests = (...names: string[]) =>
   names.map((name) => `packages/cli/src/docs-tests/${name}.`)
 
-const sources = (...packages: string[]) => packages.map((name) => `packages/${name}/src/`)
+const sources = (...names: string[]) => names.map((name) => `packages/${name}/src/`)
+const packages = ['core', 'cluster', 'bitcoin', 'engines', 'lab', 'cli']
 
-/** The highest layer that the core's main entry point reaches. */
-const library = core('diagram', 'recording', 'flp')
+/** The product's code, and the examples that it ships. */
+export const allCode = [
+  ...sources(...packages),
+  'packages/cli/bin/',
+  'packages/lab/site/',
+  'examples/',
+]
+
+const simulations = [
+  ...core('experiments', 'protocols', 'user-chains', 'diagram'),
+  'packages/core/src/reproduction/nakamoto/double-spend-formulas.',
+]
 const everyCommand = [
-  ...library,
+  ...simulations,
   ...cluster('runtime'),
-  ...engines('run'),
-  'packages/engines/src/comparison/system-names.',
-  ...cli('run'),
-  'packages/engines/src/queue/redis-address.',
+  ...engines('run', 'user-files'),
+  ...cli('run', 'user-files'),
   'packages/cli/bin/',
   'packages/cli/src/commands/testing/',
 ]
 /** A report can end with an address in the lab. */
 const labAddresses = [
+  ...core('recording'),
   ...engines('linearizable'),
   ...cli('lab'),
   'packages/lab/src/page/scenario/light-load.',
@@ -50,14 +65,21 @@ const labAddresses = [
 const designCommands = [
   ...everyCommand,
   ...labAddresses,
-  ...engines('check', 'sweep', 'exercises'),
-  ...cli('check', 'exercises'),
+  ...core('flp', 'sweep'),
+  ...engines('check', 'exercises', 'queue', 'sweep'),
+  ...cli('check', 'counterexample', 'exercises', 'flp', 'sweep'),
   ...commands('check', 'run', 'flp', 'sweep', 'replay', 'list', 'new', 'first-come'),
+]
+const compareCommand = [
+  ...core('comparison'),
+  ...engines('comparison'),
+  ...cli('comparison'),
+  ...commands('compare'),
 ]
 const serviceCommands = [
   ...everyCommand,
   ...sources('cluster'),
-  ...engines('service'),
+  ...engines('etcd-snapshot', 'service'),
   ...cli('service', 'etcd'),
   ...commands('up', 'down', 'node', 'status', 'members', 'submit', 'key-values'),
   ...commands('backup', 'restore', 'recover', 'certificates', 'etcd'),
@@ -66,15 +88,17 @@ const testCommand = [
   ...everyCommand,
   ...labAddresses,
   ...core('user-systems'),
-  ...engines('user-systems'),
-  ...cli('user-systems'),
+  ...engines('transactions', 'user-systems'),
+  ...cli('counterexample', 'user-systems'),
   ...commands('test'),
 ]
-const wholeProduct = [
-  ...sources('core', 'cluster', 'bitcoin', 'engines', 'lab', 'cli'),
-  'packages/cli/bin/',
-  'packages/lab/site/',
-  'examples/',
+const doubleSpending = core('user-chains/double-spend')
+const incentivesCode = [
+  ...doubleSpending,
+  ...core('user-chains/incentives'),
+  ...engines('user-chains'),
+  ...cli('user-chains'),
+  ...commands('incentives'),
 ]
 
 /** It checks all files, so it runs whatever has changed. */
@@ -82,33 +106,85 @@ export const lintStage = 'lint'
 /** It builds the site from all pages, and follows their links. */
 export const manualStage = 'manual'
 
+/**
+ * It starts every job once more as installed, which takes minutes. The job's own stage runs the same code, so this stage
+ * lists only the code that decides how the product is packed, started and loaded.
+ */
+export const packageStage = 'package'
+
 export const stages: { readonly [name: string]: Stage } = {
   [lintStage]: {
     description: 'lint, types and unused code',
-    owns: ['lint/', 'scripts/ci/', 'scripts/complete-lock.', 'scripts/outside-data/download.'],
+    owns: [
+      'lint/',
+      'scripts/ci/',
+      'scripts/complete-lock.',
+      'scripts/outside-data/download.',
+      '.oxlintrc.json',
+      'biome.json',
+      'knip.json',
+      'ruff.toml',
+      ...packages.map((name) => `packages/${name}/layers.json`),
+    ],
     uses: [],
   },
-  protocols: {
-    description: 'the built-in protocols, the simulator, the checkers and the model checker',
-    owns: [...sources('core'), 'scripts/oracle', 'scripts/mutation', 'scripts/campaign'],
-    uses: [...library, 'docs/scenario.schema.json', 'docs/questions/what-can-go-wrong.md'],
+  simulator: {
+    description: 'the simulator, the model checker, the checkers and the state machines',
+    owns: sources('core'),
+    uses: [
+      ...simulations,
+      ...core('recording', 'sweep', 'user-chains/testing'),
+      ...doubleSpending,
+      'docs/scenario.schema.json',
+      'docs/questions/what-can-go-wrong.md',
+    ],
   },
-  design: {
-    description: "check, run, sweep and replay, users' protocols, and the exercises",
+  protocols: {
+    description: 'the built-in protocols, their planted bugs and their reference models',
     owns: [
-      ...engines('check', 'exercises', 'queue', 'run', 'sweep', 'user-files', 'worker'),
-      ...cli('check', 'counterexample', 'exercises', 'flp', 'run', 'sweep', 'user-files'),
-      ...commands('check', 'flp', 'replay', 'run', 'sweep', 'worker'),
-      ...docsTests('lease-lock-tutorial'),
-      'packages/cli/src/own-specification.',
-      'packages/cli/src/standard-properties.',
+      ...core('protocols', 'conformance'),
+      'scripts/oracle',
+      'scripts/mutation',
+      'scripts/campaign',
+    ],
+    uses: simulations,
+  },
+  run: {
+    description: 'the commands run, replay, sweep and worker',
+    owns: [
+      ...core('sweep'),
+      ...engines('queue', 'run', 'sweep', 'worker'),
+      ...cli('run', 'sweep'),
+      ...commands('replay', 'run', 'sweep', 'worker'),
+    ],
+    uses: [...designCommands, 'bench/bugs/', 'examples/protocols/'],
+  },
+  check: {
+    description: 'the commands check and flp',
+    owns: [
+      ...core('flp'),
+      ...engines('check'),
+      ...cli('check', 'counterexample', 'flp'),
+      ...commands('check', 'flp'),
     ],
     uses: [
       ...designCommands,
-      ...engines('comparison'),
-      ...commands('compare', 'lab'),
       // For `assertHeld`.
       ...core('user-systems'),
+      ...engines('user-systems'),
+      'bench/bugs/',
+      'examples/chains/',
+      'examples/protocols/',
+    ],
+  },
+  'user-protocols': {
+    description: "users' protocols and specifications, and how their files are loaded",
+    owns: [...engines('user-files'), ...cli('user-files'), ...docsTests('lease-lock-tutorial')],
+    uses: [
+      ...designCommands,
+      ...compareCommand,
+      ...engines('service', 'worker'),
+      ...commands('lab', 'worker'),
       'bench/bugs/',
       'examples/protocols/',
       'docs/lease-lock.md',
@@ -116,23 +192,27 @@ export const stages: { readonly [name: string]: Stage } = {
       'docs/your-own-protocol.md',
     ],
   },
+  exercises: {
+    description: 'the exercises',
+    owns: [...engines('exercises'), ...cli('exercises')],
+    uses: designCommands,
+  },
   'user-chains': {
-    description: "users' chains, and their incentives",
-    owns: [
-      ...core('user-chains'),
-      ...engines('user-chains'),
-      ...cli('user-chains'),
-      ...commands('incentives'),
-      ...docsTests('chain-tutorial'),
-    ],
+    description: "users' chains, from their rules to a network of real nodes",
+    owns: [...core('user-chains'), ...docsTests('chain-tutorial')],
     uses: [
       ...designCommands,
+      ...compareCommand,
       ...serviceCommands,
-      ...engines('comparison'),
-      ...commands('compare'),
+      ...incentivesCode,
       'examples/chains/',
       'docs/your-own-chain.md',
     ],
+  },
+  incentives: {
+    description: "the search for attacks on users' chains",
+    owns: incentivesCode,
+    uses: [...designCommands, ...compareCommand, ...core('reproduction'), 'examples/chains/'],
   },
   comparison: {
     description: 'comparisons, placement and published results',
@@ -169,24 +249,37 @@ export const stages: { readonly [name: string]: Stage } = {
       ...engines('linearizable', 'transactions'),
       ...cli('linearizable', 'transactions'),
       ...commands('linearizable', 'transactions'),
-      ...docsTests('transactions-page'),
+      ...docsTests('transactions-page', 'testing/postgres-server'),
     ],
     uses: [...everyCommand, ...labAddresses, 'docs/questions/are-these-transactions-isolated.md'],
   },
   cluster: {
     description: "real nodes: storage, network, etcd's API and the client library",
     owns: sources('cluster'),
-    uses: [...library, ...sources('cluster')],
+    uses: [
+      ...simulations,
+      ...core('conformance/testing'),
+      ...sources('cluster'),
+      'packages/cluster/src/replica/member-options.',
+    ],
   },
   replicas: {
     description: "replicas inside a user's program",
     owns: [
       ...cluster('replica'),
       'tests/replica-search/',
-      ...docsTests('job-queue'),
+      'packages/cluster/src/members/directories-and-flags.',
+      'packages/engines/src/user-systems/systems/examples.',
+      ...docsTests('job-queue', 'library-tls'),
       'examples/job-queue/',
     ],
-    uses: [...testCommand, ...serviceCommands, ...commands('new')],
+    uses: [
+      ...testCommand,
+      ...serviceCommands,
+      ...cli('exercises'),
+      ...commands('new'),
+      'examples/systems/',
+    ],
   },
   service: {
     description: 'the commands that run and use a replicated service',
@@ -195,10 +288,13 @@ export const stages: { readonly [name: string]: Stage } = {
       ...cli('chaos', 'etcd', 'service'),
       ...commands('certificates', 'chaos', 'etcd', 'key-values', 'recover', 'restore'),
       ...commands('submit', 'up'),
-      ...docsTests('library-pages', 'library-tls'),
+      ...docsTests('library-pages'),
     ],
     uses: [
       ...serviceCommands,
+      ...cluster('replica'),
+      ...engines('linearizable'),
+      ...cli('linearizable'),
       'bench/bugs/',
       'deploy/',
       'examples/chains/',
@@ -212,6 +308,7 @@ export const stages: { readonly [name: string]: Stage } = {
     owns: [...sources('bitcoin'), ...cli('bitcoin', 'bitcoind'), ...commands('bitcoind')],
     uses: [
       ...everyCommand,
+      ...core('conformance/testing'),
       ...cluster('network'),
       ...commands('bitcoin', 'bitcoin-cli'),
       'packages/bitcoin/clients/',
@@ -221,18 +318,26 @@ export const stages: { readonly [name: string]: Stage } = {
   lab: {
     description: 'the lab and the book',
     owns: [...sources('lab'), 'packages/lab/site/', ...cli('lab'), ...commands('lab')],
-    uses: [...designCommands, ...sources('lab'), 'docs/'],
+    uses: [
+      ...designCommands,
+      ...core('reproduction', 'user-chains/incentives'),
+      ...doubleSpending,
+      ...engines('service'),
+      ...sources('lab'),
+      'packages/lab/src/site/',
+      'docs/',
+    ],
   },
   commands: {
     description: 'what all commands share, and the starters of `new`',
     owns: [...sources('engines', 'cli'), 'packages/cli/bin/'],
-    uses: wholeProduct,
+    uses: [],
+    usesAllCode: true,
   },
   [manualStage]: {
     description: "the manual's links, search and reference, and the commands that it prints",
     owns: ['packages/lab/src/site/', ...cli('docs-tests'), 'scripts/reference/'],
     uses: [
-      ...wholeProduct,
       'docs/',
       'README.md',
       'ARCHITECTURE.md',
@@ -240,30 +345,44 @@ export const stages: { readonly [name: string]: Stage } = {
       'CONTRIBUTING.md',
       'SECURITY.md',
     ],
+    usesAllCode: true,
   },
   releases: {
     description: 'the files, names and API of earlier releases',
     owns: ['tests/releases/', 'scripts/api/'],
-    uses: [...wholeProduct, 'docs/reference/'],
+    uses: ['docs/reference/'],
+    usesAllCode: true,
   },
-  package: {
+  [packageStage]: {
     description: 'the packed packages, installed in new projects',
     owns: ['scripts/install.', 'scripts/pack-and-import.', 'scripts/testing/'],
-    uses: [...wholeProduct, 'README.md', 'docs/install.md', 'docs/library.md'],
+    uses: [
+      ...packages.map((name) => `packages/${name}/src/index.`),
+      'packages/cli/bin/',
+      'packages/cli/src/library/',
+      ...engines('process', 'user-files'),
+      ...commands('new', 'first-come'),
+      'packages/cli/src/commands/node-templates/',
+      'README.md',
+      'docs/install.md',
+      'docs/library.md',
+    ],
   },
   benchmarks: {
     description: 'the benchmarks, at a tiny size',
     owns: ['bench/'],
-    uses: [...library, ...sources('cluster')],
+    uses: [],
+    usesAllCode: true,
   },
 }
 
 export const stageNames = Object.keys(stages)
 
+const ownersByLongestPath = Object.entries(stages)
+  .flatMap(([name, { owns }]) => owns.map((path) => ({ name, path })))
+  .toSorted((left, right) => right.path.length - left.path.length)
+
 /** The stage that owns a file, or undefined if no stage owns it. */
 export function stageOf(file: string): string | undefined {
-  const matches = Object.entries(stages).flatMap(([name, { owns }]) =>
-    owns.filter((path) => file.startsWith(path)).map(({ length }) => ({ name, length })),
-  )
-  return matches.toSorted((left, right) => right.length - left.length)[0]?.name
+  return ownersByLongestPath.find(({ path }) => file.startsWith(path))?.name
 }
