@@ -6,6 +6,9 @@ import { closingLine, type Results } from './results.ts'
 import { runStages } from './run-stages.ts'
 import { lintStage, stageNames, stages } from './stages.ts'
 
+const nameWidth = Math.max(...stageNames.map(({ length }) => length))
+const row = (name: string, text: string) => `${name.padEnd(nameWidth)}  ${text}`.trimEnd()
+
 const usage = `Usage: .ci/run [STAGE...] [--since COMMIT] [--failed] [--list]
        .ci/run long
 
@@ -20,7 +23,7 @@ Without arguments, it runs all stages. A lint or type error stops the run before
 
 Stages:
 ${Object.entries(stages)
-  .map(([name, { description }]) => `  ${name.padEnd(14)}  ${description}`)
+  .map(([name, { description }]) => `  ${row(name, description)}`)
   .join('\n')}
 
 Examples:
@@ -117,7 +120,7 @@ if (values.help) {
 } else {
   const chosen = choose(positionals, values)
   for (const [name, reason] of chosen) {
-    if (values.list || reason !== '') console.log(`${name.padEnd(14)}${reason}`.trimEnd())
+    if (values.list || reason !== '') console.log(row(name, reason))
   }
   if (!values.list) await runAndRecord([...chosen.keys()])
 }
