@@ -89,10 +89,9 @@ Still on the way:
       const descriptions = diagram.moments.flatMap((_, index) => momentWords(diagram, index))
       for (const columns of widths) {
         const text = lettersIn(textDiagram(diagram, { columns }).join(''))
-        for (const words of descriptions) {
-          // Event numbers may appear between the words of a line beside the lanes, and are ignored.
-          for (const word of words.split(/[ \u00a0]/)) expect(text).toContain(lettersIn(word))
-        }
+        // Event numbers may appear between the words of a line beside the lanes, and are ignored.
+        const words = descriptions.flatMap((description) => description.split(/[ \u00a0]/))
+        expect(words.filter((word) => !text.includes(lettersIn(word)))).toEqual([])
       }
     })
 

@@ -1,8 +1,9 @@
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { extname, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 
 const types: { readonly [extension: string]: string } = {
@@ -29,26 +30,38 @@ export interface BuiltPage {
   close(): Promise<void>
 }
 
-/** Builds the site as it is published, and returns its folder. If the parent folder has it already, it is not built again. */
+/** Builds the site as it is published, and returns its folder. If another test file builds it already, this waits. */
 async function builtSite(parent: string): Promise<string> {
   const site = join(parent, 'site')
-  if (existsSync(site)) return site
-  const outDir = mkdtempSync(`${site}-`)
-  // Under a test runner, Vite would build the page for development.
-  process.env.NODE_ENV = 'production'
-  const { build } = await import('vite')
-  await build({
-    configFile: fileURLToPath(new URL('../../vite.config.ts', import.meta.url)),
-    logLevel: 'error',
-    build: { outDir },
-  })
+  const outDir = join(parent, 'unfinished-site')
+  // Only one process can create the folder. If its build fails, the folder goes, and the next one sees the error too.
+  while (!existsSync(site) && !createFolder(outDir)) await sleep(100)
   try {
+    if (existsSync(site)) return site
+    // Under a test runner, Vite would build the page for development.
+    process.env.NODE_ENV = 'production'
+    const { build } = await import('vite')
+    await build({
+      configFile: fileURLToPath(new URL('../../vite.config.ts', import.meta.url)),
+      logLevel: 'error',
+      build: { outDir },
+    })
     renameSync(outDir, site)
-  } catch (error) {
-    // Another test file may have finished the same build first.
-    if (!existsSync(site)) throw error
+    return site
+  } finally {
+    rmSync(outDir, { recursive: true, force: true })
   }
-  return site
+}
+
+/** False if it exists. */
+function createFolder(path: string): boolean {
+  try {
+    mkdirSync(path)
+    return true
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
+    throw error
+  }
 }
 
 /** Builds the site, and serves it on this machine. The files of one test run share a build: see `tests/setup/run-folder.ts`. */
