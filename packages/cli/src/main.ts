@@ -105,11 +105,9 @@ async function explain(error: unknown): Promise<number> {
 }
 
 function wrongUse(message: string): number {
-  // A message may quote a misplaced or misspelt argument.
-  const shown = words.reduce(
-    (text, word) => text.split(word).join(withoutRedisPassword(word)),
-    message,
-  )
+  // A message may quote a misplaced or misspelt argument, or only the value in a word such as `--engine=URL`.
+  const urls = words.flatMap((word) => /(?:redis|valkey)s?:\/\/.*/is.exec(word) ?? [])
+  const shown = urls.reduce((text, url) => text.split(url).join(withoutRedisPassword(url)), message)
   process.stderr.write(`quorate: ${oneLine(shown)}\n`)
   return exitCodes.wrongUse
 }

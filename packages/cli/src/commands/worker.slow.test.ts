@@ -291,6 +291,8 @@ test.each([
   [[], /--redis/],
   [['--redis', 'redis://:50%@127.0.0.1:1'], /^quorate: --redis is not a valid URL/],
   [['--redis=', '--reddis=redis://app:secret@host'], /'--reddis=redis:\/\/app@host'/],
+  [['--redis=', '--threads=redis://app:secret@host'], /'redis:\/\/app@host'/],
+  [['--redis=', '-rredis://app:secret@host'], /'-rredis:\/\/app@host'/],
   [['--redis', 'redis://127.0.0.1', '--sweep', 'mine'], /^quorate: --sweep is 'mine': it must be/],
 ])('quorate worker %j prints a one-line error', async (words, message) => {
   const { exitCode, stderr } = await quorate('worker', ...words)
