@@ -109,9 +109,14 @@ export function checkReport(
     simulations && subject.protocol && simulationsReport(subject.protocol, simulations)
   const storm = simulations && stormText(simulations)
   const ignoresSamples = !interrupted && worlds.some(({ sampled }) => !sampled)
+  // After an interruption, a limit that an earlier world has reached is not the reason for the verdict.
+  const deciding = worlds.filter(
+    ({ verdict, sampled }, i) =>
+      verdict === 'violated' || (interrupted ? searched[i]?.searched.interrupted : !sampled),
+  )
   const verdict = verdictOf(
     subject,
-    { worlds, properties, evidence, idle },
+    { worlds, deciding, properties, evidence, idle },
     [{ violation: simulated?.failure?.because, examined: { count: 0 } }, doubt(storm)],
     interrupted,
   )
@@ -194,21 +199,21 @@ function verdictOf(
   subject: CheckSubject,
   {
     worlds,
+    deciding,
     properties,
     evidence,
     idle,
   }: Pick<CheckReport, 'worlds' | 'properties' | 'evidence'> & {
+    /** The worlds whose verdict counts for the whole check. */
+    readonly deciding: CheckReport['worlds']
     readonly idle: Unexercised | undefined
   },
   ofSimulations: readonly Finding[],
   interrupted: boolean,
 ) {
   const { protocol } = subject
-  const findings = worlds
-    .filter(
-      ({ verdict, sampled, because }) =>
-        verdict === 'violated' || (because !== nothingExercised && (interrupted || !sampled)),
-    )
+  const findings = deciding
+    .filter(({ because }) => because !== nothingExercised)
     .map(({ name, verdict, because }) =>
       findingOf({ verdict, because: `${displayName(protocol, name)}: ${because}` }),
     )
@@ -216,7 +221,7 @@ function verdictOf(
   return judge(
     [
       ...ofSimulations,
-      ...(interrupted ? findings.reverse() : findings),
+      ...findings,
       doubt(
         interrupted
           ? `interrupted${worlds.length >= subject.worlds.length ? ' during the deep search' : ''}; no violation so far`
