@@ -365,6 +365,11 @@ test('exits quietly if the reader closes the pipe', async () => {
   expect(output).toMatch(/^\{\n {2}"schem\d+ protocols/)
 })
 
+test('a block that crosses a LAN in under a millisecond does not take 0 s', async () => {
+  const { stdout } = await quorate('run', 'nakamoto', '--nodes=3', '--network=lan', '--until=5')
+  expect(stdout).toMatch(/50% of nodes in 0\.000\d+ s, 90% in 0\.000\d+ s, all in 0\.000\d+ s/)
+})
+
 test('a run with an attacker that mines shows its share of the chain', async () => {
   const words = '--nodes 4 --network lan --byzantine 0=selfish-mining --hash-power 40,20,20,20'
   const { stdout } = await quorate('run', 'nakamoto', ...words.split(' '), '--until', '20')

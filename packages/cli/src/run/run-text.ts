@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { percentText } from '@quorate/core/base/quantity'
+import { percentText, secondsText } from '@quorate/core/base/quantity'
 import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
 import type { ChainReport, Experiment, PropertyReport, RunReport } from '@quorate/core/experiments'
 import {
@@ -216,7 +216,7 @@ function latencyLines({ metrics }: RunReport, { latency }: Experiment, row: Row)
   const without = [
     ...(givenUp > 0 ? [`${formatInteger(givenUp)} timed out`] : []),
     ...(stillWaiting > 0
-      ? [`${formatInteger(stillWaiting)} still waiting at the end, longer than p99`]
+      ? [`at least ${formatInteger(stillWaiting)} still waiting at the end`]
       : []),
   ].join(', ')
   const outage = timeSpan(Math.round((longestOutageMs ?? 0) * 1000))
@@ -262,7 +262,7 @@ function chainLines(chain: ChainReport, row: Row): string[] {
     row('reorg', depth === 0 ? 'none' : `at most ${pluralize(depth, 'block')} deep`),
   ]
   if (p100 > 0) {
-    const times = `50% of nodes in ${formatNumber(p50)} s, 90% in ${formatNumber(p90)} s, all in ${formatNumber(p100)} s`
+    const times = `50% of nodes in ${secondsText(p50 * 1e6)}, 90% in ${secondsText(p90 * 1e6)}, all in ${secondsText(p100 * 1e6)}`
     lines.push(row('propagation', times))
   }
   if (chain.finalised) {

@@ -52,7 +52,9 @@ test.for<[Partial<Scenario>, RegExp]>([
 test('a missed rate is explained by its counts, since the completed rate may exceed the offered one', () => {
   const { rate } = reportOf({ protocol: 'raft', nodes: 3, rate: 20, for: '2s' })
   expect(rate?.completedPerSecond).toBeGreaterThan(20)
-  expect(rate?.remark).toMatch(/^Of \d+ requests, \d+ timed out or were overdue at the end\./)
+  expect(rate?.remark).toMatch(
+    /^The clients completed \d+ requests, and \d+ timed out or were overdue at the end\./,
+  )
 })
 
 test('requests that are under way at the end of a healthy run are no failure', () => {

@@ -32,12 +32,12 @@ export function deliveredRateOf(
   const normalMicros = normalLatencyMicros(plan, workload, nowMicros)
   let overdue = 0
   for (const micros of workload.waits(world)) if (micros > normalMicros) overdue++
-  const due = completed + givenUp + overdue
-  const reached = completed >= minCompletedShare * due
+  const missed = givenUp + overdue
+  const reached = completed >= minCompletedShare * (completed + missed)
   const startedLate = firstAnswerWaitMicros > normalMicros
   const remark = [
     !reached &&
-      `Of ${pluralize(due, 'request')}, ${formatInteger(due - completed)} timed out or were overdue at the end.`,
+      `The clients completed ${pluralize(completed, 'request')}, and ${formatInteger(missed)} timed out or were overdue at the end.`,
     startedLate && lateStart(firstAnswerWaitMicros),
     tooFewClients(plan, offeredPerSecond, workload) ??
       (!reached && otherCause(plan, faults, startedLate)),

@@ -1,4 +1,4 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { percentText, secondsText } from '@quorate/core/base/quantity'
 import {
   byteCount,
   type ChainReport,
@@ -32,7 +32,7 @@ export function figuresOf(report: RunReport): readonly Figure[] {
     {
       value: formatInteger(metrics.decisions),
       label: `${what}s`,
-      note: `in ${formatNumber(virtualSeconds)} s of virtual time`,
+      note: `in ${secondsText(virtualSeconds * 1e6)} of virtual time`,
     },
     ...decided.map(({ value, nodes }) => ({
       value,
@@ -84,9 +84,9 @@ function chainFigures(chain: ChainReport): readonly Figure[] {
     },
     { value: pluralize(chain.maxReorgDepth, 'block'), label: 'deepest reorganisation' },
     {
-      value: `${formatNumber(p50)} s`,
+      value: secondsText(p50 * 1e6),
       label: 'to reach half of the nodes',
-      note: `90% in ${formatNumber(p90)} s, all in ${formatNumber(p100)} s`,
+      note: `90% in ${secondsText(p90 * 1e6)}, all in ${secondsText(p100 * 1e6)}`,
     },
     {
       value: percentText(largest),
