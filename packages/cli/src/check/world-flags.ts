@@ -56,7 +56,7 @@ export const worldFlags = {
   twin: {
     type: repeatedText,
     flag: '--twin <node:others>',
-    help: 'make a node equivocate by running it as two twins. With 3:1,2, nodes 1 and 2 see the second twin of node 3, and the other nodes see the first. Requests to the node alternate between its twins (repeatable)',
+    help: 'make a node equivocate by running it as two twins. With --nodes 4 --twin 3:1,2, nodes 1 and 2 see the second twin of node 3, and the other nodes see the first. Requests to the node alternate between its twins (repeatable)',
   },
   disk: {
     type: anyText,

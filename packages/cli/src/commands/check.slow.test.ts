@@ -344,6 +344,7 @@ describe('quorate check', () => {
     [['check', 'pbft', '--twin', '9:1'], '--twin: the world has no node 9: its nodes are 0 to'],
     [['check', 'raft', '--param', 'nope=1'], 'nope'],
     [['check', 'nope'], "unknown protocol 'nope': the protocols are"],
+    [['check', 'etcd'], 'use the protocol raft'],
     [['check'], 'check what?'],
   ] as const)('%s: one line, exit code 2', async ([args, line]) => {
     const { exitCode, stdout, stderr } = await quorate(...args)

@@ -14,6 +14,7 @@ import { limitsOf } from '@quorate/engines/check/search-limits'
 import { worldText } from '@quorate/engines/check/world-text'
 import { isExerciseFolder } from '@quorate/engines/exercises/exercise'
 import { withoutRedisPassword } from '@quorate/engines/input/redis-address'
+import { checkNotSystemName } from '@quorate/engines/run/system-names'
 import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import { loadProtocols } from '@quorate/engines/user-files/user-protocol'
 import type { Command } from 'commander'
@@ -160,6 +161,7 @@ async function prepare(
     const names = catalogue.map((known) => known.name).join(', ')
     throw new UsageError(`check what? The protocols are ${names}; or give a --model`)
   }
+  checkNotSystemName(name)
   // A check repeats steps, so it finds a protocol's impure calls and needs no warning of them.
   const prepared = await prepareCheck(
     name,

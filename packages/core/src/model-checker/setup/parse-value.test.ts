@@ -54,6 +54,7 @@ test('a command is read from JSON data, with bytes as text or in hexadecimal', (
 })
 
 test.for([
+  [{}, 'command.kind is missing: it must be one of move, store'],
   [{ kind: 'jump' }, 'command.kind must be one of move, store, not "jump"'],
   [{ kind: 'move' }, 'command.by is missing'],
   [{ kind: 'move', by: [], too: 1 }, "command has the unknown field 'too'"],
@@ -64,6 +65,10 @@ test.for([
   [{ ...store, book: { version: 1, content: 7 } }, 'command.book.content must be text, or such as'],
 ] as const)('%j is rejected with the path of the invalid field', ([data, message]) => {
   expect(() => parse(data)).toThrow(message)
+})
+
+test('a protocol without commands takes none', () => {
+  expect(() => parseValue(union({}), { kind: 'x' }, 'command')).toThrow('declares no kind')
 })
 
 test('any JSON in any field is either parsed or rejected with a RangeError', () => {

@@ -42,8 +42,12 @@ function parseUnion(
   path: string,
 ): object {
   const { kind, ...rest } = objectAt(data, path)
+  const kinds = Object.keys(alternatives).join(', ')
+  if (kinds === '') throw new RangeError(`${path} cannot be given: its schema declares no kind`)
+  if (kind === undefined)
+    throw new RangeError(`${path}.kind is missing: it must be one of ${kinds}`)
   if (typeof kind !== 'string' || !Object.hasOwn(alternatives, kind)) {
-    throw wrong(`${path}.kind`, `one of ${Object.keys(alternatives).join(', ')}`, kind)
+    throw wrong(`${path}.kind`, `one of ${kinds}`, kind)
   }
   return { kind, ...parseFields(alternatives[kind] as Fields, rest, path) }
 }
