@@ -183,6 +183,8 @@ describe('a write', () => {
     const relay = await startRelay(port)
     const newClient = clientOf([relay.port], { attemptTimeoutMs: pollOptions.timeout })
     await newClient.get('k')
+    // The entry that sets the cluster's version must not be taken for the put.
+    await expect.poll(() => node.clientSide.etcd?.store.isUpgraded, pollOptions).toBe(true)
     const before = node.host.status.appliedIndex
     relay.losesAnswers = true
     const put = newClient.put('k', '')

@@ -40,6 +40,8 @@ describe.each(['raft', 'multi-paxos'] as const)('a running node of %s', (protoco
     const nodes = await LocalNodes.prepare(protocol, 1)
     const directory = nodes.directory(0)
     await nodes.startAll()
+    // A new node rewrites the file `member` when the cluster's version is set, which would hide the damage.
+    await eventually(() => expect(nodes.at(0).clientSide.etcd?.store.isUpgraded).toBe(true))
     await nodes.fill('k', 30)
     await nodes.at(0).scrub()
     expect(nodes.storageEvents).toEqual([])
