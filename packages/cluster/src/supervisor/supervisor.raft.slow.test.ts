@@ -157,7 +157,7 @@ test('killing any node loses nothing that was acknowledged', async () => {
 
 test('repeatedly killing all nodes at once loses nothing that was acknowledged', async () => {
   // Checkpoints replace the logs during the test.
-  const cluster = await startCluster({ ...threeNodes, checkpointBytes: 2_000 })
+  const cluster = await startCluster({ ...threeNodes, checkpointBytes: 500 })
   const writers = new Writers()
   const rounds = scaled(3)
   for (let round = 0; round < rounds; round += 1) {
