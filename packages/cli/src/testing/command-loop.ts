@@ -4,6 +4,7 @@
 import { on, once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { jobCode } from '@quorate/engines/job-code'
+import { hasLoadedUserCode } from '@quorate/engines/user-files/import-file'
 
 export interface CommandRequest {
   readonly args: readonly string[]
@@ -30,8 +31,7 @@ async function run({ args, env, folder, endMarker }: CommandRequest): Promise<vo
   // As in a process of its own, the command has ended only when nothing keeps the event loop alive.
   await once(process, 'beforeExit')
   // A user's file cannot be unloaded, and a later command must not find what it has registered.
-  const { files, protocols } = jobCode()
-  if (files.size > 0 || protocols.size > 0) process.exit()
+  if (hasLoadedUserCode() || jobCode().protocols.size > 0) process.exit()
   process.channel?.ref()
 
   const exitCode = Number(process.exitCode ?? 0)

@@ -48,6 +48,11 @@ export async function importFile(path: string): Promise<Exports> {
   return (await loadFile(realpathSync(path))).exports
 }
 
+/** Whether this thread has begun to load a user's file, even one that failed to load. */
+export function hasLoadedUserCode(): boolean {
+  return copies > 0
+}
+
 /** Loads the current version of a file. Loads take turns, because they share the cache of CommonJS. */
 export function loadFile(realPath: string): Promise<LoadedFile> {
   const inner = turns.getStore()
