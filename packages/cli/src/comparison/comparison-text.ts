@@ -77,9 +77,7 @@ function briefPlacementText(comparison: Comparison, width: number): string {
 function footerOf({ assumptions, seed }: Comparison, width: number): string {
   const { requestBytes, readShare, readFrom, cores } = assumptions
   const reads =
-    readShare > 0
-      ? `, ${percentText(readShare, { maxDecimals: 0 })} ${readNames[readFrom ?? 'quorum']}`
-      : ''
+    readShare > 0 ? `, ${percentText(readShare)} ${readNames[readFrom ?? 'quorum']}` : ''
   const load = `writes of ${byteCount(requestBytes)}${reads}, ${pluralize(cores, 'core')}`
   return wrapped(
     `Simulated with ${load} and seed ${seed}. --details has all figures and assumptions, such as the timeouts.`,
