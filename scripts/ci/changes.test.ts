@@ -35,6 +35,8 @@ test('a listed folder does not include a subfolder with another owner, or its te
 
 test.for([
   'packages/core/src/index.ts',
+  'packages/core/src/model-checker/index.ts',
+  'packages/cluster/src/supervisor/node-process.ts',
   'packages/cli/bin/quorate.js',
   'packages/engines/src/user-files/module-hooks.ts',
 ])('%s can break an installation, so it chooses that stage', (path) => {

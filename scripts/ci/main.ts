@@ -6,7 +6,7 @@ import { closingLine, type Results } from './results.ts'
 import { runStages } from './run-stages.ts'
 import { lintStage, stageNames, stages } from './stages.ts'
 
-const nameWidth = Math.max(...stageNames.map(({ length }) => length))
+const nameWidth = stageNames.reduce((width, { length }) => Math.max(width, length), 0)
 const row = (name: string, text: string) => `${name.padEnd(nameWidth)}  ${text}`.trimEnd()
 
 const usage = `Usage: .ci/run [STAGE...] [--since COMMIT] [--failed] [--list]

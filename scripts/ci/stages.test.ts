@@ -23,10 +23,12 @@ const stagesFor = memoized((file: string) => stagesAffectedBy([file]))
 test.for(stageNames.filter((name) => name !== lintStage && name !== packageStage))(
   'a change of anything that the tests of %s use chooses that stage',
   (stage) => {
-    // Tests also start commands from pages and scripts, where they cannot be found.
-    const commands = [...(stages[stage]?.owns ?? []), ...(stages[stage]?.uses ?? [])]
+    // `filesUsedBy` cannot find the commands that a page or a script starts, so all listed commands count.
+    const listed = [...(stages[stage]?.owns ?? []), ...(stages[stage]?.uses ?? [])]
+    const commands = listed
       .filter((path) => /\/commands\/[\w-]+\.$/.test(path))
       .map((path) => `${path}ts`)
+    if (listed.includes('packages/cli/bin/')) commands.push('packages/cli/src/main.ts')
     const used = filesUsedBy([...tests.filter((file) => stageOf(file) === stage), ...commands])
     const missing = [...used].filter((file) => !stagesFor(file).has(stage))
     expect(missing, `add these to "uses" of ${stage} in scripts/ci/stages.ts`).toEqual([])

@@ -3,17 +3,19 @@
  *
  * A path here is a folder if it ends in a slash, and otherwise the beginning of a file's path.
  */
+import { join, posix } from 'node:path'
+import { entryPointsOf } from '../entry-points.js'
 
 interface Stage {
   readonly description: string
   /** Its code and its tests. A file belongs to the stage with the longest matching path. */
   readonly owns: readonly string[]
   /**
-   * What else its tests run or read. A folder stands also for the shared code in the layers below it. It does not stand
-   * for a subfolder that has another owner, or for a job's `testing` folder.
+   * What else its tests run or read. A folder also includes the shared code in the layers below it. It does not include
+   * a subfolder that has another owner, or the `testing` folder of another stage's own code.
    */
   readonly uses: readonly string[]
-  /** Its tests run or read the code of every job. */
+  /** Its tests run or read all of the product's code. */
   readonly usesAllCode?: true
 }
 
@@ -50,6 +52,7 @@ const everyCommand = [
   ...engines('run', 'user-files'),
   ...cli('run', 'user-files'),
   'packages/cli/bin/',
+  'packages/cli/src/commands.',
   'packages/cli/src/commands/testing/',
 ]
 /** A report can end with an address in the lab. */
@@ -92,6 +95,9 @@ const testCommand = [
   ...cli('counterexample', 'user-systems'),
   ...commands('test'),
 ]
+const coreEntryPoints = entryPointsOf(join(import.meta.dirname, '../../packages/core')).map(
+  ({ source }) => posix.join('packages/core', source),
+)
 const doubleSpending = core('user-chains/double-spend')
 const incentivesCode = [
   ...doubleSpending,
@@ -101,14 +107,14 @@ const incentivesCode = [
   ...commands('incentives'),
 ]
 
-/** It checks all files, so it runs whatever has changed. */
+/** The linters check all files, so their stage runs whatever has changed. */
 export const lintStage = 'lint'
-/** It builds the site from all pages, and follows their links. */
+/** The manual's stage builds the site from all pages, and follows their links. */
 export const manualStage = 'manual'
 
 /**
- * It starts every job once more as installed, which takes minutes. The job's own stage runs the same code, so this stage
- * lists only the code that decides how the product is packed, started and loaded.
+ * The tests of the installed package take minutes, and run the same code as the other stages. So their stage lists only
+ * the code that decides how the product is packed, started and loaded.
  */
 export const packageStage = 'package'
 
@@ -358,9 +364,16 @@ export const stages: { readonly [name: string]: Stage } = {
     owns: ['scripts/install.', 'scripts/pack-and-import.', 'scripts/testing/'],
     uses: [
       ...packages.map((name) => `packages/${name}/src/index.`),
+      ...coreEntryPoints,
       'packages/cli/bin/',
       'packages/cli/src/library/',
-      ...engines('process', 'user-files'),
+      'packages/cli/src/commands.',
+      ...cli('lab'),
+      ...engines('process', 'user-files', 'user-systems/virtual/javascript'),
+      'packages/cluster/src/runtime/sibling-module.',
+      'packages/cluster/src/supervisor/node-process.',
+      'packages/lab/site/',
+      'examples/',
       ...commands('new', 'first-come'),
       'packages/cli/src/commands/node-templates/',
       'README.md',

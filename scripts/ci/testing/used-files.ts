@@ -1,4 +1,4 @@
-/** Finds what a file uses by reading the code. It knows nothing of stages or layers, so it can judge them. */
+/** Finds what a file uses by reading the code. It knows nothing of stages or layers, so it can judge the table of stages. */
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { posix, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -36,7 +36,7 @@ const filesOutsideCode = /(?<=['`/])(?:(?:docs|examples|deploy|bench)\/[\w./-]+)
 /** The program of a thread or a process lies beside the file that starts it. */
 const siblingPrograms = /\b(?:workerFile\(|siblingModule\(import\.meta\.url, )'([\w-]+)'/g
 
-/** The files that these import, directly or not, the programs and commands that they start, and the pages that they name. */
+/** What the given files import, directly or not, the programs and commands that they start, and the pages that they name. */
 export function filesUsedBy(files: readonly string[]): Set<string> {
   const keyOf = ({ file, name }: Use) => `${name} ${file}`
   const uses = new Map(files.map(whole).map((use) => [keyOf(use), use]))

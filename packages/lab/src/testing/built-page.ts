@@ -30,11 +30,11 @@ export interface BuiltPage {
   close(): Promise<void>
 }
 
-/** Builds the site as it is published, and returns its folder. If another test file builds it already, this waits. */
+/** Builds the site as it is published, and returns its folder. If another test file is already building it, this waits. */
 async function builtSite(parent: string): Promise<string> {
   const site = join(parent, 'site')
   const outDir = join(parent, 'unfinished-site')
-  // Only one process can create the folder. If its build fails, the folder goes, and the next one sees the error too.
+  // Only one process can create the folder. If its build fails, it removes the folder, and the next process builds again.
   while (!existsSync(site) && !createFolder(outDir)) await sleep(100)
   try {
     if (existsSync(site)) return site
@@ -53,7 +53,7 @@ async function builtSite(parent: string): Promise<string> {
   }
 }
 
-/** False if it exists. */
+/** Returns false if the folder exists. */
 function createFolder(path: string): boolean {
   try {
     mkdirSync(path)
