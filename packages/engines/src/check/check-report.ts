@@ -114,11 +114,12 @@ export function checkReport(
     ({ verdict, sampled }, i) =>
       verdict === 'violated' || (interrupted ? searched[i]?.searched.interrupted : !sampled),
   )
+  const phase = deep && worlds.length >= subject.worlds.length ? ' during the deep search' : ''
   const verdict = verdictOf(
     subject,
     { worlds, deciding, properties, evidence, idle },
     [{ violation: simulated?.failure?.because, examined: { count: 0 } }, doubt(storm)],
-    interrupted,
+    interrupted ? `interrupted${phase}; no violation so far` : undefined,
   )
   const isExplored = worlds.every(
     ({ complete, sampled, verdict }) =>
@@ -209,7 +210,7 @@ function verdictOf(
     readonly idle: Unexercised | undefined
   },
   ofSimulations: readonly Finding[],
-  interrupted: boolean,
+  interruption: string | undefined,
 ) {
   const { protocol } = subject
   const findings = deciding
@@ -222,11 +223,7 @@ function verdictOf(
     [
       ...ofSimulations,
       ...findings,
-      doubt(
-        interrupted
-          ? `interrupted${worlds.length >= subject.worlds.length ? ' during the deep search' : ''}; no violation so far`
-          : undefined,
-      ),
+      doubt(interruption),
       doubt((protocol && droppedProperties(protocol)) ?? vacuity(subject, evidence)),
       doubt(idle && `${idle.what} was not exercised: ${idle.advice}`),
       doubt(unproved(subject, worlds, properties)),

@@ -43,7 +43,8 @@ function parseUnion(
 ): object {
   const { kind, ...rest } = objectAt(data, path)
   const kinds = Object.keys(alternatives).join(', ')
-  if (kinds === '') throw new RangeError(`${path} cannot be given: its schema declares no kind`)
+  if (kinds === '')
+    throw new RangeError(`${path} cannot be given, because the protocol declares no kind for it`)
   if (kind === undefined)
     throw new RangeError(`${path}.kind is missing: it must be one of ${kinds}`)
   if (typeof kind !== 'string' || !Object.hasOwn(alternatives, kind)) {
