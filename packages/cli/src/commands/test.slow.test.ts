@@ -175,9 +175,10 @@ test.for(['SIGINT', 'SIGKILL'] as const)(
   async (signal) => {
     const folder = temporaryFolder()
     const pidFile = join(folder, 'pid')
+    // The node waits for `init`, because the command can register its process group only after starting it.
     writeFileSync(
       join(folder, 'node'),
-      `#!/bin/sh\n(while :; do sleep 0.05; done) &\necho $! > ${pidFile}.new\nmv ${pidFile}.new ${pidFile}\nwait\n`,
+      `#!/bin/sh\n(while :; do sleep 0.05; done) &\nread -r init\necho $! > ${pidFile}.new\nmv ${pidFile}.new ${pidFile}\nwait\n`,
       { mode: 0o755 },
     )
     const running = start(
