@@ -1,12 +1,13 @@
 /** The command `.ci/run`: reads its arguments, chooses the stages and runs them. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
+import { maxOf } from '../../packages/core/src/base/long-lists.ts'
 import { stagesSince } from './changes.ts'
 import { closingLine, type Results } from './results.ts'
 import { runStages } from './run-stages.ts'
 import { lintStage, stageNames, stages } from './stages.ts'
 
-const nameWidth = stageNames.reduce((width, { length }) => Math.max(width, length), 0)
+const nameWidth = maxOf(stageNames.map(({ length }) => length))
 const row = (name: string, text: string) => `${name.padEnd(nameWidth)}  ${text}`.trimEnd()
 
 const usage = `Usage: .ci/run [STAGE...] [--since COMMIT] [--failed] [--list]

@@ -3,8 +3,9 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { posix, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseSync } from 'rolldown/utils'
+import { memoized } from '../../../packages/core/src/testing/memoized.ts'
 
-/** One export of a file, or with the name `*` all of the file. */
+/** One export of a file. The name `*` means the whole file. */
 interface Use {
   readonly file: string
   readonly name: string
@@ -63,13 +64,7 @@ function isExported({ file, name }: Use): boolean {
   )
 }
 
-const modules = new Map<string, Module>()
-
-function moduleOf(file: string): Module {
-  const module = modules.get(file) ?? readModule(file)
-  modules.set(file, module)
-  return module
-}
+const moduleOf = memoized(readModule)
 
 function readModule(file: string): Module {
   // The list of commands imports each of them, but only when it is called.
