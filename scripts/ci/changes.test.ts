@@ -39,7 +39,7 @@ test.for([
   'packages/cluster/src/supervisor/node-process.ts',
   'packages/cli/bin/quorate.js',
   'packages/engines/src/user-files/module-hooks.ts',
-])('%s can break an installation, so it chooses that stage', (path) => {
+])('%s can break an installation, so it chooses the stage package', (path) => {
   expect(stagesFor(path)).toContain('package')
 })
 
