@@ -3,19 +3,18 @@ import https from 'node:https'
 import net from 'node:net'
 import tls from 'node:tls'
 import { WebSocket, WebSocketServer } from 'ws'
-import { outcomeOf, withServer } from './http-cases.mjs'
-import { closedPort, host, listen, record, textOf } from './recording.mjs'
+import { closedPort, host, listen, outcomeOf, record, textOf, withServer } from '../recording.mjs'
 
 const events = ['connect', 'secureConnect', 'timeout', 'end', 'finish', 'error', 'close']
 
-/** @param pem a private key, and a certificate for 127.0.0.1 that it has signed */
-export function tlsCases(pem) {
-  const identity = { key: pem, cert: pem, ca: pem }
-  const echo = (request, response) => request.pipe(response)
-  return { ...streamCases(identity), ...httpsCases(identity, echo) }
-}
+/** A private key, and a certificate for 127.0.0.1 that it has signed. They are missing without OpenSSL. */
+const pem = process.env.CORPUS_PEM
+const identity = { key: pem, cert: pem, ca: pem }
+const echo = (request, response) => request.pipe(response)
 
-function streamCases(identity) {
+export const deterministic = pem ? { ...streamCases(), ...httpsCases() } : {}
+
+function streamCases() {
   const withConnection = (options, act) => async (log) => {
     const listener = tls.createServer({ ...identity, ...options })
     const accepted = once(listener, 'connection')
@@ -36,7 +35,7 @@ function streamCases(identity) {
     'TLS 1.3 with a certificate on each side': withConnection({ requestCert: true }, exchange),
     'TLS 1.2': withConnection({ maxVersion: 'TLSv1.2' }, exchange),
     'TLS: an idle timeout, and a reset': withConnection({}, async (_, client, server, plain) => {
-      server.write('ready')
+      server.write('!')
       await once(client, 'data')
       await once(client.setTimeout(20), 'timeout')
       plain.resetAndDestroy()
@@ -56,7 +55,7 @@ function streamCases(identity) {
   }
 }
 
-function httpsCases(identity, echo) {
+function httpsCases() {
   return {
     'https with keep-alive': (log) =>
       withServer(https.createServer(identity, echo), async (port) => {

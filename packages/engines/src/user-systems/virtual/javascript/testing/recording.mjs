@@ -1,4 +1,4 @@
-// What the cases have in common. Each socket has a log of its own, since the order of events on two sockets
+// What the cases of the corpus have in common. Each socket has a log of its own, since the order of events on two sockets
 // depends on timing.
 
 import { once } from 'node:events'
@@ -40,6 +40,17 @@ export async function textOf(stream) {
   return text
 }
 
+/** Resolves to what a stream has read, as soon as that ends with the suffix. A read may end at any byte. */
+export function textUntil(stream, suffix) {
+  let text = ''
+  return new Promise((resolve) => {
+    stream.setEncoding('utf8').on('data', (data) => {
+      text += data
+      if (text.endsWith(suffix)) resolve(text)
+    })
+  })
+}
+
 export async function listen(server) {
   await once(server.listen(0, host), 'listening')
   return server.address().port
@@ -61,4 +72,28 @@ export async function pair(log, serverOptions = {}, clientOptions = {}) {
   const closed = Promise.all([clientClosed, record(log.server, server)])
   listener.close()
   return { client, server, closed }
+}
+
+/** Runs `use` with the port of a server, which it closes afterwards. */
+export async function withServer(server, use) {
+  try {
+    await use(await listen(server), server)
+  } finally {
+    server.closeAllConnections()
+    await once(server.close(), 'close')
+  }
+}
+
+export async function outcomeOf(promise) {
+  return describe(await promise.catch((error) => error))
+}
+
+/** The code of the error that a function throws or rejects with. */
+export async function errorCodeOf(action) {
+  try {
+    await action()
+    return 'no error'
+  } catch (error) {
+    return error.code ?? error.name
+  }
 }

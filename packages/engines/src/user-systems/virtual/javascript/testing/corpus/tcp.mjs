@@ -2,7 +2,17 @@ import { createHash } from 'node:crypto'
 import dns from 'node:dns'
 import { once } from 'node:events'
 import net from 'node:net'
-import { closedPort, describe, event, host, listen, pair, record, textOf } from './recording.mjs'
+import {
+  closedPort,
+  describe,
+  event,
+  host,
+  listen,
+  pair,
+  record,
+  textOf,
+  textUntil,
+} from '../recording.mjs'
 
 /** Writes until the buffers of both ends are full, however large they are. */
 async function fill(socket, done) {
@@ -13,10 +23,10 @@ async function fill(socket, done) {
   } while (socket.writableLength < 32 << 20)
 }
 
-export const netCases = {
+export const deterministic = {
   async 'a request, a reply and an orderly close'(log) {
     const { client, server, closed } = await pair(log)
-    server.once('data', (data) => server.end(`${data} too`))
+    textUntil(server, 'llo').then((text) => server.end(`${text} too`))
     client.write('héllo', () => log.client('written'))
     log.client(await textOf(client))
     await closed
@@ -109,7 +119,7 @@ export const netCases = {
 
   async 'close comes after ticks and immediates'(log) {
     const { client, server, closed } = await pair(log)
-    server.resume().write('go')
+    server.resume().write('!')
     client.once('data', () => {
       client.destroy()
       setImmediate(() => log.client('immediate'))
@@ -183,10 +193,14 @@ export const netCases = {
 
   async onread(log) {
     const buffer = Buffer.alloc(4)
-    const callback = (length) => log.client(buffer.toString('utf8', 0, length))
+    let text = ''
+    const callback = (length) => {
+      text += buffer.toString('utf8', 0, length)
+    }
     const { server, closed } = await pair(log, {}, { onread: { buffer, callback } })
     server.end('ten letters').resume()
     await closed
+    log.client(text)
   },
 
   async 'a port in use, and its release'(log) {

@@ -1,8 +1,7 @@
 import { once } from 'node:events'
 import http from 'node:http'
 import { WebSocket as PackageWebSocket, WebSocketServer } from 'ws'
-import { withServer } from './http-cases.mjs'
-import { closedPort, host } from './recording.mjs'
+import { closedPort, host, withServer } from '../recording.mjs'
 
 /** Logs through the browser's interface, which both clients have, and resolves at the close. */
 function recordWebSocket(log, socket) {
@@ -43,7 +42,7 @@ function casesFor(name, Client) {
   }
 }
 
-export const webSocketCases = {
+export const deterministic = {
   ...casesFor('ws', PackageWebSocket),
   ...(globalThis.WebSocket && casesFor('WebSocket', globalThis.WebSocket)),
 }

@@ -1,24 +1,13 @@
 import { once } from 'node:events'
 import http from 'node:http'
 import net from 'node:net'
-import { closedPort, describe, event, host, listen, record, textOf } from './recording.mjs'
+import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { createGzip } from 'node:zlib'
+import { closedPort, event, host, outcomeOf, record, textOf, withServer } from '../recording.mjs'
 
 const requestEvents = ['socket', 'finish', 'response', 'timeout', 'error', 'close']
 const messageEvents = ['aborted', 'end', 'error', 'close']
-
-/** Runs `use` with the port of a server, which it closes afterwards. */
-export async function withServer(server, use) {
-  try {
-    await use(await listen(server), server)
-  } finally {
-    server.closeAllConnections()
-    await once(server.close(), 'close')
-  }
-}
-
-export async function outcomeOf(promise) {
-  return describe(await promise.catch((error) => error))
-}
 
 /** Sends raw text, and resolves to the status line of the answer. */
 async function statusFor(port, text) {
@@ -28,8 +17,10 @@ async function statusFor(port, text) {
 }
 
 const echo = (request, response) => request.pipe(response)
+const compressed = (_, response) =>
+  pipeline(Readable.from(['small']), createGzip(), response.setHeader('content-encoding', 'gzip'))
 
-export const httpCases = {
+export const deterministic = {
   'a request with a body': (log) =>
     withServer(http.createServer(echo), async (port) => {
       const request = http.request({ host, port, method: 'POST', agent: false })
@@ -110,6 +101,17 @@ export const httpCases = {
         const response = await fetch(`http://${host}:${port}`, { method: 'POST', body })
         log.client(`${response.status} ${(await response.text()) === body}`)
       }
+    }),
+
+  'fetch decompresses a response': (log) =>
+    withServer(http.createServer(compressed), async (port) => {
+      log.client(await (await fetch(`http://${host}:${port}`)).text())
+    }),
+
+  'fetch times out': (log) =>
+    withServer(http.createServer(), async (port) => {
+      const signal = AbortSignal.timeout(20)
+      log.client(await fetch(`http://${host}:${port}`, { signal }).catch((error) => error.name))
     }),
 
   async 'fetch from a closed port'(log) {

@@ -1,0 +1,105 @@
+// Real Node.js is the judge of the adapter. Each file in testing/corpus is about one subject, and exports its cases by
+// name, in objects of these kinds:
+//
+// - `deterministic`: a function that gets `log`. What it returns, and what it gives to `log.client` and `log.server`,
+//   must be the same under Quorate as on real Node.js.
+// - `withPeer`: the same, but it also gets `startPeer`, which starts a second process that it can kill or stop.
+// - `seeded`: a function whose value must depend on the seed, and on nothing else.
+// - `racy`: `{ outcomes, run, repeats }`. Real Node.js may show any of the outcomes, and Quorate must reach them all.
+//
+// CORPUS_NODE is the path of another Node.js to use. NODE_DEBUG=quorate shows why the fast path gives up.
+
+import { readdirSync } from 'node:fs'
+import { afterAll, describe, expect, test } from 'vitest'
+import { type CaseGroup, CorpusRuns, kinds } from './testing/corpus-runner/corpus-runs.ts'
+
+type Races = { readonly [name: string]: { readonly outcomes: readonly string[] } }
+
+/** Each seed has its own strength of delays and split reads. */
+const seeds = [1, 2]
+const maxSeedsOfRace = 20
+const minFastPathShare = 2 / 3
+
+const corpus = new URL('./testing/corpus/', import.meta.url)
+const runs = new CorpusRuns(process.env.CORPUS_NODE)
+/** By subject and kind: how many cases the fast path has run with the first seed, which is 0 if it gave up. */
+const fastPathCounts = new Map<string, { readonly ran: number; readonly all: number }>()
+afterAll(() => runs.close())
+
+/** Runs the cases in processes, and checks that the fast path agrees or gives up. */
+async function simulate(group: CaseGroup, seed: number) {
+  const { results, traceHash } = await runs.inProcesses(group, seed)
+  const fast = await runs.onFastPath(group, seed)
+  if (fast) expect.soft(fast, `the fast path, seed ${seed}`).toEqual({ results, traceHash })
+  const all = Object.keys(results).length
+  if (seed === seeds[0]) fastPathCounts.set(keyOf(group), { ran: fast ? all : 0, all })
+  return results
+}
+
+function keyOf({ subject, kind }: CaseGroup): string {
+  return `${subject} ${kind}`
+}
+
+async function expectRealResults(group: CaseGroup): Promise<void> {
+  const real = await runs.onRealNode(group)
+  expect(JSON.stringify(real)).not.toContain('"value":"failed: ')
+  for (const seed of seeds) {
+    const simulated = await simulate(group, seed)
+    for (const [name, result] of Object.entries(real))
+      expect.soft(simulated[name], `${name}, seed ${seed}`).toEqual(result)
+  }
+}
+
+async function expectSeededResults(group: CaseGroup): Promise<void> {
+  const first = await simulate(group, 1)
+  const { results: again } = await runs.inProcesses(group, 1)
+  const { results: other } = await runs.inProcesses(group, 2)
+  for (const [name, result] of Object.entries(first)) {
+    expect.soft(again[name], `${name}, seed 1 again`).toEqual(result)
+    expect.soft(other[name], `${name}, seed 2`).not.toEqual(result)
+  }
+}
+
+async function expectAllOutcomes(group: CaseGroup, races: Races): Promise<void> {
+  const real = await runs.onRealNode(group)
+  const simulated: Awaited<ReturnType<typeof simulate>>[] = []
+  const reached = (name: string) => new Set(simulated.flatMap((results) => results[name]))
+  const isComplete = () =>
+    Object.entries(races).every(([name, { outcomes }]) =>
+      outcomes.every((outcome) => reached(name).has(outcome)),
+    )
+  for (let seed = 1; seed <= maxSeedsOfRace && (seeds.includes(seed) || !isComplete()); seed += 1)
+    simulated.push(await simulate(group, seed))
+  for (const [name, { outcomes }] of Object.entries(races)) {
+    const undeclared = (real[name] as string[]).filter((outcome) => !outcomes.includes(outcome))
+    expect.soft(undeclared, `${name}, on real Node.js`).toEqual([])
+    expect.soft([...reached(name)].sort(), name).toEqual([...outcomes].sort())
+  }
+}
+
+const checks = {
+  deterministic: ['each case gives the result of real Node.js', expectRealResults],
+  withPeer: ['a second process behaves as it does under real signals', expectRealResults],
+  seeded: ['each random value depends on the seed alone', expectSeededResults],
+  racy: ['a search reaches every outcome of each race, and no other', expectAllOutcomes],
+} as const
+
+const groups: CaseGroup[] = []
+for (const file of readdirSync(corpus).filter((name) => name.endsWith('.mjs'))) {
+  const subject = file.slice(0, -'.mjs'.length)
+  const exported = await import(new URL(file, corpus).href)
+  describe(subject, () => {
+    for (const kind of kinds.filter((one) => one in exported)) {
+      const [title, check] = checks[kind]
+      groups.push({ subject, kind })
+      test(title, () => check({ subject, kind }, exported[kind]))
+    }
+  })
+}
+
+test('the fast path runs most cases, rather than give up', async () => {
+  for (const group of groups) if (!fastPathCounts.has(keyOf(group))) await simulate(group, 1)
+  const sum = (count: 'ran' | 'all') =>
+    [...fastPathCounts.values()].reduce((total, counts) => total + counts[count], 0)
+  expect(sum('ran')).toBeGreaterThan(minFastPathShare * sum('all'))
+})

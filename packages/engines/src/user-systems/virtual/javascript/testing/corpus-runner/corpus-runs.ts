@@ -1,0 +1,110 @@
+import { type ChildProcess, execFile, execFileSync, fork } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { selfSignedPem } from '../../sockets/testing/two-hosts.ts'
+
+/** The names under which a file of the corpus exports its cases. */
+export const kinds = ['deterministic', 'withPeer', 'seeded', 'racy'] as const
+
+/** The cases of one kind in one file. They run in one process. */
+export interface CaseGroup {
+  readonly subject: string
+  readonly kind: (typeof kinds)[number]
+}
+
+/** By the name of the case. */
+export type Results = { readonly [name: string]: unknown }
+
+export interface SimulatedRun {
+  readonly results: Results
+  readonly traceHash: string
+}
+
+export interface Question extends CaseGroup {
+  readonly seed: number
+  readonly isFastPath: boolean
+}
+
+/** It has neither member if the fast path has given up. */
+export interface Answer {
+  readonly run?: SimulatedRun | undefined
+  readonly error?: string
+}
+
+const folder = import.meta.dirname
+const root = join(folder, '../../../../../../../..')
+
+/** Runs the cases of the corpus in the three ways, one run at a time. */
+export class CorpusRuns {
+  readonly #node: string
+  readonly #directory = mkdtempSync(join(realpathSync(tmpdir()), 'quorate-corpus-'))
+  readonly #env = { ...process.env, CORPUS_PEM: selfSignedPem() }
+  readonly #simulation: ChildProcess
+  readonly #exited: Promise<unknown>
+
+  /** @param otherNode the path of a Node.js, to be used in place of the current one */
+  constructor(otherNode: string | undefined) {
+    this.#node = otherNode ?? process.execPath
+    const hosts = join(this.#directory, 'hosts')
+    mkdirSync(hosts)
+    const source = join(folder, 'simulation-process.ts')
+    this.#simulation = fork(otherNode ? bundled(source) : source, [folder, hosts], {
+      execPath: this.#node,
+      execArgv: otherNode ? [] : ['--conditions=quorate-source'],
+      env: this.#env,
+    })
+    this.#exited = once(this.#simulation, 'exit')
+  }
+
+  async onRealNode({ subject, kind }: CaseGroup): Promise<Results> {
+    const options = { cwd: mkdtempSync(join(this.#directory, 'real-')), env: this.#env }
+    const args = [join(folder, 'real-main.mjs'), subject, kind]
+    return JSON.parse((await promisify(execFile)(this.#node, args, options)).stdout)
+  }
+
+  async inProcesses(group: CaseGroup, seed: number): Promise<SimulatedRun> {
+    return (await this.#ask({ ...group, seed, isFastPath: false })) as SimulatedRun
+  }
+
+  /** @returns undefined if the fast path gives up */
+  onFastPath(group: CaseGroup, seed: number): Promise<SimulatedRun | undefined> {
+    return this.#ask({ ...group, seed, isFastPath: true })
+  }
+
+  async close(): Promise<void> {
+    if (this.#simulation.connected) this.#simulation.disconnect()
+    await this.#exited
+    rmSync(this.#directory, { recursive: true, force: true })
+  }
+
+  async #ask(question: Question): Promise<SimulatedRun | undefined> {
+    this.#simulation.send(question)
+    const [{ run, error }] = await Promise.race([
+      once(this.#simulation, 'message') as Promise<[Answer]>,
+      this.#exited.then((): [Answer] => [{ error: 'the simulation’s process has exited' }]),
+    ])
+    if (error !== undefined) throw new Error(error)
+    return run
+  }
+}
+
+/** Older versions of Node.js cannot run the sources. The file joins the tests' bundle, where it finds the adapter. */
+function bundled(source: string): string {
+  const file = join(root, 'packages/cli/bundle-under-test/simulation-process.js')
+  const options = {
+    input: source,
+    platform: 'node',
+    resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },
+    output: { file, codeSplitting: false },
+  }
+  const build = `(await import('rolldown')).build(${JSON.stringify(options)})`
+  for (const args of [
+    ['scripts/bundle.js', '--tests'],
+    ['--input-type=module', '--eval', build],
+  ])
+    execFileSync(process.execPath, args, { cwd: root })
+  return file
+}

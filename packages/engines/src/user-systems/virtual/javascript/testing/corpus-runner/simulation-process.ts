@@ -1,0 +1,61 @@
+// Runs the cases under Quorate. It is a process of its own, so that it can run on another version of Node.js than the test.
+
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import {
+  drawPlan,
+  runInVirtualTime,
+  type TestPlan,
+  type TestRun,
+} from '@quorate/core/user-systems/index'
+import { emptyDirectory } from '../../../../node-directory.ts'
+import { loadSystem } from '../../../../systems/system-file.ts'
+import { settingsOf } from '../../../../test-settings.ts'
+import { type PreparedProgram, systemProgramOf } from '../../../lockstep-program.ts'
+import type { Answer, Question, SimulatedRun } from './corpus-runs.ts'
+
+const [runnerFolder = '', directory = ''] = process.argv.slice(2)
+const programs = new Map<string, PreparedProgram>()
+/** It never strikes, but Quorate follows the file operations only if the plan has such a fault. */
+const diskFault = 'power-loss:n0@event-never'
+
+process.on('message', async (question: Question) => process.send?.(await answerOf(question)))
+process.on('disconnect', () => {
+  for (const program of programs.values()) program.close()
+})
+
+async function answerOf(question: Question): Promise<Answer> {
+  const name = question.kind === 'withPeer' ? 'with-peer' : 'one-host'
+  const system = join(runnerFolder, `${name}.system.mjs`)
+  const { program, fastPath } = await programOf(system)
+  const plan = await planOf(system, question)
+  emptyDirectory(directory)
+  try {
+    const run = question.isFastPath
+      ? await fastPath?.run(plan, async () => true)
+      : await runInVirtualTime(plan, program)
+    return { run: run && summaryOf(run) }
+  } catch (error) {
+    return { error: String(error) }
+  }
+}
+
+async function programOf(system: string): Promise<PreparedProgram> {
+  const program = programs.get(system) ?? systemProgramOf(await loadSystem(system), directory)
+  if ('unsupported' in program) throw new Error(program.unsupported)
+  programs.set(system, program)
+  return program
+}
+
+async function planOf(system: string, { subject, kind, seed }: Question): Promise<TestPlan> {
+  const { faults = [] } = (await import(pathToFileURL(system).href)) as { faults?: string[] }
+  const fault = seed % 2 === 1 ? [...faults, diskFault] : faults
+  const plan = drawPlan(settingsOf({ system, fault, rate: 0, timeLimit: 1 }), seed)
+  return { ...plan, requests: [{ atMicros: 1_000, client: 0, f: 'run', value: { subject, kind } }] }
+}
+
+function summaryOf({ clients, failure, trace }: TestRun): SimulatedRun {
+  const reply = clients.history.find(({ type }) => type === 'ok')
+  if (!reply) throw new Error(failure?.text ?? JSON.stringify(clients.history.at(-1)))
+  return { results: reply.value as SimulatedRun['results'], traceHash: trace.hash }
+}

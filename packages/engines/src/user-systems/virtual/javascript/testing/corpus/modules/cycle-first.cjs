@@ -1,0 +1,3 @@
+exports.early = true
+exports.seen = require('./cycle-second.cjs')
+exports.late = true

@@ -1,0 +1,3 @@
+import { hoisted } from './cycle-first.mjs'
+
+export const seen = hoisted()

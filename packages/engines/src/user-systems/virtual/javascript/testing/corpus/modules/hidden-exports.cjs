@@ -1,0 +1,2 @@
+const api = { hidden: 1 }
+module.exports = api

@@ -1,0 +1,3 @@
+import order from './order.cjs'
+
+order.push('first')
