@@ -1,5 +1,15 @@
-import { linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { isAbsolute, join, relative, resolve, sep, toNamespacedPath } from 'node:path'
+import { maxOf } from '@quorate/core/model'
 import type { FileTree, NodeFiles } from '@quorate/core/user-systems/protocol/files'
 
 /** The working directory of one node. */
@@ -30,6 +40,7 @@ export class NodeDirectory implements NodeFiles {
   }
 
   replace(tree: FileTree): void {
+    const times = this.#modificationSeconds()
     emptyDirectory(this.path)
     // Paths that share an array are hard links, and a write to one must still show in the others.
     const written = new Map<Uint8Array | 'directory', string>()
@@ -41,6 +52,24 @@ export class NodeDirectory implements NodeFiles {
       else writeFileSync(path, contents)
       written.set(contents, path)
     }
+    if (times.size === 0) return
+    // A name that a power loss has brought back gets the time of the latest write.
+    const latest = maxOf([...times.values()], 0)
+    for (const name of tree.keys()) {
+      const seconds = times.get(name) ?? latest
+      utimesSync(join(this.path, name), seconds, seconds)
+    }
+  }
+
+  /** The times that an adapter or the node has set. Any other is real, and equals the time of the last change. */
+  #modificationSeconds(): Map<string, number> {
+    const paths = readdirSync(this.path, { recursive: true, encoding: 'utf8' })
+    const entries = paths.flatMap((name) => {
+      const path = join(this.path, name)
+      const { mtimeMs, ctimeMs } = lstatSync(path)
+      return mtimeMs === ctimeMs ? [] : [[this.pathOf(path), mtimeMs / 1000] as const]
+    })
+    return new Map(entries)
   }
 }
 

@@ -1,4 +1,5 @@
 import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
+import { delayKinds, parseDelayName } from '@quorate/core/user-systems/harness/delays'
 import { isAimed } from '@quorate/core/user-systems/harness/test-fault'
 import {
   drawPlan,
@@ -36,6 +37,17 @@ const planShape: JsonShape = {
     endMicros: wholeNumber().shape,
     requests: { type: 'array' },
     resumesInAnyOrder: onOrOff.shape,
+    killClosesConnections: onOrOff.shape,
+    delays: {
+      type: 'object',
+      required: ['workMicros', 'splitShare'],
+      additionalProperties: false,
+      properties: {
+        workMicros: wholeNumber(1, 1_000_000).shape,
+        splitShare: { type: 'number', minimum: 0, maximum: 1 },
+        only: { type: 'array', items: text.shape },
+      },
+    },
     isSwarm: onOrOff.shape,
     skipsUnsupported: onOrOff.shape,
   } satisfies { [Name in keyof TestPlan | 'schema']: JsonShape },
@@ -68,6 +80,7 @@ export async function readPlan(path: string, system?: string): Promise<TestPlan>
     checkHosts(settings)
     checkGivenFaults(settings)
     checkRequests(plan)
+    checkDelays(plan)
     for (const spec of plan.faults) {
       const fault = parseGivenFault(spec, settings.nodeIds)
       const { action } = fault
@@ -95,6 +108,14 @@ function checkHosts({ workload, nodeIds }: TestSettings): void {
   const hosts = workloadNamed(workload).system?.roles.size ?? nodeIds.length
   if (hosts !== nodeIds.length)
     throw new RangeError(`it was made for ${nodeIds.length} hosts, but ${workload} has ${hosts}`)
+}
+
+function checkDelays({ delays, settings: { nodeIds } }: TestPlan): void {
+  const wrong = delays?.only?.find((name) => !nodeIds.includes(parseDelayName(name)?.node ?? ''))
+  if (wrong !== undefined)
+    throw new RangeError(
+      `delays.only has '${wrong}': write a kind and a node, as in files:${nodeIds[0]}. The kinds are ${delayKinds.join(', ')}`,
+    )
 }
 
 function checkRequests({ settings, requests }: TestPlan): void {

@@ -2,6 +2,7 @@ import { secondsText } from '@quorate/core/base/quantity'
 import { pluralize } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
 import { statusOf } from '@quorate/core/model/verdict'
+import { type DelayKind, parseDelayName } from '@quorate/core/user-systems/harness/delays'
 import { hostsOf } from '@quorate/core/user-systems/harness/settings'
 import type { TestFault } from '@quorate/core/user-systems/harness/test-fault'
 import { propertyFinding } from '@quorate/core/user-systems/history/properties'
@@ -183,14 +184,34 @@ const modelWords = {
   posixFileSystem: ['--file-system ext4', 'a loss that POSIX allows, and ext4 by default does not'],
 } as const
 
-/** Whether a failure needs one of the harsh models, in a sentence for each that was tried. */
-export function modelSentences({ needs }: Shrunk): string[] {
-  return Object.entries(needs).map(([model, isNeeded]) => {
+const delayWords: { readonly [kind in DelayKind]: string } = {
+  files: 'other things happen while a file operation is under way',
+  crypto: 'other things happen while a call of crypto is under way',
+  zlib: 'other things happen while a call of zlib is under way',
+  dns: 'other things happen while a name is looked up',
+  poll: 'sockets are read late, so that writes are joined or handled in one turn of the event loop',
+  split: 'the data on a socket arrives in parts, which need not be whole messages',
+}
+
+/** The delays that are left in a shrunk run. */
+function delaySentences({ run: { plan, delays }, isMinimal }: Shrunk): string[] {
+  const names = plan.delays?.only ?? (isMinimal ? [...delays.used].sort() : [])
+  const left = names.flatMap((name) => parseDelayName(name) ?? [])
+  return [...new Set(left.map(({ kind }) => kind))].map((kind) => {
+    const nodes = left.filter((one) => one.kind === kind).map(({ node }) => node)
+    return `On ${listed(nodes)}, ${delayWords[kind]}`
+  })
+}
+
+/** Which delays a failure needs, and whether it needs each of the harsh models that was tried. */
+export function modelSentences(shrunk: Shrunk): string[] {
+  const ofModels = Object.entries(shrunk.needs).map(([model, isNeeded]) => {
     const [flag, harshness] = modelWords[model as HarshModel]
     return isNeeded
       ? `With ${flag}, it did not fail under ${schedulesPerModel} seeds. So it seems to need ${harshness}`
       : `It also fails with ${flag}`
   })
+  return [...delaySentences(shrunk), ...ofModels]
 }
 
 function invokedRequests({ plan, clients }: TestRun): PlannedRequest[] {

@@ -1,14 +1,18 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
-import { joinWaitingData } from './connections/waiting-data.ts'
+import { joinWaitingData, turnsOf } from './connections/waiting-data.ts'
+import type { DelaySchedule } from './delays.ts'
 import { factIn, factMarker } from './fact-lines.ts'
 import { isClient, type Message } from './message.ts'
 import type { TestTrace } from './test-trace.ts'
-import type { Timeline } from './timeline.ts'
+import type { Timeline, Timer } from './timeline.ts'
 
 /** A running program, in real or in virtual time. */
 export interface NodeProcess {
-  /** Writes a line to its standard input. */
-  write(line: string): void
+  /**
+   * Writes a line to its standard input.
+   * @param turnContinues whether the next line belongs to the same turn of its event loop
+   */
+  write(line: string, turnContinues?: boolean): void
   setPaused(isPaused: boolean): void
   /** Only virtual time has clock faults. */
   setClock?(jumpMicros: Micros, driftPpm: number): void
@@ -22,6 +26,7 @@ export interface NodeProcess {
 export interface NodeContext {
   readonly timeline: Timeline
   readonly trace: TestTrace
+  readonly delays: DelaySchedule
   spawn(node: NodeUnderTest): NodeProcess
   /** A process has started, and must be sent `init`. */
   started(node: NodeUnderTest): void
@@ -71,8 +76,10 @@ export class NodeUnderTest {
   #process: NodeProcess | undefined
   #isPaused = false
   readonly #inbox: Message[] = []
-  /** How many messages have left the inbox and are not yet delivered. */
-  #released = 0
+  /** The messages that have left the inbox and are not yet delivered. */
+  readonly #released = new Set<Message>()
+  /** Present while a host has not noticed that a socket is ready. */
+  #latePoll: Timer | undefined
   /** Until the set-up is over, only its client is heard. Other nodes and services are heard from `init` on. */
   #setUp: { readonly client: string; hasInit: boolean } | undefined
   #unfinishedLogLine = ''
@@ -95,6 +102,14 @@ export class NodeUnderTest {
   /** What it has printed since its last line break. */
   get unfinishedLine(): string {
     return this.#unfinishedLine
+  }
+
+  /** The sockets with data, or a new connection, that has arrived and that its process has not been given. */
+  get unreadSockets(): Set<number> {
+    const events = [...this.#inbox, ...this.#released].map(({ segment }) => segment?.event)
+    return new Set(
+      events.flatMap((one) => (one?.type === 'data' || one?.type === 'accept' ? [one.socket] : [])),
+    )
   }
 
   setCondition(condition: 'up' | 'down' | 'paused'): void {
@@ -155,13 +170,17 @@ export class NodeUnderTest {
   }
 
   #release(waiting: readonly Message[]): void {
+    const { timeline, delays } = this.#context
     const messages = joinWaitingData(waiting)
-    this.#released += messages.length
-    for (const message of messages) {
-      this.#context.timeline.after(0, () => {
-        this.#released -= 1
-        this.#take(message)
-      })
+    const sharesTurns = messages.some(({ segment }) => segment) && delays.allows('poll', this.name)
+    for (const turn of sharesTurns ? turnsOf(messages) : messages.map((message) => [message])) {
+      for (const message of turn) {
+        this.#released.add(message)
+        timeline.after(0, () => {
+          this.#released.delete(message)
+          this.#take(message, message !== turn.at(-1))
+        })
+      }
     }
   }
 
@@ -180,17 +199,30 @@ export class NodeUnderTest {
     this.#process = undefined
     this.#isPaused = false
     this.#inbox.length = 0
+    this.#context.timeline.cancel(this.#latePoll)
+    this.#latePoll = undefined
     this.#unfinishedLine = ''
     this.#unfinishedLogLine = ''
   }
 
   receive(message: Message): void {
     // A stream must not overtake its own earlier data.
-    if (message.segment && this.#released > 0) this.#release([message])
-    else this.#take(message)
+    if (message.segment && this.#released.size > 0) return this.#release([message])
+    if (message.segment && this.#process && this.#inbox.length === 0) this.#drawLatePoll()
+    this.#take(message, false)
   }
 
-  #take(message: Message): void {
+  #drawLatePoll(): void {
+    const { timeline, delays } = this.#context
+    const micros = this.#latePoll ? 0 : delays.pollMicros(this.name)
+    if (micros === 0) return
+    this.#latePoll = timeline.after(micros, () => {
+      this.#latePoll = undefined
+      this.#release(this.#inbox.splice(0))
+    })
+  }
+
+  #take(message: Message, turnContinues: boolean): void {
     const { trace } = this.#context
     const { line } = message
     if (!this.#process)
@@ -198,7 +230,9 @@ export class NodeUnderTest {
     const setUp = this.#setUp
     const isEarly =
       setUp && message.from !== setUp.client && (!setUp.hasInit || isClient(message.from))
-    if (this.#isPaused || this.#isBlocked || isEarly) return void this.#inbox.push(message)
+    const isLate = this.#latePoll && message.segment
+    if (this.#isPaused || this.#isBlocked || isEarly || isLate)
+      return void this.#inbox.push(message)
     if (setUp && !setUp.hasInit) {
       setUp.hasInit = true
       this.#release(this.#inbox.splice(0))
@@ -215,6 +249,7 @@ export class NodeUnderTest {
       /^\s*\{\s*"id"|"id"\s*:\s*\d+\s*\}\s*$/.test(line)
         ? line
         : `{"id":${trace.length},${line.trimStart().slice(1)}`,
+      turnContinues,
     )
   }
 

@@ -1,6 +1,7 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Invocation } from '../protocol/workload.ts'
+import { type Delays, drawDelays } from './delays.ts'
 import { nemesisFaults, plannedFaults } from './planned-faults.ts'
 import { type TestSettings, workloadNamed } from './settings.ts'
 
@@ -19,6 +20,10 @@ export interface TestPlan {
   readonly endMicros: Micros
   /** A resumed node reads its senders in any order. Plans of earlier versions lack this, and may rely on the order of arrival. */
   readonly resumesInAnyOrder?: true
+  /** A killed process closes its connections as on Linux. Plans of earlier versions lack this, and may rely on a reset. */
+  readonly killClosesConnections?: true
+  /** Plans of earlier versions lack them, and may rely on work that takes no time. */
+  readonly delays?: Delays
   /** Its latencies depend on when a message is sent, so a shrunk run keeps those of the messages that are left. */
   readonly isSwarm?: true
   /** Nobody asked for its operator's requests, so a run leaves out those that the nodes do not support. */
@@ -35,7 +40,8 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
       `--rate times --time-limit is over ${maxRequests / 1e6} million requests: lower one of them`,
     )
   const random = new Random(seed)
-  const next = workloadNamed(settings.workload).generator(settings, random.split('workload'))
+  const workload = workloadNamed(settings.workload)
+  const next = workload.generator(settings, random.split('workload'))
   const timing = random.split('requests')
   const endMicros = Math.round(timeLimitSeconds * microsPerSecond)
   const requests: PlannedRequest[] = []
@@ -56,5 +62,7 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
     faults: plannedFaults(settings, nemesisFaults(settings, faultRandom), faultRandom),
     endMicros,
     resumesInAnyOrder: true,
+    ...(workload.system && { killClosesConnections: true }),
+    delays: drawDelays(rate, random.split('delays')),
   }
 }

@@ -12,6 +12,7 @@ import { CatchUp } from './catch-up.ts'
 import { ClientCalls } from './client-calls.ts'
 import { CommitQuorums, majorityStores } from './commit-quorums.ts'
 import { Connections } from './connections/connections.ts'
+import { DelaySchedule } from './delays.ts'
 import { Facts } from './facts.ts'
 import { retryFinalRequests } from './final-rounds.ts'
 import { isClient, type Message, parseLine, shortened } from './message.ts'
@@ -85,7 +86,10 @@ export class TestRun {
   readonly connections: Connections | undefined
   /** What the user should know about the nodes, although it violates nothing. */
   readonly warnings = new Set<string>()
+  /** What the nodes did outside virtual time that may hide a bug, in a sentence each. */
+  readonly uncontrolled = new Set<string>()
   readonly facts = new Facts()
+  readonly delays: DelaySchedule
   readonly realTime: RunOptions['realTime']
   readonly disks: ReadonlyMap<string, NodeDisk>
   /** Messages that involve a client, and all others. */
@@ -108,6 +112,7 @@ export class TestRun {
     this.#options = options
     this.realTime = options.realTime
     this.disks = options.disks ?? new Map()
+    this.delays = new DelaySchedule(plan.delays, timeline, random.split('delays'))
     this.#services = newServices(random.split('services'))
     this.#calls = new ClientCalls(timeline, (src, dest, body) => this.#sendBody(src, dest, body))
     this.network = new TestNetwork({
@@ -157,11 +162,13 @@ export class TestRun {
   }
 
   #newConnections(): Connections {
-    const { timeline, trace, network } = this
+    const { timeline, trace, network, delays, plan } = this
     return new Connections({
       timeline,
       trace,
       network,
+      delays,
+      killAlwaysResets: !plan.killClosesConnections,
       warn: (node, words) => this.warn(node, words),
       deliver: (message) => {
         if (message.body.type === 'data') this.messageCounts.servers += 1
@@ -176,12 +183,13 @@ export class TestRun {
     return {
       timeline,
       trace,
+      delays: this.delays,
       spawn: options.spawn,
       logged: options.logged,
       started: (node) => this.#setUp(node),
-      crashed: ({ name }) => {
+      crashed: ({ name, unreadSockets }) => {
         this.facts.replicas.crashed(name)
-        this.connections?.killed(name)
+        this.connections?.killed(name, unreadSockets)
       },
       printed: (node, line) => this.#printed(node, line),
       reported: (node, text) => this.#reported(node, text),

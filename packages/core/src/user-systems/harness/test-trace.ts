@@ -1,5 +1,6 @@
 import { type Micros, mixText } from '../../model/index.ts'
 import { eventCode, Trace } from '../../simulator/trace.ts'
+import type { WorkKind } from '../protocol/lockstep.ts'
 import { type Message, shortened } from './message.ts'
 import type { TestFault } from './test-fault.ts'
 import type { Timeline } from './timeline.ts'
@@ -14,6 +15,8 @@ export interface TraceEvent {
   readonly who: string
   readonly message?: TracedMessage
   readonly lostBecause?: LostBecause
+  /** For a `timeout`: the asynchronous work that has finished, if it was no timer. */
+  readonly work?: WorkKind
   /** The operation that a client begins, with its argument. */
   readonly operation?: string
   /** A fault, and whether this is its end. */

@@ -3,7 +3,8 @@ import type { Micros } from '../../model/index.ts'
 import { Clock } from '../../simulator/node/clock.ts'
 import { NodeDisk } from '../disk/node-disk.ts'
 import type { ReportedOperation } from '../protocol/files.ts'
-import type { LockstepNode, LockstepProgram, StepOutput } from '../protocol/lockstep.ts'
+import type { LockstepNode, LockstepProgram, StepOutput, WorkKind } from '../protocol/lockstep.ts'
+import { delayName } from './delays.ts'
 import type { NodeProcess, NodeUnderTest } from './node-under-test.ts'
 import type { TestPlan } from './plan.ts'
 import { needsDisk, parseTestFault } from './test-fault.ts'
@@ -45,7 +46,8 @@ export async function runInVirtualTime(
   const spawn = (node: NodeUnderTest) => {
     const { name, starts } = node
     const seed = new Random(plan.seed).split(name).split(starts).nextUint32()
-    const lockstep = program.start(seed, { name, reportsFiles: hasDisks })
+    const workDelays = run.delays.ofWork(name)
+    const lockstep = program.start(seed, { name, reportsFiles: hasDisks, workDelays })
     return new VirtualProcess(lockstep, node, run, (step) => steps.push(step))
   }
   const emptyDirectory = (name: string) => {
@@ -82,6 +84,8 @@ class VirtualProcess implements NodeProcess {
   readonly #clock = new Clock()
   #jumpMicros: Micros = 0
   #wakeMicros: Micros | undefined
+  #wakesFor: WorkKind | undefined
+  #waitingSyncs = 0
   #timer: Timer | undefined
   #isPaused = false
   #isKilled = false
@@ -107,8 +111,8 @@ class VirtualProcess implements NodeProcess {
     this.#step(undefined)
   }
 
-  write(line: string): void {
-    this.#step(line)
+  write(line: string, turnContinues?: boolean): void {
+    this.#step(line, turnContinues)
   }
 
   setPaused(isPaused: boolean): void {
@@ -124,8 +128,10 @@ class VirtualProcess implements NodeProcess {
   }
 
   setSyncMicros(micros: Micros): void {
+    const mustLearn = this.#waitingSyncs > 0 && micros !== this.#syncMicros
     this.#syncMicros = micros
-    if (this.#blockedMicros !== undefined) this.#setTimer()
+    if (mustLearn) [this.#wakeMicros, this.#wakesFor] = [0, 'files']
+    if (mustLearn || this.#blockedMicros !== undefined) this.#setTimer()
   }
 
   kill(): void {
@@ -136,21 +142,30 @@ class VirtualProcess implements NodeProcess {
       this.#run.disks.get(this.#node.name)?.undo(this.#operations.slice(this.#applied))
   }
 
-  #step(line: string | undefined): void {
+  /** @param work what the node is woken for, if that is no timer */
+  #step(line: string | undefined, turnContinues?: boolean, work?: WorkKind): void {
     this.#enqueue(() => {
       if (this.#isKilled) return undefined
       const monotonicMicros = this.#clock.localNow(this.#run.timeline.nowMicros)
       const wallMicros = wallOriginMicros + monotonicMicros + this.#jumpMicros
-      const output = this.#lockstep.step({ monotonicMicros, wallMicros, line })
+      const syncMicros = this.#syncMicros
+      const input = { monotonicMicros, wallMicros, line, turnContinues, syncMicros }
+      const output = this.#lockstep.step(input)
       return output instanceof Promise
-        ? output.then((settled) => this.#take(settled))
-        : this.#take(output)
+        ? output.then((settled) => this.#take(settled, work))
+        : this.#take(output, work)
     })
   }
 
-  #take(output: StepOutput): void {
-    if (output.escape !== undefined) throw new EscapedAdapter(`${this.#node.name} ${output.escape}`)
-    for (const words of output.warnings ?? []) this.#run.warn(this.#node.name, words)
+  #take(output: StepOutput, work: WorkKind | undefined): void {
+    const { name } = this.#node
+    const run = this.#run
+    if (output.escape !== undefined) throw new EscapedAdapter(`${name} ${output.escape}`)
+    for (const words of output.warnings ?? []) run.warn(name, words)
+    for (const words of output.uncontrolled ?? []) run.uncontrolled.add(`${name} ${words}`)
+    if (output.wakesFor) run.delays.used.add(delayName(output.wakesFor, name))
+    // Most steps of asynchronous work only start the next operation, and would crowd a diagram.
+    if (work && output.stdout !== '') run.trace.add({ kind: 'timeout', who: name, work })
     this.#rest = this.#effectsOf(output)
     this.#continue()
   }
@@ -170,6 +185,8 @@ class VirtualProcess implements NodeProcess {
     stdout,
     stderr,
     wakeMicros,
+    wakesFor,
+    waitingSyncs = 0,
     failure,
     fileOperations = [],
   }: StepOutput): Generator<void, void> {
@@ -178,12 +195,17 @@ class VirtualProcess implements NodeProcess {
     if (stderr !== '') node.onStderr(stderr)
     this.#operations = fileOperations
     this.#applied = 0
+    const syncMicros = this.#syncMicros
+    node.delayedSyncs += Math.max(0, waitingSyncs - this.#waitingSyncs)
+    this.#waitingSyncs = waitingSyncs
     const unprinted = fileOperations.length > 0 ? yield* this.#applyInOrder(stdout) : stdout
     if (unprinted !== '' && !this.#isKilled) node.onStdout(unprinted)
     if (this.#isKilled) return
     node.endStep()
     if (failure !== undefined) node.onFailure(failure)
-    this.#wakeMicros = wakeMicros
+    // The disk may have changed its speed while this step was blocked.
+    const isOutdated = waitingSyncs > 0 && syncMicros !== this.#syncMicros
+    ;[this.#wakeMicros, this.#wakesFor] = isOutdated ? [0, 'files'] : [wakeMicros, wakesFor]
   }
 
   /** @returns what the node printed after its last file operation */
@@ -197,7 +219,12 @@ class VirtualProcess implements NodeProcess {
         node.onStdout(lines.slice(printed, operation.linesBefore).join(''))
       printed = operation.linesBefore
       if (operation.kind === 'sync' && !this.#isKilled) nemesis.fire('sync', node.name)
-      if (operation.kind === 'sync' && !this.#isKilled && this.#syncMicros > 0) {
+      if (
+        operation.kind === 'sync' &&
+        !operation.isAsync &&
+        !this.#isKilled &&
+        this.#syncMicros > 0
+      ) {
         this.#blockedMicros = timeline.nowMicros
         node.block()
         yield
@@ -229,6 +256,8 @@ class VirtualProcess implements NodeProcess {
     this.#timer = timeline.after(delayMicros, () => {
       this.#timer = undefined
       this.#wakeMicros = undefined
+      // Asynchronous work continues the handling of a message.
+      if (this.#wakesFor) return this.#step(undefined, false, this.#wakesFor)
       this.#node.step = undefined
       trace.add({ kind: 'timeout', who: this.#node.name })
       this.#step(undefined)

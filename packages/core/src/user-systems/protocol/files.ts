@@ -27,6 +27,8 @@ export interface ByteRange {
 export type ReportedOperation<Data = Uint8Array> = FileOperation<Data> & {
   /** How many lines of standard output the node had finished in this step. */
   readonly linesBefore: number
+  /** The node has waited for the disk already, without blocking. */
+  readonly isAsync?: boolean
 }
 
 /** The contents of a directory, by relative path. A directory comes before its entries. */

@@ -13,6 +13,18 @@ export interface NodeStart {
   readonly name: string
   /** Whether its steps must list their `fileOperations`. */
   readonly reportsFiles: boolean
+  /** Without it, asynchronous work takes no time. */
+  readonly workDelays?: WorkDelays | undefined
+}
+
+/** What Node.js runs on its thread pool. */
+export const workKinds = ['files', 'crypto', 'zlib', 'dns'] as const
+export type WorkKind = (typeof workKinds)[number]
+
+/** Which asynchronous work of a JavaScript node takes virtual time, and how much. */
+export interface WorkDelays {
+  readonly kinds: readonly WorkKind[]
+  readonly typicalMicros: Micros
 }
 
 /** A node that runs only during `step`. The first step has no line, and runs the program from its beginning. */
@@ -30,6 +42,10 @@ export interface StepInput {
   readonly wallMicros: Micros
   /** A line for its standard input, without the line break. */
   readonly line: string | undefined
+  /** Another line belongs to the same turn of the event loop, so timers and immediates wait for it. */
+  readonly turnContinues?: boolean | undefined
+  /** How long an asynchronous sync takes if the disk is slow. It is infinite while the disk stalls. */
+  readonly syncMicros?: Micros | undefined
 }
 
 export interface StepOutput {
@@ -39,10 +55,16 @@ export interface StepOutput {
   readonly fileOperations?: readonly ReportedOperation[]
   /** When its next timer expires, on its monotonic clock; undefined if it has none. */
   readonly wakeMicros: Micros | undefined
+  /** Present if it then goes on with asynchronous work, and not with a timer. */
+  readonly wakesFor?: WorkKind | undefined
+  /** How many of its asynchronous syncs wait for a slow disk. */
+  readonly waitingSyncs?: number | undefined
   /** Why it cannot go on, in words that follow its name: `exited with code 1`. */
   readonly failure?: string
   /** What it did that the adapter cannot control, in words that follow its name: `opened a socket`. */
   readonly escape?: string
   /** What the user should know although the node goes on, in words that follow its name. */
   readonly warnings?: readonly string[]
+  /** The same for what it did outside virtual time, if that may hide a bug: `read SQLite's clock`. */
+  readonly uncontrolled?: readonly string[]
 }

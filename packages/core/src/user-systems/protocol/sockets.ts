@@ -23,6 +23,8 @@ export type SocketCall =
   | { readonly type: 'end' | 'close' | 'reset'; readonly socket: number }
   /** The program has read this many more bytes, which the peer may now replace. */
   | { readonly type: 'window'; readonly socket: number; readonly bytes: number }
+  /** Whether data has arrived that the program has not read. It decides how a kill ends the connection. */
+  | { readonly type: 'unread'; readonly socket: number; readonly hasData: boolean }
   /** An idle time of 0 turns the probes off. */
   | { readonly type: 'keep-alive'; readonly socket: number; readonly idleMicros: number }
 

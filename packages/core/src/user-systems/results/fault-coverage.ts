@@ -15,7 +15,14 @@ export function faultCoverage(run: TestRun): TestProperty[] {
     ...diskCoverage(run),
     ...syncCoverage(run),
     ...operatorCoverage(run),
+    ...simulationCoverage(run),
   ]
+}
+
+/** A real clock stands almost still during a run, so whatever expires by it is never tested. */
+function simulationCoverage({ uncontrolled: [detail] }: TestRun): TestProperty[] {
+  const name = 'nothing escapes virtual time'
+  return detail === undefined ? [] : [{ name, verdict: 'inconclusive', detail }]
 }
 
 /** In virtual time a node cannot open a socket, so nodes without messages really need none. */

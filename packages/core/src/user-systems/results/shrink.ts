@@ -28,6 +28,8 @@ export type HarshModel = 'reordering' | 'posixFileSystem'
 /** How many schedules must hold before a failure is put down to a harsh model, and not to its timing. */
 export const schedulesPerModel = 4
 
+const schedulesPerDelay = 3
+
 const gentlerModels: {
   readonly [model in HarshModel]: {
     readonly isIn: (run: TestRun) => boolean
@@ -89,6 +91,7 @@ class Shrinker {
     await this.#try(cutAtViolation(this.best))
     await this.#shortenOutages()
     await this.#tryGentlerModels(1)
+    await this.#dropAllDelays()
     for (let before = Number.POSITIVE_INFINITY; size() < before && !this.isOutOfTime; ) {
       before = size()
       await this.#try(cutAtViolation(this.best))
@@ -99,6 +102,7 @@ class Shrinker {
       await this.#dropEarlyRequests()
       await this.#minimize(this.#plan.requests, (requests) => ({ requests }))
     }
+    await this.#minimizeDelays()
     await this.#try({ endMicros: earlyEndOf(this.#plan) })
     await this.#tryGentlerModels(schedulesPerModel)
   }
@@ -124,6 +128,28 @@ class Shrinker {
   async #shortenOutages(): Promise<void> {
     let shorter = withHalvedOutage(this.#plan)
     while (shorter && (await this.#fails(shorter))) shorter = withHalvedOutage(this.#plan)
+  }
+
+  /** This comes early too. Without delays, removing a request changes the timing of the others less. */
+  async #dropAllDelays(): Promise<void> {
+    if (this.best.run.delays.used.size > 0) await this.#failsWithDelays([])
+  }
+
+  async #minimizeDelays(): Promise<void> {
+    const used = [...this.best.run.delays.used].sort()
+    if (used.length === 0) return
+    const search = new DeltaDebugger(used)
+    while (!search.over && !this.isOutOfTime)
+      search.answer(await this.#failsWithDelays(search.candidate))
+  }
+
+  /** Removing one delay moves the others, so a failure may go away by chance. Another seed then brings it back. */
+  async #failsWithDelays(only: readonly string[]): Promise<boolean> {
+    const { delays, seed } = this.#plan
+    for (let i = 0; delays && i < (only.length === 0 ? 1 : schedulesPerDelay); i += 1)
+      if (await this.#fails({ ...this.#plan, seed: seed + i, delays: { ...delays, only } }))
+        return true
+    return false
   }
 
   /** After the cut, the requests that matter are mostly the last ones. */

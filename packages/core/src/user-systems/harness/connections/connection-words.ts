@@ -46,7 +46,7 @@ export class ConnectionWords {
   }
 
   /** Few events are ever shown, so the words are made only then. */
-  of(event: SocketEvent): () => SegmentWords {
+  of(event: SocketEvent, isContinuation = false): () => SegmentWords {
     const name = this.#name
     if (event.type === 'accept')
       return () => ({ label: 'connect', detail: `${name} to port ${event.port}` })
@@ -56,7 +56,7 @@ export class ConnectionWords {
       return () => ({ label, detail: name })
     }
     if (this.isEncrypted) return () => ({ label: 'TLS data', detail: name })
-    const isWebSocket = this.#protocol === 'WebSocket'
+    const isWebSocket = this.#protocol === 'WebSocket' && !isContinuation
     const length = event.writes.reduce((sum, one) => sum + byteLengthOf(one), 0)
     const isShort = length < maxHeadCharacters
     const { writes } = event

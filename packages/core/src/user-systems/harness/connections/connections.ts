@@ -5,6 +5,7 @@ import {
   type SocketErrorCode,
   type SocketEvent,
 } from '../../protocol/sockets.ts'
+import type { DelaySchedule } from '../delays.ts'
 import type { Message } from '../message.ts'
 import type { TestNetwork } from '../test-network.ts'
 import type { TestTrace } from '../test-trace.ts'
@@ -12,10 +13,17 @@ import type { Timeline, Timer } from '../timeline.ts'
 import { ConnectionWords } from './connection-words.ts'
 import { type Segment, SegmentQueue } from './segment-queue.ts'
 
+// Node.js and browsers both have them, but ECMAScript's own types do not.
+declare function atob(base64: string): string
+declare function btoa(bytes: string): string
+
 interface ConnectionsContext {
   readonly timeline: Timeline
   readonly trace: TestTrace
   readonly network: TestNetwork
+  readonly delays: DelaySchedule
+  /** For the plans of earlier versions. */
+  readonly killAlwaysResets: boolean
   /** Gives an event to the process of `message.dest`. */
   deliver(message: Message): void
   /** @param words follow the host's name */
@@ -31,6 +39,8 @@ interface Endpoint {
   isOpen: boolean
   /** Whether it has sent a FIN. */
   hasEnded: boolean
+  /** Whether its process has data that the program has not read. */
+  hasUnread: boolean
   readonly outgoing: SegmentQueue
   readonly words: ConnectionWords
   /** When the peer was last heard of. */
@@ -44,7 +54,7 @@ const maxListedPorts = 6
 
 /**
  * TCP between the hosts of a system, as far as programs can tell. A connection is ordered and reliable until it
- * breaks. A partition stalls it, a kill resets it, and after a power loss the peer learns nothing until it sends.
+ * breaks. A partition stalls it, a kill closes it, and after a power loss the peer learns nothing until it sends.
  * The hosts keep to the window themselves.
  */
 export class Connections {
@@ -53,8 +63,10 @@ export class Connections {
   readonly #sockets = new Map<string, Map<number, Endpoint>>()
   /** By port: the hosts that have ever listened on it, and whether each does now. */
   readonly #listeners = new Map<number, Map<string, boolean>>()
-  /** By host that is down: the sockets that its last process had. */
-  readonly #killed = new Map<string, readonly Endpoint[]>()
+  /** By host that is down: the sockets that its last process had, and whether the program had ended each. */
+  readonly #killed = new Map<string, ReadonlyMap<Endpoint, boolean>>()
+  /** The queues that have stalled, and may still be. */
+  readonly #stalled = new Set<SegmentQueue>()
   readonly #withoutPower = new Set<string>()
   /** By port: the hosts whose connections to it were refused. */
   readonly #refused = new Map<number, Set<string>>()
@@ -97,23 +109,40 @@ export class Connections {
       )
   }
 
+  /** Whether a segment waits to be sent again, so that an old request may still arrive. */
+  get hasStalledData(): boolean {
+    for (const queue of this.#stalled) if (!queue.isStalled) this.#stalled.delete(queue)
+    return this.#stalled.size > 0
+  }
+
   started(host: string): void {
     this.#killed.delete(host)
     this.#withoutPower.delete(host)
   }
 
-  /** What the process has written is still sent, before the reset. */
-  killed(host: string): void {
+  /**
+   * As in Linux's `tcp_close`, a connection is reset if it has unread data, and otherwise ends with a FIN. What the
+   * process has written is still sent first.
+   * @param waiting the sockets with data, or a new connection, that has not even reached the process
+   */
+  killed(host: string, waiting: ReadonlySet<number>): void {
     for (const hosts of this.#listeners.values()) if (hosts.has(host)) hosts.set(host, false)
     const ends = [...this.#socketsOf(host).values()]
-    for (const end of ends) this.#reset(end)
-    this.#killed.set(host, ends)
+    this.#killed.set(host, new Map(ends.map((end) => [end, end.hasEnded])))
+    for (const end of ends) {
+      if (end.hasUnread || waiting.has(end.socket) || this.#context.killAlwaysResets)
+        this.#reset(end)
+      else this.#end(end, true)
+    }
   }
 
   /** Follows `killed`. What is on the wire may still arrive, but the host sends nothing more. */
   lostPower(host: string): void {
     this.#withoutPower.add(host)
-    for (const { outgoing } of this.#killed.get(host) ?? []) outgoing.abandon()
+    for (const [end, hadEnded] of this.#killed.get(host) ?? []) {
+      end.hasEnded = hadEnded
+      end.outgoing.abandon(hadEnded)
+    }
   }
 
   /** Breaks a host's connections with others, as a firewall does that resets them. Both ends are told. */
@@ -125,13 +154,21 @@ export class Connections {
   }
 
   #callOn(end: Endpoint, call: SocketCall): void {
-    if (call.type === 'write') {
-      end.words.wrote(call.data)
-      end.outgoing.send({ type: 'data', writes: [call.data] })
-    } else if (call.type === 'window') end.outgoing.send({ type: 'window', bytes: call.bytes })
+    if (call.type === 'write') this.#write(end, call.data)
+    else if (call.type === 'unread') end.hasUnread = call.hasData
+    else if (call.type === 'window') end.outgoing.send({ type: 'window', bytes: call.bytes })
     else if (call.type === 'keep-alive') this.#keepAlive(end, call.idleMicros)
     else if (call.type === 'reset') this.#reset(end)
     else this.#end(end, call.type === 'close')
+  }
+
+  /** A program sees only whole records of TLS, and their lengths do not follow the seed. */
+  #write({ words, outgoing, peer }: Endpoint, base64: string): void {
+    words.wrote(base64)
+    const parts = !words.isEncrypted && this.#context.delays.split(peer.host, () => atob(base64))
+    if (!parts) return outgoing.send({ type: 'data', writes: [base64] })
+    for (const [index, { bytes, gapMicros }] of parts.entries())
+      outgoing.sendPart(btoa(bytes), gapMicros, index > 0)
   }
 
   #connect(host: string, call: Extract<SocketCall, { type: 'connect' }>): void {
@@ -165,11 +202,12 @@ export class Connections {
 
   #endpoint(host: string, socket: number, words: ConnectionWords): Endpoint {
     const { timeline, trace, network } = this.#context
-    const outgoing = new SegmentQueue(timeline, {
+    const outgoing: SegmentQueue = new SegmentQueue(timeline, {
       delayMicros: () => network.delayOfSegment(host, end.peer.host),
       sendingEvent: () => trace.latestOf(host),
       obstacle: () => this.#obstacle(host, end.peer.host),
       stalled: (segment, lostBecause) => {
+        this.#stalled.add(outgoing)
         if (segment.content.type === 'window') return
         const message = this.#messageTo(end.peer, segment)
         trace.add({ kind: 'lost', who: message.dest, lostBecause }, '', message)
@@ -177,7 +215,12 @@ export class Connections {
       arrived: (segment) => this.#arrive(end.peer, segment),
       timedOut: () => this.#fail(end, 'ETIMEDOUT'),
     })
-    const state = { isOpen: false, hasEnded: false, heardMicros: timeline.nowMicros }
+    const state = {
+      isOpen: false,
+      hasEnded: false,
+      hasUnread: false,
+      heardMicros: timeline.nowMicros,
+    }
     const end = { host, socket, outgoing, words, ...state } as Endpoint
     return end
   }
@@ -231,7 +274,7 @@ export class Connections {
       ...message,
       sentMicros,
       sentIn,
-      segment: { event, hashed, words: words.of(event), withWrites },
+      segment: { event, hashed, words: words.of(event, segment.isContinuation), withWrites },
     }
   }
 

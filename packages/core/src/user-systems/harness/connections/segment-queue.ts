@@ -11,6 +11,8 @@ export interface Segment {
   readonly sentMicros: Micros
   /** The number of the event in which it was sent. */
   readonly sentIn: number
+  /** Whether its data begins within a write. */
+  readonly isContinuation?: boolean
 }
 
 /** One direction of a connection, as its queue sees it. */
@@ -55,17 +57,31 @@ export class SegmentQueue {
     return this.#queue[0]?.segment.content.type === 'accept'
   }
 
+  /** Whether a segment waits to be sent again. */
+  get isStalled(): boolean {
+    return this.#failedAttempts > 0
+  }
+
   /** @param sentIn given if the kernel sends it, and not the process in its latest step */
   send(content: Segment['content'], sentIn = this.#path.sendingEvent()): void {
-    const { nowMicros, testMicros } = this.#timeline
+    this.#add({ content, sentMicros: this.#timeline.testMicros, sentIn }, 0)
+  }
+
+  /** Sends a part of a write, which arrives this long after what precedes it. */
+  sendPart(base64: string, gapMicros: Micros, isContinuation: boolean): void {
+    const sent = { sentMicros: this.#timeline.testMicros, sentIn: this.#path.sendingEvent() }
+    this.#add({ content: { type: 'data', writes: [base64] }, ...sent, isContinuation }, gapMicros)
+  }
+
+  #add(segment: Segment, gapMicros: Micros): void {
+    const { nowMicros } = this.#timeline
     const last = this.#queue.at(-1)
     // What is written at one instant travels together.
     const dueMicros =
       last?.sentAtMicros === nowMicros
         ? last.dueMicros
         : Math.max(last?.dueMicros ?? 0, nowMicros + this.#path.delayMicros())
-    const segment = { content, sentMicros: testMicros, sentIn }
-    this.#queue.push({ segment, sentAtMicros: nowMicros, dueMicros })
+    this.#queue.push({ segment, sentAtMicros: nowMicros, dueMicros: dueMicros + gapMicros })
     if (!last) this.#retransmits = true
     this.#schedule()
   }
@@ -77,9 +93,15 @@ export class SegmentQueue {
     this.#failedAttempts = 0
   }
 
-  /** The sender has lost its power. It sends no reset, and nothing a second time. */
-  abandon(): void {
-    this.#queue = this.#queue.filter(({ segment }) => segment.content.type !== 'error')
+  /**
+   * The sender has lost its power. It sends no reset, and nothing a second time.
+   * @param keepsEnd whether its program had sent the FIN
+   */
+  abandon(keepsEnd: boolean): void {
+    this.#queue = this.#queue.filter(
+      ({ segment: { content } }) =>
+        content.type !== 'error' && (content.type !== 'end' || keepsEnd),
+    )
     this.#retransmits = false
     if (this.isEmpty || this.#failedAttempts > 0) this.clear()
   }

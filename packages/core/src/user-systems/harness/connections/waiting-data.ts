@@ -22,3 +22,16 @@ export function joinWaitingData(messages: readonly Message[]): Message[] {
     ({ first, writes, count }) => (count > 1 && first.segment?.withWrites(writes)) || first,
   )
 }
+
+/** The event loop reads each ready socket once in a turn, and runs the immediates only after that. */
+export function turnsOf(messages: readonly Message[]): Message[][] {
+  const turns: Message[][] = []
+  const counts = new Map<number | undefined, number>()
+  for (const message of messages) {
+    const socket = message.segment?.event.socket
+    const index = counts.get(socket) ?? 0
+    counts.set(socket, index + 1)
+    ;(turns[index] ??= []).push(message)
+  }
+  return turns
+}

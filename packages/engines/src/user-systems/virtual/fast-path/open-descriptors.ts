@@ -1,4 +1,4 @@
-import { binding, observe } from '../javascript/file-binding.ts'
+import { observe } from '../javascript/files/binding.ts'
 
 const { closeSync } = process.getBuiltinModule('node:fs')
 
@@ -18,16 +18,6 @@ export class OpenDescriptors {
     for (const fd of this.plain) closeSync(fd)
     for (const handle of this.handles.values()) if (handle.fd >= 0) handle.close().catch(() => {})
   }
-}
-
-/**
- * Only the simulated disk loses data, so waiting for the real one is wasted. A change of the owner that changes nothing
- * takes its place, because it has the same result, the same errors and the same turn in the thread pool.
- */
-export function skipRealSyncs(): void {
-  const { fchown } = binding
-  for (const name of ['fsync', 'fdatasync'])
-    binding[name] = (fd, ...rest) => fchown!(fd, -1, -1, ...rest)
 }
 
 export function trackDescriptors(current: () => OpenDescriptors): void {

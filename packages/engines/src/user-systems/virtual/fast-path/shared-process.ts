@@ -1,8 +1,9 @@
 import type { StepInput } from '@quorate/core/user-systems/index'
 import { forbidSockets } from '../javascript/escapes.ts'
+import { replaceFiles } from '../javascript/files/replace-files.ts'
 import { HarnessLink } from '../javascript/harness-link.ts'
 import { NodeState } from '../javascript/node-state.ts'
-import { replaceRuntime, reportFiles } from '../javascript/replace-runtime.ts'
+import { replaceRuntime } from '../javascript/replace-runtime.ts'
 import type { SystemHost } from '../javascript/system-host.ts'
 import type { NodeSettings } from '../lockstep/adapter.ts'
 import type { AdapterLink } from '../lockstep/remote-node.ts'
@@ -12,7 +13,7 @@ import { giveUp } from './give-up.ts'
 import { Lookahead } from './lookahead.ts'
 import type { Setup } from './messages.ts'
 import type { ModuleGraph } from './module-graph.ts'
-import { OpenDescriptors, skipRealSyncs, trackDescriptors } from './open-descriptors.ts'
+import { OpenDescriptors, trackDescriptors } from './open-descriptors.ts'
 import { OwnGlobals } from './own-globals.ts'
 import { ProcessProperties } from './process-properties.ts'
 import { replaceUndici } from './undici-instances.ts'
@@ -29,7 +30,6 @@ interface Tenant {
   readonly globals: OwnGlobals
   readonly descriptors: OpenDescriptors
   readonly directory: string
-  readonly reportsFiles: boolean
 }
 
 /** Runs many nodes in this process. Only one runs at a time, until the event loop is empty. */
@@ -98,11 +98,8 @@ export class SharedProcess {
     const current = () => this.#current.state
     replaceRuntime(current)
     process.cwd = () => this.#current.directory
-    skipRealSyncs()
-    await reportFiles(current, true, (operation) => {
-      if (this.#current.reportsFiles) current().link.reporter.noteFileOperation(operation)
-    })
     trackDescriptors(() => this.#current.descriptors)
+    await replaceFiles(current, { reportsFiles: true, checksFileHooks: true })
     const isSystem = Object.values(this.#setup.programs).some(({ host }) => host)
     if (isSystem) {
       this.#Host = (await import('../javascript/system-host.ts')).SystemHost
@@ -123,7 +120,7 @@ export class SharedProcess {
   }
 
   #load(
-    { seed, directory, reportsFiles }: NodeSettings,
+    settings: NodeSettings,
     name: string,
     send: (report: StepReport) => void,
     input: StepInput,
@@ -133,7 +130,7 @@ export class SharedProcess {
     const link = new HarnessLink(host !== undefined, lookahead)
     lookahead.catchUp(input)
     link.beginStep(input)
-    const state = new NodeState(link, seed)
+    const state = new NodeState(link, settings)
     const globals = new OwnGlobals()
     const graph = new this.#Graph!({
       usesLoader,
@@ -141,10 +138,17 @@ export class SharedProcess {
       beforeLoad: () => globals.watch(),
       nextTurn: () => new Promise((resolve) => realSetImmediate(resolve)),
     })
-    if (host) state.host = new this.#Host!(link, host, (url) => graph.import(url, url))
+    if (host) state.host = new this.#Host!(state, host, (url) => graph.import(url, url))
     const properties = ProcessProperties.of(launch)
     const descriptors = new OpenDescriptors()
-    const tenant = { state, lookahead, properties, globals, descriptors, directory, reportsFiles }
+    const tenant = {
+      state,
+      lookahead,
+      properties,
+      globals,
+      descriptors,
+      directory: settings.directory,
+    }
     this.#run(tenant, () => void graph.runMain(launch.script))
     return tenant
   }
@@ -154,11 +158,11 @@ export class SharedProcess {
     const { link } = state
     // A node that is ahead keeps its clocks, and reads the line when it is done.
     const { monotonicMicros, wallMicros } = lookahead.isAhead ? link : input
-    link.beginStep({ monotonicMicros, wallMicros, line: input.line })
+    link.beginStep({ ...input, monotonicMicros, wallMicros })
     if (!lookahead.catchUp(input)) return
     const event = state.takeEvent()
     if (event) return this.#run(tenant, event)
-    link.endStep(state.wakeMicros)
+    link.endStep(state.wait)
     lookahead.release()
   }
 
@@ -179,7 +183,7 @@ export class SharedProcess {
     if (!lookahead.isAhead) {
       const event = state.takeEvent()
       if (event) return void realSetImmediate(event)
-      state.link.endStep(state.wakeMicros)
+      state.link.endStep(state.wait)
     }
     this.#switchTo(this.#harness)
     lookahead.release()
@@ -207,12 +211,11 @@ function harnessTenant(directory: string): Tenant {
   }
   const link: HarnessLink = new HarnessLink(false, { send() {}, receive })
   return {
-    state: new NodeState(link, 0),
+    state: new NodeState(link, { seed: 0, directory, reportsFiles: false }),
     lookahead: new Lookahead(() => {}),
     properties: new ProcessProperties([]),
     globals: new OwnGlobals(),
     descriptors: new OpenDescriptors(),
     directory,
-    reportsFiles: false,
   }
 }

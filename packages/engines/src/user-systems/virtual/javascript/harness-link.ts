@@ -1,6 +1,6 @@
 import type { StepInput } from '@quorate/core/user-systems/index'
 import { PollingCost } from '../lockstep/polling-cost.ts'
-import { Reporter, type StepReport } from '../lockstep/step-report.ts'
+import { Reporter, type StepReport, type Wait } from '../lockstep/step-report.ts'
 import { killProcess } from './blocking-pipe.ts'
 
 /** How a link reaches the harness. */
@@ -21,6 +21,9 @@ export class HarnessLink {
   steps = 0
   monotonicMicros = 0
   wallMicros = 0
+  /** See `StepInput`. */
+  turnContinues = false
+  syncMicros = 0
   readonly #isHost: boolean
   readonly #transport: Transport
   readonly #warned = new Set<string>()
@@ -33,7 +36,13 @@ export class HarnessLink {
     this.#transport = transport
   }
 
-  beginStep({ monotonicMicros, wallMicros, line }: StepInput): void {
+  get isHost(): boolean {
+    return this.#isHost
+  }
+
+  beginStep({ monotonicMicros, wallMicros, line, turnContinues, syncMicros }: StepInput): void {
+    this.turnContinues = turnContinues ?? false
+    this.syncMicros = syncMicros ?? 0
     this.monotonicMicros = monotonicMicros
     this.wallMicros = wallMicros
     this.steps += 1
@@ -43,14 +52,14 @@ export class HarnessLink {
   }
 
   /** The program has nothing left to do in this step. */
-  endStep(wakeMicros: number | undefined): void {
+  endStep(wait: Wait): void {
     this.#polling.reset()
-    this.reporter.endStep(wakeMicros)
+    this.reporter.endStep(wait)
   }
 
   /** Ends this step, and returns when the next one begins. */
-  wait(wakeMicros: number | undefined): void {
-    this.endStep(wakeMicros)
+  wait(wait: Wait = {}): void {
+    this.endStep(wait)
     this.beginStep(this.#transport.receive())
   }
 
@@ -58,7 +67,7 @@ export class HarnessLink {
   sleep(micros: number): void {
     const wakeMicros = this.monotonicMicros + micros
     while (this.monotonicMicros < wakeMicros) {
-      this.reporter.endStep(wakeMicros)
+      this.reporter.endStep({ wakeMicros })
       this.beginStep(this.#transport.receive())
     }
   }
@@ -82,6 +91,15 @@ export class HarnessLink {
   /** @param words follow the node's name */
   warn(words: string): void {
     if (!this.#warned.has(words)) this.reporter.report({ warnings: [words] })
+    this.#warned.add(words)
+  }
+
+  /**
+   * The program goes on, but has done something outside virtual time that may hide a bug. The run is then inconclusive.
+   * @param words follow the node's name
+   */
+  reportUncontrolled(words: string): void {
+    if (!this.#warned.has(words)) this.reporter.report({ uncontrolled: [words] })
     this.#warned.add(words)
   }
 

@@ -7,6 +7,7 @@ import type { ScriptLaunch } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, HostSettings, Unsupported } from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'
 import { remoteProgram } from '../lockstep/remote-node.ts'
+import { encodeWholeStep } from '../lockstep/wire-format.ts'
 import type { NativeCommand } from '../native-command.ts'
 import { loaderOptions } from './loader-options.ts'
 
@@ -38,14 +39,16 @@ export function javaScriptAdapter(
   let first: LinkedProcess | undefined
   let hasCheckedFileHooks = false
   const program = remoteProgram((node, receive, name) => {
-    const { command, spares, host } = common ?? (programs.get(name) as Program)
+    const { command, spares, host, launch } = common ?? (programs.get(name) as Program)
     const boot = () => new LinkedProcess(groups, command, settings.directory)
     const started = spares.shift() ?? boot()
     first ??= started
     if (first.isStopped) spares.push(boot())
     const checksFileHooks = node.reportsFiles && !hasCheckedFileHooks
     hasCheckedFileHooks ||= checksFileHooks
-    return started.start({ ...node, checksFileHooks, host }, receive, 'bypassed process.stdout')
+    const threadPoolSize = launch.env.UV_THREADPOOL_SIZE ?? process.env.UV_THREADPOOL_SIZE
+    const whole = { ...node, checksFileHooks, host, threadPoolSize }
+    return started.start(whole, receive, 'bypassed process.stdout', encodeWholeStep)
   }, settings)
   const fastPath = new FastPath(common ? new Map([['', common]]) : programs, groups, settings)
   return { program, fastPath, close: () => groups.close() }
@@ -70,7 +73,7 @@ function programOf(launch: ScriptLaunch, host?: HostSettings): Program {
     // A node reaches no real server, and loading the user's certificates can double the start-up time.
     NODE_EXTRA_CA_CERTS: undefined,
     ...launch.env,
-    // With one thread in the pool, file operations finish in the order in which they began.
+    // With one real thread, work finishes in the order in which it began. The simulated pool decides the rest.
     UV_THREADPOOL_SIZE: '1',
   }
   const command = { executable: process.execPath, args, env }

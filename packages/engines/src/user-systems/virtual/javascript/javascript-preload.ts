@@ -5,9 +5,10 @@ import type { HostSettings, NodeSettings } from '../lockstep/adapter.ts'
 import { decodeStep, encodeReport } from '../lockstep/wire-format.ts'
 import { BlockingPipe } from './blocking-pipe.ts'
 import { forbidSockets, reportIdleHandles } from './escapes.ts'
+import { replaceFiles } from './files/replace-files.ts'
 import { HarnessLink } from './harness-link.ts'
 import { NodeState } from './node-state.ts'
-import { replaceRuntime, reportFiles } from './replace-runtime.ts'
+import { replaceRuntime } from './replace-runtime.ts'
 
 const { flushCompileCache, syncBuiltinESMExports } = process.getBuiltinModule('node:module')
 const realSetImmediate = setImmediate
@@ -24,22 +25,18 @@ const link: HarnessLink = new HarnessLink(settings.host !== undefined, {
   receive: () => decodeStep(pipe.readLine()),
 })
 link.beginStep(decodeStep(pipe.readLine()))
-const node = new NodeState(link, settings.seed)
+const node = new NodeState(link, settings)
 const current = () => node
 process.chdir(settings.directory)
 replaceRuntime(current)
 reportIdleHandles(link)
-if (settings.reportsFiles) {
-  await reportFiles(current, settings.checksFileHooks ?? false, (operation) =>
-    link.reporter.noteFileOperation(operation),
-  )
-}
+await replaceFiles(current, settings)
 if (settings.host) await startHost(settings.host)
 else forbidSockets(() => link)
 syncBuiltinESMExports()
 
 // Node.js emits `beforeExit` when its own event loop is empty: all promises have settled that can, and
-// all imports and file operations have finished. That is the moment for the next virtual event.
+// all imports and all work on the real thread pool have finished. That is the moment for the next virtual event.
 process.emit = new Proxy(process.emit, {
   apply(emit, self, args: unknown[]) {
     if (args[0] === 'beforeExit' && node.isAlive) {
@@ -57,16 +54,16 @@ process.emit = new Proxy(process.emit, {
 async function startHost(hostSettings: HostSettings): Promise<void> {
   const { SystemHost } = await import('./system-host.ts')
   const { replaceNetwork } = await import('./sockets/replace-network.ts')
-  const host = new SystemHost(link, hostSettings, (url) => import(url))
+  const host = new SystemHost(node, hostSettings, (url) => import(url))
   node.host = host
   replaceNetwork(() => host.sockets)
 }
 
-/** Waits, for as many steps as it takes, until a line has arrived or a timer is due. */
+/** Waits, for as many steps as it takes, until a line has arrived, or a timer or some work is due. */
 function nextEvent(): () => void {
   for (;;) {
     const event = node.takeEvent()
     if (event !== undefined) return event
-    link.wait(node.wakeMicros)
+    link.wait(node.wait)
   }
 }

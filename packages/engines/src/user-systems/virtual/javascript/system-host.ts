@@ -2,6 +2,7 @@ import type { System, SystemClient } from '@quorate/core/system'
 import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
+import type { NodeState } from './node-state.ts'
 import { HostSockets } from './sockets/host-sockets.ts'
 
 const { pathToFileURL } = process.getBuiltinModule('node:url')
@@ -32,7 +33,7 @@ export class SystemHost {
   #isStarting = true
   #hasLoggedMistake = false
 
-  constructor(link: HarnessLink, settings: HostSettings, importModule: ImportModule) {
+  constructor({ link, threadPool }: NodeState, settings: HostSettings, importModule: ImportModule) {
     this.#importModule = importModule
     this.#link = link
     this.#settings = settings
@@ -45,6 +46,7 @@ export class SystemHost {
         this.#hasListened = true
         this.#onListening?.()
       },
+      finishLookup: (complete) => threadPool.complete('dns', complete),
       warn: (words) => link.warn(words),
       escape: (words) => link.escape(words),
     })

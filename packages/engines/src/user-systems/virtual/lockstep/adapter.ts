@@ -1,5 +1,6 @@
 import type { HostContext } from '@quorate/core/system'
 import type { LockstepProgram } from '@quorate/core/user-systems/index'
+import type { WorkDelays } from '@quorate/core/user-systems/protocol/lockstep'
 
 /** A program that is ready to start nodes in virtual time. */
 export interface Adapter {
@@ -37,6 +38,10 @@ export interface NodeSettings {
   readonly seed: number
   readonly directory: string
   readonly reportsFiles: boolean
+  /** For JavaScript: which asynchronous work takes virtual time. */
+  readonly workDelays?: WorkDelays | undefined
+  /** For JavaScript: the program's `UV_THREADPOOL_SIZE`. */
+  readonly threadPoolSize?: string | undefined
   /** For JavaScript: whether the node first tries the hooks by which it reports files. */
   readonly checksFileHooks?: boolean
   /** For JavaScript: present if the node is a host of a system. */

@@ -43,7 +43,12 @@ export class LinkedProcess {
   }
 
   /** @param bypass what the program has done if it writes to the real standard output */
-  start(node: NodeSettings, receive: (report: StepReport) => void, bypass: string): AdapterLink {
+  start(
+    node: NodeSettings,
+    receive: (report: StepReport) => void,
+    bypass: string,
+    encode = encodeStep,
+  ): AdapterLink {
     // A process that could not be started has no streams.
     const link = this.#child.stdio[3] as Duplex | undefined
     const read = lineReader((line) => receive(decodeReport(line)))
@@ -52,7 +57,7 @@ export class LinkedProcess {
     this.#child.stdout?.on('data', () => receive({ escape: bypass }))
     void this.#ended.then(receive)
     return {
-      send: (input) => link?.write(encodeStep(input)),
+      send: (input) => link?.write(encode(input)),
       close: () => {
         this.isStopped = true
         this.#groups.kill(this.#child)

@@ -8,7 +8,7 @@ import type {
 import type { ReportedOperation } from '@quorate/core/user-systems/protocol/files'
 import { NodeDirectory } from '../../node-directory.ts'
 import type { AdapterSettings, NodeSettings } from './adapter.ts'
-import { countLines, type StepReport } from './step-report.ts'
+import { countLines, type StepReport, type Wait } from './step-report.ts'
 
 /** The harness's end of the connection to an adapter in another process or thread. */
 export interface AdapterLink {
@@ -38,9 +38,9 @@ export function remoteProgram(connect: Connect, settings: AdapterSettings): Lock
   const filesOf = (name: string) => new NodeDirectory(settings.directory, name)
   return {
     filesOf,
-    start(seed, { name, reportsFiles } = { name: '', reportsFiles: false }) {
+    start(seed, { name, reportsFiles, workDelays } = { name: '', reportsFiles: false }) {
       const directory = filesOf(name)
-      const node = { seed, directory: directory.path, reportsFiles }
+      const node = { seed, directory: directory.path, reportsFiles, workDelays }
       return new RemoteNode(
         (receive) => connect(node, receive, name),
         directory,
@@ -61,6 +61,7 @@ class RemoteNode implements LockstepNode {
   #stderr = ''
   #operations: ReportedOperation[] = []
   #warnings: string[] = []
+  #uncontrolled: string[] = []
   #fileBytes = 0
   #lines = 0
   #secondsInStep = 0
@@ -77,7 +78,7 @@ class RemoteNode implements LockstepNode {
   }
 
   step(input: StepInput): StepOutput | Promise<StepOutput> {
-    if (this.#ending !== undefined) return this.#takeOutput(undefined)
+    if (this.#ending !== undefined) return this.#takeOutput({})
     this.#secondsInStep = 0
     // Ticks are counted, not the time, so that Ctrl-Z or a laptop's sleep is not blamed on the node.
     if (Number.isFinite(this.#stepTimeoutMs)) this.#timer ??= setInterval(() => this.#tick(), 1000)
@@ -114,6 +115,7 @@ class RemoteNode implements LockstepNode {
     const { stdout = '', stderr = '', fileOperations = [] } = report
     for (const operation of fileOperations) this.#operations.push(this.#decoded(operation))
     if (report.warnings) this.#warnings = [...this.#warnings, ...report.warnings]
+    if (report.uncontrolled) this.#uncontrolled = [...this.#uncontrolled, ...report.uncontrolled]
     this.#stdout += stdout
     this.#stderr += stderr
     this.#lines += countLines(stdout) + countLines(stderr)
@@ -124,7 +126,7 @@ class RemoteNode implements LockstepNode {
       this.#cutOff(`${maxStepFileBytes / 2 ** 30} GiB to files`)
     else if (report.escape !== undefined) this.#end({ escape: report.escape }, false)
     else if (report.failure !== undefined) this.#end({ failure: report.failure }, false)
-    else if (report.endsStep) this.#endStep(report.wakeMicros)
+    else if (report.endsStep) this.#endStep(report)
   }
 
   #decoded(operation: ReportedOperation<string>): ReportedOperation {
@@ -154,20 +156,23 @@ class RemoteNode implements LockstepNode {
     this.#ending = ending
     clearInterval(this.#timer)
     this.#link.close(isInStep)
-    this.#endStep(undefined)
+    this.#endStep({})
   }
 
-  #endStep(wakeMicros: number | undefined): void {
+  #endStep(wait: Wait): void {
     this.#timer?.unref()
-    this.#resolve?.(this.#takeOutput(wakeMicros))
+    this.#resolve?.(this.#takeOutput(wait))
     this.#resolve = undefined
   }
 
-  #takeOutput(wakeMicros: number | undefined): StepOutput {
+  #takeOutput({ wakeMicros, wakesFor, waitingSyncs }: Wait): StepOutput {
     let output: StepOutput = { stdout: this.#stdout, stderr: this.#stderr, wakeMicros }
+    if (wakesFor || waitingSyncs) output = { ...output, wakesFor, waitingSyncs }
     if (this.#operations.length > 0)
       output = { ...output, fileOperations: this.#operations.splice(0) }
     if (this.#warnings.length > 0) output = { ...output, warnings: this.#warnings.splice(0) }
+    if (this.#uncontrolled.length > 0)
+      output = { ...output, uncontrolled: this.#uncontrolled.splice(0) }
     if (this.#ending !== undefined) output = { ...output, ...this.#ending }
     this.#fileBytes = 0
     this.#stdout = ''

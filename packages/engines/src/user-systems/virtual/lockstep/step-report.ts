@@ -11,6 +11,9 @@ export interface StepReport extends Partial<Omit<StepOutput, 'fileOperations'>> 
   readonly endsStep?: boolean
 }
 
+/** What a node waits for at the end of a step. */
+export type Wait = Pick<StepReport, 'wakeMicros' | 'wakesFor' | 'waitingSyncs'>
+
 export function isLastOfStep(report: StepReport): boolean {
   return report.endsStep === true || report.failure !== undefined || report.escape !== undefined
 }
@@ -38,8 +41,8 @@ export class Reporter {
     this.#hold(text.length)
   }
 
-  noteFileOperation(operation: FileOperation<string>): void {
-    this.#operations.push({ ...operation, linesBefore: this.#lines })
+  noteFileOperation(operation: FileOperation<string>, isAsync = false): void {
+    this.#operations.push({ ...operation, linesBefore: this.#lines, ...(isAsync && { isAsync }) })
     this.#hold(operation.kind === 'write' ? operation.data.length : minOperationCharacters)
   }
 
@@ -52,9 +55,9 @@ export class Reporter {
     this.#send({ ...report, fileOperations: this.#takeOperations(), stdout: this.#takeStdout() })
   }
 
-  endStep(wakeMicros: number | undefined): void {
+  endStep(wait: Wait): void {
     const fileOperations = this.#takeOperations()
-    this.#send({ endsStep: true, wakeMicros, fileOperations, stdout: this.#takeStdout() })
+    this.#send({ endsStep: true, ...wait, fileOperations, stdout: this.#takeStdout() })
     this.#lines = 0
   }
 

@@ -12,7 +12,19 @@ export function encodeStep({ monotonicMicros, wallMicros, line }: StepInput): st
   return `${monotonicMicros} ${wallMicros}${line === undefined ? '' : ` ${line}`}\n`
 }
 
+/** Only the JavaScript adapter reads the other members of a step. Few steps have them, and those are JSON. */
+export function encodeWholeStep(input: StepInput): string {
+  const { turnContinues, syncMicros } = input
+  if (!turnContinues && !syncMicros) return encodeStep(input)
+  // JSON has no infinity.
+  return `${JSON.stringify({ ...input, syncMicros: String(syncMicros ?? 0) })}\n`
+}
+
 export function decodeStep(text: string): StepInput {
+  if (text[0] === '{') {
+    const input = JSON.parse(text) as StepInput
+    return { ...input, syncMicros: Number(input.syncMicros) }
+  }
   const first = text.indexOf(' ')
   const second = text.indexOf(' ', first + 1)
   return {
@@ -24,8 +36,12 @@ export function decodeStep(text: string): StepInput {
 
 /** Any report may be JSON. One that ends a step with only output may be its wake time, if any, a space and the output. */
 export function encodeReport(report: StepReport): string {
-  const { endsStep, wakeMicros, stdout = '', fileOperations } = report
-  return endsStep && fileOperations === undefined && !stdout.includes(recordSeparator)
+  const { endsStep, wakeMicros, stdout = '', fileOperations, wakesFor, waitingSyncs } = report
+  return endsStep &&
+    !fileOperations &&
+    !wakesFor &&
+    !waitingSyncs &&
+    !stdout.includes(recordSeparator)
     ? `${wakeMicros ?? ''} ${stdout.replaceAll('\n', recordSeparator)}\n`
     : `${JSON.stringify(report)}\n`
 }

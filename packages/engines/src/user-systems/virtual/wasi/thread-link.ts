@@ -53,7 +53,7 @@ export class ThreadLink {
 
   /** Ends this step, and returns when the next one begins. */
   wait(wakeMicros: number | undefined): void {
-    this.reporter.endStep(wakeMicros)
+    this.reporter.endStep({ wakeMicros })
     this.beginStep()
   }
 

@@ -29,13 +29,13 @@ function replaceLookups(link: () => SocketLink): void {
   override(cares, {
     getaddrinfo(request: DnsRequest, name: string, family: number) {
       const host = findByName(link(), name)
-      if (host === localhost && family === 6) return answer(request, 0, ['::1'])
-      if (host === undefined || family === 6) return answer(request, notFound, null)
-      return answer(request, 0, [addressOf(host, link().hosts)])
+      if (host === localhost && family === 6) return answer(link(), request, 0, ['::1'])
+      if (host === undefined || family === 6) return answer(link(), request, notFound, null)
+      return answer(link(), request, 0, [addressOf(host, link().hosts)])
     },
     getnameinfo(request: DnsRequest, address: string, port: number) {
       const host = findByAddress(link(), address)
-      return answer(request, host === undefined ? notFound : 0, host, String(port))
+      return answer(link(), request, host === undefined ? notFound : 0, host, String(port))
     },
   })
   // This module keeps the native functions that it found when it loaded, as it may have for a `--require`.
@@ -50,20 +50,22 @@ function replaceLookups(link: () => SocketLink): void {
 function replaceQueries(link: () => SocketLink): void {
   const { prototype } = cares.ChannelWrap
   const withoutRecords = (request: DnsRequest, name: string): number =>
-    answer(request, findByName(link(), name) === undefined ? 'ENOTFOUND' : 'ENODATA')
+    answer(link(), request, findByName(link(), name) === undefined ? 'ENOTFOUND' : 'ENODATA')
   for (const method of Object.getOwnPropertyNames(prototype)) {
     if (method.startsWith('query')) override(prototype, { [method]: withoutRecords })
   }
   override(prototype, {
     queryA(request: DnsRequest, name: string) {
       const host = findByName(link(), name)
-      if (host === undefined) return answer(request, 'ENOTFOUND')
+      if (host === undefined) return answer(link(), request, 'ENOTFOUND')
       const secondsToLive = 0
-      return answer(request, 0, [addressOf(host, link().hosts)], [secondsToLive])
+      return answer(link(), request, 0, [addressOf(host, link().hosts)], [secondsToLive])
     },
     getHostByAddr(request: DnsRequest, address: string) {
       const host = findByAddress(link(), address)
-      return host === undefined ? answer(request, 'ENOTFOUND') : answer(request, 0, [host])
+      return host === undefined
+        ? answer(link(), request, 'ENOTFOUND')
+        : answer(link(), request, 0, [host])
     },
   })
 }
@@ -80,9 +82,13 @@ function findByAddress(link: SocketLink, address: string): string | undefined {
   return host
 }
 
-/** Completes a request in a later turn, and returns the status that says it has begun. */
-function answer(request: DnsRequest, ...results: Parameters<DnsRequest['oncomplete']>): number {
-  setImmediate(() => request.oncomplete(...results))
+/** Completes a request later, and returns the status that says it has begun. */
+function answer(
+  link: SocketLink,
+  request: DnsRequest,
+  ...results: Parameters<DnsRequest['oncomplete']>
+): number {
+  setImmediate(() => link.finishLookup(() => request.oncomplete(...results)))
   return 0
 }
 

@@ -43,6 +43,8 @@ export class TcpSocket {
   #unreportedError: ErrorCode | undefined
   #isReading = false
   #isReadScheduled = false
+  /** Whether the harness knows that there is unread data. */
+  #hasReportedUnread = false
   #hasPeerEnded = false
   #hasEnded = false
   #keepAliveMicros = 0
@@ -176,6 +178,7 @@ export class TcpSocket {
       case 'data':
         for (const write of event.writes) this.#input.add(Buffer.from(write, 'base64'))
         this.#read()
+        this.#reportUnread()
         break
       case 'end':
         this.#hasPeerEnded = true
@@ -258,7 +261,15 @@ export class TcpSocket {
     const bytes = this.#input.read(reader.maxBytes)
     this.bytesRead += bytes.length
     this.#scheduleRead()
+    this.#reportUnread()
     reader.data(bytes)
+  }
+
+  #reportUnread(): void {
+    const hasData = !this.#input.isEmpty
+    if (hasData !== this.#hasReportedUnread)
+      this.#send({ type: 'unread', socket: this.#id, hasData })
+    this.#hasReportedUnread = hasData
   }
 
   #takeError(): ErrorCode | undefined {

@@ -1,11 +1,11 @@
 import type { FileOperation } from '@quorate/core/user-systems/protocol/files'
-import { binding, observe } from './file-binding.ts'
+import { observe, observeOpens, type Path } from './binding.ts'
+import { absolute } from './node-directories.ts'
 
 const fs = process.getBuiltinModule('node:fs')
-const { dirname, resolve, toNamespacedPath } = process.getBuiltinModule('node:path')
+const { dirname } = process.getBuiltinModule('node:path')
 
 type Note = (operation: FileOperation<string>) => void
-type Path = string | Buffer
 type Position = number | bigint | null | undefined
 
 interface OpenFile {
@@ -22,7 +22,6 @@ export function reportFileOperations(note: Note): void {
   observeWrites(files)
   observeNames(note)
   observeCopies(files, note)
-  splitWholeWrites()
 }
 
 class OpenFiles {
@@ -83,10 +82,7 @@ class OpenFiles {
 }
 
 function observeOpensAndReads(files: OpenFiles): void {
-  observe('open', (fd: number, path: Path, flags: number) => files.open(path, flags, fd))
-  observe('openFileHandle', ({ fd }: { fd: number }, path: Path, flags: number) =>
-    files.open(path, flags, fd),
-  )
+  observeOpens((fd, path, flags) => files.open(path, flags, fd))
   observe(
     'read',
     (
@@ -158,11 +154,6 @@ function observeCopies(files: OpenFiles, note: Note): void {
     note({ kind: 'remove', path: absolute(path) })
     copied(undefined, from, path)
   })
-  // Without a filter, newer versions of Node.js copy a whole directory in one native call.
-  const { cpSync } = fs
-  const withFilter: typeof cpSync = (from, to, options) =>
-    cpSync(from, to, { ...options, filter: options?.filter ?? (() => true) })
-  Object.assign(fs, { cpSync: withFilter })
 }
 
 function observeNames(note: Note): void {
@@ -181,47 +172,4 @@ function observeNames(note: Note): void {
     observe(kind, (_: undefined, from: Path, path: Path) =>
       note({ kind, from: absolute(from), path: absolute(path) }),
     )
-}
-
-/** Newer versions of Node.js open, write and close a file in one native job, which shows none of these. */
-function splitWholeWrites(): void {
-  if (binding.WriteFileJob === undefined) return
-  const { writeFile } = fs
-  type Done = (error: Error | null) => void
-  const write = (
-    path: Path,
-    data: Uint8Array,
-    options: { flag?: string | number; mode?: number },
-    done: Done,
-  ) =>
-    fs.open(path, options.flag ?? 'w', options.mode, (error, fd) => {
-      if (error) done(error)
-      else writeFile(fd, data, options as object, (failure) => fs.close(fd, () => done(failure)))
-    })
-  class WriteFileJob {
-    ondone: Done | undefined
-    readonly run: () => void
-
-    constructor(path: Path, flag: number, mode: number, data: Uint8Array) {
-      this.run = () => write(path, data, { flag, mode }, (error) => this.ondone?.(error))
-    }
-  }
-  Object.assign(binding, { WriteFileJob })
-  // The callback API has kept its own reference to the job.
-  const viaDescriptor = (target: Path | number, data: Uint8Array, ...rest: unknown[]) => {
-    if (typeof target === 'number') return Reflect.apply(writeFile, fs, [target, data, ...rest])
-    const done = rest.pop() as Done
-    write(
-      target,
-      data,
-      typeof rest[0] === 'string' ? Object({ encoding: rest[0] }) : Object(rest[0]),
-      done,
-    )
-  }
-  Object.assign(fs, { writeFile: viaDescriptor })
-}
-
-/** On Windows, Node.js gives some paths a namespace prefix. Adding it to all of them makes them comparable. */
-function absolute(path: Path): string {
-  return toNamespacedPath(resolve(String(path)))
 }

@@ -1,0 +1,129 @@
+// A file's time of modification is set to the virtual time after each write, so that it outlasts the process. No call
+// can set the times of creation and of change. They are kept in memory, and equal the modification after a restart.
+
+import type { CurrentNode, NodeState } from '../node-state.ts'
+import { intercept, native, observe, observeOpens, type Path } from './binding.ts'
+import { absolute } from './node-directories.ts'
+
+const { O_CREAT, O_TRUNC } = process.getBuiltinModule('node:fs').constants
+const { dirname } = process.getBuiltinModule('node:path')
+
+/** The native result of `stat`. Each time is two numbers, for its seconds and its nanoseconds. */
+type RawStats = Float64Array | BigInt64Array
+const field = { inode: 7, access: 10, modification: 12, change: 14, birth: 16 }
+
+/** A path, or a descriptor. */
+type Target = Path | number
+
+/** The virtual times of one node's files. */
+export class FileTimes {
+  readonly #node: NodeState
+  readonly #ownDescriptors = new Set<number>()
+  /** By inode. */
+  readonly #birthMicros = new Map<number, number>()
+  readonly #changeMicros = new Map<number, number>()
+
+  constructor(node: NodeState) {
+    this.#node = node
+  }
+
+  opened(fd: number, path: Path): void {
+    if (this.#isOwn(path)) this.#ownDescriptors.add(fd)
+    else this.#ownDescriptors.delete(fd)
+  }
+
+  created(path: Path): void {
+    const stats = this.#statsOf(path)
+    if (stats) this.#birthMicros.set(Number(stats[field.inode]), this.#node.link.wallMicros)
+    this.modified(path)
+    this.modified(dirname(absolute(path)))
+  }
+
+  /** Does nothing if the call has left the file as it was. */
+  modified(target: Target): void {
+    const stats = this.#statsOf(target)
+    if (!stats || !hasRealTime(stats)) return
+    this.changed(target, stats)
+    // Half a microsecond makes up for the rounding of a fraction of seconds.
+    const seconds = (this.#node.link.wallMicros + 0.5) / 1e6
+    native[typeof target === 'number' ? 'futimes' : 'utimes']!(target, seconds, seconds)
+  }
+
+  /** For a change of the name or the mode. */
+  changed(target: Target, stats = this.#statsOf(target)): void {
+    if (stats) this.#changeMicros.set(Number(stats[field.inode]), this.#node.link.wallMicros)
+  }
+
+  /** Replaces the real times in a result of `stat`. */
+  correct(stats: RawStats | undefined, target: Target): void {
+    if (!stats || !this.#isOwn(target)) return
+    const inode = Number(stats[field.inode])
+    // The harness or native code has written such a file.
+    if (hasRealTime(stats)) setTime(stats, field.modification, this.#node.origin.wallMicros)
+    const modified = microsOf(stats, field.modification)
+    setTime(stats, field.access, modified)
+    setTime(stats, field.change, this.#changeMicros.get(inode) ?? modified)
+    setTime(stats, field.birth, this.#birthMicros.get(inode) ?? modified)
+  }
+
+  #isOwn(target: Target): boolean {
+    return typeof target === 'number'
+      ? this.#ownDescriptors.has(target)
+      : this.#node.directories.contain(target)
+  }
+
+  #statsOf(target: Target): RawStats | undefined {
+    if (!this.#isOwn(target)) return undefined
+    const stat = typeof target === 'number' ? native.fstat : native.stat
+    return stat!(target, false, undefined, false) as RawStats | undefined
+  }
+}
+
+/** A write gives both times the same value, and setting the modification moves them apart. */
+function hasRealTime(stats: RawStats): boolean {
+  return microsOf(stats, field.modification) === microsOf(stats, field.change)
+}
+
+function microsOf(stats: RawStats, index: number): number {
+  return Number(stats[index]) * 1e6 + Math.floor(Number(stats[index + 1]) / 1e3)
+}
+
+function setTime(stats: RawStats, index: number, micros: number): void {
+  const parts = [Math.floor(micros / 1e6), Math.floor(micros % 1e6) * 1e3]
+  if (stats instanceof Float64Array) stats.set(parts, index)
+  else stats.set(parts.map(BigInt), index)
+}
+
+/** Gives the files in a node's directories virtual times. */
+export function replaceFileTimes(current: CurrentNode): void {
+  const times = () => current().fileTimes
+  const inDirectoryOf = (path: Path) => times().modified(dirname(absolute(path)))
+  const each = (names: string, done: (result: never, ...args: never[]) => void): void => {
+    for (const name of names.split(' ')) observe(name, done)
+  }
+  /** For a function that may create the file, or modify it. */
+  const mayCreate = (name: string, targetOf: (...args: never[]) => Target | false): void =>
+    intercept(name, (...args: never[]) => {
+      const target = targetOf(...args)
+      const isNew = target !== false && typeof target !== 'number' && !native.existsSync!(target)
+      return (result) => {
+        if (isNew) times().created(target)
+        else if (target !== false) times().modified(target)
+        return result
+      }
+    })
+
+  observeOpens((fd, path) => times().opened(fd, path))
+  for (const name of ['open', 'openFileHandle'])
+    mayCreate(name, (path: Path, flags: number) => (flags & (O_CREAT | O_TRUNC)) !== 0 && path)
+  mayCreate('writeFileUtf8', (target: Target) => target)
+  for (const name of ['copyFile', 'cpSyncOverrideFile']) mayCreate(name, (_: Path, to: Path) => to)
+  mayCreate('mkdir', (path: Path) => path)
+  each('mkdtemp', (path: Path) => times().created(path))
+  each('writeBuffer writeBuffers writeString ftruncate', (_, fd: number) => times().modified(fd))
+  each('unlink rmdir rmSync', (_, path: Path) => inDirectoryOf(path))
+  each('rename link symlink', (_, from: Path, to: Path) => [from, to].map(inDirectoryOf))
+  each('rename link', (_, _from: Path, to: Path) => times().changed(to))
+  each('utimes futimes chmod fchmod', (_, target: Target) => times().changed(target))
+  each('stat lstat fstat', (stats: RawStats, target: Target) => times().correct(stats, target))
+}

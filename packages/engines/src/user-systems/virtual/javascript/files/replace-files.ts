@@ -1,0 +1,62 @@
+import type { FileOperation } from '@quorate/core/user-systems/protocol/files'
+import type { CurrentNode } from '../node-state.ts'
+import { scheduleFileWork } from '../thread-pool/file-work.ts'
+import { native, wrap } from './binding.ts'
+import { replaceFileTimes } from './file-times.ts'
+import { guardWrites } from './outside-writes.ts'
+import { splitJobs } from './split-jobs.ts'
+import { giveTemporaryDirectory, seedTemporaryNames } from './temporary-files.ts'
+import { replaceWatchers } from './watchers.ts'
+
+interface Options {
+  /** Whether any node of this process reports its file operations to a simulated disk. */
+  readonly reportsFiles: boolean
+  /** Whether to try those hooks first, and to escape if they miss a call. */
+  readonly checksFileHooks?: boolean | undefined
+}
+
+/** Hooks into `node:fs`. A call passes the hooks in the reverse of this order. */
+export async function replaceFiles(current: CurrentNode, options: Options): Promise<void> {
+  skipRealSyncs()
+  splitJobs()
+  seedTemporaryNames(current)
+  if (options.reportsFiles) await reportFiles(current, options.checksFileHooks ?? false)
+  replaceFileTimes(current)
+  scheduleFileWork(current)
+  guardWrites(current)
+  giveTemporaryDirectory(current)
+  replaceWatchers(current)
+}
+
+/**
+ * Only the simulated disk loses data, so waiting for the real one is wasted. A change of the owner that changes nothing
+ * takes its place, because it has the same result and the same errors.
+ */
+function skipRealSyncs(): void {
+  for (const name of ['fsync', 'fdatasync'])
+    wrap(
+      name,
+      () =>
+        (fd, ...rest) =>
+          native.fchown!(fd, -1, -1, ...rest),
+    )
+}
+
+async function reportFiles(current: CurrentNode, checksHooks: boolean): Promise<void> {
+  const { reportFileOperations } = await import('./report-operations.ts')
+  const { interfaceWithoutHooks } = await import('./hook-check.ts')
+  const checked: FileOperation<string>[] = []
+  let note = (operation: FileOperation<string>): void => void checked.push(operation)
+  reportFileOperations((operation) => note(operation))
+  const missed = checksHooks && (await interfaceWithoutHooks(checked))
+  if (missed) {
+    const version = `Node.js ${process.versions.node}`
+    current().link.escape(
+      `runs on ${version}, where Quorate's private hooks miss the ${missed} calls of node:fs`,
+    )
+  }
+  note = (operation) => {
+    const { link, threadPool, reportsFiles } = current()
+    if (reportsFiles) link.reporter.noteFileOperation(operation, threadPool.isPerforming)
+  }
+}

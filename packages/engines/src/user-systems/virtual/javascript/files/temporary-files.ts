@@ -1,0 +1,36 @@
+import type { CurrentNode } from '../node-state.ts'
+import { intercept, native, type Path } from './binding.ts'
+
+const fs = process.getBuiltinModule('node:fs')
+const os = process.getBuiltinModule('node:os')
+
+const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'
+const suffixLength = 6
+
+/** The machine's own temporary directory is shared by all hosts, and outlasts the run. */
+export function giveTemporaryDirectory(current: CurrentNode): void {
+  const { tmpdir } = os
+  os.tmpdir = () => {
+    const { link, directories } = current()
+    if (!link.isHost) return tmpdir()
+    fs.mkdirSync(directories.temporary, { recursive: true })
+    return directories.temporary
+  }
+}
+
+/** Renames what `mkdtemp` has made, so that it keeps its errors. */
+export function seedTemporaryNames(current: CurrentNode): void {
+  intercept('mkdtemp', (_: Path, encoding?: BufferEncoding | 'buffer') => (made: Path) => {
+    const { directories, nameRandom } = current()
+    const path = String(
+      typeof made === 'string' && encoding ? Buffer.from(made, encoding as BufferEncoding) : made,
+    )
+    // Elsewhere, an earlier run may have left a directory of the same name.
+    if (!directories.contain(path)) return made
+    const drawLetter = () => letters[Math.floor(nameRandom.next() * letters.length)]
+    const suffix = Array.from({ length: suffixLength }, drawLetter).join('')
+    const seeded = Buffer.from(path.slice(0, -suffixLength) + suffix)
+    native.rename!(path, seeded)
+    return encoding === 'buffer' ? seeded : seeded.toString(encoding ?? 'utf8')
+  })
+}

@@ -1,0 +1,41 @@
+import type { CurrentNode } from '../node-state.ts'
+import { delayCallback, delayed, delayPromise } from './delayed-results.ts'
+
+const crypto = process.getBuiltinModule('node:crypto')
+
+const withCallback =
+  `argon2 checkPrime decapsulate diffieHellman encapsulate generateKey generateKeyPair generatePrime hkdf pbkdf2
+  randomBytes randomFill randomInt scrypt sign verify`.split(/\s+/)
+/** Importing and exporting a key needs no thread. */
+const ofSubtle =
+  `decapsulateBits decapsulateKey decrypt deriveBits deriveKey digest encapsulateBits encapsulateKey encrypt generateKey
+  sign unwrapKey verify wrapKey`.split(/\s+/)
+
+/** Completes the asynchronous calls of `node:crypto` and `node:zlib` on the simulated thread pool. */
+export function scheduleComputedWork(current: CurrentNode): void {
+  for (const name of withCallback) delayCallback(current, 'crypto', crypto, name)
+  const { subtle } = crypto.webcrypto
+  for (const name of ofSubtle) {
+    const owner = Object.hasOwn(subtle, name) ? subtle : Object.getPrototypeOf(subtle)
+    delayPromise(current, 'crypto', owner, name)
+  }
+  for (const { prototype } of compressors()) {
+    const { init } = prototype
+    // A native stream is given the one function that it calls after each asynchronous write.
+    prototype.init = function (this: unknown, ...args) {
+      const later = (one: unknown) =>
+        typeof one === 'function' ? delayed(current, 'zlib', one as () => void) : one
+      return init.apply(this, args.map(later))
+    }
+  }
+}
+
+/** The native classes of `node:zlib`, which need not be loaded for this. */
+function compressors(): { prototype: { init(...args: unknown[]): unknown } }[] {
+  const { noDeprecation } = process
+  // The warning about this binding would get into the node's log.
+  Reflect.set(process, 'noDeprecation', true)
+  const zlib = Reflect.get(process, 'binding')('zlib')
+  if (!noDeprecation) Reflect.deleteProperty(process, 'noDeprecation')
+  return Object.values<never>(zlib).filter((one) => Object(one).prototype?.init !== undefined)
+}

@@ -1,0 +1,148 @@
+import type { WorkKind } from '@quorate/core/user-systems/protocol/lockstep'
+import type { NodeSettings } from '../../lockstep/adapter.ts'
+import { SeededRandom } from '../../lockstep/seeded-random.ts'
+import type { HarnessLink } from '../harness-link.ts'
+
+const { AsyncResource } = process.getBuiltinModule('node:async_hooks')
+
+export interface Work {
+  readonly kind: WorkKind
+  /** Whether it waits for the disk. */
+  readonly isSync?: boolean
+  /** Has the work's effect in real time, and then passes on the function that tells the program. */
+  perform(done: (complete: () => void) => void): void
+}
+
+/** Work that has a thread. */
+interface Job {
+  readonly kind: WorkKind
+  dueMicros: number
+  /** When it began, if it is a sync that has not reached the disk. */
+  syncSinceMicros: number | undefined
+  next(): void
+}
+
+/** libuv's default, and its limit. */
+const poolSize = { default: 4, max: 1024 }
+/** A sync or a derived key takes this many times as long as other work. */
+const heavyFactor = 4
+/** Now and then a thread is off the processor, or the disk is busy. */
+const longWork = { share: 0.03, factor: 20 }
+/** This share of the completions waits for the next tick of a coarse clock, so that several fall into one turn. */
+const alignedShare = 0.25
+/** A slow disk adds this share of a sync's time to other file operations, up to a limit. */
+const slowDisk = { share: 0.1, maxMicros: 100_000 }
+
+/**
+ * libuv's thread pool in virtual time. Work gets a thread in the order of its submission. It has its effect at a seeded
+ * time, and completes at the same or a later time. Only the effect runs on the real pool, while nothing else does.
+ */
+export class ThreadPool {
+  /** Whether the real pool is carrying out an effect. */
+  isPerforming = false
+  readonly #link: HarnessLink
+  readonly #settings: NodeSettings
+  readonly #size: number
+  readonly #queued: (() => void)[] = []
+  readonly #jobs = new Set<Job>()
+  #stream: { readonly atMicros: number; readonly random: SeededRandom } | undefined
+
+  constructor(link: HarnessLink, settings: NodeSettings) {
+    const size = Number.parseInt(settings.threadPoolSize ?? `${poolSize.default}`, 10) || 1
+    this.#link = link
+    this.#settings = settings
+    this.#size = Math.min(Math.max(size, 1), poolSize.max)
+  }
+
+  get isBusy(): boolean {
+    return this.#jobs.size > 0
+  }
+
+  get waitingSyncs(): number {
+    if (this.#link.syncMicros === 0) return 0
+    return [...this.#jobs].filter(({ syncSinceMicros }) => syncSinceMicros !== undefined).length
+  }
+
+  /** Other work takes no virtual time, and must not be submitted. */
+  delays(kind: WorkKind): boolean {
+    return this.#settings.workDelays?.kinds.includes(kind) ?? false
+  }
+
+  submit(work: Work): void {
+    const context = new AsyncResource('QuorateWork')
+    const start = () => this.#start(work, context)
+    if (this.#jobs.size < this.#size) start()
+    else this.#queued.push(start)
+  }
+
+  /** For work that has no effect but its result, which it has computed already. */
+  complete(kind: WorkKind, complete: () => void): void {
+    if (this.delays(kind)) this.submit({ kind, perform: (done) => done(complete) })
+    else complete()
+  }
+
+  /** The earliest effect or completion. */
+  first(): Pick<Job, 'kind' | 'dueMicros' | 'next'> | undefined {
+    let first: Job | undefined
+    let dueMicros = Number.POSITIVE_INFINITY
+    for (const job of this.#jobs) {
+      const syncedMicros = (job.syncSinceMicros ?? Number.NaN) + this.#link.syncMicros
+      const micros = syncedMicros > job.dueMicros ? syncedMicros : job.dueMicros
+      if (micros < dueMicros) [first, dueMicros] = [job, micros]
+    }
+    return first && { kind: first.kind, dueMicros, next: first.next }
+  }
+
+  #start(work: Work, context: InstanceType<typeof AsyncResource>): void {
+    const link = this.#link
+    const { beforeMicros, afterMicros, tickMicros } = this.#drawTimes(work)
+    const performed = (complete: () => void): void => {
+      this.isPerforming = false
+      job.dueMicros = Math.ceil((link.monotonicMicros + afterMicros) / tickMicros) * tickMicros
+      job.next = () => {
+        this.#jobs.delete(job)
+        this.#queued.shift()?.()
+        context.runInAsyncScope(complete)
+      }
+    }
+    const job: Job = {
+      kind: work.kind,
+      dueMicros: link.monotonicMicros + beforeMicros,
+      syncSinceMicros: work.isSync ? link.monotonicMicros : undefined,
+      next: () => {
+        job.dueMicros = Number.POSITIVE_INFINITY
+        job.syncSinceMicros = undefined
+        this.isPerforming = true
+        work.perform(performed)
+      },
+    }
+    this.#jobs.add(job)
+  }
+
+  #drawTimes({ kind, isSync }: Work) {
+    const random = this.#random()
+    const typicalMicros = this.#settings.workDelays?.typicalMicros ?? 1
+    const slowMicros =
+      kind === 'files' ? Math.min(slowDisk.share * this.#link.syncMicros, slowDisk.maxMicros) : 0
+    const weight = isSync || kind === 'crypto' ? heavyFactor : 1
+    const factor = random.next() < longWork.share ? longWork.factor : 1
+    // The product of two uniform numbers has the mean 1/4, and is often small.
+    const spread = 4 * random.next() * random.next()
+    const micros = 1 + Math.floor(spread * (typicalMicros * weight * factor + slowMicros))
+    // An effect at either end leaves the longest window, and saves a step.
+    const share = Math.min(Math.max(3 * random.next() - 1, 0), 1)
+    const beforeMicros = Math.round(share * micros)
+    const tickMicros = random.next() < alignedShare ? typicalMicros : 1
+    return { beforeMicros, afterMicros: micros - beforeMicros, tickMicros }
+  }
+
+  /** The numbers depend on the time and not on earlier work, so a shrunk run keeps the delays that are left. */
+  #random(): SeededRandom {
+    const atMicros = this.#link.monotonicMicros
+    if (this.#stream?.atMicros !== atMicros) {
+      const seed = this.#settings.seed + 2 ** 32 * (1 + (atMicros % 2 ** 20))
+      this.#stream = { atMicros, random: new SeededRandom(seed) }
+    }
+    return this.#stream.random
+  }
+}
