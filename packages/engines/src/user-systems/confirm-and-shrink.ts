@@ -11,9 +11,11 @@ import {
 } from '@quorate/core/user-systems/index'
 import type { Job } from '../job.ts'
 import type { ProgramRunner } from './program-runner.ts'
+import { GiveUpCount } from './virtual/fast-path/give-up-count.ts'
 
 interface Limits {
   readonly maxShrinkSeconds: number
+  readonly usesFastPath: boolean
   readonly job: Job
 }
 
@@ -35,8 +37,8 @@ export async function confirmAndShrink(
   if (!isReplayable || maxShrinkSeconds === 0) return { isReplayable }
   const shrunk = await confirmed(runner, await shrink(runner, failing, limits), job)
   if (shrunk) return { isReplayable, shrunk }
-  runner.refuteFastPath()
-  return { isReplayable, shrunk: (await shrink(runner, failing, limits)).shrunk }
+  const inProcesses = await shrink(runner, failing, { ...limits, usesFastPath: false })
+  return { isReplayable, shrunk: inProcesses.shrunk }
 }
 
 async function runAgain(
@@ -66,9 +68,8 @@ interface Unconfirmed {
 async function shrink(
   runner: ProgramRunner,
   failing: CheckedRun,
-  { maxShrinkSeconds, job }: Limits,
+  { maxShrinkSeconds, usesFastPath, job }: Limits,
 ): Promise<Unconfirmed> {
-  const reference = { plan: failing.run.plan, traceHash: failing.run.trace.hash }
   const deadlineMs = performance.now() + 1_000 * maxShrinkSeconds
   const isLate = () => job.signal.aborted || performance.now() > deadlineMs
   // A run that a fact has ended early says little about the length of one that goes on to its recovery.
@@ -76,15 +77,19 @@ async function shrink(
   const isTooLong = ({ trace }: TestRun) => trace.length > maxEvents
   const mustEnd = (run: TestRun) => isLate() || isTooLong(run)
   const fastRuns = new WeakSet<TestRun>()
+  const giveUps = new GiveUpCount()
+  const onFastPath = async (plan: TestPlan, doing: string): Promise<TestRun | undefined> => {
+    if (giveUps.isTooHigh) return undefined
+    const fast = await runner.runOnFastPath(plan, () => job.progress(() => doing), mustEnd)
+    giveUps.note('reason' in fast)
+    return 'reason' in fast ? undefined : fast.run
+  }
+  const repeated = usesFastPath ? await onFastPath(failing.run.plan, 'shrinking') : undefined
+  const isVerified = repeated?.trace.hash === failing.run.trace.hash
   const shrunk = await shrinkTest(failing, async (plan) => {
     if (isLate()) return undefined
     const doing = `shrinking: trying ${plan.requests.length} requests and ${plan.faults.length} faults`
-    const fast = await runner.runOnFastPath(
-      plan,
-      reference,
-      () => job.progress(() => doing),
-      mustEnd,
-    )
+    const fast = isVerified ? await onFastPath(plan, doing) : undefined
     if (fast) fastRuns.add(fast)
     if (isLate()) return undefined
     const run = fast ?? (await runInProcesses(runner, plan, job, doing, mustEnd))

@@ -12,7 +12,7 @@ import { UsageError } from '../usage-error.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
-import type { Reference } from './virtual/fast-path/fast-path.ts'
+import type { FastRun, GaveUp } from './virtual/fast-path/fast-path.ts'
 import {
   lockstepProgramOf,
   type PreparedProgram,
@@ -65,9 +65,8 @@ export class ProgramRunner {
     return this.#virtual !== undefined
   }
 
-  /** Why a JavaScript program does not use the fast path, as a clause to follow "because". */
-  get fastPathObstacle(): string | undefined {
-    return this.#virtual?.fastPath?.obstacle
+  get hasFastPath(): boolean {
+    return this.#virtual?.fastPath !== undefined
   }
 
   async prepare(): Promise<void> {
@@ -139,29 +138,16 @@ export class ProgramRunner {
     return await runInVirtualTime(plan, this.#virtual.program, { ...listeners, proceed })
   }
 
-  /**
-   * Runs a plan with all nodes in one process. A failure of that run must be confirmed in processes.
-   * @param reference a run in processes, which the fast path must first reproduce
-   * @returns undefined if the plan must run in processes
-   */
+  /** Runs a plan with all nodes in one process. The caller must compare such runs with runs in processes. */
   async runOnFastPath(
     plan: TestPlan,
-    reference: Reference | undefined,
     onProgress: (run: TestRun) => void,
     mustEnd?: (run: TestRun) => boolean,
-  ): Promise<TestRun | undefined> {
+  ): Promise<FastRun | GaveUp> {
     const fastPath = this.#virtual?.fastPath
-    if (!fastPath?.isUsable(reference !== undefined)) return undefined
-    this.#emptyDirectory()
-    if (reference && !(await fastPath.verify(reference, this.#proceeding(onProgress))))
-      return undefined
+    if (!fastPath) return { reason: 'the program runs in real time' }
     this.#emptyDirectory()
     return await fastPath.run(plan, this.#proceeding(onProgress, mustEnd))
-  }
-
-  /** A run in processes has contradicted the fast path, so it is not used again. */
-  refuteFastPath(): void {
-    this.#virtual?.fastPath?.refute()
   }
 
   /** A thread must call this before it exits, or the fast path's process would remain as a zombie. */

@@ -14,11 +14,6 @@ export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'somet
   readonly wallSeconds: number
 }
 
-/** Whether the fast path's result may stand. Any other is replaced by that of a run in processes. */
-export function hasNoFailure({ verdict, lacksOnlyEvidence }: SeedResult): boolean {
-  return verdict === 'held' || lacksOnlyEvidence
-}
-
 export function seedResultOf(report: TestReport, traceHash: string, startMs: number): SeedResult {
   const { seed, verdict, sometimes, properties } = report
   const { name: property, detail } =

@@ -109,6 +109,11 @@ export interface TestOptions {
   readonly budget?: string
   /** How many seeds a search runs at once (default: one per core). */
   readonly threads?: number
+  /**
+   * Whether the JavaScript nodes of a seed may run in one process (default: true). If false, each node has its own
+   * process in every seed, which is slower.
+   */
+  readonly fastPath?: boolean
   /** A file for a JUnit report, with one test case per seed. */
   readonly junit?: string
   /** Uses the real clock, even if the program could run in virtual time. */
@@ -356,6 +361,13 @@ export const testOptions = {
     type: wholeNumber(1, 1_024),
     flag: '--threads <n>',
     help: 'number of threads of a search (default: one per core)',
+    besidePlan: true,
+  },
+  fastPath: {
+    type: onOrOff,
+    flag: '--no-fast-path',
+    help: 'give each JavaScript node its own process in every seed, which is slower',
+    default: true,
     besidePlan: true,
   },
   realTime: {

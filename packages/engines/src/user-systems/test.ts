@@ -86,6 +86,7 @@ export async function testProgram(
       droppedInRealTime: droppedInRealTime(given),
       search,
       maxShrinkSeconds,
+      usesFastPath: options.fastPath && runner.hasFastPath,
       listeners,
       job,
     })

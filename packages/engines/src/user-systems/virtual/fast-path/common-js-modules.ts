@@ -3,13 +3,13 @@ import { dirname } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { compileFunction, type Module } from 'node:vm'
 import { giveUp } from './give-up.ts'
-import { cached, requiredSource, resolveRequire } from './module-sources.ts'
+import { cached, mayImportDynamically, requiredSource, resolveRequire } from './module-sources.ts'
 
 export interface GraphOptions {
   readonly usesLoader: boolean
   builtIn(id: string): object
   /** Called before the code of a module first runs. */
-  beforeLoad(): void
+  beforeLoad(path: string): void
 }
 
 interface CommonJsModule {
@@ -57,7 +57,7 @@ export class CommonJsModules {
     const location = { id: path, filename: path, path: dirname(path), paths: [] }
     const module: CommonJsModule = { ...location, exports: {}, loaded: false, parent, children: [] }
     this.#cache[path] = module
-    this.#options.beforeLoad()
+    this.#options.beforeLoad(path)
     try {
       if (format === 'json') module.exports = JSON.parse(code)
       else {
@@ -76,7 +76,7 @@ export class CommonJsModules {
 
   #wrapperOf(filename: string, code: string): ReturnType<typeof compileFunction> {
     // `import()` must reach the modules of this node, so a file that may use it cannot be shared.
-    if (!/\bimport\s*\(/.test(code))
+    if (!mayImportDynamically(code))
       return cached(wrappers, filename, () => compileFunction(code, parameters, { filename }))
     const url = pathToFileURL(filename).href
     return compileFunction(code, parameters, {

@@ -31,7 +31,8 @@ for (;;) {
   const run = await runInVirtualTime(JSON.parse(pipe.readLine()) as TestPlan, program)
   shared.checkIsolation()
   shared.leaveNodeDirectories()
-  entries.push({ traceHash: run.trace.hash, isSpent: process.memoryUsage.rss() > maxResidentBytes })
+  const isSpent = process.memoryUsage.rss() > maxResidentBytes
+  entries.push({ traceHash: run.trace.hash, modules: shared.takeLoadedModules(), isSpent })
   flush()
 }
 

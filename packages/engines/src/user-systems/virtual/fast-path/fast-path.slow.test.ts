@@ -50,15 +50,16 @@ async function bothPaths(options: TestOptions, stepTimeoutMs?: number) {
   onTestFinished(() => adapter.close())
   const planOf = await plansOf(options, system)
   const fastPath = adapter.fastPath!
-  const freshPlan = (index: number) => {
+  const freshPlan = () => {
     emptyDirectory(directory)
-    return planOf(index, true)
+    return planOf(0, true)
   }
   return {
-    fastPath,
-    freshPlan,
-    fast: (index = 0) => fastPath.run(freshPlan(index), proceed),
-    inProcesses: (index = 0) => runInVirtualTime(freshPlan(index), adapter.program),
+    async fast() {
+      const fast = await fastPath.run(freshPlan(), proceed)
+      return 'run' in fast ? fast.run : undefined
+    },
+    inProcesses: () => runInVirtualTime(freshPlan(), adapter.program),
   }
 }
 
@@ -173,46 +174,54 @@ describe('the fast path gives up', () => {
     const { fast } = await bothPaths({ ...ids, bin: idNode(setUp, observe) }, timeoutMs)
     expect(await fast()).toBeUndefined()
   })
-
-  test('on a program whose trace differs from the reference', async () => {
-    const bin = idNode('', 'new Error().stack + process.execArgv')
-    const { fastPath, freshPlan, inProcesses } = await bothPaths({ ...ids, bin })
-    const traceHash = (await inProcesses()).trace.hash
-    expect(await fastPath.verify({ plan: freshPlan(0), traceHash }, proceed)).toBe(false)
-    expect(fastPath.isUsable(true)).toBe(false)
-  })
 })
-
-test.for([
-  ['', true],
-  ["import 'node:http'", false],
-  ["import 'a-package'", false],
-  ["import './other.cjs'", false],
-  ['globalThis.count = 0', false],
-] as const)(
-  'without a reference, a program with `%s` is trusted: %s',
-  async ([setUp, isTrusted]) => {
-    const bin = idNode(setUp, '0', { 'other.cjs': 'exports.value = 1' })
-    expect((await bothPaths({ ...ids, bin })).fastPath.isUsable(false)).toBe(isTrusted)
-  },
-)
 
 describe('a test that tries the fast path', () => {
   const resultOf = (bin: string) =>
-    testProgram({ ...ids, bin, nodeCount: 2, testCount: 5, shrink: false })
+    testProgram({ ...ids, bin, nodeCount: 2, testCount: 6, shrink: false })
 
-  test('says why a search cannot use it', async () => {
+  async function noticesOfSearch(options: TestOptions): Promise<string[]> {
     const bin = idNode('Array.prototype.last = () => 1')
     const notices: string[] = []
     await testProgram(
-      { ...ids, bin, budget: '1h', testCount: 4, threads: 1, nemesis: [] },
+      { ...ids, bin, budget: '1h', testCount: 5, threads: 1, nemesis: [], ...options },
       { onNotice: (text) => notices.push(text) },
     )
-    expect(notices).toEqual([
+    return notices
+  }
+
+  test('does not start it if the option fastPath is false', async () => {
+    expect(await noticesOfSearch({ fastPath: false })).toEqual([])
+  })
+
+  test('says why a search cannot use it', async () => {
+    expect(await noticesOfSearch({})).toEqual([
       expect.stringMatching(
         /cannot use the fast path, because a node changed .*prototype\.last\. /,
       ),
     ])
+  })
+
+  // In some seeds the node loads a module, which breaks the protocol only in processes.
+  test.for([{}, { budget: '1h', threads: 1, nemesis: [] }])(
+    'finds a failure that the fast path hides, in a search or not: %j',
+    async (search) => {
+      const setUp = 'const isRare = Math.random() < 0.4'
+      const bin = idNode(setUp, "isRare && (await import('./rare.mjs')).default", {
+        'rare.mjs': "if (process.execArgv.includes('--import')) console.log('not JSON')",
+      })
+      const options = { ...ids, ...search, bin, nodeCount: 1, testCount: 11, shrink: false }
+      let seed = 1
+      while ((await testProgram({ ...options, seed, testCount: 1 })).verdict !== 'held') seed += 1
+      const { runs } = await testProgram({ ...options, seed })
+      expect(runs.map(({ verdict }) => verdict)).toContain('violated')
+    },
+  )
+
+  test('does not trust the fast path with a single seed', async () => {
+    const bin = idNode("import './other.mjs' with { type: 'json' }", '0', { 'other.mjs': '' })
+    const { verdict } = await testProgram({ ...ids, bin, nodeCount: 10, shrink: false })
+    expect(verdict).toBe('violated')
   })
 
   test('reports a node that exits', async () => {
@@ -223,7 +232,7 @@ describe('a test that tries the fast path', () => {
 
   test('falls back to real time for a node that escapes', async () => {
     const bin = idNode("import { execSync } from 'node:child_process'; execSync('exit 0')")
-    const options = { ...ids, bin, nodeCount: 2, testCount: 5, timeLimit: 1 }
+    const options = { ...ids, bin, nodeCount: 2, testCount: 6, timeLimit: 1 }
     expect(await testProgram(options)).toMatchObject({ time: 'real', verdict: 'held' })
   })
 

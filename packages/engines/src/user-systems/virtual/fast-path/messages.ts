@@ -26,6 +26,7 @@ export interface Setup {
 /** The last entry of a run. It is sent only if the nodes have stayed isolated. */
 export interface RunEnd {
   readonly traceHash: string
+  readonly modules: readonly string[]
   /** Whether the process holds so much memory that the next run needs a new one. */
   readonly isSpent: boolean
 }

@@ -2,9 +2,10 @@ import { realpathSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import vm from 'node:vm'
+import { exportedValue, exportNamesOf } from './common-js-exports.ts'
 import { CommonJsModules, type GraphOptions } from './common-js-modules.ts'
 import { giveUp } from './give-up.ts'
-import { cached, importedSource, resolveImport } from './module-sources.ts'
+import { cached, importedSource, mayImportDynamically, resolveImport } from './module-sources.ts'
 
 interface Options extends GraphOptions {
   /** Waits for a turn of the real event loop, as reading a file would. */
@@ -54,7 +55,7 @@ export class ModuleGraph {
         : undefined,
     )
     this.#linking = linked
-    // Node.js's own loader has other errors, and may find more exports in a CommonJS module.
+    // Node.js's own loader has other errors.
     await linked.catch((error) => giveUp(`a node could not import ${specifier}: ${error}`))
     await module.evaluate()
     return module
@@ -96,18 +97,18 @@ export class ModuleGraph {
   #moduleOf(specifier: string, parentUrl: string): vm.Module {
     const url = resolveImport(specifier, parentUrl, this.#options.usesLoader)
     return cached(this.#modules, url, () => {
-      if (url.startsWith('node:')) return moduleWith(this.#commonJs.builtIn(url))
+      if (url.startsWith('node:')) return builtInModule(this.#commonJs.builtIn(url))
       if (!url.startsWith('file:')) giveUp(`a node imported ${url}`)
       const path = fileURLToPath(url)
       const { format, code } = importedSource(path)
       if (format === 'module') return this.#newModule(url, code)
-      // Only running a CommonJS module tells its exports, so it runs earlier than it would in a process.
-      return moduleWith(this.#commonJs.load(path))
+      const names = format === 'json' ? ['default'] : exportNamesOf(path)
+      return moduleWith(names, () => this.#commonJs.load(path))
     })
   }
 
   #newModule(url: string, code: string): vm.Module {
-    this.#options.beforeLoad()
+    this.#options.beforeLoad(fileURLToPath(url))
     const cachedData = codeCaches.get(url)
     const module = new vm.SourceTextModule(code, {
       identifier: url,
@@ -120,16 +121,22 @@ export class ModuleGraph {
         if ('main' in import.meta) meta.main = filename === this.#commonJs.mainPath
       },
     })
-    if (!cachedData) codeCaches.set(url, Reflect.get(module, 'createCachedData').call(module))
+    // On Node.js 20, `import()` fails in a module that comes from the code cache.
+    if (!cachedData && !mayImportDynamically(code))
+      codeCaches.set(url, Reflect.get(module, 'createCachedData').call(module))
     return module
   }
 }
 
-/** An ES module whose default export is this value, and whose other exports are its properties. */
-function moduleWith(exports: unknown): vm.Module {
-  const values = { ...Object(exports), default: exports }
-  const module = new vm.SyntheticModule(Object.keys(values), () => {
-    for (const [name, value] of Object.entries(values)) module.setExport(name, value)
+function builtInModule(exports: object): vm.Module {
+  return moduleWith([...new Set(['default', ...Object.keys(exports)])], () => exports)
+}
+
+/** An ES module whose default export is the loaded value, and whose other exports are properties of that value. */
+function moduleWith(names: string[], load: () => unknown): vm.Module {
+  const module = new vm.SyntheticModule(names, () => {
+    const exports = load()
+    for (const name of names) module.setExport(name, exportedValue(exports, name))
   })
   return module
 }

@@ -39,7 +39,7 @@ export function resolveRequire(specifier: string, filename: string, usesLoader: 
 /** The file as `import` sees it. */
 export function importedSource(path: string): Source {
   return cached(sources, `import ${path}`, () => {
-    const text = readFileSync(path, 'utf8')
+    const text = textOf(path)
     const extension = extname(path)
     if (extension === '.json') return { format: 'json', code: text.replace(/^\ufeff/, '') }
     if (extension === '.cjs') return { format: 'commonjs', code: text }
@@ -59,6 +59,19 @@ export function requiredSource(path: string): Source {
     const code = needsCompiling(path) && compileToCommonJs(path, readFileSync(path, 'utf8'))
     return code ? { format: 'commonjs', code } : source
   })
+}
+
+export function mayImportDynamically(code: string): boolean {
+  return /\bimport\s*\(/.test(code)
+}
+
+/** Node.js's own loader has other errors for a file that it cannot read. */
+function textOf(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return giveUp(`a node could not load ${path}`)
+  }
 }
 
 export function cached<Key, Value>(cache: Map<Key, Value>, key: Key, make: () => Value): Value {

@@ -20,6 +20,7 @@ const worker = new URL(`./fast-path-worker${extname(import.meta.url)}`, import.m
 const maxStderrLength = 10_000
 const nodeOptions = [
   '--experimental-vm-modules',
+  '--expose-internals',
   '--experimental-import-meta-resolve',
   ...(isCheckout ? ['--conditions=quorate-source'] : []),
 ]

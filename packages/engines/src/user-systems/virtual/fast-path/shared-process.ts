@@ -40,6 +40,7 @@ export class SharedProcess {
     this.#usesFiles = true
     this.#enterDirectory()
   })
+  readonly #loadedModules = new Set<string>()
   #current: Tenant
   /** Changing the directory is a tenth of a small step, so it is left out until a node can reach files. */
   #usesFiles = false
@@ -71,6 +72,13 @@ export class SharedProcess {
   checkIsolation(): void {
     this.#harness.globals.check()
     this.#builtIns.check()
+  }
+
+  /** The modules that the nodes have loaded since the last call. */
+  takeLoadedModules(): string[] {
+    const modules = [...this.#loadedModules]
+    this.#loadedModules.clear()
+    return modules
   }
 
   /** The parent deletes the nodes' directories after a run, which Windows refuses while a process is in one. */
@@ -134,8 +142,14 @@ export class SharedProcess {
     const globals = new OwnGlobals()
     const graph = new this.#Graph!({
       usesLoader,
-      builtIn: (id) => this.#builtIns.get(id),
-      beforeLoad: () => globals.watch(),
+      builtIn: (id) => {
+        this.#loadedModules.add(id)
+        return this.#builtIns.get(id)
+      },
+      beforeLoad: (path) => {
+        this.#loadedModules.add(path)
+        globals.watch()
+      },
       nextTurn: () => new Promise((resolve) => realSetImmediate(resolve)),
     })
     if (host) state.host = new this.#Host!(state, host, (url) => graph.import(url, url))

@@ -31,10 +31,9 @@ async function answerOf(question: Question): Promise<Answer> {
   const plan = await planOf(system, question)
   emptyDirectory(directory)
   try {
-    const run = question.isFastPath
-      ? await fastPath?.run(plan, async () => true)
-      : await runInVirtualTime(plan, program)
-    return { run: run && summaryOf(run) }
+    if (!question.isFastPath) return { run: summaryOf(await runInVirtualTime(plan, program)) }
+    const fast = await fastPath?.run(plan, async () => true)
+    return fast && 'run' in fast ? { run: summaryOf(fast.run) } : {}
   } catch (error) {
     return { error: String(error) }
   }
