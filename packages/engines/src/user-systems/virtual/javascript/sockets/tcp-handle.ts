@@ -1,26 +1,26 @@
 // `node:net` drives a native `TCP` handle, which opens a descriptor only when it binds or connects. This module
 // gives the handle's methods to a `TcpSocket`, so it never does. Node.js's own code still orders the events.
 
+import type { AsyncResource as Context } from 'node:async_hooks'
 import type { Server } from 'node:net'
 import { type Endpoint, isIpv6 } from './addresses.ts'
-import {
-  binding,
-  type ErrorCode,
-  failRead,
-  override,
-  type ReadableHandle,
-  statusOf,
-  streams,
-} from './bindings.ts'
+import { binding, failRead, override, type ReadableHandle, statusOf, streams } from './bindings.ts'
 import type { HostSockets } from './host-sockets.ts'
+import type { Completion } from './send-buffer.ts'
 import { type Reader, TcpSocket } from './tcp-socket.ts'
+
+const { AsyncResource } = process.getBuiltinModule('node:async_hooks')
 
 export interface TcpHandle extends ReadableHandle {
   /** For a listener. */
   readonly owner: Server
   onconnection(status: number, client: TcpHandle): void
   close(): void
+  /** `node:http` calls this when it gives an idle connection to another request. */
+  asyncReset(resource: object): void
   [socketKey]?: TcpSocket
+  /** The asynchronous context of the handle's events. */
+  [contextKey]: Context
   [userBufferKey]?: Uint8Array | undefined
 }
 
@@ -31,6 +31,7 @@ interface NativeRequest {
 export type SocketOf = (handle: TcpHandle) => TcpSocket
 
 const socketKey: unique symbol = Symbol('virtual socket')
+const contextKey: unique symbol = Symbol('context')
 const userBufferKey: unique symbol = Symbol('user buffer')
 /** Linux's `tcp_keepalive_time`. */
 const defaultKeepAliveSeconds = 7200
@@ -59,26 +60,36 @@ export function replaceTcpHandles(
   override(TCP.prototype, optionMethods(socketOf))
   override(TCP.prototype, readingMethods(socketOf))
   override(TCP.prototype, writingMethods(socketOf))
+  const { asyncReset } = TCP.prototype
+  override(TCP.prototype, {
+    asyncReset(this: TcpHandle, resource: object) {
+      asyncReset.call(this, resource)
+      this[contextKey] = new AsyncResource('TCPWRAP')
+    },
+  })
   return socketOf
 }
 
 type Methods = ThisType<TcpHandle> & object
 
 function openingMethods(socketOf: SocketOf, beforeAccept: (server: Server) => void): Methods {
+  // An accepted connection does not inherit the context of its server.
+  const emptyContext = new AsyncResource('TCPSERVERWRAP')
   function bind(this: TcpHandle, address: string, port: number): number {
     return statusOf(socketOf(this).bind(address, port))
   }
   function connect(this: TcpHandle, request: NativeRequest, address: string, port: number): number {
-    const done = (error?: ErrorCode) =>
-      request.oncomplete?.(statusOf(error), this, request, !error, !error)
+    const done = completion('TCPCONNECTWRAP', (error) =>
+      request.oncomplete?.(statusOf(error), this, request, !error, !error),
+    )
     return statusOf(socketOf(this).connect({ address, port }, done))
   }
   function listen(this: TcpHandle): number {
     const error = socketOf(this).listen((socket) => {
       const client = new TCP(constants.SOCKET)
-      attach(client, socket)
+      emptyContext.runInAsyncScope(attach, undefined, client, socket)
       beforeAccept(this.owner)
-      this.onconnection(0, client)
+      this[contextKey].runInAsyncScope(this.onconnection, this, 0, client)
     })
     return statusOf(error)
   }
@@ -90,13 +101,14 @@ function closingMethods(socketOf: SocketOf): Methods {
   const close = (handle: TcpHandle, how: 'close' | 'reset', done?: () => void): number => {
     socketOf(handle).close(how, () => {
       freeNativeHandle.call(handle)
-      done?.call(handle)
+      if (done) handle[contextKey].runInAsyncScope(done, handle)
     })
     return 0
   }
   return {
     shutdown(request: NativeRequest) {
-      socketOf(this).shutdown((error) => request.oncomplete?.(statusOf(error)))
+      const done = completion('SHUTDOWNWRAP', (error) => request.oncomplete?.(statusOf(error)))
+      socketOf(this).shutdown(done)
       return 0
     },
     close(done?: () => void) {
@@ -206,7 +218,8 @@ function encodeChunks(list: readonly unknown[]): Uint8Array[] {
 /** Recent versions of Node.js pass no request, and expect one as the result if the write has to wait. */
 function write(socket: TcpSocket, given: NativeRequest | null, bytes: Buffer): number | object {
   const request: NativeRequest & { writeStatus?: null } = given ?? { writeStatus: null }
-  const result = socket.write(bytes, (error) => request.oncomplete?.(statusOf(error)))
+  const done = completion('WRITEWRAP', (error) => request.oncomplete?.(statusOf(error)))
+  const result = socket.write(bytes, done)
   const { streamBaseState: state, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = streams
   state[kBytesWritten] = bytes.length
   state[kLastWriteWasAsync] = Number(result === 'waiting')
@@ -215,14 +228,23 @@ function write(socket: TcpSocket, given: NativeRequest | null, bytes: Buffer): n
   return result === 'sent' ? 0 : statusOf(result)
 }
 
+/** A request completes in the asynchronous context in which it was made. */
+function completion(type: string, done: Completion): Completion {
+  const context = new AsyncResource(type)
+  return (error) => context.runInAsyncScope(done, undefined, error)
+}
+
 function attach(handle: TcpHandle, socket: TcpSocket): TcpSocket {
   handle[socketKey] = socket
+  handle[contextKey] = new AsyncResource('TCPWRAP')
   socket.reader = readerFor(handle)
   return socket
 }
 
 function readerFor(handle: TcpHandle): Reader {
   const { streamBaseState: state, kReadBytesOrError, kArrayBufferOffset } = streams
+  const onread = (buffer?: ArrayBufferLike) =>
+    handle[contextKey].runInAsyncScope(handle.onread, handle, buffer)
   return {
     get maxBytes() {
       return handle[userBufferKey]?.length
@@ -233,13 +255,13 @@ function readerFor(handle: TcpHandle): Reader {
       const userBuffer = handle[userBufferKey]
       if (userBuffer === undefined) {
         // A real read has an `ArrayBuffer` of its own, and some programs rely on that.
-        handle.onread(new Uint8Array(bytes).buffer)
+        onread(new Uint8Array(bytes).buffer)
         return
       }
       userBuffer.set(bytes)
-      handle[userBufferKey] = handle.onread() ?? userBuffer
+      handle[userBufferKey] = onread() ?? userBuffer
     },
-    end: () => failRead(handle, 'EOF'),
-    fail: (code) => failRead(handle, code),
+    end: () => failRead({ onread }, 'EOF'),
+    fail: (code) => failRead({ onread }, code),
   }
 }

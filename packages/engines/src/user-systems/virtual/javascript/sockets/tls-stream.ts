@@ -1,5 +1,5 @@
-import { binding, type ErrorCode, failRead, type ReadableHandle, statusOf } from './bindings.ts'
-import { isTcpHandle, type SocketOf } from './tcp-handle.ts'
+import { binding, type ErrorCode, failRead, statusOf } from './bindings.ts'
+import { isTcpHandle, type SocketOf, type TcpHandle } from './tcp-handle.ts'
 import type { TcpSocket } from './tcp-socket.ts'
 
 /** A native stream that calls JavaScript for its input and output. */
@@ -10,22 +10,31 @@ interface JsStream {
   finishShutdown(request: object, status: number): void
 }
 
+type TlsHandle = Pick<TcpHandle, 'onread' | 'asyncReset'>
+
+const { AsyncResource } = process.getBuiltinModule('node:async_hooks')
 const { JSStream } = binding<{ JSStream: new () => JsStream }>('js_stream')
 
 /** OpenSSL would use a `TCP` handle natively, without its replaced methods. This gives it a `JSStream` instead. */
 export function routeTlsThroughSockets(socketOf: SocketOf): void {
-  const tls = binding<{ wrap(handle: object, ...rest: unknown[]): ReadableHandle }>('tls_wrap')
+  const tls = binding<{ wrap(handle: object, ...rest: unknown[]): TlsHandle }>('tls_wrap')
   const { wrap } = tls
   tls.wrap = (handle, ...rest) => {
     if (!isTcpHandle(handle)) return wrap(handle, ...rest)
     const socket = socketOf(handle)
     const stream = streamOver(socket)
     const tlsHandle = wrap(stream, ...rest)
+    let context = new AsyncResource('TLSWRAP')
+    const { asyncReset } = tlsHandle
+    tlsHandle.asyncReset = (resource) => {
+      asyncReset.call(tlsHandle, resource)
+      context = new AsyncResource('TLSWRAP')
+    }
     socket.reader = {
       data: (bytes) => stream.readBuffer(bytes),
       end: () => stream.emitEOF(),
       // A `JSStream` has no way to pass on an error.
-      fail: (code) => failRead(tlsHandle, code),
+      fail: (code) => context.runInAsyncScope(failRead, undefined, tlsHandle, code),
     }
     return tlsHandle
   }
