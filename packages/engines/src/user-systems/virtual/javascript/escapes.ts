@@ -1,9 +1,12 @@
 import type { HarnessLink } from './harness-link.ts'
+import { define } from './wrapping.ts'
 
 type CurrentLink = () => HarnessLink
 
 const workerThreads = process.getBuiltinModule('node:worker_threads')
 const realSetInterval = setInterval
+/** libuv's `UV_ESRCH`. */
+const noSuchProcess = process.platform === 'win32' ? -4040 : -3
 
 /** Stops the program before it does something that virtual time cannot follow. */
 export function reportEscapes(link: CurrentLink): void {
@@ -12,11 +15,6 @@ export function reportEscapes(link: CurrentLink): void {
   forbid(link, 'started a child process', childProcess.ChildProcess.prototype, ['spawn'])
   forbid(link, 'started a child process', childProcess, ['spawnSync', 'execSync', 'execFileSync'])
   forbid(link, 'started a worker thread', workerThreads, ['Worker'])
-  const { Temporal } = globalThis as { Temporal?: { Now: object } }
-  if (Temporal !== undefined) {
-    const names = Object.getOwnPropertyNames(Temporal.Now)
-    forbid(link, 'read the clock with Temporal.Now', Temporal.Now, names)
-  }
   answerSignalZero(link)
   refuseAddons(link)
 }
@@ -41,11 +39,11 @@ function forbid(link: CurrentLink, action: string, owner: object, names: readonl
 
 /** Lock files ask with the signal 0 whether a process exists. A node is the only process on its machine. */
 function answerSignalZero(link: CurrentLink): void {
-  process.kill = (pid, signal) => {
+  // `process.kill` checks its arguments, and then calls this function.
+  define(process, '_kill', (pid: unknown, signal: number): number => {
     if (signal !== 0) return link().escape('sent a signal')
-    if (pid === process.pid) return true
-    throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH', errno: -3, syscall: 'kill' })
-  }
+    return Number(pid) === process.pid ? 0 : noSuchProcess
+  })
 }
 
 /** Many addons only speed up a library that also works without them, so the refusal is an error that it can catch. */

@@ -154,9 +154,10 @@ test.each([
     'needs the native addon codec/fast.node',
   ],
   [
-    'listens to a MessageChannel',
-    "new MessageChannel().port1.on('message', () => {})",
-    'kept a MessagePort open',
+    'waits for a native handle',
+    `const { Pipe, constants } = process.binding('pipe_wrap'), pipe = new Pipe(constants.SERVER)
+    pipe.bind('idle.sock'); pipe.listen(1)`,
+    'kept a PipeWrap open',
   ],
 ])('a program escapes if it %s', async (_, text, words) => {
   expect(await run('a.cjs', text)).toMatchObject({ escape: words })

@@ -1,4 +1,9 @@
-import type { SeededRandom } from '../lockstep/seeded-random.ts'
+import { SeededRandom } from '../lockstep/seeded-random.ts'
+import { replaceKeyGeneration } from './key-generation.ts'
+import type { CurrentNode } from './node-state.ts'
+import { perNode } from './per-node.ts'
+import { warnOfUnseededCalls } from './unseeded-calls.ts'
+import { define, type Real, wrapFunction } from './wrapping.ts'
 
 const crypto = process.getBuiltinModule('node:crypto')
 
@@ -11,38 +16,87 @@ export function drawProcessId(random: SeededRandom): number {
   return minProcessId + Math.floor(random.next() * 2 ** 30)
 }
 
-/** Makes `Math.random`, the random functions of `node:crypto` and `process.pid` follow the seed. */
-export function replaceRandomness(current: () => { random: SeededRandom; pid: number }): void {
-  const below = (bound: number): number => Math.floor(current().random.next() * bound)
-  const randomFillSync = <T extends Bytes>(target: T, offset = 0, size?: number): T => {
+/**
+ * A second generator for each node. Keys and the like come from it, so that they do not shift the numbers of the first
+ * generator, on which stored plans depend.
+ */
+export function secondGenerator(current: CurrentNode): () => SeededRandom {
+  return perNode(current, ({ pid }) => new SeededRandom(pid))
+}
+
+/**
+ * Makes `Math.random`, `node:crypto` and `process.pid` follow the seed. Each real function runs first, since it checks
+ * the arguments, and its result is then overwritten.
+ */
+export function replaceRandomness(current: CurrentNode, second: () => SeededRandom): void {
+  const first = () => current().random
+  Math.random = () => first().next()
+  Object.defineProperty(process, 'pid', { get: () => current().pid })
+  replaceRandomBytes(first, second)
+  wrapFunction(crypto, 'randomInt', (real, args) => {
+    const callback =
+      typeof args[1] === 'function' ? args[1] : args[1] === undefined ? undefined : args[2]
+    const bounds = typeof callback === 'function' ? args.slice(0, args.indexOf(callback)) : args
+    real(...bounds)
+    const [min, max] = (bounds[1] === undefined ? [0, bounds[0]] : bounds) as [number, number]
+    const value = min + Math.floor(first().next() * (max - min))
+    return typeof callback === 'function' ? process.nextTick(callback, undefined, value) : value
+  })
+  for (const owner of [crypto, Object.getPrototypeOf(crypto.webcrypto)]) {
+    wrapFunction(owner, 'randomUUID', (real, args) => {
+      real(...args)
+      return uuidOf(4, filled(Buffer.alloc(16), first()))
+    })
+  }
+  wrapFunction(crypto, 'randomUUIDv7', (real, args) => {
+    real(...args)
+    const bytes = filled(Buffer.alloc(16), second())
+    bytes.writeUIntBE(Math.floor(current().link.wallMicros / 1000), 0, 6)
+    return uuidOf(7, bytes)
+  })
+  replaceKeyGeneration(second, () => current().link)
+  warnOfUnseededCalls(() => current().link)
+}
+
+function replaceRandomBytes(first: () => SeededRandom, second: () => SeededRandom): void {
+  const randomBytes = (random: () => SeededRandom) => (real: Real<Buffer>, args: unknown[]) => {
+    const [size, callback] = args
+    if (typeof callback !== 'function') return filled(real(...args), random())
+    return process.nextTick(callback, null, filled(real(size), random()))
+  }
+  for (const alias of ['pseudoRandomBytes', 'prng', 'rng']) {
+    if (!(alias in crypto)) continue
+    // Reading an alias may print a deprecation warning.
+    define(crypto, alias, crypto.randomBytes)
+    wrapFunction(crypto, alias, randomBytes(second))
+  }
+  wrapFunction(crypto, 'randomBytes', randomBytes(first))
+
+  const realFill = crypto.randomFillSync as Real
+  const fill = (args: unknown[]): Bytes => {
+    realFill(...args)
+    const [target, offset = 0, size] = args as [Bytes, number?, number?]
     const unit = (target as Partial<Uint8Array>).BYTES_PER_ELEMENT ?? 1
-    const end = size === undefined ? undefined : (offset + size) * unit
-    current().random.fill(bytesOf(target).subarray(offset * unit, end))
+    const start = Math.trunc(offset * unit)
+    first().fill(
+      bytesOf(target).subarray(start, size === undefined ? undefined : start + size * unit),
+    )
     return target
   }
-  const randomBytes = (size: number): Buffer => randomFillSync(Buffer.alloc(size))
-  const randomInt = (first: number, second?: number): number => {
-    const [min, max] = second === undefined ? [0, first] : [first, second]
-    if (!(max > min)) throw new RangeError('The value of "max" is out of range')
-    return min + below(max - min)
-  }
-  const randomUUID = (): string => {
-    const bytes = randomBytes(16)
-    bytes[6] = (bytes[6]! & 0x0f) | 0x40
-    bytes[8] = (bytes[8]! & 0x3f) | 0x80
-    return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
-  }
-
-  Math.random = () => current().random.next()
-  Object.defineProperty(process, 'pid', { get: () => current().pid })
-  Object.assign(crypto, {
-    randomBytes: withCallback(randomBytes),
-    randomFill: withCallback(randomFillSync),
-    randomInt: withCallback(randomInt),
-    randomFillSync,
-    randomUUID,
+  wrapFunction(crypto, 'randomFillSync', (_, args) => fill(args))
+  wrapFunction(crypto, 'randomFill', (real, args) => {
+    const index = args.findIndex((arg) => typeof arg === 'function')
+    if (index < 1 || index > 3) return real(...args)
+    return process.nextTick(args[index] as Real, null, fill(args.slice(0, index)))
   })
-  Object.assign(crypto.webcrypto, { getRandomValues: randomFillSync, randomUUID })
+  wrapFunction<Bytes>(Object.getPrototypeOf(crypto.webcrypto), 'getRandomValues', (real, args) =>
+    filled(real(...args), first()),
+  )
+}
+
+function filled<Target extends Bytes>(target: Target, random: SeededRandom): Target {
+  random.fill(bytesOf(target))
+  return target
 }
 
 function bytesOf(target: Bytes): Uint8Array {
@@ -51,12 +105,8 @@ function bytesOf(target: Bytes): Uint8Array {
     : new Uint8Array(target)
 }
 
-/** Lets a function also take a callback as its last argument, as those of `node:crypto` do. */
-function withCallback(draw: (...args: never[]) => unknown): (...args: unknown[]) => unknown {
-  return (...args) => {
-    const callback = args.at(-1)
-    if (typeof callback !== 'function') return Reflect.apply(draw, undefined, args)
-    process.nextTick(callback, null, Reflect.apply(draw, undefined, args.slice(0, -1)))
-    return undefined
-  }
+function uuidOf(version: number, bytes: Buffer): string {
+  bytes[6] = (bytes[6]! & 0x0f) | (version << 4)
+  bytes[8] = (bytes[8]! & 0x3f) | 0x80
+  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }

@@ -1,10 +1,14 @@
+import { replaceAtomicWaits } from './atomic-waits.ts'
 import { replaceClocks } from './clocks.ts'
 import { reportEscapes } from './escapes.ts'
+import { replaceMessagePorts } from './message-ports.ts'
 import type { CurrentNode } from './node-state.ts'
-import { replaceRandomness } from './randomness.ts'
+import { replacePerformanceTimeline } from './performance-timeline.ts'
+import { replaceRandomness, secondGenerator } from './randomness.ts'
 import { replaceStandardStreams } from './standard-streams.ts'
 import { scheduleComputedWork } from './thread-pool/computed-work.ts'
 import { replaceTimers } from './timers.ts'
+import { replaceInVmContexts } from './vm-contexts.ts'
 
 /** Replaces all that every node needs. Node.js's modules keep the timers that they find, so this must come first. */
 export function replaceRuntime(current: CurrentNode): void {
@@ -12,7 +16,12 @@ export function replaceRuntime(current: CurrentNode): void {
   replaceTimers(() => current().timers)
   replaceStandardStreams(() => current().streams)
   reportEscapes(link)
-  replaceRandomness(current)
+  const second = secondGenerator(current)
+  replaceRandomness(current, second)
   replaceClocks(current)
+  replacePerformanceTimeline(current)
+  replaceAtomicWaits(Atomics, current)
+  replaceInVmContexts(current)
+  replaceMessagePorts(current)
   scheduleComputedWork(current)
 }

@@ -1,0 +1,77 @@
+// A step ends when the real event loop is empty, which it never is while a referenced port waits for a message. All
+// ports of a node are in one thread, so a message arrives in the next turn of the loop. The ports therefore stay real
+// but unreferenced, and the loop makes that turn whenever a message may be under way.
+
+import type { MessagePort } from 'node:worker_threads'
+import type { CurrentNode } from './node-state.ts'
+import { perNode } from './per-node.ts'
+import { pollsPerTurn } from './timer-objects.ts'
+import { define, wrapClass, wrapFunction } from './wrapping.ts'
+
+type Port = MessagePort & { hasRef(): boolean }
+
+const workerThreads = process.getBuiltinModule('node:worker_threads')
+const realSetImmediate = setImmediate
+
+/** Lets the ports of a `MessageChannel` or a `BroadcastChannel` stay open from one step to the next. */
+export function replaceMessagePorts(current: CurrentNode): void {
+  const { prototype } = workerThreads.MessagePort
+  makeReferencesVirtual(prototype, current)
+
+  // A scheduler may post to itself until some time has passed. The ports of Node.js's module loader cost nothing.
+  const programPorts = new WeakSet<object>()
+  for (const name of ['postMessage', 'start', 'close']) {
+    wrapFunction<unknown, Port>(prototype, name, (real, args, port) => {
+      if (programPorts.has(port)) current().link.poll(pollsPerTurn)
+      turnEventLoop()
+      return real(...args)
+    })
+  }
+  const owners = [globalThis, workerThreads] as const
+  wrapClass<Record<'port1' | 'port2', Port>>(owners, 'MessageChannel', (real, args) => {
+    const channel = real(...args)
+    programPorts.add(channel.port1).add(channel.port2)
+    return channel
+  })
+
+  // Real names are shared by the whole process, which on the fast path has many nodes.
+  let nodeCount = 0
+  const prefix = perNode(current, () => `${nodeCount++} `)
+  wrapClass(owners, 'BroadcastChannel', (real, args) => {
+    if (args.length === 0) return real()
+    const name = `${args[0]}`
+    const channel = real(prefix() + name)
+    for (const key of Object.getOwnPropertySymbols(channel))
+      if (key.description === 'kName') Reflect.set(channel, key, name)
+    return channel
+  })
+}
+
+function makeReferencesVirtual(prototype: object, current: CurrentNode): void {
+  const closed = new WeakSet<Port>()
+  const watched = new WeakSet<Port>()
+  define(prototype, 'hasRef', function hasRef(this: Port) {
+    return current().timers.handles.has(this)
+  })
+  wrapFunction<void, Port>(prototype, 'unref', (real, _, port) => {
+    current().timers.handles.delete(port)
+    real()
+  })
+  // A port calls this when it gets its first listener, and then delivers the messages that have waited.
+  define(prototype, 'ref', function ref(this: Port) {
+    const { handles } = current().timers
+    if (!closed.has(this)) handles.add(this)
+    turnEventLoop()
+    if (watched.has(this)) return
+    watched.add(this)
+    this.once('close', () => {
+      closed.add(this)
+      handles.delete(this)
+    })
+  })
+}
+
+/** The first immediate may still run in the current turn. */
+function turnEventLoop(): void {
+  realSetImmediate(() => realSetImmediate(() => {}))
+}
