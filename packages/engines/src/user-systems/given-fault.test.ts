@@ -10,3 +10,7 @@ test.for([
   const planOf = await plansOf({ bin: 'node.js', fault: [fault] })
   expect(() => planOf(0, true)).toThrow(message)
 })
+
+test('the nemesis reset is refused for a test that is no system', async () => {
+  await expect(plansOf({ bin: 'node.js', nemesis: ['reset'] })).rejects.toThrow('only to a system')
+})

@@ -1,4 +1,4 @@
-import { basicNemeses } from '@quorate/core/user-systems/harness/settings'
+import { defaultNemesesOfSystem } from '@quorate/core/user-systems/harness/settings'
 import { drawSwarmPlan } from '@quorate/core/user-systems/harness/swarm'
 import { drawPlan, nemeses, type TestPlan } from '@quorate/core/user-systems/index'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
@@ -21,6 +21,10 @@ export async function plansOf(given: TestOptions, system?: LoadedSystem): Promis
     return (index) => ({ ...plan, settings, seed: (given.seed ?? plan.seed) + index })
   }
   const { workload, seed } = withDefaults(given)
+  if (!system && given.nemesis?.includes('reset'))
+    throw new UsageError(
+      'the nemesis reset applies only to a system, since other nodes have no connections: use partition, or --fault reset:1@5s to lose the messages in flight',
+    )
   if (!system) await loadWorkload(workload)
   const fixed = {
     ...(given.latency !== undefined && { latencyMs: given.latency }),
@@ -34,7 +38,7 @@ export async function plansOf(given: TestOptions, system?: LoadedSystem): Promis
       if (!isSearch(given)) return drawPlan(settings, seed + index)
       const chosen =
         given.nemesis ??
-        (system && (system.nemeses ?? basicNemeses)) ??
+        (system && (system.nemeses ?? defaultNemesesOfSystem)) ??
         defaultNemeses(workload).filter((name) => isVirtual || worksInRealTime(name))
       // Idle minutes are cheap only in virtual time.
       const keepsTimeLimit = given.timeLimit !== undefined || !isVirtual
@@ -46,12 +50,12 @@ export async function plansOf(given: TestOptions, system?: LoadedSystem): Promis
     })
 }
 
-/** Raft and Paxos tolerate neither an emptied directory nor, if they have leases, a wrong clock. */
+/** Raft and Paxos tolerate neither an emptied directory nor, if they have leases, a wrong clock. Only a system has resets. */
 function defaultNemeses(workload: string) {
   // Echo requires a reply to every request, which no correct node can give while it is down.
   return workload === 'echo'
     ? []
-    : nemeses.filter((name) => name !== 'disk-loss' && name !== 'clock')
+    : nemeses.filter((name) => name !== 'disk-loss' && name !== 'clock' && name !== 'reset')
 }
 
 /** The nemeses that a search leaves out if it has to fall back to real time. */

@@ -1,6 +1,6 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
-import { maxRequests, type PlannedRequest } from './plan.ts'
+import { maxRequests } from './plan.ts'
 import { nodeFault, partitionOf, shuffledVictims } from './planned-faults.ts'
 import { type basicNemeses, type TestSettings, workloadNamed } from './settings.ts'
 import { between, leader } from './swarm-extras.ts'
@@ -29,6 +29,8 @@ export interface LongOutage {
   readonly faults: readonly TestFault[]
   /** The time limit of a run that has it. */
   readonly timeLimitSeconds: number
+  /** Most requests during it are left out, since they would only make the run slow. */
+  keepsRequestAt(atMicros: Micros): boolean
 }
 
 /**
@@ -57,11 +59,12 @@ export function drawLongOutage(
   const kind =
     kinds.includes('partition') && random.bernoulli(0.7) ? 'partition' : random.pick(kinds)
   const faults = actionsOf(kind, settings, random).map((one) => ({ ...one, atMicros, forMicros }))
-  return { atMicros, forMicros, faults, timeLimitSeconds }
+  const keepsRequestAt = (micros: Micros) => isKept(micros - atMicros, forMicros, settings.rate)
+  return { atMicros, forMicros, faults, timeLimitSeconds, keepsRequestAt }
 }
 
 /** Minutes of heartbeats and retries would decide these figures. */
-function hasPassMarks(settings: TestSettings): boolean {
+export function hasPassMarks(settings: TestSettings): boolean {
   const { availability, maxMessagesPerOperation, maxMedianLatencyMs, maxLatencyMs } = settings
   return (
     (availability ?? maxMessagesPerOperation ?? maxMedianLatencyMs ?? maxLatencyMs) !== undefined
@@ -92,16 +95,9 @@ export function faultsWith(outage: LongOutage, others: readonly TestFault[]): Te
 }
 
 /** Keeps a few bursts of the requests during the outage. Requests that are close in time use the same keys, and so can conflict. */
-export function requestsWith(
-  { atMicros, forMicros }: LongOutage,
-  requests: readonly PlannedRequest[],
-  rate: number,
-): PlannedRequest[] {
+function isKept(sinceStartMicros: Micros, forMicros: Micros, rate: number): boolean {
   const periodMicros = Math.max(bursts.minPeriodMicros, forMicros / bursts.maxCount)
   const burstMicros = (bursts.requests / rate) * microsPerSecond
-  return requests.filter((request) => {
-    const micros = request.atMicros - atMicros
-    const isInside = micros > marginMicros && micros < forMicros - marginMicros
-    return !isInside || micros % periodMicros < burstMicros
-  })
+  const isInside = sinceStartMicros > marginMicros && sinceStartMicros < forMicros - marginMicros
+  return !isInside || sinceStartMicros % periodMicros < burstMicros
 }

@@ -92,12 +92,21 @@ export function nemesisFaults(settings: TestSettings, faultRandom: Random): Test
   return faults
 }
 
-/** The nodes that a nemesis may strike, in a random order. In a system, some partitions also concern the clients' hosts. */
+/** The nodes that a nemesis may strike, in a random order. In a system, some faults also concern the clients' hosts. */
 export function shuffledVictims(nemesis: string, settings: TestSettings, random: Random): NodeId[] {
-  const { servers } = hostsOf(settings)
-  const mayCutClients = nemesis === 'partition' && servers.length < settings.nodeIds.length
-  const cutsClients = mayCutClients && (servers.length === 1 || random.bernoulli(1 / 3))
-  return random.shuffle((cutsClients ? settings.nodeIds : servers).map(numberOf))
+  return random.shuffle(eligibleHosts(nemesis, settings, random).map(numberOf))
+}
+
+function eligibleHosts(nemesis: string, settings: TestSettings, random: Random): readonly string[] {
+  const { nodeIds, availability } = settings
+  const { servers, clients } = hostsOf(settings)
+  if (servers.length === nodeIds.length) return servers
+  if (nemesis === 'reset') return nodeIds
+  if (nemesis === 'partition')
+    return servers.length === 1 || random.bernoulli(1 / 3) ? nodeIds : servers
+  // The requests of a paused client time out, which says nothing about the availability of the servers.
+  const mayPauseClients = nemesis === 'pause' && availability === undefined
+  return mayPauseClients && random.bernoulli(1 / 3) ? clients : servers
 }
 
 export function nodeFault(
@@ -115,7 +124,7 @@ export function extraFault(
   forMicros: Micros,
   random: Random,
 ): TestFault {
-  if (nemesis === 'snapshot' || nemesis === 'transfer')
+  if (nemesis === 'snapshot' || nemesis === 'transfer' || nemesis === 'reset')
     return { action: { kind: nemesis, target }, atMicros, forMicros: undefined }
   const sign = random.pick([-1, 1])
   const choices: { readonly [name in typeof nemesis]: readonly TestAction[] } = {

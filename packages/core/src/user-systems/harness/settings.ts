@@ -4,9 +4,18 @@ import type { SystemHosts, Workload, WorkloadSettings } from '../protocol/worklo
 
 export const latencyDistributions = ['constant', 'uniform', 'exponential'] as const
 export const basicNemeses = ['partition', 'kill', 'pause', 'power-loss'] as const
-const extraNemeses = ['disk-slow', 'snapshot', 'transfer', 'members', 'disk-loss', 'clock'] as const
+const extraNemeses = [
+  'disk-slow',
+  'snapshot',
+  'transfer',
+  'members',
+  'disk-loss',
+  'clock',
+  'reset',
+] as const
 export type ExtraNemesis = (typeof extraNemeses)[number]
 export const nemeses = [...basicNemeses, ...extraNemeses] as const
+export const defaultNemesesOfSystem = [...basicNemeses, 'reset'] as const
 export const fileSystems = ['posix', 'ext4'] as const
 
 export function isExtraNemesis(name: string): name is ExtraNemesis {

@@ -1,16 +1,17 @@
 import type { Random } from '../../base/random.ts'
 import { addAll, type Micros, type NodeId } from '../../model/index.ts'
 import type { Target } from '../../simulator/faults/fault.ts'
-import { extraFault, nodeFault } from './planned-faults.ts'
+import { extraFault, nodeFault, timingOf } from './planned-faults.ts'
 import type { ExtraNemesis, TestSettings } from './settings.ts'
 import { earliestMicros, isOperatorKind, type TestFault } from './test-fault.ts'
 
-// The operator's requests and the faults of disks and clocks, which a swarm plan has on top of its other faults.
+// The operator's requests, the resets, and the faults of disks and clocks, which a swarm plan has on top of its other faults.
 
 /** A node is back before the messages in flight arrive. */
 export const instantMicros = 1
 /** A fault that lasts this long outlasts a typical election timeout. */
 const minOutageMicros = 2_000_000
+const microsPerReset = 4_000_000
 export const leader = { kind: 'role', role: 'leader' } as const
 
 export function between(random: Random, lowMs: number, highMs: number): Micros {
@@ -27,6 +28,7 @@ interface Swarm {
 
 /** In half of the seeds, the operator reacts to the other faults. Otherwise the two only overlap by chance. */
 export function extraFaults(nemesis: ExtraNemesis, swarm: Swarm, random: Random): TestFault[] {
+  if (nemesis === 'reset') return resets(swarm, random)
   const reacts = random.split('reacts').bernoulli(0.5)
   const outages = swarm.others.filter(({ forMicros = 0 }) => forMicros >= minOutageMicros)
   if (reacts && outages.length > 0) {
@@ -36,6 +38,18 @@ export function extraFaults(nemesis: ExtraNemesis, swarm: Swarm, random: Random)
       return outages.flatMap((outage) => repeatedTransfer(outage, swarm, random))
   }
   return independentFaults(nemesis, swarm, random)
+}
+
+/** A connection may exist only during a request, so half of the resets come just after the host has sent something. */
+function resets({ nodes, endMicros }: Swarm, random: Random): TestFault[] {
+  return Array.from({ length: Math.ceil(endMicros / microsPerReset) }, () => ({
+    action: { kind: 'reset', target: { kind: 'nodes', nodes: [random.pick(nodes)] } },
+    ...timingOf(
+      between(random, endMicros / 10_000, endMicros / 1_000),
+      random.bernoulli(0.5) ? 'send' : undefined,
+    ),
+    forMicros: undefined,
+  }))
 }
 
 /** A new leader has committed little of its own yet, and the old one may still have entries that conflict. */

@@ -1,7 +1,8 @@
 import { Random } from '../../base/random.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
-import { drawLongOutage, faultsWith, requestsWith } from './long-outage.ts'
+import { drawLongOutage, faultsWith } from './long-outage.ts'
+import { drawLongPauses } from './long-pauses.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
 import {
   nodeFault,
@@ -11,6 +12,7 @@ import {
   timingOf,
   victimsOf,
 } from './planned-faults.ts'
+import { withBursts } from './request-bursts.ts'
 import {
   nemeses as allNemeses,
   type basicNemeses,
@@ -43,7 +45,7 @@ type FixedSettings = Partial<
 
 /**
  * A plan for swarm testing (Groce et al., 2012): each seed has its own latency and its own subset of the nemeses.
- * Some seeds also have a long outage.
+ * Some seeds also have a long outage. Some seeds of a system have long pauses, or bursts of requests.
  */
 export function drawSwarmPlan(
   settings: TestSettings,
@@ -56,7 +58,9 @@ export function drawSwarmPlan(
   const basic = allowed.filter((name): name is Nemesis => !isExtraNemesis(name))
   const isSingleKind = basic.length > 0 && random.split('single').bernoulli(singleKindShare)
   const isTimeLimitFixed = given.timeLimitSeconds !== undefined
-  const outage = drawLongOutage({ ...settings, ...given }, basic, seed, isTimeLimitFixed)
+  const outage =
+    drawLongOutage({ ...settings, ...given }, basic, seed, isTimeLimitFixed) ??
+    drawLongPauses({ ...settings, ...given }, seed, isTimeLimitFixed)
   const own = {
     ...settings,
     latencyMs: random.pick(latenciesMs),
@@ -69,21 +73,22 @@ export function drawSwarmPlan(
   }
   const plan = drawPlan(own, seed)
   const { endMicros } = plan
-  const nodes = hostsOf(own).servers.map(numberOf)
   const others = swarmFaults(own.nemeses, own, endMicros, given.nemesisIntervalSeconds, random)
   const extras = allowed.filter(isExtraNemesis).flatMap((nemesis) => {
     const ofKind = new Random(seed).split(nemesis)
+    const nodes = (nemesis === 'reset' ? own.nodeIds : hostsOf(own).servers).map(numberOf)
     const isChosen = basic.length === 0 || (!isSingleKind && ofKind.bernoulli(0.5))
     return isChosen
       ? extraFaults(nemesis, { nodes, nemeses: own.nemeses, others, endMicros }, ofKind)
       : []
   })
-  const isSystem = workloadNamed(own.workload).system !== undefined
-  const hasResets = isSystem && basic.includes('partition') && seed % 4 === 2
-  const drawn = [...others, ...extras, ...(hasResets ? resets(own, endMicros, seed) : [])]
+  const drawn = [...others, ...extras]
+  const requests = plan.requests.filter(({ atMicros }) => outage?.keepsRequestAt(atMicros) ?? true)
   return {
     ...plan,
-    requests: outage ? requestsWith(outage, plan.requests, own.rate) : plan.requests,
+    requests: workloadNamed(own.workload).system
+      ? withBursts(requests, own.concurrency, new Random(seed).split('bursts'))
+      : requests,
     faults: plannedFaults(own, outage ? faultsWith(outage, drawn) : drawn, random),
     isSwarm: true,
   }
@@ -114,7 +119,7 @@ function swarmFaults(
     const forMicros = random.pick(
       isCrash ? [instantMicros, instantMicros, short, long] : [short, long, long, long],
     )
-    for (const fault of faultsOf(nemesis, nodes, atMicros, random))
+    for (const fault of faultsOf(nemesis, nodes, settings, atMicros, random))
       faults.push({ ...fault, forMicros })
     if (crashes.length > 0 && random.bernoulli(0.8))
       faults.push(
@@ -129,28 +134,21 @@ function swarmFaults(
   return faults
 }
 
-/** A real server sees a reset whenever a client crashes, and a search does not crash clients. */
-function resets({ nodeIds }: TestSettings, endMicros: Micros, seed: number): TestFault[] {
-  const random = new Random(seed).split('reset')
-  return Array.from({ length: 3 }, () => ({
-    action: { kind: 'reset', target: { kind: 'nodes', nodes: [numberOf(random.pick(nodeIds))] } },
-    atMicros: between(random, endMicros / 4_000, endMicros / 1_000),
-    forMicros: undefined,
-  }))
-}
-
 function faultsOf(
   nemesis: Nemesis,
   shuffled: readonly NodeId[],
+  settings: TestSettings,
   atMicros: Micros,
   random: Random,
 ): Omit<TestFault, 'forMicros'>[] {
   if (nemesis === 'partition')
     return networkFaults(shuffled, random).map((action) => ({ action, atMicros }))
   const nodes = nemesis === 'pause' ? shuffled.slice(0, 1) : victimsOf(shuffled, false, random)
-  const target: Target = random.bernoulli(nemesis === 'pause' ? 0.8 : 0.4)
-    ? leader
-    : { kind: 'nodes', nodes }
+  const isServer = hostsOf(settings).servers.includes(`n${shuffled[0]}`)
+  const target: Target =
+    isServer && random.bernoulli(nemesis === 'pause' ? 0.8 : 0.4)
+      ? leader
+      : { kind: 'nodes', nodes }
   // A node that is paused just after it has sent a message finds the reply when it resumes.
   const trigger = nemesis === 'pause' ? 'send' : random.pick(stepTriggers)
   return [

@@ -161,8 +161,12 @@ export function withNodes(
   return action.kind === 'cut' ? { kind: 'cut', from, to } : { kind: 'partition', groups }
 }
 
-/** The nodes among which an action's targets are drawn. Only a partition, or a fault that names one, strikes a client's host. */
+/**
+ * The nodes among which an action's targets are drawn. A client's host is among them for a partition, for a fault that
+ * names the host, and for a pause of the host that has fired a trigger.
+ */
 export function candidatesFor(action: TestAction, settings: TestSettings): NodeId[] {
   const isDrawn = 'target' in action && action.target.kind !== 'nodes'
-  return (isDrawn ? hostsOf(settings).servers : settings.nodeIds).map(numberOf)
+  const pausesIt = action.kind === 'pause' && action.target.kind === 'it'
+  return (isDrawn && !pausesIt ? hostsOf(settings).servers : settings.nodeIds).map(numberOf)
 }

@@ -1,0 +1,96 @@
+import { describe, expect, test } from 'vitest'
+import { drawPlan, type TestPlan } from './plan.ts'
+import {
+  basicNemeses,
+  defaultNemesesOfSystem,
+  registerWorkload,
+  type TestSettings,
+  workloadNamed,
+} from './settings.ts'
+import { drawSwarmPlan } from './swarm.ts'
+import { earliestMicros, parseTestFault } from './test-fault.ts'
+import { echoSettings } from './testing/echo-settings.ts'
+import { runScript } from './testing/scripted-nodes.ts'
+
+const { probes: _, ...ids } = workloadNamed('unique-ids')
+registerWorkload('a system', {
+  ...ids,
+  system: { roles: new Map(), servers: ['n0'], clients: ['n1', 'n2', 'n3'] },
+})
+
+const search: TestSettings = {
+  ...echoSettings,
+  workload: 'a system',
+  nodeIds: ['n0', 'n1', 'n2', 'n3'],
+  timeLimitSeconds: 20,
+  rate: 10,
+  nemeses: defaultNemesesOfSystem,
+}
+const plansOf = (settings: Partial<TestSettings> = {}, given = {}) =>
+  Array.from({ length: 30 }, (_, i) => drawSwarmPlan({ ...search, ...settings }, i + 1, given))
+const having = (pattern: RegExp, plans: readonly TestPlan[]) =>
+  plans.filter(({ faults }) => faults.some((spec) => pattern.test(spec)))
+const hasBursts = ({ requests }: TestPlan) =>
+  requests.filter(({ atMicros }, i) => atMicros === requests[i - 1]?.atMicros).length > 5
+
+describe('a search of a system', () => {
+  const plans = plansOf()
+
+  test('pauses clients, unless their timeouts would count against the availability', () => {
+    expect(having(/^pause:[123]@/, plans).length).toBeGreaterThan(8)
+    expect(having(/^pause:[123]@/, plansOf({ availability: 0.5 }))).toEqual([])
+    expect(having(/^(crash|power-loss):[123]/, plans)).toEqual([])
+  })
+
+  test('has pauses that outlast a lease in every fifth seed, and requests just before each ends', () => {
+    for (const { faults, requests, seed } of plans.filter((plan) => plan.seed % 5 === 0)) {
+      const pauses = faults
+        .map((spec) => parseTestFault(spec, search.nodeIds))
+        .filter(({ forMicros = 0 }) => forMicros > (seed % 10 === 5 ? 32e6 : 17e6))
+      expect(new Set(pauses.map(({ chain }) => chain?.waits.length)).size).toBe(3)
+      for (const pause of pauses) {
+        const endMicros = earliestMicros(pause) + (pause.forMicros ?? 0)
+        const last = requests.filter(({ atMicros }) => atMicros > endMicros - 1e6)
+        expect(last[0]?.atMicros).toBeLessThan(endMicros)
+      }
+      expect(requests.length).toBeLessThan(350)
+    }
+  })
+
+  test('keeps a given time limit', () => {
+    const ends = plansOf({}, { timeLimitSeconds: 40 }).map(({ endMicros }) => endMicros)
+    expect(new Set(ends)).toEqual(new Set([40e6]))
+  })
+
+  test('resets connections if and only if reset is among the nemeses', () => {
+    expect(having(/^reset:/, plans).length).toBeGreaterThan(5)
+    expect(having(/^reset:/, plansOf({ nemeses: ['reset'] }))).toHaveLength(30)
+    expect(having(/^reset:/, plansOf({ nemeses: basicNemeses }))).toEqual([])
+    expect(having(/^reset:/, [drawPlan({ ...search, nemeses: ['reset'] }, 1)])).toHaveLength(1)
+  })
+
+  test('has bursts of requests, some of which also arrive together', () => {
+    const together = plans
+      .filter(hasBursts)
+      .filter(({ settings: own }) => own.latencyMs === 0 || own.latencyDistribution === 'constant')
+    expect(together.length).toBeGreaterThan(3)
+    expect(plans.filter(hasBursts).length).toBeLessThan(25)
+    for (const { requests } of plans) {
+      const times = requests.map(({ atMicros }) => atMicros)
+      expect(times).toEqual(times.toSorted((one, other) => one - other))
+    }
+  })
+})
+
+test('a search of other programs has no bursts', () => {
+  const plans = plansOf({ workload: 'unique-ids', nemeses: basicNemeses })
+  expect(plans.filter(hasBursts)).toEqual([])
+})
+
+test('a pause can aim at the client that has reported an event', async () => {
+  const plan = drawPlan({ ...search, nemeses: [], faults: ['pause:it@event-holding+1s'] }, 1)
+  const { run } = await runScript(plan, ({ self, type }) =>
+    self === 'n2' && type === 'generate' ? { log: '[quorate] event holding' } : undefined,
+  )
+  expect(run.nemesis.struck).toMatchObject([{ action: { target: { nodes: [2] } } }])
+})
