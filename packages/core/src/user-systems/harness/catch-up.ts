@@ -1,4 +1,5 @@
 import { microsPerSecond } from '../../model/index.ts'
+import { withoutLateReplies } from '../history/late-replies.ts'
 import type { HistoryEvent, Invocation, Workload } from '../protocol/workload.ts'
 import { probingMicrosOf } from './backoff.ts'
 import type { Facts } from './facts.ts'
@@ -55,7 +56,9 @@ export class CatchUp {
   get notServing(): string[] {
     const { plan, clients } = this.#run
     const served = new Set(
-      clients.history.flatMap(({ isFinal, type, node }) => (isFinal && type === 'ok' ? node : [])),
+      withoutLateReplies(clients.history).flatMap(({ isFinal, type, node }) =>
+        isFinal && type === 'ok' ? node : [],
+      ),
     )
     return this.mustAllServe ? plan.settings.nodeIds.filter((node) => !served.has(node)) : []
   }
@@ -101,7 +104,9 @@ export class CatchUp {
  */
 function haveAllServed({ nemesis, clients, plan }: RunParts): boolean {
   const { length: nodes } = plan.settings.nodeIds
-  const served = clients.history.filter(({ type, isFinal }) => type === 'ok' && !isFinal)
+  const served = withoutLateReplies(clients.history).filter(
+    ({ type, isFinal }) => type === 'ok' && !isFinal,
+  )
   return nemesis.calmSpans.some(({ fromMicros, toMicros }, index) => {
     const inSpan = served.filter(
       ({ timeMicros }) => timeMicros >= fromMicros && timeMicros < toMicros,

@@ -6,22 +6,35 @@ import type { Timeline, Timer } from './timeline.ts'
 
 export type Outcome = JsonObject | RequestFailed | MalformedReply
 
+/** The host of a system's client reports that a connection was refused during the call, and that it sent no data. */
+export class ConnectionRefused extends RequestFailed {}
+
+type OnOutcome = (outcome: Outcome) => void
+
 interface Call {
   readonly id: number
   readonly type: string
   readonly timer: Timer
   /** Why the message that came meanwhile was not taken for the reply. */
   hint?: string
-  readonly done: (outcome: Outcome) => void
+  readonly done: OnOutcome
 }
 
-/** The requests of all clients. Each client has at most one under way. */
+/** What a caller does in place of `done` if it wants the reply even after the timeout. */
+interface LateCallbacks {
+  timedOut(error: RequestFailed): void
+  readonly replied: OnOutcome
+}
+
+/** The requests of all clients. Each client waits for at most one reply at a time. */
 export class ClientCalls {
   readonly #timeline: Timeline
   readonly #send: (src: string, dest: string, body: JsonObject) => void
   /** The `msg_id` of each client's latest request. */
   readonly #latestIds: number[] = []
   readonly #calls = new Map<string, Call>()
+  /** By client and `msg_id`: the calls that have timed out, and whose reply is still wanted. */
+  readonly #overdue = new Map<string, Pick<Call, 'type' | 'done'>>()
 
   constructor(timeline: Timeline, send: (src: string, dest: string, body: JsonObject) => void) {
     this.#timeline = timeline
@@ -41,32 +54,38 @@ export class ClientCalls {
     node: string,
     request: JsonObject,
     timeoutMicros: Micros,
-    done: Call['done'],
+    done: OnOutcome,
+    late?: LateCallbacks,
   ): void {
     const number = Number(client.slice(1))
     const id = (this.#latestIds[number] ?? 0) + 1
     this.#latestIds[number] = id
-    const timer = this.#timeline.after(timeoutMicros, () =>
-      this.#end(client, new RequestFailed(errorCodes.timeout, this.#calls.get(client)?.hint)),
-    )
-    this.#calls.set(client, { id, type: request.type as string, timer, done })
+    const type = request.type as string
+    const timer = this.#timeline.after(timeoutMicros, () => {
+      const error = new RequestFailed(errorCodes.timeout, this.#calls.get(client)?.hint)
+      this.#calls.delete(client)
+      if (!late) return done(error)
+      this.#overdue.set(`${client} ${id}`, { type, done: late.replied })
+      late.timedOut(error)
+    })
+    this.#calls.set(client, { id, type, timer, done })
     this.#send(client, node, { ...request, msg_id: id })
   }
 
-  /** As in Maelstrom, a message that does not answer the client's current request is ignored. */
+  /** As in Maelstrom, a message that answers no open request is ignored. */
   receive({ dest, body }: Message): void {
+    const { in_reply_to: id } = body
     const call = this.#calls.get(dest)
-    if (!call) return
-    if (body.in_reply_to === call.id) this.#end(dest, outcomeOf(body, call.type))
-    else if (typeof body.in_reply_to !== 'number' || body.in_reply_to > call.id)
+    if (call && id === call.id) {
+      this.#calls.delete(dest)
+      this.#timeline.cancel(call.timer)
+      call.done(outcomeOf(body, call.type))
+    } else if (typeof id === 'number' && id <= (call?.id ?? id)) {
+      const overdue = this.#overdue.get(`${dest} ${id}`)
+      this.#overdue.delete(`${dest} ${id}`)
+      overdue?.done(outcomeOf(body, overdue.type))
+    } else if (call)
       call.hint = `the node sent ${shortened(jsonText(body))}, but a reply needs "in_reply_to":${call.id}`
-  }
-
-  #end(client: string, outcome: Outcome): void {
-    const { timer, done } = this.#calls.get(client) as Call
-    this.#calls.delete(client)
-    this.#timeline.cancel(timer)
-    done(outcome)
   }
 }
 
@@ -81,7 +100,8 @@ function outcomeOf(body: JsonObject, requestType: string): Outcome {
     return new MalformedReply(
       `an error must have an integer "code", but this is ${shortened(jsonText(body))}`,
     )
-  return new RequestFailed(
+  const Failure = fields.refused === true ? ConnectionRefused : RequestFailed
+  return new Failure(
     fields.code as number,
     typeof fields.text === 'string' ? shortened(fields.text) : '',
   )

@@ -1,13 +1,10 @@
-import { maxOf, microsPerSecond } from '../../model/index.ts'
+import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import type { Invocation, Workload } from '../protocol/workload.ts'
 import type { Nemesis } from './nemesis.ts'
 import type { TestPlan } from './plan.ts'
-import type { Timeline } from './timeline.ts'
-import type { WorkloadClients } from './workload-clients.ts'
+import { awaitStalledRequests, hasStalledRequests, type StalledParts } from './stalled-requests.ts'
 
-interface RunParts {
-  readonly timeline: Timeline
-  readonly clients: WorkloadClients
+interface RunParts extends StalledParts {
   readonly nemesis: Nemesis
   readonly workload: Workload
   readonly plan: TestPlan
@@ -20,29 +17,39 @@ const minRecoveryMicros = 120 * microsPerSecond
 
 /**
  * Has every client invoke the final requests, again and again until the system has settled or its time is up.
- * Only the last round stays final in the history.
+ * A round that a stalled request may have outdated is repeated. Only the last round stays final in the history.
  */
 export function retryFinalRequests(
-  { timeline, clients, nemesis, workload, plan }: RunParts,
+  run: RunParts,
   invocations: readonly Invocation[],
   done: () => void,
 ): void {
+  const { timeline, clients, nemesis, workload, plan } = run
   // An exponential backoff can wait about as long again as a fault has lasted.
   const outages = nemesis.struck.map(({ atMicros, forMicros = Number.POSITIVE_INFINITY }) =>
     Math.min(forMicros, timeline.testMicros - atMicros),
   )
-  const endMicros = timeline.nowMicros + minRecoveryMicros + maxOf(outages, 0)
-  const round = (waitMicros: number) =>
-    timeline.after(waitMicros, () =>
+  const limitMicros = minRecoveryMicros + maxOf(outages, 0)
+  let wasStalled = false
+  const roundsUntil = (endMicros: Micros, onSettled: () => void, waitMicros = firstWaitMicros) => {
+    const sinceMicros = timeline.nowMicros
+    timeline.after(waitMicros, () => {
+      wasStalled = hasStalledRequests(run)
       clients.finish(invocations, () => {
-        if (
-          timeline.nowMicros >= endMicros ||
-          workload.hasSettled?.(clients.history, plan.settings)
-        )
-          return done()
+        if (workload.hasSettled?.(clients.history, plan.settings)) return onSettled()
+        if (timeline.nowMicros >= endMicros) {
+          clients.ignoreLateReplies()
+          // The system has had no time to spread a write that it has only just acknowledged.
+          if (clients.lateReplyMicros <= sinceMicros) return done()
+        }
         clients.forgetFinal()
-        round(Math.min(2 * waitMicros, maxWaitMicros))
-      }),
-    )
-  round(firstWaitMicros)
+        roundsUntil(endMicros, onSettled, Math.min(2 * waitMicros, maxWaitMicros))
+      })
+    })
+  }
+  roundsUntil(timeline.nowMicros + limitMicros, () => {
+    if (!wasStalled && !hasStalledRequests(run)) return done()
+    clients.forgetFinal()
+    awaitStalledRequests(run, () => roundsUntil(timeline.nowMicros + limitMicros, done))
+  })
 }

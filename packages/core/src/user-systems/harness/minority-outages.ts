@@ -1,4 +1,5 @@
 import { type Micros, microsPerSecond, minOf } from '../../model/index.ts'
+import { withoutLateReplies } from '../history/late-replies.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, Workload } from '../protocol/workload.ts'
 import type { Facts } from './facts.ts'
@@ -94,7 +95,7 @@ function outageOf(
   const invokedMicros = new Map<number, Micros>()
   let hasServed = false
   let lastFailure: HistoryEvent | undefined
-  for (const event of clients.history) {
+  for (const event of withoutLateReplies(clients.history)) {
     const { type, timeMicros, process, node, f } = event
     if (timeMicros > toMicros) break
     if (timeMicros < fromMicros || !askedMicros.has(node) || workload.readOnly.includes(f)) continue

@@ -2,6 +2,7 @@ import { secondsText } from '../../base/quantity.ts'
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { NodeDisk } from '../disk/node-disk.ts'
+import { withoutLateReplies } from '../history/late-replies.ts'
 import { errorCodes, RequestFailed } from '../maelstrom/errors.ts'
 import { newServices } from '../maelstrom/services/services.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
@@ -23,6 +24,7 @@ import { Operator } from './operator.ts'
 import type { TestPlan } from './plan.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
 import { hostsOf, workloadNamed } from './settings.ts'
+import { awaitStalledRequests, hasStalledRequests } from './stalled-requests.ts'
 import { parseTestFault, requestsIn } from './test-fault.ts'
 import { TestNetwork } from './test-network.ts'
 import { TestTrace } from './test-trace.ts'
@@ -230,6 +232,7 @@ export class TestRun {
     const { settings } = this.plan
     const { name, starts } = node
     this.connections?.started(name)
+    this.clients.restarted(name)
     const client = this.#calls.newClient()
     const end = () => {
       node.endSetUp(client)
@@ -288,14 +291,34 @@ export class TestRun {
     const invocations = workload.finalInvocations?.(clients.history)
     const probes = invocations ? undefined : workload.probes?.(clients.history)
     // After a permanent crash, we cannot demand that the node recovers.
-    if (!invocations && nemesis.hasLastingCrash) return this.#probeMajority(probes)
-    if (!invocations && !probes && !this.facts.replicas.measure) return this.stop()
-    nemesis.stop()
-    const finish = () => clients.finish(invocations ?? [], () => this.#awaitEachNode(undefined))
-    if (probes) clients.probe(probes, () => this.#awaitEachNode(probes), probingMicrosOf(this))
+    if (!invocations && nemesis.hasLastingCrash)
+      return this.#afterStalledRequests(() => this.#probeMajority(probes))
+    const checksRecovery = invocations || probes || this.facts.replicas.measure
+    if (checksRecovery || hasStalledRequests(this)) nemesis.stop()
+    if (!checksRecovery) this.#afterStalledRequests(() => this.stop())
+    else if (probes) clients.probe(probes, () => this.#awaitEachNode(probes), probingMicrosOf(this))
     else if (invocations && workload.hasSettled)
       retryFinalRequests(this, invocations, () => this.#awaitEachNode(undefined))
-    else this.timeline.after(recoveryMicros + backoffMicrosOf(this), finish)
+    else this.#finishAfter(recoveryMicros + backoffMicrosOf(this))
+  }
+
+  #afterStalledRequests(goOn: () => void): void {
+    if (hasStalledRequests(this)) awaitStalledRequests(this, goOn)
+    else goOn()
+  }
+
+  /** Sends the final requests once. The nodes get the full time to spread a write that they have acknowledged late. */
+  #finishAfter(waitMicros: Micros): void {
+    const { timeline, workload, clients } = this
+    timeline.after(waitMicros, () => {
+      const leftMicros = clients.lateReplyMicros + recoveryMicros - timeline.nowMicros
+      if (leftMicros > 0) return this.#finishAfter(leftMicros)
+      this.#afterStalledRequests(() => {
+        clients.ignoreLateReplies()
+        const invocations = workload.finalInvocations?.(clients.history) ?? []
+        clients.finish(invocations, () => this.#awaitEachNode(undefined))
+      })
+    })
   }
 
   /** If only a minority is still affected, and the others have not served since, they get the time that a failover may take. */
@@ -307,8 +330,9 @@ export class TestRun {
   }
 
   #awaitEachNode(probes: (() => Invocation) | undefined): void {
-    const isStalled =
-      probes && !this.clients.history.some(({ isFinal, type }) => isFinal && type === 'ok')
+    const history = withoutLateReplies(this.clients.history)
+    if (!probes) this.clients.ignoreLateReplies()
+    const isStalled = probes && !history.some(({ isFinal, type }) => isFinal && type === 'ok')
     if (isStalled) return this.stop()
     this.catchUp = new CatchUp(this, probes !== undefined)
     this.catchUp.wait(probes, () => this.stop())

@@ -1,8 +1,13 @@
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
+import { withoutLateReplies } from '../history/late-replies.ts'
+import { RecordedHistory } from '../history/recorded-history.ts'
 import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'
-import { type Json, jsonText } from '../protocol/json.ts'
+import { echo } from '../maelstrom/workloads/echo.ts'
+import { kafka } from '../maelstrom/workloads/kafka.ts'
+import { broadcast, gSet } from '../maelstrom/workloads/sets.ts'
+import { type JsonObject, jsonText } from '../protocol/json.ts'
 import type { Client, HistoryEvent, Invocation, Workload } from '../protocol/workload.ts'
-import type { ClientCalls, Outcome } from './client-calls.ts'
+import { type ClientCalls, ConnectionRefused, type Outcome } from './client-calls.ts'
 import { shortened } from './message.ts'
 import { hostsOf, type TestSettings } from './settings.ts'
 import type { TestTrace } from './test-trace.ts'
@@ -28,6 +33,24 @@ interface Worker {
   onCompleted?: ((completion: HistoryEvent) => void) | undefined
 }
 
+/** An operation that has been invoked. */
+interface OpenOperation extends Invocation {
+  readonly process: number
+  readonly node: string
+  /** The name of the client that sends its requests. */
+  readonly sender: string
+  readonly steps: ReturnType<Client>
+}
+
+/** What an event says about its operation. */
+type Result = Pick<HistoryEvent, 'type' | 'value'> & { readonly error?: Error }
+
+/**
+ * Maelstrom defines the verdict of `echo` and the stable latencies of the sets by the replies that come in time. The
+ * client of `kafka` has positions, which a late reply would move while the client does something else.
+ */
+const ignoreLateReplies: readonly Workload[] = [echo, broadcast, gSet, kafka]
+
 const defaultTimeoutMicros = 5 * microsPerSecond
 /** A refused connection fails at once, and each unknown outcome makes a history harder to check. */
 const backoffMicros = 500_000
@@ -37,14 +60,20 @@ export const probeIntervalMicros = 500_000
 
 /** Carries out a workload's operations, and records their history. */
 export class WorkloadClients {
-  readonly history: HistoryEvent[] = []
+  readonly #recorded = new RecordedHistory()
+  readonly history: readonly HistoryEvent[] = this.#recorded.events
   /** For each event of the history, the event of the trace in which it happened. */
-  readonly traceEvents: number[] = []
+  readonly traceEvents: readonly number[] = this.#recorded.traceEvents
   /** The invocations that were not skipped. */
   readonly invoked = new Set<Invocation>()
   /** When each of them began. That is later than planned if its client was busy. */
   readonly invokedMicros = new Map<Invocation, Micros>()
+  /** When, on the timeline's own clock, a late reply last completed an operation. */
+  lateReplyMicros: Micros = Number.NEGATIVE_INFINITY
   readonly #context: ClientsContext
+  /** The operations that their node's current process may still answer, even if they have timed out. */
+  readonly #open = new Set<OpenOperation>()
+  #countsLateReplies: boolean
   #workers: readonly Worker[]
   readonly #timeoutMicros: Micros
   #isFinal = false
@@ -53,11 +82,26 @@ export class WorkloadClients {
   constructor(context: ClientsContext) {
     const { workload, settings } = context
     this.#context = context
+    this.#countsLateReplies = !ignoreLateReplies.includes(workload)
     this.#timeoutMicros = workload.timeoutMicros?.(settings) ?? defaultTimeoutMicros
     const { clients: nodes } = hostsOf(settings)
     this.#workers = Array.from({ length: settings.concurrency }, (_, process) =>
       newWorker(nodes[process % nodes.length] as string, process),
     )
+  }
+
+  get hasOpenRequests(): boolean {
+    return this.#open.size > 0
+  }
+
+  /** A node's new process will not answer the requests that were sent before it started. */
+  restarted(node: string): void {
+    for (const operation of this.#open) if (operation.node === node) this.#open.delete(operation)
+  }
+
+  /** The final requests cannot be expected to see a write that is acknowledged after they have begun. */
+  ignoreLateReplies(): void {
+    this.#countsLateReplies = false
   }
 
   /** A busy client keeps one invocation for later and skips the rest, so that a slow node gets no burst. */
@@ -80,7 +124,7 @@ export class WorkloadClients {
 
   /** Makes the final operations so far ordinary ones, since another round follows. */
   forgetFinal(): void {
-    for (const { isFinal, ...event } of this.history) if (isFinal) this.history[event.index] = event
+    this.#recorded.forgetFinal()
   }
 
   /** Asks every node again and again, until one succeeds or the time is up. That one then reads back. */
@@ -119,7 +163,7 @@ export class WorkloadClients {
     this.#onIdle = onIdle
     for (const worker of this.#workers) {
       const { node } = worker
-      const hasServed = this.history.some(
+      const hasServed = withoutLateReplies(this.history).some(
         (event) => event.isFinal && event.type === 'ok' && event.node === node,
       )
       worker.waiting = [next()]
@@ -160,77 +204,101 @@ export class WorkloadClients {
       who: name,
       operation: value === null ? f : `${f} ${shortened(jsonText(value))}`,
     })
-    this.#record(worker, 'invoke', f, value)
-    const operation = client({ f, value })
+    const { process, node } = worker
+    const operation = { f, value, process, node, sender: name, steps: client({ f, value }) }
+    this.#open.add(operation)
+    this.#record(operation, { type: 'invoke', value })
+    const late = {
+      timedOut: (error: RequestFailed) =>
+        this.#complete(worker, operation, this.#failureOf(operation, error), true),
+      replied: (outcome: Outcome) => this.#completeLate(operation, outcome),
+    }
     const resume = (outcome: Outcome) => {
-      let step: ReturnType<typeof operation.next>
-      try {
-        step = outcome instanceof Error ? operation.throw(outcome) : operation.next(outcome)
-      } catch (error) {
-        return this.#failed(worker, invocation, error)
-      }
-      if (step.done) this.#complete(worker, 'ok', f, step.value)
-      else calls.call(name, worker.node, step.value, this.#timeoutMicros, resume)
+      const step = this.#advance(operation, outcome)
+      if ('request' in step)
+        return calls.call(name, node, step.request, this.#timeoutMicros, resume, late)
+      this.#open.delete(operation)
+      this.#complete(worker, operation, step, false)
     }
     resume({})
   }
 
-  #failed(worker: Worker, { f, value }: Invocation, error: unknown): void {
-    if (error instanceof MalformedReply) {
-      this.#record(worker, 'info', f, value, error)
-      return this.#context.malformed(worker.node, error.message)
+  /** Gives an operation the outcome of its latest request. */
+  #advance(operation: OpenOperation, outcome: Outcome): Result | { readonly request: JsonObject } {
+    const { steps } = operation
+    try {
+      const step = outcome instanceof Error ? steps.throw(outcome) : steps.next(outcome)
+      return step.done ? { type: 'ok', value: step.value } : { request: step.value }
+    } catch (error) {
+      if (error instanceof MalformedReply) return { type: 'info', value: operation.value, error }
+      if (!(error instanceof RequestFailed)) throw error
+      return this.#failureOf(operation, error)
     }
-    if (!(error instanceof RequestFailed)) throw error
-    const hadNoEffect = error.isDefinite || this.#context.workload.readOnly.includes(f)
-    this.#complete(worker, hadNoEffect ? 'fail' : 'info', f, value, error)
   }
 
-  #complete(
-    worker: Worker,
-    type: HistoryEvent['type'],
-    f: string,
-    value: Json,
-    error?: RequestFailed,
-  ): void {
-    this.#record(worker, type, f, value, error)
-    if (type === 'info') {
+  #failureOf({ f, value }: Invocation, error: RequestFailed): Result {
+    const hadNoEffect = error.isDefinite || this.#context.workload.readOnly.includes(f)
+    return { type: hadNoEffect ? 'fail' : 'info', value, error }
+  }
+
+  #complete(worker: Worker, operation: OpenOperation, result: Result, hasTimedOut: boolean): void {
+    const { workload, timeline, malformed } = this.#context
+    const { type, error } = result
+    const completion = this.#record(operation, result)
+    if (error instanceof MalformedReply) return malformed(worker.node, error.message)
+    // A process has one operation at a time, and a late reply opens a timed-out operation again.
+    if (type === 'info' || (hasTimedOut && this.#countsLateReplies))
       worker.process += this.#workers.length
-      worker.session = undefined
-    }
+    if (type === 'info') worker.session = undefined
     // Each further final operation on a node that does not answer would cost another timeout.
-    if (this.#isFinal && error?.code === errorCodes.timeout) worker.waiting = []
-    const completion = this.history.at(-1) as HistoryEvent
+    if (this.#isFinal && completion.code === errorCodes.timeout) worker.waiting = []
     const goOn = () => {
       worker.isBusy = false
       worker.onCompleted?.(completion)
       this.#next(worker)
     }
-    const { workload, timeline } = this.#context
     if (workload.system && type === 'info') timeline.after(backoffMicros, goOn)
     else goOn()
   }
 
+  /** Replaces the timeout of an operation, if the late reply says how the operation has ended. */
+  #completeLate(operation: OpenOperation, outcome: Outcome): void {
+    this.#open.delete(operation)
+    if (!this.#countsLateReplies) return
+    const { timeline, malformed } = this.#context
+    const result = this.#advance(operation, outcome)
+    if ('request' in result) return
+    const { error } = result
+    if (error instanceof MalformedReply) return malformed(operation.node, error.message)
+    if (error instanceof RequestFailed && !error.isDefinite) return
+    this.lateReplyMicros = timeline.nowMicros
+    this.#record(operation, result, this.#recorded.removeLatestOf(operation.process))
+  }
+
+  /** @param timeout the event that this one replaces */
   #record(
-    { process, node, session }: Worker,
-    type: HistoryEvent['type'],
-    f: string,
-    value: Json,
-    error?: Error,
-  ): void {
+    { process, node, f, sender }: OpenOperation,
+    { type, value, error }: Result,
+    timeout?: HistoryEvent,
+  ): HistoryEvent {
     const { timeline, trace } = this.#context
-    this.traceEvents.push(trace.latestOf(session?.name ?? ''))
-    this.history.push({
-      index: this.history.length,
-      type,
-      timeMicros: timeline.testMicros,
-      process,
-      node,
-      f,
-      value,
-      ...(error && { error: error.message }),
-      ...(error instanceof RequestFailed && { code: error.code }),
-      ...(this.#isFinal && { isFinal: true }),
-    })
+    const isFinal = timeout ? timeout.isFinal : this.#isFinal
+    return this.#recorded.add(
+      {
+        type,
+        timeMicros: timeline.testMicros,
+        process,
+        node,
+        f,
+        value,
+        ...(error && { error: error.message }),
+        ...(error instanceof RequestFailed && { code: error.code }),
+        ...(timeout && { timedOutMicros: timeout.timeMicros }),
+        ...(type === 'info' && error instanceof ConnectionRefused && { isRefused: true }),
+        ...(isFinal && { isFinal: true }),
+      },
+      trace.latestOf(sender),
+    )
   }
 }
 

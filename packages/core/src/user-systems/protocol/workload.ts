@@ -16,13 +16,17 @@ export interface HistoryEvent extends Invocation {
   /** `fail`: it had no effect. `info`: it may have one, even later. */
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
   readonly timeMicros: Micros
-  /** A client gets a new process after each `info`, since that operation never ends. */
+  /** A client gets a new process after each operation that may still go on, such as an `info`. */
   readonly process: number
   /** The node that the client talks to, such as `n0`. */
   readonly node: string
   readonly error?: string
   /** The code of that error. */
   readonly code?: number
+  /** Present if the reply came after the timeout: the time at which the client had stopped waiting. */
+  readonly timedOutMicros?: Micros
+  /** In a system: a connection was refused during this `info` operation, and the client's host sent no data. */
+  readonly isRefused?: true
   /** Whether it was invoked after the faults had ended and the nodes had had time to recover. */
   readonly isFinal?: true
 }
@@ -42,8 +46,8 @@ export interface WorkloadSettings {
 
 /**
  * Carries out one operation. It yields the body of each request, without `msg_id`, and gets the body of the reply.
- * The harness has checked that reply's type, and removed `type`, `msg_id` and `in_reply_to`. An error or a timeout
- * is thrown into the generator as a `RequestFailed`.
+ * The harness has checked that reply's type, and removed `type`, `msg_id` and `in_reply_to`. An error is thrown into
+ * the generator as a `RequestFailed`. After a timeout, the generator is resumed only if a late reply comes.
  *
  * It returns the value of the `ok` completion. It throws `RequestFailed` for `fail` or `info`, and `MalformedReply`.
  */
@@ -77,7 +81,7 @@ export interface WorkloadResult {
 export interface SystemHosts {
   /** By node: the name of its role. */
   readonly roles: ReadonlyMap<string, string>
-  /** The nodes that kills, pauses and faults of disks and clocks strike, unless a fault names others. */
+  /** The nodes that kills and faults of disks and clocks strike, unless a fault names others. */
   readonly servers: readonly string[]
   /** The nodes that carry out requests. */
   readonly clients: readonly string[]
@@ -94,7 +98,7 @@ export interface Workload {
   readonly system?: SystemHosts
   /** Clients per node if `--concurrency` is not given (default: 1). */
   readonly clientsPerNode?: number
-  /** The functions that change nothing. If one times out, it completes as `fail`. */
+  /** The functions that change nothing. If one gets no reply, it completes as `fail`. */
   readonly readOnly: readonly string[]
   /** False if a correct cluster can do without any message between its nodes (default: true). */
   needsMessages?(settings: WorkloadSettings): boolean

@@ -5,6 +5,7 @@ import { isAnswerAboutState } from '../harness/minority-outages.ts'
 import type { LostWrite } from '../harness/nemesis.ts'
 import type { TestSettings } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
+import { withoutLateReplies } from '../history/late-replies.ts'
 import { propertyFinding, propertyResult } from '../history/properties.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
@@ -68,15 +69,12 @@ export function testReportOf(run: TestRun): TestReport {
   const ofNodes = connections ? keepsRunning : followsProtocol
   // Probes fail until the cluster has recovered, which says nothing about its availability.
   const history = run.clients.history.filter(({ isFinal }) => !(isFinal && run.workload.probes))
-  const byFunction = new Map<string, HistoryEvent[]>()
-  for (const event of history) {
-    const events = byFunction.get(event.f)
-    if (events) events.push(event)
-    else byFunction.set(event.f, [event])
-  }
+  const timely = withoutLateReplies(history)
   const operations = {
     ...countsOf(history),
-    byFunction: Object.fromEntries([...byFunction].map(([f, events]) => [f, countsOf(events)])),
+    byFunction: Object.fromEntries(
+      [...byFunctionOf(history)].map(([f, events]) => [f, countsOf(events)]),
+    ),
   }
   const messages = {
     ...messageCounts,
@@ -92,8 +90,8 @@ export function testReportOf(run: TestRun): TestReport {
         propertyResult(ofNodes, examined(messages.clients + messages.servers, 'message')),
         ...result.properties,
         ...missingEvidence(result),
-        ...availability(history, plan.settings),
-        eachFunctionSucceeds(byFunction, run.nemesis.struck.length > 0),
+        ...availability(timely, plan.settings),
+        eachFunctionSucceeds(byFunctionOf(timely), run.nemesis.struck.length > 0),
         ...runProperties(run),
         ...passMarks(plan.settings, messages.perOperation, result),
       ]
@@ -117,6 +115,16 @@ export function testReportOf(run: TestRun): TestReport {
   }
 }
 
+function byFunctionOf(history: readonly HistoryEvent[]): Map<string, HistoryEvent[]> {
+  const byFunction = new Map<string, HistoryEvent[]>()
+  for (const event of history) {
+    const events = byFunction.get(event.f)
+    if (events) events.push(event)
+    else byFunction.set(event.f, [event])
+  }
+  return byFunction
+}
+
 /** A violation that makes the history worthless, so that nothing else is judged. */
 function fatalViolation(
   { failure, connections, clients, nemesis }: TestRun,
@@ -133,8 +141,9 @@ function fatalViolation(
       ...(isSlowToFind && { isNotShrinkable: true }),
     }
   }
-  const first = clients.history.find(({ type }) => type !== 'invoke')
-  if (!connections || !first || clients.history.some(({ type }) => type === 'ok')) return undefined
+  const history = withoutLateReplies(clients.history)
+  const first = history.find(({ type }) => type !== 'invoke')
+  if (!connections || !first || history.some(({ type }) => type === 'ok')) return undefined
   if (first.timeMicros >= (nemesis.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY))
     return undefined
   const detail = `no request ever succeeded, not even before a fault, so check the client and how the servers start. The first was ${first.f} on ${first.node}, which ended with ${first.error}`

@@ -4,6 +4,7 @@ import { probingMicrosOf } from '../harness/backoff.ts'
 import { majorityStores } from '../harness/commit-quorums.ts'
 import { oneLeaderPerTerm } from '../harness/facts.ts'
 import type { TestRun } from '../harness/test-run.ts'
+import { withoutLateReplies } from '../history/late-replies.ts'
 import { propertyResult } from '../history/properties.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
 import { faultCoverage } from './fault-coverage.ts'
@@ -38,7 +39,9 @@ export function runProperties(run: TestRun): TestProperty[] {
 function progress(run: TestRun): TestProperty[] {
   const { clients, workload, nemesis } = run
   const name = 'the cluster makes progress after the faults'
-  const completions = clients.history.filter(({ isFinal, type }) => isFinal && type !== 'invoke')
+  const completions = withoutLateReplies(clients.history).filter(
+    ({ isFinal, type }) => isFinal && type !== 'invoke',
+  )
   const last = completions.at(-1)
   if (workload.system) return [systemProgress(completions)]
   if (nemesis.hasLastingCrash)
@@ -92,7 +95,7 @@ function eachNodeRecovers(run: TestRun): TestProperty[] {
       : `had not reported "${replicas.measure}" since its start, ${when}. The others are at index ${target}`
   const stuck = livelocked ? [livelocked.node] : lagging
   const lastError = (node: string) =>
-    clients.history.findLast((event) => event.node === node)?.error
+    withoutLateReplies(clients.history).findLast((event) => event.node === node)?.error
   const refusing = (node: string) =>
     `served before the faults, but not in the ${waited}; its last operation ended with ${lastError(node)}`
   return [

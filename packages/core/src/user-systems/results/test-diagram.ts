@@ -135,7 +135,10 @@ function markCall(
   message: TracedMessage,
 ): void {
   const { from, dest, type, fields } = message
-  const value = fields.replace(/^(request|result) (null|\{\})?|^code \d+, text /, '')
+  const value = fields.replace(
+    /^(request|result) (null|\{\})?|^code \d+, text |, refused true$/g,
+    '',
+  )
   if (type === 'init' || type === 'init_ok')
     builder.mark(
       laneOf(isClient(from) ? dest : from),

@@ -128,9 +128,12 @@ export interface System<Client extends SystemClient = SystemClient, State = Unch
       operations: readonly WorkloadOperation<NoInfer<RequestOf<Client>>, Unchecked>[],
     ) => WorkloadViolation<WorkloadOperation<unknown, unknown>> | undefined
   }
-  /** The faults that the system must tolerate (default: `partition`, `kill`, `pause` and `power-loss`). */
+  /** The faults that the system must tolerate (default: `partition`, `kill`, `pause`, `power-loss` and `reset`). */
   readonly nemeses?: TestSettings['nemeses']
-  /** How long a client waits for a reply (default: 5,000). */
+  /**
+   * How long a client waits for a reply before it goes on (default: 5,000). A later reply still completes its
+   * operation.
+   */
   readonly timeoutMs?: number
 }
 

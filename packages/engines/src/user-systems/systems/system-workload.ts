@@ -5,6 +5,7 @@ import { CompiledModel } from '@quorate/core/checkers/specification/command-mode
 import { plainValueWords } from '@quorate/core/checkers/specification/request-text'
 import { examined } from '@quorate/core/model/verdict'
 import type { System } from '@quorate/core/system'
+import { withoutLateReplies } from '@quorate/core/user-systems/history/late-replies'
 import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/history/operations'
 import { propertyResult } from '@quorate/core/user-systems/history/properties'
 import {
@@ -58,7 +59,9 @@ export function systemWorkload(file: string, system: System, hosts: SystemHosts)
       return key === undefined ? [] : [plainValueWords(key)]
     },
     hasSettled: (history, settings) =>
-      operationsOf(history).every((one) => !one.invocation.isFinal || isOk(one)) &&
+      operationsOf(withoutLateReplies(history)).every(
+        (one) => !one.invocation.isFinal || isOk(one),
+      ) &&
       quickProperties(history, settings).properties.every(({ verdict }) => verdict !== 'violated'),
     check: (history, settings) => ({
       properties: [
@@ -114,13 +117,31 @@ function aroundDifference(left: Json, right: Json): string[] {
   )
 }
 
+/**
+ * Each unknown outcome doubles the orders to try, and a server that is down refuses hundreds of requests. Those almost
+ * certainly had no effect, but a client may keep them in an outbox. So they are first left out, and only then tried.
+ */
 function linearizability(
   compiled: CompiledModel,
   history: readonly HistoryEvent[],
   clients: number,
 ): PropertyResult {
+  const all = operationsOf(history).filter(({ completion }) => completion.type !== 'fail')
+  const sent = all.filter(({ completion }) => !completion.isRefused)
+  const ofSent = linearizabilityOf(compiled, sent, clients)
+  if (ofSent.detail === undefined || sent.length === all.length) return ofSent
+  const ofAll = linearizabilityOf(compiled, all, clients)
+  if (ofAll.verdict !== 'inconclusive' || ofSent.verdict !== 'violated') return ofAll
+  const assumption = `This assumes that the ${all.length - sent.length} requests whose connections were refused had no effect, since the check gave up without that assumption`
+  return { ...ofSent, detail: `${ofSent.detail?.replace(/\.$/, '')}. ${assumption}` }
+}
+
+function linearizabilityOf(
+  compiled: CompiledModel,
+  operations: readonly Operation[],
+  clients: number,
+): PropertyResult {
   const name = 'replies are linearizable'
-  const operations = operationsOf(history).filter(({ completion }) => completion.type !== 'fail')
   const timed = operations.map((operation) => ({
     client: operation.invocation.process % clients,
     call: operation.invocation.index,
@@ -133,7 +154,7 @@ function linearizability(
   if (found.verdict === 'linearizable') return propertyResult(name, replies)
   if (found.verdict === 'inconclusive') {
     const advice =
-      'give the model a partition and use more keys, name the readOnly requests, or lower --rate'
+      'give the model a partition and use more keys, name the readOnly requests, throw DefiniteFailure if a request had no effect, or lower --rate'
     return propertyResult(name, replies, undefined, `${found.reason}: ${advice}`)
   }
   const { unplaced, longestOrder } = found

@@ -92,13 +92,15 @@ describe('a power loss', () => {
 })
 
 test('a client is cut off, while the other is served', async () => {
-  const { verdict, operations } = await run(counter(), {
+  const { properties, operations } = await run(counter(), {
     fault: ['isolate:n2@0s+20s'],
     timeLimit: 10,
+    availability: 1,
   })
-  expect(verdict).toBe('held')
+  expect(properties.filter(({ verdict }) => verdict === 'violated')).toMatchObject([
+    { detail: expect.stringMatching(/on n2, which ended with timeout$/) },
+  ])
   expect(operations.ok).toBeGreaterThan(10)
-  expect(operations.info + operations.fail).toBeGreaterThan(0)
 })
 
 test('a request to a killed server fails for certain, if the client says so', async () => {
@@ -107,6 +109,33 @@ test('a request to a killed server fails for certain, if the client says so', as
     info: 0,
     fail: expect.toSatisfy((count) => count > 0),
   })
+})
+
+test('a request that a partition has stalled is waited for, and its reply is checked', async () => {
+  // The client waits for TCP to connect, which next tries 63 s after the request.
+  const members = `finalRequests: undefined, converges: false, requests: () => () => ({ type: 'add' }),
+    client: ({ server: { port } }) => ({ add: () => call(port, '/add'), read() {} })`
+  const handle = "if (performance.now() > 50e3) return response.end('1')"
+  const { properties } = await run(counter({ members, handle }), {
+    fault: ['isolate:n2@1s'],
+    timeLimit: 40,
+    rate: 2,
+  })
+  expect(properties[1]).toMatchObject({ name: 'replies are linearizable', verdict: 'violated' })
+})
+
+test('many refused requests do not make the check give up, although their outcomes are unknown', async () => {
+  const members = `requests: (random) => () => ({ type: 'add', id: random.below(1e9) }),
+    client: ({ server: { port } }) => {
+      const plain = (path) => call(port, path).catch(({ message }) => Promise.reject(new Error(message)))
+      return { add: () => plain('/add'), read: () => plain('/read') }
+    }`
+  // The reply is wrong after the restart, so the check has to rule out every order.
+  const handle = "if (Date.now() > Date.UTC(2030, 0, 1, 0, 0, 20)) return response.end('-1')"
+  const options = { fault: ['kill:0@1s+20s'], timeLimit: 22 }
+  expect(violationOf(await run(counter({ members, handle }), options))?.detail).toMatch(
+    /This assumes that the \d+ requests whose connections were refused had no effect/,
+  )
 })
 
 test('final requests are retried for as long as a server may need', async () => {
@@ -144,13 +173,13 @@ test('a search finds a server that has no listener for the errors of its sockets
       const socket = (await import('node:net')).connect(server.port).on('error', () => {})
       return { add: () => void socket.write('+'), read() {} }
     }`
-  const search = { timeLimit: 2, testCount: 2, threads: 1, shrink: false }
+  const search = { timeLimit: 8, testCount: 4, threads: 1, shrink: false }
   const result = await testProgram({
     system: counter({ members }),
-    nemesis: ['partition'],
+    nemesis: ['reset'],
     ...search,
   })
-  expect(result).toMatchObject({ seed: 2, exceptions: [{ text: 'Error: read ECONNRESET' }] })
+  expect(result).toMatchObject({ exceptions: [{ text: 'Error: read ECONNRESET' }] })
 })
 
 test('a wrong port is named, and the faults are not blamed', async () => {

@@ -1,3 +1,4 @@
+import type { Micros } from '../../../model/index.ts'
 import type { JsonObject } from '../../protocol/json.ts'
 import type { LockstepProgram } from '../../protocol/lockstep.ts'
 import { testReportOf } from '../../results/report.ts'
@@ -10,30 +11,54 @@ export interface ScriptedRequest {
   readonly type: string
 }
 
-/** What a node logs, and the fields that replace those of its default reply. */
-export type Script = (
-  request: ScriptedRequest,
-) => { readonly log?: string; readonly reply?: JsonObject; readonly isSilent?: true } | undefined
+interface ScriptedAnswer {
+  readonly log?: string
+  /** The fields that replace those of the default reply. */
+  readonly reply?: JsonObject
+  readonly isSilent?: true
+  /** How long the node holds the reply back, while it serves other requests. */
+  readonly afterSeconds?: number
+}
+
+export type Script = (request: ScriptedRequest) => ScriptedAnswer | undefined
 
 /** Nodes for `unique-ids` that send each other nothing. */
 export function scriptedNodes(script: Script): LockstepProgram {
   let lastId = 0
+  const answerTo = (line: string, self: string, nowMicros: Micros) => {
+    const { src, body } = JSON.parse(line)
+    const { type, msg_id } = body
+    const {
+      log,
+      reply,
+      isSilent,
+      afterSeconds = 0,
+    } = script({ self, seconds: nowMicros / 1e6, type }) ?? {}
+    const fields = reply ?? (type === 'generate' && { id: ++lastId })
+    const answer = { type: `${type}_ok`, ...fields, in_reply_to: msg_id }
+    const stdout = isSilent ? '' : `${JSON.stringify({ src: self, dest: src, body: answer })}\n`
+    return { stdout, stderr: log ? `${log}\n` : '', dueMicros: nowMicros + 1e6 * afterSeconds }
+  }
   return {
-    start: (_, node) => ({
-      kill() {},
-      step({ monotonicMicros, line }) {
-        if (line === undefined) return { stdout: '', stderr: '', wakeMicros: undefined }
-        const { src, body } = JSON.parse(line)
-        const { type, msg_id } = body
-        const self = node?.name ?? ''
-        const { log, reply, isSilent } =
-          script({ self, seconds: monotonicMicros / 1e6, type }) ?? {}
-        const fields = reply ?? (type === 'generate' && { id: ++lastId })
-        const answer = { type: `${type}_ok`, ...fields, in_reply_to: msg_id }
-        const stdout = isSilent ? '' : `${JSON.stringify({ src: self, dest: src, body: answer })}\n`
-        return { stdout, stderr: log ? `${log}\n` : '', wakeMicros: undefined }
-      },
-    }),
+    start(_, node) {
+      let held: ReturnType<typeof answerTo>[] = []
+      return {
+        kill() {},
+        step({ monotonicMicros: nowMicros, line }) {
+          const answer =
+            line === undefined ? undefined : answerTo(line, node?.name ?? '', nowMicros)
+          if (answer) held.push(answer)
+          held.sort((one, other) => one.dueMicros - other.dueMicros)
+          const due = held.filter(({ dueMicros }) => dueMicros <= nowMicros)
+          held = held.slice(due.length)
+          return {
+            stdout: due.map(({ stdout }) => stdout).join(''),
+            stderr: answer?.stderr ?? '',
+            wakeMicros: held[0]?.dueMicros,
+          }
+        },
+      }
+    },
   }
 }
 

@@ -32,6 +32,8 @@ export class SystemHost {
   #onListening: (() => void) | undefined
   #isStarting = true
   #hasLoggedMistake = false
+  /** How many writes the host has made, and how many of its connections were refused. */
+  readonly #counts = { writes: 0, refusals: 0 }
 
   constructor({ link, threadPool }: NodeState, settings: HostSettings, importModule: ImportModule) {
     this.#importModule = importModule
@@ -42,6 +44,7 @@ export class SystemHost {
       hosts: settings.hosts,
       send: (call) => {
         link.reporter.writeStdout(`${JSON.stringify(call)}\n`)
+        if (call.type === 'write') this.#counts.writes += 1
         if (call.type !== 'listen') return
         this.#hasListened = true
         this.#onListening?.()
@@ -59,11 +62,13 @@ export class SystemHost {
 
   receive(line: string): void {
     const message = JSON.parse(line) as Call | SocketEvent
-    if (!('body' in message)) return this.sockets.receive(message)
-    void this.#answer(message)
+    if ('body' in message) return void this.#answer(message)
+    if (message.type === 'error' && message.code === 'ECONNREFUSED') this.#counts.refusals += 1
+    this.sockets.receive(message)
   }
 
   async #answer({ src: dest, body: { type, msg_id: id, request } }: Call): Promise<void> {
+    const before = { ...this.#counts }
     let body: object
     try {
       const result = request ? await this.#call(type, request) : await this.#start()
@@ -72,10 +77,13 @@ export class SystemHost {
       // The stack of a failed start, or of a mistake in the client, is needed to find its cause.
       if (!request || this.#isFirstMistake(error)) console.error(error)
       const isDefinite = Object(error).name === 'DefiniteFailure'
+      const { writes, refusals } = this.#counts
+      const isRefused = !isDefinite && refusals > before.refusals && writes === before.writes
       body = {
         type: 'error',
         code: errorCodes[isDefinite ? 'definite' : 'indefinite'],
         text: errorText(error),
+        ...(isRefused && { refused: true }),
       }
     }
     const reply = { src: this.#settings.context.name, dest, body: { ...body, in_reply_to: id } }
