@@ -7,7 +7,7 @@ import type { Timeline } from './timeline.ts'
 
 export const majorityStores = 'a majority has stored each committed index'
 
-interface QuorumContext {
+export interface QuorumContext {
   /** The nodes that may be replicas. */
   readonly servers: readonly NodeUnderTest[]
   readonly timeline: Timeline
@@ -18,7 +18,7 @@ interface QuorumContext {
 }
 
 /** A node may report `stored` after it has acknowledged the entries, and in real time its report may be read late. */
-const reportDelayMicros = 2 * microsPerSecond
+export const reportDelayMicros = 2 * microsPerSecond
 
 /** Checks that a majority has stored an index soon after a node calls it committed. A node in doubt counts as having it. */
 export class CommitQuorums {

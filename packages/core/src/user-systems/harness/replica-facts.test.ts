@@ -36,6 +36,13 @@ test.each([
   ['a stored 10 1, b stored 11 2, a applied 10, a crash, a stored 10 2', 'with term 1'],
   ['a stored 10 2, a committed 10, a stored 12 1', 'it had committed index 10 with term 2'],
   ['a stored 12 1, a committed 10, b stored 8 2', 'a had committed index 10 before that term'],
+  // Only a knows of the commit, and b's log is long enough.
+  ['a stored 12 3, b stored 12 3, a committed 12, b crash, b stored 14 2', 'entry 12 of term 3'],
+  ['a stored 12 3, b stored 12 3, a committed 12, b stored 14 2', 'at index 14 in term 2'],
+  [
+    'a stored 9 3, a stored 12 3, b stored 12 3, a committed 10, b stored 14 2',
+    'entry 10 of term 3',
+  ],
   ['a stored 10 1, b stored 3 1, a committed 10, b leader 2', 'its log ends at index 3'],
   ['a stored 10 2, b stored 12 1, a committed 10, b leader 3', 'its log ends in term 1'],
 ])('%s is a violation', (script, why) => {
@@ -52,6 +59,9 @@ test.each([
   'a stored 5 1, a committed 5, a crash, a emptied, a stored 0 0',
   // Figure 8 of the Raft paper: the entry of term 2 is committed in term 4, and the leader of term 3 lacks it.
   'a stored 2 2, b stored 1 1, c stored 3 4, a committed 2, b leader 3, b stored 2 3',
+  'a stored 12 3, b stored 12 3, a committed 12, b crash, b stored 14 4',
+  // The committed entries may all be of term 2, and the leader of term 4 has more of that term.
+  'a stored 12 3, b stored 12 3, a committed 10, c leader 4, b stored 11 2',
   // It reports the commit before the entry that has replaced its own.
   'a stored 10 1, b stored 10 2, a committed 10, a stored 10 2=, a stored 11 2',
   'a stored 5 1, b stored 5 1, a committed 5, b leader 2, b stored 6 2',

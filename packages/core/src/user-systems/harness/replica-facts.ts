@@ -4,7 +4,7 @@ import { CommittedEntries, type LogEnd, whyMissing } from './committed-entries.t
 // What the replicas of a log report about it, and the properties of Raft and Paxos that follow from those reports alone.
 
 const replicasAgree = 'replicas agree at each index'
-const replicasKeepEntries = 'replicas keep the committed entries that they have stored'
+export const replicasKeepEntries = 'replicas keep the committed entries that they have stored'
 const leadersHaveEntries = 'new leaders have the committed entries'
 const indexesRise = 'a running replica’s indexes never go back'
 const reportsAfterRestart = 'restarted replicas report what they have stored'
@@ -45,6 +45,8 @@ interface Replica {
   settled?: (LogEnd & { readonly atMicros: Micros }) | undefined
   /** Its log has had committed entries up to this index, so no leader may ever shorten it further. */
   mustKeep: bigint
+  /** The last of those entries whose term is known. */
+  keptEntry?: LogEnd | undefined
   /** These two are those of its current process. */
   committed?: bigint | undefined
   applied?: bigint | undefined
@@ -127,6 +129,12 @@ export class ReplicaFacts {
     return min(max(committed, applied), stored?.index ?? 0n)
   }
 
+  /** An entry that a node has called committed, although its log has one of an earlier term in that place. */
+  conflictOf(node: string): LogEnd | undefined {
+    const stored = this.#replicas.get(node)?.stored
+    return stored && this.#entries.laterThan(stored.term, this.commitOf(node))
+  }
+
   /** Undefined until its current process has reported `stored`, since a crash may have cut off its last report. */
   furthestStoredBy(node: string): bigint | undefined {
     const replica = this.#replicas.get(node)
@@ -159,7 +167,11 @@ export class ReplicaFacts {
       this.#restarts = { node, reported: (this.#restarts?.reported ?? 0) + (isInTime ? 1 : 0) }
     }
     if (fact.kind === 'stored')
-      return this.#noteStored(replica, fact) ?? this.#overwriteBy(replica, fact, when)
+      return (
+        this.#noteStored(replica, fact) ??
+        this.#overwriteBy(replica, fact, when) ??
+        wrongTermOf(replica, fact)
+      )
     const { kind, index, hash } = fact
     const before = replica[kind]
     this.#count(indexesRise, before !== undefined)
@@ -184,7 +196,8 @@ export class ReplicaFacts {
     const replica = this.#of(node)
     const { furthestStored, settled } = replica
     const mustKeep = this.#dutyOf(replica)
-    this.#replicas.set(node, { mustKeep, furthestStored, settled, hasRestarted: true })
+    const keptEntry = this.#keptEntryOf(replica)
+    this.#replicas.set(node, { mustKeep, keptEntry, furthestStored, settled, hasRestarted: true })
   }
 
   /** A node whose directory was emptied owes nothing. */
@@ -197,8 +210,9 @@ export class ReplicaFacts {
     const isFirstAfterRestart = replica.hasRestarted && replica.stored === undefined
     const mustKeep = this.#dutyOf(replica)
     const furthestStored = max(replica.furthestStored ?? 0n, stored.index)
-    Object.assign(replica, { stored, mustKeep, furthestStored })
-    this.#entries.noteTerm(stored.term)
+    const keptEntry = this.#keptEntryOf(replica)
+    Object.assign(replica, { stored, mustKeep, keptEntry, furthestStored })
+    this.#entries.noteStored(stored)
     this.#count(replicasKeepEntries, mustKeep > 0n)
     if (stored.index >= mustKeep) return undefined
     const when = isFirstAfterRestart ? 'after its restart' : 'now'
@@ -230,6 +244,10 @@ export class ReplicaFacts {
     return stored
       ? max(mustKeep, min(stored.index, this.#committedIn.get(stored.term) ?? 0n))
       : mustKeep
+  }
+
+  #keptEntryOf({ stored, keptEntry }: Replica): LogEnd | undefined {
+    return (stored && this.#entries.lastIn(stored)) ?? keptEntry
   }
 
   #noteHash(node: string, index: bigint, hash: string): Violation | undefined {
@@ -268,6 +286,15 @@ export class ReplicaFacts {
     const replica = this.#replicas.get(node) ?? { mustKeep: 0n }
     this.#replicas.set(node, replica)
     return replica
+  }
+}
+
+/** Terms never fall along a log, so a log that is long enough can still show that it has lost an entry. */
+function wrongTermOf({ keptEntry: kept }: Replica, { index, term }: LogEnd): Violation | undefined {
+  if (!kept || (index === kept.index ? term === kept.term : term >= kept.term)) return undefined
+  return {
+    property: replicasKeepEntries,
+    why: `had stored the committed entry ${kept.index} of term ${kept.term}, but now its log ends at index ${index} in term ${term}`,
   }
 }
 

@@ -11,7 +11,8 @@ import type { Invocation, Service, Workload } from '../protocol/workload.ts'
 import { backoffMicrosOf, probingMicrosOf } from './backoff.ts'
 import { CatchUp } from './catch-up.ts'
 import { ClientCalls } from './client-calls.ts'
-import { CommitQuorums, majorityStores } from './commit-quorums.ts'
+import { CommitQuorums, majorityStores, type QuorumContext } from './commit-quorums.ts'
+import { ConflictingCommits } from './conflicting-commits.ts'
 import { Connections } from './connections/connections.ts'
 import { DelaySchedule } from './delays.ts'
 import { Facts } from './facts.ts'
@@ -22,6 +23,7 @@ import { Nemesis } from './nemesis.ts'
 import { type NodeContext, NodeUnderTest } from './node-under-test.ts'
 import { Operator } from './operator.ts'
 import type { TestPlan } from './plan.ts'
+import { replicasKeepEntries } from './replica-facts.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
 import { hostsOf, workloadNamed } from './settings.ts'
 import { awaitStalledRequests, hasStalledRequests } from './stalled-requests.ts'
@@ -102,6 +104,7 @@ export class TestRun {
   isOver = false
   readonly #options: RunOptions
   readonly #calls: ClientCalls
+  readonly #conflicts: ConflictingCommits
   readonly #services: ReadonlyMap<string, Service>
   #readyNodes = 0
 
@@ -135,7 +138,8 @@ export class TestRun {
     const { facts, workload, network, nodes } = this
     const calls = this.#calls
     this.operator = new Operator({ nodeIds: settings.nodeIds, timeline, calls, facts, malformed })
-    this.quorums = this.#newQuorums()
+    this.quorums = new CommitQuorums(this.#quorumContext(majorityStores))
+    this.#conflicts = new ConflictingCommits(this.#quorumContext(replicasKeepEntries))
     this.nemesis = new Nemesis({
       settings,
       connections: this.connections,
@@ -152,15 +156,15 @@ export class TestRun {
     this.clients = new WorkloadClients({ workload, settings, timeline, trace, calls, malformed })
   }
 
-  #newQuorums(): CommitQuorums {
+  #quorumContext(property: string): QuorumContext {
     const { timeline, facts, operator, nodes, plan } = this
-    return new CommitQuorums({
+    return {
       servers: hostsOf(plan.settings).servers.flatMap((name) => nodes.get(name) ?? []),
       timeline,
       facts,
       operator,
-      violated: (node, why) => this.#fail(node, why, false, majorityStores),
-    })
+      violated: (node, why) => this.#fail(node, why, false, property),
+    }
   }
 
   #newConnections(): Connections {
@@ -345,6 +349,7 @@ export class TestRun {
     })
     if ('why' in effect) return this.#fail(node, effect.why, false, effect.property)
     this.quorums.reported(node)
+    this.#conflicts.reported(node)
     // The fault strikes after the node's step.
     for (const trigger of effect.triggers)
       this.timeline.after(0, () => this.nemesis.fire(trigger, node))
