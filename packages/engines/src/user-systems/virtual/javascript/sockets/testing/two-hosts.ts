@@ -32,12 +32,18 @@ export async function runOnTwoHosts({ server = '', client }: Programs, options: 
         async run() {
           if (os.hostname() !== 'n1') throw new Error('the adapter is not in place')
           const value = await (running ??= runClient().catch((error) => error.stack))
-          fs.writeFileSync(${JSON.stringify(output)}, JSON.stringify(value ?? null))
+          return JSON.stringify(value ?? null)
         },
       }),
       requests: () => () => ({ type: 'run' }),
       finalRequests: [{ type: 'run' }],
-      properties: { 'nothing is checked': () => undefined },
+      properties: {
+        // A host may not write outside its directory, but a property runs in the test's own process.
+        'the reply is saved'(operations) {
+          const answered = operations.find(({ reply }) => typeof reply === 'string')
+          if (answered) fs.writeFileSync(${JSON.stringify(output)}, answered.reply)
+        },
+      },
       nemeses: [],
       timeoutMs: 3_600_000,
     }`,

@@ -92,11 +92,17 @@ export const deterministic = {
     fsp.lstat(path, { bigint: true }),
   ),
 
-  async 'utimes sets a time, and a write replaces it'() {
+  async 'utimes sets the time of modification, and a write replaces it'() {
     fs.writeFileSync('dated', '')
     await fsp.utimes('dated', 1_000, 2_000)
-    const { atimeMs, mtimeMs } = fs.statSync('dated')
+    const { mtimeMs } = fs.statSync('dated')
     fs.appendFileSync('dated', 'text')
-    return [atimeMs, mtimeMs, Math.abs(fs.statSync('dated').mtimeMs - Date.now()) < 60_000]
+    return [mtimeMs, Math.abs(fs.statSync('dated').mtimeMs - Date.now()) < 60_000]
+  },
+
+  'utimes sets the time of access'() {
+    fs.writeFileSync('accessed', '')
+    fs.utimesSync('accessed', 1_000, 2_000)
+    return fs.statSync('accessed').atimeMs
   },
 }

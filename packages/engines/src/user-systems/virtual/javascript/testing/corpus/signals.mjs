@@ -24,6 +24,8 @@ export const withPeer = {
     const peer = await startPeer('neverReads')
     const { socket, closed } = await connect(log, peer)
     await new Promise((resolve) => socket.write('unread', resolve))
+    // Over loopback the data has arrived by now, but under Quorate it is still on its way.
+    await sleep(50)
     await peer.kill()
     await closed
   },
