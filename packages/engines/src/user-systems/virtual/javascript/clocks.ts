@@ -1,4 +1,4 @@
-import { whenLoaded } from './module-loading.ts'
+import { getBuiltinModule, whenLoaded } from './module-loading.ts'
 import type { CurrentNode } from './node-state.ts'
 import { type Real, wrapClass, wrapFunction } from './wrapping.ts'
 
@@ -111,8 +111,8 @@ function replaceDefaultOfFormats(prototype: Intl.DateTimeFormat, nowMs: () => nu
  * the `\r` from the real clock, so that time is shifted to make the difference virtual.
  */
 function replaceCarriageReturnTime(current: CurrentNode): void {
-  const { Interface, createInterface } = process.getBuiltinModule('node:readline/promises')
-  const { Readable } = process.getBuiltinModule('node:stream')
+  const { Interface, createInterface } = getBuiltinModule('node:readline/promises')
+  const { Readable } = getBuiltinModule('node:stream')
   const sample = createInterface({ input: new Readable({ read() {} }) })
   sample.close()
   const key = Object.getOwnPropertySymbols(sample).find((one) => one.description === '_sawReturnAt')

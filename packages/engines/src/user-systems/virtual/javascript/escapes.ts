@@ -1,5 +1,6 @@
 import type { HarnessLink } from './harness-link.ts'
-import { define } from './wrapping.ts'
+import { getBuiltinModule, whenLoaded } from './module-loading.ts'
+import { define, wrapFunction } from './wrapping.ts'
 
 type CurrentLink = () => HarnessLink
 
@@ -10,11 +11,18 @@ const noSuchProcess = process.platform === 'win32' ? -4040 : -3
 
 /** Stops the program before it does something that virtual time cannot follow. */
 export function reportEscapes(link: CurrentLink): void {
-  // This loads `node:net`, which keeps the timer functions that it finds, so it must follow `replaceTimers`.
-  const childProcess = process.getBuiltinModule('node:child_process')
-  forbid(link, 'started a child process', childProcess.ChildProcess.prototype, ['spawn'])
-  forbid(link, 'started a child process', childProcess, ['spawnSync', 'execSync', 'execFileSync'])
+  whenLoaded('child_process', () => {
+    const childProcess = getBuiltinModule('node:child_process')
+    forbid(link, 'started a child process', childProcess.ChildProcess.prototype, ['spawn'])
+    forbid(link, 'started a child process', childProcess, ['spawnSync', 'execSync', 'execFileSync'])
+  })
   forbid(link, 'started a worker thread', workerThreads, ['Worker'])
+  forbid(link, 'started a worker thread', globalThis, ['Worker'])
+  forbid(link, 'called process.execve', process, ['execve'])
+  forbid(link, 'sent a signal', process, ['_debugProcess'])
+  whenLoaded('inspector', () =>
+    forbid(link, 'opened the inspector', getBuiltinModule('node:inspector'), ['open']),
+  )
   answerSignalZero(link)
   refuseAddons(link)
 }
@@ -34,27 +42,44 @@ function forbid(link: CurrentLink, action: string, owner: object, names: readonl
   function report(): never {
     return link().escape(action)
   }
-  for (const name of names) Object.defineProperty(owner, name, { value: report })
+  for (const name of names) if (name in owner) define(owner, name, report)
 }
 
 /** Lock files ask with the signal 0 whether a process exists. A node is the only process on its machine. */
 function answerSignalZero(link: CurrentLink): void {
-  // `process.kill` checks its arguments, and then calls this function.
-  define(process, '_kill', (pid: unknown, signal: number): number => {
-    if (signal !== 0) return link().escape('sent a signal')
-    return Number(pid) === process.pid ? 0 : noSuchProcess
+  // `process.kill` checks its arguments and then calls `_kill`. The adapter needs the real `_kill` to end the process.
+  const realKill: unknown = Reflect.get(process, '_kill')
+  const restore = () => define(process, '_kill', realKill)
+  wrapFunction(process, 'kill', (real, args) => {
+    define(process, '_kill', (pid: unknown, signal: number): number => {
+      restore()
+      if (signal !== 0) return link().escape('sent a signal')
+      return Number(pid) === process.pid ? 0 : noSuchProcess
+    })
+    try {
+      return real(...args)
+    } finally {
+      restore()
+    }
   })
 }
 
 /** Many addons only speed up a library that also works without them, so the refusal is an error that it can catch. */
 function refuseAddons(link: CurrentLink): void {
-  process.dlopen = (_module, file) => {
-    const name = file.split(/node_modules[\\/]/).at(-1)
+  function refuse(file: unknown): never {
+    const name = String(file)
+      .split(/node_modules[\\/]/)
+      .at(-1)
     const message = `Cannot load the native addon ${name} in virtual time`
     link().refusedAddon(`needs the native addon ${name}`, message)
     link().warn(`ran without the native addon ${name}, which virtual time cannot load`)
     throw Object.assign(new Error(message), { code: 'ERR_DLOPEN_DISABLED' })
   }
+  process.dlopen = (_module, file) => refuse(file)
+  whenLoaded('ffi', () => {
+    const ffi = getBuiltinModule('node:ffi')!
+    for (const name of ['dlopen', 'DynamicLibrary']) define(ffi, name, refuse)
+  })
 }
 
 const checkIntervalMs = 1_000
@@ -62,7 +87,7 @@ const maxIdleChecks = 2
 /** A process that uses less processor time than this between two checks is only waiting. */
 const maxIdleMicros = 5_000
 
-/** A step ends when the event loop is empty, which it never is while a handle such as a `MessagePort` waits. */
+/** A step ends when the event loop is empty, which it never is while a native handle waits. */
 export function reportIdleHandles(link: HarnessLink): void {
   let last = { step: -1, micros: 0, idleChecks: 0 }
   realSetInterval(() => {

@@ -31,6 +31,8 @@ export function replaceKeyGeneration(random: () => SeededRandom, link: () => Har
     const template = realPair(type, isEncoded ? parameters : options).privateKey
     const seeded = drawPrivateKey(template, random())
     if (seeded === undefined) warnOfUnseeded(link(), `crypto.generateKeyPair('${type}')`)
+    if (Object(privateKeyEncoding).cipher)
+      warnOfUnseeded(link(), 'crypto.generateKeyPair with a cipher')
     const encode = (key: KeyObject, encoding: never) =>
       encoding == null ? key : key.export(encoding)
     const key = seeded ?? template

@@ -2,9 +2,11 @@ import { replaceAtomicWaits } from './atomic-waits.ts'
 import { replaceClocks } from './clocks.ts'
 import { reportEscapes } from './escapes.ts'
 import { replaceMessagePorts } from './message-ports.ts'
+import { reportNativeAccess } from './native-access.ts'
 import type { CurrentNode } from './node-state.ts'
 import { replacePerformanceTimeline } from './performance-timeline.ts'
 import { replaceRandomness, secondGenerator } from './randomness.ts'
+import { replaceSqlite } from './sqlite.ts'
 import { replaceStandardStreams } from './standard-streams.ts'
 import { scheduleComputedWork } from './thread-pool/computed-work.ts'
 import { replaceTimers } from './timers.ts'
@@ -23,5 +25,7 @@ export function replaceRuntime(current: CurrentNode): void {
   replaceAtomicWaits(Atomics, current)
   replaceInVmContexts(current)
   replaceMessagePorts(current)
+  replaceSqlite(current, second)
+  reportNativeAccess(current)
   scheduleComputedWork(current)
 }

@@ -1,6 +1,6 @@
 import { replaceAtomicWaits } from './atomic-waits.ts'
 import { replaceWallClock } from './clocks.ts'
-import { whenLoaded } from './module-loading.ts'
+import { getBuiltinModule, whenLoaded } from './module-loading.ts'
 import type { CurrentNode } from './node-state.ts'
 import { wrapFunction } from './wrapping.ts'
 
@@ -9,7 +9,7 @@ type Globals = typeof globalThis
 /** Each context of `node:vm` has its own `Date`, `Math` and so on. This replaces them before its first code runs. */
 export function replaceInVmContexts(current: CurrentNode): void {
   whenLoaded('vm', () => {
-    const vm = process.getBuiltinModule('node:vm')
+    const vm = getBuiltinModule('node:vm')
     const { runInContext } = vm.Script.prototype
     const prepared = new WeakSet<object>()
     const prepare = (context: unknown): void => {

@@ -1,4 +1,5 @@
 import type { Server, Socket } from 'node:net'
+import { getBuiltinModule, whenLoaded } from '../module-loading.ts'
 import { binding, isLoaded, override } from './bindings.ts'
 import type { HostSockets } from './host-sockets.ts'
 
@@ -19,8 +20,9 @@ export function reportUnsupported(current: () => HostSockets): void {
   // Locks and admin interfaces listen on one. A host has no second process, so nobody connects.
   override(Pipe.prototype, { bind: () => 0, listen: () => 0 })
   forbid('opened a socket by its file descriptor', TCP.prototype, ['open'])
-  forbid('opened the inspector', binding('inspector'), ['open'])
-  forbid('used node:cluster', process.getBuiltinModule('node:cluster'), ['fork'])
+  whenLoaded('cluster', () =>
+    forbid('used node:cluster', getBuiltinModule('node:cluster'), ['fork']),
+  )
 
   const net = process.getBuiltinModule('node:net')
   const { listen } = net.Server.prototype
