@@ -73,6 +73,49 @@ test('the seed decides every random number and the process id', async () => {
   expect((await linesOf(2)).filter((line) => lines.includes(line))).toEqual([])
 })
 
+test('generating a key does not change the other numbers of a seed', async () => {
+  const draw = 'console.log(Math.random())'
+  const { lines } = await run('a.cjs', `require('crypto').generateKeyPairSync('ed25519'); ${draw}`)
+  expect(lines).toEqual((await run('a.cjs', draw)).lines)
+})
+
+test('a call that cannot follow the seed, or virtual time, is named', async () => {
+  const program = await programOf(
+    commandFor(
+      'a.cjs',
+      `const { generateKeyPairSync, generatePrimeSync, sign } = require('crypto')
+      sign(null, Buffer.alloc(1), generateKeyPairSync('ed25519').privateKey)
+      generatePrimeSync(8)
+      new (require('wasi').WASI)({ version: 'preview1' })`,
+    ),
+  )
+  const input = { monotonicMicros: 0, wallMicros: 0, line: undefined }
+  expect(await program.start(1).step(input)).toMatchObject({
+    warnings: [expect.stringContaining('called crypto.generatePrimeSync')],
+    uncontrolled: [expect.stringContaining('used node:wasi')],
+  })
+})
+
+test('a port that has a listener keeps the program alive until it closes', async () => {
+  const { lines, failure } = await run(
+    'a.cjs',
+    `const channel = new BroadcastChannel('room')
+    setTimeout(() => { console.log('alive'); channel.close() }, 5).unref()
+    setTimeout(() => console.log('still alive'), 10).unref()`,
+  )
+  expect({ lines, failure }).toEqual({ lines: ['5 alive'], failure: 'exited with code 0' })
+})
+
+test('an exception in a timer reaches its handler in the timer’s context', async () => {
+  const { lines } = await run(
+    'a.cjs',
+    `const storage = new (require('async_hooks').AsyncLocalStorage)()
+    process.on('uncaughtException', () => console.log(storage.getStore()))
+    storage.run('kept', () => setTimeout(() => { throw Error('bug') }, 5))`,
+  )
+  expect(lines).toEqual(['5 kept'])
+})
+
 test('a loop of immediates costs virtual time', async () => {
   const text = `setTimeout(() => { console.log('timer'); process.exit() }, 4)
     ;(function spin() { setImmediate(spin) })()`
