@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { Random } from '../../../base/random.ts'
 import type { FaultAction } from '../../../simulator/faults/fault.ts'
 import type { SocketCall, SocketEvent } from '../../protocol/sockets.ts'
+import { DelaySchedule, type Delays } from '../delays.ts'
 import type { TestSettings } from '../settings.ts'
 import { TestNetwork } from '../test-network.ts'
 import { TestTrace } from '../test-trace.ts'
@@ -12,7 +13,11 @@ import { Connections } from './connections.ts'
 const partition: FaultAction = { kind: 'partition', groups: [[0], [1]] }
 
 /** n0 listens on port 80, and n1 has connected to it with its socket 1, which n0 knows as -1. */
-function connected(more: Partial<TestSettings> = {}, seed = 1) {
+function connected(
+  more: Partial<TestSettings> = {},
+  seed = 1,
+  plan: { delays?: Delays; killAlwaysResets?: true } = {},
+) {
   const timeline = new Timeline()
   const trace = new TestTrace(timeline)
   const settings = { ...echoSettings, ...more }
@@ -32,6 +37,8 @@ function connected(more: Partial<TestSettings> = {}, seed = 1) {
     timeline,
     trace,
     network,
+    delays: new DelaySchedule(plan.delays, timeline, new Random(seed)),
+    killAlwaysResets: plan.killAlwaysResets ?? false,
     warn: (host, text) => warnings.push(`${host} ${text}`),
     deliver({ dest, line, segment }) {
       const event = JSON.parse(line) as SocketEvent
@@ -124,20 +131,67 @@ describe('a partition', () => {
   })
 })
 
-test('a kill delivers what was written, resets the connection, and refuses new ones', () => {
-  const { write, after, connections, connect } = connected()
-  write('n0', 'a')
-  connections.killed('n0')
-  expect(after(1)).toEqual(['n1 a', 'n1 ECONNRESET'])
-  connect('n1', 'n0', 2)
-  expect(after(1)).toEqual(['n1 ECONNREFUSED'])
+describe('a kill', () => {
+  test('delivers what was written, ends the connection, and refuses new ones', () => {
+    const { write, after, connections, connect } = connected()
+    write('n0', 'a')
+    connections.killed('n0', new Set())
+    expect(after(1)).toEqual(['n1 a', 'n1 end'])
+    write('n1', 'b')
+    expect(after(1)).toEqual(['n1 ECONNRESET'])
+    connect('n1', 'n0', 2)
+    expect(after(1)).toEqual(['n1 ECONNREFUSED'])
+  })
+
+  test.for([
+    ['that the process has not been given', [], [-1], 'ECONNRESET'],
+    ['that the program has not read', [true], [], 'ECONNRESET'],
+    ['that the program has read late', [true, false], [], 'end'],
+  ] as const)('with data %s', ([, reports, waiting, event]) => {
+    const { call, after, connections } = connected()
+    for (const hasData of reports) call('n0', { type: 'unread', socket: -1, hasData })
+    connections.killed('n0', new Set(waiting))
+    expect(after(1)).toEqual([`n1 ${event}`])
+  })
+
+  test('resets the connection in a plan of an earlier version', () => {
+    const { after, connections } = connected({}, 1, { killAlwaysResets: true })
+    connections.killed('n0', new Set())
+    expect(after(1)).toEqual(['n1 ECONNRESET'])
+  })
+})
+
+describe('split writes', () => {
+  const readsOf = (delays: Delays, text: string, seed: number) => {
+    const { write, after } = connected({}, seed, { delays })
+    write('n1', text)
+    return after(1).map((event) => event.slice('n0 '.length))
+  }
+
+  test('keep their bytes in order, and a read can end after any of them', () => {
+    const text = 'abcdefghijklmnop'
+    const ends = new Set<number>()
+    for (let seed = 1; seed <= 200; seed += 1) {
+      const reads = readsOf({ workMicros: 100, splitShare: 1 }, text, seed)
+      expect(reads.join('')).toBe(text)
+      for (const read of reads) ends.add(text.indexOf(read) + read.length)
+    }
+    expect(ends.size).toBe(text.length)
+  })
+
+  test('reach only the hosts that the plan names', () => {
+    const countOf = (only: string[]) =>
+      readsOf({ workMicros: 100, splitShare: 1, only }, 'abcdefgh', 1).length
+    expect(countOf(['split:n1', 'poll:n0'])).toBe(1)
+    expect(countOf(['split:n0'])).toBeGreaterThan(1)
+  })
 })
 
 describe('after a power loss', () => {
   const afterPowerLoss = () => {
     const cluster = connected()
     cluster.write('n0', 'a')
-    cluster.connections.killed('n0')
+    cluster.connections.killed('n0', new Set())
     cluster.connections.lostPower('n0')
     expect(cluster.after(60)).toEqual(['n1 a'])
     return cluster

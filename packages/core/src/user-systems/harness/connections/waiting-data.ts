@@ -31,7 +31,8 @@ export function turnsOf(messages: readonly Message[]): Message[][] {
     const socket = message.segment?.event.socket
     const index = counts.get(socket) ?? 0
     counts.set(socket, index + 1)
-    ;(turns[index] ??= []).push(message)
+    turns[index] ??= []
+    turns[index].push(message)
   }
   return turns
 }

@@ -15,13 +15,19 @@ const field = { inode: 7, access: 10, modification: 12, change: 14, birth: 16 }
 /** A path, or a descriptor. */
 type Target = Path | number
 
+/** Each is the time of modification if it is absent. */
+interface KeptTimes {
+  readonly birthMicros?: number
+  readonly changeMicros?: number
+  /** Only `utimes` sets it, as on a file system that is mounted with `noatime`. */
+  readonly accessMicros?: number
+}
+
 /** The virtual times of one node's files. */
 export class FileTimes {
   readonly #node: NodeState
   readonly #ownDescriptors = new Set<number>()
-  /** By inode. */
-  readonly #birthMicros = new Map<number, number>()
-  readonly #changeMicros = new Map<number, number>()
+  readonly #byInode = new Map<number, KeptTimes>()
 
   constructor(node: NodeState) {
     this.#node = node
@@ -34,7 +40,7 @@ export class FileTimes {
 
   created(path: Path): void {
     const stats = this.#statsOf(path)
-    if (stats) this.#birthMicros.set(Number(stats[field.inode]), this.#node.link.wallMicros)
+    if (stats) this.#byInode.set(inodeOf(stats), { birthMicros: this.#node.link.wallMicros })
     this.modified(path)
     this.modified(dirname(absolute(path)))
   }
@@ -43,27 +49,34 @@ export class FileTimes {
   modified(target: Target): void {
     const stats = this.#statsOf(target)
     if (!stats || !hasRealTime(stats)) return
-    this.changed(target, stats)
+    this.#keep(stats, {})
     // Half a microsecond makes up for the rounding of a fraction of seconds.
     const seconds = (this.#node.link.wallMicros + 0.5) / 1e6
     native[typeof target === 'number' ? 'futimes' : 'utimes']!(target, seconds, seconds)
   }
 
-  /** For a change of the name or the mode. */
-  changed(target: Target, stats = this.#statsOf(target)): void {
-    if (stats) this.#changeMicros.set(Number(stats[field.inode]), this.#node.link.wallMicros)
+  /** For a change of the name, the mode or the times. */
+  changed(target: Target, times: KeptTimes = {}): void {
+    const stats = this.#statsOf(target)
+    if (stats) this.#keep(stats, times)
   }
 
   /** Replaces the real times in a result of `stat`. */
   correct(stats: RawStats | undefined, target: Target): void {
     if (!stats || !this.#isOwn(target)) return
-    const inode = Number(stats[field.inode])
     // The harness or native code has written such a file.
     if (hasRealTime(stats)) setTime(stats, field.modification, this.#node.origin.wallMicros)
     const modified = microsOf(stats, field.modification)
-    setTime(stats, field.access, modified)
-    setTime(stats, field.change, this.#changeMicros.get(inode) ?? modified)
-    setTime(stats, field.birth, this.#birthMicros.get(inode) ?? modified)
+    const kept = this.#byInode.get(inodeOf(stats))
+    setTime(stats, field.access, kept?.accessMicros ?? modified)
+    setTime(stats, field.change, kept?.changeMicros ?? modified)
+    setTime(stats, field.birth, kept?.birthMicros ?? modified)
+  }
+
+  #keep(stats: RawStats, times: KeptTimes): void {
+    const inode = inodeOf(stats)
+    const changeMicros = this.#node.link.wallMicros
+    this.#byInode.set(inode, { ...this.#byInode.get(inode), changeMicros, ...times })
   }
 
   #isOwn(target: Target): boolean {
@@ -82,6 +95,10 @@ export class FileTimes {
 /** A write gives both times the same value, and setting the modification moves them apart. */
 function hasRealTime(stats: RawStats): boolean {
   return microsOf(stats, field.modification) === microsOf(stats, field.change)
+}
+
+function inodeOf(stats: RawStats): number {
+  return Number(stats[field.inode])
 }
 
 function microsOf(stats: RawStats, index: number): number {
@@ -124,6 +141,9 @@ export function replaceFileTimes(current: CurrentNode): void {
   each('unlink rmdir rmSync', (_, path: Path) => inDirectoryOf(path))
   each('rename link symlink', (_, from: Path, to: Path) => [from, to].map(inDirectoryOf))
   each('rename link', (_, _from: Path, to: Path) => times().changed(to))
-  each('utimes futimes chmod fchmod', (_, target: Target) => times().changed(target))
+  each('chmod fchmod', (_, target: Target) => times().changed(target))
+  each('utimes futimes', (_, target: Target, accessSeconds: number) =>
+    times().changed(target, { accessMicros: Math.round(1e6 * accessSeconds) }),
+  )
   each('stat lstat fstat', (stats: RawStats, target: Target) => times().correct(stats, target))
 }

@@ -86,8 +86,11 @@ export class ThreadPool {
     let first: Job | undefined
     let dueMicros = Number.POSITIVE_INFINITY
     for (const job of this.#jobs) {
-      const syncedMicros = (job.syncSinceMicros ?? Number.NaN) + this.#link.syncMicros
-      const micros = syncedMicros > job.dueMicros ? syncedMicros : job.dueMicros
+      const { syncSinceMicros: since } = job
+      const micros = Math.max(
+        job.dueMicros,
+        since === undefined ? 0 : since + this.#link.syncMicros,
+      )
       if (micros < dueMicros) [first, dueMicros] = [job, micros]
     }
     return first && { kind: first.kind, dueMicros, next: first.next }
