@@ -29,6 +29,8 @@ export interface TestResult extends TestReport {
     | {
         readonly requests: readonly PlannedRequest[]
         readonly faults: readonly string[]
+        /** The delays that are left, each as a kind and a node: `files:n0`. It is absent if none was removed. */
+        readonly delays?: readonly string[] | undefined
         readonly detail?: string | undefined
         readonly lostWrites: TestReport['lostWrites']
         readonly runs: number
@@ -79,6 +81,7 @@ export function testResult(finding: Finding): TestResult {
     shrunk: shrunk && {
       requests: shrunk.run.plan.requests,
       faults: shrunk.run.plan.faults,
+      delays: shrunk.run.plan.delays?.only,
       detail: firstViolation(shrunk.report)?.detail,
       lostWrites: shrunk.report.lostWrites,
       runs: shrunk.runs,

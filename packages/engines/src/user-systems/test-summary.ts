@@ -193,11 +193,12 @@ const delayWords: { readonly [kind in DelayKind]: string } = {
   split: 'the data on a socket arrives in parts, which need not be whole messages',
 }
 
-/** The delays that are left in a shrunk run. */
-function delaySentences({ run: { plan, delays }, isMinimal }: Shrunk): string[] {
-  const names = plan.delays?.only ?? (isMinimal ? [...delays.used].sort() : [])
-  const left = names.flatMap((name) => parseDelayName(name) ?? [])
-  return [...new Set(left.map(({ kind }) => kind))].map((kind) => {
+/** The delays that a failure needs. If the shrinker has not finished, only a single kind is known to matter. */
+function delaySentences({ run: { plan }, isMinimal }: Shrunk): string[] {
+  const left = (plan.delays?.only ?? []).flatMap((name) => parseDelayName(name) ?? [])
+  const kinds = [...new Set(left.map(({ kind }) => kind))]
+  if (!isMinimal && kinds.length > 1) return []
+  return kinds.map((kind) => {
     const nodes = left.filter((one) => one.kind === kind).map(({ node }) => node)
     return `On ${listed(nodes)}, ${delayWords[kind]}`
   })

@@ -32,6 +32,8 @@ const minPollMicros = 500
 const longPoll = { share: 0.05, factor: 20 }
 /** Length prefixes and delimiters are this close to the ends of a write. */
 const edgeBytes = 4
+/** Each node and period has its own random numbers, so a shrunk run keeps the delays that are left. */
+const periodMicros = 100_000
 
 /** @param rate requests per second */
 export function drawDelays(rate: number, random: Random): Delays {
@@ -52,14 +54,14 @@ export function parseDelayName(name: string): { kind: DelayKind; node: string } 
   return kind && node ? { kind, node } : undefined
 }
 
-/** Decides the delays of one run. Each depends on its node and its time, so a shrunk run keeps those that are left. */
+/** Decides the delays of one run. */
 export class DelaySchedule {
   /** The names of the delays that have happened. */
   readonly used = new Set<string>()
   readonly #delays: Delays | undefined
   readonly #timeline: Timeline
   readonly #random: Random
-  readonly #streams = new Map<string, { readonly atMicros: Micros; readonly random: Random }>()
+  readonly #streams = new Map<string, { readonly period: number; readonly random: Random }>()
 
   constructor(delays: Delays | undefined, timeline: Timeline, random: Random) {
     this.#delays = delays
@@ -109,11 +111,11 @@ export class DelaySchedule {
   #randomFor(kind: DelayKind, node: string): Random | undefined {
     if (!this.allows(kind, node)) return undefined
     const name = delayName(kind, node)
-    const atMicros = this.#timeline.nowMicros
+    const period = Math.floor(this.#timeline.nowMicros / periodMicros)
     const latest = this.#streams.get(name)
-    if (latest?.atMicros === atMicros) return latest.random
-    const random = this.#random.split(name).split(atMicros)
-    this.#streams.set(name, { atMicros, random })
+    if (latest?.period === period) return latest.random
+    const random = this.#random.split(name).split(period)
+    this.#streams.set(name, { period, random })
     return random
   }
 }

@@ -1,5 +1,6 @@
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
+import { type Delays, delayKinds, parseDelayName } from '../harness/delays.ts'
 import type { PlannedRequest, TestPlan } from '../harness/plan.ts'
 import { mayReorder, type TestSettings } from '../harness/settings.ts'
 import { earliestMicros, parseTestFault } from '../harness/test-fault.ts'
@@ -28,7 +29,8 @@ export type HarshModel = 'reordering' | 'posixFileSystem'
 /** How many schedules must hold before a failure is put down to a harsh model, and not to its timing. */
 export const schedulesPerModel = 4
 
-const schedulesPerDelay = 3
+/** File operations take this long on a busy disk. */
+const longWorkMicros = 10_000
 
 const gentlerModels: {
   readonly [model in HarshModel]: {
@@ -88,10 +90,10 @@ class Shrinker {
 
   async shrink(): Promise<void> {
     const size = () => this.#plan.requests.length + this.#plan.faults.length
+    await this.#keepOneKindOfDelay()
     await this.#try(cutAtViolation(this.best))
     await this.#shortenOutages()
     await this.#tryGentlerModels(1)
-    await this.#dropAllDelays()
     for (let before = Number.POSITIVE_INFINITY; size() < before && !this.isOutOfTime; ) {
       before = size()
       await this.#try(cutAtViolation(this.best))
@@ -130,26 +132,41 @@ class Shrinker {
     while (shorter && (await this.#fails(shorter))) shorter = withHalvedOutage(this.#plan)
   }
 
-  /** This comes early too. Without delays, removing a request changes the timing of the others less. */
-  async #dropAllDelays(): Promise<void> {
-    if (this.best.run.delays.used.size > 0) await this.#failsWithDelays([])
+  /**
+   * Most failures need no delay, or one kind. This comes first, since the whole run has many chances to fail again, and
+   * fewer delays make the later attempts more alike.
+   */
+  async #keepOneKindOfDelay(): Promise<void> {
+    const plan = this.#plan
+    const used = [...this.best.run.delays.used].sort()
+    if (!plan.delays || used.length === 0) return
+    const ofKinds = delayKinds.map((kind) =>
+      used.filter((name) => parseDelayName(name)?.kind === kind),
+    )
+    for (const only of [[], ...ofKinds.filter(({ length }) => length > 0)])
+      if (await this.#fails({ ...plan, delays: { ...plan.delays, only } })) return
   }
 
   async #minimizeDelays(): Promise<void> {
-    const used = [...this.best.run.delays.used].sort()
-    if (used.length === 0) return
-    const search = new DeltaDebugger(used)
+    const search = new DeltaDebugger([...this.best.run.delays.used].sort())
     while (!search.over && !this.isOutOfTime)
-      search.answer(await this.#failsWithDelays(search.candidate))
+      search.answer(await this.#failsWithOnly(search.candidate))
+    const { kept } = search.result
+    if (kept.length > 0 && kept.length !== this.#plan.delays?.only?.length)
+      await this.#failsWithOnly(kept)
   }
 
-  /** Removing one delay moves the others, so a failure may go away by chance. Another seed then brings it back. */
-  async #failsWithDelays(only: readonly string[]): Promise<boolean> {
-    const { delays, seed } = this.#plan
-    for (let i = 0; delays && i < (only.length === 0 ? 1 : schedulesPerDelay); i += 1)
-      if (await this.#fails({ ...this.#plan, seed: seed + i, delays: { ...delays, only } }))
-        return true
-    return false
+  /** Removing one delay moves the others, so a race may go away by chance. Longer delays make up for that. */
+  async #failsWithOnly(only: readonly string[]): Promise<boolean> {
+    const plan = this.#plan
+    const delays = { ...(plan.delays as Delays), only }
+    const longer = { ...delays, workMicros: Math.max(delays.workMicros, longWorkMicros) }
+    if (await this.#fails({ ...plan, delays })) return true
+    if (only.length === 0) return false
+    return (
+      (await this.#fails({ ...plan, delays: longer })) ||
+      (await this.#fails({ ...plan, delays: longer, seed: plan.seed + 1 }))
+    )
   }
 
   /** After the cut, the requests that matter are mostly the last ones. */

@@ -45,10 +45,12 @@ describe('a server that awaits a file between its read and its write', () => {
     const store = temporaryFolder()
     const system = numbers(increment)
     const found = await run(system, { testCount: 10, shrink: true, store })
-    expect(found).toMatchObject({ verdict: 'violated', shrunk: { faults: [] } })
+    expect(found).toMatchObject({
+      verdict: 'violated',
+      shrunk: { faults: [], delays: ['files:n0'] },
+    })
     const file = join(found.store as string, 'shrunk.json')
     const { delays, ...plan } = JSON.parse(readFileSync(file, 'utf8'))
-    expect(delays.only).toEqual(['files:n0'])
 
     const again = () => testProgram({ system, plan: file, testCount: 1, shrink: false })
     expect((await again()).traceHash).toBe(found.shrunk?.traceHash)

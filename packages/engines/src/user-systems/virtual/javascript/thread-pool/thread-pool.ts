@@ -32,6 +32,11 @@ const longWork = { share: 0.03, factor: 20 }
 const alignedShare = 0.25
 /** A slow disk adds this share of a sync's time to other file operations, up to a limit. */
 const slowDisk = { share: 0.1, maxMicros: 100_000 }
+/**
+ * Each period has its own random numbers. A shrunk run then keeps the delays that are left, although it lacks earlier
+ * work and its events have moved a little.
+ */
+const periodMicros = 100_000
 
 /**
  * libuv's thread pool in virtual time. Work gets a thread in the order of its submission. It has its effect at a seeded
@@ -45,7 +50,7 @@ export class ThreadPool {
   readonly #size: number
   readonly #queued: (() => void)[] = []
   readonly #jobs = new Set<Job>()
-  #stream: { readonly atMicros: number; readonly random: SeededRandom } | undefined
+  #stream: { readonly period: number; readonly random: SeededRandom } | undefined
 
   constructor(link: HarnessLink, settings: NodeSettings) {
     const size = Number.parseInt(settings.threadPoolSize ?? `${poolSize.default}`, 10) || 1
@@ -139,12 +144,11 @@ export class ThreadPool {
     return { beforeMicros, afterMicros: micros - beforeMicros, tickMicros }
   }
 
-  /** The numbers depend on the time and not on earlier work, so a shrunk run keeps the delays that are left. */
   #random(): SeededRandom {
-    const atMicros = this.#link.monotonicMicros
-    if (this.#stream?.atMicros !== atMicros) {
-      const seed = this.#settings.seed + 2 ** 32 * (1 + (atMicros % 2 ** 20))
-      this.#stream = { atMicros, random: new SeededRandom(seed) }
+    const period = Math.floor(this.#link.monotonicMicros / periodMicros)
+    if (this.#stream?.period !== period) {
+      const seed = this.#settings.seed + 2 ** 32 * (1 + (period % 2 ** 20))
+      this.#stream = { period, random: new SeededRandom(seed) }
     }
     return this.#stream.random
   }
