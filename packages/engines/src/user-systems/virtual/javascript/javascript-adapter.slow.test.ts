@@ -138,7 +138,10 @@ test('console.log keeps to a corked stream, a replaced write and a group', async
 })
 
 test.each([
-  ['delete process.binding', 'synchronous'],
+  [
+    `const { binding } = process; process.binding = (name) => name === 'fs' ? { ...binding(name) } : binding(name)`,
+    'synchronous',
+  ],
   [
     `Object.defineProperty(require('fs').promises, 'rename', { value: async (from, to) => require('fs').copyFileSync(from, to) })`,
     'promise',

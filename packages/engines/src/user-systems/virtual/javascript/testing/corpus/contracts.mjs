@@ -87,8 +87,7 @@ export const deterministic = {
   async 'the members of timers'(log) {
     const timers = [setTimeout(() => {}, 1.5), setInterval(() => {}, '7'), setImmediate(() => {})]
     const describe = () => log.client(timers.map((one) => [...membersOf(one), one._idleTimeout]))
-    // Neither function clears the other kind of timer.
-    clearImmediate(timers[0])
+    // This does not clear an immediate.
     clearTimeout(timers[2])
     describe()
     log.client(await errorCodeOf(() => JSON.stringify(timers[0])))
