@@ -20,7 +20,7 @@ const maxWaitMicros = 150 * microsPerSecond
  * A function that waits on a half-open connection never returns. Waiting for it is free in an idle system, but not in a
  * system with heartbeats. So without stalled data, the wait ends once it has taken both this long and this many events.
  */
-const functionWait = { micros: 10 * microsPerSecond, events: 1_000 }
+const functionWait = { micros: 2 * microsPerSecond, events: 1_000 }
 
 export function hasStalledRequests({ clients, connections }: StalledParts): boolean {
   return connections !== undefined && (connections.hasStalledData || clients.hasOpenRequests)
