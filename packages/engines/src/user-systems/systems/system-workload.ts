@@ -5,7 +5,7 @@ import { CompiledModel } from '@quorate/core/checkers/specification/command-mode
 import { plainValueWords } from '@quorate/core/checkers/specification/request-text'
 import { examined } from '@quorate/core/model/verdict'
 import type { System } from '@quorate/core/system'
-import { withoutLateReplies } from '@quorate/core/user-systems/history/late-replies'
+import { withoutLateReplies } from '@quorate/core/user-systems/harness/late-replies'
 import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/history/operations'
 import { propertyResult } from '@quorate/core/user-systems/history/properties'
 import {
