@@ -2,6 +2,7 @@ import { faultText } from '../../simulator/faults/fault-table.ts'
 import { shortened } from '../harness/message.ts'
 import { isOwnAction, type TestFault } from '../harness/test-fault.ts'
 import { jsonText } from '../protocol/json.ts'
+import type { WorkKind } from '../protocol/lockstep.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
 
 const ownWords = {
@@ -9,6 +10,14 @@ const ownWords = {
   transfer: 'transfer the leadership to',
   remove: 'remove',
   'disk-stall': 'stall the disk of',
+}
+
+/** These follow a node's name. */
+export const workWords: { readonly [kind in WorkKind]: string } = {
+  files: 'finishes a file operation',
+  crypto: 'finishes a call of crypto',
+  zlib: 'finishes a call of zlib',
+  dns: 'finishes a name lookup',
 }
 
 /** `partition nodes 0, 1 from 2`, or `end of: crash node 1`. */
@@ -34,10 +43,12 @@ export function historyWords({
   f,
   value,
   error,
-}: Pick<HistoryEvent, 'node' | 'type' | 'f' | 'value' | 'error'>): string {
+  timedOutMicros,
+}: Pick<HistoryEvent, 'node' | 'type' | 'f' | 'value' | 'error' | 'timedOutMicros'>): string {
   const isEmpty = value === null || (type !== 'ok' && jsonText(value) === '{}')
   const text = isEmpty ? '' : shortened(jsonText(value))
   if (type === 'invoke') return `${node} is asked: ${f} ${text}`.trimEnd()
-  if (type === 'ok') return `${node} answers ${f}: ${text || 'ok'}`
+  const late = timedOutMicros === undefined ? '' : ' after the timeout'
+  if (type === 'ok') return `${node} answers ${f}${late}: ${text || 'ok'}`
   return `${f} ${text && `${text} `}on ${node} ${type === 'fail' ? 'fails' : 'has an unknown outcome'}: ${error}`
 }

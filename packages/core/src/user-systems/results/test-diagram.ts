@@ -6,7 +6,7 @@ import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
 import type { TracedMessage } from '../harness/traced-message.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
-import { faultWords } from './event-words.ts'
+import { faultWords, workWords } from './event-words.ts'
 import { firstViolation } from './report.ts'
 import type { CheckedRun } from './shrink.ts'
 
@@ -68,11 +68,14 @@ function drawEvents(
     isClient(name) ? lanes.length - 1 : lanes.findIndex((lane) => lane.name === name)
   const builder = new DiagramBuilder(lanes)
   for (const number of shown) {
-    const { atMicros, kind, who, message, fault, isEnd, note, log } = events[number] as TraceEvent
+    const { atMicros, kind, who, message, fault, isEnd, note, log, work } = events[
+      number
+    ] as TraceEvent
     builder.begin(number, atMicros)
     if (fault) builder.note('fault', faultWords(fault, isEnd))
     if (note) builder.note('fault', note)
-    if (kind === 'timeout') builder.mark(laneOf(who), 'timeout', 'wakes up')
+    if (kind === 'timeout')
+      builder.mark(laneOf(who), 'timeout', work ? workWords[work] : 'wakes up')
     if (kind === 'crash') builder.mark(laneOf(who), 'crash', 'is killed')
     if (kind === 'start') builder.mark(laneOf(who), 'restart', 'starts')
     if (log && run.connections)

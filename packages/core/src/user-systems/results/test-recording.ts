@@ -13,7 +13,7 @@ import {
 import { isClient } from '../harness/message.ts'
 import { formatTestFault, hasNoDuration } from '../harness/test-fault.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
-import { faultNodes, faultWords } from './event-words.ts'
+import { faultNodes, faultWords, workWords } from './event-words.ts'
 import { firstViolation } from './report.ts'
 import type { CheckedRun } from './shrink.ts'
 
@@ -133,7 +133,7 @@ function stepsAndMessagesOf(events: readonly TraceEvent[], names: readonly strin
 }
 
 function stepOf(
-  { atMicros, kind, who, message, fault, isEnd, log, operation, note = '' }: TraceEvent,
+  { atMicros, kind, who, message, fault, isEnd, log, operation, work, note = '' }: TraceEvent,
   event: number,
 ) {
   const content =
@@ -141,7 +141,7 @@ function stepOf(
   const titles = {
     start: `${who} starts`,
     crash: `${who} is killed`,
-    timeout: `A timer of ${who} expires`,
+    timeout: work ? `${who} ${workWords[work]}` : `A timer of ${who} expires`,
     propose: `${who} asks: ${operation}`,
     deliver: `${who} receives ${content}`,
     lost: `${who} does not get ${content}`,

@@ -20,7 +20,7 @@ export class NodeState {
   readonly streams: StandardStreams
   readonly threadPool: ThreadPool
   readonly directories: NodeDirectories
-  readonly fileTimes: FileTimes = new FileTimes(this)
+  readonly fileTimes: FileTimes
   /** Whether it tells the simulated disk of its file operations. */
   readonly reportsFiles: boolean
   readonly random: SeededRandom
@@ -39,6 +39,7 @@ export class NodeState {
     this.streams = new StandardStreams(link)
     this.threadPool = new ThreadPool(link, settings)
     this.directories = new NodeDirectories(directory)
+    this.fileTimes = new FileTimes(link, this.directories)
     this.reportsFiles = reportsFiles
     this.random = new SeededRandom(seed)
     this.nameRandom = new SeededRandom(-1 - seed)

@@ -2,8 +2,8 @@ import type { System, SystemClient } from '@quorate/core/system'
 import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
-import type { NodeState } from './node-state.ts'
 import { HostSockets } from './sockets/host-sockets.ts'
+import type { ThreadPool } from './thread-pool/thread-pool.ts'
 
 const { pathToFileURL } = process.getBuiltinModule('node:url')
 
@@ -35,7 +35,11 @@ export class SystemHost {
   /** How many writes the host has made, and how many of its connections were refused. */
   readonly #counts = { writes: 0, refusals: 0 }
 
-  constructor({ link, threadPool }: NodeState, settings: HostSettings, importModule: ImportModule) {
+  constructor(
+    { link, threadPool }: { readonly link: HarnessLink; readonly threadPool: ThreadPool },
+    settings: HostSettings,
+    importModule: ImportModule,
+  ) {
     this.#importModule = importModule
     this.#link = link
     this.#settings = settings

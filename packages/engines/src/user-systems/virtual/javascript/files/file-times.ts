@@ -1,9 +1,9 @@
 // A file's time of modification is set to the virtual time after each write, so that it outlasts the process. No call
 // can set the times of creation and of change. They are kept in memory, and equal the modification after a restart.
 
-import type { CurrentNode, NodeState } from '../node-state.ts'
+import type { HarnessLink } from '../harness-link.ts'
 import { intercept, native, observe, observeOpens, type Path } from './binding.ts'
-import { absolute } from './node-directories.ts'
+import { absolute, type NodeDirectories } from './node-directories.ts'
 
 const { O_CREAT, O_TRUNC } = process.getBuiltinModule('node:fs').constants
 const { dirname } = process.getBuiltinModule('node:path')
@@ -25,12 +25,16 @@ interface KeptTimes {
 
 /** The virtual times of one node's files. */
 export class FileTimes {
-  readonly #node: NodeState
+  readonly #link: HarnessLink
+  readonly #directories: NodeDirectories
+  readonly #startMicros: number
   readonly #ownDescriptors = new Set<number>()
   readonly #byInode = new Map<number, KeptTimes>()
 
-  constructor(node: NodeState) {
-    this.#node = node
+  constructor(link: HarnessLink, directories: NodeDirectories) {
+    this.#link = link
+    this.#directories = directories
+    this.#startMicros = link.wallMicros
   }
 
   opened(fd: number, path: Path): void {
@@ -40,7 +44,7 @@ export class FileTimes {
 
   created(path: Path): void {
     const stats = this.#statsOf(path)
-    if (stats) this.#byInode.set(inodeOf(stats), { birthMicros: this.#node.link.wallMicros })
+    if (stats) this.#byInode.set(inodeOf(stats), { birthMicros: this.#link.wallMicros })
     this.modified(path)
     this.modified(dirname(absolute(path)))
   }
@@ -51,7 +55,7 @@ export class FileTimes {
     if (!stats || !hasRealTime(stats)) return
     this.#keep(stats, {})
     // Half a microsecond makes up for the rounding of a fraction of seconds.
-    const seconds = (this.#node.link.wallMicros + 0.5) / 1e6
+    const seconds = (this.#link.wallMicros + 0.5) / 1e6
     native[typeof target === 'number' ? 'futimes' : 'utimes']!(target, seconds, seconds)
   }
 
@@ -65,7 +69,7 @@ export class FileTimes {
   correct(stats: RawStats | undefined, target: Target): void {
     if (!stats || !this.#isOwn(target)) return
     // The harness or native code has written such a file.
-    if (hasRealTime(stats)) setTime(stats, field.modification, this.#node.origin.wallMicros)
+    if (hasRealTime(stats)) setTime(stats, field.modification, this.#startMicros)
     const modified = microsOf(stats, field.modification)
     const kept = this.#byInode.get(inodeOf(stats))
     setTime(stats, field.access, kept?.accessMicros ?? modified)
@@ -75,14 +79,14 @@ export class FileTimes {
 
   #keep(stats: RawStats, times: KeptTimes): void {
     const inode = inodeOf(stats)
-    const changeMicros = this.#node.link.wallMicros
+    const changeMicros = this.#link.wallMicros
     this.#byInode.set(inode, { ...this.#byInode.get(inode), changeMicros, ...times })
   }
 
   #isOwn(target: Target): boolean {
     return typeof target === 'number'
       ? this.#ownDescriptors.has(target)
-      : this.#node.directories.contain(target)
+      : this.#directories.contain(target)
   }
 
   #statsOf(target: Target): RawStats | undefined {
@@ -112,8 +116,7 @@ function setTime(stats: RawStats, index: number, micros: number): void {
 }
 
 /** Gives the files in a node's directories virtual times. */
-export function replaceFileTimes(current: CurrentNode): void {
-  const times = () => current().fileTimes
+export function replaceFileTimes(times: () => FileTimes): void {
   const inDirectoryOf = (path: Path) => times().modified(dirname(absolute(path)))
   const each = (names: string, done: (result: never, ...args: never[]) => void): void => {
     for (const name of names.split(' ')) observe(name, done)

@@ -21,7 +21,7 @@ export async function replaceFiles(current: CurrentNode, options: Options): Prom
   splitJobs()
   seedTemporaryNames(current)
   if (options.reportsFiles) await reportFiles(current, options.checksFileHooks ?? false)
-  replaceFileTimes(current)
+  replaceFileTimes(() => current().fileTimes)
   scheduleFileWork(current)
   guardWrites(current)
   giveTemporaryDirectory(current)

@@ -28,6 +28,11 @@ const poolSize = { default: 4, max: 1024 }
 const heavyFactor = 4
 /** Now and then a thread is off the processor, or the disk is busy. */
 const longWork = { share: 0.03, factor: 20 }
+/**
+ * After this much work without a break, each piece gets quicker. Otherwise a correct program that reads thousands of
+ * files at its start would miss its deadlines.
+ */
+const maxWorkAtFullLength = 100
 /** This share of the completions waits for the next tick of a coarse clock, so that several fall into one turn. */
 const alignedShare = 0.25
 /** A slow disk adds this share of a sync's time to other file operations, up to a limit. */
@@ -50,6 +55,9 @@ export class ThreadPool {
   readonly #size: number
   readonly #queued: (() => void)[] = []
   readonly #jobs = new Set<Job>()
+  /** How much work has begun since the pool was last idle for any time. */
+  #workInSequence = 0
+  #completedMicros: number | undefined
   #stream: { readonly period: number; readonly random: SeededRandom } | undefined
 
   constructor(link: HarnessLink, settings: NodeSettings) {
@@ -103,12 +111,15 @@ export class ThreadPool {
 
   #start(work: Work, context: InstanceType<typeof AsyncResource>): void {
     const link = this.#link
+    if (!this.isBusy && this.#completedMicros !== link.monotonicMicros) this.#workInSequence = 0
+    this.#workInSequence += 1
     const { beforeMicros, afterMicros, tickMicros } = this.#drawTimes(work)
     const performed = (complete: () => void): void => {
       this.isPerforming = false
       job.dueMicros = Math.ceil((link.monotonicMicros + afterMicros) / tickMicros) * tickMicros
       job.next = () => {
         this.#jobs.delete(job)
+        this.#completedMicros = link.monotonicMicros
         this.#queued.shift()?.()
         context.runInAsyncScope(complete)
       }
@@ -129,7 +140,8 @@ export class ThreadPool {
 
   #drawTimes({ kind, isSync }: Work) {
     const random = this.#random()
-    const typicalMicros = this.#settings.workDelays?.typicalMicros ?? 1
+    const scale = Math.min(1, maxWorkAtFullLength / this.#workInSequence)
+    const typicalMicros = Math.ceil(scale * (this.#settings.workDelays?.typicalMicros ?? 1))
     const slowMicros =
       kind === 'files' ? Math.min(slowDisk.share * this.#link.syncMicros, slowDisk.maxMicros) : 0
     const weight = isSync || kind === 'crypto' ? heavyFactor : 1
