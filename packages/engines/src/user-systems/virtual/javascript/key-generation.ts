@@ -30,7 +30,7 @@ export function replaceKeyGeneration(random: () => SeededRandom, link: () => Har
     const isEncoded = publicKeyEncoding != null || privateKeyEncoding != null
     const template = realPair(type, isEncoded ? parameters : options).privateKey
     const seeded = drawPrivateKey(template, random())
-    if (seeded === undefined) warnOfUnseeded(link(), `crypto.generateKeyPair('${type}')`)
+    if (seeded === undefined) warnOfUnseeded(link(), `crypto.generateKeyPair('${type as string}')`)
     if (Object(privateKeyEncoding).cipher)
       warnOfUnseeded(link(), 'crypto.generateKeyPair with a cipher')
     const encode = (key: KeyObject, encoding: never) =>

@@ -39,7 +39,7 @@ export function replaceMessagePorts(current: CurrentNode): void {
   const prefix = perNode(current, () => `${nodeCount++} `)
   wrapClass(owners, 'BroadcastChannel', (real, args) => {
     if (args.length === 0) return real()
-    const name = `${args[0]}`
+    const name = `${args[0] as string}`
     const channel = real(prefix() + name)
     for (const key of Object.getOwnPropertySymbols(channel))
       if (key.description === 'kName') Reflect.set(channel, key, name)

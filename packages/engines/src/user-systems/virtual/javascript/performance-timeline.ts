@@ -52,12 +52,12 @@ function replaceMarks(current: CurrentNode, prototype: object, nowMs: () => numb
   wrapFunction(prototype, 'clearMarks', (real, [name]) => {
     real(name)
     if (name === undefined) marksMs().clear()
-    else marksMs().delete(String(name))
+    else marksMs().delete(`${name as string}`)
   })
 
   const timeOf = (point: unknown): unknown => {
     if (point === undefined || typeof point === 'number') return point
-    const name = String(point)
+    const name = `${point as string}`
     const timeMs = marksMs().get(name)
     if (timeMs !== undefined) return timeMs
     // The milestones of the start, such as `nodeStart`, take no virtual time.

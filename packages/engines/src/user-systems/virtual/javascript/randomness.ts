@@ -1,12 +1,17 @@
 import { SeededRandom } from '../lockstep/seeded-random.ts'
+import type { HarnessLink } from './harness-link.ts'
 import { replaceKeyGeneration } from './key-generation.ts'
-import type { CurrentNode } from './node-state.ts'
 import { perNode } from './per-node.ts'
 import { warnOfUnseededCalls } from './unseeded-calls.ts'
 import { define, type Real, wrapFunction } from './wrapping.ts'
 
 const crypto = process.getBuiltinModule('node:crypto')
 
+type CurrentNode = () => {
+  readonly random: SeededRandom
+  readonly pid: number
+  readonly link: HarnessLink
+}
 type Bytes = ArrayBuffer | ArrayBufferView
 
 /** Above the highest process id of Linux, so that no real process has it. */

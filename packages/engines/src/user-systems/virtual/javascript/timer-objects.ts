@@ -1,12 +1,22 @@
 // The members whose names begin with `_` are not documented, but libraries read them.
 
-import type { QueuedTimer } from './timer-queue.ts'
-import type { Timers } from './timers.ts'
+import type { HarnessLink } from './harness-link.ts'
+import type { QueuedTimer, TimerQueue } from './timer-queue.ts'
 
 const { AsyncResource } = process.getBuiltinModule('node:async_hooks')
 const { nextTick } = process
 
 export type Callback = (...args: unknown[]) => void
+
+/** What the timers of one program share. */
+interface Timers {
+  readonly link: HarnessLink
+  readonly queue: TimerQueue
+  readonly handles: Set<object>
+  readonly byId: Map<string, Timeout>
+  readonly originMicros: number
+  lastId: number
+}
 
 /** A turn of the event loop counts as this many readings of the clock. */
 export const pollsPerTurn = 20

@@ -35,8 +35,9 @@ export class Timers {
 export function replaceTimers(current: () => Timers): void {
   const clear = (timeout: unknown): void => {
     if (timeout instanceof Timeout) timeout.close()
-    else if (typeof timeout === 'object') real.clearTimeout(timeout as NodeJS.Timeout)
-    else current().byId.get(String(timeout))?.close()
+    else if (typeof timeout === 'number' || typeof timeout === 'string')
+      current().byId.get(String(timeout))?.close()
+    else real.clearTimeout(timeout as NodeJS.Timeout)
   }
   const functions = {
     setTimeout: (callback: Callback, delayMs?: unknown, ...args: unknown[]) =>
@@ -71,7 +72,7 @@ export function replaceTimers(current: () => Timers): void {
   }
 }
 
-/** Unusual arguments go to a real timer, which has the errors, the warnings and the conversions of this version. */
+/** Any argument but a function and a delay in range goes to a real timer, for its errors, warnings and conversions. */
 function checkedDelayMs(callback: Callback, delay: unknown = 1): number {
   const isInRange = typeof delay === 'number' && delay >= 0 && delay <= maxDelayMs
   if (isInRange && typeof callback === 'function') return Math.max(delay, 1)
