@@ -50,11 +50,11 @@ function resolvedFile(specifier: string, parentPath: string): string | undefined
 
 /** Older versions of Node.js have a lexer in JavaScript, and newer ones have a native one. */
 function lexerOfNode(): Lexer {
-  const require = createRequire(import.meta.url)
+  const requireInternal = createRequire(import.meta.url)
   try {
-    return require('internal/test/binding').internalBinding('cjs_lexer').parse
+    return requireInternal('internal/test/binding').internalBinding('cjs_lexer').parse
   } catch {
-    const { parse } = require('internal/deps/cjs-module-lexer/lexer')
+    const { parse } = requireInternal('internal/deps/cjs-module-lexer/lexer')
     return (code) => {
       const { exports, reexports } = parse(code)
       return [exports, reexports]

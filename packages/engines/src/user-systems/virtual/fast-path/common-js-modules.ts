@@ -107,7 +107,8 @@ export class CommonJsModules {
     ])
     const api = {
       ...Object.fromEntries(stubs),
-      builtinModules: [...nodeModule.builtinModules],
+      // Only this process has the option `--expose-internals`.
+      builtinModules: nodeModule.builtinModules.filter((id) => !id.startsWith('internal/')),
       isBuiltin,
       createRequire: (from: string | URL) =>
         this.#requireIn(String(from).startsWith('file:') ? fileURLToPath(from) : String(from)),

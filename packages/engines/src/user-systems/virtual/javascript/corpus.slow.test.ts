@@ -73,7 +73,7 @@ async function expectAllOutcomes(group: CaseGroup, races: Races): Promise<void> 
   for (const [name, { outcomes }] of Object.entries(races)) {
     const undeclared = (real[name] as string[]).filter((outcome) => !outcomes.includes(outcome))
     expect.soft(undeclared, `${name}, on real Node.js`).toEqual([])
-    expect.soft([...reached(name)].sort(), name).toEqual([...outcomes].sort())
+    expect.soft(reached(name), name).toEqual(new Set(outcomes))
   }
 }
 

@@ -43,7 +43,7 @@ async function valueOrFailure(run) {
   try {
     return await Promise.race([run(), failed])
   } catch (error) {
-    return `failed: ${error}`
+    return `failed: ${String(error)}`
   } finally {
     clearTimeout(timer)
     process.off('uncaughtException', fail)

@@ -19,7 +19,9 @@ const programs = new Map<string, PreparedProgram>()
 /** It never strikes, but Quorate follows the file operations only if the plan has such a fault. */
 const diskFault = 'power-loss:n0@event-never'
 
-process.on('message', async (question: Question) => process.send?.(await answerOf(question)))
+process.on('message', (question: Question) => {
+  void answerOf(question).then((answer) => process.send?.(answer))
+})
 process.on('disconnect', () => {
   for (const program of programs.values()) program.close()
 })

@@ -10,8 +10,8 @@ const withEach = (values, call) => () =>
 
 export const deterministic = {
   'AbortSignal.timeout': withEach([10.5, -3, undefined, '1'], (ms) => AbortSignal.timeout(ms)),
-  setTimeout: withEach([undefined, 'code'], (callback) => setTimeout(callback, 1)),
-  setImmediate: withEach([undefined, 'code'], (callback) => setImmediate(callback)),
+  setTimeout: withEach([undefined, 'code'], setTimeout),
+  setImmediate: withEach([undefined, 'code'], setImmediate),
   'an awaited timer': withEach([null, { signal: 1 }], (options) => sleep(1, 0, options)),
   randomInt: withEach([7.5, 0, '7', 2 ** 49], (max) => crypto.randomInt(max)),
   randomBytes: withEach([-1, '1', Number.NaN], (size) => crypto.randomBytes(size)),

@@ -32,8 +32,8 @@ const ofRequest = (send) => (log) =>
   )
 
 export const deterministic = {
-  setTimeout: () => contextAfter((done) => setTimeout(done, 1)),
-  setImmediate: () => contextAfter((done) => setImmediate(done)),
+  setTimeout: () => contextAfter((done) => setTimeout(() => done(), 1)),
+  setImmediate: () => contextAfter((done) => setImmediate(() => done())),
   setInterval: () =>
     contextAfter((done) => {
       const timer = setInterval(() => done(clearInterval(timer)), 1)

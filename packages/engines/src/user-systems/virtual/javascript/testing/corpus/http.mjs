@@ -2,7 +2,6 @@ import { once } from 'node:events'
 import http from 'node:http'
 import net from 'node:net'
 import { Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
 import { closedPort, event, host, outcomeOf, record, textOf, withServer } from '../recording.mjs'
 
@@ -17,8 +16,11 @@ async function statusFor(port, text) {
 }
 
 const echo = (request, response) => request.pipe(response)
-const compressed = (_, response) =>
-  pipeline(Readable.from(['small']), createGzip(), response.setHeader('content-encoding', 'gzip'))
+
+function compressed(_, response) {
+  const body = Readable.from(['small']).pipe(createGzip())
+  body.pipe(response.setHeader('content-encoding', 'gzip'))
+}
 
 export const deterministic = {
   'a request with a body': (log) =>

@@ -26,7 +26,7 @@ async function fill(socket, done) {
 export const deterministic = {
   async 'a request, a reply and an orderly close'(log) {
     const { client, server, closed } = await pair(log)
-    textUntil(server, 'llo').then((text) => server.end(`${text} too`))
+    void textUntil(server, 'llo').then((text) => server.end(`${text} too`))
     client.write('héllo', () => log.client('written'))
     log.client(await textOf(client))
     await closed
@@ -180,7 +180,7 @@ export const deterministic = {
     const { client, server, closed } = await pair(log)
     client.setTimeout(5).setTimeout(0)
     await once(server.setTimeout(20), 'timeout')
-    server.end('still here')
+    server.setTimeout(0).end('still here')
     server.resume()
     log.client(await textOf(client))
     await closed

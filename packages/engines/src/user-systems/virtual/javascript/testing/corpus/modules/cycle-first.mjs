@@ -1,3 +1,4 @@
+// oxlint-disable import/no-cycle -- The case is about this cycle.
 export { seen } from './cycle-second.mjs'
 
 export function hoisted() {
