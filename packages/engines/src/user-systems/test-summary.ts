@@ -189,6 +189,7 @@ const delayWords: { readonly [kind in DelayKind]: string } = {
   crypto: 'other things happen while a call of crypto is under way',
   zlib: 'other things happen while a call of zlib is under way',
   dns: 'other things happen while a name is looked up',
+  immediates: 'other things happen between two callbacks of setImmediate',
   poll: 'sockets are read late, so that writes are joined or handled in one turn of the event loop',
   split: 'the data on a socket arrives in parts, which need not be whole messages',
 }

@@ -17,8 +17,8 @@ export interface NodeStart {
   readonly workDelays?: WorkDelays | undefined
 }
 
-/** What Node.js runs on its thread pool. */
-export const workKinds = ['files', 'crypto', 'zlib', 'dns'] as const
+/** What Node.js runs on its thread pool, and the callbacks of `setImmediate`. */
+export const workKinds = ['files', 'crypto', 'zlib', 'dns', 'immediates'] as const
 export type WorkKind = (typeof workKinds)[number]
 
 /** Which asynchronous work of a JavaScript node takes virtual time, and how much. */

@@ -18,6 +18,7 @@ export const workWords: { readonly [kind in WorkKind]: string } = {
   crypto: 'finishes a call of crypto',
   zlib: 'finishes a call of zlib',
   dns: 'finishes a name lookup',
+  immediates: 'runs a callback of setImmediate',
 }
 
 /** `partition nodes 0, 1 from 2`, or `end of: crash node 1`. */

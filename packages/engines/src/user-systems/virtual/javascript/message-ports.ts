@@ -5,7 +5,7 @@
 import type { MessagePort } from 'node:worker_threads'
 import type { CurrentNode } from './node-state.ts'
 import { perNode } from './per-node.ts'
-import { pollsPerTurn } from './timer-objects.ts'
+import { pollsPerTurn } from './time/timer-objects.ts'
 import { define, wrapClass, wrapFunction } from './wrapping.ts'
 
 type Port = MessagePort & { hasRef(): boolean }

@@ -1,17 +1,24 @@
 import type { NodeSettings } from '../lockstep/adapter.ts'
 import { SeededRandom } from '../lockstep/seeded-random.ts'
 import type { Wait } from '../lockstep/step-report.ts'
+import { DelaySource } from './delay-source.ts'
 import { FileTimes } from './files/file-times.ts'
 import { NodeDirectories } from './files/node-directories.ts'
 import type { HarnessLink } from './harness-link.ts'
-import { drawProcessId } from './randomness.ts'
+import { drawProcessId } from './randomness/randomness.ts'
 import { StandardStreams } from './standard-streams.ts'
 import type { SystemHost } from './system-host.ts'
 import { ThreadPool } from './thread-pool/thread-pool.ts'
-import { Timers } from './timers.ts'
+import { Timers } from './time/timers.ts'
 
 /** Gives the node that is running. A process has one node, or all the nodes of a run on the fast path. */
 export type CurrentNode = () => NodeState
+
+/** What the event loop runs in one go, with the ticks and the promises that follow. */
+interface Event {
+  readonly run: () => void
+  readonly isImmediate?: boolean
+}
 
 /** What the replaced functions of Node.js keep for one node. */
 export class NodeState {
@@ -24,8 +31,8 @@ export class NodeState {
   /** Whether it tells the simulated disk of its file operations. */
   readonly reportsFiles: boolean
   readonly random: SeededRandom
-  /** For the names of temporary files. The program's own numbers must not depend on whether a library makes one. */
-  readonly nameRandom: SeededRandom
+  /** For keys, temporary names and the like, which must not shift the numbers on which stored plans depend. */
+  readonly secondRandom: SeededRandom
   readonly pid: number
   /** Its two clocks when it started. */
   readonly origin: { readonly monotonicMicros: number; readonly wallMicros: number }
@@ -35,15 +42,16 @@ export class NodeState {
   constructor(link: HarnessLink, settings: NodeSettings) {
     const { seed, directory, reportsFiles } = settings
     this.link = link
-    this.timers = new Timers(link)
+    const delays = new DelaySource(link, settings)
+    this.timers = new Timers(link, delays)
     this.streams = new StandardStreams(link)
-    this.threadPool = new ThreadPool(link, settings)
+    this.threadPool = new ThreadPool(link, delays, settings.threadPoolSize)
     this.directories = new NodeDirectories(directory)
     this.fileTimes = new FileTimes(link, this.directories)
     this.reportsFiles = reportsFiles
     this.random = new SeededRandom(seed)
-    this.nameRandom = new SeededRandom(-1 - seed)
     this.pid = drawProcessId(this.random)
+    this.secondRandom = new SeededRandom(this.pid)
     this.origin = { monotonicMicros: link.monotonicMicros, wallMicros: link.wallMicros }
   }
 
@@ -55,27 +63,46 @@ export class NodeState {
 
   /** When the step that follows must begin at the latest, and why. */
   get wait(): Wait {
-    const wakeMicros = this.timers.queue.first()?.dueMicros
-    if (!this.threadPool.isBusy) return { wakeMicros }
-    const { waitingSyncs } = this.threadPool
-    const work = this.#workBefore(wakeMicros)
-    return { wakeMicros: work?.dueMicros ?? wakeMicros, wakesFor: work?.kind, waitingSyncs }
+    const { timers, threadPool } = this
+    const { waitingSyncs } = threadPool
+    const timerMicros = timers.queue.first()?.dueMicros
+    const work = this.#workBefore(timerMicros)
+    const wakeMicros = work?.dueMicros ?? timerMicros
+    const turnMicros = timers.immediates.dueMicros
+    return turnMicros !== undefined && turnMicros < (wakeMicros ?? Number.POSITIVE_INFINITY)
+      ? { wakeMicros: turnMicros, wakesFor: 'immediates', waitingSyncs }
+      : { wakeMicros, wakesFor: work?.kind, waitingSyncs }
   }
 
-  /** Takes a line that has arrived, or work or a timer that is due. Without any, the step is over. */
+  /** Takes a line that has arrived, or work, a timer or an immediate that is due. Without any, the step is over. */
   takeEvent(): (() => void) | undefined {
-    const { link, timers } = this
-    const line = link.unread.shift()
-    if (line !== undefined) return () => this.streams.stdin.push(line)
-    const hostLine = link.hostLines.shift()
-    if (hostLine !== undefined) return () => this.host?.receive(hostLine)
-    if (link.turnContinues) return undefined
-    const timer = timers.queue.first()
+    const { immediates } = this.timers
+    const event = this.#takeLine() ?? this.#takeDue()
+    if (event !== undefined) immediates.beforeEvent(event.isImmediate ?? false)
+    return event?.run
+  }
+
+  #takeLine(): Event | undefined {
+    const line = this.link.unread.shift()
+    if (line !== undefined) return { run: () => this.streams.stdin.push(line) }
+    const hostLine = this.link.hostLines.shift()
+    return hostLine === undefined ? undefined : { run: () => this.host?.receive(hostLine) }
+  }
+
+  #takeDue(): Event | undefined {
+    const { monotonicMicros: nowMicros, turnContinues } = this.link
+    const { queue, immediates } = this.timers
+    if (turnContinues) return undefined
+    const timer = queue.first()
     const work = this.#workBefore(timer?.dueMicros)
-    if (work !== undefined && work.dueMicros <= link.monotonicMicros) return work.next
-    if (timer === undefined || timer.dueMicros > link.monotonicMicros) return undefined
-    timers.queue.removeFirst()
-    return timer.run
+    if (work !== undefined && work.dueMicros <= nowMicros) return { run: work.next }
+    if (timer !== undefined && timer.dueMicros <= nowMicros) {
+      queue.removeFirst()
+      return timer
+    }
+    if (immediates.dueMicros === undefined || immediates.dueMicros > nowMicros) return undefined
+    immediates.beginTurn()
+    return this.#takeDue()
   }
 
   /** Work wins a tie, since a turn of the event loop has its completions before its immediates. */

@@ -5,7 +5,7 @@ import type { SeededRandom } from '../lockstep/seeded-random.ts'
 import { stopWriteOutside } from './files/outside-writes.ts'
 import { getBuiltinModule, whenLoaded } from './module-loading.ts'
 import type { CurrentNode, NodeState } from './node-state.ts'
-import { drawBytes } from './seeded-keys.ts'
+import { drawBytes } from './randomness/seeded-keys.ts'
 import { wrapClass, wrapFunction } from './wrapping.ts'
 
 const { fileURLToPath } = process.getBuiltinModule('node:url')
@@ -34,7 +34,7 @@ const stringOrFileStatement =
   /'(?:[^']|'')*'|(?:^|;)\s*(attach(?:\s+database)?|vacuum(?:\s+\S+)?\s+into)\b\s*(?:'((?:[^']|'')*)'(?!\s*\|))?/gi
 
 /** Gives the SQL of `node:sqlite` virtual time and seeded random numbers, and keeps its files in the host's directory. */
-export function replaceSqlite(current: CurrentNode, random: () => SeededRandom): void {
+export function replaceSqlite(current: CurrentNode): void {
   whenLoaded('sqlite', () => {
     const sqlite = getBuiltinModule('node:sqlite')
     const { prototype } = sqlite.DatabaseSync
@@ -47,7 +47,7 @@ export function replaceSqlite(current: CurrentNode, random: () => SeededRandom):
         return
       }
       overrideTimeFunctions(database, builtIn, current)
-      overrideRandomFunctions(database, builtIn, random)
+      overrideRandomFunctions(database, builtIn, () => current().secondRandom)
     }
     wrapClass<DatabaseSync>([sqlite], 'DatabaseSync', (real, args) => {
       const { open = true, readOnly = false } = Object(args[1])

@@ -4,6 +4,7 @@ import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
 import { HostSockets } from './sockets/host-sockets.ts'
 import type { ThreadPool } from './thread-pool/thread-pool.ts'
+import type { Timers } from './time/timers.ts'
 
 const { pathToFileURL } = process.getBuiltinModule('node:url')
 
@@ -11,6 +12,12 @@ const { pathToFileURL } = process.getBuiltinModule('node:url')
 interface Call {
   readonly src: string
   readonly body: { readonly type: string; readonly msg_id: number; readonly request?: object }
+}
+
+interface HostNode {
+  readonly link: HarnessLink
+  readonly threadPool: ThreadPool
+  readonly timers: Timers
 }
 
 /** Imports a module as the host's program would. */
@@ -36,7 +43,7 @@ export class SystemHost {
   readonly #counts = { writes: 0, refusals: 0 }
 
   constructor(
-    { link, threadPool }: { readonly link: HarnessLink; readonly threadPool: ThreadPool },
+    { link, threadPool, timers }: HostNode,
     settings: HostSettings,
     importModule: ImportModule,
   ) {
@@ -53,6 +60,7 @@ export class SystemHost {
         this.#hasListened = true
         this.#onListening?.()
       },
+      atEndOfTurn: (callback) => timers.atEndOfTurn(callback),
       finishLookup: (complete) => threadPool.complete('dns', complete),
       warn: (words) => link.warn(words),
       escape: (words) => link.escape(words),

@@ -1,7 +1,7 @@
-import { replaceAtomicWaits } from './atomic-waits.ts'
-import { replaceWallClock } from './clocks.ts'
 import { getBuiltinModule, whenLoaded } from './module-loading.ts'
 import type { CurrentNode } from './node-state.ts'
+import { replaceAtomicWaits } from './time/atomic-waits.ts'
+import { replaceWallClock } from './time/clocks.ts'
 import { wrapFunction } from './wrapping.ts'
 
 type Globals = typeof globalThis

@@ -32,12 +32,17 @@ export function guardWrites(current: CurrentNode): void {
   guard('open openFileHandle', (path: Path, flags: number) => {
     if (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) ofContent(path)
   })
-  guard('writeFileUtf8', (target: Path | number) => typeof target === 'number' || ofContent(target))
+  guard('writeFileUtf8', (target: Path | number) => {
+    if (typeof target !== 'number') ofContent(target)
+  })
   guard('chmod chown utimes', ofContent)
   guard('copyFile cpSyncOverrideFile', (_: Path, path: Path) => ofContent(path))
   guard('mkdtemp', (prefix: Path) => ofName(`${prefix}XXXXXX`))
   guard('symlink', (_: Path, path: Path) => ofName(path))
-  guard('rename link', (from: Path, path: Path) => [from, path].map(ofName))
+  guard('rename link', (from: Path, path: Path) => {
+    ofName(from)
+    ofName(path)
+  })
   // Programs often make a directory that exists, or remove a socket that does not.
   guard('mkdir', (path: Path) => native.existsSync!(path) || ofName(path))
   guard('unlink rmdir rmSync lchown lutimes', (path: Path) => {

@@ -21,13 +21,13 @@ export function giveTemporaryDirectory(current: CurrentNode): void {
 /** Renames what `mkdtemp` has made, so that it keeps its errors. */
 export function seedTemporaryNames(current: CurrentNode): void {
   intercept('mkdtemp', (_: Path, encoding?: BufferEncoding | 'buffer') => (made: Path) => {
-    const { directories, nameRandom } = current()
+    const { directories, secondRandom } = current()
     const path = String(
       typeof made === 'string' && encoding ? Buffer.from(made, encoding as BufferEncoding) : made,
     )
     // Elsewhere, an earlier run may have left a directory of the same name.
     if (!directories.contain(path)) return made
-    const drawLetter = () => letters[Math.floor(nameRandom.next() * letters.length)]
+    const drawLetter = () => letters[Math.floor(secondRandom.next() * letters.length)]
     const suffix = Array.from({ length: suffixLength }, drawLetter).join('')
     const seeded = Buffer.from(path.slice(0, -suffixLength) + suffix)
     native.rename!(path, seeded)

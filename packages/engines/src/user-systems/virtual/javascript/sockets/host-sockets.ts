@@ -8,6 +8,8 @@ export interface SocketLink {
   /** The names of all hosts. */
   readonly hosts: readonly string[]
   send(call: SocketCall): void
+  /** Calls back when libuv would report that a handle is closed. */
+  atEndOfTurn(callback: () => void): void
   /** Calls back after the time that a name lookup takes. */
   finishLookup(complete: () => void): void
   /** Puts words that follow the host's name into the report: `tried to reach example.com:443, which is not a host`. */

@@ -154,13 +154,10 @@ export class TcpSocket {
     this.#state = 'closed'
     this.#isReading = false
     const cancelled = [this.#onConnect, ...this.#output.clear(), this.#onShutdown]
-    // libuv reports a close at the end of a turn, after the immediates that the program sets during that turn.
-    setImmediate(() =>
-      setImmediate(() => {
-        for (const cancel of cancelled) cancel?.('ECANCELED')
-        done()
-      }),
-    )
+    link.atEndOfTurn(() => {
+      for (const cancel of cancelled) cancel?.('ECANCELED')
+      done()
+    })
   }
 
   receive(event: SocketEvent): void {

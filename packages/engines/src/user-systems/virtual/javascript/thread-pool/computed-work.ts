@@ -14,11 +14,8 @@ const ofSubtle =
 /** Completes the asynchronous calls of `node:crypto` and `node:zlib` on the simulated thread pool. */
 export function scheduleComputedWork(current: CurrentNode): void {
   for (const name of withCallback) delayCallback(current, 'crypto', crypto, name)
-  const { subtle } = crypto.webcrypto
-  for (const name of ofSubtle) {
-    const owner = Object.hasOwn(subtle, name) ? subtle : Object.getPrototypeOf(subtle)
-    delayPromise(current, 'crypto', owner, name)
-  }
+  const subtle: object = Object.getPrototypeOf(crypto.subtle)
+  for (const name of ofSubtle) delayPromise(current, 'crypto', subtle, name)
   for (const { prototype } of compressors()) {
     const { init } = prototype
     // A native stream is given the one function that it calls after each asynchronous write.

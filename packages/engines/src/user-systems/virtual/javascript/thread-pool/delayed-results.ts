@@ -2,6 +2,7 @@
 
 import type { WorkKind } from '@quorate/core/user-systems/protocol/lockstep'
 import type { CurrentNode } from '../node-state.ts'
+import { wrapFunction } from '../wrapping.ts'
 
 type Call = (...args: unknown[]) => unknown
 
@@ -19,10 +20,10 @@ export function delayCallback(
   owner: object,
   name: string,
 ): void {
-  replace(owner, name, (real, self, args) => {
+  wrapFunction(owner, name, (real, args) => {
     const callback = args.at(-1)
-    if (typeof callback !== 'function') return Reflect.apply(real, self, args)
-    return Reflect.apply(real, self, args.with(-1, delayed(current, kind, callback as Call)))
+    if (typeof callback !== 'function') return real(...args)
+    return real(...args.with(-1, delayed(current, kind, callback as Call)))
   })
 }
 
@@ -32,21 +33,11 @@ export function delayPromise(
   owner: object,
   name: string,
 ): void {
-  replace(owner, name, (real, self, args) => {
-    const promise = Reflect.apply(real, self, args) as Promise<unknown>
+  wrapFunction<Promise<unknown>>(owner, name, (real, args) => {
+    const promise = real(...args)
     if (!current().threadPool.delays(kind)) return promise
     return new Promise((resolve, reject) => {
       promise.then(delayed(current, kind, resolve), delayed(current, kind, reject))
     })
   })
-}
-
-/** A proxy keeps the function's own properties, which `util.promisify` reads. */
-function replace(
-  owner: object,
-  name: string,
-  apply: (real: Call, self: unknown, args: unknown[]) => unknown,
-): void {
-  const real = Reflect.get(owner, name) as Call | undefined
-  if (real !== undefined) Reflect.set(owner, name, new Proxy(real, { apply }))
 }

@@ -1,6 +1,5 @@
 import type { WorkKind } from '@quorate/core/user-systems/protocol/lockstep'
-import type { NodeSettings } from '../../lockstep/adapter.ts'
-import { SeededRandom } from '../../lockstep/seeded-random.ts'
+import type { DelaySource } from '../delay-source.ts'
 import type { HarnessLink } from '../harness-link.ts'
 
 const { AsyncResource } = process.getBuiltinModule('node:async_hooks')
@@ -37,11 +36,6 @@ const maxWorkAtFullLength = 100
 const alignedShare = 0.25
 /** A slow disk adds this share of a sync's time to other file operations, up to a limit. */
 const slowDisk = { share: 0.1, maxMicros: 100_000 }
-/**
- * Each period has its own random numbers. A shrunk run then keeps the delays that are left, although it lacks earlier
- * work and its events have moved a little.
- */
-const periodMicros = 100_000
 
 /**
  * libuv's thread pool in virtual time. Work gets a thread in the order of its submission. It has its effect at a seeded
@@ -51,19 +45,19 @@ export class ThreadPool {
   /** Whether the real pool is carrying out an effect. */
   isPerforming = false
   readonly #link: HarnessLink
-  readonly #settings: NodeSettings
+  readonly #delays: DelaySource
   readonly #size: number
   readonly #queued: (() => void)[] = []
   readonly #jobs = new Set<Job>()
   /** How much work has begun since the pool was last idle for any time. */
   #workInSequence = 0
   #completedMicros: number | undefined
-  #stream: { readonly period: number; readonly random: SeededRandom } | undefined
 
-  constructor(link: HarnessLink, settings: NodeSettings) {
-    const size = Number.parseInt(settings.threadPoolSize ?? `${poolSize.default}`, 10) || 1
+  /** @param givenSize the value of `UV_THREADPOOL_SIZE` */
+  constructor(link: HarnessLink, delays: DelaySource, givenSize = `${poolSize.default}`) {
+    const size = Number.parseInt(givenSize, 10) || 1
     this.#link = link
-    this.#settings = settings
+    this.#delays = delays
     this.#size = Math.min(Math.max(size, 1), poolSize.max)
   }
 
@@ -78,7 +72,7 @@ export class ThreadPool {
 
   /** Other work takes no virtual time, and must not be submitted. */
   delays(kind: WorkKind): boolean {
-    return this.#settings.workDelays?.kinds.includes(kind) ?? false
+    return this.#delays.appliesTo(kind)
   }
 
   submit(work: Work): void {
@@ -139,9 +133,9 @@ export class ThreadPool {
   }
 
   #drawTimes({ kind, isSync }: Work) {
-    const random = this.#random()
+    const random = this.#delays
     const scale = Math.min(1, maxWorkAtFullLength / this.#workInSequence)
-    const typicalMicros = Math.ceil(scale * (this.#settings.workDelays?.typicalMicros ?? 1))
+    const typicalMicros = Math.ceil(scale * this.#delays.typicalMicros)
     const slowMicros =
       kind === 'files' ? Math.min(slowDisk.share * this.#link.syncMicros, slowDisk.maxMicros) : 0
     const weight = isSync || kind === 'crypto' ? heavyFactor : 1
@@ -154,14 +148,5 @@ export class ThreadPool {
     const beforeMicros = Math.round(share * micros)
     const tickMicros = random.next() < alignedShare ? typicalMicros : 1
     return { beforeMicros, afterMicros: micros - beforeMicros, tickMicros }
-  }
-
-  #random(): SeededRandom {
-    const period = Math.floor(this.#link.monotonicMicros / periodMicros)
-    if (this.#stream?.period !== period) {
-      const seed = this.#settings.seed + 2 ** 32 * (1 + (period % 2 ** 20))
-      this.#stream = { period, random: new SeededRandom(seed) }
-    }
-    return this.#stream.random
   }
 }

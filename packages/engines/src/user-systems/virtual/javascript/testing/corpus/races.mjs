@@ -96,6 +96,14 @@ export const racy = {
   'a timer during dns.lookup': race({ lookup: () => lookup('localhost'), timer }),
   'a read-modify-write across a file operation': increments(stat),
   'a read-modify-write across setImmediate': increments(immediate),
+  'a timer between two immediates': {
+    outcomes: ['timer', 'immediate'],
+    run: () => immediate().then(race({ timer, immediate }).run),
+  },
+  'a timer after the immediate of an I/O callback': {
+    outcomes: ['immediate'],
+    run: () => stat().then(race({ timer, immediate }).run),
+  },
   'two writes are joined in one read': readsAfter((socket) => {
     socket.write('a')
     socket.end('b')

@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto'
-import type { HarnessLink } from './harness-link.ts'
-import { wrapFunction } from './wrapping.ts'
+import type { HarnessLink } from '../harness-link.ts'
+import { wrapFunction } from '../wrapping.ts'
 
 const crypto = process.getBuiltinModule('node:crypto')
 const { createPrivateKey, constants } = crypto

@@ -1,6 +1,7 @@
 // The members whose names begin with `_` are not documented, but libraries read them.
 
-import type { HarnessLink } from './harness-link.ts'
+import type { HarnessLink } from '../harness-link.ts'
+import type { Immediates, PendingImmediate } from './immediates.ts'
 import type { QueuedTimer, TimerQueue } from './timer-queue.ts'
 
 const { AsyncResource } = process.getBuiltinModule('node:async_hooks')
@@ -12,6 +13,7 @@ export type Callback = (...args: unknown[]) => void
 interface Timers {
   readonly link: HarnessLink
   readonly queue: TimerQueue
+  readonly immediates: Immediates
   readonly handles: Set<object>
   readonly byId: Map<string, Timeout>
   readonly originMicros: number
@@ -140,10 +142,10 @@ export class Immediate {
   _argv: unknown[] | undefined
   _destroyed = false
   readonly #timers: Timers
-  readonly #queued: QueuedTimer
+  readonly #queued: PendingImmediate
   #hasRef = true
 
-  constructor(all: Timers, callback: Callback, args: unknown[]) {
+  constructor(all: Timers, callback: Callback, args: unknown[], mayWait = true) {
     this._onImmediate = callback
     this._argv = args.length > 0 ? args : undefined
     this.#timers = all
@@ -152,7 +154,7 @@ export class Immediate {
       this[Symbol.dispose]()
       callback.apply(this, args)
     })
-    this.#queued = all.queue.add(all.link.monotonicMicros, run)
+    this.#queued = all.immediates.add(run, mayWait)
     all.handles.add(this)
   }
 

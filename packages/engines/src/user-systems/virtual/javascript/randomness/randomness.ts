@@ -1,14 +1,14 @@
-import { SeededRandom } from '../lockstep/seeded-random.ts'
-import type { HarnessLink } from './harness-link.ts'
+import type { SeededRandom } from '../../lockstep/seeded-random.ts'
+import type { HarnessLink } from '../harness-link.ts'
+import { define, type Real, wrapFunction } from '../wrapping.ts'
 import { replaceKeyGeneration } from './key-generation.ts'
-import { perNode } from './per-node.ts'
 import { warnOfUnseededCalls } from './unseeded-calls.ts'
-import { define, type Real, wrapFunction } from './wrapping.ts'
 
 const crypto = process.getBuiltinModule('node:crypto')
 
 type CurrentNode = () => {
   readonly random: SeededRandom
+  readonly secondRandom: SeededRandom
   readonly pid: number
   readonly link: HarnessLink
 }
@@ -22,18 +22,11 @@ export function drawProcessId(random: SeededRandom): number {
 }
 
 /**
- * A second generator for each node. Keys and the like come from it, so that they do not shift the numbers of the first
- * generator, on which stored plans depend.
- */
-export function secondGenerator(current: CurrentNode): () => SeededRandom {
-  return perNode(current, ({ pid }) => new SeededRandom(pid))
-}
-
-/**
  * Makes `Math.random`, `node:crypto` and `process.pid` follow the seed. Each real function runs first, since it checks
  * the arguments, and its result is then overwritten.
  */
-export function replaceRandomness(current: CurrentNode, second: () => SeededRandom): void {
+export function replaceRandomness(current: CurrentNode): void {
+  const second = () => current().secondRandom
   const first = () => current().random
   Math.random = () => first().next()
   Object.defineProperty(process, 'pid', { get: () => current().pid })

@@ -1,4 +1,6 @@
-import type { HarnessLink } from './harness-link.ts'
+import type { DelaySource } from '../delay-source.ts'
+import type { HarnessLink } from '../harness-link.ts'
+import { Immediates } from './immediates.ts'
 import { type Callback, Immediate, Timeout } from './timer-objects.ts'
 import { replaceTimerPromises } from './timer-promises.ts'
 import { TimerQueue } from './timer-queue.ts'
@@ -12,6 +14,7 @@ const maxDelayMs = 2 ** 31 - 1
 /** The timers of one program, and the handles that keep it from exiting. */
 export class Timers {
   readonly queue = new TimerQueue()
+  readonly immediates: Immediates
   /** The pending timers and the open message ports. */
   readonly handles = new Set<{ hasRef(): boolean }>()
   /** The pending timers that the program has converted to numbers. */
@@ -20,7 +23,8 @@ export class Timers {
   readonly originMicros: number
   lastId = 0
 
-  constructor(link: HarnessLink) {
+  constructor(link: HarnessLink, delays: DelaySource) {
+    this.immediates = new Immediates(this.queue, link, delays)
     this.link = link
     this.originMicros = link.monotonicMicros
   }
@@ -28,6 +32,12 @@ export class Timers {
   get keepProgramAlive(): boolean {
     for (const handle of this.handles) if (handle.hasRef()) return true
     return false
+  }
+
+  /** Calls back after the immediates that the program sets in this turn of the event loop. */
+  atEndOfTurn(callback: () => void): void {
+    const soon = (run: () => void) => void new Immediate(this, run, [], false)
+    soon(() => soon(callback))
   }
 }
 

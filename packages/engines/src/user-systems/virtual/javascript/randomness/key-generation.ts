@@ -1,11 +1,11 @@
 // Each real function runs first. It checks the arguments, and its key is the template for the seeded one.
 
 import type { ECDH, KeyObject, webcrypto } from 'node:crypto'
-import { SeededRandom } from '../lockstep/seeded-random.ts'
-import type { HarnessLink } from './harness-link.ts'
+import { SeededRandom } from '../../lockstep/seeded-random.ts'
+import type { HarnessLink } from '../harness-link.ts'
+import { type Real, wrapFunction } from '../wrapping.ts'
 import { drawBytes, drawPrivateKey, drawScalar } from './seeded-keys.ts'
 import { warnOfUnseeded } from './unseeded-calls.ts'
-import { type Real, wrapFunction } from './wrapping.ts'
 
 const crypto = process.getBuiltinModule('node:crypto')
 const { createPrivateKey, createPublicKey, createSecretKey } = crypto

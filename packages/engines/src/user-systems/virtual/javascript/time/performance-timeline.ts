@@ -1,6 +1,6 @@
-import type { CurrentNode } from './node-state.ts'
-import { perNode } from './per-node.ts'
-import { define, wrapClass, wrapFunction } from './wrapping.ts'
+import type { CurrentNode } from '../node-state.ts'
+import { perNode } from '../per-node.ts'
+import { define, wrapClass, wrapFunction } from '../wrapping.ts'
 
 const perfHooks = process.getBuiltinModule('node:perf_hooks')
 

@@ -1,6 +1,6 @@
-import { getBuiltinModule, whenLoaded } from './module-loading.ts'
-import type { CurrentNode } from './node-state.ts'
-import { type Real, wrapClass, wrapFunction } from './wrapping.ts'
+import { getBuiltinModule, whenLoaded } from '../module-loading.ts'
+import type { CurrentNode } from '../node-state.ts'
+import { type Real, wrapClass, wrapFunction } from '../wrapping.ts'
 
 const buffer = process.getBuiltinModule('node:buffer')
 const os = process.getBuiltinModule('node:os')

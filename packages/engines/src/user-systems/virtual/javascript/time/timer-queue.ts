@@ -3,6 +3,7 @@ export interface QueuedTimer {
   /** Breaks ties: timers with the same deadline run in the order in which they were set. */
   readonly order: number
   readonly run: () => void
+  readonly isImmediate: boolean
   isCancelled: boolean
 }
 
@@ -11,9 +12,9 @@ export class TimerQueue {
   readonly #heap: QueuedTimer[] = []
   #added = 0
 
-  add(dueMicros: number, run: () => void): QueuedTimer {
+  add(dueMicros: number, run: () => void, isImmediate = false): QueuedTimer {
     const heap = this.#heap
-    const timer = { dueMicros, order: this.#added++, run, isCancelled: false }
+    const timer = { dueMicros, order: this.#added++, run, isImmediate, isCancelled: false }
     let index = heap.length
     for (; index > 0 && isBefore(timer, heap[(index - 1) >> 1]!); index = (index - 1) >> 1) {
       heap[index] = heap[(index - 1) >> 1]!

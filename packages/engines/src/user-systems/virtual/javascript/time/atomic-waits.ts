@@ -1,5 +1,5 @@
-import type { CurrentNode } from './node-state.ts'
-import { wrapFunction } from './wrapping.ts'
+import type { CurrentNode } from '../node-state.ts'
+import { wrapFunction } from '../wrapping.ts'
 
 interface Waiter {
   readonly byteOffset: number

@@ -1,5 +1,5 @@
 import type { ECDH, KeyObject } from 'node:crypto'
-import type { SeededRandom } from '../lockstep/seeded-random.ts'
+import type { SeededRandom } from '../../lockstep/seeded-random.ts'
 
 const { checkPrimeSync, createECDH, createPrivateKey } = process.getBuiltinModule('node:crypto')
 
