@@ -1,0 +1,15 @@
+import type { Mistake } from '../catalog.ts'
+import { feedScenarios } from './feed-scenarios.ts'
+import { jobsScenarios } from './jobs-scenarios.ts'
+import { ledgerScenarios } from './ledger-scenarios.ts'
+import { runScenario } from './scenario.ts'
+
+const scenarios = { ...ledgerScenarios, ...feedScenarios, ...jobsScenarios }
+
+/** A mistake is confirmed if real Node.js behaves wrongly with the mistake, and rightly without it. */
+export async function confirm(mistake: Mistake): Promise<{ isConfirmed: boolean; detail: string }> {
+  const ofCorrect = await runScenario(scenarios[mistake])
+  if (ofCorrect) return { isConfirmed: false, detail: `without the mistake, ${ofCorrect}` }
+  const wrong = await runScenario(scenarios[mistake], mistake)
+  return { isConfirmed: wrong !== undefined, detail: wrong ?? 'the behaviour is right' }
+}
