@@ -7,7 +7,7 @@ const maxAttempts = 4
 const attemptTimeoutMs = 1000
 const retryDelayMs = 250
 
-interface Payment {
+export interface Payment {
   readonly account: string
   readonly amount: number
 }
