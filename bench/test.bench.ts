@@ -5,7 +5,7 @@
  * on the machine's load than the elapsed time does. Both are printed.
  * The row `etcd` is the processor time of one seed around etcd's Raft library, as the mean of ten more seeds.
  * The row `http` is the same for the register over HTTP without its flaw, as the mean of 40 more seeds of a search in one
- * thread. It includes the start of the fast path, and its repetition of the first seed.
+ * thread.
  * Flags choose among the rows: `npm run bench -- test --challenge 3c --language Go`.
  */
 

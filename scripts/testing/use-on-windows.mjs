@@ -130,7 +130,7 @@ const uses = {
     assert.match(paused.stderr, /needs SIGSTOP in real time, which Windows lacks/)
   },
 
-  // The first seed has a power loss, and the second runs on the fast path.
+  // The first seed has a power loss, and the second runs in a thread.
   'test a system'() {
     quorate('new', 'store', '--system')
     const flags = '--time-limit 5 --test-count 2 --threads 1'.split(' ')

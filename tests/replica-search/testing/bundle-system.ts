@@ -15,7 +15,6 @@ export interface SystemVariant {
 
 /**
  * Bundles the system with the product. A host then starts in a small part of the time that loading the sources takes.
- * The bundle is CommonJS, so that all hosts on the fast path share its compiled code.
  * @returns the system's file
  * @throws Error if the bug no longer fits the product's source
  */

@@ -2,20 +2,16 @@ import { wallTime } from '@quorate/core/experiments'
 import {
   type CheckedRun,
   EscapedAdapter,
-  firstViolation,
   type Shrunk,
   shrinkTest,
   type TestPlan,
   type TestRun,
-  testReportOf,
 } from '@quorate/core/user-systems/index'
 import type { Job } from '../job.ts'
 import type { ProgramRunner } from './program-runner.ts'
-import { GiveUpCount } from './virtual/fast-path/give-up-count.ts'
 
 interface Limits {
   readonly maxShrinkSeconds: number
-  readonly usesFastPath: boolean
   readonly job: Job
 }
 
@@ -35,10 +31,7 @@ export async function confirmAndShrink(
   if (job.signal.aborted || again === 'too slow') return {}
   const isReplayable = again?.trace.hash === failing.run.trace.hash
   if (!isReplayable || maxShrinkSeconds === 0) return { isReplayable }
-  const shrunk = await confirmed(runner, await shrink(runner, failing, limits), job)
-  if (shrunk) return { isReplayable, shrunk }
-  const inProcesses = await shrink(runner, failing, { ...limits, usesFastPath: false })
-  return { isReplayable, shrunk: inProcesses.shrunk }
+  return { isReplayable, shrunk: await shrink(runner, failing, limits) }
 }
 
 async function runAgain(
@@ -49,7 +42,7 @@ async function runAgain(
   const seconds = Math.max(minReplaySeconds, maxShrinkSeconds)
   const deadlineMs = performance.now() + 1_000 * seconds
   let isCut = false
-  const again = await runInProcesses(runner, run.plan, job, `running seed ${seed} again`, () => {
+  const again = await runPlan(runner, run.plan, job, `running seed ${seed} again`, () => {
     isCut = performance.now() > deadlineMs
     return isCut
   })
@@ -60,61 +53,28 @@ async function runAgain(
   return 'too slow'
 }
 
-interface Unconfirmed {
-  readonly shrunk: Shrunk
-  readonly isFromFastPath: boolean
-}
-
 async function shrink(
   runner: ProgramRunner,
   failing: CheckedRun,
-  { maxShrinkSeconds, usesFastPath, job }: Limits,
-): Promise<Unconfirmed> {
+  { maxShrinkSeconds, job }: Limits,
+): Promise<Shrunk> {
   const deadlineMs = performance.now() + 1_000 * maxShrinkSeconds
   const isLate = () => job.signal.aborted || performance.now() > deadlineMs
   // A run that a fact has ended early says little about the length of one that goes on to its recovery.
   const maxEvents = maxEventsFactor * failing.run.trace.length + 10_000
   const isTooLong = ({ trace }: TestRun) => trace.length > maxEvents
   const mustEnd = (run: TestRun) => isLate() || isTooLong(run)
-  const fastRuns = new WeakSet<TestRun>()
-  const giveUps = new GiveUpCount()
-  const onFastPath = async (plan: TestPlan, doing: string): Promise<TestRun | undefined> => {
-    if (giveUps.isTooHigh) return undefined
-    const fast = await runner.runOnFastPath(plan, () => job.progress(() => doing), mustEnd)
-    giveUps.note('reason' in fast)
-    return 'reason' in fast ? undefined : fast.run
-  }
-  const repeated = usesFastPath ? await onFastPath(failing.run.plan, 'shrinking') : undefined
-  const isVerified = repeated?.trace.hash === failing.run.trace.hash
-  const shrunk = await shrinkTest(failing, async (plan) => {
+  return await shrinkTest(failing, async (plan) => {
     if (isLate()) return undefined
     const doing = `shrinking: trying ${plan.requests.length} requests and ${plan.faults.length} faults`
-    const fast = isVerified ? await onFastPath(plan, doing) : undefined
-    if (fast) fastRuns.add(fast)
-    if (isLate()) return undefined
-    const run = fast ?? (await runInProcesses(runner, plan, job, doing, mustEnd))
+    const run = await runPlan(runner, plan, job, doing, mustEnd)
     if (run === undefined || isLate()) return undefined
     return isTooLong(run) ? 'abandoned' : run
   })
-  return { shrunk, isFromFastPath: fastRuns.has(shrunk.run) }
-}
-
-/** The same result with a run in processes, or undefined if that run is different. */
-async function confirmed(
-  runner: ProgramRunner,
-  { shrunk, isFromFastPath }: Unconfirmed,
-  job: Job,
-): Promise<Shrunk | undefined> {
-  if (!isFromFastPath) return shrunk
-  const run = await runInProcesses(runner, shrunk.run.plan, job, 'running the shrunk plan again')
-  if (run?.trace.hash !== shrunk.run.trace.hash) return undefined
-  const report = testReportOf(run)
-  const isSame = firstViolation(report)?.name === firstViolation(shrunk.report)?.name
-  return isSame ? { ...shrunk, run, report } : undefined
 }
 
 /** @returns undefined if the program escapes, or the job is aborted */
-async function runInProcesses(
+async function runPlan(
   runner: ProgramRunner,
   plan: TestPlan,
   job: Job,

@@ -1,45 +1,51 @@
 import type { Job } from '../job.ts'
 import { ThreadPool, workerFile } from '../process/thread-pool.ts'
-import type { SeedSchedule, SeedTask } from './seed-schedule.ts'
-import type { SeedAnswer } from './seed-worker.ts'
+import type { SeedResult } from './seed-result.ts'
 import type { TestOptions } from './test-options.ts'
 
 /**
- * Runs the tasks of a schedule on all cores, until none is left that a thread can run.
- * @param onAnswer is called when the schedule has got a result
+ * Runs seeds on all cores, from the index `first` on and while `isWanted`. It returns the results in order, up to
+ * the first seed that fails or that a thread cannot run. So the outcome does not depend on the number of cores.
  */
 export async function runSeedsInThreads(
   options: TestOptions,
-  schedule: SeedSchedule,
+  first: number,
+  isWanted: (index: number) => boolean,
   job: Job,
-  onAnswer: (task: SeedTask) => void,
-): Promise<void> {
+  progressLine: (done: number) => string,
+): Promise<SeedResult[]> {
   const file = workerFile('seed-worker', import.meta.url)
-  const pool = new ThreadPool<SeedTask, SeedAnswer>(file, options.threads, {
+  const pool = new ThreadPool<number, SeedResult | undefined>(file, options.threads, {
     workerData: options,
     stopsGracefully: true,
   })
-  const running = new Set<Promise<void>>()
-  const start = (task: SeedTask): void => {
-    const done = pool.run(task, job.signal).then((answer) => {
-      running.delete(done)
-      if (answer === undefined) schedule.leaveToMainThread(task)
-      else if ('verdict' in answer) schedule.noteProcesses(task.index, answer)
-      else schedule.noteFastPath(task.index, answer)
-      onAnswer(task)
-    })
-    running.add(done)
-  }
-  try {
-    for (;;) {
-      const task = running.size < pool.size ? schedule.takeTask(false) : undefined
-      if (task) start(task)
-      else if (running.size > 0) await Promise.race(running)
-      else break
+  const results: (SeedResult | undefined)[] = []
+  let next = first
+  let done = first
+  let isOver = false
+  const work = async (): Promise<void> => {
+    try {
+      while (!isOver && isWanted(next)) {
+        const index = next++
+        const result = await pool.run(index, job.signal)
+        results[index - first] = result
+        isOver ||= result === undefined || result.verdict === 'violated'
+        done += 1
+        job.progress(() => progressLine(done))
+      }
+    } finally {
+      isOver = true
     }
-  } catch (error) {
-    if (!job.signal.aborted) throw error
-  } finally {
-    await pool.close()
   }
+  const outcomes = await Promise.allSettled(Array.from({ length: pool.size }, work))
+  await pool.close()
+  for (const outcome of outcomes)
+    if (outcome.status === 'rejected' && !job.signal.aborted) throw outcome.reason
+  const inOrder: SeedResult[] = []
+  for (const result of results) {
+    if (result === undefined) break
+    inOrder.push(result)
+    if (result.verdict === 'violated') break
+  }
+  return inOrder
 }

@@ -12,7 +12,6 @@ import { UsageError } from '../usage-error.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
-import type { FastRun, GaveUp } from './virtual/fast-path/fast-path.ts'
 import {
   lockstepProgramOf,
   type PreparedProgram,
@@ -63,10 +62,6 @@ export class ProgramRunner {
 
   get isVirtual(): boolean {
     return this.#virtual !== undefined
-  }
-
-  get hasFastPath(): boolean {
-    return this.#virtual?.fastPath !== undefined
   }
 
   async prepare(): Promise<void> {
@@ -136,23 +131,6 @@ export class ProgramRunner {
     this.#emptyDirectory()
     const proceed = this.#proceeding(onProgress, mustEnd)
     return await runInVirtualTime(plan, this.#virtual.program, { ...listeners, proceed })
-  }
-
-  /** Runs a plan with all nodes in one process. The caller must compare such runs with runs in processes. */
-  async runOnFastPath(
-    plan: TestPlan,
-    onProgress: (run: TestRun) => void,
-    mustEnd?: (run: TestRun) => boolean,
-  ): Promise<FastRun | GaveUp> {
-    const fastPath = this.#virtual?.fastPath
-    if (!fastPath) return { reason: 'the program runs in real time' }
-    this.#emptyDirectory()
-    return await fastPath.run(plan, this.#proceeding(onProgress, mustEnd))
-  }
-
-  /** A thread must call this before it exits, or the fast path's process would remain as a zombie. */
-  async stopFastPath(): Promise<void> {
-    await this.#virtual?.fastPath?.stop()
   }
 
   close(): void {

@@ -104,16 +104,11 @@ export interface TestOptions {
   /**
    * Searches on all cores until a seed fails, for at most this long, such as `10m`. Each seed draws its own latency,
    * unless `latency` is given. Each seed also draws its own mix of the faults in `nemesis`. With a budget, `nemesis`
-   * defaults to all kinds of fault except `disk-loss` and `clock`. For the `echo` workload, it defaults to no faults.
+   * defaults to all kinds of fault except `disk-loss`, `clock` and `reset`. For the `echo` workload, it defaults to no faults.
    */
   readonly budget?: string
   /** How many seeds a search runs at once (default: one per core). */
   readonly threads?: number
-  /**
-   * Whether the JavaScript nodes of a seed may run in one process (default: true). If false, each node has its own
-   * process in every seed, which is slower.
-   */
-  readonly fastPath?: boolean
   /** A file for a JUnit report, with one test case per seed. */
   readonly junit?: string
   /** Uses the real clock, even if the program could run in virtual time. */
@@ -355,19 +350,12 @@ export const testOptions = {
   budget: {
     type: text,
     flag: '--budget <time>',
-    help: `search on all cores until a seed fails, for at most this long, such as 10m. Each seed has its own latency and mix of faults. Every fifth seed also has a long outage, and the length of that outage is added to the default time limit. With a budget, the defaults are --time-limit ${defaultsWithBudget.timeLimit}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds}, and all nemeses except disk-loss and clock. The echo workload gets no nemeses by default`,
+    help: `search on all cores until a seed fails, for at most this long, such as 10m. Each seed has its own latency and mix of faults. Every fifth seed also has a long outage, and the length of that outage is added to the default time limit. With a budget, the defaults are --time-limit ${defaultsWithBudget.timeLimit}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds}, and all nemeses except disk-loss, clock and reset. The echo workload gets no nemeses by default`,
   },
   threads: {
     type: wholeNumber(1, 1_024),
     flag: '--threads <n>',
     help: 'number of threads of a search (default: one per core)',
-    besidePlan: true,
-  },
-  fastPath: {
-    type: onOrOff,
-    flag: '--no-fast-path',
-    help: 'give each JavaScript node its own process in every seed, which is slower',
-    default: true,
     besidePlan: true,
   },
   realTime: {

@@ -1,15 +1,25 @@
+import { secondsText } from '@quorate/core/base/quantity'
+import { pluralize, wallTime } from '@quorate/core/experiments'
+import { addAll } from '@quorate/core/model'
 import { examined } from '@quorate/core/model/verdict'
 import { propertyResult } from '@quorate/core/user-systems/history/properties'
 import {
   type CheckedRun,
   firstViolation,
+  type RunListeners,
   type Shrunk,
   type TestProperty,
+  type TestRun,
+  testReportOf,
 } from '@quorate/core/user-systems/index'
+import { reportOfFaultsAlone, worstVerdict } from '@quorate/core/user-systems/results/report'
+import type { Job } from '../job.ts'
 import { confirmAndShrink } from './confirm-and-shrink.ts'
+import { runSeedsInThreads } from './parallel-seeds.ts'
 import type { ProgramRunner } from './program-runner.ts'
-import type { SeedResult } from './seed-result.ts'
-import { SeedRunner, type SessionOptions, withProperties } from './seed-runner.ts'
+import { type SeedResult, seedResultOf } from './seed-result.ts'
+import type { TestOptions } from './test-options.ts'
+import type { Plans } from './test-plans.ts'
 
 /** What `quorate test` found. */
 export interface TestOutcome {
@@ -23,6 +33,24 @@ export interface TestOutcome {
   readonly shrunk?: Shrunk
 }
 
+export interface SessionOptions {
+  readonly runs: number
+  readonly planOf: Plans
+  /** Its later runs are other schedules of one plan, and matter only if they fail. */
+  readonly isStoredPlan: boolean
+  readonly droppedInRealTime: readonly string[]
+  /** With a budget: when to start no more seeds, and the options for the threads that run them. */
+  readonly search?: { readonly seconds: number; readonly options: TestOptions } | undefined
+  readonly maxShrinkSeconds: number
+  readonly listeners: RunListeners
+  readonly job: Job
+}
+
+/** A seed that only lacks evidence is the least telling, since another may have it. */
+function severityOf({ verdict, lacksOnlyEvidence }: SeedResult): number {
+  return lacksOnlyEvidence ? -1 : { held: 0, inconclusive: 1, violated: 2 }[verdict]
+}
+
 /** Runs each seed. The first violation is run again to see whether it can be replayed, and then shrunk. */
 export async function runTests(
   runner: ProgramRunner,
@@ -30,7 +58,7 @@ export async function runTests(
 ): Promise<TestOutcome> {
   const { job } = options
   const { signal } = job
-  const { seeds, shown } = await new SeedRunner(runner, options).runAll()
+  const { seeds, shown } = await runSeeds(runner, options)
   const outcome = {
     isVirtual: runner.isVirtual,
     seeds,
@@ -42,6 +70,92 @@ export async function runTests(
   // A missed pass mark needs no replay, and a node that spins or floods would take as long again.
   if (violation.isNotShrinkable) return outcome
   return { ...outcome, ...(await confirmAndShrink(runner, shown, options)) }
+}
+
+/** Makes a function that tells the user of the first violation, since confirming and shrinking it may take minutes. */
+function announcer(job: Job): (result: SeedResult | undefined) => void {
+  let isAnnounced = false
+  return (result) => {
+    if (isAnnounced || result?.verdict !== 'violated') return
+    isAnnounced = true
+    job.notify(`Seed ${result.seed} violates '${result.property}': ${result.detail}`)
+  }
+}
+
+async function runSeeds(
+  runner: ProgramRunner,
+  options: SessionOptions,
+): Promise<Pick<TestOutcome, 'seeds' | 'shown'>> {
+  const { runs, search, listeners, job, isStoredPlan } = options
+  const seeds: SeedResult[] = []
+  let shown: CheckedRun | undefined
+  let shownSeverity = Number.NEGATIVE_INFINITY
+  const announce = announcer(job)
+  const isWanted = (index: number) =>
+    index < (isStoredPlan && !runner.isVirtual ? 1 : runs) &&
+    !job.signal.aborted &&
+    (index === 0 || job.wallSeconds < (search?.seconds ?? Number.POSITIVE_INFINITY))
+  const searchLine = (done: number) => searchProgress(done, options)
+  const runHere = async (index: number, heard = listeners): Promise<void> => {
+    const ran = await runSeed(runner, options, index, heard)
+    if (ran === undefined) return
+    const { run, report, result } = ran
+    // Keeps the thread's result, in case the violation does not repeat.
+    seeds[index] ??= result
+    // In real time, the result itself follows at once.
+    if (runner.isVirtual) announce(result)
+    if (severityOf(result) > shownSeverity)
+      [shown, shownSeverity] = [{ run, report }, severityOf(result)]
+  }
+  const isLogging = Object.values(listeners).some(Boolean)
+  while (isWanted(seeds.length)) {
+    const index = seeds.length
+    const isQuiet = isStoredPlan && index > 0
+    await runHere(index, isQuiet ? {} : listeners)
+    const isViolated = seeds[index]?.verdict === 'violated'
+    if (isViolated && isQuiet && isLogging) await runHere(index)
+    // As in Maelstrom, nobody waits in real time for more runs after a failure.
+    if (isViolated && (search || isStoredPlan || !runner.isVirtual)) break
+    if (!search || !runner.isVirtual || isLogging || !isWanted(seeds.length)) continue
+    addAll(seeds, await runSeedsInThreads(search.options, seeds.length, isWanted, job, searchLine))
+    announce(seeds.at(-1))
+    // Only a run in this thread can be shown and stored.
+    const worst = seeds.reduce((max, one) => (severityOf(one) > severityOf(max) ? one : max))
+    if (severityOf(worst) > shownSeverity) await runHere(seeds.indexOf(worst))
+    if (seeds.at(-1)?.verdict === 'violated') break
+  }
+  if (shown?.report.verdict === 'held' && job.signal.aborted) {
+    const detail = 'aborted before all seeds had run'
+    shown = withProperties(shown, [{ name: 'the test finishes', verdict: 'inconclusive', detail }])
+  }
+  const unrepeated = seeds.find((one) => severityOf(one) > Math.max(0, shownSeverity))
+  return { seeds, shown: shown && withProperties(shown, unrepeated ? [failureOf(unrepeated)] : []) }
+}
+
+/**
+ * Runs a seed in this thread.
+ * @returns undefined if the job is aborted
+ */
+async function runSeed(
+  runner: ProgramRunner,
+  { runs, planOf, search, job, isStoredPlan }: SessionOptions,
+  index: number,
+  listeners: RunListeners,
+): Promise<(CheckedRun & { readonly result: SeedResult }) | undefined> {
+  const startMs = performance.now()
+  const which = search ? `run ${index + 1}: ` : runs > 1 ? `run ${index + 1} of ${runs}: ` : ''
+  const progress = (running: TestRun) => job.progress(() => which + progressText(running))
+  const run = await runner.run(() => planOf(index, runner.isVirtual), listeners, progress)
+  if (job.signal.aborted) return undefined
+  const hasOnlyFaults = isStoredPlan && run.plan.requests.length === 0
+  const report = hasOnlyFaults ? reportOfFaultsAlone(run) : testReportOf(run)
+  return { run, report, result: seedResultOf(report, run.trace.hash, startMs) }
+}
+
+/** A seed that failed in a thread still counts as failed if its second run holds or is interrupted. */
+function failureOf({ seed, verdict, property = '', detail }: SeedResult): TestProperty {
+  const why = `${detail}. That was seed ${seed}, whose second run was different or did not end`
+  return { name: property, verdict, detail: why, isNotShrinkable: true }
 }
 
 /** An assertion that must sometimes hold needs only one seed in which it does, and so does evidence. */
@@ -76,4 +190,24 @@ function dropped(
   return [
     { name: 'every kind of fault is tried', verdict: 'inconclusive', detail, needsOneSeed: true },
   ]
+}
+
+function withProperties({ run, report }: CheckedRun, more: readonly TestProperty[]): CheckedRun {
+  const properties = [...report.properties, ...more]
+  return { run, report: { ...report, verdict: worstVerdict(properties), properties } }
+}
+
+function progressText({ timeline, plan, clients }: TestRun): string {
+  const time = secondsText(timeline.testMicros, { decimals: 0 })
+  const phase =
+    timeline.testMicros > plan.endMicros
+      ? 'waiting for the nodes to recover'
+      : `of ${secondsText(plan.endMicros, { maxDecimals: 6 })}`
+  return `${time} ${phase}, ${clients.invoked.size} operations`
+}
+
+function searchProgress(done: number, { search, job, runs }: SessionOptions): string {
+  const seconds = Math.max(0, Math.round((search?.seconds ?? 0) - job.wallSeconds))
+  const left = Number.isFinite(seconds) ? wallTime(seconds) : runs - done
+  return `${pluralize(done, 'seed')} without a violation, ${left} left`
 }

@@ -86,7 +86,6 @@ export async function testProgram(
       droppedInRealTime: droppedInRealTime(given),
       search,
       maxShrinkSeconds,
-      usesFastPath: options.fastPath && runner.hasFastPath,
       listeners,
       job,
     })

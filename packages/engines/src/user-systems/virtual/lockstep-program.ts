@@ -1,7 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { LoadedSystem } from '../systems/system-file.ts'
-import type { FastPath } from './fast-path/fast-path.ts'
 import { type GoSource, goSourceAt } from './go/go-build.ts'
 import { goModuleOf } from './go/go-module.ts'
 import { isGoBinary, sourceOfBinary } from './go/source-of-binary.ts'
@@ -15,8 +14,6 @@ import { webAssembly } from './wasi/web-assembly.ts'
 
 export interface PreparedProgram extends Adapter {
   readonly language: string
-  /** For JavaScript: a faster way to run the same program. */
-  readonly fastPath?: FastPath
 }
 
 type Prepared = PreparedProgram | Unsupported

@@ -7,53 +7,41 @@
 // - `seeded`: a function whose value must depend on the seed, and on nothing else.
 // - `racy`: `{ outcomes, run, repeats }`. Real Node.js may show any of the outcomes, and Quorate must reach them all.
 //
-// CORPUS_NODE is the path of another Node.js to use. NODE_DEBUG=quorate shows why the fast path gives up.
+// CORPUS_NODE is the path of another Node.js to use.
 
 import { readdirSync } from 'node:fs'
 import { afterAll, describe, expect, test } from 'vitest'
-import { type CaseGroup, CorpusRuns, kinds } from './testing/corpus-runner/corpus-runs.ts'
+import {
+  type CaseGroup,
+  CorpusRuns,
+  kinds,
+  type Results,
+} from './testing/corpus-runner/corpus-runs.ts'
 
 type Races = { readonly [name: string]: { readonly outcomes: readonly string[] } }
 
 /** Each seed has its own strength of delays and split reads. */
 const seeds = [1, 2]
 const maxSeedsOfRace = 20
-const minFastPathShare = 2 / 3
 
 const corpus = new URL('./testing/corpus/', import.meta.url)
 const runs = new CorpusRuns(process.env.CORPUS_NODE)
-/** By subject and kind: how many cases the fast path has run with the first seed, which is 0 if it gave up. */
-const fastPathCounts = new Map<string, { readonly ran: number; readonly all: number }>()
 afterAll(() => runs.close())
-
-/** Runs the cases in processes, and checks that the fast path agrees or gives up. */
-async function simulate(group: CaseGroup, seed: number) {
-  const { results, traceHash } = await runs.inProcesses(group, seed)
-  const fast = await runs.onFastPath(group, seed)
-  if (fast) expect.soft(fast, `the fast path, seed ${seed}`).toEqual({ results, traceHash })
-  const all = Object.keys(results).length
-  if (seed === seeds[0]) fastPathCounts.set(keyOf(group), { ran: fast ? all : 0, all })
-  return results
-}
-
-function keyOf({ subject, kind }: CaseGroup): string {
-  return `${subject} ${kind}`
-}
 
 async function expectRealResults(group: CaseGroup): Promise<void> {
   const real = await runs.onRealNode(group)
   expect(JSON.stringify(real)).not.toContain('"value":"failed: ')
   for (const seed of seeds) {
-    const simulated = await simulate(group, seed)
+    const simulated = await runs.underQuorate(group, seed)
     for (const [name, result] of Object.entries(real))
       expect.soft(simulated[name], `${name}, seed ${seed}`).toEqual(result)
   }
 }
 
 async function expectSeededResults(group: CaseGroup): Promise<void> {
-  const first = await simulate(group, 1)
-  const { results: again } = await runs.inProcesses(group, 1)
-  const { results: other } = await runs.inProcesses(group, 2)
+  const first = await runs.underQuorate(group, 1)
+  const again = await runs.underQuorate(group, 1)
+  const other = await runs.underQuorate(group, 2)
   for (const [name, result] of Object.entries(first)) {
     expect.soft(again[name], `${name}, seed 1 again`).toEqual(result)
     expect.soft(other[name], `${name}, seed 2`).not.toEqual(result)
@@ -62,14 +50,14 @@ async function expectSeededResults(group: CaseGroup): Promise<void> {
 
 async function expectAllOutcomes(group: CaseGroup, races: Races): Promise<void> {
   const real = await runs.onRealNode(group)
-  const simulated: Awaited<ReturnType<typeof simulate>>[] = []
+  const simulated: Results[] = []
   const reached = (name: string) => new Set(simulated.flatMap((results) => results[name]))
   const isComplete = () =>
     Object.entries(races).every(([name, { outcomes }]) =>
       outcomes.every((outcome) => reached(name).has(outcome)),
     )
   for (let seed = 1; seed <= maxSeedsOfRace && (seeds.includes(seed) || !isComplete()); seed += 1)
-    simulated.push(await simulate(group, seed))
+    simulated.push(await runs.underQuorate(group, seed))
   for (const [name, { outcomes }] of Object.entries(races)) {
     const undeclared = (real[name] as string[]).filter((outcome) => !outcomes.includes(outcome))
     expect.soft(undeclared, `${name}, on real Node.js`).toEqual([])
@@ -84,22 +72,13 @@ const checks = {
   racy: ['a search reaches every outcome of each race, and no other', expectAllOutcomes],
 } as const
 
-const groups: CaseGroup[] = []
 for (const file of readdirSync(corpus).filter((name) => name.endsWith('.mjs'))) {
   const subject = file.slice(0, -'.mjs'.length)
   const exported = await import(new URL(file, corpus).href)
   describe(subject, () => {
     for (const kind of kinds.filter((one) => one in exported)) {
       const [title, check] = checks[kind]
-      groups.push({ subject, kind })
       test(title, () => check({ subject, kind }, exported[kind]))
     }
   })
 }
-
-test('the fast path runs most cases, rather than give up', async () => {
-  for (const group of groups) if (!fastPathCounts.has(keyOf(group))) await simulate(group, 1)
-  const sum = (count: 'ran' | 'all') =>
-    [...fastPathCounts.values()].reduce((total, counts) => total + counts[count], 0)
-  expect(sum('ran')).toBeGreaterThan(minFastPathShare * sum('all'))
-})

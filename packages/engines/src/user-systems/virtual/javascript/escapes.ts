@@ -1,8 +1,6 @@
 import type { HarnessLink } from './harness-link.ts'
-import { getBuiltinModule, whenLoaded } from './module-loading.ts'
+import { whenLoaded } from './module-loading.ts'
 import { define, wrapFunction } from './wrapping.ts'
-
-type CurrentLink = () => HarnessLink
 
 const workerThreads = process.getBuiltinModule('node:worker_threads')
 const realSetInterval = setInterval
@@ -10,9 +8,9 @@ const realSetInterval = setInterval
 const noSuchProcess = process.platform === 'win32' ? -4040 : -3
 
 /** Stops the program before it does something that virtual time cannot follow. */
-export function reportEscapes(link: CurrentLink): void {
+export function reportEscapes(link: HarnessLink): void {
   whenLoaded('child_process', () => {
-    const childProcess = getBuiltinModule('node:child_process')
+    const childProcess = process.getBuiltinModule('node:child_process')
     forbid(link, 'started a child process', childProcess.ChildProcess.prototype, ['spawn'])
     forbid(link, 'started a child process', childProcess, ['spawnSync', 'execSync', 'execFileSync'])
   })
@@ -21,14 +19,14 @@ export function reportEscapes(link: CurrentLink): void {
   forbid(link, 'called process.execve', process, ['execve'])
   forbid(link, 'sent a signal', process, ['_debugProcess'])
   whenLoaded('inspector', () =>
-    forbid(link, 'opened the inspector', getBuiltinModule('node:inspector'), ['open']),
+    forbid(link, 'opened the inspector', process.getBuiltinModule('node:inspector'), ['open']),
   )
   answerSignalZero(link)
   refuseAddons(link)
 }
 
 /** Only the hosts of a system have virtual sockets. */
-export function forbidSockets(link: CurrentLink): void {
+export function forbidSockets(link: HarnessLink): void {
   const net = process.getBuiltinModule('node:net')
   const dgram = process.getBuiltinModule('node:dgram')
   forbid(link, 'opened a socket', net.Socket.prototype, ['connect'])
@@ -37,23 +35,23 @@ export function forbidSockets(link: CurrentLink): void {
   forbid(link, 'opened a socket', globalThis, ['fetch'])
 }
 
-function forbid(link: CurrentLink, action: string, owner: object, names: readonly string[]): void {
+function forbid(link: HarnessLink, action: string, owner: object, names: readonly string[]): void {
   // Not an arrow function, since it also replaces a class.
   function report(): never {
-    return link().escape(action)
+    return link.escape(action)
   }
   for (const name of names) if (name in owner) define(owner, name, report)
 }
 
 /** Lock files ask with the signal 0 whether a process exists. A node is the only process on its machine. */
-function answerSignalZero(link: CurrentLink): void {
+function answerSignalZero(link: HarnessLink): void {
   // `process.kill` checks its arguments and then calls `_kill`. The adapter needs the real `_kill` to end the process.
   const realKill: unknown = Reflect.get(process, '_kill')
   const restore = () => define(process, '_kill', realKill)
   wrapFunction(process, 'kill', (real, args) => {
     define(process, '_kill', (pid: unknown, signal: number): number => {
       restore()
-      if (signal !== 0) return link().escape('sent a signal')
+      if (signal !== 0) return link.escape('sent a signal')
       return Number(pid) === process.pid ? 0 : noSuchProcess
     })
     try {
@@ -65,19 +63,19 @@ function answerSignalZero(link: CurrentLink): void {
 }
 
 /** Many addons only speed up a library that also works without them, so the refusal is an error that it can catch. */
-function refuseAddons(link: CurrentLink): void {
+function refuseAddons(link: HarnessLink): void {
   function refuse(file: unknown): never {
     const name = String(file)
       .split(/node_modules[\\/]/)
       .at(-1)
     const message = `Cannot load the native addon ${name} in virtual time`
-    link().refusedAddon(`needs the native addon ${name}`, message)
-    link().warn(`ran without the native addon ${name}, which virtual time cannot load`)
+    link.refusedAddon(`needs the native addon ${name}`, message)
+    link.warn(`ran without the native addon ${name}, which virtual time cannot load`)
     throw Object.assign(new Error(message), { code: 'ERR_DLOPEN_DISABLED' })
   }
   process.dlopen = (_module, file) => refuse(file)
   whenLoaded('ffi', () => {
-    const ffi = getBuiltinModule('node:ffi')!
+    const ffi = process.getBuiltinModule('node:ffi')!
     for (const name of ['dlopen', 'DynamicLibrary']) define(ffi, name, refuse)
   })
 }

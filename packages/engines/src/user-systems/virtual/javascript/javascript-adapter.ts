@@ -1,8 +1,6 @@
 import { extname } from 'node:path'
 import { ProcessGroups } from '../../process-groups.ts'
 import type { HostLaunch } from '../../systems/system-file.ts'
-import { FastPath } from '../fast-path/fast-path.ts'
-import type { NodeProgram } from '../fast-path/messages.ts'
 import type { ScriptLaunch } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, HostSettings, Unsupported } from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'
@@ -20,7 +18,7 @@ const preload = new URL(`./javascript-preload${extname(import.meta.url)}`, impor
 export function javaScriptAdapter(
   launches: ScriptLaunch | ReadonlyMap<string, HostLaunch>,
   settings: AdapterSettings,
-): (Adapter & { readonly fastPath: FastPath }) | Unsupported {
+): Adapter | Unsupported {
   if (process.getBuiltinModule === undefined) {
     const version = `Node.js ${process.versions.node}`
     return {
@@ -50,11 +48,12 @@ export function javaScriptAdapter(
     const whole = { ...node, checksFileHooks, host, threadPoolSize }
     return started.start(whole, receive, 'bypassed process.stdout', encodeWholeStep)
   }, settings)
-  const fastPath = new FastPath(common ? new Map([['', common]]) : programs, groups, settings)
-  return { program, fastPath, close: () => groups.close() }
+  return { program, close: () => groups.close() }
 }
 
-interface Program extends NodeProgram {
+interface Program {
+  readonly launch: ScriptLaunch
+  readonly host: HostSettings | undefined
   readonly command: NativeCommand
   readonly spares: LinkedProcess[]
 }
@@ -77,5 +76,5 @@ function programOf(launch: ScriptLaunch, host?: HostSettings): Program {
     UV_THREADPOOL_SIZE: '1',
   }
   const command = { executable: process.execPath, args, env }
-  return { command, spares: [], launch, host, usesLoader: loader.length > 0 }
+  return { command, spares: [], launch, host }
 }

@@ -26,13 +26,12 @@ const link: HarnessLink = new HarnessLink(settings.host !== undefined, {
 })
 link.beginStep(decodeStep(pipe.readLine()))
 const node = new NodeState(link, settings)
-const current = () => node
 process.chdir(settings.directory)
-replaceRuntime(current)
+replaceRuntime(node)
 reportIdleHandles(link)
-await replaceFiles(current, settings)
+await replaceFiles(node, settings)
 if (settings.host) await startHost(settings.host)
-else forbidSockets(() => link)
+else forbidSockets(link)
 syncBuiltinESMExports()
 
 // Node.js emits `beforeExit` when its own event loop is empty: all promises have settled that can, and
@@ -56,7 +55,7 @@ async function startHost(hostSettings: HostSettings): Promise<void> {
   const { replaceNetwork } = await import('./sockets/replace-network.ts')
   const host = new SystemHost(node, hostSettings, (url) => import(url))
   node.host = host
-  replaceNetwork(() => host.sockets)
+  replaceNetwork(host.sockets)
 }
 
 /** Waits, for as many steps as it takes, until a line has arrived, or a timer or some work is due. */

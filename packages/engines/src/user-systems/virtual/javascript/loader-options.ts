@@ -28,7 +28,7 @@ export function loaderOptions({ options, script }: ScriptLaunch, importsSystem =
 }
 
 /** The script, and every file that it may import by a relative path, directly or not. */
-export function filesNamedBy(script: string): string[] {
+function filesNamedBy(script: string): string[] {
   const paths = new Set([script])
   for (const path of paths) {
     if (!isSourceCode(path) || !isFile(path)) continue

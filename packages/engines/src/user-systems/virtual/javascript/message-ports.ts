@@ -3,8 +3,7 @@
 // but unreferenced, and the loop makes that turn whenever a message may be under way.
 
 import type { MessagePort } from 'node:worker_threads'
-import type { CurrentNode } from './node-state.ts'
-import { perNode } from './per-node.ts'
+import type { NodeState } from './node-state.ts'
 import { pollsPerTurn } from './time/timer-objects.ts'
 import { define, wrapClass, wrapFunction } from './wrapping.ts'
 
@@ -14,52 +13,43 @@ const workerThreads = process.getBuiltinModule('node:worker_threads')
 const realSetImmediate = setImmediate
 
 /** Lets the ports of a `MessageChannel` or a `BroadcastChannel` stay open from one step to the next. */
-export function replaceMessagePorts(current: CurrentNode): void {
+export function replaceMessagePorts(node: NodeState): void {
   const { prototype } = workerThreads.MessagePort
-  makeReferencesVirtual(prototype, current)
+  makeReferencesVirtual(prototype, node)
 
   // A scheduler may post to itself until some time has passed. The ports of Node.js's module loader cost nothing.
   const programPorts = new WeakSet<object>()
   for (const name of ['postMessage', 'start', 'close']) {
     wrapFunction<unknown, Port>(prototype, name, (real, args, port) => {
-      if (programPorts.has(port)) current().link.poll(pollsPerTurn)
+      if (programPorts.has(port)) node.link.poll(pollsPerTurn)
       turnEventLoop()
       return real(...args)
     })
   }
-  const owners = [globalThis, workerThreads] as const
-  wrapClass<Record<'port1' | 'port2', Port>>(owners, 'MessageChannel', (real, args) => {
-    const channel = real(...args)
-    programPorts.add(channel.port1).add(channel.port2)
-    return channel
-  })
-
-  // Real names are shared by the whole process, which on the fast path has many nodes.
-  let nodeCount = 0
-  const prefix = perNode(current, () => `${nodeCount++} `)
-  wrapClass(owners, 'BroadcastChannel', (real, args) => {
-    if (args.length === 0) return real()
-    const name = `${args[0] as string}`
-    const channel = real(prefix() + name)
-    for (const key of Object.getOwnPropertySymbols(channel))
-      if (key.description === 'kName') Reflect.set(channel, key, name)
-    return channel
-  })
+  wrapClass<Record<'port1' | 'port2', Port>>(
+    [globalThis, workerThreads],
+    'MessageChannel',
+    (real, args) => {
+      const channel = real(...args)
+      programPorts.add(channel.port1).add(channel.port2)
+      return channel
+    },
+  )
 }
 
-function makeReferencesVirtual(prototype: object, current: CurrentNode): void {
+function makeReferencesVirtual(prototype: object, node: NodeState): void {
   const closed = new WeakSet<Port>()
   const watched = new WeakSet<Port>()
   define(prototype, 'hasRef', function hasRef(this: Port) {
-    return current().timers.handles.has(this)
+    return node.timers.handles.has(this)
   })
   wrapFunction<void, Port>(prototype, 'unref', (real, _, port) => {
-    current().timers.handles.delete(port)
+    node.timers.handles.delete(port)
     real()
   })
   // A port calls this when it gets its first listener, and then delivers the messages that have waited.
   define(prototype, 'ref', function ref(this: Port) {
-    const { handles } = current().timers
+    const { handles } = node.timers
     if (!closed.has(this)) handles.add(this)
     turnEventLoop()
     if (watched.has(this)) return

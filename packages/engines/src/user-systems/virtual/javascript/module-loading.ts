@@ -1,8 +1,5 @@
 // Loading one of Node.js's modules only to patch it would slow down the start of programs that do not use it.
 
-/** Patches use this, since the fast path replaces the function of `process` with one that is meant for nodes. */
-export const getBuiltinModule: typeof process.getBuiltinModule = process.getBuiltinModule
-
 const loaded: string[] = Reflect.get(process, 'moduleLoadList')
 const patches = new Map<unknown, () => void>()
 

@@ -11,16 +11,13 @@ import type { SystemHost } from './system-host.ts'
 import { ThreadPool } from './thread-pool/thread-pool.ts'
 import { Timers } from './time/timers.ts'
 
-/** Gives the node that is running. A process has one node, or all the nodes of a run on the fast path. */
-export type CurrentNode = () => NodeState
-
 /** What the event loop runs in one go, with the ticks and the promises that follow. */
 interface Event {
   readonly run: () => void
   readonly isImmediate?: boolean
 }
 
-/** What the replaced functions of Node.js keep for one node. */
+/** What the replaced functions of Node.js keep for the node of this process. */
 export class NodeState {
   readonly link: HarnessLink
   readonly timers: Timers
@@ -28,8 +25,6 @@ export class NodeState {
   readonly threadPool: ThreadPool
   readonly directories: NodeDirectories
   readonly fileTimes: FileTimes
-  /** Whether it tells the simulated disk of its file operations. */
-  readonly reportsFiles: boolean
   readonly random: SeededRandom
   /** For keys, temporary names and the like, which must not shift the numbers on which stored plans depend. */
   readonly secondRandom: SeededRandom
@@ -40,7 +35,7 @@ export class NodeState {
 
   /** @param link has begun its first step */
   constructor(link: HarnessLink, settings: NodeSettings) {
-    const { seed, directory, reportsFiles } = settings
+    const { seed, directory } = settings
     this.link = link
     const delays = new DelaySource(link, settings)
     this.timers = new Timers(link, delays)
@@ -48,7 +43,6 @@ export class NodeState {
     this.threadPool = new ThreadPool(link, delays, settings.threadPoolSize)
     this.directories = new NodeDirectories(directory)
     this.fileTimes = new FileTimes(link, this.directories)
-    this.reportsFiles = reportsFiles
     this.random = new SeededRandom(seed)
     this.pid = drawProcessId(this.random)
     this.secondRandom = new SeededRandom(this.pid)

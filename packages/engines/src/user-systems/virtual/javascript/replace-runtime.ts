@@ -1,7 +1,7 @@
 import { reportEscapes } from './escapes.ts'
 import { replaceMessagePorts } from './message-ports.ts'
 import { reportNativeAccess } from './native-access.ts'
-import type { CurrentNode } from './node-state.ts'
+import type { NodeState } from './node-state.ts'
 import { replaceRandomness } from './randomness/randomness.ts'
 import { replaceSqlite } from './sqlite.ts'
 import { replaceStandardStreams } from './standard-streams.ts'
@@ -13,18 +13,17 @@ import { replaceTimers } from './time/timers.ts'
 import { replaceInVmContexts } from './vm-contexts.ts'
 
 /** Replaces all that every node needs. Node.js's modules keep the timers that they find, so this must come first. */
-export function replaceRuntime(current: CurrentNode): void {
-  const link = () => current().link
-  replaceTimers(() => current().timers)
-  replaceStandardStreams(() => current().streams)
-  reportEscapes(link)
-  replaceRandomness(current)
-  replaceClocks(current)
-  replacePerformanceTimeline(current)
-  replaceAtomicWaits(Atomics, current)
-  replaceInVmContexts(current)
-  replaceMessagePorts(current)
-  replaceSqlite(current)
-  reportNativeAccess(current)
-  scheduleComputedWork(current)
+export function replaceRuntime(node: NodeState): void {
+  replaceTimers(node.timers)
+  replaceStandardStreams(node.streams)
+  reportEscapes(node.link)
+  replaceRandomness(node)
+  replaceClocks(node)
+  replacePerformanceTimeline(node)
+  replaceAtomicWaits(Atomics, node)
+  replaceInVmContexts(node)
+  replaceMessagePorts(node)
+  replaceSqlite(node)
+  reportNativeAccess(node)
+  scheduleComputedWork(node.threadPool)
 }

@@ -3,8 +3,8 @@
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite'
 import type { SeededRandom } from '../lockstep/seeded-random.ts'
 import { stopWriteOutside } from './files/outside-writes.ts'
-import { getBuiltinModule, whenLoaded } from './module-loading.ts'
-import type { CurrentNode, NodeState } from './node-state.ts'
+import { whenLoaded } from './module-loading.ts'
+import type { NodeState } from './node-state.ts'
 import { drawBytes } from './randomness/seeded-keys.ts'
 import { wrapClass, wrapFunction } from './wrapping.ts'
 
@@ -34,24 +34,22 @@ const stringOrFileStatement =
   /'(?:[^']|'')*'|(?:^|;)\s*(attach(?:\s+database)?|vacuum(?:\s+\S+)?\s+into)\b\s*(?:'((?:[^']|'')*)'(?!\s*\|))?/gi
 
 /** Gives the SQL of `node:sqlite` virtual time and seeded random numbers, and keeps its files in the host's directory. */
-export function replaceSqlite(current: CurrentNode): void {
+export function replaceSqlite(node: NodeState): void {
   whenLoaded('sqlite', () => {
-    const sqlite = getBuiltinModule('node:sqlite')
+    const sqlite = process.getBuiltinModule('node:sqlite')
     const { prototype } = sqlite.DatabaseSync
     const builtIn = builtInsOf(new sqlite.DatabaseSync(':memory:'))
     const override = (database: DatabaseSync): void => {
       if (database.function === undefined) {
-        current().link.reportUncontrolled(
-          'used node:sqlite, whose clock is real before Node.js 22.13',
-        )
+        node.link.reportUncontrolled('used node:sqlite, whose clock is real before Node.js 22.13')
         return
       }
-      overrideTimeFunctions(database, builtIn, current)
-      overrideRandomFunctions(database, builtIn, () => current().secondRandom)
+      overrideTimeFunctions(database, builtIn, node)
+      overrideRandomFunctions(database, builtIn, node.secondRandom)
     }
     wrapClass<DatabaseSync>([sqlite], 'DatabaseSync', (real, args) => {
       const { open = true, readOnly = false } = Object(args[1])
-      if (!readOnly) checkLocation(current(), args[0])
+      if (!readOnly) checkLocation(node, args[0])
       const database = real(...args)
       if (open) override(database)
       return database
@@ -64,17 +62,17 @@ export function replaceSqlite(current: CurrentNode): void {
       wrapFunction(prototype, name, (real, args) => {
         const [sql, ...options] = args
         if (typeof sql !== 'string') return real(...args)
-        checkFilesIn(current(), sql)
+        checkFilesIn(node, sql)
         return real(sql.replace(distrustOfSchema, '$1on'), ...options)
       })
     }
     wrapFunction(sqlite, 'backup', (real, args) => {
-      checkLocation(current(), args[1])
+      checkLocation(node, args[1])
       return real(...args)
     })
     wrapFunction(prototype, 'loadExtension', (real, args) => {
       real(...args)
-      current().link.reportUncontrolled('loaded a native extension into node:sqlite')
+      node.link.reportUncontrolled('loaded a native extension into node:sqlite')
     })
   })
 }
@@ -93,13 +91,9 @@ function builtInsOf(database: DatabaseSync): BuiltIn {
   }
 }
 
-function overrideTimeFunctions(
-  database: DatabaseSync,
-  builtIn: BuiltIn,
-  current: CurrentNode,
-): void {
+function overrideTimeFunctions(database: DatabaseSync, builtIn: BuiltIn, node: NodeState): void {
   // Unlike `Date.now`, this never lets time pass, so that all rows of a statement see the same time.
-  const now = (): string => new Date(current().link.wallMicros / 1000).toISOString()
+  const now = (): string => new Date(node.link.wallMicros / 1000).toISOString()
   // Indexes and generated columns may only call functions that are marked as deterministic.
   const options = { varargs: true, useBigIntArguments: true, deterministic: true }
   for (const [name, indexes] of Object.entries(timeArguments)) {
@@ -120,11 +114,11 @@ function overrideTimeFunctions(
 function overrideRandomFunctions(
   database: DatabaseSync,
   builtIn: BuiltIn,
-  random: () => SeededRandom,
+  random: SeededRandom,
 ): void {
-  database.function('random', () => drawBytes(8, random()).readBigInt64BE())
+  database.function('random', () => drawBytes(8, random).readBigInt64BE())
   database.function('randomblob', (size) =>
-    drawBytes((builtIn('randomblob', [size]) as Uint8Array).length, random()),
+    drawBytes((builtIn('randomblob', [size]) as Uint8Array).length, random),
   )
 }
 

@@ -43,19 +43,19 @@ export class StandardStreams {
 }
 
 /** Replaces the three standard streams, also where `node:fs` reaches them. */
-export function replaceStandardStreams(current: () => StandardStreams): void {
+export function replaceStandardStreams(streams: StandardStreams): void {
   for (const [fd, name] of ['stdin', 'stdout', 'stderr'].entries())
-    Object.defineProperty(process, name, { get: () => current().all[fd], configurable: true })
+    Object.defineProperty(process, name, { get: () => streams.all[fd], configurable: true })
 
-  shortenConsoleLog(current)
+  shortenConsoleLog(streams)
 
   const openStream = (fd: number, [options]: unknown[]) => {
     const encoding = typeof options === 'string' ? options : Object(options).encoding
-    return fd === 0 && encoding ? current().stdin.setEncoding(encoding) : current().all[fd]
+    return fd === 0 && encoding ? streams.stdin.setEncoding(encoding) : streams.all[fd]
   }
   const write = (fd: number, [data, offset, length]: unknown[]): number => {
     const part = typeof data === 'string' ? data : partOf(data as Uint8Array, offset, length)
-    current().writers[fd]?.(part)
+    streams.writers[fd]?.(part)
     return Buffer.byteLength(part)
   }
   intercept('createReadStream', openStream)
@@ -68,15 +68,15 @@ export function replaceStandardStreams(current: () => StandardStreams): void {
     process.nextTick(args.at(-1) as () => void, null, write(fd, args), args[0])
   })
   intercept('readSync', (_, [buffer, offset, length]) =>
-    readBlocking(current().link, partOf(buffer as Uint8Array, offset, length)),
+    readBlocking(streams.link, partOf(buffer as Uint8Array, offset, length)),
   )
   for (const name of ['read', 'readFile', 'readFileSync', 'open'] as const) {
-    intercept(name, () => current().link.escape(`called fs.${name} on a standard stream`))
+    intercept(name, () => streams.link.escape(`called fs.${name} on a standard stream`))
   }
 }
 
 /** Nodes send their messages with `console.log`, whose way through the stream is a large part of a step. */
-function shortenConsoleLog(current: () => StandardStreams): void {
+function shortenConsoleLog(streams: StandardStreams): void {
   const { log, group, groupCollapsed } = console
   const streamWrite = Writable.prototype.write
   let mayIndent = false
@@ -90,7 +90,7 @@ function shortenConsoleLog(current: () => StandardStreams): void {
     group: noting(group),
     groupCollapsed: noting(groupCollapsed),
     log(...values: unknown[]) {
-      const { all, writers } = current()
+      const { all, writers } = streams
       const stdout = all[1]
       const text = values[0]
       const isPlain = values.length === 1 && typeof text === 'string' && !mayIndent

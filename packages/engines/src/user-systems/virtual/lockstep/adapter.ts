@@ -17,7 +17,7 @@ export interface Unsupported {
 export interface AdapterSettings {
   /** It has each node's working directory, under the node's name. */
   readonly directory: string
-  /** How much real time one step may take. It is infinite if another process watches the steps. */
+  /** How much real time one step may take. */
   readonly stepTimeoutMs: number
 }
 

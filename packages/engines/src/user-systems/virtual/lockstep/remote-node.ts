@@ -81,7 +81,7 @@ class RemoteNode implements LockstepNode {
     if (this.#ending !== undefined) return this.#takeOutput({})
     this.#secondsInStep = 0
     // Ticks are counted, not the time, so that Ctrl-Z or a laptop's sleep is not blamed on the node.
-    if (Number.isFinite(this.#stepTimeoutMs)) this.#timer ??= setInterval(() => this.#tick(), 1000)
+    this.#timer ??= setInterval(() => this.#tick(), 1000)
     let output: StepOutput | undefined
     this.#resolve = (early) => {
       output = early

@@ -116,8 +116,8 @@ function setTime(stats: RawStats, index: number, micros: number): void {
 }
 
 /** Gives the files in a node's directories virtual times. */
-export function replaceFileTimes(times: () => FileTimes): void {
-  const inDirectoryOf = (path: Path) => times().modified(dirname(absolute(path)))
+export function replaceFileTimes(times: FileTimes): void {
+  const inDirectoryOf = (path: Path) => times.modified(dirname(absolute(path)))
   const each = (names: string, done: (result: never, ...args: never[]) => void): void => {
     for (const name of names.split(' ')) observe(name, done)
   }
@@ -127,26 +127,26 @@ export function replaceFileTimes(times: () => FileTimes): void {
       const target = targetOf(...args)
       const isNew = target !== false && typeof target !== 'number' && !native.existsSync!(target)
       return (result) => {
-        if (isNew) times().created(target)
-        else if (target !== false) times().modified(target)
+        if (isNew) times.created(target)
+        else if (target !== false) times.modified(target)
         return result
       }
     })
 
-  observeOpens((fd, path) => times().opened(fd, path))
+  observeOpens((fd, path) => times.opened(fd, path))
   for (const name of ['open', 'openFileHandle'])
     mayCreate(name, (path: Path, flags: number) => (flags & (O_CREAT | O_TRUNC)) !== 0 && path)
   mayCreate('writeFileUtf8', (target: Target) => target)
   for (const name of ['copyFile', 'cpSyncOverrideFile']) mayCreate(name, (_: Path, to: Path) => to)
   mayCreate('mkdir', (path: Path) => path)
-  each('mkdtemp', (path: Path) => times().created(path))
-  each('writeBuffer writeBuffers writeString ftruncate', (_, fd: number) => times().modified(fd))
+  each('mkdtemp', (path: Path) => times.created(path))
+  each('writeBuffer writeBuffers writeString ftruncate', (_, fd: number) => times.modified(fd))
   each('unlink rmdir rmSync', (_, path: Path) => inDirectoryOf(path))
   each('rename link symlink', (_, from: Path, to: Path) => [from, to].map(inDirectoryOf))
-  each('rename link', (_, _from: Path, to: Path) => times().changed(to))
-  each('chmod fchmod', (_, target: Target) => times().changed(target))
+  each('rename link', (_, _from: Path, to: Path) => times.changed(to))
+  each('chmod fchmod', (_, target: Target) => times.changed(target))
   each('utimes futimes', (_, target: Target, accessSeconds: number) =>
-    times().changed(target, { accessMicros: Math.round(1e6 * accessSeconds) }),
+    times.changed(target, { accessMicros: Math.round(1e6 * accessSeconds) }),
   )
-  each('stat lstat fstat', (stats: RawStats, target: Target) => times().correct(stats, target))
+  each('stat lstat fstat', (stats: RawStats, target: Target) => times.correct(stats, target))
 }

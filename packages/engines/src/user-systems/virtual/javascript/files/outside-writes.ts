@@ -1,4 +1,4 @@
-import type { CurrentNode, NodeState } from '../node-state.ts'
+import type { NodeState } from '../node-state.ts'
 import { native, type Path, wrap } from './binding.ts'
 import { absolute } from './node-directories.ts'
 
@@ -16,18 +16,18 @@ export function stopWriteOutside(node: NodeState, path: Path): void {
 }
 
 /** Guards each function of `node:fs` that changes a file by its path. */
-export function guardWrites(current: CurrentNode): void {
+export function guardWrites(node: NodeState): void {
   const guard = (names: string, check: (...args: never[]) => void): void => {
     for (const name of names.split(' '))
       wrap(name, (real) => (...args) => {
-        if (current().link.isHost) check(...(args as never[]))
+        check(...(args as never[]))
         return real(...args)
       })
   }
-  const ofContent = (path: Path) => stopWriteOutside(current(), path)
+  const ofContent = (path: Path) => stopWriteOutside(node, path)
   const ofName = (path: Path) => {
     const whole = resolve(String(path))
-    stopChangeOf(current(), path, join(withoutLinks(dirname(whole)), basename(whole)))
+    stopChangeOf(node, path, join(withoutLinks(dirname(whole)), basename(whole)))
   }
   guard('open openFileHandle', (path: Path, flags: number) => {
     if (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) ofContent(path)

@@ -1,5 +1,6 @@
 import type { FileOperation } from '@quorate/core/user-systems/protocol/files'
-import type { CurrentNode } from '../node-state.ts'
+import type { NodeSettings } from '../../lockstep/adapter.ts'
+import type { NodeState } from '../node-state.ts'
 import { scheduleFileWork } from '../thread-pool/file-work.ts'
 import { native, wrap } from './binding.ts'
 import { replaceFileTimes } from './file-times.ts'
@@ -8,24 +9,18 @@ import { splitJobs } from './split-jobs.ts'
 import { giveTemporaryDirectory, seedTemporaryNames } from './temporary-files.ts'
 import { replaceWatchers } from './watchers.ts'
 
-interface Options {
-  /** Whether any node of this process reports its file operations to a simulated disk. */
-  readonly reportsFiles: boolean
-  /** Whether to try those hooks first, and to escape if they miss a call. */
-  readonly checksFileHooks?: boolean | undefined
-}
-
 /** Hooks into `node:fs`. A call passes the hooks in the reverse of this order. */
-export async function replaceFiles(current: CurrentNode, options: Options): Promise<void> {
+export async function replaceFiles(node: NodeState, settings: NodeSettings): Promise<void> {
   skipRealSyncs()
   splitJobs()
-  seedTemporaryNames(current)
-  if (options.reportsFiles) await reportFiles(current, options.checksFileHooks ?? false)
-  replaceFileTimes(() => current().fileTimes)
-  scheduleFileWork(current)
-  guardWrites(current)
-  giveTemporaryDirectory(current)
-  replaceWatchers(current)
+  seedTemporaryNames(node)
+  if (settings.reportsFiles) await reportFiles(node, settings.checksFileHooks ?? false)
+  replaceFileTimes(node.fileTimes)
+  if (node.threadPool.delays('files')) scheduleFileWork(node.threadPool)
+  replaceWatchers(node)
+  if (!settings.host) return
+  guardWrites(node)
+  giveTemporaryDirectory(node.directories)
 }
 
 /**
@@ -42,7 +37,7 @@ function skipRealSyncs(): void {
     )
 }
 
-async function reportFiles(current: CurrentNode, checksHooks: boolean): Promise<void> {
+async function reportFiles(node: NodeState, checksHooks: boolean): Promise<void> {
   const { reportFileOperations } = await import('./report-operations.ts')
   const { interfaceWithoutHooks } = await import('./hook-check.ts')
   const checked: FileOperation<string>[] = []
@@ -51,12 +46,10 @@ async function reportFiles(current: CurrentNode, checksHooks: boolean): Promise<
   const missed = checksHooks && (await interfaceWithoutHooks(checked))
   if (missed) {
     const version = `Node.js ${process.versions.node}`
-    current().link.escape(
+    node.link.escape(
       `runs on ${version}, where Quorate's private hooks miss the ${missed} calls of node:fs`,
     )
   }
-  note = (operation) => {
-    const { link, threadPool, reportsFiles } = current()
-    if (reportsFiles) link.reporter.noteFileOperation(operation, threadPool.isPerforming)
-  }
+  note = (operation) =>
+    node.link.reporter.noteFileOperation(operation, node.threadPool.isPerforming)
 }

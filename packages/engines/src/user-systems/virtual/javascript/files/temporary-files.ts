@@ -1,5 +1,6 @@
-import type { CurrentNode } from '../node-state.ts'
+import type { NodeState } from '../node-state.ts'
 import { intercept, native, type Path } from './binding.ts'
+import type { NodeDirectories } from './node-directories.ts'
 
 const fs = process.getBuiltinModule('node:fs')
 const os = process.getBuiltinModule('node:os')
@@ -8,20 +9,16 @@ const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'
 const suffixLength = 6
 
 /** The machine's own temporary directory is shared by all hosts, and outlasts the run. */
-export function giveTemporaryDirectory(current: CurrentNode): void {
-  const { tmpdir } = os
+export function giveTemporaryDirectory({ temporary }: NodeDirectories): void {
   os.tmpdir = () => {
-    const { link, directories } = current()
-    if (!link.isHost) return tmpdir()
-    fs.mkdirSync(directories.temporary, { recursive: true })
-    return directories.temporary
+    fs.mkdirSync(temporary, { recursive: true })
+    return temporary
   }
 }
 
 /** Renames what `mkdtemp` has made, so that it keeps its errors. */
-export function seedTemporaryNames(current: CurrentNode): void {
+export function seedTemporaryNames({ directories, secondRandom }: NodeState): void {
   intercept('mkdtemp', (_: Path, encoding?: BufferEncoding | 'buffer') => (made: Path) => {
-    const { directories, secondRandom } = current()
     const path = String(
       typeof made === 'string' && encoding ? Buffer.from(made, encoding as BufferEncoding) : made,
     )

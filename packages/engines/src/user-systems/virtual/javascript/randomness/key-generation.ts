@@ -13,10 +13,10 @@ const { createPrivateKey, createPublicKey, createSecretKey } = crypto
 type WebKey = webcrypto.CryptoKey
 
 /** Makes the keys that `node:crypto` and `crypto.subtle` generate follow the seed. */
-export function replaceKeyGeneration(random: () => SeededRandom, link: () => HarnessLink): void {
+export function replaceKeyGeneration(random: SeededRandom, link: HarnessLink): void {
   const realKey = crypto.generateKeySync as Real<KeyObject>
   const secretKey = (type: unknown, options: unknown): KeyObject =>
-    createSecretKey(drawBytes(realKey(type, options).symmetricKeySize!, random()))
+    createSecretKey(drawBytes(realKey(type, options).symmetricKeySize!, random))
   wrapFunction(crypto, 'generateKeySync', (_, [type, options]) => secretKey(type, options))
   wrapFunction(crypto, 'generateKey', (real, args) => {
     const [type, options, callback] = args
@@ -29,10 +29,10 @@ export function replaceKeyGeneration(random: () => SeededRandom, link: () => Har
     const { publicKeyEncoding, privateKeyEncoding, ...parameters } = Object(options)
     const isEncoded = publicKeyEncoding != null || privateKeyEncoding != null
     const template = realPair(type, isEncoded ? parameters : options).privateKey
-    const seeded = drawPrivateKey(template, random())
-    if (seeded === undefined) warnOfUnseeded(link(), `crypto.generateKeyPair('${type as string}')`)
+    const seeded = drawPrivateKey(template, random)
+    if (seeded === undefined) warnOfUnseeded(link, `crypto.generateKeyPair('${type as string}')`)
     if (Object(privateKeyEncoding).cipher)
-      warnOfUnseeded(link(), 'crypto.generateKeyPair with a cipher')
+      warnOfUnseeded(link, 'crypto.generateKeyPair with a cipher')
     const encode = (key: KeyObject, encoding: never) =>
       encoding == null ? key : key.export(encoding)
     const key = seeded ?? template
@@ -52,13 +52,13 @@ export function replaceKeyGeneration(random: () => SeededRandom, link: () => Har
 
   wrapFunction<Buffer, ECDH>(crypto.ECDH.prototype, 'generateKeys', (real, args, ecdh) => {
     // An uncompressed point is a byte for its form, and two coordinates.
-    drawScalar(ecdh, (real().length - 1) / 2, random())
+    drawScalar(ecdh, (real().length - 1) / 2, random)
     return Reflect.apply(ecdh.getPublicKey, ecdh, args)
   })
   replaceWebKeyGeneration(random, link)
 }
 
-function replaceWebKeyGeneration(random: () => SeededRandom, link: () => HarnessLink): void {
+function replaceWebKeyGeneration(random: SeededRandom, link: HarnessLink): void {
   const { subtle } = crypto
   const importKey = subtle.importKey.bind(subtle) as Real<Promise<WebKey>>
   const exportKey = subtle.exportKey.bind(subtle)
@@ -68,7 +68,7 @@ function replaceWebKeyGeneration(random: () => SeededRandom, link: () => Harness
     if (args.length < 3) return await real(...args)
     const [algorithm, isExtractable, usages] = args
     // Concurrent calls may resume in any order, so each takes a generator of its own now.
-    const own = new SeededRandom(random().next() * 2 ** 53)
+    const own = new SeededRandom(random.next() * 2 ** 53)
     const made = await real(algorithm, true, usages)
     if (!('privateKey' in made)) {
       const jwk = await exportKey('jwk', made)
@@ -81,7 +81,7 @@ function replaceWebKeyGeneration(random: () => SeededRandom, link: () => Harness
     const seeded =
       key && drawPrivateKey(createPrivateKey({ key, type: 'pkcs8', format: 'der' }), own)
     if (!seeded) {
-      warnOfUnseeded(link(), `crypto.subtle.generateKey('${name}')`)
+      warnOfUnseeded(link, `crypto.subtle.generateKey('${name}')`)
       return await real(...args)
     }
     const spki = createPublicKey(seeded).export({ type: 'spki', format: 'der' })

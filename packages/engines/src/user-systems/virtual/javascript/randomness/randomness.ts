@@ -6,7 +6,7 @@ import { warnOfUnseededCalls } from './unseeded-calls.ts'
 
 const crypto = process.getBuiltinModule('node:crypto')
 
-type CurrentNode = () => {
+interface RandomNode {
   readonly random: SeededRandom
   readonly secondRandom: SeededRandom
   readonly pid: number
@@ -25,11 +25,10 @@ export function drawProcessId(random: SeededRandom): number {
  * Makes `Math.random`, `node:crypto` and `process.pid` follow the seed. Each real function runs first, since it checks
  * the arguments, and its result is then overwritten.
  */
-export function replaceRandomness(current: CurrentNode): void {
-  const second = () => current().secondRandom
-  const first = () => current().random
-  Math.random = () => first().next()
-  Object.defineProperty(process, 'pid', { get: () => current().pid })
+export function replaceRandomness(node: RandomNode): void {
+  const { random: first, secondRandom: second, link } = node
+  Math.random = () => first.next()
+  Object.defineProperty(process, 'pid', { value: node.pid })
   replaceRandomBytes(first, second)
   wrapFunction(crypto, 'randomInt', (real, args) => {
     const callback =
@@ -37,30 +36,30 @@ export function replaceRandomness(current: CurrentNode): void {
     const bounds = typeof callback === 'function' ? args.slice(0, args.indexOf(callback)) : args
     real(...bounds)
     const [min, max] = (bounds[1] === undefined ? [0, bounds[0]] : bounds) as [number, number]
-    const value = min + Math.floor(first().next() * (max - min))
+    const value = min + Math.floor(first.next() * (max - min))
     return typeof callback === 'function' ? process.nextTick(callback, undefined, value) : value
   })
   for (const owner of [crypto, Object.getPrototypeOf(crypto.webcrypto)]) {
     wrapFunction(owner, 'randomUUID', (real, args) => {
       real(...args)
-      return uuidOf(4, filled(Buffer.alloc(16), first()))
+      return uuidOf(4, filled(Buffer.alloc(16), first))
     })
   }
   wrapFunction(crypto, 'randomUUIDv7', (real, args) => {
     real(...args)
-    const bytes = filled(Buffer.alloc(16), second())
-    bytes.writeUIntBE(Math.floor(current().link.wallMicros / 1000), 0, 6)
+    const bytes = filled(Buffer.alloc(16), second)
+    bytes.writeUIntBE(Math.floor(link.wallMicros / 1000), 0, 6)
     return uuidOf(7, bytes)
   })
-  replaceKeyGeneration(second, () => current().link)
-  warnOfUnseededCalls(() => current().link)
+  replaceKeyGeneration(second, link)
+  warnOfUnseededCalls(link)
 }
 
-function replaceRandomBytes(first: () => SeededRandom, second: () => SeededRandom): void {
-  const randomBytes = (random: () => SeededRandom) => (real: Real<Buffer>, args: unknown[]) => {
+function replaceRandomBytes(first: SeededRandom, second: SeededRandom): void {
+  const randomBytes = (random: SeededRandom) => (real: Real<Buffer>, args: unknown[]) => {
     const [size, callback] = args
-    if (typeof callback !== 'function') return filled(real(...args), random())
-    return process.nextTick(callback, null, filled(real(size), random()))
+    if (typeof callback !== 'function') return filled(real(...args), random)
+    return process.nextTick(callback, null, filled(real(size), random))
   }
   for (const alias of ['pseudoRandomBytes', 'prng', 'rng']) {
     if (!(alias in crypto)) continue
@@ -76,7 +75,7 @@ function replaceRandomBytes(first: () => SeededRandom, second: () => SeededRando
     const [target, offset = 0, size] = args as [Bytes, number?, number?]
     const unit = (target as Partial<Uint8Array>).BYTES_PER_ELEMENT ?? 1
     const start = Math.trunc(offset * unit)
-    first().fill(
+    first.fill(
       bytesOf(target).subarray(start, size === undefined ? undefined : start + size * unit),
     )
     return target
@@ -88,7 +87,7 @@ function replaceRandomBytes(first: () => SeededRandom, second: () => SeededRando
     return process.nextTick(args[index] as Real, null, fill(args.slice(0, index)))
   })
   wrapFunction<Bytes>(Object.getPrototypeOf(crypto.webcrypto), 'getRandomValues', (real, args) =>
-    filled(real(...args), first()),
+    filled(real(...args), first),
   )
 }
 

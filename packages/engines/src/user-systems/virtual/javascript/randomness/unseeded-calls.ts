@@ -10,7 +10,7 @@ export function warnOfUnseeded(link: HarnessLink, call: string): void {
 }
 
 /** Names the calls that take their randomness from inside OpenSSL, since they can keep a run from repeating. */
-export function warnOfUnseededCalls(link: () => HarnessLink): void {
+export function warnOfUnseededCalls(link: HarnessLink): void {
   const watch = (
     owner: object,
     prefix: string,
@@ -20,7 +20,7 @@ export function warnOfUnseededCalls(link: () => HarnessLink): void {
     for (const name of names) {
       wrapFunction(owner, name, (real, args) => {
         const result = real(...args)
-        if (isRandom(args)) warnOfUnseeded(link(), `${prefix}.${name}`)
+        if (isRandom(args)) warnOfUnseeded(link, `${prefix}.${name}`)
         return result
       })
     }

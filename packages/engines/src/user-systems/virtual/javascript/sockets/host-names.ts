@@ -10,32 +10,31 @@ interface DnsRequest {
 const cares = binding<{ ChannelWrap: { prototype: object } }>('cares_wrap')
 
 /** Answers every question about names and addresses from the list of hosts, so that no DNS query is sent. */
-export function replaceHostNames(current: () => HostSockets): void {
-  const link = (): SocketLink => current().link
+export function replaceHostNames({ link }: HostSockets): void {
   replaceLookups(link)
   replaceQueries(link)
   Object.assign(process.getBuiltinModule('node:os'), {
-    hostname: () => link().name,
+    hostname: () => link.name,
     networkInterfaces: () => ({
       lo: [networkInterface('127.0.0.1', true)],
-      eth0: [networkInterface(addressOf(link().name, link().hosts), false)],
+      eth0: [networkInterface(addressOf(link.name, link.hosts), false)],
     }),
   })
 }
 
 /** `dns.lookup` and `dns.lookupService`, which use the system's resolver. */
-function replaceLookups(link: () => SocketLink): void {
+function replaceLookups(link: SocketLink): void {
   const notFound = statusOf('EAI_NONAME')
   override(cares, {
     getaddrinfo(request: DnsRequest, name: string, family: number) {
-      const host = findByName(link(), name)
-      if (host === localhost && family === 6) return answer(link(), request, 0, ['::1'])
-      if (host === undefined || family === 6) return answer(link(), request, notFound, null)
-      return answer(link(), request, 0, [addressOf(host, link().hosts)])
+      const host = findByName(link, name)
+      if (host === localhost && family === 6) return answer(link, request, 0, ['::1'])
+      if (host === undefined || family === 6) return answer(link, request, notFound, null)
+      return answer(link, request, 0, [addressOf(host, link.hosts)])
     },
     getnameinfo(request: DnsRequest, address: string, port: number) {
-      const host = findByAddress(link(), address)
-      return answer(link(), request, host === undefined ? notFound : 0, host, String(port))
+      const host = findByAddress(link, address)
+      return answer(link, request, host === undefined ? notFound : 0, host, String(port))
     },
   })
   // This module keeps the native functions that it found when it loaded, as it may have for a `--require`.
@@ -47,25 +46,25 @@ function replaceLookups(link: () => SocketLink): void {
 }
 
 /** `dns.resolve` and its relatives, and every `Resolver`. A host has an A record and no others. */
-function replaceQueries(link: () => SocketLink): void {
+function replaceQueries(link: SocketLink): void {
   const { prototype } = cares.ChannelWrap
   const withoutRecords = (request: DnsRequest, name: string): number =>
-    answer(link(), request, findByName(link(), name) === undefined ? 'ENOTFOUND' : 'ENODATA')
+    answer(link, request, findByName(link, name) === undefined ? 'ENOTFOUND' : 'ENODATA')
   for (const method of Object.getOwnPropertyNames(prototype)) {
     if (method.startsWith('query')) override(prototype, { [method]: withoutRecords })
   }
   override(prototype, {
     queryA(request: DnsRequest, name: string) {
-      const host = findByName(link(), name)
-      if (host === undefined) return answer(link(), request, 'ENOTFOUND')
+      const host = findByName(link, name)
+      if (host === undefined) return answer(link, request, 'ENOTFOUND')
       const secondsToLive = 0
-      return answer(link(), request, 0, [addressOf(host, link().hosts)], [secondsToLive])
+      return answer(link, request, 0, [addressOf(host, link.hosts)], [secondsToLive])
     },
     getHostByAddr(request: DnsRequest, address: string) {
-      const host = findByAddress(link(), address)
+      const host = findByAddress(link, address)
       return host === undefined
-        ? answer(link(), request, 'ENOTFOUND')
-        : answer(link(), request, 0, [host])
+        ? answer(link, request, 'ENOTFOUND')
+        : answer(link, request, 0, [host])
     },
   })
 }

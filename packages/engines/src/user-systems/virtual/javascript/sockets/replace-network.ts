@@ -8,13 +8,10 @@ import { replaceTcpHandles } from './tcp-handle.ts'
 import { routeTlsThroughSockets } from './tls-stream.ts'
 import { reportUnsupported } from './unsupported.ts'
 
-/**
- * Makes Node.js's network modules use virtual sockets. It is called once in a process, before the program loads.
- * @param current gives the sockets of the host that is running, since one process may have several hosts
- */
-export function replaceNetwork(current: () => HostSockets): void {
+/** Makes Node.js's network modules use virtual sockets. It is called before the program loads. */
+export function replaceNetwork(sockets: HostSockets): void {
   let hasReplacedDateHeader = false
-  const socketOf = replaceTcpHandles(current, (server) => {
+  const socketOf = replaceTcpHandles(sockets, (server) => {
     trackHttpConnections(server)
     if (hasReplacedDateHeader || !(isLoaded('http') || isLoaded('https'))) return
     hasReplacedDateHeader = true
@@ -22,8 +19,8 @@ export function replaceNetwork(current: () => HostSockets): void {
   })
   routeTlsThroughSockets(socketOf)
   replaceIdleTimeouts()
-  replaceHostNames(current)
-  reportUnsupported(current)
+  replaceHostNames(sockets)
+  reportUnsupported(sockets)
   // undici closes the connection of an unread response when that is collected, which no seed decides.
   FinalizationRegistry.prototype.register = () => {}
 }

@@ -50,11 +50,10 @@ export function isTcpHandle(handle: object): handle is TcpHandle {
  * @returns a function that finds the socket of a handle
  */
 export function replaceTcpHandles(
-  current: () => HostSockets,
+  sockets: HostSockets,
   beforeAccept: (server: Server) => void,
 ): SocketOf {
-  const socketOf: SocketOf = (handle) =>
-    handle[socketKey] ?? attach(handle, new TcpSocket(current()))
+  const socketOf: SocketOf = (handle) => handle[socketKey] ?? attach(handle, new TcpSocket(sockets))
   override(TCP.prototype, openingMethods(socketOf, beforeAccept))
   override(TCP.prototype, closingMethods(socketOf))
   override(TCP.prototype, optionMethods(socketOf))

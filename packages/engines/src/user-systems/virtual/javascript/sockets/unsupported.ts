@@ -1,13 +1,13 @@
 import type { Server, Socket } from 'node:net'
-import { getBuiltinModule, whenLoaded } from '../module-loading.ts'
+import { whenLoaded } from '../module-loading.ts'
 import { binding, isLoaded, override } from './bindings.ts'
 import type { HostSockets } from './host-sockets.ts'
 
 type NativeClass = { readonly prototype: object }
 
 /** Ends the test when the program uses a part of the network that has no virtual form. */
-export function reportUnsupported(current: () => HostSockets): void {
-  const stop = (action: string): never => current().link.escape(action)
+export function reportUnsupported({ link }: HostSockets): void {
+  const stop = (action: string): never => link.escape(action)
   const forbid = (action: string, owner: object, names: readonly string[]): void => {
     for (const name of names) override(owner, { [name]: () => stop(action) })
   }
@@ -21,7 +21,7 @@ export function reportUnsupported(current: () => HostSockets): void {
   override(Pipe.prototype, { bind: () => 0, listen: () => 0 })
   forbid('opened a socket by its file descriptor', TCP.prototype, ['open'])
   whenLoaded('cluster', () =>
-    forbid('used node:cluster', getBuiltinModule('node:cluster'), ['fork']),
+    forbid('used node:cluster', process.getBuiltinModule('node:cluster'), ['fork']),
   )
 
   const net = process.getBuiltinModule('node:net')

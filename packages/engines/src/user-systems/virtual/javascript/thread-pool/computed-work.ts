@@ -1,5 +1,5 @@
-import type { CurrentNode } from '../node-state.ts'
 import { delayCallback, delayed, delayPromise } from './delayed-results.ts'
+import type { ThreadPool } from './thread-pool.ts'
 
 const crypto = process.getBuiltinModule('node:crypto')
 
@@ -12,16 +12,24 @@ const ofSubtle =
   sign unwrapKey verify wrapKey`.split(/\s+/)
 
 /** Completes the asynchronous calls of `node:crypto` and `node:zlib` on the simulated thread pool. */
-export function scheduleComputedWork(current: CurrentNode): void {
-  for (const name of withCallback) delayCallback(current, 'crypto', crypto, name)
+export function scheduleComputedWork(pool: ThreadPool): void {
+  if (pool.delays('crypto')) scheduleCrypto(pool)
+  if (pool.delays('zlib')) scheduleZlib(pool)
+}
+
+function scheduleCrypto(pool: ThreadPool): void {
+  for (const name of withCallback) delayCallback(pool, 'crypto', crypto, name)
   const subtle: object = Object.getPrototypeOf(crypto.subtle)
-  for (const name of ofSubtle) delayPromise(current, 'crypto', subtle, name)
+  for (const name of ofSubtle) delayPromise(pool, 'crypto', subtle, name)
+}
+
+function scheduleZlib(pool: ThreadPool): void {
   for (const { prototype } of compressors()) {
     const { init } = prototype
     // A native stream is given the one function that it calls after each asynchronous write.
     prototype.init = function (this: unknown, ...args) {
       const later = (one: unknown) =>
-        typeof one === 'function' ? delayed(current, 'zlib', one as () => void) : one
+        typeof one === 'function' ? delayed(pool, 'zlib', one as () => void) : one
       return init.apply(this, args.map(later))
     }
   }

@@ -1,5 +1,4 @@
 import { binding, isRequest, type NativeCall, observeOpens, wrap } from '../files/binding.ts'
-import type { CurrentNode } from '../node-state.ts'
 import { delayCallback, delayPromise } from './delayed-results.ts'
 import type { ThreadPool } from './thread-pool.ts'
 
@@ -29,7 +28,7 @@ interface ReadJob {
 }
 
 /** Runs the asynchronous calls of `node:fs` on the simulated thread pool. */
-export function scheduleFileWork(current: CurrentNode): void {
+export function scheduleFileWork(pool: ThreadPool): void {
   /** The files on which every write is a sync. */
   const syncedFiles = new Set<unknown>()
   observeOpens((fd, _, flags) => {
@@ -38,10 +37,6 @@ export function scheduleFileWork(current: CurrentNode): void {
   })
   /** The files that Node.js reads to import them. Newer versions do that synchronously, so it takes no time in any. */
   const modules = new Set<unknown>()
-  const poolFor = (fd?: unknown): ThreadPool | undefined => {
-    const { threadPool } = current()
-    return threadPool.delays('files') && !modules.has(fd) ? threadPool : undefined
-  }
 
   for (const name of [...byDescriptor, ...byPath]) {
     const hasDescriptor = byDescriptor.includes(name)
@@ -49,9 +44,9 @@ export function scheduleFileWork(current: CurrentNode): void {
       const [target] = args
       const request = args.find(isRequest)
       const isPromise = args.includes(binding.kUsePromises)
-      const pool = (isPromise || request) && poolFor(target)
+      if (!(isPromise || request) || modules.has(target)) return real(...args)
       // The native function throws at once for what is no descriptor.
-      if (!pool || (hasDescriptor && !isDescriptor(target))) return real(...args)
+      if (hasDescriptor && !isDescriptor(target)) return real(...args)
       if (name === 'openFileHandle' && isImport(String(target)))
         return (real(...args) as Promise<Handle>).then((handle) => {
           modules.add(handle.fd)
@@ -68,23 +63,22 @@ export function scheduleFileWork(current: CurrentNode): void {
   const handles = (binding.FileHandle as NativeCall).prototype as Handle
   const { close } = handles
   handles.close = function (this: Handle) {
-    const pool = modules.delete(this.fd) ? undefined : poolFor()
-    return pool ? promised(pool, false, () => close.call(this)) : close.call(this)
+    return modules.delete(this.fd)
+      ? close.call(this)
+      : promised(pool, false, () => close.call(this))
   }
 
   const jobs = binding.ReadFileJob?.prototype as ReadJob | undefined
   const run = jobs?.run
   if (jobs && run) {
     jobs.run = function (this: ReadJob, ...args) {
-      const pool = poolFor()
-      const call = () => run.apply(this, args)
-      return pool ? calledBack(pool, false, this, 'ondone', call) : call()
+      return calledBack(pool, false, this, 'ondone', () => run.apply(this, args))
     }
   }
 
   // The native layer of directories is out of reach.
-  delayCallback(current, 'files', fs, 'opendir')
-  delayPromise(current, 'files', fs.promises, 'opendir')
+  delayCallback(pool, 'files', fs, 'opendir')
+  delayPromise(pool, 'files', fs.promises, 'opendir')
 }
 
 function promised<Result>(pool: ThreadPool, isSync: boolean, call: () => unknown): Promise<Result> {

@@ -1,4 +1,4 @@
-import type { CurrentNode } from '../node-state.ts'
+import type { NodeState } from '../node-state.ts'
 import { wrapFunction } from '../wrapping.ts'
 
 interface Waiter {
@@ -7,14 +7,14 @@ interface Waiter {
 }
 
 /** Makes the timeouts of `Atomics.wait` and `Atomics.waitAsync` virtual. */
-export function replaceAtomicWaits(atomics: object, current: CurrentNode): void {
+export function replaceAtomicWaits(atomics: object, node: NodeState): void {
   // With a timeout of 0, the real functions check the arguments and compare the value, but do not wait.
   wrapFunction(atomics, 'wait', (real, [array, index, value, timeout]) => {
     const timeoutMs = Number(timeout)
     // With a timeout, this is how a program sleeps. Without one, Node.js 20 waits for its loader thread.
     if (!(timeoutMs < Infinity)) return real(array, index, value)
     const result = real(array, index, value, 0)
-    if (result === 'timed-out') current().link.sleep(Math.ceil(timeoutMs * 1000))
+    if (result === 'timed-out') node.link.sleep(Math.ceil(timeoutMs * 1000))
     return result
   })
 
@@ -27,7 +27,7 @@ export function replaceAtomicWaits(atomics: object, current: CurrentNode): void 
     const { buffer } = array as Int32Array
     const waiters = waitersByBuffer.get(buffer) ?? new Set()
     waitersByBuffer.set(buffer, waiters)
-    const { link, timers } = current()
+    const { link, timers } = node
     const promise = new Promise((resolve) => {
       const dueMicros = link.monotonicMicros + Math.ceil(timeoutMs * 1000)
       const timer = timers.queue.add(dueMicros, () => waiter.wake('timed-out'))

@@ -1,5 +1,5 @@
-import { getBuiltinModule, whenLoaded } from '../module-loading.ts'
-import type { CurrentNode } from '../node-state.ts'
+import { whenLoaded } from '../module-loading.ts'
+import type { NodeState } from '../node-state.ts'
 import { type Real, wrapClass, wrapFunction } from '../wrapping.ts'
 
 const buffer = process.getBuiltinModule('node:buffer')
@@ -23,13 +23,13 @@ interface WallClockGlobals {
 }
 
 /** Replaces what reads the wall clock or the monotonic clock, except for `performance`. */
-export function replaceClocks(current: CurrentNode): void {
+export function replaceClocks(node: NodeState): void {
   const monotonicMicros = (): number => {
-    const { link } = current()
+    const { link } = node
     link.poll(1)
     return link.monotonicMicros
   }
-  process.uptime = () => (monotonicMicros() - current().origin.monotonicMicros) / 1e6
+  process.uptime = () => (monotonicMicros() - node.origin.monotonicMicros) / 1e6
   os.uptime = () => monotonicMicros() / 1e6
 
   const realHrtime = process.hrtime
@@ -44,7 +44,7 @@ export function replaceClocks(current: CurrentNode): void {
   }
   process.hrtime = Object.assign(hrtime, { bigint })
 
-  replaceWallClock(globalThis, current)
+  replaceWallClock(globalThis, node)
   const nowMs = Date.now
   wrapClass([globalThis, buffer], 'File', (real, args) => {
     const [bits, name, options] = args
@@ -55,12 +55,12 @@ export function replaceClocks(current: CurrentNode): void {
       lastModified: nowMs(),
     })
   })
-  whenLoaded('readline/promises', () => replaceCarriageReturnTime(current))
+  whenLoaded('readline/promises', () => replaceCarriageReturnTime(node))
 }
 
-export function replaceWallClock(globals: WallClockGlobals, current: CurrentNode): void {
+export function replaceWallClock(globals: WallClockGlobals, node: NodeState): void {
   const wallMicros = (): number => {
-    const { link } = current()
+    const { link } = node
     link.poll(1)
     return link.wallMicros
   }
@@ -110,9 +110,9 @@ function replaceDefaultOfFormats(prototype: Intl.DateTimeFormat, nowMs: () => nu
  * `node:readline` takes `\r` and `\n` for one line break if they arrive within `crlfDelay`. It subtracts the time of
  * the `\r` from the real clock, so that time is shifted to make the difference virtual.
  */
-function replaceCarriageReturnTime(current: CurrentNode): void {
-  const { Interface, createInterface } = getBuiltinModule('node:readline/promises')
-  const { Readable } = getBuiltinModule('node:stream')
+function replaceCarriageReturnTime(node: NodeState): void {
+  const { Interface, createInterface } = process.getBuiltinModule('node:readline/promises')
+  const { Readable } = process.getBuiltinModule('node:stream')
   const sample = createInterface({ input: new Readable({ read() {} }) })
   sample.close()
   const key = Object.getOwnPropertySymbols(sample).find((one) => one.description === '_sawReturnAt')
@@ -121,11 +121,11 @@ function replaceCarriageReturnTime(current: CurrentNode): void {
   Object.defineProperty(Object.getPrototypeOf(Interface.prototype), key, {
     get() {
       const micros = returnMicros.get(this)
-      return micros === undefined ? 0 : realNowMs() - (current().link.wallMicros - micros) / 1000
+      return micros === undefined ? 0 : realNowMs() - (node.link.wallMicros - micros) / 1000
     },
     set(realMs: number) {
       if (realMs === 0) returnMicros.delete(this)
-      else returnMicros.set(this, current().link.wallMicros)
+      else returnMicros.set(this, node.link.wallMicros)
     },
   })
 }

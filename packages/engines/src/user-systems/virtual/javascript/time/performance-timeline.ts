@@ -1,23 +1,22 @@
-import type { CurrentNode } from '../node-state.ts'
-import { perNode } from '../per-node.ts'
+import type { NodeState } from '../node-state.ts'
 import { define, wrapClass, wrapFunction } from '../wrapping.ts'
 
 const perfHooks = process.getBuiltinModule('node:perf_hooks')
 
 /** Replaces what counts from the start of the process: `performance`, its marks and measures, and the times of events. */
-export function replacePerformanceTimeline(current: CurrentNode): void {
+export function replacePerformanceTimeline(node: NodeState): void {
   const elapsedMs = (): number => {
-    const { link, origin } = current()
+    const { link, origin } = node
     return (link.monotonicMicros - origin.monotonicMicros) / 1000
   }
   const nowMs = (): number => {
-    current().link.poll(1)
+    node.link.poll(1)
     return elapsedMs()
   }
   const prototype: object = Object.getPrototypeOf(performance)
   define(prototype, 'now', nowMs)
-  Object.defineProperty(prototype, 'timeOrigin', { get: () => current().origin.wallMicros / 1000 })
-  replaceMarks(current, prototype, nowMs)
+  Object.defineProperty(prototype, 'timeOrigin', { get: () => node.origin.wallMicros / 1000 })
+  replaceMarks(prototype, nowMs)
 
   // Servers shed load by this figure. Computation takes no virtual time, so the event loop is always idle.
   const eventLoopUtilization = (first?: { idle: number }, second?: { idle: number }) => {
@@ -37,28 +36,28 @@ export function replacePerformanceTimeline(current: CurrentNode): void {
   })
 }
 
-/** Gives the real functions explicit times, so that they read neither the clock nor the marks of another node. */
-function replaceMarks(current: CurrentNode, prototype: object, nowMs: () => number): void {
-  const marksMs = perNode(current, () => new Map<string, number>())
+/** Gives the real functions explicit times, so that they do not read the clock. */
+function replaceMarks(prototype: object, nowMs: () => number): void {
+  const marksMs = new Map<string, number>()
   const mark = (real: (...args: unknown[]) => PerformanceEntry, args: unknown[]) => {
     const [name, options] = args as [unknown, { startTime?: number } | undefined]
     if (args.length === 0 || typeof (options ?? {}) !== 'object') return real(...args)
     const entry = real(name, { ...options, startTime: options?.startTime ?? nowMs() })
-    marksMs().set(entry.name, entry.startTime)
+    marksMs.set(entry.name, entry.startTime)
     return entry
   }
   wrapFunction(prototype, 'mark', mark)
   wrapClass([globalThis, perfHooks], 'PerformanceMark', mark)
   wrapFunction(prototype, 'clearMarks', (real, [name]) => {
     real(name)
-    if (name === undefined) marksMs().clear()
-    else marksMs().delete(`${name as string}`)
+    if (name === undefined) marksMs.clear()
+    else marksMs.delete(`${name as string}`)
   })
 
   const timeOf = (point: unknown): unknown => {
     if (point === undefined || typeof point === 'number') return point
     const name = `${point as string}`
-    const timeMs = marksMs().get(name)
+    const timeMs = marksMs.get(name)
     if (timeMs !== undefined) return timeMs
     // The milestones of the start, such as `nodeStart`, take no virtual time.
     if (Object.hasOwn(performance.nodeTiming, name)) return 0

@@ -42,21 +42,21 @@ export class Timers {
 }
 
 /** Replaces the global timer functions, `node:timers`, `node:timers/promises` and `AbortSignal.timeout`. */
-export function replaceTimers(current: () => Timers): void {
+export function replaceTimers(all: Timers): void {
   const clear = (timeout: unknown): void => {
     if (timeout instanceof Timeout) timeout.close()
     else if (typeof timeout === 'number' || typeof timeout === 'string')
-      current().byId.get(String(timeout))?.close()
+      all.byId.get(String(timeout))?.close()
     else real.clearTimeout(timeout as NodeJS.Timeout)
   }
   const functions = {
     setTimeout: (callback: Callback, delayMs?: unknown, ...args: unknown[]) =>
-      new Timeout(current(), checkedDelayMs(callback, delayMs), false, callback, args),
+      new Timeout(all, checkedDelayMs(callback, delayMs), false, callback, args),
     setInterval: (callback: Callback, delayMs?: unknown, ...args: unknown[]) =>
-      new Timeout(current(), checkedDelayMs(callback, delayMs), true, callback, args),
+      new Timeout(all, checkedDelayMs(callback, delayMs), true, callback, args),
     setImmediate(callback: Callback, ...args: unknown[]) {
       if (typeof callback !== 'function') return real.setImmediate(callback)
-      return new Immediate(current(), callback, args)
+      return new Immediate(all, callback, args)
     },
     clearTimeout: clear,
     clearInterval: clear,

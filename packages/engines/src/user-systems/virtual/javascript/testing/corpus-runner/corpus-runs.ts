@@ -18,26 +18,16 @@ export interface CaseGroup {
 /** By the name of the case. */
 export type Results = { readonly [name: string]: unknown }
 
-export interface SimulatedRun {
-  readonly results: Results
-  readonly traceHash: string
-}
-
 export interface Question extends CaseGroup {
   readonly seed: number
-  readonly isFastPath: boolean
 }
 
-/** It has neither member if the fast path has given up. */
-export interface Answer {
-  readonly run?: SimulatedRun | undefined
-  readonly error?: string
-}
+export type Answer = { readonly results: Results } | { readonly error: string }
 
 const folder = import.meta.dirname
 const root = join(folder, '../../../../../../../..')
 
-/** Runs the cases of the corpus in the three ways, one run at a time. */
+/** Runs the cases of the corpus on real Node.js and under Quorate, one run at a time. */
 export class CorpusRuns {
   readonly #node: string
   readonly #directory = mkdtempSync(join(realpathSync(tmpdir()), 'quorate-corpus-'))
@@ -65,29 +55,20 @@ export class CorpusRuns {
     return JSON.parse((await promisify(execFile)(this.#node, args, options)).stdout)
   }
 
-  async inProcesses(group: CaseGroup, seed: number): Promise<SimulatedRun> {
-    return (await this.#ask({ ...group, seed, isFastPath: false })) as SimulatedRun
-  }
-
-  /** @returns undefined if the fast path gives up */
-  onFastPath(group: CaseGroup, seed: number): Promise<SimulatedRun | undefined> {
-    return this.#ask({ ...group, seed, isFastPath: true })
+  async underQuorate(group: CaseGroup, seed: number): Promise<Results> {
+    this.#simulation.send({ ...group, seed } satisfies Question)
+    const [answer] = await Promise.race([
+      once(this.#simulation, 'message') as Promise<[Answer]>,
+      this.#exited.then((): [Answer] => [{ error: 'the simulation’s process has exited' }]),
+    ])
+    if ('error' in answer) throw new Error(answer.error)
+    return answer.results
   }
 
   async close(): Promise<void> {
     if (this.#simulation.connected) this.#simulation.disconnect()
     await this.#exited
     rmSync(this.#directory, { recursive: true, force: true })
-  }
-
-  async #ask(question: Question): Promise<SimulatedRun | undefined> {
-    this.#simulation.send(question)
-    const [{ run, error }] = await Promise.race([
-      once(this.#simulation, 'message') as Promise<[Answer]>,
-      this.#exited.then((): [Answer] => [{ error: 'the simulation’s process has exited' }]),
-    ])
-    if (error !== undefined) throw new Error(error)
-    return run
   }
 }
 

@@ -12,7 +12,7 @@ import { emptyDirectory } from '../../../../node-directory.ts'
 import { loadSystem } from '../../../../systems/system-file.ts'
 import { settingsOf } from '../../../../test-settings.ts'
 import { type PreparedProgram, systemProgramOf } from '../../../lockstep-program.ts'
-import type { Answer, Question, SimulatedRun } from './corpus-runs.ts'
+import type { Answer, Question, Results } from './corpus-runs.ts'
 
 const [runnerFolder = '', directory = ''] = process.argv.slice(2)
 const programs = new Map<string, PreparedProgram>()
@@ -29,13 +29,11 @@ process.on('disconnect', () => {
 async function answerOf(question: Question): Promise<Answer> {
   const name = question.kind === 'withPeer' ? 'with-peer' : 'one-host'
   const system = join(runnerFolder, `${name}.system.mjs`)
-  const { program, fastPath } = await programOf(system)
+  const { program } = await programOf(system)
   const plan = await planOf(system, question)
   emptyDirectory(directory)
   try {
-    if (!question.isFastPath) return { run: summaryOf(await runInVirtualTime(plan, program)) }
-    const fast = await fastPath?.run(plan, async () => true)
-    return fast && 'run' in fast ? { run: summaryOf(fast.run) } : {}
+    return { results: resultsOf(await runInVirtualTime(plan, program)) }
   } catch (error) {
     return { error: String(error) }
   }
@@ -55,8 +53,8 @@ async function planOf(system: string, { subject, kind, seed }: Question): Promis
   return { ...plan, requests: [{ atMicros: 1_000, client: 0, f: 'run', value: { subject, kind } }] }
 }
 
-function summaryOf({ clients, failure, trace }: TestRun): SimulatedRun {
+function resultsOf({ clients, failure }: TestRun): Results {
   const reply = clients.history.find(({ type }) => type === 'ok')
   if (!reply) throw new Error(failure?.text ?? JSON.stringify(clients.history.at(-1)))
-  return { results: reply.value as SimulatedRun['results'], traceHash: trace.hash }
+  return reply.value as Results
 }

@@ -4,6 +4,7 @@ import { errorCodeOf } from '../recording.mjs'
 const require = createRequire(import.meta.url)
 const load = (name) => import(`./modules/${name}`)
 const exportsOf = (name) => async () => Object.keys(await load(name))
+const errorOfImport = (specifier) => () => errorCodeOf(() => import(specifier))
 
 export const deterministic = {
   'the named exports of CommonJS that assigns to exports': exportsOf('assigned-exports.cjs'),
@@ -34,4 +35,9 @@ export const deterministic = {
   },
 
   'require of a missing file': () => errorCodeOf(() => require('./modules/missing.cjs')),
+  'import of a missing file': () => errorCodeOf(() => load('missing.mjs')),
+  'import of a missing package': errorOfImport('a-missing-package'),
+  'import of a directory': errorOfImport('./modules'),
+  'a named export that Node.js does not find in CommonJS': () =>
+    errorCodeOf(() => load('imports-hidden.mjs')),
 }
