@@ -28,7 +28,7 @@ const maxWorkShare = 0.02
 const latePollShare = 0.25
 /** Longer than the network's own jitter, so that requests which are sent together can be read together. */
 const minPollMicros = 500
-/** Now and then a process is off the processor for much longer than usual. */
+/** Now and then a process is off the processor for a long time. */
 const longPoll = { share: 0.05, factor: 20 }
 /** Length prefixes and delimiters are this close to the ends of a write. */
 const edgeBytes = 4

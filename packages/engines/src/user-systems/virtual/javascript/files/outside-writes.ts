@@ -37,7 +37,7 @@ export function guardWrites(node: NodeState): void {
   })
   guard('chmod chown utimes', ofContent)
   guard('copyFile cpSyncOverrideFile', (_: Path, path: Path) => ofContent(path))
-  guard('mkdtemp', (prefix: Path) => ofName(`${prefix}XXXXXX`))
+  guard('mkdtemp', (prefix: Path) => ofName(`${String(prefix)}XXXXXX`))
   guard('symlink', (_: Path, path: Path) => ofName(path))
   guard('rename link', (from: Path, path: Path) => {
     ofName(from)
