@@ -189,8 +189,12 @@ export class Wallet {
       throw new RpcError('walletError', 'Error: Private keys are disabled for this wallet')
     const transaction = this.sign(fund(this, request).transaction)
     const refused = this.node.submit(transaction)
-    if (refused !== undefined) throw new RpcError('walletError', rejectReasonOf(refused))
-    return transaction
+    if (refused === undefined) return transaction
+    const reason = rejectReasonOf(refused)
+    // Bitcoin Core notices this while it makes the payment, and gives the code of every failure there.
+    if (reason.includes('script-verify-flag-failed'))
+      throw new RpcError('insufficientFunds', 'Signing transaction failed')
+    throw new RpcError('walletError', reason)
   }
 
   /** A script that was imported or derived may have a history already. */

@@ -70,6 +70,17 @@ test('a time-locked branch is signed only if the input waits for it', async () =
   expect(regtest.confirmations(await regtest.send((await sign(2)).hex))).toBe(0)
 })
 
+test('sendtoaddress cannot sign for a time-locked coin, and says so as Bitcoin Core does', async () => {
+  const regtest = await start()
+  const text = `wsh(and_v(v:older(3),pk(${a.secret})))`
+  const call = await importing(regtest, 'one', text)
+  await coinOf(regtest, text)
+  await expect(call('sendtoaddress', someone, 1, '', '', true)).rejects.toMatchObject({
+    code: -6,
+    message: expect.stringContaining('Signing transaction failed'),
+  })
+})
+
 test('two wallets sign a leaf in a PSBT that also brings a preimage', async () => {
   const regtest = await start()
   const preimage = new Uint8Array(32).fill(7)
