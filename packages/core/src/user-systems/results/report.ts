@@ -95,9 +95,12 @@ export function testReportOf(run: TestRun): TestReport {
         ...runProperties(run),
         ...passMarks(plan.settings, messages.perOperation, result),
       ]
+  const verdict = worstVerdict(properties)
+  // They are common after a power loss, and matter only as a possible cause.
+  const halfOpen = verdict === 'violated' && !failure ? (connections?.halfOpen ?? []) : []
   return {
     seed: plan.seed,
-    verdict: worstVerdict(properties),
+    verdict,
     ...result,
     properties,
     testSeconds: run.timeline.testMicros / microsPerSecond,
@@ -110,7 +113,7 @@ export function testReportOf(run: TestRun): TestReport {
     exceptions: [...run.nodes.values()].flatMap(({ name, log }) =>
       exceptionsIn(name, log).slice(0, maxExceptionsPerNode),
     ),
-    warnings: [...run.warnings, ...(connections?.wrongPorts ?? [])],
+    warnings: [...run.warnings, ...(connections?.wrongPorts ?? []), ...halfOpen],
     silentNodes: failure || connections ? [] : silentNodesOf(run),
   }
 }

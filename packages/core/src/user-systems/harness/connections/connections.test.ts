@@ -205,6 +205,15 @@ describe('after a power loss', () => {
     expect(after(1)).toEqual(['n1 ECONNRESET'])
   })
 
+  test('the connection is named as half open, until the peer has learnt of it', () => {
+    const { write, after, connections } = afterPowerLoss()
+    connections.started('n0')
+    expect(connections.halfOpen).toEqual([expect.stringMatching(/^n1 .* half-open .* to n0/)])
+    write('n1', 'b')
+    after(1)
+    expect(connections.halfOpen).toEqual([])
+  })
+
   test('a keep-alive probe tells the peer too', () => {
     const { after, connections, call } = afterPowerLoss()
     connections.started('n0')

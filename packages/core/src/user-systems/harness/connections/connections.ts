@@ -109,6 +109,18 @@ export class Connections {
       )
   }
 
+  /** A sentence for each host that may wait for ever, because its peer has lost a connection and sent nothing. */
+  get halfOpen(): string[] {
+    const ends = [...this.#sockets.values()].flatMap((sockets) => [...sockets.values()])
+    const sentences = ends
+      .filter(({ outgoing, peer }) => outgoing.isEmpty && isForgotten(peer))
+      .map(
+        ({ host, peer }) =>
+          `${host} still had a half-open connection to ${peer.host} at the end. Only a write, a keep-alive probe or a timeout reveals that the peer has lost it`,
+      )
+    return [...new Set(sentences)]
+  }
+
   /** Whether a segment waits to be sent again, so that an old request may still arrive. */
   get hasStalledData(): boolean {
     for (const queue of this.#stalled) if (!queue.isStalled) this.#stalled.delete(queue)
@@ -316,8 +328,7 @@ export class Connections {
       const isAnswered = !this.#obstacle(host, peer.host) && !this.#obstacle(peer.host, host)
       // While there is data to send, its retransmissions decide.
       if (leftMicros > 0 || !outgoing.isEmpty || isAnswered) {
-        const isForgotten = !peer.isOpen && !peer.hasEnded && peer.outgoing.isEmpty
-        if (leftMicros <= 0 && isAnswered && isForgotten) return this.#fail(end, 'ECONNRESET')
+        if (leftMicros <= 0 && isAnswered && isForgotten(peer)) return this.#fail(end, 'ECONNRESET')
         unanswered = 0
         return wait(leftMicros > 0 ? leftMicros : idleMicros)
       }
@@ -349,4 +360,9 @@ export class Connections {
     this.#sockets.set(host, sockets)
     return sockets
   }
+}
+
+/** Whether no process has this end, and the other end has not been told. */
+function isForgotten({ isOpen, hasEnded, outgoing }: Endpoint): boolean {
+  return !isOpen && !hasEnded && outgoing.isEmpty
 }

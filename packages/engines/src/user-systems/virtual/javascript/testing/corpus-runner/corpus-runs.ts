@@ -2,7 +2,7 @@ import { type ChildProcess, execFile, execFileSync, fork } from 'node:child_proc
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { selfSignedPem } from '../../sockets/testing/two-hosts.ts'
 
@@ -37,7 +37,7 @@ export class CorpusRuns {
 
   /** @param otherNode the path of a Node.js, to be used in place of the current one */
   constructor(otherNode: string | undefined) {
-    this.#node = otherNode ?? process.execPath
+    this.#node = otherNode ? resolve(otherNode) : process.execPath
     const hosts = join(this.#directory, 'hosts')
     mkdirSync(hosts)
     const source = join(folder, 'simulation-process.ts')
