@@ -67,12 +67,14 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
     missedFaults,
     lostWrites,
   } = report
+  // A node that fails ends the run at once.
+  const unfinished = operations.invoked - operations.ok - operations.fail - operations.info
   const rows: (readonly [string, string] | false | undefined)[] = [
     run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
     finding.seeds.length > 1 && ['seeds', seedsText(finding)],
     [
       'operations',
-      `${count(operations.invoked)}: ${count(operations.ok)} ok, ${count(operations.fail)} failed, ${count(operations.info)} unknown`,
+      `${count(operations.invoked)}: ${count(operations.ok)} ok, ${count(operations.fail)} failed, ${count(operations.info)} unknown${unfinished > 0 ? `, ${count(unfinished)} unfinished` : ''}`,
     ],
     [
       'messages',
@@ -201,7 +203,7 @@ function delaySentences({ run: { plan }, isMinimal }: Shrunk): string[] {
   if (!isMinimal && kinds.length > 1) return []
   return kinds.map((kind) => {
     const nodes = left.filter((one) => one.kind === kind).map(({ node }) => node)
-    return `On ${listed(nodes)}, ${delayWords[kind]}`
+    return `It needs a delay on ${listed(nodes)}: ${delayWords[kind]}`
   })
 }
 

@@ -123,7 +123,12 @@ function swarmFaults(
       faults.push({ ...fault, forMicros })
     if (crashes.length > 0 && random.bernoulli(0.8))
       faults.push(
-        crashInRecovery(random.pick(crashes), atMicros + between(random, 200, 700), random),
+        crashInRecovery(
+          random.pick(crashes),
+          settings,
+          atMicros + between(random, 200, 700),
+          random,
+        ),
       )
     const calmMicros = Math.max(forMicros, between(random, 3_000, 5_000))
     atMicros += forMicros
@@ -170,13 +175,19 @@ function networkFaults(shuffled: readonly NodeId[], random: Random): FaultAction
   ])
 }
 
-/** While the cluster recovers, a node restarts just after it has reported a fact, or has made a promise such as a vote. */
+/**
+ * While the cluster recovers, a node restarts just after it has reported a fact, or has made a promise such as a vote.
+ * The servers of a system mostly have storage code of their own, so their power also fails while a write can still tear.
+ */
 function crashInRecovery(
   nemesis: 'kill' | 'power-loss',
+  { workload }: TestSettings,
   atMicros: Micros,
   random: Random,
 ): TestFault {
-  const trigger = random.bernoulli(0.2) ? 'fact' : 'ack'
+  const mayTear = nemesis === 'power-loss' && workloadNamed(workload).system !== undefined
+  const afterPromise = () => (random.bernoulli(0.2) ? 'fact' : 'ack')
+  const trigger = mayTear && random.bernoulli(0.5) ? 'write' : afterPromise()
   return {
     ...nodeFault(nemesis, { kind: 'it' }),
     ...timingOf(atMicros, trigger),
