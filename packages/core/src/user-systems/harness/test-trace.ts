@@ -15,8 +15,8 @@ export interface TraceEvent {
   readonly who: string
   readonly message?: TracedMessage
   readonly lostBecause?: LostBecause
-  /** For a `timeout`: the asynchronous work that has finished, if it was no timer. */
-  readonly work?: WorkKind
+  /** For a `timeout` that was no timer: the asynchronous work that has finished, or the kernel's `handshake`. */
+  readonly work?: WorkKind | 'handshake'
   /** The operation that a client begins, with its argument. */
   readonly operation?: string
   /** A fault, and whether this is its end. */

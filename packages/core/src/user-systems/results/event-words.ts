@@ -1,8 +1,8 @@
 import { faultText } from '../../simulator/faults/fault-table.ts'
 import { shortened } from '../harness/message.ts'
 import { isOwnAction, type TestFault } from '../harness/test-fault.ts'
+import type { TraceEvent } from '../harness/test-trace.ts'
 import { jsonText } from '../protocol/json.ts'
-import type { WorkKind } from '../protocol/lockstep.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
 
 const ownWords = {
@@ -13,11 +13,12 @@ const ownWords = {
 }
 
 /** These follow a node's name. */
-export const workWords: { readonly [kind in WorkKind]: string } = {
+export const workWords: { readonly [kind in NonNullable<TraceEvent['work']>]: string } = {
   files: 'finishes a file operation',
   crypto: 'finishes a call of crypto',
   zlib: 'finishes a call of zlib',
   dns: 'finishes a name lookup',
+  handshake: 'gets a connection, which its program has not seen yet',
   immediates: 'runs a callback of setImmediate',
 }
 

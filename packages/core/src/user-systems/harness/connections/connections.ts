@@ -251,7 +251,12 @@ export class Connections {
         return this.#reject(end, segment, 'ECONNREFUSED')
       }
       this.#open(end)
-      this.#context.deliver(this.#messageTo(end, segment))
+      const { trace, deliver } = this.#context
+      const eventsBefore = trace.length
+      deliver(this.#messageTo(end, segment))
+      // The kernel answers even if the process is paused or late, and a diagram needs an event for that answer.
+      if (trace.length === eventsBefore)
+        trace.add({ kind: 'timeout', who: end.host, work: 'handshake' })
       end.outgoing.send({ type: 'connected' })
     } else if (end.isOpen) {
       if (content.type === 'error') this.#forget(end)
