@@ -2,6 +2,7 @@ import { type Micros, microsPerSecond } from '../../model/index.ts'
 import { joinWaitingData, turnsOf } from './connections/waiting-data.ts'
 import type { DelaySchedule } from './delays.ts'
 import { factIn, factMarker } from './fact-lines.ts'
+import { HeldFacts } from './held-facts.ts'
 import { isClient, type Message } from './message.ts'
 import type { TestTrace } from './test-trace.ts'
 import type { Timeline, Timer } from './timeline.ts'
@@ -70,8 +71,7 @@ export class NodeUnderTest {
   delayedSyncs = 0
 
   readonly #context: NodeContext
-  /** The facts about its log from a step that has not ended. A crash may yet undo what they say. */
-  #heldFacts: string[] | undefined
+  readonly #heldFacts = new HeldFacts()
   #isBlocked = false
   #process: NodeProcess | undefined
   #isPaused = false
@@ -134,12 +134,13 @@ export class NodeUnderTest {
     this.#isPaused = condition === 'paused'
     this.#process.setPaused(this.#isPaused)
     if (this.#isPaused) return
+    this.#heldFacts.resumed(context.timeline.nowMicros)
     this.#backlogReplies = maxRepliesPerQueuedMessage * this.#inbox.length
     this.#release(context.resumeOrder(this, this.#inbox.splice(0)))
   }
 
   beginStep(): void {
-    this.#heldFacts = []
+    this.#heldFacts.beginStep()
   }
 
   /** It waits for its disk, and reads nothing until the step has ended. */
@@ -149,14 +150,15 @@ export class NodeUnderTest {
     this.delayedSyncs += 1
   }
 
-  endStep(): void {
-    const facts = this.#heldFacts ?? []
-    this.#heldFacts = undefined
-    for (const text of facts) this.#context.reported(this, text)
+  /** @param waitsForDisk whether an asynchronous sync of its waits for a slow disk */
+  endStep(hasPendingWork = false, waitsForDisk = false): void {
+    const { nowMicros } = this.#context.timeline
+    for (const text of this.#heldFacts.endStep(nowMicros, hasPendingWork, waitsForDisk))
+      this.#context.reported(this, text)
     if (this.#isBlocked) this.#release(this.#inbox.splice(0))
     this.#isBlocked = false
-    if (this.#process && !this.#isPaused)
-      this.runningSinceMicros ??= this.#context.timeline.nowMicros
+    if (waitsForDisk) this.runningSinceMicros = undefined
+    else if (this.#process && !this.#isPaused) this.runningSinceMicros ??= nowMicros
   }
 
   beginSetUp(client: string): void {
@@ -194,7 +196,7 @@ export class NodeUnderTest {
 
   kill(): void {
     this.#process?.kill()
-    this.#heldFacts = undefined
+    this.#heldFacts.clear()
     this.#isBlocked = false
     this.#process = undefined
     this.#isPaused = false
@@ -297,8 +299,7 @@ export class NodeUnderTest {
       const lineEnd = all.indexOf('\n', at)
       const before = all.slice(all.lastIndexOf('\n', at) + 1, at)
       const fact = factIn(before, all.slice(at + factMarker.length, lineEnd))
-      if (this.#heldFacts && /^(stored|committed|applied) /.test(fact)) this.#heldFacts.push(fact)
-      else this.#context.reported(this, fact)
+      if (!this.#heldFacts.hold(fact)) this.#context.reported(this, fact)
       at = all.indexOf(factMarker, lineEnd)
     }
   }

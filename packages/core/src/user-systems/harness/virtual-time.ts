@@ -186,6 +186,7 @@ class VirtualProcess implements NodeProcess {
     stderr,
     wakeMicros,
     wakesFor,
+    hasPendingWork = false,
     waitingSyncs = 0,
     failure,
     fileOperations = [],
@@ -201,7 +202,7 @@ class VirtualProcess implements NodeProcess {
     const unprinted = fileOperations.length > 0 ? yield* this.#applyInOrder(stdout) : stdout
     if (unprinted !== '' && !this.#isKilled) node.onStdout(unprinted)
     if (this.#isKilled) return
-    node.endStep()
+    node.endStep(hasPendingWork, waitingSyncs > 0)
     if (failure !== undefined) node.onFailure(failure)
     // The disk may have changed its speed while this step was blocked.
     const isOutdated = waitingSyncs > 0 && syncMicros !== this.#syncMicros

@@ -57,6 +57,8 @@ export interface StepOutput {
   readonly wakeMicros: Micros | undefined
   /** Present if it then goes on with asynchronous work, and not with a timer. */
   readonly wakesFor?: WorkKind | undefined
+  /** Whether any of its asynchronous work is unfinished. */
+  readonly hasPendingWork?: boolean | undefined
   /** How many of its asynchronous syncs wait for a slow disk. */
   readonly waitingSyncs?: number | undefined
   /** Why it cannot go on, in words that follow its name: `exited with code 1`. */

@@ -89,10 +89,20 @@ describe('a write outside the working directory', () => {
   test.for([
     `fs.writeFileSync(${beside}, '1')`,
     `fs.symlinkSync(${beside}, 'link'); await fs.promises.open('link', 'w')`,
+    "fs.symlinkSync(import.meta.dirname, 'link'); fs.writeFileSync('link/../' + import.meta.dirname.split('/').at(-1) + '/value', '1')",
+    `fs.writeFileSync(new TextEncoder().encode(${beside}), '1')`,
     `fs.writeFileSync('draft', '1'); fs.rename('draft', ${beside}, () => {})`,
   ])('is stopped and named: %s', async (write) => {
     const system = numbers(write)
     await expect(run(system)).rejects.toThrow(/n0 was about to change .*value, which is outside/)
+    expect(existsSync(join(dirname(system), 'value'))).toBe(false)
+  })
+
+  test('is also stopped while the system’s file is loaded, even if the program catches the error', async () => {
+    const system = numbers('return 1')
+    const write = `await fs.promises.writeFile(${beside}, '1').catch(() => {})`
+    writeFileSync(system, `${readFileSync(system, 'utf8')}\n${write}`)
+    await expect(run(system)).rejects.toThrow(/about to change .*value while it was loaded/)
     expect(existsSync(join(dirname(system), 'value'))).toBe(false)
   })
 

@@ -12,6 +12,7 @@ import { exportsOf } from '../../user-files/user-protocol.ts'
 import { guardOf } from '../user-workload.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
 import type { HostSettings } from '../virtual/lockstep/adapter.ts'
+import { importWithoutWrites } from './guarded-import.ts'
 import { systemWorkload } from './system-workload.ts'
 
 /** A system's file, once it is loaded and checked. */
@@ -72,9 +73,8 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
   // Importing a server by mistake would start it for real.
   if (!isSourceCode(file) || !/\bdefault\b|module\.exports/.test(readText(file)))
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
-  const system = (await exportsOf(file, environmentQuery(resolve(file)))).default as
-    | System
-    | undefined
+  const load = () => exportsOf(file, environmentQuery(resolve(file)))
+  const system = (await importWithoutWrites(file, load)).default as System | undefined
   if (typeof system !== 'object' || system === null)
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   withUsageErrors(() => checkSystem(file, system))

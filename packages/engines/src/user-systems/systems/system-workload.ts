@@ -132,8 +132,10 @@ function linearizability(
   if (ofSent.detail === undefined || sent.length === all.length) return ofSent
   const ofAll = linearizabilityOf(compiled, all, clients)
   if (ofAll.verdict !== 'inconclusive' || ofSent.verdict !== 'violated') return ofAll
-  const assumption = `This assumes that the ${all.length - sent.length} requests whose connections were refused had no effect, since the check gave up without that assumption`
-  return { ...ofSent, detail: `${ofSent.detail?.replace(/\.$/, '')}. ${assumption}` }
+  const suspicion = `if the ${all.length - sent.length} requests whose connections were refused had no effect, this is a violation: ${ofSent.detail?.replace(/\.$/, '')}`
+  const advice =
+    'Unless your client sends such requests later, throw DefiniteFailure for ECONNREFUSED'
+  return { ...ofAll, detail: `${suspicion}. The check gave up without that assumption. ${advice}` }
 }
 
 function linearizabilityOf(

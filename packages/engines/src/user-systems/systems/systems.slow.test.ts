@@ -130,12 +130,17 @@ test('many refused requests do not make the check give up, although their outcom
       const plain = (path) => call(port, path).catch(({ message }) => Promise.reject(new Error(message)))
       return { add: () => plain('/add'), read: () => plain('/read') }
     }`
-  // The reply is wrong after the restart, so the check has to rule out every order.
-  const handle = "if (Date.now() > Date.UTC(2030, 0, 1, 0, 0, 20)) return response.end('-1')"
   const options = { fault: ['kill:0@1s+20s'], timeLimit: 22 }
-  expect(violationOf(await run(counter({ members, handle }), options))?.detail).toMatch(
-    /This assumes that the \d+ requests whose connections were refused had no effect/,
-  )
+  expect((await run(counter({ members }), options)).verdict).toBe('held')
+  // This reply is wrong after the restart, but the client might have sent the refused requests by then.
+  const handle = "if (Date.now() > Date.UTC(2030, 0, 1, 0, 0, 20)) return response.end('-1')"
+  const { properties } = await run(counter({ members, handle }), options)
+  expect(properties[1]).toMatchObject({
+    verdict: 'inconclusive',
+    detail: expect.stringMatching(
+      /were refused had no effect, this is a violation: .*DefiniteFailure/,
+    ),
+  })
 })
 
 test('final requests are retried for as long as a server may need', async () => {

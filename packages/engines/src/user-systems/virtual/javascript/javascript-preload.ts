@@ -26,6 +26,7 @@ const link: HarnessLink = new HarnessLink(settings.host !== undefined, {
 })
 link.beginStep(decodeStep(pipe.readLine()))
 const node = new NodeState(link, settings)
+const afterEvent = () => node.timers.immediates.afterEvent()
 process.chdir(settings.directory)
 replaceRuntime(node)
 reportIdleHandles(link)
@@ -40,6 +41,7 @@ process.emit = new Proxy(process.emit, {
   apply(emit, self, args: unknown[]) {
     if (args[0] === 'beforeExit' && node.isAlive) {
       realSetImmediate(nextEvent())
+      realSetImmediate(afterEvent)
       return true
     }
     try {

@@ -58,14 +58,15 @@ export class NodeState {
   /** When the step that follows must begin at the latest, and why. */
   get wait(): Wait {
     const { timers, threadPool } = this
-    const { waitingSyncs } = threadPool
     const timerMicros = timers.queue.first()?.dueMicros
+    const turnMicros = timers.immediates.dueMicros
+    if (!threadPool.isBusy && turnMicros === undefined) return { wakeMicros: timerMicros }
+    const pending = { hasPendingWork: true, waitingSyncs: threadPool.waitingSyncs }
     const work = this.#workBefore(timerMicros)
     const wakeMicros = work?.dueMicros ?? timerMicros
-    const turnMicros = timers.immediates.dueMicros
     return turnMicros !== undefined && turnMicros < (wakeMicros ?? Number.POSITIVE_INFINITY)
-      ? { wakeMicros: turnMicros, wakesFor: 'immediates', waitingSyncs }
-      : { wakeMicros, wakesFor: work?.kind, waitingSyncs }
+      ? { ...pending, wakeMicros: turnMicros, wakesFor: 'immediates' }
+      : { ...pending, wakeMicros, wakesFor: work?.kind }
   }
 
   /** Takes a line that has arrived, or work, a timer or an immediate that is due. Without any, the step is over. */

@@ -26,12 +26,16 @@ const timeArguments = {
 /** SQLite evaluates these keywords as calls of functions with the same names. */
 const timeKeywords = { current_date: 'date', current_time: 'time', current_timestamp: 'datetime' }
 
-/** With this pragma, defaults, views and triggers could not call the overridden functions. */
-const distrustOfSchema = /(\bpragma\s+trusted_schema\s*[=(]\s*)(off|no|false|0)\b/gi
+/**
+ * Without trust in the schema, defaults, views and triggers could not call the overridden functions. This matches strings
+ * too, in order to skip them.
+ */
+const stringOrTrustPragma =
+  /'(?:[^']|'')*'|(\bpragma\s+(?:\w+\.)?trusted_schema\s*[=(]\s*)['"]?\w+['"]?/gi
 const stringOrComment = /('(?:[^']|'')*')|--.*|\/\*[\s\S]*?\*\//g
-/** Matches strings too, in order to skip them. The groups are the statement, and its file if that is a literal. */
+/** Matches strings too, in order to skip them. The groups are the statement, and its file as a string or in double quotes. */
 const stringOrFileStatement =
-  /'(?:[^']|'')*'|(?:^|;)\s*(attach(?:\s+database)?|vacuum(?:\s+\S+)?\s+into)\b\s*(?:'((?:[^']|'')*)'(?!\s*\|))?/gi
+  /'(?:[^']|'')*'|(?:^|;)\s*(attach(?:\s+database)?|vacuum(?:\s+\S+)?\s+into)\b\s*(?:(?:'((?:[^']|'')*)'|"([^"]*)")(?!\s*\|))?/gi
 
 /** Gives the SQL of `node:sqlite` virtual time and seeded random numbers, and keeps its files in the host's directory. */
 export function replaceSqlite(node: NodeState): void {
@@ -63,7 +67,10 @@ export function replaceSqlite(node: NodeState): void {
         const [sql, ...options] = args
         if (typeof sql !== 'string') return real(...args)
         checkFilesIn(node, sql)
-        return real(sql.replace(distrustOfSchema, '$1on'), ...options)
+        return real(
+          sql.replace(stringOrTrustPragma, (all, pragma) => (pragma ? `${pragma}on` : all)),
+          ...options,
+        )
       })
     }
     wrapFunction(sqlite, 'backup', (real, args) => {
@@ -126,7 +133,8 @@ function overrideRandomFunctions(
 function checkFilesIn(node: NodeState, sql: string): void {
   if (!node.link.isHost || !/attach|vacuum/i.test(sql)) return
   const code = sql.replace(stringOrComment, (_, string) => string ?? ' ')
-  for (const [, statement, literal] of code.matchAll(stringOrFileStatement)) {
+  for (const [, statement, string, quoted] of code.matchAll(stringOrFileStatement)) {
+    const literal = string ?? quoted
     if (literal !== undefined) checkLocation(node, literal.replaceAll("''", "'"))
     else if (statement !== undefined)
       node.link.reportUncontrolled(

@@ -165,9 +165,9 @@ class RemoteNode implements LockstepNode {
     this.#resolve = undefined
   }
 
-  #takeOutput({ wakeMicros, wakesFor, waitingSyncs }: Wait): StepOutput {
+  #takeOutput({ wakeMicros, wakesFor, hasPendingWork, waitingSyncs }: Wait): StepOutput {
     let output: StepOutput = { stdout: this.#stdout, stderr: this.#stderr, wakeMicros }
-    if (wakesFor || waitingSyncs) output = { ...output, wakesFor, waitingSyncs }
+    if (hasPendingWork) output = { ...output, wakesFor, hasPendingWork, waitingSyncs }
     if (this.#operations.length > 0)
       output = { ...output, fileOperations: this.#operations.splice(0) }
     if (this.#warnings.length > 0) output = { ...output, warnings: this.#warnings.splice(0) }

@@ -12,7 +12,7 @@ export interface StepReport extends Partial<Omit<StepOutput, 'fileOperations'>> 
 }
 
 /** What a node waits for at the end of a step. */
-export type Wait = Pick<StepReport, 'wakeMicros' | 'wakesFor' | 'waitingSyncs'>
+export type Wait = Pick<StepReport, 'wakeMicros' | 'wakesFor' | 'hasPendingWork' | 'waitingSyncs'>
 
 export function isLastOfStep(report: StepReport): boolean {
   return report.endsStep === true || report.failure !== undefined || report.escape !== undefined

@@ -1,5 +1,6 @@
 /** A native function of `node:fs`. One of its last arguments says whether it calls back, returns a promise, or blocks. */
 export type NativeCall = (...args: unknown[]) => unknown
+/** A program may also give any other `Uint8Array`. */
 export type Path = string | Buffer
 
 interface Request {
@@ -15,6 +16,10 @@ export const binding: Record<string, NativeCall> = Reflect.get(process, 'binding
 /** The same functions without hooks, for the hooks' own calls. */
 export const native: Readonly<Record<string, NativeCall>> = { ...binding }
 
+export function textOf(path: Path): string {
+  return typeof path === 'string' ? path : Buffer.from(path).toString()
+}
+
 export function isRequest(argument: unknown): argument is Request {
   return argument instanceof (binding.FSReqCallback as unknown as new () => Request)
 }
@@ -23,6 +28,11 @@ export function isRequest(argument: unknown): argument is Request {
 export function wrap(name: string, wrapperOf: (real: NativeCall) => NativeCall): void {
   const real = binding[name]
   if (real !== undefined) binding[name] = wrapperOf(real)
+}
+
+export function removeWrappers(): void {
+  for (const [name, real] of Object.entries(native))
+    if (binding[name] !== real) binding[name] = real
 }
 
 /** Calls `before` ahead of each call of a native function. If the call succeeds, what `before` returns maps its result. */

@@ -138,7 +138,19 @@ export function replaceFileTimes(times: FileTimes): void {
     mayCreate(name, (path: Path, flags: number) => (flags & (O_CREAT | O_TRUNC)) !== 0 && path)
   mayCreate('writeFileUtf8', (target: Target) => target)
   for (const name of ['copyFile', 'cpSyncOverrideFile']) mayCreate(name, (_: Path, to: Path) => to)
-  mayCreate('mkdir', (path: Path) => path)
+  intercept('mkdir', (path: Path) => {
+    const missing: string[] = []
+    for (
+      let one = absolute(path);
+      !native.existsSync!(one) && one !== dirname(one);
+      one = dirname(one)
+    )
+      missing.push(one)
+    return (result) => {
+      for (const one of missing) times.created(one)
+      return result
+    }
+  })
   each('mkdtemp', (path: Path) => times.created(path))
   each('writeBuffer writeBuffers writeString ftruncate', (_, fd: number) => times.modified(fd))
   each('unlink rmdir rmSync', (_, path: Path) => inDirectoryOf(path))

@@ -1,10 +1,10 @@
-import type { Path } from './binding.ts'
+import { type Path, textOf } from './binding.ts'
 
 const { resolve, sep, toNamespacedPath } = process.getBuiltinModule('node:path')
 
 /** On Windows, Node.js gives some paths a namespace prefix. Adding it to all of them makes them comparable. */
 export function absolute(path: Path): string {
-  return toNamespacedPath(resolve(String(path)))
+  return toNamespacedPath(resolve(textOf(path)))
 }
 
 /** The directories that belong to one node. The harness empties them before each run. */

@@ -2,7 +2,7 @@ import type { FileOperation } from '@quorate/core/user-systems/protocol/files'
 import type { NodeSettings } from '../../lockstep/adapter.ts'
 import type { NodeState } from '../node-state.ts'
 import { scheduleFileWork } from '../thread-pool/file-work.ts'
-import { native, wrap } from './binding.ts'
+import { intercept, native, wrap } from './binding.ts'
 import { replaceFileTimes } from './file-times.ts'
 import { guardWrites } from './outside-writes.ts'
 import { splitJobs } from './split-jobs.ts'
@@ -24,17 +24,22 @@ export async function replaceFiles(node: NodeState, settings: NodeSettings): Pro
 }
 
 /**
- * Only the simulated disk loses data, so waiting for the real one is wasted. A change of the owner that changes nothing
- * takes its place, because it has the same result and the same errors.
+ * Only the simulated disk loses data, so waiting for the real one is wasted. An `fstat` takes the place of a sync, since
+ * it completes in the same ways and changes nothing.
  */
 function skipRealSyncs(): void {
-  for (const name of ['fsync', 'fdatasync'])
-    wrap(
-      name,
-      () =>
-        (fd, ...rest) =>
-          native.fchown!(fd, -1, -1, ...rest),
-    )
+  for (const name of ['fsync', 'fdatasync']) {
+    wrap(name, (real) => (fd, request) => {
+      try {
+        const stats = native.fstat!(fd, false, undefined, false)
+        return request === undefined ? stats : native.fstat!(fd, false, request)
+      } catch {
+        // The real function has the error for a bad descriptor.
+        return request === undefined ? real(fd) : real(fd, request)
+      }
+    })
+    intercept(name, () => () => undefined)
+  }
 }
 
 async function reportFiles(node: NodeState, checksHooks: boolean): Promise<void> {

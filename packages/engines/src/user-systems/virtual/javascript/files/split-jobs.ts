@@ -55,15 +55,16 @@ function splitWholeWrites(): void {
   }
   Object.assign(binding, { WriteFileJob })
   // The callback API has kept its own reference to the job.
+  let aborted: AbortSignal | undefined
   const viaDescriptor = (target: Path | number, data: Uint8Array, ...rest: unknown[]) => {
     const done = rest.at(-1)
     const given = rest.length > 1 ? rest[0] : undefined
     const options = typeof given === 'string' ? { encoding: given } : Object(given)
-    const isValid =
-      typeof done === 'function' && (typeof data === 'string' || ArrayBuffer.isView(data))
-    // Node.js's own function has the errors, and uses the job only for a path without a signal.
-    if (!isValid || typeof target === 'number' || options.signal?.aborted)
+    if (typeof done !== 'function' || typeof target === 'number' || options.signal?.aborted)
       return Reflect.apply(writeFile, fs, [target, data, ...rest])
+    // With an aborted signal, Node.js's own function only checks the arguments.
+    aborted ??= AbortSignal.abort()
+    writeFile(target as string, data, { ...options, signal: aborted }, () => {})
     write(target, data, options, done as Done)
   }
   Object.assign(fs, { writeFile: viaDescriptor })

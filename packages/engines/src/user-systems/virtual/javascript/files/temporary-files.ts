@@ -1,5 +1,5 @@
 import type { NodeState } from '../node-state.ts'
-import { intercept, native, type Path } from './binding.ts'
+import { intercept, native, type Path, textOf } from './binding.ts'
 import type { NodeDirectories } from './node-directories.ts'
 
 const fs = process.getBuiltinModule('node:fs')
@@ -19,8 +19,8 @@ export function giveTemporaryDirectory({ temporary }: NodeDirectories): void {
 /** Renames what `mkdtemp` has made, so that it keeps its errors. */
 export function seedTemporaryNames({ directories, secondRandom }: NodeState): void {
   intercept('mkdtemp', (_: Path, encoding?: BufferEncoding | 'buffer') => (made: Path) => {
-    const path = String(
-      typeof made === 'string' && encoding ? Buffer.from(made, encoding as BufferEncoding) : made,
+    const path = textOf(
+      typeof made === 'string' ? Buffer.from(made, encoding as BufferEncoding) : made,
     )
     // Elsewhere, an earlier run may have left a directory of the same name.
     if (!directories.contain(path)) return made

@@ -1,4 +1,5 @@
-import { delayCallback, delayed, delayPromise } from './delayed-results.ts'
+import { wrapFunction } from '../wrapping.ts'
+import { delayCallback, delayPromise } from './delayed-results.ts'
 import type { ThreadPool } from './thread-pool.ts'
 
 const crypto = process.getBuiltinModule('node:crypto')
@@ -23,20 +24,27 @@ function scheduleCrypto(pool: ThreadPool): void {
   for (const name of ofSubtle) delayPromise(pool, 'crypto', subtle, name)
 }
 
+/** A native stream is given one function, which it calls after each asynchronous write that succeeds. */
 function scheduleZlib(pool: ThreadPool): void {
+  const completions = new WeakMap<object, () => void>()
   for (const { prototype } of compressors()) {
-    const { init } = prototype
-    // A native stream is given the one function that it calls after each asynchronous write.
-    prototype.init = function (this: unknown, ...args) {
-      const later = (one: unknown) =>
-        typeof one === 'function' ? delayed(pool, 'zlib', one as () => void) : one
-      return init.apply(this, args.map(later))
-    }
+    wrapFunction<unknown, object>(prototype, 'init', (real, args, stream) => {
+      const keep = (done: () => void) => () => completions.set(stream, () => done.call(stream))
+      return real(...args.map((one) => (typeof one === 'function' ? keep(one as () => void) : one)))
+    })
+    wrapFunction<void, object>(prototype, 'write', (real, args, stream) => {
+      real(...args)
+      pool.complete('zlib', () => {
+        const complete = completions.get(stream)
+        completions.delete(stream)
+        complete?.()
+      })
+    })
   }
 }
 
 /** The native classes of `node:zlib`, which need not be loaded for this. */
-function compressors(): { prototype: { init(...args: unknown[]): unknown } }[] {
+function compressors(): { prototype: object }[] {
   const { noDeprecation } = process
   // The warning about this binding would get into the node's log.
   Reflect.set(process, 'noDeprecation', true)

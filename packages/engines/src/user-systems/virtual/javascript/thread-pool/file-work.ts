@@ -1,4 +1,12 @@
-import { binding, isRequest, type NativeCall, observeOpens, wrap } from '../files/binding.ts'
+import {
+  binding,
+  isRequest,
+  type NativeCall,
+  observeOpens,
+  type Path,
+  textOf,
+  wrap,
+} from '../files/binding.ts'
 import { delayCallback, delayPromise } from './delayed-results.ts'
 import type { ThreadPool } from './thread-pool.ts'
 
@@ -47,7 +55,7 @@ export function scheduleFileWork(pool: ThreadPool): void {
       if (!(isPromise || request) || modules.has(target)) return real(...args)
       // The native function throws at once for what is no descriptor.
       if (hasDescriptor && !isDescriptor(target)) return real(...args)
-      if (name === 'openFileHandle' && isImport(String(target)))
+      if (name === 'openFileHandle' && isImport(textOf(target as Path)))
         return (real(...args) as Promise<Handle>).then((handle) => {
           modules.add(handle.fd)
           return handle

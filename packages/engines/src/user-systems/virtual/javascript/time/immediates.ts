@@ -42,7 +42,10 @@ export class Immediates {
     if (mayWait && this.#endsTurn && this.#delays.appliesTo('immediates')) {
       this.#nextTurn ??= { dueMicros: this.#link.monotonicMicros + this.#drawMicros(), pending: [] }
       this.#nextTurn.pending.push(immediate)
-    } else this.#enqueue(immediate)
+    } else {
+      if (mayWait) this.beginTurn()
+      this.#enqueue(immediate)
+    }
     return immediate
   }
 
@@ -52,6 +55,11 @@ export class Immediates {
     if (isImmediate) return
     this.#turnsInChain = 0
     this.beginTurn()
+  }
+
+  /** What runs from now until the next event is the callback of real I/O, such as an import. */
+  afterEvent(): void {
+    this.#endsTurn = false
   }
 
   beginTurn(): void {

@@ -86,6 +86,29 @@ export const deterministic = {
     await errorCodeOf(() => promisify(fs.fsync)(1_000_000)),
   ],
 
+  async 'a path through a file fails in the callback'() {
+    fs.writeFileSync('plain', '')
+    return await new Promise((resolve) => fs.unlink('plain/below', ({ code }) => resolve(code)))
+  },
+
+  'a bad encoding throws at once, and leaves the file as it is'() {
+    fs.writeFileSync('encoded', 'kept')
+    try {
+      return fs.writeFile('encoded', 'text', 'no-such-encoding', () => {})
+    } catch ({ code }) {
+      return [code, fs.readFileSync('encoded', 'utf8')]
+    }
+  },
+
+  async 'a sync has no result, and leaves the times of a new directory as they are'() {
+    fs.mkdirSync('outer/inner', { recursive: true })
+    const { mtimeMs } = fs.statSync('outer')
+    const handle = await fsp.open('outer')
+    const results = [fs.fsyncSync(handle.fd), await handle.sync()]
+    await handle.close()
+    return [results, fs.statSync('outer').mtimeMs === mtimeMs]
+  },
+
   'the times of statSync': hasCurrentTimes((path) => fs.statSync(path)),
   'the times of stat with a callback': hasCurrentTimes((path) => promisify(fs.stat)(path)),
   'the times of lstat as big integers': hasCurrentTimes((path) =>

@@ -104,6 +104,16 @@ export const racy = {
     outcomes: ['immediate'],
     run: () => stat().then(race({ timer, immediate }).run),
   },
+  'a timer after the immediate that follows a read of a directory': {
+    outcomes: ['immediate'],
+    async run() {
+      const directory = await fsp.opendir('.')
+      await immediate()
+      const first = await directory.read().then(race({ timer, immediate }).run)
+      await directory.close()
+      return first
+    },
+  },
   'two writes are joined in one read': readsAfter((socket) => {
     socket.write('a')
     socket.end('b')
