@@ -22,6 +22,7 @@ import type {
   Workload,
 } from '@quorate/core/user-systems/protocol/workload'
 import { guardOf, type UserWorkload, workloadOf } from '../user-workload.ts'
+import { findsOrderByDeadlines } from './deadline-order.ts'
 
 /** A step of a user's model is slow, and this many take a few seconds. */
 const maxModelStates = 200_000
@@ -155,6 +156,7 @@ function linearizabilityOf(
   const replies = examined(operations.filter(isOk).length, 'reply', 'replies')
   if (found.verdict === 'linearizable') return propertyResult(name, replies)
   if (found.verdict === 'inconclusive') {
+    if (findsOrderByDeadlines(timed, compiled.sequential)) return propertyResult(name, replies)
     const advice =
       'give the model a partition and use more keys, name the readOnly requests, throw DefiniteFailure if a request had no effect, or lower --rate'
     return propertyResult(name, replies, undefined, `${found.reason}: ${advice}`)
