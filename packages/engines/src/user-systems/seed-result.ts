@@ -1,4 +1,5 @@
-import { firstViolation, type TestReport } from '@quorate/core/user-systems/index'
+import { firstViolation, type TestReport, type TestRun } from '@quorate/core/user-systems/index'
+import { hungRequestOf } from '@quorate/core/user-systems/results/hung-requests'
 import { worstVerdict } from '@quorate/core/user-systems/results/report'
 
 /** What is kept of each seed. A search has too many for their whole reports. */
@@ -10,11 +11,12 @@ export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'somet
   readonly evidence: { readonly [property: string]: true | string }
   /** Whether only those keep it from holding. */
   readonly lacksOnlyEvidence: boolean
+  readonly hasHungRequest: boolean
   readonly traceHash: string
   readonly wallSeconds: number
 }
 
-export function seedResultOf(report: TestReport, traceHash: string, startMs: number): SeedResult {
+export function seedResultOf(run: TestRun, report: TestReport, startMs: number): SeedResult {
   const { seed, verdict, sometimes, properties } = report
   const { name: property, detail } =
     firstViolation(report) ?? properties.find((one) => one.verdict !== 'held' && one.detail) ?? {}
@@ -35,7 +37,8 @@ export function seedResultOf(report: TestReport, traceHash: string, startMs: num
     detail,
     evidence,
     lacksOnlyEvidence,
-    traceHash,
+    hasHungRequest: hungRequestOf(run) !== undefined,
+    traceHash: run.trace.hash,
     wallSeconds,
   }
 }

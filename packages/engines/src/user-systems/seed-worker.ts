@@ -41,7 +41,7 @@ async function resultOf(index: number): Promise<SeedResult | undefined> {
   try {
     const startMs = performance.now()
     const run = await runner.runVirtually(planOf(index, true), {}, () => {})
-    return seedResultOf(testReportOf(run), run.trace.hash, startMs)
+    return seedResultOf(run, testReportOf(run), startMs)
   } catch (error) {
     if (error instanceof EscapedAdapter || error instanceof UsageError) return undefined
     throw error

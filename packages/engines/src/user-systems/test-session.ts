@@ -46,9 +46,10 @@ export interface SessionOptions {
   readonly job: Job
 }
 
-/** A seed that only lacks evidence is the least telling, since another may have it. */
-function severityOf({ verdict, lacksOnlyEvidence }: SeedResult): number {
-  return lacksOnlyEvidence ? -1 : { held: 0, inconclusive: 1, violated: 2 }[verdict]
+/** A seed that only lacks evidence is the least telling, since another may have it. A seed that holds tells more if a request hung in it. */
+function severityOf({ verdict, lacksOnlyEvidence, hasHungRequest }: SeedResult): number {
+  const held = hasHungRequest ? 0 : -1
+  return lacksOnlyEvidence ? -2 : { held, inconclusive: 1, violated: 2 }[verdict]
 }
 
 /** Runs each seed. The first violation is run again to see whether it can be replayed, and then shrunk. */
@@ -149,7 +150,7 @@ async function runSeed(
   if (job.signal.aborted) return undefined
   const hasOnlyFaults = isStoredPlan && run.plan.requests.length === 0
   const report = hasOnlyFaults ? reportOfFaultsAlone(run) : testReportOf(run)
-  return { run, report, result: seedResultOf(report, run.trace.hash, startMs) }
+  return { run, report, result: seedResultOf(run, report, startMs) }
 }
 
 /** A seed that failed in a thread still counts as failed if its second run holds or is interrupted. */

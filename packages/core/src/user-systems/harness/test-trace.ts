@@ -17,6 +17,8 @@ export interface TraceEvent {
   readonly lostBecause?: LostBecause
   /** For a `timeout` that was no timer: the asynchronous work that has finished, or the kernel's `handshake`. */
   readonly work?: WorkKind | 'handshake'
+  /** With `work`: the node's asynchronous file operations since its last such event, in the order of their effects. */
+  readonly fileCalls?: readonly string[]
   /** The operation that a client begins, with its argument. */
   readonly operation?: string
   /** A fault, and whether this is its end. */

@@ -26,6 +26,8 @@ const overheadMicros = 200
 /** The nodes' wall clocks start on 1 January 2030, which is after any epoch that a program may count from. */
 const wallOriginMicros = 1_893_456_000_000_000
 const eventsPerSlice = 256
+/** Enough to show how two handlers have interleaved. */
+const maxFileCalls = 16
 
 /**
  * Runs a plan in virtual time. The same plan and program give the same trace.
@@ -86,6 +88,8 @@ class VirtualProcess implements NodeProcess {
   #wakeMicros: Micros | undefined
   #wakesFor: WorkKind | undefined
   #waitingSyncs = 0
+  /** The asynchronous file operations that no event of the trace has yet. */
+  #fileCalls: string[] = []
   #timer: Timer | undefined
   #isPaused = false
   #isKilled = false
@@ -165,7 +169,10 @@ class VirtualProcess implements NodeProcess {
     for (const words of output.uncontrolled ?? []) run.uncontrolled.add(`${name} ${words}`)
     if (output.wakesFor) run.delays.used.add(delayName(output.wakesFor, name))
     // Most steps of asynchronous work only start the next operation, and would crowd a diagram.
-    if (work && output.stdout !== '') run.trace.add({ kind: 'timeout', who: name, work })
+    if (output.fileCalls)
+      this.#fileCalls = [...this.#fileCalls, ...output.fileCalls].slice(-maxFileCalls)
+    if (work && output.stdout !== '')
+      run.trace.add({ kind: 'timeout', who: name, work, fileCalls: this.#fileCalls.splice(0) })
     this.#rest = this.#effectsOf(output)
     this.#continue()
   }

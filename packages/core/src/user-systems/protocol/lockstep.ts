@@ -57,6 +57,8 @@ export interface StepOutput {
   readonly wakeMicros: Micros | undefined
   /** Present if it then goes on with asynchronous work, and not with a timer. */
   readonly wakesFor?: WorkKind | undefined
+  /** The asynchronous file operations that have had their effect in this step, in words: `mkdir lock (EEXIST)`. */
+  readonly fileCalls?: readonly string[] | undefined
   /** Whether any of its asynchronous work is unfinished. */
   readonly hasPendingWork?: boolean | undefined
   /** How many of its asynchronous syncs wait for a slow disk. */

@@ -12,14 +12,20 @@ const ownWords = {
   'disk-stall': 'stall the disk of',
 }
 
-/** These follow a node's name. */
-export const workWords: { readonly [kind in NonNullable<TraceEvent['work']>]: string } = {
+const workPhrases: { readonly [kind in NonNullable<TraceEvent['work']>]: string } = {
   files: 'finishes a file operation',
   crypto: 'finishes a call of crypto',
   zlib: 'finishes a call of zlib',
   dns: 'finishes a name lookup',
   handshake: 'gets a connection, which its program has not seen yet',
   immediates: 'runs a callback of setImmediate',
+}
+
+/** What a node has finished, in words that follow its name. It is undefined for a timer. */
+export function workWords({ work, fileCalls = [] }: TraceEvent): string | undefined {
+  if (work === undefined || fileCalls.length === 0) return work && workPhrases[work]
+  const calls = `has done, in this order: ${fileCalls.join(', ')}`
+  return work === 'files' ? calls : `${workPhrases[work]}, and ${calls}`
 }
 
 /** `partition nodes 0, 1 from 2`, or `end of: crash node 1`. */

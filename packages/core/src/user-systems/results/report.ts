@@ -10,6 +10,7 @@ import { propertyFinding, propertyResult } from '../history/properties.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
 import { exceptionsIn, type LoggedException } from './exceptions.ts'
+import { hungRequestOf } from './hung-requests.ts'
 import { followsProtocol, keepsRunning, runProperties } from './run-properties.ts'
 import type { TestProperty } from './test-property.ts'
 
@@ -96,6 +97,7 @@ export function testReportOf(run: TestRun): TestReport {
         ...passMarks(plan.settings, messages.perOperation, result),
       ]
   const verdict = worstVerdict(properties)
+  const hung = hungRequestOf(run)
   // They are common after a power loss, and matter only as a possible cause.
   const halfOpen = verdict === 'violated' && !failure ? (connections?.halfOpen ?? []) : []
   return {
@@ -113,7 +115,12 @@ export function testReportOf(run: TestRun): TestReport {
     exceptions: [...run.nodes.values()].flatMap(({ name, log }) =>
       exceptionsIn(name, log).slice(0, maxExceptionsPerNode),
     ),
-    warnings: [...run.warnings, ...(connections?.wrongPorts ?? []), ...halfOpen],
+    warnings: [
+      ...(hung ? [hung] : []),
+      ...run.warnings,
+      ...(connections?.wrongPorts ?? []),
+      ...halfOpen,
+    ],
     silentNodes: failure || connections ? [] : silentNodesOf(run),
   }
 }

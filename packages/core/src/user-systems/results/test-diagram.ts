@@ -68,14 +68,12 @@ function drawEvents(
     isClient(name) ? lanes.length - 1 : lanes.findIndex((lane) => lane.name === name)
   const builder = new DiagramBuilder(lanes)
   for (const number of shown) {
-    const { atMicros, kind, who, message, fault, isEnd, note, log, work } = events[
-      number
-    ] as TraceEvent
+    const event = events[number] as TraceEvent
+    const { atMicros, kind, who, message, fault, isEnd, note, log } = event
     builder.begin(number, atMicros)
     if (fault) builder.note('fault', faultWords(fault, isEnd))
     if (note) builder.note('fault', note)
-    if (kind === 'timeout')
-      builder.mark(laneOf(who), 'timeout', work ? workWords[work] : 'wakes up')
+    if (kind === 'timeout') builder.mark(laneOf(who), 'timeout', workWords(event) ?? 'wakes up')
     if (kind === 'crash') builder.mark(laneOf(who), 'crash', 'is killed')
     if (kind === 'start') builder.mark(laneOf(who), 'restart', 'starts')
     if (log && run.connections)

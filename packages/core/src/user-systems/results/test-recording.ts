@@ -132,16 +132,15 @@ function stepsAndMessagesOf(events: readonly TraceEvent[], names: readonly strin
   return inSendingOrder(steps, messages)
 }
 
-function stepOf(
-  { atMicros, kind, who, message, fault, isEnd, log, operation, work, note = '' }: TraceEvent,
-  event: number,
-) {
+function stepOf(traced: TraceEvent, event: number) {
+  const { atMicros, kind, who, message, fault, isEnd, log, operation, note = '' } = traced
+  const work = workWords(traced)
   const content =
     message && `${message.type} from ${message.from}${message.fields && `: ${message.fields}`}`
   const titles = {
     start: `${who} starts`,
     crash: `${who} is killed`,
-    timeout: work ? `${who} ${workWords[work]}` : `A timer of ${who} expires`,
+    timeout: work ? `${who} ${work}` : `A timer of ${who} expires`,
     propose: `${who} asks: ${operation}`,
     deliver: `${who} receives ${content}`,
     lost: `${who} does not get ${content}`,

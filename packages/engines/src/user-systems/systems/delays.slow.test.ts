@@ -49,6 +49,8 @@ describe('a server that awaits a file between its read and its write', () => {
       verdict: 'violated',
       shrunk: { faults: [], delays: ['files:n0'] },
     })
+    const page = readFileSync(join(found.store as string, 'report.html'), 'utf8')
+    expect(page).toMatch(/in this order: open count, (open|write) count/)
     const file = join(found.store as string, 'shrunk.json')
     const { delays, ...plan } = JSON.parse(readFileSync(file, 'utf8'))
 

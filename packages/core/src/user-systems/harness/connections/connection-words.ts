@@ -120,9 +120,12 @@ function plainWords(head: string, length: number): SegmentWords {
   return { label: 'data', detail: textOf(head) ?? pluralize(length, 'byte') }
 }
 
-/** The beginning of some bytes on one line, or undefined if they are not ASCII text. */
+/** The beginning of some bytes on one line, or undefined if they are no text. A part may end within a character, so only ASCII is decoded. */
 function textOf(bytes: string): string | undefined {
-  const text = bytes.replace(/[\t\n\r]+/g, ' ').trim()
-  if (!/^[ -~]*$/.test(text.slice(0, maxTextLength))) return undefined
-  return text.length > maxTextLength ? `${text.slice(0, maxTextLength)}…` : text
+  const text = bytes.replace(/[\t\n\r]+/g, ' ').replace(/^ +| +$/g, '')
+  const head = text.slice(0, maxTextLength)
+  if (!/^[ -~\x80-\xff]*$/.test(head)) return undefined
+  const escaped = head.replace(/[\x80-\xff]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16)}`)
+  const isCut = text.length > maxTextLength || escaped.length > maxTextLength
+  return isCut ? `${escaped.slice(0, maxTextLength)}…` : escaped
 }

@@ -8,7 +8,7 @@ import type {
 import type { ReportedOperation } from '@quorate/core/user-systems/protocol/files'
 import { NodeDirectory } from '../../node-directory.ts'
 import type { AdapterSettings, NodeSettings } from './adapter.ts'
-import { countLines, type StepReport, type Wait } from './step-report.ts'
+import { countLines, type StepReport } from './step-report.ts'
 
 /** The harness's end of the connection to an adapter in another process or thread. */
 export interface AdapterLink {
@@ -159,14 +159,21 @@ class RemoteNode implements LockstepNode {
     this.#endStep({})
   }
 
-  #endStep(wait: Wait): void {
+  #endStep(last: StepReport): void {
     this.#timer?.unref()
-    this.#resolve?.(this.#takeOutput(wait))
+    this.#resolve?.(this.#takeOutput(last))
     this.#resolve = undefined
   }
 
-  #takeOutput({ wakeMicros, wakesFor, hasPendingWork, waitingSyncs }: Wait): StepOutput {
+  #takeOutput({
+    wakeMicros,
+    wakesFor,
+    hasPendingWork,
+    waitingSyncs,
+    fileCalls,
+  }: StepReport): StepOutput {
     let output: StepOutput = { stdout: this.#stdout, stderr: this.#stderr, wakeMicros }
+    if (fileCalls) output = { ...output, fileCalls }
     if (hasPendingWork) output = { ...output, wakesFor, hasPendingWork, waitingSyncs }
     if (this.#operations.length > 0)
       output = { ...output, fileOperations: this.#operations.splice(0) }

@@ -27,6 +27,7 @@ export class Reporter {
   readonly #send: (report: StepReport) => void
   #stdout = ''
   #operations: ReportedOperation<string>[] = []
+  #fileCalls: string[] = []
   #heldCharacters = 0
   /** The lines of standard output in this step. */
   #lines = 0
@@ -46,6 +47,10 @@ export class Reporter {
     this.#hold(operation.kind === 'write' ? operation.data.length : minOperationCharacters)
   }
 
+  noteFileCall(words: string): void {
+    this.#fileCalls.push(words)
+  }
+
   /** The log is passed on at once, since the program may be about to spin. */
   writeStderr(stderr: string): void {
     this.#send({ stderr })
@@ -57,7 +62,8 @@ export class Reporter {
 
   endStep(wait: Wait): void {
     const fileOperations = this.#takeOperations()
-    this.#send({ endsStep: true, ...wait, fileOperations, stdout: this.#takeStdout() })
+    const fileCalls = this.#fileCalls.length > 0 ? this.#fileCalls.splice(0) : undefined
+    this.#send({ endsStep: true, ...wait, fileCalls, fileOperations, stdout: this.#takeStdout() })
     this.#lines = 0
   }
 

@@ -36,8 +36,12 @@ export function decodeStep(text: string): StepInput {
 
 /** Any report may be JSON. One that ends a step with only output may be its wake time, if any, a space and the output. */
 export function encodeReport(report: StepReport): string {
-  const { endsStep, wakeMicros, stdout = '', fileOperations, hasPendingWork } = report
-  return endsStep && !fileOperations && !hasPendingWork && !stdout.includes(recordSeparator)
+  const { endsStep, wakeMicros, stdout = '', fileOperations, hasPendingWork, fileCalls } = report
+  return endsStep &&
+    !fileOperations &&
+    !hasPendingWork &&
+    !fileCalls &&
+    !stdout.includes(recordSeparator)
     ? `${wakeMicros ?? ''} ${stdout.replaceAll('\n', recordSeparator)}\n`
     : `${JSON.stringify(report)}\n`
 }

@@ -16,7 +16,7 @@ export async function replaceFiles(node: NodeState, settings: NodeSettings): Pro
   seedTemporaryNames(node)
   if (settings.reportsFiles) await reportFiles(node, settings.checksFileHooks ?? false)
   replaceFileTimes(node.fileTimes)
-  if (node.threadPool.delays('files')) scheduleFileWork(node.threadPool)
+  if (node.threadPool.delays('files')) scheduleFileWork(node.threadPool, node.link.reporter)
   replaceWatchers(node)
   if (!settings.host) return
   guardWrites(node)

@@ -1,3 +1,4 @@
+import type { Reporter } from '../../lockstep/step-report.ts'
 import {
   binding,
   isRequest,
@@ -7,6 +8,7 @@ import {
   textOf,
   wrap,
 } from '../files/binding.ts'
+import { callDescriber } from './call-words.ts'
 import { delayCallback, delayPromise } from './delayed-results.ts'
 import type { ThreadPool } from './thread-pool.ts'
 
@@ -35,8 +37,21 @@ interface ReadJob {
   run(...args: unknown[]): unknown
 }
 
+/** A call of a native function. */
+interface Call {
+  readonly isSync?: boolean
+  start(): unknown
+  /** Called right after its effect. */
+  performed?(error: unknown): void
+}
+
 /** Runs the asynchronous calls of `node:fs` on the simulated thread pool. */
-export function scheduleFileWork(pool: ThreadPool): void {
+export function scheduleFileWork(pool: ThreadPool, reporter: Reporter): void {
+  const describe = callDescriber()
+  const noting = (name: string, args: unknown[]) => (error: unknown) => {
+    const words = describe(name, args, error)
+    if (words !== undefined) reporter.noteFileCall(words)
+  }
   /** The files on which every write is a sync. */
   const syncedFiles = new Set<unknown>()
   observeOpens((fd, _, flags) => {
@@ -61,10 +76,8 @@ export function scheduleFileWork(pool: ThreadPool): void {
           return handle
         })
       const isSync = syncs.includes(name) || (writes.includes(name) && syncedFiles.has(target))
-      const call = () => real(...args)
-      return request
-        ? calledBack(pool, isSync, request, 'oncomplete', call)
-        : promised(pool, isSync, call)
+      const call = { isSync, start: () => real(...args), performed: noting(name, args) }
+      return request ? calledBack(pool, request, 'oncomplete', call) : promised(pool, call)
     })
   }
 
@@ -73,14 +86,17 @@ export function scheduleFileWork(pool: ThreadPool): void {
   handles.close = function (this: Handle) {
     return modules.delete(this.fd)
       ? close.call(this)
-      : promised(pool, false, () => close.call(this))
+      : promised(pool, { start: () => close.call(this) })
   }
 
   const jobs = binding.ReadFileJob?.prototype as ReadJob | undefined
   const run = jobs?.run
   if (jobs && run) {
     jobs.run = function (this: ReadJob, ...args) {
-      return calledBack(pool, false, this, 'ondone', () => run.apply(this, args))
+      return calledBack(pool, this, 'ondone', {
+        start: () => run.apply(this, args),
+        performed: noting('read', args),
+      })
     }
   }
 
@@ -89,26 +105,27 @@ export function scheduleFileWork(pool: ThreadPool): void {
   delayPromise(pool, 'files', fs.promises, 'opendir')
 }
 
-function promised<Result>(pool: ThreadPool, isSync: boolean, call: () => unknown): Promise<Result> {
-  return new Promise((resolve, reject) =>
-    pool.submit({
-      kind: 'files',
-      isSync,
-      perform: (done) =>
-        void new Promise<Result>((settle) => settle(call() as Result)).then(
-          (result) => done(() => resolve(result)),
-          (error) => done(() => reject(error)),
-        ),
-    }),
-  )
+function promised<Result>(pool: ThreadPool, call: Call): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const request = {
+      done: (error: unknown, result?: unknown) =>
+        error ? reject(error) : resolve(result as Result),
+    }
+    const start = () =>
+      (call.start() as Promise<Result>).then(
+        (result) => request.done(null, result),
+        (error) => request.done(error),
+      )
+    calledBack(pool, request, 'done', { ...call, start })
+  })
 }
 
+/** @param key names the function of the request that the native call calls back */
 function calledBack<Key extends string>(
   pool: ThreadPool,
-  isSync: boolean,
   request: Record<Key, (error: unknown, ...results: unknown[]) => void>,
   key: Key,
-  call: () => unknown,
+  { isSync = false, start, performed }: Call,
 ): undefined {
   const callback = request[key]
   pool.submit({
@@ -116,6 +133,7 @@ function calledBack<Key extends string>(
     isSync,
     perform(done) {
       request[key] = (...results) => {
+        performed?.(results[0])
         // All calls of `stat` share one array for their results.
         const kept = results.map((one) =>
           one instanceof Float64Array || one instanceof BigInt64Array ? one.slice() : one,
@@ -123,7 +141,7 @@ function calledBack<Key extends string>(
         done(() => Reflect.apply(callback, request, kept))
       }
       try {
-        call()
+        start()
       } catch (error) {
         request[key](error)
       }

@@ -1,0 +1,12 @@
+import { secondsText } from '../../base/quantity.ts'
+import type { TestRun } from '../harness/test-run.ts'
+import { errorCodes } from '../maelstrom/errors.ts'
+
+/** A warning about the first request to a system that got no reply, although no fault had struck. It violates no property. */
+export function hungRequestOf({ clients, connections, nemesis }: TestRun): string | undefined {
+  const firstFaultMicros = nemesis.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY
+  const hung = clients.history.find(({ code }) => code === errorCodes.timeout)
+  if (!connections || !hung || hung.timeMicros >= firstFaultMicros) return undefined
+  const time = secondsText(hung.timeMicros, { decimals: 3 })
+  return `${hung.node} never got a reply to the ${hung.f} that timed out at ${time}, although no fault had struck. To count that as a violation, test with nemeses: [] and --availability total`
+}
