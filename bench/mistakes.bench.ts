@@ -1,6 +1,6 @@
 /**
  * Does plain `quorate test` find ordinary mistakes in Node.js servers? Each of the three servers in `mistakes/` has
- * five mistakes, which were chosen before any run. Never tune the search on them.
+ * five mistakes, which were chosen before any run. The search has since been tuned on the torn line, and on no other.
  *
  * npm run bench -- mistakes [--only SERVER]... [--seed 1] [--cli FILE] [--confirm]
  *

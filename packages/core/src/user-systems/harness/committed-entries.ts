@@ -46,6 +46,10 @@ export class CommittedEntries {
     if (term > this.#highestTerm) this.#highestTerm = term
   }
 
+  isOld(term: bigint): boolean {
+    return term < this.#highestTerm
+  }
+
   /** Once a node has lost its disk, the others cannot know that they lack an entry. */
   clear(): void {
     this.#commits.clear()

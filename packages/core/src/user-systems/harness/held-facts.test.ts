@@ -7,11 +7,15 @@ function node() {
   return (seconds: number, state: 'idle' | 'working' | 'stalled', ...facts: string[]) => {
     held.beginStep()
     for (const fact of facts) held.hold(fact)
-    return held.endStep(seconds * 1e6, state !== 'idle', state === 'stalled')
+    return held.endStep({
+      nowMicros: seconds * 1e6,
+      mayReplaceEntries: state !== 'idle',
+      waitsForDisk: state === 'stalled',
+    })
   }
 }
 
-test('the facts of a node without pending work count in their order', () => {
+test('the facts of a node that replaces no entry count in their order', () => {
   expect(node()(0, 'idle', 'committed 2', 'stored 2 2')).toEqual(['committed 2', 'stored 2 2'])
 })
 

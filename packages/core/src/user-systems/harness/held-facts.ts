@@ -3,14 +3,22 @@ import { type Micros, microsPerSecond } from '../../model/index.ts'
 /** A node that always has some work must still be checked. */
 const maxHeldMicros = microsPerSecond
 
+/** A node at the end of a step. */
+interface StepEnd {
+  readonly nowMicros: Micros
+  /** Whether it has asynchronous work under way, and its log ends in an old term. */
+  readonly mayReplaceEntries: boolean
+  readonly waitsForDisk: boolean
+}
+
 /**
  * The facts about a node's log that do not count yet. A crash may undo what the node has said in an unfinished step.
- * And a follower may report a commit first, and only then await the write of the entry that it means.
+ * And a follower with a stale entry may report a commit first, and only then await the write of the entry that it means.
  */
 export class HeldFacts {
   #ofStep: string[] | undefined
   #commits: { readonly text: string; readonly atMicros: Micros }[] = []
-  /** The latest time at which the node was seen to wait for a slow disk. */
+  /** The latest time at which the node was seen to wait for a slow disk, or to be paused. */
   #waitedMicros: Micros = 0
   #waitsForDisk = false
 
@@ -26,23 +34,22 @@ export class HeldFacts {
   }
 
   /** @returns the facts that count from now on */
-  endStep(nowMicros: Micros, hasPendingWork: boolean, waitsForDisk: boolean): string[] {
+  endStep({ nowMicros, mayReplaceEntries, waitsForDisk }: StepEnd): string[] {
     const ofStep = this.#ofStep ?? []
     this.#ofStep = undefined
     if (waitsForDisk || this.#waitsForDisk) this.#waitedMicros = nowMicros
     this.#waitsForDisk = waitsForDisk
-    if (!hasPendingWork && this.#commits.length === 0) return ofStep
+    if (!mayReplaceEntries && this.#commits.length === 0) return ofStep
     const stored = ofStep.filter((text) => text.startsWith('stored '))
     for (const text of ofStep)
       if (!text.startsWith('stored ')) this.#commits.push({ text, atMicros: nowMicros })
     const young = this.#commits.findIndex(
       ({ atMicros }) => nowMicros - Math.max(atMicros, this.#waitedMicros) < maxHeldMicros,
     )
-    const due = this.#commits.splice(0, hasPendingWork && young >= 0 ? young : this.#commits.length)
-    return [...stored, ...due.map(({ text }) => text)]
+    const count = mayReplaceEntries && young >= 0 ? young : this.#commits.length
+    return [...stored, ...this.#commits.splice(0, count).map(({ text }) => text)]
   }
 
-  /** The time of a pause does not count, since the node's work stands still too. */
   resumed(nowMicros: Micros): void {
     this.#waitedMicros = nowMicros
   }

@@ -35,6 +35,7 @@ export interface NodeContext {
   printed(node: NodeUnderTest, line: string): void
   /** @param text what follows the marker of a fact */
   reported(node: NodeUnderTest, text: string): void
+  logEndsInOldTerm(node: NodeUnderTest): boolean
   /** The order in which a resumed node reads what has arrived. */
   resumeOrder(node: NodeUnderTest, messages: Message[]): Message[]
   logged?: ((node: string, text: string) => void) | undefined
@@ -153,7 +154,8 @@ export class NodeUnderTest {
   /** @param waitsForDisk whether an asynchronous sync of its waits for a slow disk */
   endStep(hasPendingWork = false, waitsForDisk = false): void {
     const { nowMicros } = this.#context.timeline
-    for (const text of this.#heldFacts.endStep(nowMicros, hasPendingWork, waitsForDisk))
+    const mayReplaceEntries = hasPendingWork && this.#context.logEndsInOldTerm(this)
+    for (const text of this.#heldFacts.endStep({ nowMicros, mayReplaceEntries, waitsForDisk }))
       this.#context.reported(this, text)
     if (this.#isBlocked) this.#release(this.#inbox.splice(0))
     this.#isBlocked = false

@@ -129,6 +129,12 @@ export class ReplicaFacts {
     return min(max(committed, applied), stored?.index ?? 0n)
   }
 
+  /** Only then can a leader replace any of the node's entries. */
+  endsInOldTerm(node: string): boolean {
+    const stored = this.#replicas.get(node)?.stored
+    return stored !== undefined && this.#entries.isOld(stored.term)
+  }
+
   /** An entry that a node has called committed, although its log has one of an earlier term in that place. */
   conflictOf(node: string): LogEnd | undefined {
     const stored = this.#replicas.get(node)?.stored

@@ -199,6 +199,7 @@ export class TestRun {
       },
       printed: (node, line) => this.#printed(node, line),
       reported: (node, text) => this.#reported(node, text),
+      logEndsInOldTerm: ({ name }) => this.facts.replicas.endsInOldTerm(name),
       resumeOrder: ({ name }, messages) =>
         plan.resumesInAnyOrder
           ? inAnyOrderOfSenders(

@@ -100,9 +100,12 @@ describe('a write outside the working directory', () => {
     expect(existsSync(join(dirname(system), 'value'))).toBe(false)
   })
 
-  test('is also stopped while the system’s file is loaded, even if the program catches the error', async () => {
+  test.for([
+    `await fs.promises.writeFile(${beside}, '1').catch(() => {})`,
+    `fs.createWriteStream(${beside})`,
+    `void fs.promises.appendFile(${beside}, '1')`,
+  ])('is also stopped while the system’s file is loaded: %s', async (write) => {
     const system = numbers('return 1')
-    const write = `await fs.promises.writeFile(${beside}, '1').catch(() => {})`
     writeFileSync(system, `${readFileSync(system, 'utf8')}\n${write}`)
     await expect(run(system)).rejects.toThrow(/about to change .*value while it was loaded/)
     expect(existsSync(join(dirname(system), 'value'))).toBe(false)

@@ -1,12 +1,17 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { tmpdir } from 'node:os'
+import { constants } from 'node:fs'
+import { devNull, tmpdir } from 'node:os'
 import { dirname, sep } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { UsageError } from '../../usage-error.ts'
 import {
   binding,
+  isRequest,
   type NativeCall,
+  native,
   type Path,
   removeWrappers,
+  wrap,
 } from '../virtual/javascript/files/binding.ts'
 import { beforeEachChange, isDevice, realPathOf } from '../virtual/javascript/files/path-changes.ts'
 
@@ -17,42 +22,67 @@ let importsUnderWay = 0
 /** Newer versions of Node.js write a whole file in one native job. A host splits such jobs instead. */
 const writeJobs = binding.WriteFileJob?.prototype as { run: NativeCall } | undefined
 const runWriteJob = writeJobs?.run as NativeCall
+/** A module need not await its work, so the guard outlasts the import. A write that it stops then is only dropped. */
+const lingerMs = 1_000
 
 /**
  * Imports a system's file into this process, where files are real. Its modules may write only temporary files.
- * @throws UsageError if one tries to change another file, even if it catches the error
+ * @throws UsageError if one tries to change another file through `node:fs`, even if it catches the error
  */
 export async function importWithoutWrites<Exports>(
   file: string,
   load: () => Promise<Exports>,
 ): Promise<Exports> {
-  let refusal: UsageError | undefined
+  let refuse: (error: UsageError) => void
+  const refused = new Promise<never>((_, reject) => (refuse = reject))
   const guard = (path: string): void => {
     const isIn = (folder: string) => path.startsWith(realPathOf(folder) + sep)
     if (isIn(tmpdir()) && ![dirname(realPathOf(file)), process.cwd()].some(isIn)) return
-    refusal ??= new UsageError(
+    const error = new UsageError(
       `${file} was about to change ${path} while it was loaded. Its top level must only define things: ` +
         'import a module that writes files from inside start or client',
     )
-    throw refusal
+    refuse(error)
+    throw error
   }
   if (importsUnderWay++ === 0) addHooks()
-  const [outcome] = await Promise.allSettled([guards.run(guard, load)])
-  if (--importsUnderWay === 0) {
-    removeHooks()
+  // A stream opens its file only in a later tick.
+  const loaded = guards.run(guard, load).finally(() => setImmediate())
+  try {
+    return await Promise.race([refused, loaded])
+  } finally {
+    setTimeout(() => --importsUnderWay === 0 && removeHooks(), lingerMs).unref()
   }
-  if (refusal) throw refusal
-  if (outcome.status === 'rejected') throw outcome.reason
-  return outcome.value
 }
 
 function addHooks(): void {
   beforeEachChange((path) => guards.getStore()?.(path))
+  for (const name of Object.keys(binding))
+    if (/^[a-z]/.test(name) && typeof binding[name] === 'function') ignoreRefusals(name)
   if (!writeJobs) return
-  writeJobs.run = function (this: unknown, path) {
-    if (!isDevice(path as Path)) guards.getStore()?.(realPathOf(path as Path))
+  writeJobs.run = function (this: { ondone(error: null): void }, path) {
+    try {
+      if (!isDevice(path as Path)) guards.getStore()?.(realPathOf(path as Path))
+    } catch {
+      return queueMicrotask(() => this.ondone(null))
+    }
     return runWriteJob.call(this, path)
   }
+}
+
+/** A refused asynchronous call succeeds without an effect, since an error that nobody handles would end this process. */
+function ignoreRefusals(name: string): void {
+  wrap(name, (real) => (...args) => {
+    try {
+      return real(...args)
+    } catch (error) {
+      const request = args.find((one) => isRequest(one) || one === binding.kUsePromises)
+      if (!(error instanceof UsageError && request)) throw error
+      return name.startsWith('open')
+        ? native[name]!(devNull, constants.O_RDWR, 0, request)
+        : native.access!(tmpdir(), constants.F_OK, request)
+    }
+  })
 }
 
 function removeHooks(): void {

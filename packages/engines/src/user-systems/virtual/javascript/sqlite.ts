@@ -44,12 +44,14 @@ export function replaceSqlite(node: NodeState): void {
     const { prototype } = sqlite.DatabaseSync
     const builtIn = builtInsOf(new sqlite.DatabaseSync(':memory:'))
     const override = (database: DatabaseSync): void => {
-      if (database.function === undefined) {
+      if (prototype.function === undefined) {
         node.link.reportUncontrolled('used node:sqlite, whose clock is real before Node.js 22.13')
         return
       }
-      overrideTimeFunctions(database, builtIn, node)
-      overrideRandomFunctions(database, builtIn, node.secondRandom)
+      // A subclass may have replaced the method, and is not constructed yet.
+      const own = { function: prototype.function.bind(database) as DatabaseSync['function'] }
+      overrideTimeFunctions(own, builtIn, node)
+      overrideRandomFunctions(own, builtIn, node.secondRandom)
     }
     wrapClass<DatabaseSync>([sqlite], 'DatabaseSync', (real, args) => {
       const { open = true, readOnly = false } = Object(args[1])
@@ -98,7 +100,11 @@ function builtInsOf(database: DatabaseSync): BuiltIn {
   }
 }
 
-function overrideTimeFunctions(database: DatabaseSync, builtIn: BuiltIn, node: NodeState): void {
+function overrideTimeFunctions(
+  database: Pick<DatabaseSync, 'function'>,
+  builtIn: BuiltIn,
+  node: NodeState,
+): void {
   // Unlike `Date.now`, this never lets time pass, so that all rows of a statement see the same time.
   const now = (): string => new Date(node.link.wallMicros / 1000).toISOString()
   // Indexes and generated columns may only call functions that are marked as deterministic.
@@ -119,7 +125,7 @@ function overrideTimeFunctions(database: DatabaseSync, builtIn: BuiltIn, node: N
 }
 
 function overrideRandomFunctions(
-  database: DatabaseSync,
+  database: Pick<DatabaseSync, 'function'>,
   builtIn: BuiltIn,
   random: SeededRandom,
 ): void {

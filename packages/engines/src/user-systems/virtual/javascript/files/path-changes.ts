@@ -1,7 +1,8 @@
 import { native, observeOpens, type Path, textOf, wrap } from './binding.ts'
 
 const { O_CREAT, O_RDWR, O_TRUNC, O_WRONLY } = process.getBuiltinModule('node:fs').constants
-const { basename, dirname, isAbsolute, join, sep } = process.getBuiltinModule('node:path')
+const { basename, dirname, isAbsolute, join, normalize, sep } =
+  process.getBuiltinModule('node:path')
 
 const device = /^(\/dev\/(?!shm\/)|\/proc\/|\\\\[.?]\\nul$)/i
 /** Linux's limit for the links in one path. */
@@ -58,7 +59,7 @@ export function realPathOf(given: Path, depth = 0): string {
 }
 
 export function isDevice(path: Path): boolean {
-  return device.test(textOf(path))
+  return device.test(normalize(textOf(path)))
 }
 
 /** Unlike `resolve`, this keeps each `..`, which may follow a link. */

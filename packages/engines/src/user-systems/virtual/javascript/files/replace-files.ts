@@ -9,6 +9,8 @@ import { splitJobs } from './split-jobs.ts'
 import { giveTemporaryDirectory, seedTemporaryNames } from './temporary-files.ts'
 import { replaceWatchers } from './watchers.ts'
 
+const fs = process.getBuiltinModule('node:fs')
+
 /** Hooks into `node:fs`. A call passes the hooks in the reverse of this order. */
 export async function replaceFiles(node: NodeState, settings: NodeSettings): Promise<void> {
   skipRealSyncs()
@@ -31,12 +33,13 @@ function skipRealSyncs(): void {
   for (const name of ['fsync', 'fdatasync']) {
     wrap(name, (real) => (fd, request) => {
       try {
-        const stats = native.fstat!(fd, false, undefined, false)
-        return request === undefined ? stats : native.fstat!(fd, false, request)
+        const stats = fs.fstatSync(fd as number)
+        if (stats.isFile() || stats.isDirectory())
+          return request && native.fstat!(fd, false, request)
       } catch {
         // The real function has the error for a bad descriptor.
-        return request === undefined ? real(fd) : real(fd, request)
       }
+      return request === undefined ? real(fd) : real(fd, request)
     })
     intercept(name, () => () => undefined)
   }

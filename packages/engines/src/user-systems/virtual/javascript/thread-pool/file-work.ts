@@ -25,6 +25,8 @@ const byPath =
   `open openFileHandle access stat lstat statfs readdir readdirRecursive readlink realpath rename link symlink unlink
   mkdir mkdtemp rmdir copyFile chmod chown lchown utimes lutimes`.split(/\s+/)
 
+const modeIndexes: { readonly [name: string]: number } = { access: 1, copyFile: 2 }
+
 /** A native `FileHandle`. */
 interface Handle {
   readonly fd: number
@@ -68,8 +70,9 @@ export function scheduleFileWork(pool: ThreadPool, reporter: Reporter): void {
       const request = args.find(isRequest)
       const isPromise = args.includes(binding.kUsePromises)
       if (!(isPromise || request) || modules.has(target)) return real(...args)
-      // The native function throws at once for what is no descriptor.
+      // The native function throws at once for what is no descriptor, or no mode.
       if (hasDescriptor && !isDescriptor(target)) return real(...args)
+      if (name in modeIndexes && !isMode(args[modeIndexes[name]!])) return real(...args)
       if (name === 'openFileHandle' && isImport(textOf(target as Path)))
         return (real(...args) as Promise<Handle>).then((handle) => {
           modules.add(handle.fd)
@@ -151,6 +154,10 @@ function calledBack<Key extends string>(
 
 function isDescriptor(value: unknown): boolean {
   return typeof value === 'number' && value === (value | 0) && value >= 0
+}
+
+function isMode(value: unknown): boolean {
+  return value == null || (typeof value === 'number' && value > -1 && value < 8)
 }
 
 function isImport(path: string): boolean {
