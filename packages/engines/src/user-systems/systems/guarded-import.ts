@@ -46,8 +46,12 @@ export async function importWithoutWrites<Exports>(
     throw error
   }
   if (importsUnderWay++ === 0) addHooks()
-  // A stream opens its file only in a later tick.
-  const loaded = guards.run(guard, load).finally(() => setImmediate())
+  const loaded = guards.run(guard, async () => {
+    const exports = await load()
+    // A stream opens its file only in a later tick.
+    await setImmediate()
+    return exports
+  })
   try {
     return await Promise.race([refused, loaded])
   } finally {
