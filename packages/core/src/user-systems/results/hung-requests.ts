@@ -4,9 +4,10 @@ import { errorCodes } from '../maelstrom/errors.ts'
 
 /** A warning about the first request to a system that got no reply, although no fault had struck. It violates no property. */
 export function hungRequestOf({ clients, connections, nemesis }: TestRun): string | undefined {
+  if (!connections) return undefined
   const firstFaultMicros = nemesis.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY
   const hung = clients.history.find(({ code }) => code === errorCodes.timeout)
-  if (!connections || !hung || hung.timeMicros >= firstFaultMicros) return undefined
+  if (!hung || hung.timeMicros >= firstFaultMicros) return undefined
   const time = secondsText(hung.timeMicros, { decimals: 3 })
   return `${hung.node} never got a reply to the ${hung.f} that timed out at ${time}, although no fault had struck. To count that as a violation, test with nemeses: [] and --availability total`
 }

@@ -24,7 +24,7 @@ export class HarnessLink {
   /** See `StepInput`. */
   turnContinues = false
   syncMicros = 0
-  readonly #isHost: boolean
+  readonly isHost: boolean
   readonly #transport: Transport
   readonly #warned = new Set<string>()
   /** The addon that was refused last: what to report if the program fails without it, its error, and the step. */
@@ -32,12 +32,8 @@ export class HarnessLink {
   readonly #polling = new PollingCost()
 
   constructor(isHost: boolean, transport: Transport) {
-    this.#isHost = isHost
+    this.isHost = isHost
     this.#transport = transport
-  }
-
-  get isHost(): boolean {
-    return this.#isHost
   }
 
   beginStep({ monotonicMicros, wallMicros, line, turnContinues, syncMicros }: StepInput): void {
@@ -47,19 +43,14 @@ export class HarnessLink {
     this.wallMicros = wallMicros
     this.steps += 1
     if (line === undefined) return
-    if (this.#isHost) this.hostLines.push(line)
+    if (this.isHost) this.hostLines.push(line)
     else this.unread.push(Buffer.from(`${line}\n`))
   }
 
-  /** The program has nothing left to do in this step. */
-  endStep(wait: Wait): void {
+  /** Ends this step, and returns when the next one begins. */
+  wait(wait: Wait): void {
     this.#polling.reset()
     this.reporter.endStep(wait)
-  }
-
-  /** Ends this step, and returns when the next one begins. */
-  wait(wait: Wait = {}): void {
-    this.endStep(wait)
     this.beginStep(this.#transport.receive())
   }
 
@@ -78,7 +69,7 @@ export class HarnessLink {
 
   /** What the program writes to its standard output. For a host that is a log, like standard error. */
   print(text: string): void {
-    if (this.#isHost) this.reporter.writeStderr(text)
+    if (this.isHost) this.reporter.writeStderr(text)
     else this.send(text)
   }
 
@@ -117,7 +108,7 @@ export class HarnessLink {
   /** Tells the harness what the program was about to do, and ends the process. */
   escape(action: string): never {
     return this.stop(
-      this.#isHost ? `${action}${callSite()}, which Quorate does not support in a system` : action,
+      this.isHost ? `${action}${callSite()}, which Quorate does not support in a system` : action,
     )
   }
 

@@ -55,7 +55,7 @@ process.emit = new Proxy(process.emit, {
 async function startHost(hostSettings: HostSettings): Promise<void> {
   const { SystemHost } = await import('./system-host.ts')
   const { replaceNetwork } = await import('./sockets/replace-network.ts')
-  const host = new SystemHost(node, hostSettings, (url) => import(url))
+  const host = new SystemHost(node, hostSettings)
   node.host = host
   replaceNetwork(host.sockets)
 }

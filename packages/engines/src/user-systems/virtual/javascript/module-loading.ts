@@ -3,10 +3,19 @@
 const loaded: string[] = Reflect.get(process, 'moduleLoadList')
 const patches = new Map<unknown, () => void>()
 
+/** Returns one of Node.js's native modules, such as `tcp_wrap`. */
+export function nativeModule<Exports>(name: string): Exports {
+  return Reflect.get(process, 'binding')(name)
+}
+
+export function isLoaded(module: string): boolean {
+  return loaded.includes(`NativeModule ${module}`)
+}
+
 /** Runs `patch` as soon as one of Node.js's modules has loaded, before the program gets the module. */
 export function whenLoaded(module: string, patch: () => void): void {
+  if (isLoaded(module)) return patch()
   const entry = `NativeModule ${module}`
-  if (loaded.includes(entry)) return patch()
   if (Object.getPrototypeOf(loaded) === Array.prototype) watchLoads()
   const earlier = patches.get(entry)
   patches.set(entry, () => {

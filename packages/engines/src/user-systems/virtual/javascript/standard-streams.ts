@@ -123,7 +123,7 @@ function partOf(buffer: Uint8Array, offset: unknown, length: unknown): Uint8Arra
 }
 
 function readBlocking(link: HarnessLink, target: Uint8Array): number {
-  while (link.unread.length === 0) link.wait(undefined)
+  while (link.unread.length === 0) link.wait({})
   const line = link.unread.shift()!
   const length = line.copy(target)
   if (length < line.length) link.unread.unshift(line.subarray(length))

@@ -20,9 +20,6 @@ interface HostNode {
   readonly timers: Timers
 }
 
-/** Imports a module as the host's program would. */
-type ImportModule = (url: string) => Promise<object>
-
 /** A script that has not begun to listen by then may never do so, as a worker does not. */
 const maxStartMs = 5_000
 /** Maelstrom's codes for an error with an unknown outcome, and for one without an effect. */
@@ -33,7 +30,6 @@ export class SystemHost {
   readonly sockets: HostSockets
   readonly #link: HarnessLink
   readonly #settings: HostSettings
-  readonly #importModule: ImportModule
   #client: SystemClient | undefined
   #hasListened = false
   #onListening: (() => void) | undefined
@@ -42,12 +38,7 @@ export class SystemHost {
   /** How many writes the host has made, and how many of its connections were refused. */
   readonly #counts = { writes: 0, refusals: 0 }
 
-  constructor(
-    { link, threadPool, timers }: HostNode,
-    settings: HostSettings,
-    importModule: ImportModule,
-  ) {
-    this.#importModule = importModule
+  constructor({ link, threadPool, timers }: HostNode, settings: HostSettings) {
     this.#link = link
     this.#settings = settings
     this.sockets = new HostSockets({
@@ -120,7 +111,7 @@ export class SystemHost {
       })
     }
     if (hasStart || isClient) {
-      const exported = await this.#importModule(pathToFileURL(file).href)
+      const exported = await import(pathToFileURL(file).href)
       const { default: system } = exported as { default: System }
       await system.roles[context.role]?.start?.(context)
       if (isClient) this.#client = await system.client(context)

@@ -2,20 +2,11 @@
 // above it run unchanged and cannot get around the adapter. It is not a public API: the conformance test compares
 // the result with real sockets.
 
-/** Returns one of Node.js's native modules, such as `tcp_wrap`. */
-export function binding<Exports>(name: string): Exports {
-  return Reflect.get(process, 'binding')(name)
-}
+import { nativeModule } from '../module-loading.ts'
 
 /** Adds or replaces methods and getters. Unlike `Object.assign`, it also works where a prototype's are read-only. */
 export function override(owner: object, members: object): void {
   Object.defineProperties(owner, Object.getOwnPropertyDescriptors(members))
-}
-
-/** Loading a module only to patch it would slow down the start of programs that do not use it. */
-export function isLoaded(module: string): boolean {
-  const loaded: readonly string[] = Reflect.get(process, 'moduleLoadList')
-  return loaded.includes(`NativeModule ${module}`)
 }
 
 export type ErrorCode =
@@ -31,7 +22,7 @@ export type ErrorCode =
   | 'EPIPE'
   | 'ETIMEDOUT'
 
-const uv = binding<Record<`UV_${ErrorCode}`, number>>('uv')
+const uv = nativeModule<Record<`UV_${ErrorCode}`, number>>('uv')
 
 /** libuv's negative number for an error, or 0 for success. */
 export function statusOf(code: ErrorCode | undefined): number {
@@ -39,7 +30,7 @@ export function statusOf(code: ErrorCode | undefined): number {
 }
 
 /** A native stream passes results to JavaScript in `streamBaseState`, at these indexes. */
-export const streams = binding<{
+export const streams = nativeModule<{
   readonly streamBaseState: Int32Array
   readonly kReadBytesOrError: number
   readonly kArrayBufferOffset: number

@@ -1,13 +1,14 @@
 import type { NetworkInterfaceInfo } from 'node:os'
+import { isLoaded, nativeModule } from '../module-loading.ts'
 import { addressOf, hostAt, hostNamed, localhost } from './addresses.ts'
-import { binding, isLoaded, override, statusOf } from './bindings.ts'
+import { override, statusOf } from './bindings.ts'
 import type { HostSockets, SocketLink } from './host-sockets.ts'
 
 interface DnsRequest {
   oncomplete(error: number | string | null, ...results: unknown[]): void
 }
 
-const cares = binding<{ ChannelWrap: { prototype: object } }>('cares_wrap')
+const cares = nativeModule<{ ChannelWrap: { prototype: object } }>('cares_wrap')
 
 /** Answers every question about names and addresses from the list of hosts, so that no DNS query is sent. */
 export function replaceHostNames({ link }: HostSockets): void {

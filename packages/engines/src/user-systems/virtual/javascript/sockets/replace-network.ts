@@ -1,4 +1,4 @@
-import { isLoaded } from './bindings.ts'
+import { isLoaded } from '../module-loading.ts'
 import { replaceHostNames } from './host-names.ts'
 import type { HostSockets } from './host-sockets.ts'
 import { trackHttpConnections } from './http-connections.ts'

@@ -3,8 +3,9 @@
 
 import type { AsyncResource as Context } from 'node:async_hooks'
 import type { Server } from 'node:net'
+import { nativeModule } from '../module-loading.ts'
 import { type Endpoint, isIpv6 } from './addresses.ts'
-import { binding, failRead, override, type ReadableHandle, statusOf, streams } from './bindings.ts'
+import { failRead, override, type ReadableHandle, statusOf, streams } from './bindings.ts'
 import type { HostSockets } from './host-sockets.ts'
 import type { Completion } from './send-buffer.ts'
 import { type Reader, TcpSocket } from './tcp-socket.ts'
@@ -36,7 +37,7 @@ const userBufferKey: unique symbol = Symbol('user buffer')
 /** Linux's `tcp_keepalive_time`. */
 const defaultKeepAliveSeconds = 7200
 
-const { TCP, constants } = binding<{
+const { TCP, constants } = nativeModule<{
   TCP: { new (type: number): TcpHandle; prototype: TcpHandle }
   constants: { SOCKET: number }
 }>('tcp_wrap')

@@ -1,4 +1,5 @@
-import { binding, type ErrorCode, failRead, statusOf } from './bindings.ts'
+import { nativeModule } from '../module-loading.ts'
+import { type ErrorCode, failRead, statusOf } from './bindings.ts'
 import { isTcpHandle, type SocketOf, type TcpHandle } from './tcp-handle.ts'
 import type { TcpSocket } from './tcp-socket.ts'
 
@@ -13,11 +14,11 @@ interface JsStream {
 type TlsHandle = Pick<TcpHandle, 'onread' | 'asyncReset'>
 
 const { AsyncResource } = process.getBuiltinModule('node:async_hooks')
-const { JSStream } = binding<{ JSStream: new () => JsStream }>('js_stream')
+const { JSStream } = nativeModule<{ JSStream: new () => JsStream }>('js_stream')
 
 /** OpenSSL would use a `TCP` handle natively, without its replaced methods. This gives it a `JSStream` instead. */
 export function routeTlsThroughSockets(socketOf: SocketOf): void {
-  const tls = binding<{ wrap(handle: object, ...rest: unknown[]): TlsHandle }>('tls_wrap')
+  const tls = nativeModule<{ wrap(handle: object, ...rest: unknown[]): TlsHandle }>('tls_wrap')
   const { wrap } = tls
   tls.wrap = (handle, ...rest) => {
     if (!isTcpHandle(handle)) return wrap(handle, ...rest)

@@ -1,6 +1,6 @@
 import type { Server, Socket } from 'node:net'
-import { whenLoaded } from '../module-loading.ts'
-import { binding, isLoaded, override } from './bindings.ts'
+import { isLoaded, nativeModule, whenLoaded } from '../module-loading.ts'
+import { override } from './bindings.ts'
 import type { HostSockets } from './host-sockets.ts'
 
 type NativeClass = { readonly prototype: object }
@@ -11,9 +11,9 @@ export function reportUnsupported({ link }: HostSockets): void {
   const forbid = (action: string, owner: object, names: readonly string[]): void => {
     for (const name of names) override(owner, { [name]: () => stop(action) })
   }
-  const { UDP } = binding<{ UDP: NativeClass }>('udp_wrap')
-  const { Pipe } = binding<{ Pipe: NativeClass }>('pipe_wrap')
-  const { TCP } = binding<{ TCP: NativeClass }>('tcp_wrap')
+  const { UDP } = nativeModule<{ UDP: NativeClass }>('udp_wrap')
+  const { Pipe } = nativeModule<{ Pipe: NativeClass }>('pipe_wrap')
+  const { TCP } = nativeModule<{ TCP: NativeClass }>('tcp_wrap')
   const udpMethods = ['open', 'bind', 'bind6', 'connect', 'connect6', 'send', 'send6']
   forbid('used UDP', UDP.prototype, udpMethods)
   forbid('used a Unix socket', Pipe.prototype, ['connect'])

@@ -1,3 +1,4 @@
+import { nativeModule } from '../module-loading.ts'
 import { wrapFunction } from '../wrapping.ts'
 import { delayCallback, delayPromise } from './delayed-results.ts'
 import type { ThreadPool } from './thread-pool.ts'
@@ -48,7 +49,7 @@ function compressors(): { prototype: object }[] {
   const { noDeprecation } = process
   // The warning about this binding would get into the node's log.
   Reflect.set(process, 'noDeprecation', true)
-  const zlib = Reflect.get(process, 'binding')('zlib')
+  const zlib = nativeModule<Record<string, never>>('zlib')
   if (!noDeprecation) Reflect.deleteProperty(process, 'noDeprecation')
-  return Object.values<never>(zlib).filter((one) => Object(one).prototype?.init !== undefined)
+  return Object.values(zlib).filter((one) => Object(one).prototype?.init !== undefined)
 }
