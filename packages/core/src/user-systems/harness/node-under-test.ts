@@ -105,7 +105,7 @@ export class NodeUnderTest {
     return this.#unfinishedLine
   }
 
-  /** The sockets with data, or a new connection, that has arrived and that its process has not been given. */
+  /** The sockets whose data or new connection has not reached the process yet. */
   get unreadSockets(): Set<number> {
     const events = [...this.#inbox, ...this.#released].map(({ segment }) => segment?.event)
     return new Set(
@@ -151,7 +151,7 @@ export class NodeUnderTest {
     this.delayedSyncs += 1
   }
 
-  /** @param waitsForDisk whether an asynchronous sync of its waits for a slow disk */
+  /** @param waitsForDisk whether one of its asynchronous syncs waits for a slow disk */
   endStep(hasPendingWork = false, waitsForDisk = false): void {
     const { nowMicros } = this.#context.timeline
     const mayReplaceEntries = hasPendingWork && this.#context.logEndsInOldTerm(this)

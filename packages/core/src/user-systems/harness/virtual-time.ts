@@ -132,10 +132,10 @@ class VirtualProcess implements NodeProcess {
   }
 
   setSyncMicros(micros: Micros): void {
-    const mustLearn = this.#waitingSyncs > 0 && micros !== this.#syncMicros
+    const mustWake = this.#waitingSyncs > 0 && micros !== this.#syncMicros
     this.#syncMicros = micros
-    if (mustLearn) [this.#wakeMicros, this.#wakesFor] = [0, 'files']
-    if (mustLearn || this.#blockedMicros !== undefined) this.#setTimer()
+    if (mustWake) [this.#wakeMicros, this.#wakesFor] = [0, 'files']
+    if (mustWake || this.#blockedMicros !== undefined) this.#setTimer()
   }
 
   kill(): void {
@@ -168,9 +168,9 @@ class VirtualProcess implements NodeProcess {
     for (const words of output.warnings ?? []) run.warn(name, words)
     for (const words of output.uncontrolled ?? []) run.uncontrolled.add(`${name} ${words}`)
     if (output.wakesFor) run.delays.used.add(delayName(output.wakesFor, name))
-    // Most steps of asynchronous work only start the next operation, and would crowd a diagram.
     if (output.fileCalls)
       this.#fileCalls = [...this.#fileCalls, ...output.fileCalls].slice(-maxFileCalls)
+    // Most steps of asynchronous work only start the next operation, and would crowd a diagram.
     if (work && output.stdout !== '')
       run.trace.add({ kind: 'timeout', who: name, work, fileCalls: this.#fileCalls.splice(0) })
     this.#rest = this.#effectsOf(output)

@@ -98,7 +98,7 @@ export function testReportOf(run: TestRun): TestReport {
       ]
   const verdict = worstVerdict(properties)
   const hung = hungRequestOf(run)
-  // They are common after a power loss, and matter only as a possible cause.
+  // Half-open connections are common after a power loss, and matter only as a possible cause of a violation.
   const halfOpen = verdict === 'violated' && !failure ? (connections?.halfOpen ?? []) : []
   return {
     seed: plan.seed,

@@ -22,7 +22,7 @@ let importsUnderWay = 0
 /** Newer versions of Node.js write a whole file in one native job. A host splits such jobs instead. */
 const writeJobs = binding.WriteFileJob?.prototype as { run: NativeCall } | undefined
 const runWriteJob = writeJobs?.run as NativeCall
-/** A module need not await its work, so the guard outlasts the import. A write that it stops then is only dropped. */
+/** A module need not await its work, so the guard outlasts the import. A write in that time is dropped without an error. */
 const lingerMs = 1_000
 
 /**

@@ -52,7 +52,7 @@ export function realPathOf(given: Path, depth = 0): string {
   const parent = dirname(path)
   if (parent === path) return path
   const real = join(realPathOf(parent, depth), basename(path))
-  // What has an entry and does not exist is a broken link. A write through it creates its target.
+  // A write through a dangling link creates the link's target.
   if (depth >= maxLinks || !hasEntry(real) || native.existsSync!(real)) return real
   const target = native.readlink!(real, 'utf8') as string
   return realPathOf(isAbsolute(target) ? target : dirname(real) + sep + target, depth + 1)

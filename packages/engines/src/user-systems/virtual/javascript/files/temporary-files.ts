@@ -16,7 +16,7 @@ export function giveTemporaryDirectory({ temporary }: NodeDirectories): void {
   }
 }
 
-/** Renames what `mkdtemp` has made, so that it keeps its errors. */
+/** Makes the names of `mkdtemp` follow the seed. The real call runs first, so its errors stay the same. */
 export function seedTemporaryNames({ directories, secondRandom }: NodeState): void {
   intercept('mkdtemp', (_: Path, encoding?: BufferEncoding | 'buffer') => (made: Path) => {
     const path = textOf(

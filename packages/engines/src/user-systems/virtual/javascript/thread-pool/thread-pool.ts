@@ -8,7 +8,7 @@ export interface Work {
   readonly kind: WorkKind
   /** Whether it waits for the disk. */
   readonly isSync?: boolean
-  /** Has the work's effect in real time, and then passes on the function that tells the program. */
+  /** Carries out the work on the real pool, and then gives `done` the program's callback. */
   perform(done: (complete: () => void) => void): void
 }
 
@@ -70,7 +70,7 @@ export class ThreadPool {
     return [...this.#jobs].filter(({ syncSinceMicros }) => syncSinceMicros !== undefined).length
   }
 
-  /** Other work takes no virtual time, and must not be submitted. */
+  /** Whether work of this kind takes virtual time. Only such work may be submitted. */
   delays(kind: WorkKind): boolean {
     return this.#delays.appliesTo(kind)
   }
