@@ -19,7 +19,8 @@ export interface Survivor<Store extends EtcdStore = EtcdStore> {
 
 /** How to replay a log, and to tell whether clients had written to it. */
 export interface SurvivorStores<Store> {
-  create(directory: string): Store
+  /** @param cluster this directory, and the other directories of its cluster */
+  create(directory: string, cluster: readonly string[]): Store
   isEmpty(store: Store): boolean
   /** The nodes' parameter of this name, for directories that do not record it. */
   readonly maxSessions?: number | undefined
@@ -88,7 +89,10 @@ function replayBest<Store extends EtcdStore>(
 ): Candidate<Store> {
   let isDamaged = nodes.some(({ damage }) => damage !== undefined)
   for (const node of nodes) {
-    const store = stores.create(node.directory)
+    const store = stores.create(
+      node.directory,
+      nodes.map(({ directory }) => directory),
+    )
     try {
       const best = {
         node,

@@ -8,7 +8,9 @@ import { recoveryRevisionBump } from '../node/stopped-node.ts'
 import { findSurvivor } from '../node/survivor.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { readReplicaBackup } from './backup.ts'
-import { watchReplay } from './machine/offline-replay.ts'
+import { checkStore } from './check-store.ts'
+import { printWarning } from './events.ts'
+import { type ReplayCheck, watchReplay } from './machine/offline-replay.ts'
 import { DivergedError, parseOnDivergence } from './machine/on-divergence.ts'
 import type { Commands, Machine } from './machine.ts'
 import { MachineStore } from './machine-store.ts'
@@ -52,20 +54,30 @@ export async function recoverReplica<
 ): Promise<{ readonly damage: string | undefined }> {
   const { from, others = [], directory, machine } = options
   const onlyWarns = parseOnDivergence(options.onDivergence) === 'warn'
-  const replays = new Map<MachineStore<State>, () => string | undefined>()
+  const replays = new Map<MachineStore<State>, () => ReplayCheck>()
   const isEmpty = (store: MachineStore<State>) => store.revision <= 1 && store.commandsRun === 0
   const { node, store, sessions, problems, warnings } = await findSurvivor([from, ...others], {
-    create(survivor) {
+    create(_, directories) {
       const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
-      replays.set(store, watchReplay(store.machine, survivor))
+      replays.set(store, watchReplay(store.machine, directories))
       return store
     },
     isEmpty,
   })
-  const changed = replays.get(store)?.()
+  const replay = (replays.get(store) as () => ReplayCheck)()
+  const changed = replay.difference
   const difference = `the replay of ${changed} gives another state than ${node.directory} had`
   const damage =
-    [...problems, ...warnings, ...(changed ? [difference] : [])].join('; ') || undefined
+    [
+      ...problems,
+      ...warnings,
+      ...replay.problems,
+      ...(changed ? [difference] : []),
+      ...(replay.isChecked
+        ? []
+        : ['the replay was not checked, since no directory has a hash of its state']),
+      ...checkStore(store),
+    ].join('; ') || undefined
   // A program may ignore the result, and would then go on with its initial state.
   if (isEmpty(store)) throw new LogDamageError(`nothing can be recovered: ${damage}`)
   const snapshot = snapshotOf(store)
@@ -120,6 +132,8 @@ export async function restoreReplica<
   try {
     // A backup that this machine cannot load must fail now, and not when the replica starts.
     withoutPauses(store.restoring(saved))()
+    for (const message of checkStore(store))
+      printWarning({ kind: 'machine', level: 'warning', message })
   } catch (cause) {
     throw new BadRequestError(`cannot restore ${from}: ${(cause as Error).message}`, { cause })
   }

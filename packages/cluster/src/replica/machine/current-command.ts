@@ -1,5 +1,6 @@
 import { Random } from '@quorate/core/model'
 import { secureRandom } from '../../runtime/secure-random.ts'
+import { sourceOf } from './command-source.ts'
 
 /**
  * The time and the random numbers that a command may use in place of the clock and `Math.random`. They are the same on
@@ -71,7 +72,6 @@ export function runAsCommand<T>(context: CommandContext, run: () => T): T {
   }
 }
 
-const comments = /\/\*[\s\S]*?\*\/|\/\/.*/g
 const replacements = [
   [/\b(Date\.now\(\)|new Date\(\)|performance\.now\(\))/, 'currentCommand().timeMs'],
   [/\b(Math\.random\(\)|randomUUID\(\))/, 'currentCommand().random'],
@@ -79,7 +79,7 @@ const replacements = [
 
 /** A warning if a function's own source reads the clock or draws random numbers. It does not see into what that calls. */
 export function nondeterminismIn(name: string, command: unknown): string | undefined {
-  const source = String(command).replaceAll(comments, '')
+  const source = sourceOf(command)
   for (const [pattern, replacement] of replacements) {
     const [call] = pattern.exec(source) ?? []
     if (call)

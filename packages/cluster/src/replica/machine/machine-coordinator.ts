@@ -5,6 +5,7 @@ import type { Channel } from '../../client/channel.ts'
 import { BadRequestError, RefusedError } from '../../client/client-errors.ts'
 import { isOutage } from '../../client/failures.ts'
 import type { ClusterNode } from '../../node/cluster-node.ts'
+import { scrubUntil } from '../../node/scrubber.ts'
 import type { Report } from '../events.ts'
 import { replicaClosed, runMethod } from '../local-route.ts'
 import { CommandError } from '../machine.ts'
@@ -86,6 +87,22 @@ export class MachineCoordinator implements StoreCoordinator {
     store.coordinator = this
     this.machine.observer = this.#observer()
     this.#run().catch((error: Error) => node.host.fail(error))
+    void this.#keepIntact(parts.file)
+  }
+
+  async #keepIntact(file: MachineFile): Promise<void> {
+    const warn = (message: string) => this.report({ kind: 'storage', level: 'warning', message })
+    if (file.damage !== undefined) {
+      warn(
+        `${file.damage}, and is being rewritten. It holds only hashes, so no data is lost, but this start cannot check its replay against them`,
+      )
+      file.save()
+    }
+    await scrubUntil(this.#stopped.signal, async () => {
+      const damage = await file.scrub()
+      if (damage !== undefined) warn(`${damage}, and is being rewritten: check the disk`)
+      return 0
+    })
   }
 
   #observer(): MachineObserver {

@@ -1,9 +1,17 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import { checkShape } from '@quorate/core/base/json-shape'
+import { directoryIdOf } from '@quorate/core/members/member-identity'
+import { readableIdentity } from '../../members/member-identity.ts'
 import { writeFileAtomically } from '../../storage/atomic-file.ts'
+import { isMediaError } from '../../storage/checksummed-file.ts'
 import { Disk } from '../../storage/disk.ts'
 import type { SavedHash } from './divergence-detector.ts'
+
+// The file is JSON, so that earlier releases can read it after a rollback. Its last property is the CRC-32 of the JSON
+// without that property, and a line break ends the file. Earlier releases write no line break. Only that tells their
+// files apart, because they may change the content and keep the old checksum.
 
 /** The names of a program's commands, by the version of its machine. */
 export type Capabilities = { readonly [version: string]: readonly string[] }
@@ -14,6 +22,12 @@ interface Content {
   readonly hashes?: readonly SavedHash[]
   /** By node: what each member had when it was last reachable. */
   readonly members: { [node: string]: Capabilities }
+}
+
+interface StoredContent extends Content {
+  /** The id of the data directory, as in the file `member`. */
+  readonly directory?: string | undefined
+  readonly checksum?: number
 }
 
 const integer = { type: 'integer' }
@@ -38,8 +52,14 @@ const shape = {
 
 /** What a replica remembers about its machine. It only sharpens checks, so a replica also starts without it. */
 export class MachineFile {
+  /** What was wrong with the file when it was opened. Its content was then ignored. */
+  readonly damage: string | undefined
   #content: Content = { members: {} }
+  /** What the file should hold; undefined if it has never been written. */
+  #text: string | undefined
   readonly #path: string
+  /** Undefined if the file `member` is damaged, which only a stopped replica's can be. */
+  readonly #directoryId: string | undefined
   readonly #disk = new Disk()
   #writing: Promise<unknown> = Promise.resolve()
   #isQueued = false
@@ -47,13 +67,19 @@ export class MachineFile {
 
   constructor(directory: string) {
     this.#path = join(directory, 'machine.json')
-    try {
-      const content = JSON.parse(readFileSync(this.#path, 'utf8'))
-      checkShape(content, shape, this.#path)
-      this.#content = content
-    } catch {
-      // It is missing or damaged.
+    const identity = readableIdentity(directory)
+    this.#directoryId = identity && directoryIdOf(identity, identity.self)
+    this.#text = readText(this.#path)
+    if (this.#text === undefined) return
+    const stored = parse(this.#text)
+    if (stored === undefined) {
+      this.damage = `${this.#path} is damaged`
+      return
     }
+    const { directory: owner, checksum: _, ...content } = stored
+    if (owner && this.#directoryId && owner !== this.#directoryId)
+      this.damage = `${this.#path} belongs to another data directory`
+    else this.#content = content
   }
 
   /** Call `save` after a change. */
@@ -77,18 +103,62 @@ export class MachineFile {
     if (this.#isQueued || this.#isClosed) return
     this.#isQueued = true
     this.#writing = this.#writing
-      .then(() => {
+      .then(async () => {
         this.#isQueued = false
-        const bytes = Buffer.from(JSON.stringify(this.#content))
-        return writeFileAtomically(this.#disk, this.#path, [bytes])
+        const text = textOf({ ...this.#content, directory: this.#directoryId })
+        await writeFileAtomically(this.#disk, this.#path, [Buffer.from(text)])
+        this.#text = text
       })
       // The write-ahead log reports a disk that fails.
       .catch(() => {})
+  }
+
+  /**
+   * Rewrites the file from memory if it has changed on the disk, or if it is still in the form of an earlier release.
+   * @returns what was wrong with the file, if it had changed
+   */
+  scrub(): Promise<string | undefined> {
+    const damage = this.#writing
+      .then(() => {
+        if (this.#isClosed || this.#text === undefined) return undefined
+        const isIntact = readText(this.#path) === this.#text
+        if (!(isIntact && this.#text.endsWith('\n'))) this.save()
+        return isIntact ? undefined : `${this.#path} is damaged`
+      })
+      // With many clients, file descriptors may run out for a moment. The next pass tries again.
+      .catch(() => undefined)
+    this.#writing = damage
+    return damage
   }
 
   /** Another replica may use the directory afterwards. */
   async close(): Promise<void> {
     this.#isClosed = true
     await this.#writing
+  }
+}
+
+/** Undefined if the file is missing, and empty if the disk cannot read it. */
+function readText(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch (error) {
+    if (!isMediaError(error)) throw error
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : ''
+  }
+}
+
+function textOf({ checksum: _, ...content }: StoredContent): string {
+  return `${JSON.stringify({ ...content, checksum: crc32(JSON.stringify(content)) })}\n`
+}
+
+/** Undefined if the text is damaged. */
+function parse(text: string): StoredContent | undefined {
+  try {
+    const stored = JSON.parse(text)
+    checkShape(stored, shape, 'machine.json')
+    return text === textOf(stored) || text === JSON.stringify(stored) ? stored : undefined
+  } catch {
+    return undefined
   }
 }

@@ -1,32 +1,80 @@
+import { maxOf } from '@quorate/core/base/long-lists'
 import { withoutPauses } from '@quorate/core/machines'
-import { DivergenceDetector } from './divergence-detector.ts'
+import type { SavedHash } from './divergence-detector.ts'
 import { MachineFile } from './machine-file.ts'
 import type { RunningMachine } from './running-machine.ts'
 import { StateHashes } from './state-hashes.ts'
 
+/** What the saved hashes say about a replay. */
+export interface ReplayCheck {
+  /** Names the commands that gave another state than the replicas had, if any did. */
+  readonly difference: string | undefined
+  /** False if commands were replayed, and no directory has a hash of the state after any of them. */
+  readonly isChecked: boolean
+  /** What is wrong with each file of hashes that was ignored. */
+  readonly problems: readonly string[]
+}
+
+interface Comparison extends SavedHash {
+  readonly isSame: boolean
+}
+
 /**
- * Checks the replay of a stopped replica's log against the hashes in its directory, as a start of that replica would.
- * Call it before the replay.
- * @returns a function for afterwards, which names the commands that gave another state, if any did
+ * Checks the replay of a log against the hashes that stopped replicas have saved. Call it before the snapshot is
+ * restored.
+ * @param directories data directories of one cluster
+ * @returns a function to call after the replay
  */
-export function watchReplay(machine: RunningMachine, directory: string): () => string | undefined {
+export function watchReplay(
+  machine: RunningMachine,
+  directories: readonly string[],
+): () => ReplayCheck {
+  const files = directories.map((directory) => new MachineFile(directory))
   const hashes = new StateHashes(machine)
-  const detector = new DivergenceDetector({
-    // Such a state cannot be saved, so it can only be recovered with a corrected machine.
-    saved: new MachineFile(directory).savedHashes.filter(({ isNotPlain }) => !isNotPlain),
-    onlyWarns: false,
-    report: () => {},
-    save: () => {},
-    describe: () => '',
-  })
-  const leaving = () => {
-    if (detector.expects(machine.commandsRun))
-      detector.replayed(machine.commandsRun, withoutPauses(hashes.take().reader.finishing()))
+  // A state that is not plain data cannot be saved, so it can only be recovered with a corrected machine.
+  let expected = files.flatMap((file) => file.savedHashes).filter(({ isNotPlain }) => !isNotPlain)
+  let compared: Comparison[] = []
+  /** The state after this many commands came from a snapshot or from a peer, and not from the replay. */
+  let loadedAt = 0
+  const loaded = (commandsRun: number) => {
+    loadedAt = commandsRun
+    compared = []
   }
-  machine.observer = { leaving, replaced: (commandsRun) => detector.replaced(commandsRun) }
+  const leaving = () => {
+    const due = expected.filter(({ commandsRun }) => commandsRun === machine.commandsRun)
+    if (due.length === 0) return
+    expected = expected.filter((saved) => !due.includes(saved))
+    const { hash, hashV1 } = withoutPauses(hashes.take().reader.finishing())
+    for (const saved of due)
+      compared.push({ ...saved, isSame: saved.hash === (saved.kind === 'v1' ? hashV1 : hash) })
+  }
+  machine.observer = { leaving, replaced: loaded, adopted: () => loaded(machine.commandsRun) }
   return () => {
     leaving()
-    const { contradictedAt } = detector
-    return contradictedAt > 0 ? machine.history.describe(0, contradictedAt) : undefined
+    const differences = compared.filter((one) => !(one.isSame || isOverruled(one, compared)))
+    const differsAt = maxOf(
+      differences.map(({ commandsRun }) => commandsRun),
+      0,
+    )
+    return {
+      difference: differsAt > 0 ? machine.history.describe(0, differsAt) : undefined,
+      isChecked:
+        machine.commandsRun === loadedAt ||
+        compared.some(({ commandsRun }) => commandsRun > loadedAt),
+      problems: files.flatMap(({ damage }) => damage ?? []),
+    }
   }
+}
+
+/**
+ * One of the replicas may have diverged before it stopped. Its own hash does not count if the replay reaches a state
+ * that another replica had then or later. Only a later majority overrules the hash of a majority.
+ */
+function isOverruled({ commandsRun, kind }: Comparison, all: readonly Comparison[]): boolean {
+  return all.some(
+    (other) =>
+      other.isSame &&
+      other.commandsRun >= commandsRun &&
+      (kind !== 'agreed' || other.kind === 'agreed'),
+  )
 }

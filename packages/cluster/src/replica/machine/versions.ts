@@ -5,6 +5,7 @@ import type { AnyMachine, OldCommand } from '../machine.ts'
 import { copying } from '../values/decode.ts'
 import { type Encoded, encoding } from '../values/encode.ts'
 import { copyingLeniently } from '../values/lenient-copy.ts'
+import { sourceOf } from './command-source.ts'
 import { type CommandContext, nondeterminismIn, runAsCommand } from './current-command.ts'
 
 type SwitchRule = 'same arguments' | 'wait' | OldCommand
@@ -14,9 +15,11 @@ export interface Version {
   readonly number: number
   readonly initialState: Encoded
   readonly commands: ReadonlyMap<string, (state: object, ...operands: unknown[]) => unknown>
+  /** The source text of each command. */
+  readonly sources: ReadonlyMap<string, string>
   readonly migrate: ((state: object) => unknown) | undefined
-  /** The fields of the initial state, which a migration must not leave out. */
-  readonly fields: readonly string[]
+  /** The fields of the initial state, which a migration must not leave out, with their values. */
+  readonly fields: ReadonlyMap<string, unknown>
   readonly untilSwitch: ReadonlyMap<string, SwitchRule>
   /** The commands that have changed since the previous version, without a rule in `untilSwitch`. */
   readonly undeclaredChanges: readonly string[]
@@ -62,8 +65,9 @@ export function versionsOf(machine: AnyMachine): Version[] {
       number: version,
       initialState,
       commands: new Map(bound),
+      sources: new Map(Object.entries(commands).map(([name, one]) => [name, sourceOf(one)])),
       migrate: toThis,
-      fields: Object.keys(state).filter((key) => state[key] !== undefined),
+      fields: new Map(Object.entries(state).filter(([, value]) => value !== undefined)),
       untilSwitch: rulesOf(machine),
       undeclaredChanges: undeclaredChangesOf(machine),
     },
@@ -150,7 +154,7 @@ export function runMigration(state: object, to: Version, context: CommandContext
   const migrated = runAsCommand(context, () => to.migrate?.(state))
   if (!migrated || typeof migrated !== 'object')
     throw new BadRequestError('migrate must return the new state')
-  const missing = to.fields.find((key) => !(key in migrated))
+  const missing = [...to.fields.keys()].find((key) => !(key in migrated))
   if (missing !== undefined)
     throw new BadRequestError(
       `the migrated state lacks '${missing}', which the initial state of version ${to.number} has`,

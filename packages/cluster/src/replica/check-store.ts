@@ -1,0 +1,15 @@
+import { BadRequestError } from '../client/client-errors.ts'
+import { reasonToRejectState, shapeWarnings } from './machine/state-shape.ts'
+import type { MachineStore } from './machine-store.ts'
+
+/**
+ * Checks a store that was loaded from a backup, or replayed from a directory, against the user's machine.
+ * @returns warnings about likely mistakes in the machine, which do not keep a replica from running
+ * @throws BadRequestError if the data is of another machine
+ */
+export function checkStore({ machine }: MachineStore<object>): string[] {
+  const { state, version } = machine
+  const reason = reasonToRejectState(state, version)
+  if (reason !== undefined) throw new BadRequestError(reason)
+  return shapeWarnings(state, version)
+}

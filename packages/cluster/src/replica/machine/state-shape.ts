@@ -1,0 +1,54 @@
+import { mentions, treatsAsOptional, usesStateAsDictionary } from './command-source.ts'
+import type { Version } from './versions.ts'
+
+// Compares the top level of a state that was loaded with the initial state of its version. Commands may add and delete
+// fields, so a difference is not always a mistake.
+
+const maxNamedFields = 5
+
+/** Warnings about the fields that the commands expect, and that the state lacks or has with another type. */
+export function shapeWarnings(state: object, version: Version): string[] {
+  const remedy =
+    'If a release has changed the initial state, give the machine a new version, and convert the state in migrate. Otherwise, check that the data is of this application'
+  const initial = `the initial state of version ${version.number}`
+  const missing = missingFields(state, version)
+  const changed = [...version.fields].flatMap(([field, value]) => {
+    const [found, expected] = [containerOf(Reflect.get(state, field)), containerOf(value)]
+    return found && expected && found !== expected
+      ? `state.${field} is ${found}, but ${initial} has ${expected} there. ${remedy}`
+      : []
+  })
+  if (missing.length === 0) return changed
+  return [`the state lacks ${listOf(missing)}, which ${initial} has. ${remedy}`, ...changed]
+}
+
+/** Why a state must be that of another machine; undefined if it may be of this one. */
+export function reasonToRejectState(state: object, version: Version): string | undefined {
+  const { fields, number } = version
+  const sources = [...version.sources.values()]
+  const isUsed = (field: string) => sources.some((source) => mentions(source, field))
+  const missing = missingFields(state, version)
+  if ([...fields.keys()].some((field) => field in state) || !missing.some(isUsed)) return undefined
+  const found = Object.keys(state)
+  if (found.length === 0 || found.slice(0, 100).some(isUsed)) return undefined
+  return `the data is of another machine: its state has ${listOf(found)}, but version ${number} of this machine has ${listOf([...fields.keys()])}. Pass the machine that wrote the data. If this release has changed the state's fields, give it a new version, with the old machine as 'previous'`
+}
+
+function missingFields(state: object, { fields, sources }: Version): string[] {
+  const all = [...sources.values()]
+  if (all.some(usesStateAsDictionary)) return []
+  return [...fields.keys()].filter(
+    (field) => !(field in state || all.some((source) => treatsAsOptional(source, field))),
+  )
+}
+
+function containerOf(value: unknown): string | undefined {
+  const type = Object.prototype.toString.call(value).slice('[object '.length, -1)
+  return { Object: 'an object', Array: 'an array', Map: 'a Map', Set: 'a Set' }[type]
+}
+
+function listOf(fields: readonly string[]): string {
+  const named = fields.slice(0, maxNamedFields).map((field) => `'${field}'`)
+  const more = fields.length - named.length
+  return named.join(', ') + (more > 0 ? ` and ${more} more` : '')
+}
