@@ -8,6 +8,7 @@ import type {
 } from '@quorate/core/model'
 import type { NodeKeys } from '../network/node-keys.ts'
 import type { Disk } from '../storage/disk.ts'
+import type { FileOwner } from '../storage/file-label.ts'
 import type { StorageEvent } from '../storage/snapshot-files.ts'
 
 /** The network interface that a host needs. In a cluster it is a `Transport`. */
@@ -27,6 +28,8 @@ export interface ProcessHostOptions {
   readonly parameters: ParameterValues
   /** The node's data directory. The caller holds its lock. */
   readonly directory: string
+  /** @internal Whose files the directory must hold. */
+  readonly fileOwner?: FileOwner | undefined
   readonly network: Network
   readonly application: StateMachine
   /** Needed by protocols that sign. */

@@ -25,6 +25,7 @@ import { monotonicMicros } from '../runtime/monotonic-clock.ts'
 import { PooledEncoder } from '../runtime/pooled-encoder.ts'
 import { secureRandom } from '../runtime/secure-random.ts'
 import { Disk } from '../storage/disk.ts'
+import type { FileOwner } from '../storage/file-label.ts'
 import { NodeStorage } from '../storage/node-storage.ts'
 import { statusFromFieldNames } from './deprecated-status.ts'
 import { Outbox, type OutboxItem } from './outbox.ts'
@@ -101,6 +102,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
       protocol,
       application,
       directory: options.directory,
+      fileOwner: options.fileOwner,
       disk: options.disk ?? new Disk(),
       checkpointBytes: options.checkpointBytes,
       durable: (position) => this.#becameDurable(position),
@@ -198,6 +200,18 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   /** Verifies the WAL and the snapshot, and rewrites damaged files from memory. Returns the bytes checked. */
   async scrub(): Promise<number> {
     return this.isRunning ? await this.#storage.scrub(this.node) : 0
+  }
+
+  /** @internal What the labels of the node's files say; undefined while its directory has format 2. */
+  get fileOwner(): FileOwner | undefined {
+    return this.#storage.log.fileOwner
+  }
+
+  /** @internal Migrates a directory of format 2, while the node keeps running. */
+  async addLabels(): Promise<void> {
+    await this.#storage.log.addLabels()
+    // This makes the node check whether a snapshot is due.
+    this.#step(() => this.node.snapshotDamaged?.())
   }
 
   /**

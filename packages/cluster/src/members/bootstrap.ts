@@ -3,16 +3,23 @@ import {
   isEvicted,
   type MemberIdentity,
   type MemberTable,
+  withDirectory,
 } from '@quorate/core/members/member-identity'
 import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
-import { formatVersion } from '../storage/checksummed-file.ts'
 import { DataLossError } from '../storage/log-format.ts'
-import { headPath, LogHead, logFormatOf } from '../storage/log-head.ts'
+import { headPath, LogHead, logFormatOf, readableHead } from '../storage/log-head.ts'
+import { checkRestoreFinished } from '../storage/restore-marker.ts'
 import { requestJoin } from './join.ts'
 import { becomeMember, completeJoin } from './joined-directory.ts'
-import { memberPath, NotAMemberError, readIdentity, withNewDirectory } from './member-identity.ts'
+import {
+  isSeeded,
+  memberPath,
+  NotAMemberError,
+  readIdentity,
+  withNewDirectory,
+} from './member-identity.ts'
 import { checkOwnAddress } from './own-address.ts'
 import { howToJoin, howToRejoin } from './remedies.ts'
 import { checkBeforeStart } from './sole-member.ts'
@@ -24,6 +31,7 @@ import { checkBeforeStart } from './sole-member.ts'
  */
 export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity> {
   const { directory, join, protocol } = options
+  checkRestoreFinished(directory)
   await completeJoin(options)
   // A blockchain node makes no promises, so it may lose its data or change its peers.
   const saved = protocol.shape === 'chain' ? undefined : readIdentity(directory)
@@ -42,12 +50,11 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
     throw new DataLossError(`${memberPath(directory)} is missing`)
   if (join === undefined) {
     const initialCluster = initialClusterOf(options)
-    return withNewDirectory({
-      initialCluster,
-      self: options.self,
-      directories: [],
-      table: initialTable(options.addresses, initialCluster),
-    })
+    const table = initialTable(options.addresses, initialCluster)
+    const identity = { initialCluster, self: options.self, directories: [], table }
+    // A first start creates its empty log before the file `member`, and may have crashed in between.
+    const id = protocol.shape === 'chain' ? undefined : readableHead(directory)?.label?.directory
+    return id === undefined ? withNewDirectory(identity) : withDirectory(identity, id)
   }
   // In later formats, a log without `member` is empty here, and was left by a crash.
   if (logFormat === 1)
@@ -78,12 +85,12 @@ function mustStillJoin(saved: MemberIdentity, options: NodeOptions): boolean {
   const { directory, join, protocol, publicKeysPath } = options
   const canJoin = protocol.membershipOf !== undefined && publicKeysPath === undefined
   if (!canJoin || join?.isImplied || !hasNeverConnected(saved)) return false
-  return logFormatOf(directory) === formatVersion && !hasRecords(directory)
+  return logFormatOf(directory) !== 1 && !hasRecords(directory)
 }
 
 /** Format 1 had no file `member`, and a first start creates an empty log before that file. */
 function hasRecords(directory: string): boolean {
-  return logFormatOf(directory) === formatVersion && LogHead.read(directory) > 0
+  return (logFormatOf(directory) ?? 1) > 1 && LogHead.read(directory).position > 0
 }
 
 /**
@@ -106,11 +113,6 @@ function withGivenName(saved: MemberIdentity, { cluster }: NodeOptions): MemberI
   return isRestored && initialCluster.cluster === ''
     ? { ...saved, initialCluster: { ...initialCluster, cluster } }
     : saved
-}
-
-/** A restored directory has no addresses until its first start, which must take them from the flags. */
-export function isSeeded({ table }: Pick<MemberIdentity, 'table'>): boolean {
-  return table.entries.length === 0
 }
 
 /** @param hasServed whether the node may have acknowledged writes since it lost its data */

@@ -3,15 +3,15 @@
 
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { directoryIdOf, MemberIdentity } from '@quorate/core/members/member-identity'
-import { encode } from '@quorate/core/model'
+import { directoryIdOf, type MemberIdentity } from '@quorate/core/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import { writeFileAtomically } from '../storage/atomic-file.ts'
-import { withChecksum } from '../storage/checksummed-file.ts'
 import { Disk } from '../storage/disk.ts'
+import { createLog } from '../storage/log-directory.ts'
 import { logFormatOf } from '../storage/log-head.ts'
-import { SegmentedLog } from '../storage/segmented-log.ts'
 import {
+  fileOwnerOf,
+  identityFile,
   joiningPath,
   readableIdentity,
   readJoining,
@@ -40,8 +40,7 @@ export async function becomeMember(
   const identity = withNewDirectory(admitted)
   if (memberFilesIn(directory).length > 0)
     rmSync(damagedPath(directory), { recursive: true, force: true })
-  const content = withChecksum([encode(MemberIdentity, identity)])
-  await writeFileAtomically(disk, joiningPath(directory), content)
+  await writeFileAtomically(disk, joiningPath(directory), identityFile(identity))
   await completeJoin({ directory, disk })
   return identity
 }
@@ -58,7 +57,7 @@ export async function completeJoin({ directory, disk = new Disk() }: Location): 
   }
   if (logFormatOf(directory) === undefined) {
     const owner = { protocol: initialCluster.protocol, node: self }
-    await SegmentedLog.create({ disk, directory, owner }, { records: [] })
+    await createLog({ disk, directory, owner }, fileOwnerOf(identity), { records: [] })
   }
   await disk.remove(joiningPath(directory))
   await disk.syncDirectory(directory)

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { MemberIdentity, withDirectory } from '@quorate/core/members/member-identity'
+import { directoryIdOf, MemberIdentity, withDirectory } from '@quorate/core/members/member-identity'
 import { decode, encode } from '@quorate/core/model'
 import { renameWithRetrySync } from '../runtime/rename.ts'
 import { tempSuffix } from '../storage/atomic-file.ts'
@@ -14,7 +14,9 @@ import {
   withChecksum,
 } from '../storage/checksummed-file.ts'
 import { syncDirectoryNow } from '../storage/directory-sync.ts'
-import { LogDamageError } from '../storage/log-format.ts'
+import { type FileOwner, fromOtherDirectory } from '../storage/file-label.ts'
+import { labelledOwnerOf } from '../storage/log-directory.ts'
+import { DataLossError, LogDamageError } from '../storage/log-format.ts'
 
 /** This node cannot be a member with this directory and these flags. The message says what to do. */
 export class NotAMemberError extends Error {
@@ -25,6 +27,12 @@ export function withNewDirectory(identity: MemberIdentity): MemberIdentity {
   return withDirectory(identity, randomUUID())
 }
 
+/** What the labels of a member's files say. */
+export function fileOwnerOf(identity: MemberIdentity): FileOwner {
+  const { self, initialCluster } = identity
+  return { directory: directoryIdOf(identity, self) ?? '', node: self, cluster: initialCluster }
+}
+
 export function memberPath(directory: string): string {
   return join(directory, 'member')
 }
@@ -33,9 +41,23 @@ export function joiningPath(directory: string): string {
   return join(directory, 'joining')
 }
 
-/** @throws LogDamageError */
+/** @throws LogDamageError if the file is damaged, or belongs to another directory than the log */
 export function readIdentity(directory: string): MemberIdentity | undefined {
-  return identityIn(memberPath(directory))
+  const path = memberPath(directory)
+  const identity = identityIn(path)
+  // The log of a restored directory gets another id before this file does: see `assignSeededDirectory`.
+  if (identity === undefined || isSeeded(identity)) return identity
+  const own = fileOwnerOf(identity)
+  const owner = labelledOwnerOf(directory)
+  // The labels of a chain's node name no cluster, since that node has a new identity at each start.
+  if (owner?.cluster !== undefined && owner.directory !== own.directory)
+    throw new DataLossError(`${path} ${fromOtherDirectory(own)}`)
+  return identity
+}
+
+/** A restored directory has no addresses until its first start, which must take them from the flags. */
+export function isSeeded({ table }: Pick<MemberIdentity, 'table'>): boolean {
+  return table.entries.length === 0
 }
 
 /** The identity from a join or a repair that has not been completed. @throws LogDamageError */
@@ -73,18 +95,15 @@ export function writeIdentity(
   isUpgraded = false,
 ): void {
   const path = memberPath(directory)
-  writeFileSync(
-    path + tempSuffix,
-    Buffer.concat([
-      ...withChecksum(
-        [encode(MemberIdentity, identity)],
-        isUpgraded ? upgradedFormat : formatVersion,
-      ),
-    ]),
-    {
-      flush: true,
-    },
-  )
+  writeFileSync(path + tempSuffix, Buffer.concat(identityFile(identity, isUpgraded)), {
+    flush: true,
+  })
   renameWithRetrySync(path + tempSuffix, path)
   syncDirectoryNow(directory)
+}
+
+/** The bytes of the files `member` and `joining`. */
+export function identityFile(identity: MemberIdentity, isUpgraded = false): Uint8Array[] {
+  const version = isUpgraded ? upgradedFormat : formatVersion
+  return [...withChecksum([encode(MemberIdentity, identity)], version)]
 }

@@ -162,6 +162,11 @@ export class Transport {
     return [...this.#links].filter(([, link]) => link.isOpen).map(([peer]) => peer)
   }
 
+  /** All peers, connected or not. */
+  get peers(): NodeId[] {
+    return [...this.#links.keys()]
+  }
+
   /** Whether every peer is connected, and speaks this node's wire version. */
   get areAllPeersCurrent(): boolean {
     return [...this.#links.values()].every((link) => link.isOpen && link.version === version)

@@ -14,7 +14,7 @@ import {
 } from '../members/bootstrap.ts'
 import { ClusterMembers, type ProgressEvent } from '../members/cluster-members.ts'
 import { transferLeadership } from '../members/leadership-transfer.ts'
-import { memberPath, NotAMemberError } from '../members/member-identity.ts'
+import { fileOwnerOf, memberPath, NotAMemberError } from '../members/member-identity.ts'
 import type { Membership } from '../members/membership.ts'
 import type { Address } from '../network/address.ts'
 import { type NodeKeys, readNodeKeys } from '../network/node-keys.ts'
@@ -28,6 +28,7 @@ import { headPath } from '../storage/log-head.ts'
 import { NumberedFiles } from '../storage/numbered-files.ts'
 import type { StorageEvent } from '../storage/snapshot-files.ts'
 import { withClientKeys } from '../wire/client-keys.ts'
+import { migrateWhenAllUpgraded } from './format-migration.ts'
 import { KeyFile } from './key-file.ts'
 import { checkMaxSessions, saveMaxSessions } from './max-sessions-file.ts'
 import { exchangeParameters } from './parameter-exchange.ts'
@@ -87,10 +88,10 @@ export class ClusterNode {
       const reportDamage = (path: string) => events.storage?.({ kind: 'damaged', path })
       const keyFile = new KeyFile(directory, options.publicKeysPath !== undefined, reportDamage)
       let clientSide: ClientServices | undefined
-      const startAs = async (identity: MemberIdentity) => {
-        saveMaxSessions(options, reportDamage)
-        return { identity, ...(await startHost(options, identity, events, () => clientSide)) }
-      }
+      const startAs = async (identity: MemberIdentity) => ({
+        identity,
+        ...(await startHost(options, identity, events, () => clientSide)),
+      })
       const { identity, host, transport } = await loadIdentity(options)
         .then(startAs)
         .catch(async (error: unknown) => await startAs(await repaired(error, options, events)))
@@ -101,6 +102,7 @@ export class ClusterNode {
         lock,
       )
       node = started
+      saveMaxSessions(options, host.fileOwner, reportDamage)
       const evicted = (why: Eviction) => void started.#leave(why, options).catch(events.failed)
       const warn = (message: string) => events.peerWarning?.(message)
       const members = new ClusterMembers({
@@ -122,6 +124,9 @@ export class ClusterNode {
       })
       started.#services = { members, clientSide, keyFile, options }
       members.start()
+      migrateWhenAllUpgraded(host, transport, started.#stopping.signal).catch((error: Error) =>
+        host.fail(error),
+      )
       await clientSide.start()
       await transport.start()
       started.#events = events
@@ -168,7 +173,7 @@ export class ClusterNode {
       await this.#started.members.scrub(reportDamage)
       if (this.#stopped === undefined) {
         this.#started.keyFile.scrub()
-        saveMaxSessions(this.#started.options, reportDamage)
+        saveMaxSessions(this.#started.options, this.host.fileOwner, reportDamage)
       }
       return await this.host.scrub()
     } catch (error) {
@@ -298,6 +303,8 @@ async function startHost(
     nodes,
     parameters: parametersOf(options, identity),
     directory,
+    // A node of a chain has a new identity at each start.
+    fileOwner: protocol.shape === 'chain' ? undefined : fileOwnerOf(identity),
     network: {
       send: (to, frame) => {
         // An old part of the log may name a member that has left.

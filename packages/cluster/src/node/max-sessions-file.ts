@@ -7,6 +7,8 @@ import { renameWithRetrySync } from '../runtime/rename.ts'
 import { tempSuffix } from '../storage/atomic-file.ts'
 import { isMediaError, readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
 import { syncDirectoryNow } from '../storage/directory-sync.ts'
+import { encodeLabel, type FileOwner, readLabel } from '../storage/file-label.ts'
+import { labelledOwnerOf } from '../storage/log-directory.ts'
 import { DataLossError } from '../storage/log-format.ts'
 
 // The parameter `maxSessions` decides which entries of a log are refused as expired, so a log must always be
@@ -20,10 +22,24 @@ export function holdsNodeData(directory: string): boolean {
   return readdirSync(directory).some((name) => /^(member|log|log-\d+)$/.test(name))
 }
 
-/** The value that the directory's node runs with; undefined if the file is missing or damaged. */
-export function readMaxSessions(directory: string): number | undefined {
+/**
+ * The value that the directory's node runs with; undefined if the file is missing, damaged or from another directory.
+ * @param directoryId the id of the directory, if that is known
+ */
+export function readMaxSessions(
+  directory: string,
+  directoryId = labelledOwnerOf(directory)?.directory,
+): number | undefined {
+  const saved = readFile(maxSessionsPath(directory))
+  const isForeign = directoryId !== undefined && directoryId !== (saved?.directoryId ?? directoryId)
+  return isForeign ? undefined : saved?.value
+}
+
+function readFile(path: string): { value: number; directoryId: string | undefined } | undefined {
   try {
-    return decode(natural, Buffer.concat(readChecksummed(maxSessionsPath(directory))))
+    const { label, start } = readLabel(path)
+    const value = decode(natural, Buffer.concat(readChecksummed(path, start)))
+    return { value, directoryId: label?.owner.directory }
   } catch (error) {
     if (error instanceof DataLossError || isMediaError(error)) return undefined
     throw error
@@ -44,14 +60,16 @@ export function checkMaxSessions({ directory, parameters, etcd }: NodeOptions): 
 /** Writes the node's value unless the file has it already, and reports a file that was damaged. */
 export function saveMaxSessions(
   { directory, parameters: { maxSessions } }: NodeOptions,
+  owner: FileOwner | undefined,
   report: (path: string) => void,
 ): void {
   if (maxSessions === undefined) return
-  const saved = readMaxSessions(directory)
-  if (saved === maxSessions) return
   const path = maxSessionsPath(directory)
+  const saved = readFile(path)
+  if (saved?.value === maxSessions && saved.directoryId === owner?.directory) return
   if (saved === undefined && existsSync(path)) report(path)
-  const bytes = Buffer.concat([...withChecksum([encode(natural, maxSessions)])])
+  const label = encodeLabel(owner && { owner, number: 0, id: 0, entry: undefined })
+  const bytes = Buffer.concat([label, ...withChecksum([encode(natural, maxSessions)])])
   writeFileSync(path + tempSuffix, bytes, { flush: true })
   renameWithRetrySync(path + tempSuffix, path)
   syncDirectoryNow(directory)

@@ -13,7 +13,7 @@ const writeBy = (client: number) => ({ request: { client, sequence: 1 }, body: e
 
 /** It names snapshot 1. Client n has written entry n. */
 const log: StoredLog = {
-  snapshot: handleOf(1),
+  snapshot: handleOf({ number: 1, id: undefined }),
   snapshotIndex: 10,
   entries: [11, 12, 13].map(writeBy),
   lastTerm: 2,
@@ -31,7 +31,7 @@ function snapshots(numbers: readonly number[], index: number, client: number): N
 
 const onNewest = (snapshotIndex: number, clients: readonly number[]) => ({
   ...log,
-  snapshot: handleOf(2),
+  snapshot: handleOf({ number: 2, id: undefined }),
   snapshotIndex,
   entries: clients.map(writeBy),
 })

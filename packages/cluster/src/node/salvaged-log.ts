@@ -1,9 +1,10 @@
 import { type Session, Sessions } from '@quorate/core/machines'
 import { decode, type StoredLog } from '@quorate/core/model'
 import { readChecksummed } from '../storage/checksummed-file.ts'
+import { readLabel } from '../storage/file-label.ts'
 import { DataLossError } from '../storage/log-format.ts'
 import type { NumberedFiles } from '../storage/numbered-files.ts'
-import { handleOf, headOf, numberOf } from '../storage/snapshot-format.ts'
+import { handleOf, headOf, snapshotIdOf } from '../storage/snapshot-format.ts'
 
 /** The last entry that changed a snapshot's sessions. Later entries that the snapshot covers have no effect. */
 interface LastWrite {
@@ -19,10 +20,14 @@ interface LastWrite {
 export function salvagedLog(log: StoredLog, snapshots: NumberedFiles): StoredLog {
   const numbers = snapshots.numbers()
   const newest = numbers.at(-1)
-  const named = log.snapshot && numberOf(log.snapshot)
+  const named = log.snapshot && snapshotIdOf(log.snapshot).number
   if (newest === undefined || newest === named) return log
   const canReplay = named !== undefined && numbers.includes(named)
-  const onlySnapshot = { ...log, snapshot: handleOf(newest), entries: [] }
+  const onlySnapshot = {
+    ...log,
+    snapshot: handleOf({ number: newest, id: undefined }),
+    entries: [],
+  }
   const sessions = sessionsIn(snapshots.pathOf(newest))
   // Restoring the damaged snapshot then fails with a message that names it.
   if (sessions === undefined) return canReplay ? log : onlySnapshot
@@ -38,7 +43,7 @@ export function salvagedLog(log: StoredLog, snapshots: NumberedFiles): StoredLog
 /** Undefined if the snapshot is damaged. */
 function sessionsIn(path: string): Map<number, Session> | undefined {
   try {
-    return decode(Sessions, headOf(readChecksummed(path)).sessions)
+    return decode(Sessions, headOf(readChecksummed(path, readLabel(path).start)).sessions)
   } catch (error) {
     if (error instanceof DataLossError) return undefined
     throw error

@@ -13,14 +13,15 @@ import { readIdentity } from '../members/member-identity.ts'
 import { readChecksummed } from '../storage/checksummed-file.ts'
 import { DirectoryLock } from '../storage/directory-lock.ts'
 import { Disk } from '../storage/disk.ts'
+import { readLabel } from '../storage/file-label.ts'
+import { readLog } from '../storage/log-directory.ts'
 import { DataLossError, LogDamageError } from '../storage/log-format.ts'
 import { logFormatOf } from '../storage/log-head.ts'
 import { readOwner } from '../storage/log-recovery.ts'
 import { replayingLog } from '../storage/log-replay.ts'
 import { logOwnerOf } from '../storage/node-storage.ts'
 import { NumberedFiles } from '../storage/numbered-files.ts'
-import { readLog } from '../storage/segmented-log.ts'
-import { numberOf } from '../storage/snapshot-format.ts'
+import { snapshotIdOf } from '../storage/snapshot-format.ts'
 import { holdsNodeData, readMaxSessions } from './max-sessions-file.ts'
 import { salvagedLog } from './salvaged-log.ts'
 
@@ -107,8 +108,9 @@ export class StoppedNode {
     assumedMaxSessions = defaultMaxSessions(this.protocol),
   ): Uint8Array {
     const { log, maxSessions = assumedMaxSessions } = this
-    const snapshot =
-      log.snapshot && readChecksummed(snapshotsIn(this.directory).pathOf(numberOf(log.snapshot)))
+    const path =
+      log.snapshot && snapshotsIn(this.directory).pathOf(snapshotIdOf(log.snapshot).number)
+    const snapshot = path === undefined ? undefined : readChecksummed(path, readLabel(path).start)
     const sessions = withoutPauses(replayingLog(machine, log, snapshot, maxSessions))
     // The new cluster's log starts again at index 1, and its own sessions must count as more recent.
     for (const session of sessions.values()) session.lastUsed = 0

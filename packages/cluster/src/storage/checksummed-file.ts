@@ -14,7 +14,10 @@ export const formatVersion = 2
  * version 0.2.0 refuses it, and so never replays commands that it would apply differently.
  */
 export const upgradedFormat = 3
-const checksumBytes = 4
+/** The version of a directory whose files have labels: see file-label.ts. */
+export const labelledFormat = 4
+export const checksumBytes = 4
+const lengthBytes = 4
 /** The CRC-32 of any bytes that end with their own CRC-32. */
 const residue = 0x2144df1c
 const readBytes = 4 << 20
@@ -35,6 +38,25 @@ export function* withChecksum(
   const ending = Buffer.alloc(checksumBytes)
   ending.writeUInt32LE(checksum)
   yield ending
+}
+
+/** A block that more bytes may follow: the bytes of a file of format 4, whose content begins with its length. */
+export function checksummedBlock(content: Uint8Array): Uint8Array {
+  const length = Buffer.alloc(lengthBytes)
+  length.writeUInt32LE(content.length)
+  return Buffer.concat([...withChecksum([length, content], labelledFormat)])
+}
+
+/** The content of the block that these bytes begin with, and where the block ends; undefined if it is damaged. */
+export function contentOfBlock(
+  bytes: Uint8Array,
+): { readonly content: Uint8Array; readonly end: number } | undefined {
+  const start = magic.length + 1 + lengthBytes
+  if (bytes.length < start || versionOf(bytes) !== labelledFormat) return undefined
+  const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(magic.length + 1, true)
+  const end = start + length + checksumBytes
+  if (end > bytes.length || crc32(bytes.subarray(0, end)) !== residue) return undefined
+  return { content: bytes.subarray(start, start + length), end }
 }
 
 /**
@@ -71,31 +93,32 @@ export function versionOf(beginning: Uint8Array): number | undefined {
 
 export function unknownFormat(name: string, version = 0): LogDamageError {
   return new LogDamageError(
-    `${name} has format ${version}, and this version of Quorate reads formats up to ${upgradedFormat}: run the version that wrote it`,
+    `${name} has format ${version}, and this version of Quorate reads formats up to ${labelledFormat}: run the version that wrote it`,
   )
 }
 
 /**
  * Reads and verifies a file. It blocks, so use it only at startup.
+ * @param start where the file's label ends
  * @throws LogDamageError
  */
-export function readChecksummed(path: string): Uint8Array[] {
-  return withoutPauses(verifyingChecksum(path, [...readChunks(path)]))
+export function readChecksummed(path: string, start = 0): Uint8Array[] {
+  return withoutPauses(verifyingChecksum(path, [...readChunks(path, start)]))
 }
 
 /** The bytes of a file, read as they are needed. @throws DataLossError if it is missing */
-export function* readChunks(path: string): Generator<Uint8Array, void> {
+export function* readChunks(path: string, first = 0): Generator<Uint8Array, void> {
   if (!existsSync(path)) throw new DataLossError(`${path} is missing`)
   const { size } = statSync(path)
-  for (let start = 0; start < size; start += readBytes)
+  for (let start = first; start < size; start += readBytes)
     yield readPart(path, start, Math.min(size, start + readBytes))
 }
 
 /** Verifies a file without blocking. A file that cannot be read counts as damaged. */
-export async function hasValidChecksum(path: string): Promise<boolean> {
+export async function hasValidChecksum(path: string, start = 0): Promise<boolean> {
   let checksum = 0
   try {
-    for await (const chunk of createReadStream(path, { highWaterMark: 1 << 20 }))
+    for await (const chunk of createReadStream(path, { start, highWaterMark: 1 << 20 }))
       checksum = crc32(chunk, checksum)
   } catch (error) {
     if (!isMediaError(error)) throw error

@@ -1,9 +1,9 @@
-import { randomInt } from 'node:crypto'
 import { dirname } from 'node:path'
 import { writeFileAtomically } from './atomic-file.ts'
 import type { Disk, DiskFile } from './disk.ts'
+import { encodeLabel, type FileLabel, newFileId } from './file-label.ts'
 import { encodeBatch, encodeBeginning, type Preface } from './log-format.ts'
-import { type LogOwner, type RecoveredLog, recoverLog } from './log-recovery.ts'
+import { type LogOwner, type LogRange, type RecoveredLog, recoverLog } from './log-recovery.ts'
 
 /**
  * Preallocation: a small batch at the end of a file is followed by this many zeros, which later batches
@@ -19,11 +19,11 @@ export async function readLogFile(
   disk: Disk,
   path: string,
   owner: LogOwner,
-  maxBytes?: number,
+  range?: LogRange,
 ): Promise<RecoveredLog> {
   const file = await disk.open(path, 'read')
   try {
-    return await recoverLog(file, path, owner, maxBytes)
+    return await recoverLog(file, path, owner, range)
   } finally {
     await file.close()
   }
@@ -39,10 +39,16 @@ export class LogFile {
   /** The length of the file, without those zeros. */
   bytes: number
 
-  /** Creates the file, or replaces it atomically. */
-  static async create(disk: Disk, path: string, preface: Omit<Preface, 'mark'>): Promise<LogFile> {
-    const mark = randomInt(1, 2 ** 32)
-    const end = await writeFileAtomically(disk, path, [encodeBeginning({ ...preface, mark })])
+  /** Creates the file, or replaces it atomically. The id in its label is also the mark of its frames. */
+  static async create(
+    disk: Disk,
+    path: string,
+    preface: Omit<Preface, 'mark'>,
+    label?: FileLabel,
+  ): Promise<LogFile> {
+    const mark = label?.id ?? newFileId()
+    const beginning = [encodeLabel(label), encodeBeginning({ ...preface, mark })]
+    const end = await writeFileAtomically(disk, path, beginning)
     return new LogFile(await disk.open(path, 'existing', 'write through'), mark, 0, end)
   }
 

@@ -1,5 +1,6 @@
 import { DecodeError, type LogPosition, type NodeId } from '@quorate/core/model'
 import type { Disk, DiskFile } from './disk.ts'
+import { readableLabel, readLabel } from './file-label.ts'
 import {
   DataLossError,
   decodeBatch,
@@ -39,6 +40,16 @@ export interface RecoveredLog {
   readonly torn: number
 }
 
+/** The part of a file that holds the log. */
+export interface LogRange {
+  /** Where the file's label ends. */
+  readonly start?: number
+  /** Where to stop in a file that is still being appended to. */
+  readonly end?: number | undefined
+  /** The number of records that must come before those of the file. */
+  readonly position?: LogPosition
+}
+
 /** Bytes read from the file at once; a longer frame is read in one piece. */
 const chunkBytes = 1 << 20
 /**
@@ -49,25 +60,29 @@ const maxLaterBatches = 1 << 16
 
 /**
  * Crash recovery: replays a WAL file from its beginning into the owner.
- * @param maxBytes where to stop in a file that is still being appended to
  * @throws LogDamageError if the log is not the owner's, or damaged anywhere but in its last write
  */
 export async function recoverLog(
   file: DiskFile,
   path: string,
   owner: LogOwner,
-  maxBytes = Number.POSITIVE_INFINITY,
+  range: LogRange = {},
 ): Promise<RecoveredLog> {
+  const { start: offset = 0, end: maxBytes = Number.POSITIVE_INFINITY } = range
   const frames = new FrameReader(file, Math.min(maxBytes, await file.size()))
-  if (!isMagic(await file.read(0, firstFrame))) {
+  if (!isMagic(await file.read(offset, firstFrame))) {
     throw new DataLossError(`${path} is not a log of this version (it must begin with QUORATE 1)`)
   }
-  const preface = readPreface(path, await frames.at(firstFrame), owner)
+  let start = offset + firstFrame
+  const preface = readPreface(path, start, await frames.at(start), owner)
+  if (preface.position !== (range.position ?? preface.position))
+    throw new DataLossError(
+      `${path} is a copy of another file, whose number was ${preface.position}`,
+    )
   if (preface.checkpoint !== undefined) owner.restore(preface.checkpoint)
 
   let { position } = preface
   let number = 0
-  let start = firstFrame
   const beginning = frames.end
   let end = beginning
   for (;;) {
@@ -95,16 +110,17 @@ export async function readOwner(
 ): Promise<Pick<LogOwner, 'protocol' | 'node'> | undefined> {
   const file = await disk.open(path, 'read')
   try {
-    const frame = await new FrameReader(file, await file.size()).at(firstFrame)
+    const frames = new FrameReader(file, await file.size())
+    const frame = await frames.at((readableLabel(path) ? readLabel(path).start : 0) + firstFrame)
     return frame?.number === 0 && isIntact(frame) ? decodePreface(frame.payload) : undefined
   } finally {
     await file.close()
   }
 }
 
-function readPreface(path: string, frame: Frame | undefined, owner: LogOwner) {
+function readPreface(path: string, start: number, frame: Frame | undefined, owner: LogOwner) {
   if (frame === undefined || frame.number !== 0 || !isIntact(frame)) {
-    throw damage(path, firstFrame, 0, 'which says whose log this is')
+    throw damage(path, start, 0, 'which says whose log this is')
   }
   try {
     const preface = decodePreface(frame.payload)
@@ -117,7 +133,7 @@ function readPreface(path: string, frame: Frame | undefined, owner: LogOwner) {
     return preface
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
-    throw damage(path, firstFrame, 0, error.message)
+    throw damage(path, start, 0, error.message)
   }
 }
 

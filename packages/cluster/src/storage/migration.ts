@@ -2,11 +2,11 @@ import { splitInlineSnapshot } from '@quorate/core/machines'
 import { EtcdStore, inheritedCommand } from '@quorate/core/machines/etcd'
 import { type AnyNode, type FieldObject, type Protocol, Writer } from '@quorate/core/model'
 import { writeFileAtomically } from './atomic-file.ts'
+import { createLog, type LogLocation } from './log-directory.ts'
 import { readLogFile } from './log-file.ts'
 import { headPath } from './log-head.ts'
 import type { LogOwner } from './log-recovery.ts'
 import { NumberedFiles } from './numbered-files.ts'
-import { type LogLocation, SegmentedLog } from './segmented-log.ts'
 import { handleOf, snapshotFile } from './snapshot-format.ts'
 
 /** The durable fields of Raft (`content`) and of Multi-Paxos (`value`) that differ between the formats. */
@@ -37,7 +37,7 @@ export async function migrateLog(
   const writer = new Writer()
   protocol.node.state.durable.write(writer, node as unknown as FieldObject)
   const checkpoint = position > 0 ? { position, bytes: writer.finish() } : undefined
-  await SegmentedLog.create(location, { checkpoint, records: [] })
+  await createLog(location, undefined, { checkpoint, records: [] })
 }
 
 /** The records of the other protocols stay as they are. */
@@ -50,7 +50,7 @@ async function copyLog(location: LogLocation): Promise<void> {
     replay: (record) => records.push(record),
   })
   const [bytes] = checkpoints
-  await SegmentedLog.create(location, {
+  await createLog(location, undefined, {
     checkpoint: bytes && { position: position - records.length, bytes },
     records,
   })
@@ -64,7 +64,7 @@ async function moveSnapshot(
   const { head, machine } = splitInlineSnapshot(snapshot.content)
   const path = new NumberedFiles(disk, directory, 'snapshot').pathOf(1)
   await writeFileAtomically(disk, path, snapshotFile(head, [machine]))
-  snapshot.content = handleOf(1)
+  snapshot.content = handleOf({ number: 1, id: undefined })
 }
 
 /**

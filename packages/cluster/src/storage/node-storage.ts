@@ -3,8 +3,10 @@ import {
   decode,
   type FieldObject,
   type LogPosition,
+  type NodeId,
   type ParameterValues,
   type Protocol,
+  parameterValues,
   Reader,
   type StateMachine,
   type Type,
@@ -12,6 +14,7 @@ import {
 import { PooledEncoder } from '../runtime/pooled-encoder.ts'
 import { inSlices } from '../runtime/time-slices.ts'
 import { checkpointChunks } from './checkpoint-chunks.ts'
+import type { EntryId, FileOwner } from './file-label.ts'
 import type { CommitEvents } from './group-commit.ts'
 import { LogDamageError } from './log-format.ts'
 import { logFormatOf } from './log-head.ts'
@@ -21,8 +24,9 @@ import { migrateLog } from './migration.ts'
 import { SegmentedLog } from './segmented-log.ts'
 import { SnapshotFiles, type SnapshotFilesOptions } from './snapshot-files.ts'
 
-export interface NodeStorageOptions extends SnapshotFilesOptions, CommitEvents {
+export interface NodeStorageOptions extends Omit<SnapshotFilesOptions, 'labelOwner'>, CommitEvents {
   readonly protocol: Protocol
+  readonly fileOwner: FileOwner | undefined
   readonly checkpointBytes: number | undefined
 }
 
@@ -39,7 +43,7 @@ export class NodeStorage {
   constructor(options: NodeStorageOptions) {
     this.#options = options
     this.#recordType = options.protocol.node.schema.record as Type<unknown>
-    this.snapshots = new SnapshotFiles(options)
+    this.snapshots = new SnapshotFiles({ ...options, labelOwner: () => this.#log?.fileOwner })
   }
 
   /**
@@ -59,6 +63,7 @@ export class NodeStorage {
       owner: this.#ownerOf(node),
       checkpoint: () =>
         checkpointChunks(protocol.node.state.durable, node as unknown as FieldObject),
+      lastEntry: () => lastEntryOf(protocol, node),
       durable: (position) => {
         this.#cleanUp()
         this.#options.durable(position)
@@ -70,6 +75,16 @@ export class NodeStorage {
   get log(): SegmentedLog {
     if (this.#log === undefined) throw new Error('the log is not open: nothing can be persisted')
     return this.#log
+  }
+
+  /** The commit index that the directory had at the start. It may be too low, and is 0 in format 2. */
+  get savedCommitIndex(): number {
+    return this.log.savedCommitIndex
+  }
+
+  /** Saves the commit index soon, without an fsync. */
+  saveCommitIndex(index: number): void {
+    this.log.saveCommitIndex(index)
   }
 
   persist(record: unknown): LogPosition {
@@ -139,6 +154,17 @@ export class NodeStorage {
       },
     }
   }
+}
+
+export function lastEntryOf(protocol: Protocol, node: AnyNode): EntryId | undefined {
+  const log = protocol.storedLogOf?.(node)
+  return log && { index: log.snapshotIndex + log.entries.length, term: log.lastTerm }
+}
+
+/** A node that only replays records, for which it needs nothing of a host but its number. */
+export function replayingNode(protocol: Protocol, self: NodeId): AnyNode {
+  const parameters = parameterValues(protocol.node.schema.parameters, {})
+  return new protocol.node({ self, nodes: [self], peers: [] } as never, parameters as never)
 }
 
 /** Fills a new node's durable fields from the log in a directory. */

@@ -80,8 +80,8 @@ test('preallocated zeros that a crash leaves behind are cut off, and nothing els
 
 test('a directory of a later format is refused', async () => {
   const directory = await writtenLog()
-  writeFileSync(join(directory, 'log'), 'QUORATE\x03')
-  await expect(ListLog.open(directory, options)).rejects.toThrow('has format 3')
+  writeFileSync(join(directory, 'log'), 'QUORATE\x05')
+  await expect(ListLog.open(directory, options)).rejects.toThrow('has format 5')
 })
 
 test('records become durable while a checkpoint is still being written', async () => {

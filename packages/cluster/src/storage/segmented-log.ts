@@ -1,41 +1,43 @@
+import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { joinPieces } from '@quorate/core/machines'
 import type { LogPosition } from '@quorate/core/model'
-import { writeFileAtomically } from './atomic-file.ts'
-import {
-  hasValidChecksum,
-  isMediaError,
-  readChecksummed,
-  withChecksum,
-} from './checksummed-file.ts'
-import type { Disk } from './disk.ts'
+import { hasValidChecksum, isMediaError } from './checksummed-file.ts'
+import { checkLabel, type EntryId, type FileLabel, type FileOwner } from './file-label.ts'
 import { type CommitEvents, GroupCommit } from './group-commit.ts'
+import {
+  createFirstLog,
+  createSegment,
+  expectedLabel,
+  type FoundLog,
+  filesOf,
+  headLabel,
+  type LogLocation,
+  readLog,
+  type SegmentId,
+  segmentLabel,
+  writeCheckpoint,
+} from './log-directory.ts'
 import { LogFile, readLogFile } from './log-file.ts'
-import { DataLossError, LogDamageError } from './log-format.ts'
-import { headPath, LogHead, logFormatOf } from './log-head.ts'
-import type { LogOwner, RecoveredLog } from './log-recovery.ts'
-import { NumberedFiles } from './numbered-files.ts'
-
-/** The location and owner of a log. The directory must exist, and no other process may use it. */
-export interface LogLocation {
-  readonly disk: Disk
-  readonly directory: string
-  readonly owner: Pick<LogOwner, 'protocol' | 'node'>
-}
+import { LogDamageError } from './log-format.ts'
+import { type Head, headPath, LogHead, logFormatOf, readableHead } from './log-head.ts'
+import type { LogOwner } from './log-recovery.ts'
 
 export interface SegmentedLogOptions extends LogLocation, CommitEvents {
   readonly owner: LogOwner
+  /** What the labels say. Without it, the directory keeps the id that it has, or gets a random one. */
+  readonly fileOwner?: FileOwner | undefined
   /** The encoded durable fields at the time of the call. The chunks are read while the node keeps running. */
   checkpoint(): Iterable<Uint8Array>
+  /** The last entry in the durable fields, if they are a replicated log. */
+  lastEntry?(): EntryId | undefined
   /** A segment this long is followed by a checkpoint, unless the last checkpoint is longer. */
   readonly checkpointBytes?: number | undefined
 }
 
-/** The initial contents of a new log. */
-export interface LogContents {
-  /** The checkpoint, and how many records it covers. */
-  readonly checkpoint?: { readonly position: LogPosition; readonly bytes: Uint8Array } | undefined
-  readonly records: readonly Uint8Array[]
+/** A commit index, and the number of records that must be durable before it may be saved. */
+interface PendingCommit {
+  index: number
+  position: LogPosition
 }
 
 const defaultCheckpointBytes = 64 << 20
@@ -43,71 +45,90 @@ const defaultCheckpointBytes = 64 << 20
 const earlyCheckpointBytes = 4 << 20
 
 /**
- * The write-ahead log (WAL) of a node. `checkpoint-N` holds the durable fields after N records, and the
- * segment `log-N` holds the records that follow. A checkpoint is written while records go to the new
- * segment, so that no commit waits for it. Once it is complete, the older files are deleted.
+ * The write-ahead log (WAL) of a running node, in the files of log-directory.ts. A checkpoint is written while
+ * records go to the new segment, so that no commit waits for it. Once it is complete, the older files are deleted.
  */
 export class SegmentedLog extends GroupCommit {
+  /** The commit index that the head had when the log was opened. */
+  readonly savedCommitIndex: number
   readonly #options: SegmentedLogOptions
+  readonly #fileOwner: FileOwner
   #segment: LogFile
-  #head: LogHead | undefined
-  #lastCheckpointBytes = 0
+  #head: LogHead
+  #lastCheckpointBytes: number
   #isCheckpointWanted = false
   #checkpointing: Promise<void> | undefined
-  /** The positions at which the segments in use start. The first is also that of the checkpoint. */
-  #starts: number[] = []
-  /** Set when a file is damaged, until a checkpoint has begun to replace it. */
-  #needsRepair = false
+  /** The segments in use. The first follows the checkpoint. */
+  #segments: readonly SegmentId[]
+  /** Set when a file is damaged or has an earlier format, until a checkpoint has begun to replace all files. */
+  #mustReplaceFiles = false
+  #hasLabels: boolean
   #isRotating = false
-
-  /** Writes a complete log. The head is written last, so that a crash leaves either this log or none. */
-  static async create(location: LogLocation, { checkpoint, records }: LogContents): Promise<void> {
-    const { disk, directory } = location
-    const { segments, checkpoints } = filesOf(location)
-    for (const files of [segments, checkpoints]) await files.removeBelow(Number.POSITIVE_INFINITY)
-    const position = checkpoint?.position ?? 0
-    if (checkpoint)
-      await writeFileAtomically(
-        disk,
-        checkpoints.pathOf(position),
-        withChecksum([checkpoint.bytes]),
-      )
-    const segment = await createSegment(location, position)
-    try {
-      const recordBytes = records.reduce((sum, { length }) => sum + length, 0)
-      if (records.length > 0) await segment.append(records, recordBytes)
-    } finally {
-      await segment.close()
-    }
-    await LogHead.create(disk, directory, position + records.length)
-  }
+  /** Under load the latest commit index always waits for the disk, so an earlier one is kept too. */
+  readonly #earlierCommit: PendingCommit = { index: 0, position: 0 }
+  readonly #latestCommit: PendingCommit = { index: 0, position: 0 }
 
   /**
    * Opens the log of a directory, or creates it, and hands its contents to the owner.
    * @throws LogDamageError if it is not the owner's, or if anything that was durable is damaged or missing
    */
   static async open(options: SegmentedLogOptions): Promise<SegmentedLog> {
-    const { disk, directory } = options
-    const { segments, checkpoints } = filesOf(options)
-    if (logFormatOf(directory) === undefined) await createFirst(options)
-    const { path, recovered, start, checkpointBytes } = await readLog(options)
-    const segment = await LogFile.resume(disk, path, recovered)
-    const log = new SegmentedLog(options, segment, recovered.position)
-    log.#lastCheckpointBytes = checkpointBytes
-    log.#starts = segments.numbers().filter((number) => number >= start)
-    await log.#openHead()
-    for (const files of [segments, checkpoints]) {
-      await files.removeTempFiles()
-      await files.removeBelow(start)
+    const { disk, directory, owner } = options
+    const fileOwner = options.fileOwner ?? {
+      directory: readableHead(directory)?.label?.directory ?? randomUUID(),
+      node: owner.node,
+      cluster: undefined,
     }
-    log.#head?.advance(recovered.position)
+    if (logFormatOf(directory) === undefined) await createFirstLog(options, fileOwner)
+    const found = await readLog(options, fileOwner.directory)
+    const segment = await LogFile.resume(disk, found.path, found.recovered)
+    const head = await openHead(options, found.head, (error) => log.fail(error))
+    const log: SegmentedLog = new SegmentedLog(options, { fileOwner, found, segment, head })
+    for (const files of Object.values(filesOf(options))) {
+      await files.removeTempFiles()
+      await files.removeBelow(found.segments[0]?.start ?? 0)
+    }
+    head.advance(found.recovered.position)
     return log
   }
 
-  private constructor(options: SegmentedLogOptions, segment: LogFile, position: LogPosition) {
-    super(options, position)
+  private constructor(
+    options: SegmentedLogOptions,
+    parts: { fileOwner: FileOwner; found: FoundLog; segment: LogFile; head: LogHead },
+  ) {
+    const { head, recovered, segments, checkpointBytes } = parts.found
+    super(options, recovered.position)
     this.#options = options
-    this.#segment = segment
+    this.#fileOwner = parts.fileOwner
+    this.#segment = parts.segment
+    this.#head = parts.head
+    this.#segments = segments
+    this.#lastCheckpointBytes = checkpointBytes
+    this.#hasLabels = head.label !== undefined
+    this.savedCommitIndex = head.commitIndex
+    // A crash has interrupted `addLabels`.
+    if (this.#hasLabels && segments.some(({ id }) => id === undefined)) this.#replaceFiles()
+  }
+
+  /** What the labels of the directory's files say; undefined while it has format 2, which has no labels. */
+  get fileOwner(): FileOwner | undefined {
+    return this.#head.current.label && this.#fileOwner
+  }
+
+  /** Migrates a log of format 2, by a checkpoint. Earlier releases cannot open the directory afterwards. */
+  async addLabels(): Promise<void> {
+    if (this.#hasLabels) return
+    await this.#replaced()
+    this.#hasLabels = true
+    this.#replaceFiles()
+    await this.#replaced()
+  }
+
+  /** Puts a commit index into the head, once all records that were appended so far are durable. It costs no fsync. */
+  saveCommitIndex(index: number): void {
+    this.#latestCommit.index = index
+    this.#latestCommit.position = this.appended
+    if (!this.isStopped && !this.#isRotating) this.#commitUpTo(this.durable)
   }
 
   /** Signals that the durable fields have just become small, so that a checkpoint is cheap. */
@@ -128,40 +149,43 @@ export class SegmentedLog extends GroupCommit {
     const isCurrent = segment === this.#segment && !this.#isRotating && !this.isStopped
     if (damaged !== undefined && isCurrent) {
       report(damaged)
-      this.#needsRepair = true
-      this.commitSoon()
+      this.#replaceFiles()
       await this.#replaced()
     }
     return this.#lastCheckpointBytes + this.#segment.bytes
   }
 
+  #replaceFiles(): void {
+    this.#mustReplaceFiles = true
+    this.commitSoon()
+  }
+
   /** Waits until no checkpoint is replacing the files. */
   async #replaced(): Promise<void> {
-    while ((this.#needsRepair || this.#isRotating || this.#checkpointing) && !this.isStopped)
+    while ((this.#mustReplaceFiles || this.#isRotating || this.#checkpointing) && !this.isStopped)
       await sleep(10)
   }
 
   async #findDamage(): Promise<string | undefined> {
     const { disk, directory, owner } = this.#options
-    const { segments, checkpoints } = filesOf(this.#options)
-    const starts = this.#starts
+    const files = filesOf(this.#options)
+    const segments = this.#segments
     const lastBytes = this.#segment.bytes
-    const [first = 0] = starts
-    if (!(await this.#head?.isIntact(directory))) return headPath(directory)
-    if (first > 0 && !(await hasValidChecksum(checkpoints.pathOf(first))))
-      return checkpoints.pathOf(first)
+    if (!(await this.#head.isIntact(directory))) return headPath(directory)
     const reader = { ...owner, restore() {}, replay() {} }
-    for (const [index, start] of starts.entries()) {
-      const path = segments.pathOf(start)
-      const next = starts[index + 1]
+    for (const [index, { start: position, id }] of segments.entries()) {
+      const expected = { ...expectedLabel(this.#head.current.label, position), id }
+      let path = files.checkpoints.pathOf(position)
       try {
-        const { end, position } = await readLogFile(
-          disk,
-          path,
-          reader,
-          next === undefined ? lastBytes : undefined,
-        )
-        if (next === undefined ? end !== lastBytes : position !== next) return path
+        const hasCheckpoint = index === 0 && position > 0
+        if (hasCheckpoint && !(await hasValidChecksum(path, checkLabel(path, expected).start)))
+          return path
+        path = files.segments.pathOf(position)
+        const next = segments[index + 1]?.start
+        const end = next === undefined ? lastBytes : undefined
+        const { start } = checkLabel(path, expected)
+        const found = await readLogFile(disk, path, reader, { start, end, position })
+        if (next === undefined ? found.end !== lastBytes : found.position !== next) return path
       } catch (error) {
         if (error instanceof LogDamageError || isMediaError(error)) return path
         throw error
@@ -170,15 +194,17 @@ export class SegmentedLog extends GroupCommit {
     return undefined
   }
 
-  async #openHead(): Promise<void> {
-    const { disk, directory } = this.#options
-    const file = await disk.open(headPath(directory), 'existing')
-    this.#head = new LogHead(file, (error) => this.fail(error))
+  #commitUpTo(durable: LogPosition): void {
+    const [earlier, latest] = [this.#earlierCommit, this.#latestCommit]
+    if (earlier.position > durable) return
+    this.#head.commit(latest.position > durable ? earlier.index : latest.index)
+    earlier.index = latest.index
+    earlier.position = latest.position
   }
 
   protected override get isCheckpointDue(): boolean {
     if (this.#checkpointing !== undefined) return false
-    if (this.#needsRepair) return true
+    if (this.#mustReplaceFiles) return true
     const { checkpointBytes = defaultCheckpointBytes } = this.#options
     // Checkpoints must not cost much more than the records between them, however large the fields are.
     const enough = this.#isCheckpointWanted
@@ -193,112 +219,71 @@ export class SegmentedLog extends GroupCommit {
   ): Promise<void> {
     // A record is applied before it is appended, so the fields already include this batch.
     const checkpoint = this.isCheckpointDue ? this.#options.checkpoint() : undefined
+    const lastEntry = checkpoint && this.#options.lastEntry?.()
     const position = this.durable + records.length
-    const isRepair = checkpoint !== undefined && this.#needsRepair
+    const replacesHead = checkpoint !== undefined && this.#mustReplaceFiles
     this.#isRotating = checkpoint !== undefined
     if (records.length > 0) await this.#segment.append(records, recordBytes, 'with spare room')
-    this.#head?.advance(position)
-    if (checkpoint === undefined) return
-    const full = this.#segment
-    this.#segment = await createSegment(this.#options, position)
-    this.#isCheckpointWanted = false
-    this.#starts = [position]
-    await full.close()
-    if (isRepair) {
-      await this.#head?.close()
-      await LogHead.create(this.#options.disk, this.#options.directory, position)
-      await this.#openHead()
-      this.#needsRepair = false
+    this.#head.advance(position)
+    if (replacesHead) await this.#replaceHead()
+    if (checkpoint !== undefined) {
+      const label = await this.#rotate(position, lastEntry)
+      this.#checkpointing = this.#writeCheckpoint(position, label, checkpoint).catch((error) =>
+        this.fail(error),
+      )
     }
-    this.#isRotating = false
-    this.#checkpointing = this.#writeCheckpoint(position, checkpoint).catch((error) =>
-      this.fail(error),
-    )
+    this.#commitUpTo(position)
   }
 
-  async #writeCheckpoint(position: LogPosition, pieces: Iterable<Uint8Array>): Promise<void> {
-    const { segments, checkpoints } = filesOf(this.#options)
-    const path = checkpoints.pathOf(position)
-    this.#lastCheckpointBytes = await writeFileAtomically(
-      this.#options.disk,
-      path,
-      withChecksum(pieces),
-    )
-    for (const files of [segments, checkpoints]) await files.removeBelow(position)
+  /** The head changes its format before any other file, so that an earlier release refuses the directory. */
+  async #replaceHead(): Promise<void> {
+    const { disk, directory } = this.#options
+    const { current } = this.#head
+    const labelledFrom = (this.#segments.at(-1)?.start ?? 0) + 1
+    const label =
+      current.label ?? (this.#hasLabels ? headLabel(this.#fileOwner, labelledFrom) : undefined)
+    const head = { ...current, label }
+    await this.#head.close()
+    await LogHead.create(disk, directory, head)
+    this.#head = await openHead(this.#options, head, (error) => this.fail(error))
+    this.#mustReplaceFiles = false
+  }
+
+  /** Begins a new segment, and returns its label. */
+  async #rotate(start: LogPosition, entry: EntryId | undefined): Promise<FileLabel | undefined> {
+    // If no record was added, the old checkpoint must still match the new segment after a crash.
+    const id = this.#segments.find((segment) => segment.start === start)?.id
+    const label = segmentLabel(this.fileOwner, { start, id }, entry)
+    const full = this.#segment
+    this.#segment = await createSegment(this.#options, start, label)
+    this.#isCheckpointWanted = false
+    this.#segments = [{ start, id: label?.id }]
+    await full.close()
+    this.#isRotating = false
+    return label
+  }
+
+  async #writeCheckpoint(
+    position: LogPosition,
+    label: FileLabel | undefined,
+    pieces: Iterable<Uint8Array>,
+  ): Promise<void> {
+    this.#lastCheckpointBytes = await writeCheckpoint(this.#options, position, label, pieces)
+    for (const files of Object.values(filesOf(this.#options))) await files.removeBelow(position)
     this.#checkpointing = undefined
   }
 
   protected override async closeFiles(): Promise<void> {
     await this.#checkpointing
-    await this.#head?.close()
+    await this.#head.close()
     await this.#segment.close()
   }
 }
 
-/**
- * Hands the contents of a directory's log to its owner, and changes nothing. If it throws, the owner has got
- * everything before the damage.
- * @throws LogDamageError
- */
-export async function readLog(location: LogLocation & { readonly owner: LogOwner }) {
-  const { checkpoints } = filesOf(location)
-  const start = checkpoints.numbers().at(-1) ?? 0
-  const checkpoint = start > 0 ? joinPieces(readChecksummed(checkpoints.pathOf(start))) : undefined
-  if (checkpoint) location.owner.restore(checkpoint)
-  const { path, recovered } = await replaySegments(location, start)
-  const expected = LogHead.read(location.directory)
-  if (recovered.position < expected) {
-    throw new DataLossError(
-      `${path} ends after record ${recovered.position}, but ${expected} were written`,
-    )
-  }
-  return { path, recovered, start, checkpointBytes: checkpoint?.length ?? 0 }
-}
-
-function filesOf({ disk, directory }: LogLocation) {
-  return {
-    segments: new NumberedFiles(disk, directory, 'log'),
-    checkpoints: new NumberedFiles(disk, directory, 'checkpoint'),
-  }
-}
-
-function createSegment(location: LogLocation, position: LogPosition): Promise<LogFile> {
-  const { protocol, node } = location.owner
-  const path = filesOf(location).segments.pathOf(position)
-  return LogFile.create(location.disk, path, { protocol, node, position, checkpoint: undefined })
-}
-
-/**
- * A crash in the very first start may leave an empty segment without a head. Anything more means that the
- * head was lost.
- */
-async function createFirst(options: SegmentedLogOptions): Promise<void> {
-  const { segments, checkpoints } = filesOf(options)
-  const refuse = (): never => {
-    throw new DataLossError(`${headPath(options.directory)} is missing`)
-  }
-  if (checkpoints.numbers().length > 0) refuse()
-  for (const start of segments.numbers()) {
-    if (start > 0) refuse()
-    await readLogFile(options.disk, segments.pathOf(start), { ...options.owner, replay: refuse })
-  }
-  await SegmentedLog.create(options, { records: [] })
-}
-
-/** Replays the segments from `start` on, each of which must begin where the one before ends. Returns the last. */
-async function replaySegments(
-  options: LogLocation & { readonly owner: LogOwner },
-  start: LogPosition,
-): Promise<{ path: string; recovered: RecoveredLog }> {
-  const { segments } = filesOf(options)
-  let last: { path: string; recovered: RecoveredLog } | undefined
-  for (const number of segments.numbers().filter((number) => number >= start)) {
-    const path = segments.pathOf(number)
-    const reached = last?.recovered.position ?? start
-    if (number !== reached)
-      throw new DataLossError(`records ${reached + 1} to ${number} before ${path} are missing`)
-    last = { path, recovered: await readLogFile(options.disk, path, options.owner) }
-  }
-  if (last === undefined) throw new DataLossError(`${segments.pathOf(start)} is missing`)
-  return last
+async function openHead(
+  { disk, directory }: LogLocation,
+  head: Head,
+  failed: (error: unknown) => void,
+): Promise<LogHead> {
+  return new LogHead(await disk.open(headPath(directory), 'existing'), head, failed)
 }

@@ -12,9 +12,16 @@ import {
   verifyingChecksum,
 } from './checksummed-file.ts'
 import type { Disk } from './disk.ts'
+import { type EntryId, encodeLabel, type FileOwner, newFileId } from './file-label.ts'
 import { DataLossError } from './log-format.ts'
 import { NumberedFiles } from './numbered-files.ts'
-import { handleOf, numberOf, preparing, snapshotFile } from './snapshot-format.ts'
+import {
+  checkSnapshotLabel,
+  handleOf,
+  preparing,
+  snapshotFile,
+  snapshotIdOf,
+} from './snapshot-format.ts'
 
 /** Damage that a node has found and handles by itself. */
 export type StorageEvent =
@@ -41,6 +48,8 @@ export interface SnapshotFilesOptions {
   readonly disk: Disk
   readonly directory: string
   readonly application: StateMachine & Partial<SnapshotTiming>
+  /** What the labels say; undefined while the directory has format 2. */
+  labelOwner(): FileOwner | undefined
   /** The latest snapshot is durable. One from a peer can be restored at once, during this call. */
   written(): void
   /** A snapshot in use is corrupt. This may be called from inside `read`. */
@@ -61,6 +70,23 @@ const longLogBytes = 32 << 20
 /** The log that is kept before a snapshot is limited to this, or to `logFraction` of the snapshot if that is more. */
 const minTrailingBytes = 8 << 20
 
+/** A snapshot that this process has restored or written. */
+interface KnownFile {
+  /** Where its label ends. */
+  readonly start: number
+  /** Of the bytes after the label. */
+  readonly checksums: BlockChecksums
+}
+
+/** How a snapshot is made. */
+interface SnapshotWork {
+  readonly pieces: Iterable<Uint8Array>
+  readonly entry: EntryId | undefined
+  readonly preparation: Generator<void, (() => SnapshotHead) | undefined>
+  readonly failure: 'snapshot failed' | 'snapshot rejected'
+  readonly approve?: SnapshotTiming['approveSnapshot'] | undefined
+}
+
 /** Keeps each snapshot in a separate file. */
 export class SnapshotFiles implements SnapshotStore {
   readonly isInstant = false
@@ -68,11 +94,12 @@ export class SnapshotFiles implements SnapshotStore {
   loggedBytes = 0
   readonly #options: SnapshotFilesOptions
   readonly #files: NumberedFiles
-  /** By number, for the snapshots that this process has restored or written. */
-  readonly #checksums = new Map<number, BlockChecksums>()
+  /** By number. */
+  readonly #known = new Map<number, KnownFile>()
   readonly #damaged = new Set<number>()
   #lastNumber = 0
   #lastBytes = 0
+  #lacksLabel = false
   #cancel: AbortController | undefined
   /** Writes and deletions, one after the other. */
   #work: Promise<void> = Promise.resolve()
@@ -96,11 +123,13 @@ export class SnapshotFiles implements SnapshotStore {
   isDue(hasEnoughEntries: boolean): boolean {
     const { snapshotTiming = 'when due' } = this.#options.application
     if (snapshotTiming !== 'when due') return snapshotTiming === 'now'
+    // The next snapshot completes the migration from format 2.
+    if (this.#lacksLabel && this.#options.labelOwner()) return true
     if (!hasEnoughEntries && this.loggedBytes < longLogBytes) return false
     return this.#lastBytes < smallBytes || this.loggedBytes >= logFraction * this.#lastBytes
   }
 
-  save(head: SnapshotHead): SnapshotHandle {
+  save(head: SnapshotHead, entry?: EntryId): SnapshotHandle {
     const { application } = this.#options
     this.#replacesLog = application.snapshotTiming === 'now'
     const pieces = (application.pieces?.() ?? [application.snapshot()])[Symbol.iterator]()
@@ -113,46 +142,54 @@ export class SnapshotFiles implements SnapshotStore {
     function* chunks() {
       for (; !next.done; next = pieces.next()) yield next.value
     }
-    const approve = application.approveSnapshot?.bind(application)
-    return this.#begin(snapshotFile(head, chunks()), serializing(), 'snapshot failed', approve)
+    return this.#begin({
+      pieces: snapshotFile(head, chunks()),
+      entry,
+      preparation: serializing(),
+      failure: 'snapshot failed',
+      approve: application.approveSnapshot?.bind(application),
+    })
   }
 
-  assemble(pieces: readonly Uint8Array[]): SnapshotHandle {
+  assemble(pieces: readonly Uint8Array[], entry?: EntryId): SnapshotHandle {
     const { application } = this.#options
     function* preparation() {
       return yield* preparing(application, yield* verifyingChecksum("a peer's snapshot", pieces))
     }
     this.#replacesLog = false
-    return this.#begin(pieces, preparation(), 'snapshot rejected')
+    return this.#begin({ pieces, entry, preparation: preparation(), failure: 'snapshot rejected' })
   }
 
   restore(handle: SnapshotHandle): SnapshotHead {
     const number = numberOf(handle)
     if (this.#prepared && number === this.#lastNumber) return this.#prepared()
     const checksums = new BlockChecksums()
-    const path = this.#files.pathOf(number)
-    const content = withoutPauses(verifyingChecksum(path, [...added(readChunks(path), checksums)]))
-    this.#checksums.set(number, checksums)
+    const { path, start } = this.#locate(handle)
+    const chunks = added(readChunks(path, start), checksums)
+    const content = withoutPauses(verifyingChecksum(path, [...chunks]))
+    this.#known.set(number, { start, checksums })
+    this.#lacksLabel = start === 0
     this.#lastBytes = checksums.size
     return withoutPauses(preparing(this.#options.application, released(content)))()
   }
 
   size(handle: SnapshotHandle): number {
-    return this.#checksumsOf(numberOf(handle)).size
+    return this.#knownFile(numberOf(handle)).checksums.size
   }
 
   /** Verifies what it reads, so that a peer is never sent a corrupt chunk. */
   read(handle: SnapshotHandle, start: number, end: number): Uint8Array {
     const number = numberOf(handle)
-    const checksums = this.#checksumsOf(number)
+    const { start: offset, checksums } = this.#knownFile(number)
     const blocks = checksums.blocksAround(start, end)
     if (this.#damaged.has(number) || start >= blocks.end) return new Uint8Array()
     try {
-      const bytes = readPart(this.#files.pathOf(number), blocks.start, blocks.end)
+      if (start === 0) this.#locate(handle)
+      const bytes = readPart(this.#files.pathOf(number), offset + blocks.start, offset + blocks.end)
       if (checksums.matches(bytes, blocks))
         return bytes.subarray(start - blocks.start, end - blocks.start)
     } catch (error) {
-      if (!isMediaError(error)) throw error
+      if (!(error instanceof DataLossError || isMediaError(error))) throw error
     }
     this.#markDamaged(number)
     return new Uint8Array()
@@ -165,17 +202,17 @@ export class SnapshotFiles implements SnapshotStore {
   /** Verifies a whole snapshot in the background, and returns its size. */
   async scrub(handle: SnapshotHandle): Promise<number> {
     const number = numberOf(handle)
-    const isIntact = await hasValidChecksum(this.#files.pathOf(number))
+    const isIntact = await this.#isIntact(handle)
     // It may have been replaced and deleted meanwhile.
-    if (!isIntact && this.#checksums.has(number)) this.#markDamaged(number)
+    if (!isIntact && this.#known.has(number)) this.#markDamaged(number)
     return this.#lastBytes
   }
 
   /** Reads and verifies a snapshot without blocking, and returns its content. @throws DataLossError */
   async load(handle: SnapshotHandle): Promise<Iterable<Uint8Array>> {
-    const path = this.#files.pathOf(numberOf(handle))
+    const { path, start } = this.#locate(handle)
     const chunks: Uint8Array[] = []
-    for (const chunk of readChunks(path)) {
+    for (const chunk of readChunks(path, start)) {
       chunks.push(chunk)
       await nextTurn()
     }
@@ -187,7 +224,7 @@ export class SnapshotFiles implements SnapshotStore {
     const kept = inUse.map(numberOf)
     if (this.#cancel !== undefined) kept.push(this.#lastNumber)
     const unused = this.#files.numbers().filter((number) => !kept.includes(number))
-    for (const known of [this.#checksums, this.#damaged])
+    for (const known of [this.#known, this.#damaged])
       for (const number of known.keys()) if (!kept.includes(number)) known.delete(number)
     return () => {
       for (const number of unused)
@@ -201,10 +238,28 @@ export class SnapshotFiles implements SnapshotStore {
     await this.#work
   }
 
-  #checksumsOf(number: number): BlockChecksums {
-    const checksums = this.#checksums.get(number)
-    if (checksums === undefined) throw new RangeError(`snapshot ${number} is not in use`)
-    return checksums
+  /** @throws DataLossError if the file is missing, or is not the one that the handle refers to */
+  #locate(handle: SnapshotHandle): { readonly path: string; readonly start: number } {
+    const id = snapshotIdOf(handle)
+    const path = this.#files.pathOf(id.number)
+    const { start } = checkSnapshotLabel(path, id, this.#options.labelOwner()?.directory)
+    return { path, start }
+  }
+
+  async #isIntact(handle: SnapshotHandle): Promise<boolean> {
+    try {
+      const { path, start } = this.#locate(handle)
+      return await hasValidChecksum(path, start)
+    } catch (error) {
+      if (error instanceof DataLossError || isMediaError(error)) return false
+      throw error
+    }
+  }
+
+  #knownFile(number: number): KnownFile {
+    const known = this.#known.get(number)
+    if (known === undefined) throw new RangeError(`snapshot ${number} is not in use`)
+    return known
   }
 
   #markDamaged(number: number): void {
@@ -214,18 +269,17 @@ export class SnapshotFiles implements SnapshotStore {
     this.#options.damaged()
   }
 
-  #begin(
-    pieces: Iterable<Uint8Array>,
-    preparation: Generator<void, (() => SnapshotHead) | undefined>,
-    failure: 'snapshot failed' | 'snapshot rejected',
-    approve?: SnapshotTiming['approveSnapshot'],
-  ): SnapshotHandle {
+  #begin({ pieces, entry, preparation, failure, approve }: SnapshotWork): SnapshotHandle {
     this.#cancel?.abort()
     this.#cancel = new AbortController()
     const { signal } = this.#cancel
     this.#lastNumber += 1
     this.loggedBytes = 0
     const number = this.#lastNumber
+    const owner = this.#options.labelOwner()
+    const label = owner && { owner, number, id: newFileId(), entry }
+    // If this snapshot fails, the next one is due at the normal time.
+    this.#lacksLabel = label === undefined
     const reject = (error: Error): undefined => {
       signal.throwIfAborted()
       this.#damaged.add(number)
@@ -239,14 +293,14 @@ export class SnapshotFiles implements SnapshotStore {
       if (approval && !(await approval)) this.#damaged.add(number)
       if (!this.#damaged.has(number)) {
         const checksums = new BlockChecksums()
-        const path = this.#files.pathOf(number)
-        this.#lastBytes = await writeFileAtomically(
-          this.#options.disk,
-          path,
-          added(pieces, checksums),
-          signal,
-        )
-        this.#checksums.set(number, checksums)
+        const labelBytes = encodeLabel(label)
+        function* file() {
+          yield labelBytes
+          yield* added(pieces, checksums)
+        }
+        await writeFileAtomically(this.#options.disk, this.#files.pathOf(number), file(), signal)
+        this.#lastBytes = checksums.size
+        this.#known.set(number, { start: labelBytes.length, checksums })
       }
       signal.throwIfAborted()
       this.#cancel = undefined
@@ -255,7 +309,7 @@ export class SnapshotFiles implements SnapshotStore {
       this.#options.written()
       this.#prepared = undefined
     })
-    return handleOf(this.#lastNumber)
+    return handleOf({ number, id: label?.id })
   }
 
   #enqueue(work: () => Promise<void>): void {
@@ -263,6 +317,10 @@ export class SnapshotFiles implements SnapshotStore {
       if (error.name !== 'AbortError') this.#options.failed(error)
     })
   }
+}
+
+function numberOf(handle: SnapshotHandle): number {
+  return snapshotIdOf(handle).number
 }
 
 function* added(

@@ -1,24 +1,46 @@
 import { joinPieces, PieceReader } from '@quorate/core/machines'
 import {
   bytes,
-  decode,
   encode,
   natural,
+  Reader,
   type SnapshotHandle,
   type SnapshotHead,
   type StateMachine,
 } from '@quorate/core/model'
 import { withChecksum } from './checksummed-file.ts'
+import { checkLabel, type FileStart } from './file-label.ts'
 
 // A snapshot is a checksummed file: the sessions and the address book, each with a length prefix, then the
-// state machine's bytes. Peers are sent the file as it is. Its handle is its number.
+// state machine's bytes. Peers are sent the file without its label.
 
-export function handleOf(number: number): SnapshotHandle {
-  return encode(natural, number)
+/** What a handle says: the number of the file, and the id in its label. Format 2 has no id. */
+export interface SnapshotId {
+  readonly number: number
+  readonly id: number | undefined
 }
 
-export function numberOf(handle: SnapshotHandle): number {
-  return decode(natural, handle)
+export function handleOf({ number, id }: SnapshotId): SnapshotHandle {
+  return joinPieces((id === undefined ? [number] : [number, id]).map((n) => encode(natural, n)))
+}
+
+export function snapshotIdOf(handle: SnapshotHandle): SnapshotId {
+  const reader = new Reader(handle)
+  return { number: reader.natural(), id: reader.left > 0 ? reader.natural() : undefined }
+}
+
+/**
+ * The label of the file that a handle refers to, and where the snapshot begins in that file.
+ * @param directory the id of the directory
+ * @throws DataLossError if the file is missing, or is another one
+ */
+export function checkSnapshotLabel(
+  path: string,
+  { number, id }: SnapshotId,
+  directory: string | undefined,
+): FileStart {
+  // No label has the id 0, so a handle of format 2 matches only a file without a label.
+  return checkLabel(path, { directory, number, id: id ?? 0, isRequired: id !== undefined })
 }
 
 export function snapshotFile(
@@ -35,6 +57,13 @@ export function snapshotFile(
 
 export function headOf(content: Iterable<Uint8Array>): SnapshotHead {
   return readHead(new PieceReader(content))
+}
+
+/** The part of a snapshot that the state machine wrote. */
+export function machineBytesOf(content: Iterable<Uint8Array>): Iterable<Uint8Array> {
+  const reader = new PieceReader(content)
+  readHead(reader)
+  return reader.rest()
 }
 
 function readHead(reader: PieceReader): SnapshotHead {

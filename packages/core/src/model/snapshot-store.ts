@@ -8,6 +8,13 @@ export interface SnapshotHead {
   readonly addressBook: Uint8Array
 }
 
+/** The last log entry that a snapshot covers. */
+export interface SnapshotEnd {
+  readonly index: number
+  /** 0 if the protocol's entries have no term. */
+  readonly term: number
+}
+
 /**
  * Stores a node's snapshots, so that the protocol never handles the whole state machine in one step.
  *
@@ -27,13 +34,16 @@ export interface SnapshotStore {
   isDamaged?(handle: SnapshotHandle): boolean
   /** Whether to save a snapshot now. The protocol counts entries; the store may weigh bytes too. */
   isDue(hasEnoughEntries: boolean): boolean
-  /** Saves the machine as it is at this call. The node may continue to apply commands. */
-  save(head: SnapshotHead): SnapshotHandle
+  /**
+   * Saves the machine as it is at this call. The node may continue to apply commands.
+   * @param end lets a recovery use the snapshot even if the log that refers to it is damaged
+   */
+  save(head: SnapshotHead, end?: SnapshotEnd): SnapshotHandle
   /**
    * Stores a peer's snapshot, given as the chunks that the peer's `read` returned, and prepares to restore
    * it.
    */
-  assemble(pieces: readonly Uint8Array[]): SnapshotHandle
+  assemble(pieces: readonly Uint8Array[], end?: SnapshotEnd): SnapshotHandle
   /** Replaces the machine's state by the snapshot's. */
   restore(handle: SnapshotHandle): SnapshotHead
   /** The size of the snapshot in bytes. */

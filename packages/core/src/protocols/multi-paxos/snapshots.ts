@@ -28,7 +28,7 @@ export function takeSnapshotIfDue(node: MultiPaxos): void {
   const isDue = slots > 0 && store.isDue(slots >= node.parameters.snapshotSlots)
   if (!isDue && !isDamaged(node, node.snapshot)) return
   const sessions = encode(Sessions, node.sessionsToSave())
-  const content = store.save({ sessions, addressBook: new Uint8Array(0) })
+  const content = store.save({ sessions, addressBook: new Uint8Array(0) }, { index: slot, term: 0 })
   beginWriting(node, Snapshot({ slot, content }), true)
 }
 
@@ -187,7 +187,8 @@ function requestChunks(node: MultiPaxos): void {
 
 function assembleSnapshot(node: MultiPaxos, slot: number, pieces: readonly Uint8Array[]): void {
   node.arriving = undefined
-  beginWriting(node, Snapshot({ slot, content: snapshotsOf(node).assemble(pieces) }), false)
+  const content = snapshotsOf(node).assemble(pieces, { index: slot, term: 0 })
+  beginWriting(node, Snapshot({ slot, content }), false)
 }
 
 function installSnapshot(node: MultiPaxos, snapshot: Snapshot): void {
