@@ -1,6 +1,9 @@
+import { withoutPauses } from '@quorate/core/machines'
 import { BadRequestError } from '../client/client-errors.ts'
 import { reasonToRejectState, shapeWarnings } from './machine/state-shape.ts'
+import { notANumberWarnings } from './machine/state-warnings.ts'
 import type { MachineStore } from './machine-store.ts'
+import { summarizing } from './values/hash.ts'
 
 /**
  * Checks a store that was loaded from a backup, or replayed from a directory, against the user's machine.
@@ -11,5 +14,10 @@ export function checkStore({ machine }: MachineStore<object>): string[] {
   const { state, version } = machine
   const reason = reasonToRejectState(state, version)
   if (reason !== undefined) throw new BadRequestError(reason)
-  return shapeWarnings(state, version)
+  const [notANumber] = notANumberWarnings(withoutPauses(summarizing(state)), version).values()
+  return [
+    ...shapeWarnings(state, version),
+    ...machine.reducers.warnings,
+    ...(notANumber ? [notANumber] : []),
+  ]
 }

@@ -89,7 +89,7 @@ export class Replica<
   ): AsyncGenerator<Result, void> {
     const { changes } = this.#coordinator
     let isEnded = false
-    const read = () => this.#reads.select(select, options.previous)
+    const read = () => this.#reads.selectIfDecided(select, options.previous)
     const values = this.#changesOf(read, () => isEnded || options.signal?.aborted === true)
     // A generator that is waiting would take `return` only after its next value.
     const end = values.return.bind(values)
@@ -102,7 +102,7 @@ export class Replica<
   }
 
   async *#changesOf<Result>(
-    read: () => Promise<Result>,
+    read: () => Promise<{ readonly value: Result } | undefined>,
     isEnded: () => boolean,
   ): AsyncGenerator<Result, void> {
     const { changes, detector, machine } = this.#coordinator
@@ -118,9 +118,10 @@ export class Replica<
       }
       seen = position
       try {
-        const value = await read()
-        if (!(isOver() || isDeepStrictEqual({ value }, last))) yield copyOf(value)
-        last = { value }
+        const selected = await read()
+        if (selected === undefined) continue
+        if (!(isOver() || isDeepStrictEqual(selected, last))) yield copyOf(selected.value)
+        last = selected
       } catch (error) {
         // A read that waits for a preview is refused when the replica closes.
         if (!this.#closing) throw error

@@ -1,11 +1,14 @@
+import { withoutPauses } from '@quorate/core/machines'
 import { decodeAnswer } from '@quorate/core/machines/etcd'
 import { CommandContext, type Stamp } from '../machine/current-command.ts'
 import { type Entry, encodeEntry, type Outcome, unpack } from '../machine/formats.ts'
 import type { RunningMachine } from '../machine/running-machine.ts'
+import { notANumberWarnings } from '../machine/state-warnings.ts'
 import { entryOf, resolveCommand, translate } from '../machine/until-switch.ts'
 import { type Version, versionsBetween } from '../machine/versions.ts'
 import type { AnyMachine } from '../machine.ts'
 import { MachineStore } from '../machine-store.ts'
+import { type StateSummary, summarizing } from '../values/hash.ts'
 import { copyOf } from '../values/read-only.ts'
 import { checkSame } from './compared-values.ts'
 import { type OtherHost, onHost } from './other-host.ts'
@@ -38,6 +41,8 @@ const thrownByEngine = /^(ReferenceError|TypeError: (Cannot |.* is not (a functi
 export class MachineCopies {
   /** Whether the latest command has thrown. */
   hasThrown = false
+  /** Whether any command has changed the state. */
+  hasChangedState = false
   readonly #options: CopiesOptions
   readonly #live: MachineStore<object>
   #other: MachineStore<object>
@@ -63,9 +68,15 @@ export class MachineCopies {
 
   /** A copy of the state, as the newest version's readers see it. */
   newestState(): object {
-    const { state, timeMs } = this.machine
+    const { state, versions, timeMs } = this.machine
+    const newContext = () => new CommandContext(this.#latestStamp, timeMs)
     const migrated = (old: object, to: Version) =>
-      migratedCopy(old, to, new CommandContext(this.#latestStamp, timeMs))
+      migratedCopy({
+        state: old,
+        from: versions[versions.indexOf(to) - 1] as Version,
+        to,
+        newContext,
+      })
     return this.later.length === 0 ? copyOf(state) : this.later.reduce(migrated, state)
   }
 
@@ -82,6 +93,17 @@ export class MachineCopies {
     } catch (error) {
       return error instanceof Error ? error.message : String(error)
     }
+  }
+
+  /** What a replica would warn of: commands that have returned a new state, and NaN in the current state. */
+  warnings(): string[] {
+    const { reducers, version } = this.machine
+    const [notANumber] = notANumberWarnings(this.#summary(), version).values()
+    return [...reducers.warnings, ...(notANumber ? [notANumber] : [])]
+  }
+
+  #summary(): StateSummary {
+    return withoutPauses(summarizing(this.machine.state))
   }
 
   #start(): MachineStore<object> {
@@ -107,11 +129,13 @@ export class MachineCopies {
   }
 
   #run({ name, operands, stamp }: Extract<Step, { kind: 'run' }>): void {
-    const { version: running, versions } = this.machine
+    const { version: running } = this.machine
     const [next, ...rest] = this.later
     const state = next && copyOf(this.machine.state)
     const call = translate(this.later, name, copyOf(operands))
-    if (call) this.#apply(entryOf(call, running, versions, stamp))
+    const before = this.hasChangedState ? undefined : this.#summary()
+    if (call) this.#apply(entryOf(call, running, stamp))
+    this.hasChangedState ||= before?.hash !== this.#summary().hash
     const nextCall = translate(rest, name, copyOf(operands))
     if (next && state && nextCall && !this.#options.inexact.includes(name))
       checkAcrossSwitch({ running, next, state, call: nextCall, stamp })
@@ -120,7 +144,7 @@ export class MachineCopies {
   #migrate(to: Version, stamp: Stamp): void {
     const { version, state, timeMs } = this.machine
     // As in a cluster, a trial comes first.
-    migratedCopy(state, to, new CommandContext(stamp, timeMs))
+    migratedCopy({ state, from: version, to, newContext: () => new CommandContext(stamp, timeMs) })
     this.#apply({ kind: 'migrate', from: version.number, to: to.number, ...stamp })
   }
 

@@ -1,7 +1,8 @@
 import { withoutPauses } from '@quorate/core/machines'
 import { CommandContext, runAsCommand, type Stamp } from '../machine/current-command.ts'
+import { type Trial, tryingMigration } from '../machine/migration-trial.ts'
 import { type TranslatedCall, translate } from '../machine/until-switch.ts'
-import { migrating, type Version } from '../machine/versions.ts'
+import type { Version } from '../machine/versions.ts'
 import { copyOf } from '../values/read-only.ts'
 import { isEqual, show } from './compared-values.ts'
 
@@ -23,7 +24,13 @@ export function checkAcrossSwitch({ running, next, state, call, stamp }: EarlyCa
   const { name, operands } = call
   const isConverted = typeof next.untilSwitch.get(name) === 'object'
   if (!(isConverted || next.undeclaredChanges.includes(name))) return
-  const migrated = (old: object) => migratedCopy(old, next, new CommandContext(stamp, 0))
+  const migrated = (old: object) =>
+    migratedCopy({
+      state: old,
+      from: running,
+      to: next,
+      newContext: () => new CommandContext(stamp, 0),
+    })
   const oldCall = translate([next], name, operands) as TranslatedCall
   const before = migrated(state)
   const early = outcomeOf(running, oldCall, state, stamp)
@@ -47,12 +54,12 @@ export function checkAcrossSwitch({ running, next, state, call, stamp }: EarlyCa
 }
 
 /** @throws Error that names the migration */
-export function migratedCopy(state: object, to: Version, context: CommandContext): object {
+export function migratedCopy(trial: Trial): object {
   try {
-    return withoutPauses(migrating(state, to, context))
+    return withoutPauses(tryingMigration(trial))
   } catch (cause) {
     const reason = (cause as Error)?.message
-    throw new Error(`the migration to version ${to.number} fails: ${reason}`, { cause })
+    throw new Error(`the migration to version ${trial.to.number} fails: ${reason}`, { cause })
   }
 }
 

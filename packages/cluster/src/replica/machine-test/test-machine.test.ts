@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { currentCommand } from '../machine/current-command.ts'
 import { testMachine } from './test-machine.ts'
 
@@ -203,6 +203,45 @@ test('a test that exercises nothing does not pass', () => {
   expect(() => testMachine(machine, { commands: { take: commands.take } as never })).toThrow(
     'commands.add must be a function',
   )
+})
+
+test('a test in which no call changes the state does not pass, and names a reducer', () => {
+  const idle = queueWith(() => {})
+  expect(() => testMachine(idle, { commands, runs: 3 })).toThrow('no call has changed the state')
+  const reducer = queueWith((state, job) => ({ ...state, jobs: [...state.jobs, job] }))
+  expect(() => testMachine(reducer, { commands, runs: 3 })).toThrow(
+    /inconclusive.*\nthe command 'add' has returned a changed copy of the state/,
+  )
+})
+
+test('a reducer beside a working command, and NaN in the state, cause warnings', async () => {
+  const warnings: string[] = []
+  const listener = ({ message }: Error) => void warnings.push(message)
+  process.on('warning', listener)
+  onTestFinished(() => void process.off('warning', listener))
+  const machine = {
+    state: { jobs: [] } as Queue,
+    commands: {
+      add: (state: Queue, job: number) => ({ ...state, jobs: [...state.jobs, job] }),
+      take(state: Queue & { taken?: number }) {
+        state.taken = (state.taken as number) + 1
+      },
+    },
+  }
+  testMachine(machine, { commands, runs: 3 })
+  await expect
+    .poll(() => warnings)
+    .toEqual([
+      expect.stringContaining("'add' has returned a changed copy"),
+      expect.stringContaining('state.taken is NaN'),
+    ])
+})
+
+test('a migration that reads a misspelt field fails, although no command has changed', () => {
+  const previous = queueWith((state, job) => state.jobs.push(job))
+  const migrate = (old: Queue) => ({ ...old, count: 1 + Reflect.get(old, 'size') })
+  const machine = { ...previous, version: 2, previous, migrate }
+  expect(() => testMachine(machine, { commands })).toThrow("migrate reads the property 'size'")
 })
 
 test('a mistake in the options is named', () => {

@@ -2,6 +2,7 @@ import { Random } from '@quorate/core/model'
 import { minimize } from '@quorate/core/shrinking/delta-debugging'
 import { BadRequestError } from '../../client/client-errors.ts'
 import { wholeNumber } from '../../client/entries.ts'
+import { printWarning } from '../events.ts'
 import { nondeterminismIn } from '../machine/current-command.ts'
 import { versionsOf } from '../machine/versions.ts'
 import type { AnyMachine, Commands, Machine, Runners } from '../machine.ts'
@@ -42,6 +43,7 @@ type Generators = { readonly [name: string]: (random: Random, state: object) => 
 const startTimeMs = Date.UTC(2030, 0, 1)
 /** The time between two commands has up to this many digits, in milliseconds. So short and long deadlines both pass. */
 const maxPauseDigits = 9
+const maxWarnings = 5
 
 /**
  * Tests a state machine without a network. The test runs random commands on two copies of the state machine, whose
@@ -50,9 +52,11 @@ const maxPauseDigits = 9
  * - the two copies stay equal;
  * - the invariant holds;
  * - a changed command behaves the same before and after the switch to a new version.
+ *
+ * A likely mistake that a correct machine may show too, such as NaN in the state, causes a warning on stderr.
  * @returns how often each command returned, and how often it threw
  * @throws Error if a check fails. The error lists the fewest steps that show the failure. The test also throws if some
- * command never returned normally.
+ * command never returned normally, or if no call changed the state.
  */
 export function testMachine<State extends object, UserCommands extends Commands<State>>(
   machine: Machine<State, UserCommands>,
@@ -69,6 +73,8 @@ export function testMachine<State extends object, UserCommands extends Commands<
   if (!(Array.isArray(inexact) && inexact.every((name) => names.includes(name))))
     throw new BadRequestError(`inexact is ${show(inexact)}: it must be a list of commands' names`)
   const counts = Object.fromEntries(names.map((name) => [name, { returned: 0, threw: 0 }]))
+  const warnings = new Set<string>()
+  let hasChangedState = false
   for (let run = 0; run < wholeNumber('runs', runs, 1); run += 1) {
     const random = new Random(seed).split(run)
     const setup: CopiesOptions = {
@@ -89,12 +95,22 @@ export function testMachine<State extends object, UserCommands extends Commands<
       const count = step.kind === 'run' ? counts[step.name] : undefined
       if (count) count[copies.hasThrown ? 'threw' : 'returned'] += 1
     }
+    hasChangedState ||= copies.hasChangedState
+    for (const warning of copies.warnings()) warnings.add(warning)
   }
   const unused = names.find((name) => counts[name]?.returned === 0)
   if (unused)
     throw new Error(
       `the test is inconclusive: '${unused}' never ran without throwing. Draw arguments that it accepts`,
     )
+  const firstWarnings = [...warnings].slice(0, maxWarnings)
+  if (!hasChangedState) {
+    const advice =
+      firstWarnings.join('\n') ||
+      'A command must change its first parameter in place. If yours do, draw arguments for which they change it'
+    throw new Error(`the test is inconclusive: no call has changed the state.\n${advice}`)
+  }
+  for (const message of firstWarnings) printWarning({ kind: 'machine', level: 'warning', message })
   return counts as Record<keyof UserCommands, { returned: number; threw: number }>
 }
 

@@ -37,6 +37,7 @@ export class CommandCalls {
     }
     for (;;) {
       const running = rollout.runningVersion
+      const isFirst = machine.commandsRun === 0
       const later = versionsBetween(machine.versions, running, machine.newest)
       // A conversion may change the arguments, which another attempt needs as they were.
       const call = translate(later, name, later.length > 0 ? copyOf(operands) : operands)
@@ -45,18 +46,20 @@ export class CommandCalls {
         if (!(mayRetry && 'refused' in outcome))
           return call.resultOf(resultOf(outcome, machine.errorPrototypes))
       }
-      // Either the call must wait for the switch, or the switch has overtaken it.
-      if (!(await coordinator.until(() => rollout.runningVersion !== running, deadlineMs)))
+      // Either the call must wait for the switch, or the switch or another first command has overtaken it.
+      const mayGoOn = () =>
+        rollout.runningVersion !== running || (isFirst && machine.commandsRun > 0)
+      if (!(await coordinator.until(mayGoOn, deadlineMs)))
         throw await coordinator.refusal(name, rollout.reasonToWait)
     }
   }
 
   /** @throws RefusedError if some member could not apply the command, and BadRequestError */
   #send(what: string, call: TranslatedCall, running: Version): Promise<Uint8Array> {
-    const { machine, rollout, clock } = this.#coordinator
+    const { rollout, clock } = this.#coordinator
     const reason = rollout.reasonToRefuse(call.name, running)
     if (reason) throw new RefusedError(`'${what}' was not done: ${reason}`)
-    const entry = entryOf(call, running, machine.versions, {
+    const entry = entryOf(call, running, {
       timeMs: clock.nowMs(),
       seed: newSeed(),
     })

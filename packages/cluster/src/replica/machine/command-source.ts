@@ -14,6 +14,12 @@ export function mentions(source: string, word: string): boolean {
   return new RegExp(`(?<![\\w$])${escaped(word)}(?![\\w$])`).test(source)
 }
 
+/** Whether a function reads or writes a property of this name, or has it in an object literal. */
+export function mentionsProperty(source: string, name: string): boolean {
+  const word = escaped(name)
+  return new RegExp(`\\.${word}(?![\\w$])|[{,]\\s*${word}\\s*[:,}]`).test(source)
+}
+
 /** Whether a function deletes this field, or tests for it, as in `state.fines ??= 0`. */
 export function treatsAsOptional(source: string, field: string): boolean {
   const name = escaped(field)
@@ -33,6 +39,20 @@ export function usesStateAsDictionary(source: string): boolean {
     source,
     (state) => `${state}\\[|(assign|set|deleteProperty)\\(\\s*${state}\\s*,`,
   )
+}
+
+/** Whether a command copies the state itself, as in `{ ...state }`. */
+export function copiesState(source: string): boolean {
+  return hasUseOfState(
+    source,
+    (state) =>
+      `(\\.\\.\\.|(structuredClone|stringify|new Map|new Set)\\(|assign\\(\\s*\\{\\},)\\s*${state}\\s*[,)}\\]]`,
+  )
+}
+
+/** Whether a command has `{ ...state, [key]: value }`. */
+export function addsKeyToCopy(source: string): boolean {
+  return hasUseOfState(source, (state) => `\\.\\.\\.${state}\\s*,\\s*\\[`)
 }
 
 /** A pattern gets the name of the command's first parameter. */

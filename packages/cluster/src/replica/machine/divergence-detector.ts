@@ -72,7 +72,8 @@ export interface DetectorOptions {
 
 /** Votes and agreements are kept this long, since they arrive in any order. */
 const keptRounds = 64
-const goBack = 'If its release has changed a command, go back to the earlier one'
+const goBack =
+  'If its release has changed a command or the initial state, go back to the earlier one'
 
 /** Compares this replica's state with those of its peers, and with its own past. */
 export class DivergenceDetector {

@@ -27,7 +27,7 @@ export type Entry =
       readonly arguments: unknown[]
       /** The newest version that may run it. Release 0.4 leaves it out. */
       readonly version?: number
-      /** The oldest version that may run it, if an earlier one lacks the command or takes other arguments. */
+      /** The oldest version that may run it (default: 1). */
       readonly minVersion?: number
       /** The version with which the machine begins, if this is its first command (default: 1). */
       readonly first?: number

@@ -1,3 +1,4 @@
+import type { StateSummary } from '../values/hash.ts'
 import { DivergenceDetector, type RoundVerdict } from './divergence-detector.ts'
 import { HashExchange } from './hash-exchange.ts'
 import {
@@ -11,13 +12,17 @@ import type { MachineParts } from './machine-parts.ts'
 import { DivergedError } from './on-divergence.ts'
 import type { Rollout } from './rollout.ts'
 import { type StateHash, StateHashes } from './state-hashes.ts'
-import { warnAboutState } from './state-warnings.ts'
+import { shapeWarnings } from './state-shape.ts'
+import { notANumberWarnings, warnAboutState } from './state-warnings.ts'
+import type { Version } from './versions.ts'
 
 interface FinishedRound {
   readonly hash: StateHash
   readonly verdict: RoundVerdict
   readonly endedMs: number
 }
+
+const maxNotANumberWarnings = 5
 
 /**
  * Compares this replica's state with the states of its peers. A comparison has three steps:
@@ -40,6 +45,9 @@ export class HashRounds {
   #phase: 'catching up' | 'first comparison' | 'running' = 'catching up'
   #lastRound: FinishedRound | undefined
   #lastOutcomeCheckMs = 0
+  /** The version with which the state's fields were compared; undefined if the state has been replaced since. */
+  #shapeCheckedFor: Version | undefined
+  readonly #fieldsWithNotANumber = new Set<string>()
   /** The hashes of replayed states that the detector has not seen yet. The key is the number of commands run. */
   readonly #replayHashes = new Map<number, StateHash>()
 
@@ -75,9 +83,16 @@ export class HashRounds {
     else this.hashes.takeUnlessBusy()
   }
 
+  /** Called when a snapshot has replaced the state. */
+  adopted(): void {
+    this.detector.forgetBefore(this.#parts.machine.commandsRun)
+    this.#shapeCheckedFor = undefined
+  }
+
   /** Called when `keepThisState()` has replaced the state of all replicas, as the command with this number. */
   replaced(commandsRun: number): void {
     this.detector.replaced(commandsRun)
+    this.#shapeCheckedFor = undefined
     // A replica that is starting may only be replaying that command, and still needs its first comparison.
     if (this.#phase === 'running' && this.#lastRound) this.detector.endDispute()
   }
@@ -189,6 +204,22 @@ export class HashRounds {
     this.#lastRound = { hash, verdict, endedMs }
     if (verdict === 'stop') throw new DivergedError(detector.objection)
     warnAboutState(summary, this.#parts.report)
+    this.#warnOfMistakes(summary, hash.version)
+  }
+
+  /** A machine that works may cause these warnings too, so they are not repeated at each round. */
+  #warnOfMistakes(summary: StateSummary, hashed: Version): void {
+    const { machine, report } = this.#parts
+    const { state, version } = machine
+    const messages = this.#shapeCheckedFor === version ? [] : shapeWarnings(state, version)
+    this.#shapeCheckedFor = version
+    const known = this.#fieldsWithNotANumber
+    for (const [field, message] of notANumberWarnings(summary, hashed)) {
+      if (known.has(field) || known.size >= maxNotANumberWarnings) continue
+      known.add(field)
+      messages.push(message)
+    }
+    for (const message of messages) report({ kind: 'machine', level: 'warning', message })
   }
 
   /** Gives the detector the hashes of the replay so far. */

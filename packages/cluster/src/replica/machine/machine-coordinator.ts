@@ -112,7 +112,8 @@ export class MachineCoordinator implements StoreCoordinator {
       leaving: () => this.rounds.leaving(),
       transferBegan: (id) => this.sender.transferBegan(id),
       replaced: (commandsRun) => this.rounds.replaced(commandsRun),
-      adopted: () => this.detector.forgetBefore(this.machine.commandsRun),
+      adopted: () => this.rounds.adopted(),
+      foundReducer: (warning) => report('warning', warning),
       migrated: (to) => report('info', `the machine has changed to version ${to}`),
       returnedMuch: (name) =>
         report(

@@ -13,6 +13,7 @@ import {
   unpack,
 } from './formats.ts'
 import { History } from './history.ts'
+import { ReducerDetector } from './reducer-detector.ts'
 import { type StateReader, StateReaders } from './state-readers.ts'
 import { cancelIndex, StateTransfer } from './state-transfer.ts'
 import { migrating, type Version } from './versions.ts'
@@ -37,6 +38,8 @@ export interface MachineObserver {
   /** A snapshot has replaced the state. */
   adopted?(): void
   returnedMuch?(name: string): void
+  /** A command has returned a new state instead of changing the state. */
+  foundReducer?(warning: string): void
 }
 
 const sliceMs = 4
@@ -59,6 +62,7 @@ export class RunningMachine {
   observer: MachineObserver = {}
   readonly readers = new StateReaders()
   readonly history = new History()
+  readonly reducers = new ReducerDetector()
   readonly usedCommands = new Set<string>()
   readonly errorPrototypes = new Map<string, object>()
   /** The state that is on its way through the log. A snapshot now would lose the parts that have arrived. */
@@ -164,17 +168,22 @@ export class RunningMachine {
     const command = commands.get(entry.name)
     if (command === undefined)
       throw new Error(
-        `the log has the command '${entry.name}', which this program's machine lacks: run a release that has it`,
+        `the log has the command '${entry.name}', which this program's machine lacks in version ${number}: run a release that has it there`,
       )
     this.usedCommands.add(entry.name)
+    const check = this.reducers.watch(this.version, entry.name, this.state)
     const context = new CommandContext(entry, this.timeMs)
+    let result: unknown
     try {
-      return { result: runAsCommand(context, () => command(this.state, ...entry.arguments)) }
+      result = runAsCommand(context, () => command(this.state, ...entry.arguments))
     } catch (error) {
       return this.#thrown(error)
     } finally {
       this.timeMs = context.latestTimeMs
     }
+    const warning = check && isPlainData(result) ? check(result) : undefined
+    if (warning !== undefined) this.observer.foundReducer?.(warning)
+    return { result }
   }
 
   #transferStep(entry: Extract<Entry, { id: string }>): Outcome {

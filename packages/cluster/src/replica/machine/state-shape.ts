@@ -42,7 +42,8 @@ function missingFields(state: object, { fields, sources }: Version): string[] {
   )
 }
 
-function containerOf(value: unknown): string | undefined {
+/** Undefined for a value that is not one of the four common containers. */
+export function containerOf(value: unknown): string | undefined {
   const type = Object.prototype.toString.call(value).slice('[object '.length, -1)
   return { Object: 'an object', Array: 'an array', Map: 'a Map', Set: 'a Set' }[type]
 }

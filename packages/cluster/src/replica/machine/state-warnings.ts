@@ -1,5 +1,8 @@
+import { withoutPauses } from '@quorate/core/machines'
 import type { Report } from '../events.ts'
-import type { StateSummary } from '../values/hash.ts'
+import { decodeValue } from '../values/decode.ts'
+import { type StateSummary, summarizing } from '../values/hash.ts'
+import type { Version } from './versions.ts'
 
 /** The limit that the manual states. Beyond it, commands may time out while the state is saved. */
 const maxStateMegabytes = 50
@@ -17,4 +20,20 @@ export function warnAboutState({ notPlain, sizeBytes }: StateSummary, report: Re
     const message = `the machine's state has more than ${megabytes} MB, and its limit is ${maxStateMegabytes} MB. Commands wait while it is saved or hashed, and may time out: remove what is no longer needed, or move large data to the key-value store`
     report({ kind: 'space', level: 'warning', message })
   }
+}
+
+/** A warning for each field of the state that holds NaN, unless the machine shows that it expects NaN there. */
+export function notANumberWarnings(
+  { notANumber }: StateSummary,
+  version: Version,
+): Map<string, string> {
+  if (notANumber === undefined || version.mentionsNotANumber) return new Map()
+  const initial = withoutPauses(summarizing(decodeValue(version.initialState.bytes) as object))
+  const unexpected = [...notANumber].filter(([field]) => !initial.notANumber?.has(field))
+  return new Map(
+    unexpected.map(([field, path]) => [
+      field,
+      `${path} is NaN. Unless that is intended, look for a command or a migration that computes with a property or an argument that is missing or misspelt`,
+    ]),
+  )
 }

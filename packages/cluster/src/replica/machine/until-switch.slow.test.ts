@@ -124,6 +124,66 @@ test.each([
   },
 )
 
+test.each([
+  ['shares', (_: Units) => {}],
+  ['copies', (old: Units) => void old.payments.set(-1, { units: 0 })],
+])(
+  'no reader gets what the switch has yet to decide, from a preview that %s the state',
+  async (_, change) => {
+    type Drawn = Cents & { id: number; isChosen: boolean; day: number }
+    const migrate = (old: Units): Drawn => {
+      change(old)
+      const { random, timeMs } = currentCommand()
+      const [id, isChosen] = [random.below(1e9), random.bernoulli(0.01)]
+      return { ...undeclared.migrate(old), id, isChosen, day: Math.floor(timeMs / 86_400_000) }
+    }
+    const { a, old, finish } = await duringUpgrade({ ...second, migrate })
+    await old.run.pay(1)
+    const fields = ['id', 'isChosen', 'day'] as const
+    const readers = fields.map((field) => (state: Cents) => (state as Drawn)[field])
+    const answeredIn: unknown[] = []
+    const early = [
+      ...readers.map((reader) => a.read(reader)),
+      ...readers.map(async (reader) => (await a.observe(reader).next()).value),
+    ].map((read) => read.finally(() => answeredIn.push(a.status().machine?.version)))
+    expect(await a.read(({ cents }) => cents)).toBe(100)
+    await finish()
+    const values = await Promise.all(early)
+    expect(answeredIn).toEqual(Array(6).fill(2))
+    expect(values).toEqual(await Promise.all([...readers, ...readers].map((one) => a.read(one))))
+  },
+)
+
+test('a read that depends on the switch is refused in the end', async () => {
+  const migrate = (old: Units) => ({ ...undeclared.migrate(old), cents: currentCommand().timeMs })
+  const { at, start } = await prepareReplicas(2, { ...second, migrate })
+  await start(1, { machine: first as never })
+  const replica = await start(0, { timeoutMs: 500 })
+  await poll(() => replica.run.pay(100)).toBeDefined()
+  await poll(() => replica.read(({ cents }) => cents).catch(String)).toMatch(
+    `RefusedError: 'read' was not done: its result depends on the time or the random numbers that migrate gets at the switch, and ${at(1)} lacks version 2`,
+  )
+})
+
+test('a release that skips a version runs no command of an earlier one that merely has the same name', async () => {
+  const commands = { refund: undeclared.commands.refund }
+  const without = { ...undeclared, commands }
+  const third = {
+    ...second,
+    version: 3,
+    previous: without,
+    migrate: (old: Cents) => old,
+    untilSwitch: {},
+  }
+  const { start } = await prepareReplicas(1, third)
+  const old = await start(0, { machine: first as never })
+  await old.run.pay(1)
+  await old.close()
+  const replica = await start(0)
+  await Promise.all([1, 2, 3].map((cents) => replica.run.pay(cents)))
+  expect(await replica.read(({ cents }) => cents)).toBe(106)
+})
+
 test('before the first command, a new release reads the initial state that the cluster would begin with', async () => {
   const { a, finish } = await duringUpgrade({ ...second, state: { ...second.state, cents: 5 } })
   expect(await a.read(({ cents }) => cents)).toBe(0)

@@ -47,16 +47,24 @@ test('a migration that fails in the log stops the replica, unless release 0.5 wr
   expect(() => machine.apply(encodeEntry({ ...entry, seed: 0 }))).toThrow('Correct it')
 })
 
-test.each([
-  ['get', 'result'],
-  ['pay', 'refused'],
-  ['refund', 'refused'],
-])('if another caller has begun with version 1, %s of version 3 gives: %s', (name, outcome) => {
-  const machine = new RunningMachine(versions)
-  const apply = (command: string, assumed: number) => {
-    const call = translate(versions.slice(assumed), command, [1]) as TranslatedCall
-    const entry = entryOf(call, versions[assumed - 1] as Version, versions, { timeMs: 0, seed: 0 })
-    return Object.keys(unpack(machine.apply(encodeEntry(entry))) as object)
-  }
-  expect([apply('get', 1), apply(name, 3)]).toEqual([['result'], [outcome]])
+test('an entry runs only in the version for which it was written, whichever version it lands in', () => {
+  const stamp = { timeMs: 0, seed: 0 }
+  for (const written of versions)
+    for (const landed of versions)
+      for (const name of written.commands.keys()) {
+        const machine = new RunningMachine(versions)
+        const apply = (command: string, version: Version) => {
+          const entry = entryOf(translate([], command, [1]) as TranslatedCall, version, stamp)
+          return Object.keys(unpack(machine.apply(encodeEntry(entry))) as object)
+        }
+        apply('get', landed)
+        expect(apply(name, written)).toEqual([written === landed ? 'result' : 'refused'])
+      }
+})
+
+test('a new command waits for the switch if a dropped command had its name', () => {
+  const without = { ...second, commands: { get: echo }, untilSwitch: {} }
+  const [, ...later] = versionsOf({ ...without, ...first, version: 3, previous: without })
+  expect(translate(later, 'pay', [1])).toBeUndefined()
+  expect(translate(later, 'get', [1])?.name).toBe('get')
 })

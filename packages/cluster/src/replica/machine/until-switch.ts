@@ -10,8 +10,6 @@ import type { Version } from './versions.ts'
 export interface TranslatedCall {
   readonly name: string
   readonly operands: unknown[]
-  /** Whether it has been converted, so that it must not run after the switch. */
-  readonly isConverted: boolean
   /** @throws CommandError */
   resultOf(result: unknown): unknown
 }
@@ -27,7 +25,7 @@ export function translate(
   operands: unknown[],
 ): TranslatedCall | undefined {
   const { conversions, oldName } = resolveCommand(later, name)
-  const original: TranslatedCall = { name, operands, isConverted: false, resultOf: unchanged }
+  const original: TranslatedCall = { name, operands, resultOf: unchanged }
   // Arguments that cannot be converted are refused at once, even if the call would have to wait.
   const call = conversions.reduce(converted, original)
   return oldName === undefined ? undefined : call
@@ -54,24 +52,18 @@ export function resolveCommand(
   return { conversions, oldName }
 }
 
-/** The entry for a call, which no version runs whose command takes other arguments. */
+/**
+ * The entry for a call. Only the running version may apply it, because only that version is known to have the command
+ * on every member. If the switch overtakes the entry, it is refused, and the caller translates the call again.
+ */
 export function entryOf(
-  { name, operands, isConverted }: TranslatedCall,
-  running: Version,
-  versions: readonly Version[],
+  { name, operands }: TranslatedCall,
+  { number: version }: Version,
   { timeMs, seed }: Required<Stamp>,
 ): Entry {
-  const version = (isConverted ? running : (versions.at(-1) as Version)).number
   const entry = { name, arguments: operands, version, timeMs, seed }
-  const first = running.number
-  if (first === 1) return entry
   // Another caller's first command may begin the machine with an earlier version.
-  const isSameEarlier = versions.every(
-    ({ number, commands, untilSwitch }) =>
-      number > first ||
-      (commands.has(name) && (untilSwitch.get(name) ?? 'same arguments') === 'same arguments'),
-  )
-  return isSameEarlier ? { ...entry, first } : { ...entry, first, minVersion: first }
+  return version === 1 ? entry : { ...entry, first: version, minVersion: version }
 }
 
 const unchanged = (result: unknown) => result
@@ -92,7 +84,6 @@ function converted(call: TranslatedCall, rule: OldCommand): TranslatedCall {
   return {
     name: rule.command ?? name,
     operands,
-    isConverted: true,
     resultOf: (result) => call.resultOf(convertedResult(name, rule, result)),
   }
 }

@@ -5,8 +5,9 @@ import { type MemberView, membersOf } from '../status.ts'
 import type { ClusterClock } from './cluster-clock.ts'
 import { CommandContext, newSeed } from './current-command.ts'
 import type { MachineParts } from './machine-parts.ts'
+import { tryingMigration } from './migration-trial.ts'
 import type { Rollout } from './rollout.ts'
-import { migrating, type Version } from './versions.ts'
+import type { Version } from './versions.ts'
 
 /** Asks a peer to try its migration to a version. The answer is the message of its error, if it fails. */
 const method = 'machine.tryMigration'
@@ -79,10 +80,11 @@ export class VersionSwitch {
   }
 
   async #try(to: Version): Promise<string | undefined> {
-    const { state, timeMs, readers } = this.#parts.machine
-    const context = new CommandContext({ timeMs: this.#clock.nowMs() }, timeMs)
+    const { state, version: from, timeMs, readers } = this.#parts.machine
+    const stamp = { timeMs: this.#clock.nowMs() }
+    const newContext = () => new CommandContext(stamp, timeMs)
     try {
-      await readers.start(migrating(state, to, context)).result()
+      await readers.start(tryingMigration({ state, from, to, newContext })).result()
       return undefined
     } catch (error) {
       return String((error as Error)?.message ?? error).toWellFormed()

@@ -5,7 +5,7 @@ import type { AnyMachine, OldCommand } from '../machine.ts'
 import { copying } from '../values/decode.ts'
 import { type Encoded, encoding } from '../values/encode.ts'
 import { copyingLeniently } from '../values/lenient-copy.ts'
-import { sourceOf } from './command-source.ts'
+import { mentions, sourceOf } from './command-source.ts'
 import { type CommandContext, nondeterminismIn, runAsCommand } from './current-command.ts'
 
 type SwitchRule = 'same arguments' | 'wait' | OldCommand
@@ -17,6 +17,8 @@ export interface Version {
   readonly commands: ReadonlyMap<string, (state: object, ...operands: unknown[]) => unknown>
   /** The source text of each command. */
   readonly sources: ReadonlyMap<string, string>
+  /** Whether a command or the migration has the word, which suggests that the state holds NaN on purpose. */
+  readonly mentionsNotANumber: boolean
   readonly migrate: ((state: object) => unknown) | undefined
   /** The fields of the initial state, which a migration must not leave out, with their values. */
   readonly fields: ReadonlyMap<string, unknown>
@@ -66,9 +68,12 @@ export function versionsOf(machine: AnyMachine): Version[] {
       initialState,
       commands: new Map(bound),
       sources: new Map(Object.entries(commands).map(([name, one]) => [name, sourceOf(one)])),
+      mentionsNotANumber: [...Object.values(commands), migrate].some((one) =>
+        mentions(sourceOf(one), 'NaN'),
+      ),
       migrate: toThis,
       fields: new Map(Object.entries(state).filter(([, value]) => value !== undefined)),
-      untilSwitch: rulesOf(machine),
+      untilSwitch: new Map([...rulesForReusedNames(machine, earlier), ...rulesOf(machine)]),
       undeclaredChanges: undeclaredChangesOf(machine),
     },
   ]
@@ -90,6 +95,18 @@ function rulesOf({ untilSwitch = {}, commands, previous }: AnyMachine): Map<stri
       throw refuse(`needs the command '${oldName}', which the previous version lacks`)
   }
   return rules
+}
+
+/** A new command may have the name of one that an earlier version has dropped. A call must not run that command. */
+function rulesForReusedNames(
+  { commands }: AnyMachine,
+  earlier: readonly Version[],
+): [string, SwitchRule][] {
+  const isReused = (name: string) =>
+    !earlier.at(-1)?.commands.has(name) && earlier.some((version) => version.commands.has(name))
+  return Object.keys(commands)
+    .filter(isReused)
+    .map((name) => [name, 'wait'])
 }
 
 function isOldCommand(rule: unknown): boolean {

@@ -13,7 +13,7 @@ import {
 import { SizeEstimate } from './size.ts'
 import { bytesPerStep, forEachInSteps, itemsPerStep, piecesOfText, type Steps } from './steps.ts'
 import { comparableHref } from './url.ts'
-import { type Visitor, Walk } from './walk.ts'
+import { pathOf, type Visitor, Walk } from './walk.ts'
 
 /** What one walk through a replica's state finds. */
 export interface StateSummary {
@@ -27,6 +27,8 @@ export interface StateSummary {
   readonly sizeBytes: number
   /** Names the first value that is not plain data, with its path. */
   readonly notPlain: string | undefined
+  /** By field of the state: the path of its first NaN. It is left out if the state has none. */
+  readonly notANumber?: ReadonlyMap<string, string>
 }
 
 /**
@@ -60,6 +62,8 @@ interface Frame {
 const closed = -1
 const closedAndReachesCycle = -2
 
+const maxFieldsWithNotANumber = 100
+
 /** Up to this many objects, the leaves are remembered too, which makes the size of a small state exact. */
 const minRememberedObjects = 10_000
 const maxLeafItems = 16
@@ -80,6 +84,7 @@ function isSmallLeaf({ items, bytes }: Parts): boolean {
 
 class Hasher implements Visitor {
   #notPlain: string | undefined
+  readonly #notANumber = new Map<string, string>()
   #isSubstituteNext = false
   readonly #open: Frame[] = []
   #root = { hash: 0, hashV1: 0, keyOrder: 0 }
@@ -94,10 +99,19 @@ class Hasher implements Visitor {
 
   primitive(value: unknown): Steps | undefined {
     if (typeof value === 'string' && value.length > bytesPerStep) return this.#longText(value)
+    if (Number.isNaN(value)) this.#noteNotANumber()
     const hash = hashOfPrimitive(value)
     this.#size.primitive(value)
     this.#add(hash, hash, 0)
     return undefined
+  }
+
+  #noteNotANumber(): void {
+    const { keys, next } = (this.#open[0] as Frame).parts
+    const field = keys?.[next - 1] ?? ''
+    if (this.#notANumber.has(field) || this.#notANumber.size >= maxFieldsWithNotANumber) return
+    const stack = this.#open.map(({ parts }) => parts)
+    this.#notANumber.set(field, pathOf('state', stack))
   }
 
   *#longText(text: string): Steps {
@@ -196,6 +210,7 @@ class Hasher implements Visitor {
       keyOrder: keyOrder >>> 0,
       sizeBytes: Math.max(0, this.#size.bytes),
       notPlain: this.#notPlain,
+      ...(this.#notANumber.size > 0 && { notANumber: this.#notANumber }),
     }
   }
 

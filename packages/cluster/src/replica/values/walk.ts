@@ -103,15 +103,20 @@ function isPrimitive(value: unknown): boolean {
 
 const maxPathSteps = 12
 
-function refusal(name: string, stack: readonly Parts[], what: string): BadRequestError {
+/** The path of the value that a walk is visiting, from its open objects. */
+export function pathOf(name: string, stack: readonly Parts[]): string {
   const steps = (from: number, to?: number) => stack.slice(from, to).map(stepOf).join('')
   const path = stack.length > maxPathSteps ? `${steps(0, 6)} … ${steps(-6)}` : steps(0)
+  return (name + path).replace(/^\./, '')
+}
+
+function refusal(name: string, stack: readonly Parts[], what: string): BadRequestError {
   const advice =
     what === replacedPrototype
       ? ". An assignment to the key '__proto__' replaces the prototype, so use a Map for keys that users choose"
       : ''
   return new BadRequestError(
-    `${(name + path).replace(/^\./, '')} is not plain data: ${what} cannot be replicated${advice}`,
+    `${pathOf(name, stack)} is not plain data: ${what} cannot be replicated${advice}`,
   )
 }
 
