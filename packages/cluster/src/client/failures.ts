@@ -38,7 +38,9 @@ export function failureOf({ code, message }: CallError): Failure {
     case codes.aborted:
       return 'session expired'
     default:
-      return /^etcdserver: (no leader|server stopped)$/.test(message) ? 'retryable' : 'unknown'
+      return /^etcdserver: (no leader|server stopped|corrupt cluster)$/.test(message)
+        ? 'retryable'
+        : 'unknown'
   }
 }
 

@@ -30,6 +30,18 @@ export const defaultClientLimits = {
 /** A request must fit into one message between nodes, together with others. */
 export const maxRequestLimitBytes = 10 * 2 ** 20
 
+/** When the members compare their stores, and whether a difference raises an alarm. */
+export interface CorruptionChecks {
+  /** Whether a node compares its store after a start, before it answers from it (default: true). */
+  readonly atStart?: boolean | undefined
+  /** The time between two comparisons; 0 for none. By default it is a minute, or more for a large store. */
+  readonly intervalMs?: number | undefined
+  /** If set, a compaction causes a comparison, once this time has passed since the last comparison. */
+  readonly afterCompactionMs?: number | undefined
+  /** Whether a difference raises the alarm CORRUPT, which refuses writes until a client disarms it (default: true). */
+  readonly raisesAlarm?: boolean | undefined
+}
+
 /** The options for serving clients. */
 export interface ClientOptions extends ClientLimits {
   /** The port for clients; 0 for none. */
@@ -44,6 +56,7 @@ export interface ClientOptions extends ClientLimits {
   /** Whether gRPC runs on `node:http2` instead of the faster built-in HTTP/2 server. */
   readonly usesNodeHttp2?: boolean | undefined
   readonly retention?: Retention | undefined
+  readonly corruptionChecks?: CorruptionChecks | undefined
   /** Host names that HTTP requests may use without TLS, besides `localhost`. `*` allows all. */
   readonly allowedHosts?: readonly string[] | undefined
 }

@@ -43,7 +43,8 @@ export class Authenticator {
   }
 
   /**
-   * Resolves once the local store's accounts are current enough to authorize calls.
+   * Resolves once the local store's accounts are current enough to authorize calls. So even a serializable read
+   * waits for the first comparison of the stores.
    * @throws CallError
    */
   async prepare(): Promise<void> {

@@ -1,5 +1,6 @@
 import {
   type Answer,
+  alarmTypes,
   calls,
   type Encoded,
   type EtcdStore,
@@ -9,12 +10,12 @@ import {
 } from '@quorate/core/machines/etcd'
 import type { NodeStatus, Protocol } from '@quorate/core/model'
 import type { ClientLimits } from '../config/client-flags.ts'
-import type { ProcessHost } from '../host/process-host.ts'
-import type { Membership, PeerVersions } from '../members/membership.ts'
-import type { PeerCalls } from '../network/peer-calls.ts'
+import type { PeerVersions } from '../members/membership.ts'
 import { headerOnly } from '../wire/etcd-api.ts'
 import { failures } from '../wire/method.ts'
 import { ChangeNotifier } from './change-notifier.ts'
+import { StoreComparison, type StoreComparisonOptions } from './comparison/store-comparison.ts'
+import { corruptFailure, StoreGuard } from './comparison/store-guard.ts'
 import { FairScheduler } from './fair-scheduler.ts'
 import type { Call } from './handler.ts'
 import { requestTimeoutMs } from './leader-requests.ts'
@@ -23,11 +24,8 @@ import { LongJobs } from './long-jobs.ts'
 import { Proposer } from './proposer.ts'
 import { Quota, type QuotaOptions } from './quota.ts'
 
-export interface BackendOptions extends QuotaOptions {
+export interface BackendOptions extends QuotaOptions, StoreComparisonOptions {
   readonly protocol: Protocol
-  readonly host: ProcessHost
-  readonly peers: PeerCalls
-  readonly members: Membership
   readonly versions: PeerVersions
   /** The cluster's name, which backups record. */
   readonly cluster: string
@@ -39,6 +37,14 @@ export interface BackendOptions extends QuotaOptions {
 /** The cost of touching one key, expressed in log bytes. */
 const keyBytes = 128
 const growingCalls: ReadonlySet<number> = new Set([calls.put, calls.transaction, calls.leaseGrant])
+/** What the alarm CORRUPT refuses in etcd. So leases do not expire, and no history is lost, until it is disarmed. */
+const keyChangingCalls: ReadonlySet<number> = new Set([
+  ...growingCalls,
+  calls.delete,
+  calls.compact,
+  calls.leaseRevoke,
+  calls.leaseExpiry,
+])
 
 /** The state shared by the RPC handlers: the local store, and the read and write paths to it. */
 export class Backend {
@@ -51,13 +57,16 @@ export class Backend {
   readonly limits: Limits
   readonly memberId: bigint
   readonly quota: Quota
+  readonly guard = new StoreGuard()
+  readonly comparison: StoreComparison
 
   constructor(options: BackendOptions) {
     const { protocol, host, store, peers, members } = options
     this.options = options
     this.store = store
     this.limits = limitsOf(options.limits)
-    this.proposer = new Proposer(protocol, host, peers)
+    this.proposer = new Proposer(protocol, host, peers, this.guard)
+    this.comparison = new StoreComparison(options, this.proposer, this.guard)
     this.notifier = new ChangeNotifier(store)
     this.memberId = members.idOf(host.self)
     this.quota = new Quota(options, this.proposer, this.memberId)
@@ -90,6 +99,7 @@ export class Backend {
   async write({ caller, user }: Call, call: number, request: Uint8Array): Promise<Uint8Array> {
     const { store, scheduler, quota } = this
     const { connection, name: requestId } = caller
+    if (this.#isRefusedAsCorrupt(call)) throw corruptFailure()
     if (growingCalls.has(call) && quota.needsEnforcing(request.length))
       await quota.enforce(request.length)
     const command = { call, request, user: user() }
@@ -107,6 +117,8 @@ export class Backend {
     } finally {
       scheduler.countWrite(connection, -weight)
     }
+    // The write was applied, but its result may come from a wrong store.
+    if (this.guard.differs && keyChangingCalls.has(call)) throw failures.timedOut()
     if (answer.code !== keptAside) return this.withHeader(answer)
     const encoding = store.largeAnswers.encodingOf(Number(Buffer.from(answer.body).toString()))
     if (encoding === undefined) throw failures.timedOut()
@@ -118,7 +130,14 @@ export class Backend {
 
   /** Proposes a command on behalf of this node, without permission checks. */
   command(call: number, request: Uint8Array): Promise<Answer> {
+    if (this.#isRefusedAsCorrupt(call)) return Promise.reject(corruptFailure())
     return this.proposer.write(encodeCall({ call, request }))
+  }
+
+  /** The store itself refuses only some of these calls, and must apply a log as earlier releases do. */
+  #isRefusedAsCorrupt(call: number): boolean {
+    const isAlarmed = this.guard.differs || this.store.alarms.has(alarmTypes.corrupt)
+    return isAlarmed && keyChangingCalls.has(call)
   }
 }
 

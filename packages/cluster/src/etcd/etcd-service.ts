@@ -8,6 +8,8 @@ import { Authenticator } from './authenticator.ts'
 import { Backend, type BackendOptions } from './backend.ts'
 import { advanceClusterVersion } from './cluster-version.ts'
 import { Compactor } from './compactor.ts'
+import type { StoreComparison } from './comparison/store-comparison.ts'
+import type { StoreGuard } from './comparison/store-guard.ts'
 import { type Handlers, streaming, unary } from './handler.ts'
 import { Lessor } from './lessor.ts'
 import type { Limits } from './limits.ts'
@@ -52,6 +54,8 @@ export class EtcdService {
   readonly methods: Methods
   readonly store: EtcdStore
   readonly proposer: Proposer
+  readonly guard: StoreGuard
+  readonly comparison: StoreComparison
   readonly limits: Limits
   readonly http: HttpSettings
   readonly #backend: Backend
@@ -72,6 +76,8 @@ export class EtcdService {
     this.limits = backend.limits
     this.http = options.http ?? { allowedHosts: [], hasEtcdProbes: false }
     this.proposer = backend.proposer
+    this.guard = backend.guard
+    this.comparison = backend.comparison
     this.#authenticator = new Authenticator(backend, options.rootPassword)
     this.#admission = new AdmissionControl(backend, this.#authenticator)
     this.#leases = new Lessor(backend)
@@ -97,7 +103,10 @@ export class EtcdService {
         'users',
         watchRequest,
         watchResponse,
-        (stream, call) => new WatchStream(backend, stream, call, countWatches),
+        (stream, call) => {
+          backend.guard.demandNoDifference()
+          return new WatchStream(backend, stream, call, countWatches)
+        },
       ),
       [methods.watchProgress]: unary('users', empty, headerOnly, (_, { caller }) => ({
         header: backend.header(progressOf(backend, caller.connection)),
@@ -139,6 +148,7 @@ export class EtcdService {
     const backend = this.#backend
     const { largeAnswers } = this.store
     let lastOld = 0
+    this.comparison.start()
     this.#repeat(tickMs, () => this.#authenticator.prepare())
     this.#repeat(tickMs, () => advanceClusterVersion(backend))
     this.#repeat(tickMs, () => this.#leases.endExpired())
@@ -170,6 +180,7 @@ export class EtcdService {
     for (const timer of this.#timers) clearTimeout(timer)
     const endMs = performance.now() + drainMs
     while (this.#admission.running > 0 && performance.now() < endMs) await sleep(5)
+    this.comparison.stop()
     this.proposer.stop()
     this.#backend.scheduler.stop()
   }
@@ -199,6 +210,9 @@ export class EtcdService {
       ),
       sleep(healthMs, false, { ref: false }),
     ])
+    if (this.guard.differs) return "the store differs from another member's store"
+    if (!hasRead && this.guard.standing === 'unchecked')
+      return "the store has not been compared with the other members' stores yet"
     if (!hasRead) return 'no majority answers'
     const [first] = alarms === 'with alarms' ? this.alarms : []
     return first && `ALARM ${first}`

@@ -83,6 +83,11 @@ function serverMetrics(backend: Backend, { leaderChanges }: Counters): string[] 
     counter('etcd_server_leader_changes_seen_total', 'Leaders seen.', leaderChanges),
     gauge('etcd_server_proposals_pending', 'Writes that wait for a commit.', proposer.pending),
     counter('etcd_server_proposals_failed_total', 'Writes that saw no commit.', proposer.failed),
+    counter(
+      'quorate_store_comparisons_agreed_total',
+      'Comparisons in which a majority had the same store.',
+      backend.comparison.agreements,
+    ),
     gauge('etcd_server_quota_backend_bytes', 'The quota.', options.quotaBytes),
   ]
 }

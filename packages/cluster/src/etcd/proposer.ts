@@ -29,6 +29,7 @@ import type { ProcessHost } from '../host/process-host.ts'
 import { PeerCallError, type PeerCalls } from '../network/peer-calls.ts'
 import { PooledEncoder } from '../runtime/pooled-encoder.ts'
 import { CallError, codes, failures } from '../wire/method.ts'
+import { corruptFailure, type StoreGuard } from './comparison/store-guard.ts'
 import { type Attempt, LeaderRequests, requestTimeoutMs } from './leader-requests.ts'
 
 const ForwardedWrite = struct({ client: natural, sequence: natural, command: bytes })
@@ -65,6 +66,7 @@ export class Proposer {
   readonly #protocol: Protocol
   readonly #host: ProcessHost
   readonly #peers: PeerCalls
+  readonly #guard: StoreGuard
   readonly #requests: LeaderRequests
   readonly #encoder = new PooledEncoder()
   readonly #sessions = new Sessions()
@@ -78,10 +80,11 @@ export class Proposer {
   readonly #announcement: NodeJS.Timeout
   readonly #leaderSearch: NodeJS.Timeout | undefined
 
-  constructor(protocol: Protocol, host: ProcessHost, peers: PeerCalls) {
+  constructor(protocol: Protocol, host: ProcessHost, peers: PeerCalls, guard: StoreGuard) {
     this.#protocol = protocol
     this.#host = host
     this.#peers = peers
+    this.#guard = guard
     this.#requests = new LeaderRequests(host)
     this.#announcement = setTimeout(() => {
       // A request that is in flight may carry the commit index.
@@ -92,7 +95,7 @@ export class Proposer {
     if (protocol.statusOf === undefined) {
       this.#leaderSearch = setInterval(() => {
         if (host.status.leader === undefined && this.#requests.isIdle)
-          this.barrier().catch(() => {})
+          this.catchUp().catch(() => {})
       }, leaderSearchMs).unref()
     }
     this.#serve('write', async (body) => {
@@ -100,10 +103,13 @@ export class Proposer {
       const requestId = { client, sequence }
       const outcome = await this.proposeHere(protocol.requests.write?.(command), requestId)
       this.#announce()
+      // The result comes from this node's store.
+      const comparing = guard.untilCompared(failures.timedOut)
+      if (comparing) await comparing
       return outcome
     })
     this.#serve('barrier', async () => {
-      await this.barrier()
+      await this.catchUp()
       return { kind: 'done', result: noBytes }
     })
   }
@@ -127,10 +133,18 @@ export class Proposer {
 
   /**
    * The read barrier (ReadIndex): resolves once the local store has every write that was acknowledged
-   * before the call. Concurrent callers share one round.
+   * before the call. Concurrent callers share one round. After a start, it also waits until the store has been
+   * compared with the other members' stores.
    * @throws CallError
    */
   barrier(): Promise<unknown> {
+    const caughtUp = this.catchUp()
+    if (this.#guard.standing === 'trusted') return caughtUp
+    return caughtUp.then(() => this.#guard.untilCompared(corruptFailure))
+  }
+
+  /** The same as `barrier`, for a caller that reads nothing from the store. @throws CallError */
+  catchUp(): Promise<unknown> {
     this.#nextBarrier ??= this.#passBarrier(performance.now() + requestTimeoutMs)
     return this.#nextBarrier
   }
@@ -187,6 +201,8 @@ export class Proposer {
         ? this.#commit(command, given, deadlineMs)
         : this.#commitInOwnSession(command, deadlineMs))
       if (result === undefined) throw new CallError(codes.aborted, sessionExpired)
+      const comparing = this.#guard.untilCompared(failures.timedOut)
+      if (comparing) await comparing
     } catch (error) {
       this.failed += 1
       throw error
@@ -195,6 +211,11 @@ export class Proposer {
       if (!given) this.#inFlight.release(command)
     }
     return checkedAnswer(result)
+  }
+
+  /** The same as `write`, for a caller that ignores the result, and so need not wait for a comparison. @throws CallError */
+  async commit(command: Uint8Array): Promise<void> {
+    await this.#commitInOwnSession(command, performance.now() + requestTimeoutMs)
   }
 
   #commitInOwnSession(command: Uint8Array, deadlineMs: number): Promise<Uint8Array> {
@@ -303,7 +324,7 @@ export class Proposer {
     // Without reads the barrier is a write, whose commit would have to be announced in turn.
     if (this.#protocol.requests.read === undefined) return
     if (this.#host.status.isLeader && this.#nextBarrier === undefined)
-      this.barrier().catch(() => {})
+      this.catchUp().catch(() => {})
   }
 
   #serve(method: string, run: (body: Uint8Array) => Promise<Outcome>): void {

@@ -9,7 +9,7 @@ import type {
 import type { NodeKeys } from '../network/node-keys.ts'
 import type { Disk } from '../storage/disk.ts'
 import type { FileOwner } from '../storage/file-label.ts'
-import type { StorageEvent } from '../storage/snapshot-files.ts'
+import type { SnapshotGuard, StorageEvent } from '../storage/snapshot-files.ts'
 
 /** The network interface that a host needs. In a cluster it is a `Transport`. */
 export interface Network {
@@ -35,6 +35,7 @@ export interface ProcessHostOptions {
   /** Needed by protocols that sign. */
   readonly keys?: NodeKeys | undefined
   readonly hashesPerSecond?: number | undefined
+  readonly snapshotGuard?: SnapshotGuard | undefined
   readonly disk?: Disk | undefined
   /** Added to the clock that the node reads. Timers keep their lengths. */
   readonly clockOffsetMicros?: (() => Micros) | undefined

@@ -105,6 +105,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
       fileOwner: options.fileOwner,
       disk: options.disk ?? new Disk(),
       checkpointBytes: options.checkpointBytes,
+      guard: options.snapshotGuard,
       durable: (position) => this.#becameDurable(position),
       written: () => this.#snapshotWritten(),
       damaged: () => setImmediate(() => this.#step(() => this.node.snapshotDamaged?.())),

@@ -5,6 +5,8 @@ import type { Eviction } from '@quorate/core/members/known-members'
 import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import type { Output, ParameterValues } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
+import { checkNotCorrupt } from '../etcd/comparison/corrupt-file.ts'
+import type { ComparisonEvent } from '../etcd/comparison/store-comparison.ts'
 import { ProcessHost } from '../host/process-host.ts'
 import {
   addressTakenError,
@@ -46,6 +48,8 @@ export interface NodeEvents {
   peerWarning?(message: string): void
   /** A member's log has stopped advancing, or has caught up again. */
   progress?(event: ProgressEvent): void
+  /** The members have compared their stores. */
+  comparison?(event: ComparisonEvent): void
   /** The node has stopped because of a fatal error. */
   failed(error: Error): void
 }
@@ -84,6 +88,7 @@ export class ClusterNode {
     const lock = DirectoryLock.acquire(directory)
     let node: ClusterNode | undefined
     try {
+      checkNotCorrupt(options)
       checkMaxSessions(options)
       const reportDamage = (path: string) => events.storage?.({ kind: 'damaged', path })
       const keyFile = new KeyFile(directory, options.publicKeysPath !== undefined, reportDamage)
@@ -120,6 +125,7 @@ export class ClusterNode {
         transport,
         members,
         damagedFiles,
+        reportComparison: (event) => listener.comparison?.(event),
         warn: (message) => events.clientWarning?.(message),
       })
       started.#services = { members, clientSide, keyFile, options }
@@ -322,6 +328,10 @@ async function startHost(
     // A chain rolls back commands in a reorg, which the MVCC store cannot do.
     application:
       options.application ?? (protocol.shape === 'log' ? new EtcdStore() : new KeyValueStore()),
+    snapshotGuard: {
+      untilWritable: (signal) => clientSide()?.etcd?.guard.untilTrusted(signal),
+      maySend: () => clientSide()?.etcd?.comparison.maySendSnapshot() ?? true,
+    },
     disk: options.disk,
     clockOffsetMicros: () => (options.clockOffsetMicros?.() ?? 0) - clockOriginSeconds * 1e6,
     checkpointBytes: options.checkpointBytes,

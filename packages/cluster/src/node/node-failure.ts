@@ -1,4 +1,5 @@
 import type { NodeOptions } from '../config/node-options.ts'
+import { CorruptStoreError } from '../etcd/comparison/corrupt-file.ts'
 import { NotAMemberError } from '../members/member-identity.ts'
 import { NodeKeysError } from '../network/node-keys.ts'
 import { DirectoryInUseError } from '../storage/directory-lock.ts'
@@ -6,7 +7,13 @@ import { LogDamageError } from '../storage/log-format.ts'
 
 export const exitCodes = { unusable: 2, internal: 70 } as const
 
-const explained = [LogDamageError, DirectoryInUseError, NodeKeysError, NotAMemberError]
+const explained = [
+  LogDamageError,
+  DirectoryInUseError,
+  NodeKeysError,
+  NotAMemberError,
+  CorruptStoreError,
+]
 const pathCodes = [
   'EACCES',
   'EPERM',

@@ -31,6 +31,7 @@ async function start(log: Logger, options: NodeOptions): Promise<ClusterNode> {
     clientWarning: (message) => log.warn(message),
     peerWarning: (message) => log.warn(message),
     progress: ({ level, message }) => (level === 'info' ? log.info(message) : log.warn(message)),
+    comparison: ({ level, message }) => (level === 'info' ? log.info(message) : log.warn(message)),
     failed: (error) => fail(log, error, options),
   })
   let ending = false

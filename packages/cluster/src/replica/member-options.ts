@@ -114,6 +114,8 @@ export function nodeOptionsOf(options: MemberOptions): NodeOptions {
   return {
     ...parseNodeOptions(flags),
     ...spaceOptions(quotaBytes, historyRevisions),
+    // A program has no call that disarms an alarm, so the healthy replicas would refuse writes for good.
+    corruptionChecks: { raisesAlarm: false },
     ...(pem && { tls: { ...pem, requireClientCertificate: true } }),
   }
 }

@@ -32,6 +32,9 @@ export class Monitor {
     peerWarning: (message) =>
       this.#emit('settings', message === allHaveMet ? 'info' : 'warning', message),
     progress: ({ level, message }) => this.#emit('members', level, message),
+    comparison: ({ level, message }) => {
+      if (level === 'warning') this.#warnRarely('divergence', message, message)
+    },
   }
   readonly #report: Report
   readonly #warnedMs = new Map<string, number>()

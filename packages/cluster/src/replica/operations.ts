@@ -1,6 +1,6 @@
 import { rangeRequest } from '@quorate/core/machines/etcd'
 import type { Channel } from '../client/channel.ts'
-import { BadRequestError } from '../client/client-errors.ts'
+import { BadRequestError, RefusedError } from '../client/client-errors.ts'
 import { idText } from '../client/entries.ts'
 import { StoreWithMembers } from '../client/members.ts'
 import type { EtcdService } from '../etcd/etcd-service.ts'
@@ -65,9 +65,11 @@ export class ReplicaOperations extends StoreWithMembers {
   async backup(path: string): Promise<{ readonly revision: number; readonly bytes: number }> {
     if (typeof path !== 'string' || path === '')
       throw new BadRequestError('backup needs the path of the file to write')
-    const { store } = this.#node.clientSide.etcd as EtcdService
+    const { store, comparison, guard } = this.#node.clientSide.etcd as EtcdService
     const save = async () => {
       await this.catchUp('backup')
+      await comparison.compare()
+      if (guard.differs) throw new RefusedError("'backup' was not done: the replicas' keys differ")
       const { revision } = store
       const snapshot = store.pieces()
       await this.confirmBackup()

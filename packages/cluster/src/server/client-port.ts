@@ -100,6 +100,7 @@ export class ClientPort {
         parser,
         answerTimeoutMs,
         isPaused: () => this.#paused,
+        guard: etcd?.guard,
         closed: (closed) => this.#connections.delete(closed),
       })
       this.#connections.add(connection)

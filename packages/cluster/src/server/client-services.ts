@@ -1,8 +1,10 @@
 import { getHeapStatistics } from 'node:v8'
 import { EtcdStore } from '@quorate/core/machines/etcd'
-import type { Output } from '@quorate/core/model'
+import type { NodeId, Output } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { AttributePublisher } from '../etcd/attribute-publisher.ts'
+import { markCorrupt } from '../etcd/comparison/corrupt-file.ts'
+import type { ComparisonEvent } from '../etcd/comparison/store-comparison.ts'
 import { EtcdService } from '../etcd/etcd-service.ts'
 import { NodeMetrics } from '../etcd/node-metrics.ts'
 import type { ProcessHost } from '../host/process-host.ts'
@@ -20,6 +22,7 @@ export interface ClientServicesParts {
   readonly transport: Transport
   readonly members: Membership & PeerVersions
   damagedFiles(): number
+  reportComparison(event: ComparisonEvent): void
   /** Writes a warning to the node's log. */
   readonly warn?: ((message: string) => void) | undefined
 }
@@ -52,6 +55,10 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
     retention,
     cluster: options.cluster,
     versions: members,
+    corruptionChecks: options.corruptionChecks,
+    connected: () => transport.connected(),
+    reportComparison: parts.reportComparison,
+    markCorrupt: (majority: readonly NodeId[]) => markCorrupt(options, majority),
     nodeMetrics: () => metrics.text(),
   }
   const etcd =

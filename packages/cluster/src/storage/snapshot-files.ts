@@ -44,7 +44,16 @@ export interface SnapshotTiming {
   logReplaced(): void
 }
 
+/** Keeps a state that may differ from the other members' states from replacing the log, and from reaching a peer. */
+export interface SnapshotGuard {
+  /** A snapshot of this node's own state waits for this before it is written. */
+  untilWritable(signal: AbortSignal): Promise<void> | undefined
+  /** While this is false, `read` returns no bytes, and the protocol tries again later. */
+  maySend(): boolean
+}
+
 export interface SnapshotFilesOptions {
+  readonly guard?: SnapshotGuard | undefined
   readonly disk: Disk
   readonly directory: string
   readonly application: StateMachine & Partial<SnapshotTiming>
@@ -181,6 +190,7 @@ export class SnapshotFiles implements SnapshotStore {
   read(handle: SnapshotHandle, start: number, end: number): Uint8Array {
     const number = numberOf(handle)
     const { start: offset, checksums } = this.#knownFile(number)
+    if (this.#options.guard?.maySend() === false) return new Uint8Array()
     const blocks = checksums.blocksAround(start, end)
     if (this.#damaged.has(number) || start >= blocks.end) return new Uint8Array()
     try {
@@ -289,6 +299,10 @@ export class SnapshotFiles implements SnapshotStore {
     const approval = approve?.(signal)
     this.#enqueue(async () => {
       const prepared = await inSlices(preparation, signal).catch(reject)
+      // A damaged snapshot is replaced at once, because a peer may need it before there can be a quorum.
+      if (failure === 'snapshot failed' && this.#damaged.size === 0)
+        await this.#options.guard?.untilWritable(signal)
+      signal.throwIfAborted()
       // The protocol drops a damaged snapshot and keeps its log. The state machine reports why it has refused.
       if (approval && !(await approval)) this.#damaged.add(number)
       if (!this.#damaged.has(number)) {

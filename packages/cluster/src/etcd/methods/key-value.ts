@@ -77,6 +77,7 @@ export function keyValueHandlers(backend: Backend): Handlers {
 // Jobs are declared once, not inside a handler: V8 gives each generator function a prototype of its own, and
 // creating one per request is slow.
 function* rangeJob(backend: Backend, request: RangeRequest, call: Call) {
+  backend.guard.demandNoDifference()
   const read = backend.store.beginRead({ requestRange: request }, call.user(), backend.limits.read)
   const { kvs, more, count } = yield* read.range(request)
   const response = { header: backend.header(read.revision), kvs, more, count }
@@ -85,6 +86,7 @@ function* rangeJob(backend: Backend, request: RangeRequest, call: Call) {
 }
 
 function* transactionJob(backend: Backend, request: Transaction, call: Call) {
+  backend.guard.demandNoDifference()
   const read = backend.store.beginRead({ requestTxn: request }, call.user(), backend.limits.read)
   const response = yield* read.transaction(request)
   const header = backend.header(read.revision)

@@ -57,6 +57,7 @@ export function leaseHandlers(backend: Backend, lessor: Lessor): Handlers {
     leaseTimeToLiveResponse,
     async ({ ID, keys }, call) => {
       const seconds = await lessor.leftSeconds(ID)
+      backend.guard.demandNoDifference()
       return await scheduler.run(call.caller.connection, 'reads', () => {
         const lease = seconds < 0 ? undefined : store.leases.get(ID)
         if (keys) store.rightsOf(call.user()).demandLease('read', ID)
@@ -73,6 +74,7 @@ export function leaseHandlers(backend: Backend, lessor: Lessor): Handlers {
   )
   const list = unary('users', empty, leaseLeasesResponse, (_, call) =>
     backend.read(call, () => {
+      backend.guard.demandNoDifference()
       const leases = store.leases.ids().map((id) => ({ ID: id }))
       const rights = store.rightsOf(call.user())
       for (const { ID } of leases) rights.demandLease('read', ID)

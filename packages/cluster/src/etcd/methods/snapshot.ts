@@ -39,8 +39,11 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
     try {
       if (asFile) await awaitLeader(backend)
       const call = await authenticator.identify(caller)
+      await backend.read(call, () => backend.store.rightsOf(call.user()).demandRoot())
+      // A backup of a wrong store would later replace the right ones.
+      await backend.comparison.compare()
       const snapshot = await backend.read(call, () => {
-        backend.store.rightsOf(call.user()).demandRoot()
+        backend.guard.demandNoDifference()
         return backend.store.pieces()
       })
       return asFile ? backupFile({ cluster, isLocal: false }, snapshot) : snapshot
@@ -48,6 +51,7 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
       if (!asFile || !(error instanceof CallError) || error.code !== failures.noLeader().code)
         throw error
     }
+    backend.guard.demandNoDifference()
     const copy = await replayLocally()
     await authenticator.demandRootIn(copy, caller)
     return backupFile({ cluster, isLocal: true }, copy.pieces())

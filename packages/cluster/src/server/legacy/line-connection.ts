@@ -4,6 +4,7 @@
 import { randomInt } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { FieldObject, Outcome, Protocol, RequestId } from '@quorate/core/model'
+import { corruptFailure, type StoreGuard } from '../../etcd/comparison/store-guard.ts'
 import type { ProcessHost } from '../../host/process-host.ts'
 import type { Transport } from '../../network/transport.ts'
 import {
@@ -21,6 +22,7 @@ export interface LineConnectionOptions {
   readonly transport: Transport
   readonly parser: LineParser
   readonly answerTimeoutMs: number
+  readonly guard: StoreGuard | undefined
   /** Whether the node is applying backpressure. `resume` is called when that ends. */
   isPaused(): boolean
   closed(connection: LineConnection): void
@@ -186,7 +188,7 @@ export class LineConnection implements LineReader {
     requestId: RequestId | undefined,
     prefix: string,
   ): void {
-    const { host, answerTimeoutMs } = this.#options
+    const { host, answerTimeoutMs, guard } = this.#options
     const { question } = action
     const session = action.effect === 'read' ? this.#reader : this.#writer
     const pending: Pending = {
@@ -206,7 +208,18 @@ export class LineConnection implements LineReader {
     this.#pending.add(pending)
     this.#pendingWeight += pending.weight
     this.#inOrder = requestId === undefined
-    host.propose(action.command, pending.request, pending.answer)
+    const propose = () => {
+      if (this.#pending.has(pending)) host.propose(action.command, pending.request, pending.answer)
+    }
+    const refuse = ({ message }: Error) => {
+      const reason = message.replace('etcdserver: ', '')
+      if (this.#pending.has(pending)) pending.answer({ kind: 'refused', reason, leader: undefined })
+    }
+    // Without a leader, the protocol refuses the line at once.
+    const comparing =
+      host.status.leader === undefined ? undefined : guard?.untilCompared(corruptFailure)
+    if (comparing) comparing.then(() => guard?.demandNoDifference()).then(propose, refuse)
+    else propose()
   }
 
   /**

@@ -32,6 +32,11 @@ export class Leases {
     return this.leases.entries()
   }
 
+  /** The ids and the leases as of now, in the same order. For many leases this is much faster than copying `entries`. */
+  captured(): [bigint[], Lease[]] {
+    return [[...this.leases.keys()], [...this.leases.values()]]
+  }
+
   has(id: bigint): boolean {
     return this.leases.has(id)
   }
