@@ -6,6 +6,7 @@ import { bundleSystem, type SystemVariant } from './testing/bundle-system.ts'
 import type { Case } from './testing/facts.ts'
 import {
   type PlantedBug,
+  previewServesGuess,
   replayForgetsLaterHashes,
   restoredDirectoryIgnoresPeers,
 } from './testing/planted-bugs.ts'
@@ -75,6 +76,17 @@ const scenarios: Scenario[] = [
     ],
     property: 'acknowledged history is not rewritten',
     safeguard: 'a command that was changed in place is refused',
+  },
+  {
+    name: 'an upgrade whose migration draws a random number',
+    bug: previewServesGuess,
+    requests: [
+      { type: 'pay', host: 0, id: 1 },
+      { type: 'operate', action: { kind: 'upgrade', host: 0 } },
+      { type: 'read', host: 0 },
+    ],
+    property: 'a reader gets only committed values',
+    safeguard: 'the machine switches to version 2',
   },
 ]
 

@@ -1,5 +1,5 @@
 import { createReplica, type Replica, type ReplicaOptions } from '@quorate/cluster'
-import { reached } from './facts.ts'
+import { check, reached } from './facts.ts'
 import {
   type Ledger,
   machinesOf,
@@ -30,6 +30,7 @@ export async function openLedger(
     }
   }
   const replica = await createReplica({ ...options, machine: second })
+  void checkSerial(replica.observe(({ serial }) => serial))
   const asPlainData = ({ openingCents, payments }: Ledger) => ({
     openingCents,
     payments: payments.map((payment) => ({ ...payment })),
@@ -40,6 +41,18 @@ export async function openLedger(
     pay: replica.run.pay,
     // Until the switch, every other read gets a preview of the migration.
     read: () => replica.read(asPlainData, reads++ % 2 === 0 ? { previous: migrate } : {}),
+  }
+}
+
+/** No command changes the serial, so a second value shows that the first was a preview's guess. */
+async function checkSerial(observed: AsyncIterable<number | undefined>): Promise<void> {
+  let first: number | undefined
+  for await (const serial of observed) {
+    first ??= serial
+    check(
+      'a reader gets only committed values',
+      serial !== first && `the serial was ${first}, and is now ${serial}`,
+    )
   }
 }
 

@@ -13,6 +13,8 @@ export interface Payment {
 export interface Ledger {
   readonly openingCents: number
   readonly payments: Payment[]
+  /** A random number that the migration draws. A ledger that began with version 2 has none. */
+  readonly serial?: number
 }
 
 /** Version 1 counts in euros, so a call or a read that reaches the wrong version gives a wrong amount. */
@@ -79,7 +81,10 @@ export function machinesOf(flaw: Flaw | undefined, onPayment?: (position: number
   const second = {
     version: 2,
     previous: first,
-    migrate,
+    migrate: (old: OldLedger): Ledger => ({
+      ...migrate(old),
+      serial: currentCommand().random.below(1e9),
+    }),
     state: migrate(first.state),
     commands: {
       pay: ({ payments }: Ledger, id: number, cents: number) =>

@@ -1,4 +1,4 @@
-// Bugs that release 0.5.0 had. They are put back into a bundle, to show that the search's checks catch them.
+// Bugs that earlier releases had. They are put back into a bundle, to show that the search's checks catch them.
 
 /** Replacements in the product's sources, at most one per file. Each `right` must occur exactly once in its file. */
 export type PlantedBug = readonly {
@@ -28,5 +28,14 @@ export const replayForgetsLaterHashes: PlantedBug = [
     file: 'replica/machine/divergence-detector.ts',
     right: 'this.forgetBefore(commandsRun)',
     wrong: 'this.forgetBefore(Number.POSITIVE_INFINITY)',
+  },
+]
+
+/** A reader gets the random numbers that a preview has guessed for the migration. */
+export const previewServesGuess: PlantedBug = [
+  {
+    file: 'replica/machine/previews.ts',
+    right: 'this.#needsGuesses ||= context.isUsed',
+    wrong: '',
   },
 ]
