@@ -29,9 +29,13 @@ test('a field that was added without a version is named, in a snapshot from the 
   const { start, folder, at } = await prepareReplicas(1, till)
   const parameters = { ...quickRaft, snapshotEntries: 20, trailingEntries: 0 }
   const old = await start(0, { parameters })
-  for (let count = 0; count < 20; count += 1) await old.run.pay(1)
-  const hasSnapshot = () => readdirSync(`${folder}/0`).some((name) => /^snapshot-\d+$/.test(name))
-  await poll(() => old.run.pay(1).then(hasSnapshot)).toBe(true)
+  // A snapshot's file appears before the log refers to it, so only a second snapshot shows that the first is in use.
+  const snapshots = new Set<string>()
+  while (snapshots.size < 2) {
+    await old.run.pay(1)
+    for (const name of readdirSync(`${folder}/0`))
+      if (/^snapshot-\d+$/.test(name)) snapshots.add(name)
+  }
   await old.close()
   const machine = { ...till, state: { euros: 0, fines: 0 } }
   const restarted = await start(0, { machine, parameters })
