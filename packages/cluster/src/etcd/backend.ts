@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   type Answer,
   alarmTypes,
@@ -36,6 +37,7 @@ export interface BackendOptions extends QuotaOptions, StoreComparisonOptions {
 
 /** The cost of touching one key, expressed in log bytes. */
 const keyBytes = 128
+const replayPollMs = 5
 const growingCalls: ReadonlySet<number> = new Set([calls.put, calls.transaction, calls.leaseGrant])
 /** What the alarm CORRUPT refuses in etcd. So leases do not expire, and no history is lost, until it is disarmed. */
 const keyChangingCalls: ReadonlySet<number> = new Set([
@@ -84,6 +86,19 @@ export class Backend {
   withHeader({ revision, body }: Answer): Uint8Array {
     const header = headerOnly.encode({ header: this.header(revision) })
     return body.length === 0 ? header : Buffer.concat([header, body])
+  }
+
+  /**
+   * Waits until the store is back where it was before this start. That needs no quorum.
+   * @throws CallError
+   */
+  async replayed(): Promise<void> {
+    const deadlineMs = performance.now() + requestTimeoutMs
+    while (this.options.host.isReplaying) {
+      if (!this.options.host.isRunning) throw failures.stopped()
+      if (performance.now() > deadlineMs) throw failures.timedOut()
+      await sleep(replayPollMs)
+    }
   }
 
   /** A linearizable read: runs `query` once the local store has every write acknowledged so far. */

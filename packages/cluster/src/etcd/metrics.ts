@@ -61,7 +61,8 @@ interface Counters {
 export function metricsPage(backend: Backend, counters: Counters): string {
   return [
     ...serverMetrics(backend, counters),
-    ...storeMetrics(backend.store),
+    // During the replay, the store would seem to have gone back in time.
+    ...(backend.options.host.isReplaying ? [] : storeMetrics(backend.store)),
     gauge('etcd_debugging_mvcc_watcher_total', 'Watches.', counters.watches),
     ...callMetrics(counters),
     backend.options.nodeMetrics(),
@@ -78,7 +79,7 @@ function serverMetrics(backend: Backend, { leaderChanges }: Counters): string[] 
     metric('gauge', 'etcd_server_version', 'The version of etcd that it reports.', [
       `{server_version="${etcdVersion}"} 1`,
     ]),
-    ...logMetrics(nodeStatus),
+    ...logMetrics(nodeStatus, options.host.isReplaying),
     gauge('etcd_server_is_learner', '1 if it does not vote.', isLearner),
     counter('etcd_server_leader_changes_seen_total', 'Leaders seen.', leaderChanges),
     gauge('etcd_server_proposals_pending', 'Writes that wait for a commit.', proposer.pending),
@@ -92,11 +93,15 @@ function serverMetrics(backend: Backend, { leaderChanges }: Counters): string[] 
   ]
 }
 
-export function logMetrics({ leader, isLeader, appliedIndex }: NodeStatus): string[] {
+export function logMetrics(
+  { leader, isLeader, appliedIndex }: NodeStatus,
+  isReplaying = false,
+): string[] {
+  const applied = gauge('etcd_server_proposals_applied_total', 'Entries applied.', appliedIndex)
   return [
     gauge('etcd_server_has_leader', '1 if it knows a leader.', leader !== undefined),
     gauge('etcd_server_is_leader', '1 if it leads.', isLeader),
-    gauge('etcd_server_proposals_applied_total', 'Entries applied.', appliedIndex),
+    ...(isReplaying ? [] : [applied]),
   ]
 }
 

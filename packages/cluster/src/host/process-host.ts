@@ -54,6 +54,8 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   presumedLeader: NodeId | undefined
   /** @internal If set, only the messages that it accepts are delivered. */
   accepts: ((message: unknown) => boolean) | undefined
+  /** @internal If set, it gets each accepted message in place of the node, and may pass it to `deliver`. */
+  filter: ((from: NodeId, message: unknown) => void) | undefined
   readonly #options: ProcessHostOptions
   readonly #messageType: Type<unknown>
   readonly #encoder = new PooledEncoder()
@@ -114,7 +116,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     })
     this.snapshots = this.#storage.snapshots
     this.#timers = new Timers((name) => this.#step(() => this.node.timeout(name)))
-    this.#outbox = new Outbox((item) => this.#deliver(item))
+    this.#outbox = new Outbox((item) => this.#dispatch(item))
     this.#proofOfWork = new ProofOfWork({
       template: () => this.#template(),
       mined: (header) => this.#step(() => this.node.mined(header)),
@@ -155,6 +157,11 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     return this.#state === 'running'
   }
 
+  /** Whether the state machine still lacks entries that were committed before this start. */
+  get isReplaying(): boolean {
+    return this.status.appliedIndex < this.savedCommitIndex
+  }
+
   /** The number of records that the node has persisted, and how many of them are durable. */
   get positions(): { readonly recorded: LogPosition; readonly durable: LogPosition } {
     return { recorded: this.#storage.log.appended, durable: this.#storage.log.durable }
@@ -166,7 +173,14 @@ export class ProcessHost implements Host<unknown, unknown, string> {
    */
   receive(from: NodeId, frame: Uint8Array): void {
     const message = decode(this.#messageType, frame)
-    if (this.accepts?.(message) !== false) this.#step(() => this.node.receive(from, message))
+    if (!this.isRunning || this.accepts?.(message) === false) return
+    if (this.filter) this.filter(from, message)
+    else this.deliver(from, message)
+  }
+
+  /** @internal Hands the node a decoded message. */
+  deliver(from: NodeId, message: unknown): void {
+    this.#step(() => this.node.receive(from, message))
   }
 
   /**
@@ -246,7 +260,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   }
 
   sendEagerly(to: NodeId, message: unknown): void {
-    this.#deliver({ kind: 'message', to, frame: this.#encoded(message) })
+    this.#dispatch({ kind: 'message', to, frame: this.#encoded(message) })
   }
 
   reply(request: RequestId, outcome: Outcome): void {
@@ -254,7 +268,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   }
 
   replyEagerly(request: RequestId, outcome: Outcome): void {
-    this.#deliver({ kind: 'reply', request, outcome })
+    this.#dispatch({ kind: 'reply', request, outcome })
   }
 
   setTimer(timer: string, delay: Micros): void {
@@ -270,6 +284,14 @@ export class ProcessHost implements Host<unknown, unknown, string> {
 
   persist(record: unknown): LogPosition {
     return this.#storage.persist(record)
+  }
+
+  saveCommitIndex(index: number): void {
+    this.#storage.saveCommitIndex(index)
+  }
+
+  get savedCommitIndex(): number {
+    return this.#storage.savedCommitIndex
   }
 
   sign(bytes: Uint8Array): Signature {
@@ -376,11 +398,11 @@ export class ProcessHost implements Host<unknown, unknown, string> {
 
   #enqueue(item: OutboxItem): void {
     const { appended, durable } = this.#storage.log
-    if (durable >= appended) this.#deliver(item)
+    if (durable >= appended) this.#dispatch(item)
     else this.#outbox.hold(appended, item)
   }
 
-  #deliver(item: OutboxItem): void {
+  #dispatch(item: OutboxItem): void {
     switch (item.kind) {
       case 'message':
         if (item.to === this.self) setImmediate(() => this.receive(item.to, item.frame))

@@ -85,6 +85,14 @@ export interface Host<Message, Record, Timer extends string> {
   /** Appends a record to the write-ahead log. `durable` is called once the record has reached the disk. */
   persist(record: Record): LogPosition
 
+  /**
+   * Notes that the log is committed up to this index. The host saves the index some time after all earlier records are
+   * durable, and nothing waits for that.
+   */
+  saveCommitIndex?(index: number): void
+  /** The commit index that was saved before this start. It may be too low, but never too high. */
+  readonly savedCommitIndex?: number
+
   sign(bytes: Uint8Array): Signature
   /** @param signer a node's number, or `clientSigner(client)` for a client's signature */
   verify(signer: NodeId, bytes: Uint8Array, signature: Signature): boolean

@@ -54,7 +54,7 @@ export function clusterHandlers(backend: Backend, authenticator: Authenticator):
       memberListRequest,
       memberListResponse,
       async ({ linearizable }, { caller }) => {
-        if (linearizable) await backend.proposer.barrier()
+        await (linearizable ? backend.proposer.barrier() : backend.replayed())
         await authenticator.demandCredentials(caller)
         return listing()
       },

@@ -51,6 +51,7 @@ export function maintenanceHandlers(backend: Backend, authenticator: Authenticat
       empty,
       statusResponse,
       async (_, { caller }) => {
+        await backend.replayed()
         // The library finds the leader before it logs in. It learns no address, and little that `/metrics` lacks.
         if (!caller.isLibrary) await authenticator.demandCredentials(caller)
         return statusOf(backend)
