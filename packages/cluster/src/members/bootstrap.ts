@@ -20,6 +20,7 @@ import {
   readIdentity,
   withNewDirectory,
 } from './member-identity.ts'
+import { checkNotOldCopy } from './old-copy.ts'
 import { checkOwnAddress } from './own-address.ts'
 import { howToJoin, howToRejoin } from './remedies.ts'
 import { checkBeforeStart } from './sole-member.ts'
@@ -39,6 +40,7 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   if (saved !== undefined) {
     if (logFormat === undefined) throw new DataLossError(`${headPath(directory)} is missing`)
     if (isEvicted(saved)) throw lostDataError(saved.self, options, true)
+    checkNotOldCopy(directory)
     if (join !== undefined && mustStillJoin(saved, options))
       return await becomeMember(options, await requestJoin(options, join))
     const identity = resumedIdentity(saved, options)

@@ -6,6 +6,7 @@ import {
   type KnownMembersEvents,
   type PeerStanding,
 } from '@quorate/core/members/known-members'
+import type { LogComparison } from '@quorate/core/members/log-comparison'
 import {
   InitialCluster,
   type MemberEntry,
@@ -25,6 +26,7 @@ import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 import { hasValidChecksum } from '../storage/checksummed-file.ts'
 import { ignoredParameter } from './bootstrap.ts'
+import { watchForLostEntries } from './lost-entries.ts'
 import { isUpgradedDirectory, memberPath, writeIdentity } from './member-identity.ts'
 import { activeEntries, Change } from './member-table.ts'
 import {
@@ -35,7 +37,9 @@ import {
   type PeerVersions,
 } from './membership.ts'
 import { checkAddressAtPeer } from './own-address.ts'
+import { unknownNode } from './peer-probe.ts'
 import { commitTimeoutMs, RaftMembership } from './raft-membership.ts'
+import { RefusedPeers } from './refused-peers.ts'
 import { howToRejoin } from './remedies.ts'
 import { dialledWarning, SoleMemberCheck } from './sole-member.ts'
 import { StalledMembers } from './stalled-members.ts'
@@ -66,6 +70,8 @@ export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'evicted'>
   readonly host: ProcessHost
   readonly transport: Transport
   readonly warn: (message: string) => void
+  /** Stops the node, because going on would hide or worsen a loss of data. */
+  readonly stop: (error: Error) => void
   readonly reportProgress: (event: ProgressEvent) => void
 }
 
@@ -81,6 +87,8 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   readonly #replicated: RaftMembership | undefined
   readonly #firstElection: FirstElection | undefined
   readonly #unanimousElection: UnanimousFirstElection | undefined
+  readonly #refusedPeers: RefusedPeers
+  readonly #logComparison: LogComparison<never> | undefined
   #endWarnings: (() => void) | undefined
   #progressTimer: NodeJS.Timeout | undefined
   readonly #ids: bigint[] = []
@@ -110,12 +118,15 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
       this.#unanimousElection = election
       host.accepts = (message) => election.accepts(message as RaftMessage)
     }
+    this.#refusedPeers = new RefusedPeers(parts)
     this.#connect(identity)
     // In a Byzantine cluster, no node is trusted to report on the others.
     if (options.protocol.family !== 'crash') return
     // A node of a chain has a new identity after each start, which its peers would take for lost data.
     if (options.protocol.shape === 'chain') return
     transport.gate = this
+    const canRejoin = this.#replicated !== undefined
+    this.#logComparison = watchForLostEntries({ ...parts, calls: transport.calls, canRejoin })
     transport.calls.serve('members.change', (body) => this.#serveChange(decode(Change, body)))
     transport.calls.serve(identityMethod, (body, from) => {
       if (this.refusalOf(from, body, false) !== undefined) transport.reconnect(from)
@@ -233,6 +244,15 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     return this.#known.identity.initialCluster.backup !== ''
   }
 
+  mayBelongTo(cluster: string, from: NodeId): boolean {
+    return from !== unknownNode && this.#known.mayBeEmptiedFirstMemberOf(cluster)
+  }
+
+  mustInform(identity: Uint8Array): boolean {
+    const { nodes, backup } = decode(MemberIdentity, identity).initialCluster
+    return this.isRestored && nodes === 1 && backup === ''
+  }
+
   standingOf(node: NodeId): PeerStanding {
     return this.#known.standingOf(node)
   }
@@ -250,7 +270,11 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   refusalOf(peer: NodeId, identity: Uint8Array, isOutgoing: boolean): string | undefined {
     const theirs = decode(MemberIdentity, identity)
     const refusal = this.#known.checkPeer(peer, theirs, isOutgoing)
-    if (refusal === undefined) this.#checkAddressAt(theirs)
+    if (refusal === undefined) {
+      this.#refusedPeers.accepted(peer)
+      this.#logComparison?.forget(peer)
+      this.#checkAddressAt(theirs)
+    } else if (isOutgoing) this.#refusedPeers.refused(this.#known.identity, peer, theirs)
     return refusal
   }
 

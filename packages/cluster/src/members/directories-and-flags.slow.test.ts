@@ -1,6 +1,6 @@
 // The table in docs/service/members.md: each kind of data directory, with each way to start it.
 import { cpSync, readFileSync, rmSync } from 'node:fs'
-import { EtcdStore } from '@quorate/core/machines/etcd'
+import { calls, EtcdStore, encodeCall, putRequest } from '@quorate/core/machines/etcd'
 import type { Protocol } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -32,6 +32,8 @@ interface Start {
 interface Running {
   /** For each other voter, whether the node is connected to it. */
   peers(): boolean[]
+  /** Resolves once the node has applied a put. */
+  put(): Promise<unknown>
   stop(): Promise<void>
 }
 
@@ -45,7 +47,7 @@ async function startReplica({ failed, warn, ...options }: Start): Promise<Runnin
     const { id, voters } = replica.status()
     return voters.filter((voter) => voter.id !== id).map(({ isReachable }) => isReachable)
   }
-  return { peers, stop: () => replica.close() }
+  return { peers, put: () => replica.put('k', 'v'), stop: () => replica.close() }
 }
 
 function flagsOf({ directory, self, members, join, parameters }: Start, listens = false) {
@@ -65,7 +67,12 @@ async function startNode(options: NodeOptions, { failed, warn }: Start): Promise
       .list()
       .filter((member) => member.node !== node.host.self && !member.isLearner)
       .map((member) => node.transport.connected().includes(member.node))
-  return { peers, stop: () => node.stop() }
+  const put = async () => {
+    const request = putRequest.encode({ key: 'k' })
+    await node.clientSide.etcd?.proposer.write(encodeCall({ call: calls.put, request }))
+    await node.clientSide.etcd?.proposer.barrier()
+  }
+  return { peers, put, stop: () => node.stop() }
 }
 
 async function startEtcd(start: Start): Promise<Running> {
@@ -134,7 +141,7 @@ async function prepare(program: Program) {
       await until(() => failure !== undefined || pattern.test(outcome()))
       expect(outcome(), cell).toMatch(pattern)
     }
-    return { warnings, outcome, expectOutcome, stop }
+    return { warnings, outcome, expectOutcome, put: async () => await running?.put(), stop }
   }
 
   /** A join is refused while the cluster has no leader, or still believes that the old member runs. */
@@ -291,7 +298,10 @@ describe('a cluster of one whose options name other machines', () => {
 
   test('warns of a survivor of the old cluster, and stops once that cluster has a majority', async () => {
     const { path, start, startThree, restore } = await prepare('quorate node --listen')
-    await Promise.all((await startThree()).map((node) => node.stop()))
+    const old = await startThree()
+    // A member without data would give way to the restored node.
+    for (const node of old) await eventually(node.put)
+    await Promise.all(old.map((node) => node.stop()))
     await restore('restored')
     const restored = await start(2, 'join', { directory: path('restored') })
     await start(0, 'list')

@@ -5,7 +5,7 @@ import type { Protocol } from '@quorate/core/model'
 import { protocolNamed, type Raft } from '@quorate/core/protocols'
 import { expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
-import { seedDataDirectory } from '../node/seed-directory.ts'
+import { type SeedOptions, seedDataDirectory } from '../node/seed-directory.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
@@ -29,8 +29,9 @@ async function join(nodes: LocalNodes, index: number, through: number): Promise<
 }
 
 /** As with kubeadm, the first member's flags list only itself. */
-async function grownCluster(): Promise<LocalNodes> {
+async function grownCluster(isRestored = false): Promise<LocalNodes> {
   const nodes = await LocalNodes.prepare('raft', 1)
+  if (isRestored) await restore(nodes, 0, { nodes: 1 })
   await nodes.startAll()
   for (const index of [1, 2]) await join(nodes, index, 0)
   await nodes.fill('k', 3)
@@ -38,15 +39,20 @@ async function grownCluster(): Promise<LocalNodes> {
   return nodes
 }
 
-async function restoredCluster(): Promise<LocalNodes> {
-  const nodes = await LocalNodes.prepare()
-  const backup = {
+async function restore(nodes: LocalNodes, self: number, options: Partial<SeedOptions> = {}) {
+  await seedDataDirectory({
     protocol: protocolNamed('raft') as Protocol,
     nodes: 3,
     snapshot: new EtcdStore().snapshot(),
-  }
-  for (const self of [0, 1, 2])
-    await seedDataDirectory({ ...backup, self, directory: nodes.directory(self) })
+    self,
+    directory: nodes.directory(self),
+    ...options,
+  })
+}
+
+async function restoredCluster(): Promise<LocalNodes> {
+  const nodes = await LocalNodes.prepare()
+  for (const self of [0, 1, 2]) await restore(nodes, self)
   await nodes.startAll()
   await nodes.agree()
   return nodes
@@ -57,20 +63,13 @@ async function empty(nodes: LocalNodes, index: number): Promise<void> {
   rmSync(nodes.directory(index), { recursive: true })
 }
 
-async function failureOf(nodes: LocalNodes, index: number): Promise<string | undefined> {
-  await until(() => nodes.failures.has(index))
-  const failure = nodes.failures.get(index)
-  nodes.failures.delete(index)
-  return failure
-}
-
 test('an emptied first member stops before it has recorded anything, at every restart', async () => {
   const nodes = await grownCluster()
   await empty(nodes, 0)
   for (let restart = 0; restart < 2; restart++) {
     // Its own election timeout is shorter than the pauses between the attempts of its peers.
     const { host } = await nodes.start(0, '--param electionTimeoutMs=30 --param electionSpreadMs=1')
-    expect(await failureOf(nodes, 0)).toMatch(/has lost its data: .* is empty, but .* --join/)
+    expect(await nodes.failureOf(0)).toMatch(/has lost its data: .* is empty, but .* --join/)
     expect([host.positions.recorded, existsSync(memberPath(nodes.directory(0)))]).toEqual([
       0,
       false,
@@ -95,15 +94,101 @@ test.each([false, true])(
     await nodes.startAll()
     await nodes.fill('other', 1)
     for (const index of [1, 2]) await nodes.start(index, `--join ${nodes.address(0)}`)
-    expect(await failureOf(nodes, 0)).toMatch(
-      /node 0 has lost its data.*quorate backup FILE --from/,
-    )
+    expect(await nodes.failureOf(0)).toMatch(/node 0 has lost its data.*quorate backup FILE --from/)
     await nodes.agree()
     expect([nodes.valueAt(1, 'k2'), nodes.valueAt(1, 'other0')]).toEqual(['2', undefined])
     await nodes.stopAll()
     await expect(nodes.start(0)).rejects.toThrow('node 0 has lost its data')
   },
 )
+
+test.each(['', '--cluster etcd-cluster'])(
+  'so does the emptied first member of a restored cluster (flags: %s)',
+  async (flags) => {
+    const nodes = await grownCluster(true)
+    await empty(nodes, 0)
+    await nodes.stopAll()
+    await nodes.startAll(flags)
+    await nodes.fill('other', 1)
+    for (const index of [1, 2]) await nodes.start(index, `--join ${nodes.address(0)}`)
+    expect(await nodes.failureOf(0)).toContain('node 0 has lost its data')
+    await nodes.agree()
+    expect([nodes.valueAt(1, 'k2'), nodes.valueAt(1, 'other0')]).toEqual(['2', undefined])
+    await expect(nodes.start(0, flags)).rejects.toThrow('node 0 has lost its data')
+  },
+)
+
+test('the survivors of a restored cluster do not stop the restored node that replaces it', async () => {
+  const nodes = await grownCluster(true)
+  const snapshot = nodes.at(0).host.application.snapshot()
+  await empty(nodes, 0)
+  await restore(nodes, 0, { nodes: 1, snapshot })
+  nodes.reasons.length = 0
+  await nodes.start(0)
+  await until(() => nodes.reasons.some((reason) => reason.includes('another')))
+  expect([nodes.failures.size, nodes.at(0).host.isRunning]).toEqual([0, true])
+})
+
+test.each(['raft', 'multi-paxos'] as const)(
+  'on %s, empty members stop if a backup was restored only on their peer',
+  async (protocol) => {
+    const nodes = await LocalNodes.prepare(protocol)
+    const backup = { protocol: protocolNamed(protocol) as Protocol }
+    await restore(nodes, 0, backup)
+    await nodes.start(0)
+    for (const index of [1, 2]) {
+      await nodes.start(index)
+      expect(await nodes.failureOf(index)).toMatch(/node 0 .* was restored.* the same backup/)
+      rmSync(nodes.directory(index), { recursive: true })
+    }
+    for (const index of [1, 2]) {
+      await restore(nodes, index, backup)
+      await nodes.start(index)
+    }
+    await nodes.agree()
+  },
+)
+
+test('they also stop if they have formed a cluster, but no client has written to it', async () => {
+  const nodes = await LocalNodes.prepare()
+  for (const index of [1, 2]) await nodes.start(index)
+  await nodes.agree()
+  await restore(nodes, 0)
+  await nodes.start(0)
+  await until(() => nodes.failures.size > 0)
+  expect([...nodes.failures.values()][0]).toContain('would serve no data')
+})
+
+test('a restored directory does not stop a cluster that has writes, even one that has never met that member', async () => {
+  const nodes = await LocalNodes.prepare()
+  for (const index of [1, 2]) await nodes.start(index)
+  await nodes.fill('k', 1)
+  await nodes.agree()
+  await restore(nodes, 0)
+  await nodes.start(0)
+  const warnings = () => nodes.peerWarnings.filter((text) => text.includes('was restored'))
+  await until(() => warnings().length === 2)
+  await nodes.fill('later', 1)
+  expect(nodes.failures.size).toBe(0)
+})
+
+test('a member that took an emptied node for a new one stops when it meets a peer that knows better', async () => {
+  const nodes = await LocalNodes.prepare()
+  for (const index of [0, 2]) await nodes.start(index)
+  await nodes.fill('a', 1)
+  await nodes.stop(0)
+  await nodes.start(1)
+  await nodes.fill('b', 1)
+  await empty(nodes, 1)
+  await nodes.stop(2)
+  for (const index of [0, 1]) await nodes.start(index)
+  await nodes.agree()
+  await nodes.start(2)
+  const dispute = /know node 1 with different data directories.* run 'quorate recover'/
+  expect(await nodes.failureOf(0)).toMatch(dispute)
+  expect(await nodes.failureOf(1)).toContain('node 1 has lost its data')
+  expect([...nodes.running.keys()]).toEqual([2])
+})
 
 test('a survivor does not adopt the newer member table of a cluster that an emptied member founded', async () => {
   const nodes = await grownCluster()
@@ -114,7 +199,7 @@ test('a survivor does not adopt the newer member table of a cluster that an empt
   for (let change = 0; change < 10; change++)
     await eventually(() => members.update(members.idOf(0), nodes.address(0)))
   const survivor = await nodes.start(2, `--join ${nodes.address(0)}`)
-  expect(await failureOf(nodes, 0)).toContain('node 0 has lost its data')
+  expect(await nodes.failureOf(0)).toContain('node 0 has lost its data')
   expect(survivor.members.list()).toHaveLength(3)
 })
 
@@ -135,7 +220,7 @@ test('a restored cluster stops an emptied member, whichever name and members its
   for (const flags of ['', '--cluster etcd-cluster']) {
     for (const members of ['', `--id 0 --nodes ${nodes.address(2)}`]) {
       await nodes.start(2, [patient, flags, members].filter(Boolean).join(' '))
-      expect(await failureOf(nodes, 2)).toContain('has lost its data')
+      expect(await nodes.failureOf(2)).toContain('has lost its data')
     }
   }
   expect([...nodes.running.keys()]).toEqual([0, 1])
@@ -149,7 +234,7 @@ test('an emptied member stops although every node in its flags has been replaced
   }
   await empty(nodes, 2)
   await nodes.start(2, patient)
-  expect(await failureOf(nodes, 2)).toContain('node 2 has lost its data')
+  expect(await nodes.failureOf(2)).toContain('node 2 has lost its data')
   expect([...nodes.running.keys()]).toEqual([0, 1])
 })
 

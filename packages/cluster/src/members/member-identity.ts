@@ -49,6 +49,8 @@ export function readIdentity(directory: string): MemberIdentity | undefined {
   if (identity === undefined || isSeeded(identity)) return identity
   const own = fileOwnerOf(identity)
   const owner = labelledOwnerOf(directory)
+  // A member that was removed has dropped its own id.
+  if (directoryIdOf(identity, identity.self) === undefined) return identity
   // The labels of a chain's node name no cluster, since that node has a new identity at each start.
   if (owner?.cluster !== undefined && owner.directory !== own.directory)
     throw new DataLossError(`${path} ${fromOtherDirectory(own)}`)

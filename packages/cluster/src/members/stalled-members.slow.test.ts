@@ -33,8 +33,8 @@ async function check(nodes: LocalNodes, times = 1, answering = [0, 1, 2]): Promi
 }
 
 /** An earlier release fails a call that it does not know. */
-function actAsEarlierRelease(nodes: LocalNodes, index: number): void {
-  nodes.at(index).transport.calls.serve('members.stalled', () => {
+function actAsEarlierRelease(nodes: LocalNodes, index: number, method: string): void {
+  nodes.at(index).transport.calls.serve(method, () => {
     throw new Error('the node does not know this call')
   })
 }
@@ -44,6 +44,8 @@ test.for([
   { release: 'an earlier', reporters: 2 },
 ])('an old copy of a directory in $release release is reported', async ({ release, reporters }) => {
   const nodes = await started(`${steady} ${noSnapshots}`)
+  // Otherwise the old copy would learn what it is, and stop.
+  actAsEarlierRelease(nodes, 0, 'members.logSummary')
   const oldCopy = temporaryDirectory()
   await nodes.stop(2)
   cpSync(nodes.directory(2), oldCopy, { recursive: true })
@@ -56,7 +58,7 @@ test.for([
   cpSync(oldCopy, nodes.directory(2), { recursive: true })
   await nodes.start(2, steady)
   if (release !== 'this') {
-    actAsEarlierRelease(nodes, 2)
+    actAsEarlierRelease(nodes, 2, 'members.stalled')
     await nodes.fill('later', 1)
   }
   while (nodes.progressEvents.length < reporters) await check(nodes)

@@ -157,7 +157,8 @@ export class IncomingConnection {
     // Only the identities can tell it so. These two mismatches are therefore refused after the proof.
     const mayBeOutdated = isUnknown || gate?.standingOf?.(hello.to) === 'former member'
     const to = mayBeOutdated ? party.self : hello.to
-    const cluster = gate?.isRestored ? party.cluster : hello.cluster
+    const mayLackName = gate?.isRestored || gate?.mayBelongTo?.(hello.cluster, hello.from)
+    const cluster = mayLackName ? party.cluster : hello.cluster
     const reason =
       refusalOf({ ...hello, to, cluster }, party, gate !== undefined) ??
       this.#options.refuses(hello)

@@ -256,15 +256,18 @@ export class OutgoingLink {
       throw new Error(`the peer cannot prove that it is node ${peer}`)
     }
     const gate = this.#options.gate()
-    const reason =
+    const mismatch =
       versionRefusal(handshake.version) ??
-      downgradeRefusal(handshake.version, this.#options.minVersion()) ??
-      gate?.refusalOf(peer, handshake.identity, true)
-    if (reason !== undefined) throw new Error(reason)
+      downgradeRefusal(handshake.version, this.#options.minVersion())
+    if (mismatch !== undefined) throw new Error(mismatch)
+    const reason = gate?.refusalOf(peer, handshake.identity, true)
+    if (reason !== undefined && !gate?.mustInform?.(handshake.identity)) throw new Error(reason)
     // The peer's identity may have changed its address, which closes this link.
     if (this.#socket !== socket) return
     const ours = prove(party.keys, 'proof', hello, challenge)
     writeFrame(socket, encodeHandshake({ kind: 'proof', proof: ours, identity: identityOf(gate) }))
+    // The peer refuses this node in turn, which ends the connection.
+    if (reason !== undefined) return
     this.#state = 'open'
     this.version = handshake.version
     this.#backoff.reset()

@@ -18,6 +18,7 @@ import { ClusterMembers, type ProgressEvent } from '../members/cluster-members.t
 import { transferLeadership } from '../members/leadership-transfer.ts'
 import { fileOwnerOf, memberPath, NotAMemberError } from '../members/member-identity.ts'
 import type { Membership } from '../members/membership.ts'
+import { isOldCopy } from '../members/old-copy.ts'
 import type { Address } from '../network/address.ts'
 import { type NodeKeys, readNodeKeys } from '../network/node-keys.ts'
 import { Transport, type TransportEvent } from '../network/transport.ts'
@@ -108,14 +109,16 @@ export class ClusterNode {
       )
       node = started
       saveMaxSessions(options, host.fileOwner, reportDamage)
-      const evicted = (why: Eviction) => void started.#leave(why, options).catch(events.failed)
+      const leave = (why: Eviction | Error) =>
+        void started.#leave(why, options).catch(events.failed)
       const warn = (message: string) => events.peerWarning?.(message)
       const members = new ClusterMembers({
         options,
         identity,
         host,
         transport,
-        evicted,
+        evicted: leave,
+        stop: leave,
         warn,
         reportProgress: (event) => events.progress?.(event),
       })
@@ -212,10 +215,10 @@ export class ClusterNode {
   }
 
   /**
-   * Stops a node that is no longer a member.
+   * Stops a node that is no longer a member, or must not act as one.
    * @throws NotAMemberError unless the node was already stopping
    */
-  async #leave(why: Eviction, options: NodeOptions): Promise<void> {
+  async #leave(why: Eviction | Error, options: NodeOptions): Promise<void> {
     const { directory } = options
     if (why === 'removed') await sleep(removalGraceMs)
     if (this.#stopped !== undefined) return
@@ -224,6 +227,7 @@ export class ClusterNode {
       .then(() => (host.positions.recorded === 0 ? undoFirstStart(directory) : undefined))
       .finally(() => this.#lock.release())
     await this.#stopped
+    if (why instanceof Error) throw why
     if (why === 'removed') throw removedError(host.self, options)
     if (why === 'address taken') throw addressTakenError(options)
     throw lostDataError(host.self, options, host.positions.recorded > 0)
@@ -265,6 +269,8 @@ function countingDamage(listener: NodeEvents): { events: NodeEvents; damagedFile
 
 /** Deletes the files of a node that has persisted nothing, so that the directory can be used with `--join`. */
 async function undoFirstStart(directory: string): Promise<void> {
+  // The repair of an old copy needs its identity.
+  if (isOldCopy(directory)) return
   const disk = new Disk()
   await disk.remove(memberPath(directory))
   await disk.remove(headPath(directory))

@@ -51,6 +51,10 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
     return this.machine.commandsRun
   }
 
+  override get isUnused(): boolean {
+    return super.isUnused && this.commandsRun === 0
+  }
+
   override prepare(command: Uint8Array): boolean {
     if (command[0] !== machineEntry) return super.prepare(command)
     // The node starts before its coordinator, which must see the whole replay.

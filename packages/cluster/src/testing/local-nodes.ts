@@ -112,6 +112,14 @@ export class LocalNodes {
     await Promise.all([...this.running.keys()].map((index) => this.stop(index)))
   }
 
+  /** Waits until the node at this index has stopped by itself, and returns why. */
+  async failureOf(index: number): Promise<string | undefined> {
+    await until(() => this.failures.has(index))
+    const failure = this.failures.get(index)
+    this.failures.delete(index)
+    return failure
+  }
+
   /** Waits for a leader, and returns its index. */
   async leader(): Promise<number> {
     const find = () =>

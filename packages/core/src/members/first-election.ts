@@ -32,13 +32,11 @@ export class FirstElection {
   }
 
   /**
-   * Whether the node must not found its cluster, since a node of the cluster with this name has dialled it. Another
-   * name means that the new cluster is intended, but a restored cluster has its name from the backup, and not from
-   * its flags. A restored node may be dialled by the survivors of the cluster that it replaces.
+   * Whether the node must not found its cluster, since a node of the cluster with this name has dialled it. A restored
+   * node may be dialled by the survivors of the cluster that it replaces.
    */
   isForbiddenBy(name: string): boolean {
-    const { cluster, backup } = this.#known.identity.initialCluster
-    return this.isPending && backup === '' && (name === cluster || name === '' || cluster === '')
+    return this.isPending && this.#known.mayBeEmptiedFirstMemberOf(name)
   }
 
   protected get isPending(): boolean {

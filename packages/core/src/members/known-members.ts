@@ -69,6 +69,18 @@ export class KnownMembers {
     return voters.filter((peer) => peer !== this.#identity.self && !hasShownAll(peer))
   }
 
+  /**
+   * Whether this node is alone and began empty, so that it may be the emptied first member of the cluster with this
+   * name. Another name means that the new cluster is intended, but a restored cluster has its name from the backup, and
+   * not from its flags.
+   */
+  mayBeEmptiedFirstMemberOf(name: string): boolean {
+    const { initialCluster, table } = this.#identity
+    const { nodes, backup, cluster } = initialCluster
+    const isNew = nodes === 1 && backup === '' && table.version === 0
+    return isNew && (name === cluster || name === '' || cluster === '')
+  }
+
   standingOf(node: NodeId): PeerStanding {
     const { table } = this.#identity
     if (isListed(table, node)) return 'member'
@@ -136,7 +148,9 @@ export class KnownMembers {
     if (InitialCluster.equal(initialCluster, theirs.initialCluster))
       return isOutgoing || this.standingOf(peer) === 'unknown'
     // An emptied member does not know which backup its cluster began with.
-    return isOutgoing && initialCluster.backup === '' && table.version === 0
+    if (initialCluster.backup !== '' || table.version > 0) return false
+    const { backup, cluster } = theirs.initialCluster
+    return isOutgoing || (backup !== '' && this.mayBeEmptiedFirstMemberOf(cluster))
   }
 
   #learn(table: MemberTable, reported: MemberIdentity['directories']): void {

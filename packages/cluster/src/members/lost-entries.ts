@@ -1,0 +1,104 @@
+import {
+  type LogComparison,
+  type LogComparisonParts,
+  LogSummary,
+} from '@quorate/core/members/log-comparison'
+import { MultiPaxosLogComparison } from '@quorate/core/members/multi-paxos-log-comparison'
+import { RaftLogComparison } from '@quorate/core/members/raft-log-comparison'
+import { DecodeError, decode, encode, type NodeId, natural } from '@quorate/core/model'
+import { Raft } from '@quorate/core/protocols'
+import { MultiPaxos } from '@quorate/core/protocols/multi-paxos/multi-paxos'
+import type { NodeOptions } from '../config/node-options.ts'
+import type { ProcessHost } from '../host/process-host.ts'
+import { isUnknownCall, PeerCallError, type PeerCalls } from '../network/peer-calls.ts'
+import { NotAMemberError } from './member-identity.ts'
+import { markAsOldCopy } from './old-copy.ts'
+import { howToRejoin } from './remedies.ts'
+
+/** A node sends its commit index, and the peer replies with a `LogSummary`. */
+const method = 'members.logSummary'
+const callTimeoutMs = 5_000
+
+export interface LostEntriesParts {
+  readonly options: NodeOptions
+  readonly host: ProcessHost
+  readonly calls: PeerCalls
+  /** Whether a member can be replaced by a new one. */
+  readonly canRejoin: boolean
+  readonly warn: (message: string) => void
+  readonly stop: (error: Error) => void
+}
+
+/**
+ * Puts a `LogComparison` in front of the node, and stops the node if the comparison shows a loss.
+ * @returns undefined unless the protocol is Raft or Multi-Paxos
+ */
+export function watchForLostEntries(parts: LostEntriesParts): LogComparison<never> | undefined {
+  const { options, host, calls, canRejoin, warn, stop } = parts
+  const warned = new Set<NodeId>()
+  const stopAsOldCopy = (leader: NodeId) => {
+    markAsOldCopy(options.directory)
+    stop(oldCopyError(leader, options))
+  }
+  const comparison = comparisonOf(host, {
+    request: (peer, commitIndex, done) => {
+      summaryOf(calls, peer, commitIndex)
+        .then((summary) => host.isRunning && done(summary))
+        .catch((error: Error) => host.fail(error))
+    },
+    deliver: (from, message) => host.deliver(from, message),
+    peerLacksEntries: (peer, isLeader) => {
+      if (isLeader) return stop(lastCopyError(peer, options))
+      if (!warned.has(peer)) warn(incompletePeerWarning(peer))
+      warned.add(peer)
+    },
+    // A member that cannot be replaced is better off waiting for the next leader, which sends it everything.
+    lacksOwnEntries: canRejoin ? stopAsOldCopy : undefined,
+  })
+  if (comparison === undefined) return undefined
+  host.filter = (from, message) => comparison.receive(from, message as never)
+  calls.serve(method, (body, from) =>
+    encode(LogSummary, comparison.summaryFor(from, decode(natural, body))),
+  )
+  return comparison as LogComparison<never>
+}
+
+function comparisonOf({ node }: ProcessHost, parts: LogComparisonParts<unknown>) {
+  if (node instanceof Raft) return new RaftLogComparison(node, parts)
+  return node instanceof MultiPaxos ? new MultiPaxosLogComparison(node, parts) : undefined
+}
+
+async function summaryOf(
+  calls: PeerCalls,
+  peer: NodeId,
+  commitIndex: number,
+): Promise<LogSummary | undefined> {
+  try {
+    const body = encode(natural, commitIndex)
+    return decode(LogSummary, await calls.call(peer, method, body, callTimeoutMs))
+  } catch (error) {
+    if (isUnknownCall(error)) return { termStarts: [], leader: undefined }
+    if (error instanceof PeerCallError || error instanceof DecodeError) return undefined
+    throw error
+  }
+}
+
+function lastCopyError(leader: NodeId, options: NodeOptions): NotAMemberError {
+  const { directory, protocol } = options
+  const giveUp = protocol.membershipOf
+    ? `. To give those writes up instead, start this node with an empty directory and ${howToRejoin(options)}`
+    : ''
+  return new NotAMemberError(
+    `the leader, node ${leader}, lacks committed writes that ${directory} holds, probably because a member was started from an old copy of its directory. This node has stopped, since it may have the last copy of those writes. Stop the other nodes too, and run 'quorate recover' on all their data directories, including this one${giveUp}`,
+  )
+}
+
+function incompletePeerWarning(peer: NodeId): string {
+  return `node ${peer} lacks committed writes that this node has, and has others in their place, so this node ignores its elections and snapshots. Probably a member was started from an old copy of its directory. If the cluster stays without a leader, stop all nodes, and run 'quorate recover' on all their data directories`
+}
+
+function oldCopyError(leader: NodeId, { directory }: NodeOptions): NotAMemberError {
+  return new NotAMemberError(
+    `${directory} is an old copy: it lacks entries that this node has acknowledged to the leader, node ${leader}, so this node must not vote. Start it with its current directory. If that is lost, start it again with this one: it then joins as a new member, and moves the old files to damaged/`,
+  )
+}

@@ -1,0 +1,94 @@
+// In a run that stays within the protocol's model, no comparison of logs may raise an alarm.
+import { expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
+import type { LogComparison, LogComparisonParts } from '../../members/log-comparison.ts'
+import { MultiPaxosLogComparison } from '../../members/multi-paxos-log-comparison.ts'
+import { RaftLogComparison } from '../../members/raft-log-comparison.ts'
+import type { AnyNode, LogPosition } from '../../model/index.ts'
+import type { MultiPaxos } from '../../protocols/multi-paxos/multi-paxos.ts'
+import { Raft } from '../../protocols/raft/raft.ts'
+import type { SimulatedNode } from '../../simulator/node/simulated-node.ts'
+import { scaled } from '../../testing/scaled.ts'
+import { campaignScenario } from '../campaign.ts'
+import { Experiment } from '../experiment.ts'
+import { planOf } from '../plan/plan-of.ts'
+
+/** The longest delay spans several elections. */
+const delaysMicros = [10, 10, 1_000, 1_000, 30_000, 1_000_000]
+
+/** Gives a simulated host the commit index that a real host saves, with the least lag that is allowed. */
+function saveCommitIndexOf(host: SimulatedNode): void {
+  let saved = 0
+  let pending: { position: LogPosition; index: number }[] = []
+  Object.defineProperties(host, {
+    saveCommitIndex: {
+      value: (index: number) => pending.push({ position: host.disk.position, index }),
+    },
+    savedCommitIndex: {
+      get: () => {
+        saved = pending.findLast(({ position }) => position <= host.disk.position)?.index ?? saved
+        pending = []
+        return saved
+      },
+    },
+  })
+}
+
+function run(protocol: string, seed: number) {
+  const experiment = new Experiment(planOf(campaignScenario(protocol, seed)))
+  const { world } = experiment
+  const random = new Random(seed)
+  const later = (action: () => void) =>
+    world.at(world.nowMicros + random.pick(delaysMicros), action)
+  const comparisons = new Map<AnyNode, LogComparison<never>>()
+  const alarms: string[] = []
+  let replies = 0
+  let delivered: unknown
+
+  function comparisonOf(host: SimulatedNode): LogComparison<never> | undefined {
+    const { node, self } = host
+    if (node === undefined || comparisons.has(node)) return node && comparisons.get(node)
+    const parts: LogComparisonParts<unknown> = {
+      request: (peer, commitIndex, done) =>
+        later(() => {
+          const summary = comparisonOf(world.hostOf(peer))?.summaryFor(self, commitIndex)
+          replies += Number(summary !== undefined)
+          later(() => host.node === node && done(summary))
+        }),
+      // A message that was held is lost here, and its sender repeats it.
+      deliver: (_from, message) => {
+        delivered = message
+      },
+      peerLacksEntries: (peer) => alarms.push(`seed ${seed}: ${self} accuses ${peer}`),
+      lacksOwnEntries: () => alarms.push(`seed ${seed}: ${self} takes itself for an old copy`),
+    }
+    const comparison =
+      node instanceof Raft
+        ? new RaftLogComparison(node, parts)
+        : new MultiPaxosLogComparison(node as MultiPaxos, parts)
+    return comparisons.set(node, comparison).get(node)
+  }
+
+  for (const host of world.hosts) {
+    saveCommitIndexOf(host)
+    host.accepts = (from, message) => {
+      const comparison = comparisonOf(host)
+      if (random.bernoulli(0.01)) comparison?.forget(from)
+      delivered = undefined
+      comparison?.receive(from, message as never)
+      return delivered === message
+    }
+  }
+  experiment.complete()
+  return { alarms, replies, violation: world.violation }
+}
+
+test.each(['raft', 'multi-paxos'])(
+  'on %s, crashes and delays are never mistaken for lost entries',
+  (protocol) => {
+    const runs = Array.from({ length: scaled(100) }, (_, seed) => run(protocol, seed + 1))
+    expect(runs.flatMap(({ alarms }) => alarms)).toEqual([])
+    expect(runs.flatMap(({ violation }) => violation ?? [])).toEqual([])
+    expect(runs.reduce((sum, { replies }) => sum + replies, 0)).toBeGreaterThan(1_000)
+  },
+)
