@@ -39,6 +39,30 @@ test('the unanimous first election is off, unless a flag or a variable turns it 
   expect(values).toEqual([false, false, true, true])
 })
 
+test.each([
+  ['', {}],
+  ['--experimental-initial-corrupt-check', { atStart: true }],
+  ['--feature-gates=LeaseCheckpoint=true,InitialCorruptCheck=false', { atStart: false }],
+  ['--corrupt-check-time=5m', { intervalMs: 300_000 }],
+  ['--experimental-corrupt-check-time=0s', { intervalMs: 0 }],
+  ['--compact-hash-check-time=5s', {}],
+  ['--experimental-compact-hash-check-enabled', { afterCompactionMs: 60_000 }],
+  [
+    '--feature-gates=CompactHashCheck=true --compact-hash-check-time=5s',
+    { afterCompactionMs: 5_000 },
+  ],
+])('the corruption checks of "%s"', (line, checks) => {
+  expect(configure(line).options.corruptionChecks).toEqual(checks)
+})
+
+test.each([
+  ['--compact-hash-check-time=0s', 'must be above 0'],
+  ['--feature-gates=InitialCorruptCheck=yes', 'write InitialCorruptCheck=true or'],
+  ['--feature-gates=InitialCorruptCheck=true --experimental-initial-corrupt-check', 'both set'],
+])('as in etcd, %s is refused', (line, message) => {
+  expect(() => configure(line)).toThrow(message)
+})
+
 test("the defaults are etcd's", () => {
   expect(configure('')).toMatchObject({
     options: {

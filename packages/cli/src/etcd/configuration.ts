@@ -13,6 +13,7 @@ import type { EtcdConfiguration } from '@quorate/cluster/run-node'
 import { keptRevisions } from '@quorate/core/machines/etcd'
 import { variantNamed } from '@quorate/core/protocols'
 import { UsageError } from '@quorate/engines/usage-error'
+import { corruptionChecksOf } from './corruption-checks.ts'
 import type { HonouredFlag } from './flag-table.ts'
 import { durationMs } from './go-values.ts'
 import type { Settings } from './settings.ts'
@@ -66,6 +67,7 @@ export function configurationOf(settings: Settings): EtcdConfiguration {
     clientPort: grpc[0].port,
     quotaBytes: quotaBytesOf(settings),
     retention: retentionOf(settings),
+    corruptionChecks: corruptionChecksOf(settings),
     ...(peerTls && { tls: peerTls }),
     etcd: {
       name,

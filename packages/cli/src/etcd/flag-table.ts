@@ -40,6 +40,11 @@ const honoured = {
   'auto-compaction-mode': 'text',
   'auto-compaction-retention': 'text',
   'watch-progress-notify-interval': 'duration',
+  'initial-corrupt-check': 'boolean',
+  'corrupt-check-time': 'duration',
+  'compact-hash-check-enabled': 'boolean',
+  'compact-hash-check-time': 'duration',
+  'feature-gates': 'text',
   'cert-file': 'text',
   'key-file': 'text',
   'trusted-ca-file': 'text',
@@ -88,22 +93,10 @@ const ignoredFlags = [
     'max-snapshots': 'natural',
     'max-wals': 'natural',
   }),
-  ...ignored('a node always verifies its checksums, when it starts and in the background', {
-    'initial-corrupt-check': 'boolean',
-    'corrupt-check-time': 'duration',
-    'compact-hash-check-enabled': 'boolean',
-    'compact-hash-check-time': 'duration',
-  }),
   ...ignored('the remaining time of leases is always checkpointed', {
     'enable-lease-checkpoint': 'boolean',
     'enable-lease-checkpoint-persist': 'boolean',
   }),
-  ...ignored(
-    'files are always verified and leases checkpointed, and the other gates tune etcd itself',
-    {
-      'feature-gates': 'text',
-    },
-  ),
   ...ignored('elections always use pre-vote and the configured timeout', {
     'pre-vote': 'boolean',
     'initial-election-tick-advance': 'boolean',

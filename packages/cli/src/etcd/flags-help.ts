@@ -13,6 +13,8 @@ export function flagsHelp(): string {
     '\nRefused:',
     groupsOf('refused'),
     '\nThe prefix experimental- in the name of a flag is ignored.',
+    'Of the feature gates, only InitialCorruptCheck and CompactHashCheck have an',
+    'effect. The initial and the periodic corruption check are on by default.',
     '--unanimous-first-election is not a flag of etcd. With it, a new cluster elects',
     'its first leader only after all initial members have met.',
   ].join('\n')
