@@ -56,6 +56,23 @@ async function portOf(node: number, succeed: (command: string) => Promise<string
   return JSON.parse(await succeed('status --json')).nodes[node].endpoint.split(':')[1]
 }
 
+test('chaos fails a log whose last node applies other commands than its peers', async () => {
+  const altered = 'this.host.self === 2 ? body.map((byte) => (byte === 107 ? 75 : byte)) : body'
+  const { run } = project({
+    'wrong.ts': fixedLeader.replace(
+      'request, body, index, 10_000',
+      `request, ${altered}, index, 10_000`,
+    ),
+  })
+  const { exitCode, stdout } = await run(
+    'chaos ./wrong.ts --faults pause --rounds 3 --data out --json',
+  )
+  expect(JSON.parse(stdout).properties).toContainEqual(
+    expect.objectContaining({ name: 'equal stores', verdict: 'violated' }),
+  )
+  expect(exitCode).toBe(1)
+})
+
 test("the reference's log keeps its writes through kill -9, a moved file and an edit that cannot read them", async () => {
   const { folder, run, succeed, refuse, up, kill } = project()
   await up('./fixed-leader.ts --param heartbeatMs=20')

@@ -101,6 +101,11 @@ export class ChaosCluster {
     return this.#options.protocol
   }
 
+  /** Whether the nodes serve etcd's API, and compare their stores. Those of a Byzantine cluster do neither. */
+  get servesEtcd(): boolean {
+    return !this.#options.protocol.clients?.signs
+  }
+
   get maxSessions(): number {
     const { protocol, flags } = this.#options
     return Number(maxSessionsOf(protocol, flags))

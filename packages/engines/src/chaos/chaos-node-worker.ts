@@ -28,6 +28,8 @@ const { protocol, node } = await loadReferenced(JSON.parse(process.argv.at(-1) a
 await runNode(process.argv.slice(2, -2), {
   protocol: { ...protocol, node },
   disk,
+  // Frequent comparisons, so that faults hit them.
+  corruptionChecks: { intervalMs: 500 },
   proxyFor: ({ host, port }) => ({ host, port: proxies[port] ?? port }),
   clockOffsetMicros: () => offsetSeconds * 1e6,
 })

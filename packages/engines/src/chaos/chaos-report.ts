@@ -25,6 +25,7 @@ export function chaosReport(
     durability(result),
     recovery(result),
     ...(result.bursts ? [exactlyOnce(result.bursts)] : []),
+    ...(result.stores ? [equalStores(result.stores)] : []),
   ]
   const properties = findings.map((one) => {
     const { verdict, because } = judge([one], `not exercised: ${one.examined.text}`)
@@ -68,6 +69,14 @@ function recovery({ faults, lost, nodeFailure: violation }: ChaosResult): Proper
   const evidence = `no node ended by itself, and the cluster served again after ${struck.text}`
   const undecided = lost === undefined ? 'the run ended before the cluster served again' : undefined
   return { name: 'recovery', examined: struck, evidence, violation, undecided }
+}
+
+function equalStores(stores: NonNullable<ChaosResult['stores']>): Property {
+  const comparisons = examined(stores.agreed, 'comparison')
+  const leases = examined(stores.leases, 'lease').text
+  const compactions = examined(stores.compactions, 'compaction').text
+  const evidence = `${comparisons.text} found no difference, in a run with ${leases} and ${compactions}`
+  return { name: 'equal stores', examined: comparisons, evidence, violation: stores.difference }
 }
 
 function exactlyOnce({

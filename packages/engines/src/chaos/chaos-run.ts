@@ -6,7 +6,9 @@ import { sleepUnlessAborted } from '../process/sleep.ts'
 import { Bursts } from './bursts.ts'
 import { ChaosCluster, type ChaosClusterOptions } from './chaos-cluster.ts'
 import { type FaultKind, faults } from './faults.ts'
+import { LeasesAndCompactions } from './leases-and-compactions.ts'
 import type { Round } from './round.ts'
+import { readComparisons, type StoreComparisons } from './store-comparisons.ts'
 import { clientProfiles, outcomeOf, type RequestCounts, Workload } from './workload.ts'
 
 export interface ChaosOptions extends ChaosClusterOptions {
@@ -38,6 +40,8 @@ export interface ChaosResult {
   lost?: string[]
   /** Absent without a burst. `applied` and `repeated` are absent if the keys could not be read back. */
   bursts?: { readonly writes: number; readonly applied?: number; readonly repeated?: string[] }
+  /** Absent for a single node, and for a Byzantine cluster. */
+  stores?: StoreComparisons & { readonly leases: number; readonly compactions: number }
   /** Why a node ended by itself, or did not start again. */
   nodeFailure?: string | undefined
 }
@@ -71,6 +75,7 @@ class ChaosRun {
   readonly #workload: Workload
   readonly #bursts: Bursts
   readonly #random: Random
+  readonly #leases: LeasesAndCompactions
   readonly #result: ChaosResult
   readonly #startedMs = performance.now()
 
@@ -80,6 +85,10 @@ class ChaosRun {
     this.#workload = workload
     this.#bursts = new Bursts(cluster)
     this.#random = new Random(options.seed)
+    this.#leases = new LeasesAndCompactions(
+      cluster.processes.endpoints,
+      this.#random.split('leases'),
+    )
     this.#result = {
       faults: [],
       requests: { done: 0, refused: 0, unknown: 0 },
@@ -98,6 +107,9 @@ class ChaosRun {
     await Promise.all(parts)
     if (this.#bursts.writes > 0) this.#result.bursts = { writes: this.#bursts.writes }
     if (!signal.aborted && !this.#hasNodeFailed()) await this.#readBack()
+    const { servesEtcd, nodes, processes } = this.#cluster
+    if (servesEtcd && nodes.length > 1)
+      this.#result.stores = { ...(await readComparisons(processes)), ...this.#leases.counts }
     // Ctrl-C in a terminal also ends the nodes, which does not count as a node failure.
     if (signal.aborted) this.#result.nodeFailure = undefined
     return this.#result
@@ -128,6 +140,7 @@ class ChaosRun {
         ),
       ),
       workload.accumulate(cluster.client(requestMs), random.split('new keys'), requests),
+      ...(cluster.servesEtcd ? [this.#leases.run(() => workload.isOver)] : []),
     ]
   }
 
@@ -192,19 +205,19 @@ class ChaosRun {
   }
 
   async #servesAgain(): Promise<boolean> {
-    const serves = !this.#hasNodeFailed() && (await this.#acknowledgesMore(recoveryMs))
+    const serves = await this.#acknowledgesMore(recoveryMs, () => this.#hasNodeFailed())
     if (!this.#hasNodeFailed() && !serves)
       this.#result.nodeFailure = `all nodes ran for ${durationText(recoveryMs)} without a fault, and did not serve`
     return this.#result.nodeFailure === undefined
   }
 
   /** Waits for ten more acknowledged writes: something for a fault to lose, or for its victim to miss. */
-  async #acknowledgesMore(timeoutMs: number): Promise<boolean> {
+  async #acknowledgesMore(timeoutMs: number, isHopeless = () => false): Promise<boolean> {
     const { signal } = this.#options
     const { acknowledged } = this.#workload
     const goal = acknowledged.length + 10
     const deadlineMs = performance.now() + timeoutMs
-    while (!signal.aborted && performance.now() < deadlineMs) {
+    while (!signal.aborted && performance.now() < deadlineMs && !isHopeless()) {
       if (acknowledged.length >= goal) return true
       await sleepUnlessAborted(20, signal)
     }

@@ -41,6 +41,10 @@ export class Workload {
     this.#historyFile = historyFile
   }
 
+  get isOver(): boolean {
+    return this.#isOver
+  }
+
   /** Lets each client finish the request that it is in. */
   end(): void {
     this.#isOver = true
