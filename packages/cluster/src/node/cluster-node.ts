@@ -335,8 +335,9 @@ async function startHost(
     application:
       options.application ?? (protocol.shape === 'log' ? new EtcdStore() : new KeyValueStore()),
     snapshotGuard: {
-      untilWritable: (signal) => clientSide()?.etcd?.guard.untilTrusted(signal),
-      maySend: () => clientSide()?.etcd?.comparison.maySendSnapshot() ?? true,
+      untilWritable: (signal) =>
+        clientSide()?.etcd?.comparison.snapshotGuard?.untilWritable(signal),
+      maySend: () => clientSide()?.etcd?.comparison.snapshotGuard?.maySend() ?? true,
     },
     disk: options.disk,
     clockOffsetMicros: () => (options.clockOffsetMicros?.() ?? 0) - clockOriginSeconds * 1e6,

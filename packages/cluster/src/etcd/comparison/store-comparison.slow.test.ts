@@ -1,5 +1,6 @@
 import { cpSync, readdirSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Raft } from '@quorate/core/protocols'
 import { describe, expect, test } from 'vitest'
 import { released } from '../../storage/testing/released-directory.ts'
 import { clientOf } from '../../testing/library-clients.ts'
@@ -26,13 +27,14 @@ describe.each(protocols)('on %s', (protocol) => {
     const memberID = String(nodes.at(2).members.idOf(2))
     await nodes.stop(2)
     const snapshots = snapshotsIn(nodes.directory(2))
-    await start(2)
+    await nodes.fill('later', 2)
+    await start(2, {}, `--param ${protocol === 'raft' ? 'snapshotEntries' : 'snapshotSlots'}=1`)
     const reads = await Promise.allSettled([get(2, 'lost'), get(2, 'lost?stale')])
     for (const read of reads)
       if (read.status === 'fulfilled') expect(read.value.status).toBeGreaterThanOrEqual(500)
     expect(await failureOf(2)).toMatch(differsFromMajority)
     expect(snapshots).toEqual(expect.arrayContaining(snapshotsIn(nodes.directory(2))))
-    expect(await eventually(() => alarms(0))).toEqual([{ memberID, alarm: 'CORRUPT' }])
+    await eventually(async () => expect(await alarms(0)).toEqual([{ memberID, alarm: 'CORRUPT' }]))
     await eventually(async () => expect((await get(0, 'lost')).text).toBe('lost'))
     expect((await http('GET', `${url(0)}/readyz/data_corruption`)).status).toBe(503)
     await nodes.stopAll()
@@ -94,7 +96,16 @@ test('the alarm refuses writes until it is disarmed, and an empty directory repl
 test('a wrong store is not copied to a new member', async () => {
   const { nodes, start, diverge, service, get } = await prepareCluster()
   await diverge(2)
+  await nodes.stop(2)
+  await start(2, withoutChecks, '--param trailingEntries=0 --param snapshotEntries=1')
+  const raft = nodes.at(2).host.node as Raft
   await eventually(async () => {
+    await nodes.fill('k', 1)
+    expect(raft.discardedIndex).toBeGreaterThan(0)
+  })
+  await eventually(async () => {
+    // A follower that lags may have needed the snapshot already.
+    if (nodes.failures.has(2)) return
     const leader = await nodes.leader()
     const { host } = nodes.at(leader)
     if (leader !== 2)
@@ -103,6 +114,16 @@ test('a wrong store is not copied to a new member', async () => {
   })
   await eventually(() => start(3, withoutChecks, `--join ${nodes.address(0)}`))
   await eventually(async () => expect((await get(3, 'lost')).text).toBe('lost'))
+})
+
+test('a compaction causes a comparison, if that is asked for', async () => {
+  const { nodes, start, service, url, failureOf } = await prepareCluster()
+  const corruptionChecks = { atStart: false, intervalMs: 0, afterCompactionMs: 1 }
+  for (const index of [0, 1, 2]) await start(index, { corruptionChecks })
+  await nodes.fill('k', 2)
+  service(2).store.leases.grant(7n, 600)
+  await post(url(0), 'kv/compaction', { revision: 2 })
+  expect(await failureOf(2)).toMatch(differsFromMajority)
 })
 
 test('a backup compares the store first', async () => {

@@ -13,6 +13,7 @@ import type { CorruptionChecks } from '../../config/client-flags.ts'
 import type { ProcessHost } from '../../host/process-host.ts'
 import type { Membership } from '../../members/membership.ts'
 import type { PeerCalls } from '../../network/peer-calls.ts'
+import type { SnapshotGuard } from '../../storage/snapshot-files.ts'
 import { CallError } from '../../wire/method.ts'
 import type { Proposer } from '../proposer.ts'
 import { HashExchange } from './hash-exchange.ts'
@@ -120,14 +121,21 @@ export class StoreComparison {
     return this.#running
   }
 
+  /** Undefined for a user's own protocol, which may rely on snapshots that are written and read without a delay. */
+  get snapshotGuard(): SnapshotGuard | undefined {
+    const { protocol } = this.#options.host
+    if (!(isBuiltOn(protocol, 'raft') || isBuiltOn(protocol, 'multi-paxos'))) return undefined
+    return {
+      untilWritable: (signal) => this.#guard.untilTrusted(signal),
+      maySend: () => this.#maySendSnapshot(),
+    }
+  }
+
   /**
    * Whether this node may send its snapshot to a peer now. It first compares its store with a third member's, because
    * a copy of a wrong store could form a majority with the original.
    */
-  maySendSnapshot(): boolean {
-    const { protocol } = this.#options.host
-    // A user's protocol may rely on getting the bytes of a snapshot that is not damaged.
-    if (!(isBuiltOn(protocol, 'raft') || isBuiltOn(protocol, 'multi-paxos'))) return true
+  #maySendSnapshot(): boolean {
     if (this.#guard.differs || this.#differing.length > 0) return false
     const nowMs = performance.now()
     if (nowMs > this.#maySendUntilMs && this.#options.connected().length > 1) {

@@ -15,6 +15,9 @@ class ForgetfulStore extends EtcdStore {
   }
 }
 
+/** A member that lags gets entries, and not a snapshot, which would hide or spread a difference. */
+const longTrailingLog = { raft: 'trailingEntries=1000', 'multi-paxos': 'trailingSlots=1000' }
+
 export const withoutChecks = { corruptionChecks: { atStart: false, intervalMs: 0 } }
 
 /** Nodes in this process that serve HTTP, and whose stores a test can make differ. */
@@ -26,7 +29,11 @@ export async function prepareCluster(protocol: 'raft' | 'multi-paxos' = 'raft', 
   const start = async (index: number, overrides: Partial<NodeOptions> = {}, flags = '') => {
     started.set(
       index,
-      await nodes.start(index, `--client-port ${ports[index]} ${flags}`, overrides),
+      await nodes.start(
+        index,
+        `--client-port ${ports[index]} --param ${longTrailingLog[protocol]} ${flags}`,
+        overrides,
+      ),
     )
   }
   const service = (index: number) => nodes.at(index).clientSide.etcd as EtcdService

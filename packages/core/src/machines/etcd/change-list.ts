@@ -174,6 +174,11 @@ export class ChangeList {
     })()
   }
 
+  /** The same records without copying. Each chunk gives at least one run, so that a caller can pause in a compacted part. */
+  runs(compacted: number): Generator<Uint8Array, void> {
+    return runsIn(this.viewFrom(0), compacted)
+  }
+
   /**
    * Removes the compacted changes from one chunk. The rest is merged into the previous chunk if it fits.
    * @param clearedDeletion is called for each tombstone that is removed
@@ -260,6 +265,16 @@ export class ChangeList {
 function chunkLike({ records, length }: Chunk): Chunk {
   const spareBytes = Math.min(maxSpareBytes, 1_024 + Math.ceil(records.length / length))
   return new Chunk(chunkBytes + spareBytes, length + 16)
+}
+
+function* runsIn(view: View, compacted: number): Generator<Uint8Array, void> {
+  for (const { chunk, length } of view) {
+    for (let row = 0; row < length; ) {
+      const end = chunk.endOfKeptRun(row, length, compacted, Number.POSITIVE_INFINITY)
+      if (end > row || row === 0) yield chunk.recordsOf(row, end)
+      row = end + 1
+    }
+  }
 }
 
 /** It is not nested in `walk`, since V8 makes a new prototype for each generator function, and watches call it often. */

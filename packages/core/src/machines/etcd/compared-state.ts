@@ -16,12 +16,10 @@ const summary = message({
 })
 const comparedLease = message({ id: bigInt64(1), ttlSeconds: int64(2) })
 
-const groupBytes = 32 << 10
-
 /** What clients can see of a store at one point in the log. The store may change while it is read. */
 export interface ComparedState {
   readonly summary: Uint8Array
-  /** The uncompacted changes in revision order. Each chunk is overwritten by the next. */
+  /** The uncompacted changes in revision order. Only their concatenation is the same on all members. */
   readonly history: Iterable<Uint8Array>
   /** One item for each lease. Their order differs between a store that was restored and one that was not. */
   readonly leases: Iterable<Uint8Array>
@@ -48,7 +46,7 @@ export function comparedState(store: EtcdStore): ComparedState {
       alarms: alarms.raised,
       members: [...members.values()],
     }),
-    history: history.keptRecords(groupBytes),
+    history: history.keptRuns(),
     leases: encodedLeases(leases.captured()),
   }
 }

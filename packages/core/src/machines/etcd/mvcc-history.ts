@@ -225,6 +225,12 @@ export class MvccHistory {
     return this.changes.groups(this.compacted, groupBytes)
   }
 
+  /** The same in pieces of any length: see `ChangeList.runs`. */
+  keptRuns(): Generator<Uint8Array, void> {
+    this.sortInherited()
+    return this.changes.runs(this.compacted)
+  }
+
   compact(revision: number): void {
     while (this.changes.markSuperseded());
     this.prepared = undefined
