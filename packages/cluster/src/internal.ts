@@ -41,7 +41,8 @@ export {
   type SeedOptions,
   seedDataDirectory,
 } from './node/seed-directory.ts'
-export { recoveryRevisionBump, StoppedNode } from './node/stopped-node.ts'
+export { recoveryRevisionBump } from './recovery/new-revision.ts'
+export { StoppedNode } from './recovery/stopped-node.ts'
 export { freePorts } from './runtime/free-ports.ts'
 export { ClientPort, type ClientPortOptions } from './server/client-port.ts'
 export { defaultQuotaBytes, maxSafeQuotaBytes } from './server/client-services.ts'

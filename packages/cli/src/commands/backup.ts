@@ -1,8 +1,8 @@
-import { backupFile, readBackupHeader } from '@quorate/cluster'
-import { shellWord } from '@quorate/core/experiments'
+import { readBackupHeader } from '@quorate/cluster'
+import { BackupWriteError, writeBackupFile } from '@quorate/cluster/recovery/backup-files'
+import { plainReason } from '@quorate/engines/input/text-file'
 import type { Job } from '@quorate/engines/job'
-import { OutputFile } from '@quorate/engines/output/output-file'
-import { readSurvivor } from '@quorate/engines/service/stopped-nodes'
+import { backupOfStopped } from '@quorate/engines/service/stopped-nodes'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { withProgress } from '../process/terminal-job.ts'
@@ -31,10 +31,8 @@ export function addBackup(program: Command): void {
     .action(async (path: string, flags: BackupFlags) => {
       if (flags.from !== undefined) await loadProtocolOfData([flags.from], flags.protocol)
       else if (flags.protocol !== undefined) throw new UsageError('--protocol needs --from')
-      // Only its owner may read it: it contains all values and the password hashes.
-      const file = new OutputFile(path, 0o600)
-      if (flags.from !== undefined) await save(await backupOfStopped(flags.from), file, path, flags)
-      else await withClient(flags, (client) => save(client.backupFile(), file, path, flags))
+      if (flags.from !== undefined) await save(chunksOfStopped(flags.from), path, flags)
+      else await withClient(flags, (client) => save(client.backupFile(), path, flags))
     })
   addConnectionFlags(command, [
     'quorate backup store.backup',
@@ -42,22 +40,15 @@ export function addBackup(program: Command): void {
   ])
 }
 
-async function backupOfStopped(directory: string): Promise<Iterable<Uint8Array>> {
-  const { node, store, problems, warnings } = await readSurvivor([directory])
-  if (node.damage !== undefined) {
-    throw new UsageError(
-      `${node.damage}: run 'quorate recover ${shellWord(directory)}' to keep what can still be read`,
-    )
-  }
-  for (const warning of [...problems, ...warnings])
-    process.stderr.write(`quorate: warning: ${warning}\n`)
-  const cluster = node.identity?.initialCluster.cluster ?? ''
-  return backupFile({ cluster, isLocal: true }, store.pieces())
+/** Reads the directory only once the file is open, so that a wrong path fails before that work. */
+async function* chunksOfStopped(directory: string): AsyncGenerator<Uint8Array, void> {
+  const { chunks, warnings } = await backupOfStopped(directory)
+  for (const warning of warnings) process.stderr.write(`quorate: warning: ${warning}\n`)
+  yield* chunks
 }
 
 async function save(
-  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  file: OutputFile,
+  chunks: AsyncIterable<Uint8Array>,
   path: string,
   flags: BackupFlags,
 ): Promise<boolean> {
@@ -73,9 +64,10 @@ async function save(
     }
   }
   try {
-    await withProgress((job) => file.writeStream(withSize(job)))
-  } finally {
-    file.discard()
+    await withProgress((job) => writeBackupFile(path, withSize(job)))
+  } catch (error) {
+    if (!(error instanceof BackupWriteError)) throw error
+    throw new UsageError(`cannot write '${path}': ${plainReason(error.cause)}`)
   }
   if (isLocal) {
     process.stderr.write(

@@ -1,5 +1,5 @@
 // Each test provokes an error, does what its message says, and ends with a cluster that has the data.
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, freePorts, Supervisor } from '@quorate/cluster'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -184,13 +184,16 @@ test('a single node with a damaged log keeps everything before the damage', asyn
   await expectHealthy(0)
 })
 
-test('a single node with a damaged snapshot is restored from a backup of its stopped directory', async () => {
+test('a single node with a damaged snapshot is recovered from its log, or else restored from a backup', async () => {
   const { folder, data, run, stop, expectHealthy, damage } = await machines('raft', 1)
   await stop(0)
   const backup = join(folder, 'backup')
   expect(await quorate('backup', backup, '--from', data(0))).toMatchObject({ exitCode: 0 })
   damage(0, 'snapshot')
   expect(await run(0)).toMatch(/^2: .*restore a backup/)
+  const recovered = await quorateJson('recover', data(0), '--data', join(folder, 'recovered'))
+  expect(recovered).toMatchObject({ keys: 20 })
+  truncateSync(join(data(0), 'log-0000000000000000'))
   const restored = join(folder, 'restored')
   expect((await quorate('recover', data(0), '--data', restored)).stderr).toMatch(
     /restore a backup\n$/,

@@ -1,7 +1,7 @@
-import { recoveryRevisionBump } from '@quorate/cluster'
+import { type DirectoryReport, recoveryRevisionBump } from '@quorate/cluster'
+import type { RevisionBump } from '@quorate/cluster/recovery/new-revision'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
-import { requireEmptyFolder } from '@quorate/engines/service/empty-folder'
 import { checkNodeId, type NewCluster, writeNewCluster } from '@quorate/engines/service/new-cluster'
 import { readSurvivor } from '@quorate/engines/service/stopped-nodes'
 import { UsageError } from '@quorate/engines/usage-error'
@@ -9,6 +9,12 @@ import type { Command } from 'commander'
 import { integerFlag } from '../run/run-flags.ts'
 import { loadProtocolOfData, protocolOfDataFlag } from '../service/cluster-flags.ts'
 import { print } from '../service/connection.ts'
+import {
+  checkRevisionBump,
+  isOneOfSeveralRuns,
+  revisionBumpFlag,
+  revisionText,
+} from '../service/revision-flag.ts'
 import { startCommand } from '../service/start-command.ts'
 
 interface RecoverFlags {
@@ -16,7 +22,7 @@ interface RecoverFlags {
   readonly protocol?: string
   readonly nodes?: number
   readonly id?: number
-  readonly bumpRevision: number
+  readonly bumpRevision?: RevisionBump
   readonly json?: boolean
 }
 
@@ -40,9 +46,8 @@ export function addRecover(program: Command): void {
     )
     .option(
       '--bump-revision <n>',
-      'raise the revision by this much, so that no revision is used twice',
-      integerFlag('bump-revision', 0, 2 ** 50),
-      recoveryRevisionBump,
+      `raise the revision by this much, or with auto to the time in microseconds, so that no revision is used twice (default: auto, or ${recoveryRevisionBump} for one of several members)`,
+      revisionBumpFlag,
     )
     .option(...protocolOfDataFlag)
     .option('--json', 'print the result as JSON')
@@ -50,9 +55,9 @@ export function addRecover(program: Command): void {
       'after',
       `
 Use it when a majority of the nodes is lost for good. Stop the survivors first.
-The command uses the most up-to-date directory, ignores directories that were
-emptied, and says what may be lost. The old directories are not changed. Never
-start the old nodes again.
+Give it all directories that are left, also damaged ones. It combines what they
+hold, ignores directories that were emptied, and says what may be lost. The old
+directories are not changed. Never start the old nodes again.
 
 Examples:
   quorate recover /var/lib/quorate --data /var/lib/quorate-new
@@ -62,22 +67,23 @@ Examples:
 }
 
 async function recover(paths: readonly string[], flags: RecoverFlags): Promise<void> {
-  const { data, bumpRevision } = flags
+  const { data } = flags
   const settings = paths.map(readClusterSettings).find(Boolean)
   const nodes = flags.nodes ?? settings?.nodes ?? 1
   const id = flags.id ?? (settings || flags.nodes ? undefined : 0)
   checkNodeId({ id, nodes })
   const file = await loadProtocolOfData(paths, flags.protocol)
   const survivor = await readSurvivor(paths)
-  requireEmptyFolder(data)
-  const { node, store, sessions } = survivor
-  const { protocol, identity } = node
+  const { node, cluster, store, sessions, directories, problems, warnings, mayHaveLostWrites } =
+    survivor
+  const { protocol } = node
   if (protocol.bootstrapRecords === undefined) {
     throw new UsageError(
       `${protocol.name} declares no bootstrapRecords, so it cannot start from a snapshot: save the data with quorate backup --from`,
     )
   }
-  const cluster = identity?.initialCluster.cluster ?? ''
+  const defaultBump = isOneOfSeveralRuns({ id, nodes }) ? recoveryRevisionBump : 'auto'
+  const bumpRevision: RevisionBump = flags.bumpRevision ?? defaultBump
   const target = {
     data,
     protocol,
@@ -90,7 +96,8 @@ async function recover(paths: readonly string[], flags: RecoverFlags): Promise<v
     sessions,
     snapshot: store.pieces(),
   }
-  await writeNewCluster(target)
+  checkRevisionBump(target, store.revision)
+  const revisions = await writeNewCluster(target)
   const result = {
     data,
     protocol: protocol.name,
@@ -99,38 +106,46 @@ async function recover(paths: readonly string[], flags: RecoverFlags): Promise<v
     cluster,
     from: node.directory,
     keys: store.history.live.count(''),
-    lastRevision: store.revision,
-    revision: store.revision + bumpRevision,
-    mayHaveLostWrites: survivor.mayHaveLostWrites,
-    problems: survivor.problems,
-    warnings: survivor.warnings,
+    ...revisions,
+    mayHaveLostWrites,
+    problems,
+    warnings,
+    directories,
   }
   const lines = [
-    `Recovered ${pluralize(result.keys, 'key')} from ${node.directory}, up to revision ${formatInteger(result.lastRevision)}.`,
-    ...survivor.problems.map((problem) => `Damage: ${problem}.`),
-    ...survivor.warnings.map((warning) => `Warning: ${warning}.`),
-    result.mayHaveLostWrites
+    `Recovered ${pluralize(result.keys, 'key')}, up to revision ${formatInteger(result.lastRevision)}.`,
+    ...directories.map(directoryText),
+    ...problems.map((problem) => `Damage: ${problem}.`),
+    ...warnings.map((warning) => `Warning: ${warning}.`),
+    mayHaveLostWrites
       ? `Writes after revision ${formatInteger(result.lastRevision)} are lost, if the other nodes acknowledged any.`
       : 'No acknowledged write is lost: every majority of the voters includes a directory that was read. This assumes that none is an old copy, that not every member was emptied, and that all members had run together before any was emptied.',
     'The last writes before the failure may be included even if their clients saw no answer.',
-    revisionText(result.revision, flags, result.mayHaveLostWrites),
+    revisionText(target, revisions),
     `Start it: ${startCommand(target)}`,
     ...growthAdvice(target),
   ]
   print(flags, result, lines.join('\n'))
 }
 
-/** Lost writes had revisions too, and nothing tells how many there were. */
-function revisionText(
-  revision: number,
-  { bumpRevision }: RecoverFlags,
-  mayHaveLostWrites: boolean,
-): string {
-  const text = `The new cluster continues at revision ${formatInteger(revision)}`
-  if (bumpRevision === 0) return 'The revision was not raised, so fencing tokens may repeat.'
-  return mayHaveLostWrites
-    ? `${text}. Unless the old one got that far, open watches fail and fencing tokens do not repeat.`
-    : `${text}, so open watches fail and fencing tokens do not repeat.`
+function directoryText({
+  directory,
+  isUsed,
+  lastRevision,
+  droppedWrites,
+  damage,
+}: DirectoryReport): string {
+  const facts = [
+    isUsed ? (damage.length > 0 ? 'is damaged' : 'is intact') : 'was left out',
+    lastRevision === undefined
+      ? 'gives nothing alone'
+      : `goes up to revision ${formatInteger(lastRevision)} alone`,
+  ]
+  const dropped =
+    droppedWrites > 0
+      ? ` Its log has ${pluralize(droppedWrites, 'intact write')} that could not be used.`
+      : ''
+  return `  ${directory} ${facts.join(', and ')}.${dropped}`
 }
 
 function growthAdvice({ protocol, nodes, id }: NewCluster): string[] {

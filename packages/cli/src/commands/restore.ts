@@ -1,3 +1,5 @@
+import type { RevisionBump } from '@quorate/cluster/recovery/new-revision'
+import { revisionOfSnapshot } from '@quorate/core/machines/etcd/snapshot'
 import { describeImport, importWarnings } from '@quorate/engines/etcd-snapshot/import-report'
 import { defaultFolder } from '@quorate/engines/service/cluster-folder'
 import { checkNodeId, writeNewCluster } from '@quorate/engines/service/new-cluster'
@@ -13,6 +15,7 @@ import { withProgress } from '../process/terminal-job.ts'
 import { integerFlag } from '../run/run-flags.ts'
 import { requireLog, servedProtocol } from '../service/cluster-flags.ts'
 import { print } from '../service/connection.ts'
+import { checkRevisionBump, revisionBumpFlag, revisionText } from '../service/revision-flag.ts'
 import { startCommand } from '../service/start-command.ts'
 
 interface RestoreFlags extends EtcdRestoreFlags {
@@ -21,7 +24,7 @@ interface RestoreFlags extends EtcdRestoreFlags {
   readonly nodes: number
   readonly id?: number
   readonly cluster?: string
-  readonly bumpRevision?: number
+  readonly bumpRevision?: RevisionBump
   readonly markCompacted?: boolean
   readonly skipHashCheck?: boolean
   readonly json?: boolean
@@ -46,8 +49,8 @@ export function addRestore(program: Command): void {
     .option('--cluster <name>', 'name of the new cluster (default: the name in the backup)')
     .option(
       '--bump-revision <n>',
-      'raise the revision by this much, and compact the history',
-      integerFlag('bump-revision', 0, 2 ** 50),
+      'raise the revision by this much, or with auto to the time in microseconds, and compact the history',
+      revisionBumpFlag,
     )
     .option('--mark-compacted', 'compact the history, so that watches from earlier revisions fail')
     .option('--skip-hash-check', "accept a copy of etcd's member/snap/db, which has no checksum")
@@ -58,17 +61,16 @@ export function addRestore(program: Command): void {
 On several machines, restore every member from the same file, with the same
 flags.
 
-If clients may have seen revisions that are later than the backup, set
---bump-revision to more than the number of writes since the backup. The
-clients' watches then fail instead of skipping changes, and fencing tokens do
-not repeat.
+If clients may have seen revisions that are later than the backup, add
+--bump-revision auto. The clients' watches then fail instead of skipping
+changes, and fencing tokens do not repeat.
 
 From a snapshot of etcd, it imports the keys with their history, the leases,
 the users and the roles. It does not import members or alarms.
 
 Examples:
   quorate restore store.backup --data restored
-  quorate restore store.backup --data restored --bump-revision 1000000000
+  quorate restore store.backup --data restored --bump-revision auto
   quorate restore etcd-snapshot.db --data restored
   quorate restore etcd-snapshot.db --data-dir /var/lib/quorate
   quorate restore store.backup --nodes 3 --id 0 --data /var/lib/quorate`,
@@ -92,15 +94,30 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
   const source = await withProgress((job) =>
     readRestoreSource(path, { ...flags, markCompacted }, job),
   )
-  const { snapshot, imported } = source
+  const { imported } = source
+  const snapshot = [...source.snapshot]
   const { cluster = flags.initialClusterToken ?? source.cluster, bumpRevision = 0 } = flags
   const target = { data, protocol, file, nodes, id, cluster, snapshot, bumpRevision, etcd: member }
-  await writeNewCluster(target)
+  checkRevisionBump(target, revisionOfSnapshot(snapshot))
+  const revisions = await writeNewCluster(target)
   const warnings = imported ? importWarnings(imported) : []
   for (const warning of warnings) process.stderr.write(`quorate: warning: ${warning}\n`)
+  const lines = [
+    ...(imported ? [describeImport(imported.summary)] : []),
+    `Restored. Start it: ${startCommand(target)}`,
+    revisionText(target, revisions),
+  ]
   print(
     flags,
-    { data, protocol: protocol.name, nodes, id, cluster, imported: imported?.summary },
-    `${imported ? `${describeImport(imported.summary)}\n` : ''}Restored. Start it: ${startCommand(target)}`,
+    {
+      data,
+      protocol: protocol.name,
+      nodes,
+      id,
+      cluster,
+      ...revisions,
+      imported: imported?.summary,
+    },
+    lines.join('\n'),
   )
 }

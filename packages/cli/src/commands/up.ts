@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { resolve } from 'node:path'
 import { type NodeOptions, Supervisor } from '@quorate/cluster'
+import { hasRestoreMarker } from '@quorate/cluster/storage/restore-marker'
 import { shellWord } from '@quorate/core/experiments'
 import {
   type ClusterSettings,
@@ -199,6 +200,10 @@ function settingsOf(
 /** A folder with other files is refused, since the cluster would write among them. */
 function refuseOtherData(folder: string): void {
   if (openFolder(folder).length === 0 || readClusterSettings(folder)) return
+  if (hasRestoreMarker(folder))
+    throw new UsageError(
+      `'${folder}' is incomplete, since a restore or a recovery into it was interrupted: run that again`,
+    )
   throw new UsageError(
     `'${folder}' has files that quorate up did not write: name a new or empty folder with --data`,
   )

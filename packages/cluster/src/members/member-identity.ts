@@ -44,7 +44,7 @@ export function joiningPath(directory: string): string {
 /** @throws LogDamageError if the file is damaged, or belongs to another directory than the log */
 export function readIdentity(directory: string): MemberIdentity | undefined {
   const path = memberPath(directory)
-  const identity = identityIn(path)
+  const identity = readIdentityFile(path)
   // The log of a restored directory gets another id before this file does: see `assignSeededDirectory`.
   if (identity === undefined || isSeeded(identity)) return identity
   const own = fileOwnerOf(identity)
@@ -64,7 +64,7 @@ export function isSeeded({ table }: Pick<MemberIdentity, 'table'>): boolean {
 
 /** The identity from a join or a repair that has not been completed. @throws LogDamageError */
 export function readJoining(directory: string): MemberIdentity | undefined {
-  return identityIn(joiningPath(directory))
+  return readIdentityFile(joiningPath(directory))
 }
 
 /** Undefined if the file `member` is missing or damaged. */
@@ -77,7 +77,8 @@ export function readableIdentity(directory: string): MemberIdentity | undefined 
   }
 }
 
-function identityIn(path: string): MemberIdentity | undefined {
+/** Reads one file, whatever the other files say. @throws LogDamageError */
+export function readIdentityFile(path: string): MemberIdentity | undefined {
   return existsSync(path) ? decode(MemberIdentity, Buffer.concat(readChecksummed(path))) : undefined
 }
 

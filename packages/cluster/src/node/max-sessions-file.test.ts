@@ -2,10 +2,10 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { encodeCommand } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import { expect, test } from 'vitest'
+import { findSurvivor } from '../recovery/survivor.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { maxSessionsPath, readMaxSessions } from './max-sessions-file.ts'
-import { findSurvivor } from './survivor.ts'
 
 const two = '--param maxSessions=2'
 

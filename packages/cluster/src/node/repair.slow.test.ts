@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import type { StoredLog } from '@quorate/core/model'
 import { describe, expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
+import { StoppedNode } from '../recovery/stopped-node.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
-import { StoppedNode } from './stopped-node.ts'
 
 const kinds = ['member', 'log', 'log-', 'checkpoint-', 'snapshot-']
 const harms = {

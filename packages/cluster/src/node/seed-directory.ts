@@ -181,7 +181,7 @@ function seedEntryOf(protocol: Protocol): EntryId | undefined {
 }
 
 /** Deletes what `seedDataDirectory` writes. The directory may hold other files too, such as the backup. */
-export async function removeNodeFiles(disk: Disk, directory: string): Promise<void> {
+async function removeNodeFiles(disk: Disk, directory: string): Promise<void> {
   for (const name of readdirSync(directory))
     if (nodeFile.test(name.replace(/\.next$/, ''))) await disk.remove(join(directory, name))
 }

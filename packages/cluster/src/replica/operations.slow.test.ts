@@ -113,7 +113,7 @@ test('a backup has every acknowledged write, and is verified before it is restor
   const restored = await start(3, { members: [at(3)] })
   expect(await restored.run.add(1)).toBe(8)
   expect(await restored.get('c')).toBe(large)
-  expect(restored.status().revision).toBe(revision + 1e9)
+  expect(restored.status().revision).toBeGreaterThan(revision + 1e9)
 })
 
 test('a store compacts before it refuses, and accepts writes again once keys are deleted', async () => {

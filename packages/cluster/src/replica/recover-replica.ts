@@ -1,11 +1,11 @@
 import { withoutPauses } from '@quorate/core/machines'
-import { withBumpedRevision } from '@quorate/core/machines/etcd'
 import type { Protocol } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import { BadRequestError } from '../client/client-errors.ts'
 import { seedDataDirectory } from '../node/seed-directory.ts'
-import { recoveryRevisionBump } from '../node/stopped-node.ts'
-import { findSurvivor } from '../node/survivor.ts'
+import type { DirectoryReport } from '../recovery/directory-report.ts'
+import { raiseRevision } from '../recovery/new-revision.ts'
+import { findSurvivor } from '../recovery/survivor.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { readReplicaBackup } from './backup.ts'
 import { checkStore } from './check-store.ts'
@@ -20,8 +20,8 @@ export interface RecoverReplicaOptions<State extends object, UserCommands extend
   /** The data directory of a surviving replica, which must not be running. It is not changed. */
   readonly from: string
   /**
-   * The data directories of the other survivors. Recovery uses the most up-to-date of all the directories, and never
-   * uses a directory that was emptied.
+   * The data directories of the other survivors. Give damaged ones too, since recovery combines what all of them
+   * hold. It never uses a directory that was emptied.
    */
   readonly others?: readonly string[]
   /** A new or empty directory, for the first replica of the new cluster. */
@@ -35,13 +35,22 @@ export interface RecoverReplicaOptions<State extends object, UserCommands extend
   readonly onDivergence?: 'stop' | 'warn'
 }
 
+/** What `recoverReplica` has found. */
+export interface RecoveryReport {
+  /** Says what is wrong if a directory was left out or could be read only in part, or if the replay was not checked. */
+  readonly damage: string | undefined
+  /** False only if the directories prove that the new cluster has every acknowledged command and write. */
+  readonly mayHaveLostWrites: boolean
+  /** What each directory had, and what was dropped. */
+  readonly directories: readonly DirectoryReport[]
+}
+
 /**
  * Creates a new cluster of one replica from a survivor's data, after a majority has been lost for good. Start the new
  * replica with itself as the only member, and then start the other replicas with `join`.
  *
- * Commands that never reached the survivor are lost. The commands in the survivor's log run again, in this process. The
- * revision is raised, so that fencing tokens do not repeat.
- * @returns `damage`, which says what is wrong if a survivor's directory was left out or could be read only in part
+ * Commands that never reached a survivor are lost. The commands in the survivors' logs run again, in this process. The
+ * revision is raised, so that fencing tokens do not repeat. If the call fails or is killed, it can be repeated.
  * @throws LogDamageError if nothing can be recovered, or if the survivors belong to different clusters
  * @throws RangeError if `directory` already holds data
  * @throws DivergedError if the commands give a different state than the survivor had
@@ -49,21 +58,20 @@ export interface RecoverReplicaOptions<State extends object, UserCommands extend
 export async function recoverReplica<
   State extends object = object,
   UserCommands extends Commands<State> = Record<never, never>,
->(
-  options: RecoverReplicaOptions<State, UserCommands>,
-): Promise<{ readonly damage: string | undefined }> {
+>(options: RecoverReplicaOptions<State, UserCommands>): Promise<RecoveryReport> {
   const { from, others = [], directory, machine } = options
   const onlyWarns = parseOnDivergence(options.onDivergence) === 'warn'
   const replays = new Map<MachineStore<State>, () => ReplayCheck>()
   const isEmpty = (store: MachineStore<State>) => store.revision <= 1 && store.commandsRun === 0
-  const { node, store, sessions, problems, warnings } = await findSurvivor([from, ...others], {
-    create(_, directories) {
+  const survivor = await findSurvivor([from, ...others], {
+    create(directories) {
       const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
       replays.set(store, watchReplay(store.machine, directories))
       return store
     },
     isEmpty,
   })
+  const { node, store, sessions, problems, warnings, mayHaveLostWrites, directories } = survivor
   const replay = (replays.get(store) as () => ReplayCheck)()
   const changed = replay.difference
   const difference = `the replay of ${changed} gives another state than ${node.directory} had`
@@ -93,13 +101,13 @@ export async function recoverReplica<
     snapshot,
     sessions,
   })
-  return { damage }
+  return { damage, mayHaveLostWrites, directories }
 }
 
 /** What cannot be saved is in no snapshot, so it comes from a replay, which a corrected machine can change. */
 function snapshotOf(store: MachineStore<object>): Uint8Array[] {
   try {
-    return [...withBumpedRevision(store.pieces(), recoveryRevisionBump)]
+    return raiseRevision(store.pieces(), 'auto').snapshot
   } catch (cause) {
     if (!(cause instanceof BadRequestError)) throw cause
     throw new BadRequestError(
@@ -118,7 +126,8 @@ export interface RestoreReplicaOptions<State extends object, UserCommands extend
 
 /**
  * Creates a new cluster of one replica from a backup. Start the new replica with itself as the only member, and then
- * start the other replicas with `join`. The revision is raised, so that fencing tokens do not repeat.
+ * start the other replicas with `join`. The revision is raised, so that fencing tokens do not repeat, even
+ * if the same backup is restored twice. If the call fails or is killed, it can be repeated.
  * @throws BadRequestError if the file is not an intact backup of a replica, RangeError if `directory` holds data
  */
 export async function restoreReplica<
@@ -137,7 +146,7 @@ export async function restoreReplica<
   } catch (cause) {
     throw new BadRequestError(`cannot restore ${from}: ${(cause as Error).message}`, { cause })
   }
-  const snapshot = [...withBumpedRevision(saved, recoveryRevisionBump)]
+  const { snapshot } = raiseRevision(saved, 'auto')
   const protocol = protocolNamed('raft') as Protocol
   await seedDataDirectory({ directory, protocol, self: 0, nodes: 1, snapshot })
 }

@@ -80,6 +80,11 @@ export class DirectoryLock {
   }
 }
 
+/** Whether a file in a data directory is the lock, its socket or its temporary file. */
+export function isLockFile(name: string): boolean {
+  return /^lock(\.[0-9a-f]{16})?$/.test(name)
+}
+
 /**
  * The socket's name is derived from the lock's content. It is not stored there, since earlier versions
  * read that too.

@@ -65,7 +65,7 @@ export interface ExpectedLabel {
 }
 
 /** A label holds a cluster's name, which comes from a command line. */
-const maxLabelBytes = 256 << 10
+export const maxLabelBytes = 256 << 10
 const shortLabelBytes = 4 << 10
 
 export function newFileId(): number {

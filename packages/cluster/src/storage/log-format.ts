@@ -30,7 +30,7 @@ import {
  * JavaScript.
  */
 
-const magic = Buffer.from('QUORATE\x01', 'latin1')
+export const magic = Buffer.from('QUORATE\x01', 'latin1')
 const headBytes = 16
 /** The offset of the first frame in a file. */
 export const firstFrame = magic.length

@@ -1,6 +1,5 @@
 import { DecodeError, type LogPosition, type NodeId } from '@quorate/core/model'
-import type { Disk, DiskFile } from './disk.ts'
-import { readableLabel, readLabel } from './file-label.ts'
+import type { DiskFile } from './disk.ts'
 import {
   DataLossError,
   decodeBatch,
@@ -101,21 +100,6 @@ export async function recoverLog(
     throw damage(path, end, number + 1, `yet batch ${later.number} follows at byte ${later.start}`)
   }
   return { mark: preface.mark, beginning, number, start, end, position, torn: frames.size - end }
-}
-
-/** Whose log a file is; undefined if its first frame is damaged. */
-export async function readOwner(
-  disk: Disk,
-  path: string,
-): Promise<Pick<LogOwner, 'protocol' | 'node'> | undefined> {
-  const file = await disk.open(path, 'read')
-  try {
-    const frames = new FrameReader(file, await file.size())
-    const frame = await frames.at((readableLabel(path) ? readLabel(path).start : 0) + firstFrame)
-    return frame?.number === 0 && isIntact(frame) ? decodePreface(frame.payload) : undefined
-  } finally {
-    await file.close()
-  }
 }
 
 function readPreface(path: string, start: number, frame: Frame | undefined, owner: LogOwner) {

@@ -169,18 +169,6 @@ export function replayingNode(protocol: Protocol, self: NodeId): AnyNode {
 
 /** Fills a new node's durable fields from the log in a directory. */
 export function logOwnerOf(protocol: Protocol, node: AnyNode, directory: string): LogOwner {
-  // The checksums were right, so the protocol has changed. A `DataLossError` would start a repair.
-  const unreadable = (what: string, error: unknown) =>
-    new LogDamageError(
-      `the log in ${directory} has a ${what} that this version of ${protocol.name} cannot read: ${(error as Error).message}. Go back to the version that wrote it, or use a new directory`,
-    )
-  const decoded = (record: Uint8Array): unknown => {
-    try {
-      return decode(protocol.node.schema.record as Type<unknown>, record)
-    } catch (error) {
-      throw unreadable('record', error)
-    }
-  }
   return {
     protocol: protocol.name,
     node: node.host.self,
@@ -190,9 +178,30 @@ export function logOwnerOf(protocol: Protocol, node: AnyNode, directory: string)
         protocol.node.state.durable.readInto(reader, node as unknown as FieldObject)
         if (reader.left > 0) throw new Error(`${reader.left} bytes follow its durable fields`)
       } catch (error) {
-        throw unreadable('checkpoint', error)
+        throw unreadable('checkpoint', error, protocol, directory)
       }
     },
-    replay: (record) => node.apply(decoded(record)),
+    replay: (record) => node.apply(decodeRecord(protocol, record, directory)),
   }
+}
+
+/** @throws LogDamageError */
+export function decodeRecord(protocol: Protocol, record: Uint8Array, directory: string): unknown {
+  try {
+    return decode(protocol.node.schema.record as Type<unknown>, record)
+  } catch (error) {
+    throw unreadable('record', error, protocol, directory)
+  }
+}
+
+/** The checksums were right, so the protocol has changed. A `DataLossError` would start a repair. */
+function unreadable(
+  what: string,
+  error: unknown,
+  protocol: Protocol,
+  directory: string,
+): LogDamageError {
+  return new LogDamageError(
+    `the log in ${directory} has a ${what} that this version of ${protocol.name} cannot read: ${(error as Error).message}. Go back to the version that wrote it, or use a new directory`,
+  )
 }

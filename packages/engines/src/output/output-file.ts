@@ -59,17 +59,6 @@ export class OutputFile {
     }
   }
 
-  /** Like `write`, for pieces that arrive over time. */
-  async writeStream(pieces: AsyncIterable<Uint8Array>): Promise<void> {
-    const file = this.#checked(() => this.#open())
-    try {
-      for await (const piece of pieces) this.#checked(() => writeFileSync(file, piece))
-      this.#checked(() => this.#finish(file))
-    } finally {
-      closeSync(file)
-    }
-  }
-
   #finish(file: number): void {
     if (this.#temporary === undefined) return
     fsyncSync(file)

@@ -29,7 +29,7 @@ export interface ClusterSettings {
 
 export const defaultFolder = 'quorate-data'
 export const highestPort = 65_527
-const fileName = 'cluster.json'
+export const settingsFileName = 'cluster.json'
 const format = 1
 
 /** etcd's port, where its clients look first. */
@@ -47,7 +47,7 @@ export function clientPorts({ nodes, port }: Pick<ClusterSettings, 'nodes' | 'po
  * @throws UsageError if the file is damaged, or from a later version
  */
 export function readClusterSettings(folder: string): ClusterSettings | undefined {
-  const path = join(folder, fileName)
+  const path = join(folder, settingsFileName)
   if (!existsSync(path)) return undefined
   const text = readText(path)
   try {
@@ -72,7 +72,7 @@ export function existingClusterSettings(folder: string): ClusterSettings {
 }
 
 export function writeClusterSettings(folder: string, settings: ClusterSettings): void {
-  const path = join(folder, fileName)
+  const path = join(folder, settingsFileName)
   try {
     const file = settings.file && relative(realpathSync(folder), settings.file)
     writeFileSync(`${path}.part`, `${JSON.stringify({ format, ...settings, file }, null, 2)}\n`, {

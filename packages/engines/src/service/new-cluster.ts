@@ -1,10 +1,22 @@
+import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Address, assignSeededDirectory, seedDataDirectory } from '@quorate/cluster'
-import { withBumpedRevision } from '@quorate/core/machines/etcd'
+import { type Address, Disk, seedDataDirectory } from '@quorate/cluster'
+import { isSeeded, readableIdentity } from '@quorate/cluster/members/member-identity'
+import { type RevisionBump, raiseRevision } from '@quorate/cluster/recovery/new-revision'
+import { isLockFile } from '@quorate/cluster/storage/directory-lock'
+import { hasRestoreMarker, withRestoreMarker } from '@quorate/cluster/storage/restore-marker'
 import type { Protocol } from '@quorate/core/model'
+import { plainReason } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
-import { type ClusterSettings, defaultPort, writeClusterSettings } from './cluster-folder.ts'
-import { fillEmptyFolder } from './empty-folder.ts'
+import {
+  type ClusterSettings,
+  defaultPort,
+  settingsFileName,
+  writeClusterSettings,
+} from './cluster-folder.ts'
+import { openFolder, requireEmptyFolder } from './empty-folder.ts'
+
+const nodeFolder = /^node-\d+$/
 
 /** A data directory for `quorate etcd`. */
 export interface RestoredMember {
@@ -28,7 +40,7 @@ export interface NewCluster {
   readonly cluster: string
   readonly snapshot: Iterable<Uint8Array>
   readonly sessions?: Uint8Array
-  readonly bumpRevision: number
+  readonly bumpRevision: RevisionBump
   /** Set if `data` is for `quorate etcd`. */
   readonly etcd?: RestoredMember | undefined
   /** The settings of the `quorate up` folder that this one replaces. */
@@ -41,30 +53,61 @@ export function checkNodeId({ id, nodes }: Pick<NewCluster, 'id' | 'nodes'>): vo
     throw new UsageError(`--id is ${id}: it must be 0 to ${nodes - 1}`)
 }
 
-/** Writes the data directories. If that fails, the folder is left empty. @throws UsageError */
-export async function writeNewCluster(options: NewCluster): Promise<void> {
-  const { data, protocol, nodes, id, cluster, bumpRevision, settings, sessions } = options
-  const snapshot = [
-    ...(bumpRevision > 0 ? withBumpedRevision(options.snapshot, bumpRevision) : options.snapshot),
-  ]
-  const seed = (directory: string, self: number) =>
-    seedDataDirectory({ directory, protocol, self, nodes, cluster, snapshot, sessions })
-  await fillEmptyFolder(data, async () => {
-    if (id !== undefined) {
-      await seed(data, id)
-      const addresses = options.etcd?.addresses
-      if (addresses) await assignSeededDirectory(data, { addresses, self: id })
-      return
-    }
-    for (let node = 0; node < nodes; node++) await seed(join(data, `node-${node}`), node)
+/** @throws UsageError unless the folder is new or empty, or holds only what an interrupted restore has left */
+function checkNewFolder(data: string): void {
+  const names = openFolder(data)
+  const isInterrupted =
+    hasRestoreMarker(data) &&
+    !names.includes(settingsFileName) &&
+    !names.some((name) => nodeFolder.test(name) && hasRun(join(data, name)))
+  // A restore that is killed at its very beginning leaves only its lock.
+  if (!isInterrupted && !names.every(isLockFile)) requireEmptyFolder(data)
+}
+
+/** Somebody may have started a node of an unfinished folder by hand, and written to it. */
+function hasRun(directory: string): boolean {
+  const identity = readableIdentity(directory)
+  return identity !== undefined && !isSeeded(identity)
+}
+
+/**
+ * Writes the data directories. If that fails or is killed, it can be repeated.
+ * @returns the revision of the snapshot, and the revision at which the new cluster begins
+ * @throws UsageError
+ */
+export async function writeNewCluster(
+  options: NewCluster,
+): Promise<{ readonly lastRevision: number; readonly revision: number }> {
+  const { data, protocol, file, nodes, id, cluster, settings, sessions, etcd } = options
+  checkNewFolder(data)
+  const { snapshot, ...revisions } = raiseRevision(options.snapshot, options.bumpRevision)
+  const common = { protocol, nodes, cluster, snapshot, sessions, addresses: etcd?.addresses }
+  const fill = async () => {
+    for (let self = 0; self < nodes; self++)
+      await seedDataDirectory({ ...common, directory: join(data, `node-${self}`), self })
     const port = settings?.port ?? defaultPort()
     writeClusterSettings(data, {
       ...settings,
       protocol: protocol.name,
-      file: options.file,
+      file,
       nodes,
       port,
       peerPorts: undefined,
     })
-  })
+  }
+  try {
+    if (id !== undefined) await seedDataDirectory({ ...common, directory: data, self: id })
+    else await withRestoreMarker(new Disk(), data, { fill, clear: () => clearFolder(data) })
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error
+    throw new UsageError(`cannot write into '${data}': ${plainReason(error)}`)
+  }
+  return revisions
+}
+
+/** Deletes what a restore writes into a folder for `quorate up`. */
+async function clearFolder(data: string): Promise<void> {
+  for (const name of readdirSync(data))
+    if (nodeFolder.test(name) || name.startsWith(settingsFileName))
+      rmSync(join(data, name), { recursive: true })
 }

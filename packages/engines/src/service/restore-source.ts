@@ -1,6 +1,7 @@
 import { readSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
-import { BackupFormatError, isBackup, readBackup } from '@quorate/cluster'
+import { BackupFormatError, isBackup } from '@quorate/cluster'
+import { readBackupFile } from '@quorate/cluster/recovery/backup-files'
 import { shellWord } from '@quorate/core/experiments'
 import { withBumpedRevision } from '@quorate/core/machines/etcd'
 import { type FileBytes, isBoltFile } from '../etcd-snapshot/bolt-file.ts'
@@ -52,18 +53,12 @@ export async function readRestoreSource(
   }
 }
 
-/** Reads sequentially, so that a backup can come from a pipe. */
 async function readQuorateBackup(
   handle: FileHandle,
   { markCompacted }: ImportOptions,
 ): Promise<RestoreSource> {
-  const chunks: Buffer[] = []
-  for await (const chunk of handle.createReadStream({ highWaterMark: 4 << 20, autoClose: false })) {
-    if (chunks.length === 0) checkFirstChunk(chunk)
-    chunks.push(chunk)
-  }
-  if (chunks.length === 0) throw new BackupFormatError('is empty')
-  const { info, snapshot } = readBackup(chunks)
+  const file = handle.createReadStream({ highWaterMark: 4 << 20, autoClose: false })
+  const { info, snapshot } = await readBackupFile(file, describeOtherFile)
   if (info.isReplica)
     throw new BackupFormatError('is the backup of a replica inside a program: use restoreReplica')
   return {
@@ -72,17 +67,14 @@ async function readQuorateBackup(
   }
 }
 
-function checkFirstChunk(chunk: Buffer): void {
-  if (isBackup(chunk)) return
+function describeOtherFile(firstBytes: Buffer): string {
   const isFromEtcd = isBoltFile({
-    size: chunk.length,
-    read: (position, length) => chunk.subarray(position, position + length),
+    size: firstBytes.length,
+    read: (position, length) => firstBytes.subarray(position, position + length),
   })
-  throw new BackupFormatError(
-    isFromEtcd
-      ? 'is an etcd snapshot, which cannot be read from a pipe: save it to a file first'
-      : 'was not written by quorate backup or etcdctl snapshot save',
-  )
+  return isFromEtcd
+    ? 'is an etcd snapshot, which cannot be read from a pipe: save it to a file first'
+    : 'was not written by quorate backup or etcdctl snapshot save'
 }
 
 function positionalReads({ fd }: FileHandle, size: number, job: Job): FileBytes {

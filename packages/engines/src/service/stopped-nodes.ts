@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { LogDamageError } from '@quorate/cluster'
-import { findSurvivor, type Survivor } from '@quorate/cluster/node/survivor'
+import { backupFile, LogDamageError } from '@quorate/cluster'
+import { findSurvivor, type Survivor } from '@quorate/cluster/recovery/survivor'
+import { shellWord } from '@quorate/core/experiments'
 import { EtcdStore, ProtobufError, type StoreState } from '@quorate/core/machines/etcd'
 import { protocolNamed } from '@quorate/core/protocols'
 import { plainReason } from '../input/text-file.ts'
@@ -54,7 +55,7 @@ export async function readSurvivor(
     throw new UsageError(`${paths.join(', ')} has no data directory left: restore a backup`)
   try {
     return await findSurvivor<EtcdStore>(directories, {
-      create: (directory) => new PlainStore(directory),
+      create: ([directory]) => new PlainStore(directory),
       isEmpty: ({ revision }) => revision <= 1,
       maxSessions,
     })
@@ -64,6 +65,23 @@ export async function readSurvivor(
     if (syscall === undefined) throw error
     throw new UsageError(`cannot read '${path}': ${plainReason(error)}`)
   }
+}
+
+/**
+ * The backup of a stopped node, or of a folder of `quorate up`.
+ * @throws UsageError if damage may have shortened the data, since a backup cannot say so
+ */
+export async function backupOfStopped(
+  path: string,
+): Promise<{ readonly chunks: Iterable<Uint8Array>; readonly warnings: readonly string[] }> {
+  const { node, cluster, store, problems, warnings } = await readSurvivor([path])
+  if (node.damage !== undefined) {
+    throw new UsageError(
+      `${node.damage}: run 'quorate recover ${shellWord(path)}' to keep what can still be read`,
+    )
+  }
+  const chunks = backupFile({ cluster, isLocal: true }, store.pieces())
+  return { chunks, warnings: [...problems, ...warnings] }
 }
 
 /** The value that a folder of `quorate up` starts its nodes with. */

@@ -100,5 +100,7 @@ test('every difference that a client can see changes the hash', () => {
 test('a marker changes nothing, and the hash stays the same from release to release', () => {
   expect(after([...log, comparisonMarker(5n)]).snapshot()).toEqual(after(log).snapshot())
   // Members of two releases that hash differently would raise a false alarm. Rename the peer calls instead.
-  expect(hashOf(after(log))).toMatchInlineSnapshot(`"5da86e98e1ba8f635209229c6110568a2a512c1b5338a2145a6fc4c9b922cf86"`)
+  expect(hashOf(after(log))).toMatchInlineSnapshot(
+    `"5da86e98e1ba8f635209229c6110568a2a512c1b5338a2145a6fc4c9b922cf86"`,
+  )
 })

@@ -81,6 +81,13 @@ export function* withBumpedRevision(
   yield* reader.rest()
 }
 
+/** The revision of a snapshot. @throws DecodeError or ProtobufError if these bytes are no snapshot */
+export function revisionOfSnapshot(pieces: Iterable<Uint8Array>): number {
+  const reader = new PieceReader(pieces)
+  reader.byte()
+  return beginning.decode(reader.bytes()).revision
+}
+
 function* readingGroups(
   reader: PieceReader,
   take: (group: Uint8Array) => void,

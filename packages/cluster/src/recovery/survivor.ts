@@ -1,14 +1,26 @@
 import type { EtcdStore } from '@quorate/core/machines/etcd'
 import { isEvicted } from '@quorate/core/members/member-identity'
-import { DataLossError, LogDamageError } from '../storage/log-format.ts'
+import { LogDamageError } from '../storage/log-format.ts'
+import { CombinedLog } from './combined-log.ts'
 import { groupByCluster, knowsOtherDirectory } from './directory-groups.ts'
+import {
+  type DirectoryReport,
+  lostEntryWarnings,
+  reportOn,
+  unreadableReport,
+} from './directory-report.ts'
 import { defaultMaxSessions, StoppedNode } from './stopped-node.ts'
 
-/** The state of the most up-to-date among some stopped nodes. */
+/** The best state that some stopped nodes give together. */
 export interface Survivor<Store extends EtcdStore = EtcdStore> {
+  /** The node whose own log comes closest to that state. */
   readonly node: StoppedNode
+  /** The cluster's name; empty if it has none. */
+  readonly cluster: string
   readonly store: Store
   readonly sessions: Uint8Array
+  /** What each of the given directories had, in the order of their paths. */
+  readonly directories: readonly DirectoryReport[]
   /** What is wrong with the directories that could not be read, or only in part. */
   readonly problems: readonly string[]
   /** Which directories were left out, or may not have the cluster's data. */
@@ -19,35 +31,44 @@ export interface Survivor<Store extends EtcdStore = EtcdStore> {
 
 /** How to replay a log, and to tell whether clients had written to it. */
 export interface SurvivorStores<Store> {
-  /** @param cluster this directory, and the other directories of its cluster */
-  create(directory: string, cluster: readonly string[]): Store
+  /** @param directories those of one cluster, from which the log comes */
+  create(directories: readonly [string, ...string[]]): Store
   isEmpty(store: Store): boolean
   /** The nodes' parameter of this name, for directories that do not record it. */
   readonly maxSessions?: number | undefined
 }
 
-/** The directories of one cluster, and the state of the best one that can be replayed. */
+/** The directories of one cluster, and their state. */
 interface Candidate<Store extends EtcdStore> {
   readonly nodes: readonly StoppedNode[]
+  readonly log: CombinedLog
+  /** Undefined if the damage has left nothing. */
   readonly best: Pick<Survivor<Store>, 'node' | 'store' | 'sessions'> | undefined
+  /** For the nodes whose own log is a part of the combined one, the revision at its end. */
+  readonly revisions: ReadonlyMap<StoppedNode, number>
   readonly holdsWrites: boolean
 }
 
 /**
- * Reads the data directories of stopped nodes, and replays the best. Emptied members that were restarted may have
- * founded another cluster with the same id and higher terms, so logs are compared only within one cluster.
+ * Reads the data directories of stopped nodes, and replays the best log that they give together. Emptied members that
+ * were restarted may have founded another cluster with the same id and higher terms, so logs are combined only within
+ * one cluster.
  * @throws LogDamageError if none can be used or the choice is not clear, DirectoryInUseError if a node still runs
  */
 export async function findSurvivor<Store extends EtcdStore>(
   directories: readonly string[],
   stores: SurvivorStores<Store>,
 ): Promise<Survivor<Store>> {
-  const problems: string[] = []
-  const nodes = await openAll(directories, problems)
+  const { nodes, unreadable } = await openAll(directories)
+  const problems = [
+    ...unreadable.flatMap(({ damage }) => damage),
+    ...nodes.flatMap(({ contents }) => contents.damage),
+  ]
   const useful = nodes.filter((node, rank) => !addsNothing(node, nodes.slice(0, rank)))
-  const candidates = groupByCluster(useful).map((group) => replayBest(group, stores, problems))
+  const candidates = groupByCluster(useful).map((group) => replay(group, stores))
   const chosen = choose(candidates)
-  if (chosen?.best === undefined) throw new LogDamageError(problems.join('; '))
+  if (chosen?.best === undefined)
+    throw new LogDamageError(`${problems.join('; ')}${chosen ? ': restore a backup' : ''}`)
   const { node, store } = chosen.best
   const warnings = [
     ...candidates.flatMap((other) => (other === chosen ? [] : leftOut(other, node))),
@@ -58,62 +79,101 @@ export async function findSurvivor<Store extends EtcdStore>(
       ? [`${node.directory} was emptied, and has only what was written to it afterwards`]
       : []),
     ...maxSessionsWarnings(node, chosen.nodes, stores),
+    ...lostEntryWarnings(chosen.nodes, chosen.log),
   ]
+  const reports = nodes.map((one) => {
+    const own = candidates.find((candidate) => candidate.nodes.includes(one))
+    const lastRevision = own?.revisions.get(one) ?? revisionAlone(one, own?.nodes ?? [one], stores)
+    return reportOn(one, lastRevision, own === chosen ? chosen.log : undefined)
+  })
   const isInDoubt = problems.length > 0 || warnings.length > 0
-  const mayHaveLostWrites = isInDoubt || !meetsEveryMajority(chosen.nodes)
-  return { ...chosen.best, problems, warnings, mayHaveLostWrites }
+  return {
+    ...chosen.best,
+    cluster:
+      chosen.nodes.find(({ contents }) => contents.owner?.cluster)?.contents.owner?.cluster
+        ?.cluster ?? '',
+    directories: [...reports, ...unreadable].sort((left, right) =>
+      left.directory < right.directory ? -1 : 1,
+    ),
+    problems,
+    warnings,
+    mayHaveLostWrites: isInDoubt || !meetsEveryMajority(chosen.nodes),
+  }
 }
 
 /** Returns the nodes by Raft's rule for the more up-to-date log, whatever the order of the directories. */
-async function openAll(directories: readonly string[], problems: string[]): Promise<StoppedNode[]> {
+async function openAll(directories: readonly string[]) {
   const nodes: StoppedNode[] = []
+  const unreadable: DirectoryReport[] = []
   for (const directory of [...new Set(directories)].sort()) {
     try {
-      const node = await StoppedNode.open(directory)
-      nodes.push(node)
-      if (node.damage !== undefined) problems.push(node.damage)
+      nodes.push(await StoppedNode.open(directory))
     } catch (error) {
       if (!(error instanceof LogDamageError)) throw error
-      problems.push(error.message)
+      unreadable.push(unreadableReport(directory, error.message))
     }
   }
-  return nodes.sort(
+  nodes.sort(
     (left, right) => right.log.lastTerm - left.log.lastTerm || right.lastIndex - left.lastIndex,
   )
+  return { nodes, unreadable }
 }
 
-function replayBest<Store extends EtcdStore>(
+/** @param nodes at least one, in the order of `openAll` */
+function replay<Store extends EtcdStore>(
   nodes: readonly StoppedNode[],
   stores: SurvivorStores<Store>,
-  problems: string[],
 ): Candidate<Store> {
-  let isDamaged = nodes.some(({ damage }) => damage !== undefined)
-  for (const node of nodes) {
-    const store = stores.create(
-      node.directory,
-      nodes.map(({ directory }) => directory),
-    )
-    try {
-      const best = {
-        node,
-        store,
-        sessions: node.replayInto(store, knownMaxSessions(nodes, stores)),
-      }
-      return { nodes, best, holdsWrites: isDamaged || !stores.isEmpty(store) }
-    } catch (error) {
-      if (!(error instanceof DataLossError)) throw error
-      problems.push(`${error.damage}: restore a backup`)
-      isDamaged = true
-    }
-  }
-  return { nodes, best: undefined, holdsWrites: true }
+  const log = new CombinedLog(nodes.map(({ contents }) => contents))
+  const revisions = new Map<StoppedNode, number>()
+  const isDamaged = nodes.some(({ damage }) => damage !== undefined)
+  if (isDamaged && log.lastIndex === 0)
+    return { nodes, log, best: undefined, revisions, holdsWrites: true }
+  const included = nodes.filter(({ ownLog }) => log.passesThrough(ownLog))
+  const rankOf = ({ lastIndex, damage }: StoppedNode) =>
+    2 * lastIndex + (damage === undefined ? 1 : 0)
+  const [node] = [
+    ...included.toSorted((left, right) => rankOf(right) - rankOf(left)),
+    ...nodes,
+  ] as [StoppedNode]
+  const others = nodes.filter((other) => other !== node).map(({ directory }) => directory)
+  const store = stores.create([node.directory, ...others])
+  const sessions = log.replayInto(
+    store,
+    maxSessionsFor(node, nodes, stores) ?? defaultMaxSessions(node.protocol),
+    (index) => {
+      for (const one of included) if (one.lastIndex === index) revisions.set(one, store.revision)
+    },
+  )
+  const holdsWrites = isDamaged || !stores.isEmpty(store)
+  return { nodes, log, best: { node, store, sessions }, revisions, holdsWrites }
 }
 
-function knownMaxSessions(
-  nodes: readonly StoppedNode[],
+/** The revision that a directory gives alone; undefined if it gives nothing. */
+function revisionAlone(
+  node: StoppedNode,
+  cluster: readonly StoppedNode[],
   stores: SurvivorStores<EtcdStore>,
 ): number | undefined {
-  return nodes.find((node) => node.maxSessions !== undefined)?.maxSessions ?? stores.maxSessions
+  try {
+    const store = stores.create([node.directory])
+    node.replayInto(store, maxSessionsFor(node, cluster, stores))
+    return store.revision
+  } catch {
+    // This replay is only for the report. An old entry that the machine no longer knows must not prevent the recovery.
+    return undefined
+  }
+}
+
+function maxSessionsFor(
+  node: StoppedNode,
+  cluster: readonly StoppedNode[],
+  stores: SurvivorStores<EtcdStore>,
+): number | undefined {
+  return (
+    [node, ...cluster].find(({ maxSessions }) => maxSessions !== undefined)?.maxSessions ??
+    stores.maxSessions
+  )
 }
 
 /** A replay with another `maxSessions` than the leader's may refuse writes that were acknowledged, or repeat some. */
@@ -123,7 +183,7 @@ function maxSessionsWarnings(
   stores: SurvivorStores<EtcdStore>,
 ): string[] {
   const { directory, protocol, log } = chosen
-  const used = chosen.maxSessions ?? knownMaxSessions(nodes, stores)
+  const used = maxSessionsFor(chosen, nodes, stores)
   if (used === undefined) {
     if (!log.entries.some(Boolean)) return []
     return [
@@ -139,8 +199,8 @@ function maxSessionsWarnings(
 }
 
 /** A restored node that needs peers and has met none has only its backup, which a better one may have too. */
-function addsNothing({ identity }: StoppedNode, better: readonly StoppedNode[]): boolean {
-  if (identity === undefined) return false
+function addsNothing({ identity, log }: StoppedNode, better: readonly StoppedNode[]): boolean {
+  if (identity === undefined || log.snapshotIndex > 1 || log.entries.length > 0) return false
   const { initialCluster, directories } = identity
   if (initialCluster.backup === '' || initialCluster.voters === 1 || directories.length > 1)
     return false
@@ -157,7 +217,7 @@ function choose<Store extends EtcdStore>(
     (one) => one.holdsWrites || candidates.some((other) => disputes(one, other)),
   )
   // Without its file `member`, a directory cannot show that it is not an emptied one.
-  const identified = serious.filter(({ nodes }) => nodes[0]?.identity)
+  const identified = serious.filter(({ nodes }) => nodes.some(({ identity }) => identity))
   const [first, second] = identified.some(({ best }) => best)
     ? identified
     : serious.filter(({ best }) => best)
@@ -197,8 +257,7 @@ function meetsEveryMajority(nodes: readonly StoppedNode[]): boolean {
   const voters = identities[0]?.initialCluster.voters
   // After a membership change, the majority of an earlier or a later configuration may have acknowledged writes.
   if (voters === undefined || identities.some(({ table }) => table.version > 0)) return false
-  // An acceptor of Multi-Paxos may hold a later value with gaps before it, so its log alone proves nothing.
-  if (nodes[0]?.protocol.membershipOf === undefined) return voters === 1
+  if (!nodes[0]?.contents.rules.isCompleteWithQuorum) return voters === 1
   const countVoters = (all: number[]) => new Set(all.filter((node) => node < voters)).size
   const met = identities.flatMap(({ directories }) => directories.map(({ node }) => node))
   // A majority of emptied members looks like a cluster whose other members never started.

@@ -1,4 +1,8 @@
-import { directoryIdOf, InitialCluster } from '@quorate/core/members/member-identity'
+import {
+  directoryIdOf,
+  InitialCluster,
+  type MemberIdentity,
+} from '@quorate/core/members/member-identity'
 import type { StoppedNode } from './stopped-node.ts'
 
 /**
@@ -43,9 +47,15 @@ function disputesId(left: StoppedNode, right: StoppedNode): boolean {
 }
 
 /** For each node that both know, whether they know it with the same directory. */
-function compareIds({ identity }: StoppedNode, other: StoppedNode): boolean[] {
-  return (identity?.directories ?? []).flatMap(({ node, id }) => {
-    const theirs = other.identity && directoryIdOf(other.identity, node)
-    return theirs === undefined ? [] : theirs === id
+function compareIds(left: StoppedNode, right: StoppedNode): boolean[] {
+  const theirs = knownIds(right)
+  return knownIds(left).flatMap(({ node, id }) => {
+    const other = theirs.find((known) => known.node === node)
+    return other === undefined ? [] : other.id === id
   })
+}
+
+/** Without the file `member`, the labels still have the directory's own id. */
+function knownIds({ identity, contents: { owner } }: StoppedNode): MemberIdentity['directories'] {
+  return identity?.directories ?? (owner ? [{ node: owner.node, id: owner.directory }] : [])
 }

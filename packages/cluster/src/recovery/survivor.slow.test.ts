@@ -2,9 +2,9 @@ import { cpSync, rmSync } from 'node:fs'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import { expect, test } from 'vitest'
 import { memberPath } from '../members/member-identity.ts'
+import { seedDataDirectory } from '../node/seed-directory.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
-import { seedDataDirectory } from './seed-directory.ts'
 import { findSurvivor } from './survivor.ts'
 
 const find = (directories: readonly string[]) =>

@@ -1,0 +1,58 @@
+import { maxOf } from '@quorate/core/base/long-lists'
+import type { CombinedLog } from './combined-log.ts'
+import type { StoppedNode } from './stopped-node.ts'
+
+/** What a recovery has found in one data directory. */
+export interface DirectoryReport {
+  readonly directory: string
+  /** False if the directory could not be read, or belongs to another cluster than the recovered data. */
+  readonly isUsed: boolean
+  /** The revision that a recovery from this directory alone reaches; undefined if it gives nothing alone. */
+  readonly lastRevision: number | undefined
+  /**
+   * How many intact writes in its log are not in the recovered data. They follow writes that no directory has, or they
+   * were replaced by a later leader. It is 0 for a directory that is not used.
+   */
+  readonly droppedWrites: number
+  /** What is wrong with its files. */
+  readonly damage: readonly string[]
+}
+
+/** @param recovered undefined if the directory was left out */
+export function reportOn(
+  { directory, contents }: StoppedNode,
+  lastRevision: number | undefined,
+  recovered: CombinedLog | undefined,
+): DirectoryReport {
+  const droppedWrites = recovered?.droppedFrom(contents).length ?? 0
+  return {
+    directory,
+    isUsed: recovered !== undefined,
+    lastRevision,
+    droppedWrites,
+    damage: contents.damage,
+  }
+}
+
+export function unreadableReport(directory: string, why: string): DirectoryReport {
+  return { directory, isUsed: false, lastRevision: undefined, droppedWrites: 0, damage: [why] }
+}
+
+/** Says so if the saved commit indexes prove that the recovered log lacks committed entries. */
+export function lostEntryWarnings(nodes: readonly StoppedNode[], recovered: CombinedLog): string[] {
+  const forks = nodes.flatMap(({ directory, contents, damage }) => {
+    const dropped = damage === undefined ? recovered.droppedFrom(contents) : []
+    const { length } = dropped.filter(({ index }) => index <= contents.commitIndex)
+    if (length === 0) return []
+    return `${length} committed ${length === 1 ? 'write' : 'writes'} of ${directory} could not be kept, since other members lost data and then went on with another log. To keep its log instead, give that directory alone`
+  })
+  const committed = maxOf(
+    nodes.map(({ contents }) => contents.commitIndex),
+    0,
+  )
+  const missing = committed - recovered.lastIndex
+  if (forks.length > 0 || missing <= 0) return forks
+  return [
+    `the last ${missing === 1 ? 'committed entry is' : `${missing} committed entries are`} lost`,
+  ]
+}

@@ -1,0 +1,39 @@
+import { withBumpedRevision } from '@quorate/core/machines/etcd'
+import { revisionOfSnapshot } from '@quorate/core/machines/etcd/snapshot'
+
+/** How far a recovery raises the revision if it cannot use the clock: more than a day of 10,000 writes per second. */
+export const recoveryRevisionBump = 1_000_000_000
+
+/** Counting from here keeps revisions far below 2^53. */
+const epochMs = Date.UTC(2020, 0, 1)
+
+/** How much to add to the revision. `auto` takes that from the clock. */
+export type RevisionBump = number | 'auto'
+
+/** What a new cluster begins with. */
+export interface RaisedSnapshot {
+  readonly snapshot: Uint8Array[]
+  /** The revision of the old data. */
+  readonly lastRevision: number
+  /** The revision at which the new cluster begins. */
+  readonly revision: number
+}
+
+/**
+ * What raises a revision to the time in microseconds. No cluster makes a million writes per second, so the result is
+ * above the revisions of every earlier cluster, even of one that was restored from the same backup.
+ * @returns undefined if the clock is behind this revision
+ */
+export function clockBump(revision: number): number | undefined {
+  const bump = 1_000 * (Date.now() - epochMs) - revision
+  return bump > 0 ? bump : undefined
+}
+
+/** Raises the revision of a snapshot, and compacts its history, unless the bump is 0. */
+export function raiseRevision(pieces: Iterable<Uint8Array>, bump: RevisionBump): RaisedSnapshot {
+  const saved = [...pieces]
+  const lastRevision = revisionOfSnapshot(saved)
+  const amount = bump === 'auto' ? (clockBump(lastRevision) ?? recoveryRevisionBump) : bump
+  const snapshot = amount > 0 ? [...withBumpedRevision(saved, amount)] : saved
+  return { snapshot, lastRevision, revision: lastRevision + amount }
+}
