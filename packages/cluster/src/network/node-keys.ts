@@ -8,6 +8,7 @@ import {
 } from 'node:crypto'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import type { NodeId, Signature } from '@quorate/core/model'
 import { renameWithRetrySync } from '../runtime/rename.ts'
 import { writeSecretFile } from '../runtime/secret-file.ts'
@@ -24,6 +25,8 @@ export interface NodeKeys {
   verify(node: NodeId, bytes: Uint8Array, signature: Signature): boolean
 }
 
+const checksumPrefix = 'CRC-32: '
+
 export function nodeKeyPath(directory: string): string {
   return join(directory, 'key.pem')
 }
@@ -36,9 +39,23 @@ export function ensureNodeKey(directory: string): string {
   const path = nodeKeyPath(directory)
   if (!existsSync(path)) {
     const { privateKey } = generateKeyPairSync('ed25519')
-    writeNodeKey(path, String(privateKey.export({ type: 'pkcs8', format: 'pem' })))
+    writeNodeKey(
+      path,
+      withChecksumLine(String(privateKey.export({ type: 'pkcs8', format: 'pem' }))),
+    )
   }
   return publicText(readPrivateKey(path))
+}
+
+/** PEM has no checksum, and almost any 32 bytes are a key. Readers of PEM ignore the text around a key (RFC 7468). */
+function withChecksumLine(pem: string): string {
+  return `${pem}${checksumPrefix}${crc32(pem).toString(16).padStart(8, '0')}\n`
+}
+
+/** A key from an earlier release or from an operator has no checksum. */
+function hasWrongChecksum(text: string): boolean {
+  const start = text.indexOf(checksumPrefix)
+  return start !== -1 && text !== withChecksumLine(text.slice(0, start))
 }
 
 /** A crash or a full disk must not leave half a key. */
@@ -47,7 +64,7 @@ export function writeNodeKey(path: string, pem: string): void {
   renameWithRetrySync(path + tempSuffix, path)
 }
 
-/** Deletes a key that cannot be parsed, and returns whether there was one. Only for a key that no peer knows. */
+/** Deletes a key that is damaged, and returns whether there was one. Only for a key that no peer knows. */
 export function removeDamagedNodeKey(directory: string): boolean {
   const path = nodeKeyPath(directory)
   if (!existsSync(path) || isNodeKey(readFileSync(path, 'utf8'))) return false
@@ -57,7 +74,7 @@ export function removeDamagedNodeKey(directory: string): boolean {
 
 export function isNodeKey(pem: string): boolean {
   try {
-    return createPrivateKey(pem).asymmetricKeyType === 'ed25519'
+    return !hasWrongChecksum(pem) && createPrivateKey(pem).asymmetricKeyType === 'ed25519'
   } catch {
     return false
   }

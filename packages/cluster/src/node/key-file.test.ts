@@ -30,6 +30,17 @@ test('a running node rewrites its key after a flipped bit in any byte, or its de
   expect(ensureNodeKey(directory)).toBe(newKey)
 })
 
+test('a flipped bit that gives another valid key is found at the next start', () => {
+  const directory = temporaryDirectory()
+  const path = nodeKeyPath(directory)
+  ensureNodeKey(directory)
+  const pem = readFileSync(path, 'utf8')
+  writeFileSync(path, `${pem.slice(0, 70)}${pem[70] === 'B' ? 'C' : 'B'}${pem.slice(71)}`)
+  const reports: string[] = []
+  new KeyFile(directory, false, (damaged) => reports.push(damaged)).scrub()
+  expect(reports).toEqual([path])
+})
+
 test('a damaged key that peers know is not replaced, and the message has the remedy', () => {
   const directory = temporaryDirectory()
   ensureNodeKey(directory)

@@ -11,7 +11,7 @@ import { isMediaError } from '../storage/checksummed-file.ts'
 /** Two keys differ in about 40 characters. One that differs in only a few is a damaged copy of the other. */
 const maxDamagedCharacters = 8
 
-/** A running node's `key.pem`. Its format has no checksum, so the node compares it with what it read at startup. */
+/** A running node's `key.pem`. A key need not have a checksum, so the node compares it with what it read at startup. */
 export class KeyFile {
   readonly #path: string
   readonly #report: (path: string) => void
