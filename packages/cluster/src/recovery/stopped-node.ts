@@ -5,6 +5,7 @@ import {
   type StateMachine,
   type StoredLog,
 } from '@quorate/core/model'
+import { checkUsableAsSource } from '../etcd/comparison/corrupt-file.ts'
 import { DataLossError } from '../storage/log-format.ts'
 import { CombinedLog } from './combined-log.ts'
 import { type DirectoryContents, readDirectory } from './directory-contents.ts'
@@ -28,6 +29,7 @@ export class StoppedNode {
 
   /** @throws DirectoryInUseError, or LogDamageError if the directory holds no data that can be recovered */
   static async open(directory: string): Promise<StoppedNode> {
+    checkUsableAsSource(directory)
     return new StoppedNode(await readDirectory(directory))
   }
 

@@ -4,6 +4,7 @@ import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../../config/node-options.ts'
 import { howToRejoin } from '../../members/remedies.ts'
 import { syncDirectoryNow } from '../../storage/directory-sync.ts'
+import { LogDamageError } from '../../storage/log-format.ts'
 
 // The file `corrupt` keeps a member whose store differs from starting again, even while its peers are down. Only its
 // existence counts. Its text is for the operator.
@@ -22,6 +23,15 @@ export function checkNotCorrupt(options: NodeOptions): void {
   const path = corruptPath(options.directory)
   if (existsSync(path))
     throw corruptStoreError(`was found to differ from that of a majority (see ${path})`, options)
+}
+
+/** @throws LogDamageError if a backup or a recovery from this directory would pass on a corrupt store */
+export function checkUsableAsSource(directory: string): void {
+  const path = corruptPath(directory)
+  if (!existsSync(path)) return
+  throw new LogDamageError(
+    `the store in ${directory} was found to differ from that of a majority: use another member's directory, or delete ${path} to use this one all the same`,
+  )
 }
 
 /** Writes the file, and returns the error with which the node stops. */
