@@ -24,8 +24,10 @@ const flags = new Command('npm run storage-sweep --')
   .addOption(
     new Option('--cluster <name...>', 'which clusters to record').choices(names).default(names),
   )
+  .option('--file <kind>', 'damage only this kind of file first, such as log-N')
+  .option('--until <word>', 'stop at the first violation of a property that has this word')
   .parse()
-  .opts<{ cases: number; seed: number; cluster: ClusterName[] }>()
+  .opts<{ cases: number; seed: number; cluster: ClusterName[]; file?: string; until?: string }>()
 
 const folder = mkdtempSync(join(tmpdir(), 'storage-sweep-'))
 const recorded = await Promise.all(flags.cluster.map((name) => recordCluster(name, folder)))
@@ -33,6 +35,7 @@ let reportedCases = 0
 const { cases, outcomes, damages, findings } = await sweep(recorded, {
   ...flags,
   folder,
+  stopsAt: ({ property }) => flags.until !== undefined && property.includes(flags.until),
   progress({ cases, findings }) {
     if (cases < reportedCases + 500) return
     reportedCases = cases

@@ -1,6 +1,11 @@
 import { join } from 'node:path'
 import { mulberry32 } from '@quorate/cluster/testing/power-cut-disk'
-import { type CrashState, type Recording, recordCrashStates } from './crash-states.ts'
+import {
+  type CrashState,
+  type Recording,
+  recordCrashStates,
+  type SavedDirectory,
+} from './crash-states.ts'
 import { below, type Damage, damageKinds, pick, type Random, withDamage } from './damage.ts'
 import { kindOf, writeFiles } from './saved-files.ts'
 import { replicas, type Subject, store } from './subjects.ts'
@@ -30,8 +35,8 @@ export interface SweepOptions {
   readonly seed: number
   /** An empty folder. The damaged directories of each finding are left in it. */
   readonly folder: string
-  /** Restricts the first damaged file of each trial. */
-  only?(damage: Omit<Damage, 'member'>): boolean
+  /** The kind of file that each trial damages first; by default, all kinds. */
+  readonly file?: string | undefined
   /** The sweep ends early once this returns true. */
   stopsAt?(finding: Finding): boolean
   progress?(result: SweepResult): void
@@ -94,13 +99,14 @@ interface Plan {
   readonly intact: CrashState
   readonly damaged: CrashState
   readonly damages: readonly Damage[]
+  readonly earlier?: SavedDirectory | undefined
   readonly random: Random
 }
 
 /** Goes through each cluster, kind of file and kind of damage, again and again. The rest of a trial is random. */
 function* planTrials(
   recorded: readonly RecordedCluster[],
-  { seed, only }: SweepOptions,
+  { seed, file }: SweepOptions,
 ): Generator<Plan, never> {
   const random = mulberry32(seed)
   const combinations = recorded.flatMap((cluster) => {
@@ -116,7 +122,8 @@ function* planTrials(
       })),
     )
   })
-  const wanted = combinations.filter((combination) => only?.(combination) ?? true)
+  const wanted = combinations.filter(({ name }) => name === (file ?? name))
+  if (wanted.length === 0) throw new RangeError(`no directory has a file ${file}`)
   for (;;) {
     // Files that hold writes can be damaged in more ways, so they come up more often.
     const weighted = wanted.flatMap((one) => (one.name.endsWith('N') ? [one, one, one] : [one]))
@@ -165,7 +172,31 @@ function planTrial(
   const twice = other && damage(once, other)
   return twice
     ? { ...plan, damaged: twice, damages: [one, other] }
-    : { ...plan, damaged: once, damages: [one] }
+    : {
+        ...plan,
+        damaged: once,
+        damages: [one],
+        earlier: lastStateBefore(once, one, states.slice(0, time + 1)),
+      }
+}
+
+/** The latest state of a directory whose newest segment lies wholly before the damage in a segment. */
+function lastStateBefore(
+  damaged: CrashState,
+  { member, name }: Damage,
+  states: readonly CrashState[],
+): SavedDirectory | undefined {
+  const history = states.flatMap(({ directories }) => directories[member] ?? [])
+  const isSegment = (other: string) => kindOf(other) === 'log-N'
+  const bytes = damaged.directories[member]?.files.get(name)
+  const intact = history.at(-1)?.files.get(name)
+  if (bytes === undefined || intact === undefined || !isSegment(name)) return undefined
+  const firstDamage = intact.findIndex((byte, offset) => byte !== bytes[offset])
+  return history.findLast(({ files }) => {
+    if ([...files.keys()].findLast(isSegment) !== name) return false
+    // An open segment ends in zeros, the first few of which may belong to its last batch.
+    return (files.get(name) as Buffer).findLastIndex((byte) => byte !== 0) + 16 < firstDamage
+  })
 }
 
 /** In a third of the trials, another file is damaged too, unless no recovery could then know whose data it has. */

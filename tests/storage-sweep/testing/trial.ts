@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CrashState, Recording } from './crash-states.ts'
+import type { CrashState, Recording, SavedDirectory } from './crash-states.ts'
 import { below, type Damage, pick, type Random } from './damage.ts'
 import { countAcknowledged, type History, whyNoPrefix } from './history.ts'
 import { type DiskObserver, observeDisk } from './observed-disk.ts'
@@ -37,6 +37,8 @@ export interface TrialOptions {
   /** The same state, after `damages`. */
   readonly damaged: CrashState
   readonly damages: readonly Damage[]
+  /** If one segment is damaged: an earlier state of its directory, all of whose records are still intact. */
+  readonly earlier?: SavedDirectory | undefined
   readonly backup: Recording['backup']
   readonly workspace: Workspace
   readonly random: Random
@@ -95,6 +97,7 @@ export class Trial {
           `${what} keeps ${count} writes, and says that none is lost`,
         )
       if (own.length === 0) continue
+      if (members.length === 1) await this.#checkIntactBeginning(count, what)
       const possible = (await this.#recoverFrom(members, intactCopies, what))?.count ?? 0
       const loss = `${what} keeps ${count} of the ${possible} writes that the intact directories give`
       // Only files with a number hold writes.
@@ -254,6 +257,18 @@ export class Trial {
     )
     this.#checkInput()
     this.#options.count('interrupt', 'complete')
+  }
+
+  async #checkIntactBeginning(count: number, what: string): Promise<void> {
+    const { earlier, workspace } = this.#options
+    if (earlier === undefined) return
+    const directory = writeFiles(workspace.newPath('earlier'), earlier.files)
+    const possible = (await this.#recoverFrom([0], [directory], what))?.count ?? 0
+    check(
+      count >= possible,
+      'intact data is kept',
+      `${what} keeps ${count} of the ${possible} writes before the damage`,
+    )
   }
 
   #checkIntactRecovery(

@@ -39,15 +39,18 @@ async function recovered(directory: string) {
 }
 
 test.each([
-  ['raft', 1],
-  ['raft', 2],
-  ['multi-paxos', 1],
-  ['multi-paxos', 2],
+  ['raft', 1, 4],
+  ['raft', 2, 4],
+  ['raft', 2, 2],
+  ['multi-paxos', 1, 4],
+  ['multi-paxos', 2, 4],
+  ['multi-paxos', 2, 2],
 ] as const)(
-  '%s keeps the writes made during snapshot %i, if only the record of that snapshot is damaged',
-  async (protocol, number) => {
+  '%s keeps the writes made during snapshot %i in format %i, if only the record of that snapshot is damaged',
+  async (protocol, number, format) => {
     const delay = delaySnapshot(number)
     const nodes = await LocalNodes.prepare(protocol, 1)
+    if (format === 2) await nodes.keepFormat2()
     await nodes.startAll('--checkpoint-bytes 1000000')
     // A new node proposes the cluster's version after a moment. That entry must not follow the snapshot's record.
     await until(() => nodes.at(0).clientSide.etcd?.store.isUpgraded === true)

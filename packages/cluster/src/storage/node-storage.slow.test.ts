@@ -1,4 +1,5 @@
-import { cpSync } from 'node:fs'
+import { cpSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { decodeResult, encodeCommand } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import { type Outcome, type Protocol, parameterValues } from '@quorate/core/model'
@@ -9,6 +10,8 @@ import { mulberry32, PowerCutDisk } from '../testing/power-cut-disk.ts'
 import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { Disk } from './disk.ts'
+import { readableLabel } from './file-label.ts'
+import { createLog } from './log-directory.ts'
 import { released } from './testing/released-directory.ts'
 
 const raft = protocolNamed('raft') as Protocol
@@ -47,18 +50,22 @@ function unlessPowerCut(error: Error): undefined {
   if (error.name !== 'PowerCut') throw error
 }
 
-/** Puts keys until the power fails, and returns those that were acknowledged. */
-async function putUntilCut(directory: string, disk: PowerCutDisk): Promise<string[]> {
+/** Puts keys until the power fails or `isDone` says so, and returns those that were acknowledged. */
+async function putUntilCut(
+  directory: string,
+  disk: Disk,
+  { client = 1, isDone = (_host: ProcessHost, _keys: number): boolean => false } = {},
+): Promise<string[]> {
   const keys: string[] = []
   let answer: (outcome?: Outcome) => void = () => {}
   const host = await startAlone(directory, disk, () => answer())
   if (host) elect(host)
-  while (host?.isRunning) {
-    const key = `k${keys.length}`
+  while (host?.isRunning && !isDone(host, keys.length)) {
+    const key = `k${client}.${keys.length}`
     const command = { kind: 'write', body: encodeCommand({ kind: 'put', key, value: '' }) }
     const outcome = await new Promise<Outcome | undefined>((resolve) => {
       answer = resolve
-      host.propose(command, { client: 1, sequence: keys.length + 1 }, resolve)
+      host.propose(command, { client, sequence: keys.length + 1 }, resolve)
     })
     if (outcome?.kind === 'done') keys.push(key)
     await new Promise(setImmediate)
@@ -67,20 +74,61 @@ async function putUntilCut(directory: string, disk: PowerCutDisk): Promise<strin
   return keys
 }
 
+async function expectKeys(directory: string, keys: readonly string[], when: string): Promise<void> {
+  const host = (await startAlone(directory, new Disk())) as ProcessHost
+  elect(host)
+  await until(() => raft.eventually?.reached(new Map([[0, host.node]])) === true)
+  for (const key of keys) {
+    const found = decodeResult(host.application.query(encodeCommand({ kind: 'get', key })))
+    expect(found, `${key}, ${when}`).toEqual({ kind: 'get', value: '' })
+  }
+  await host.stop()
+}
+
 test('a power cut at any operation, amid snapshots and checkpoints, loses nothing acknowledged', async () => {
   for (let cutAfter = 0; cutAfter < 150; cutAfter += 1) {
     const directory = temporaryDirectory()
     const disk = Object.assign(new PowerCutDisk(directory), { cutAfter })
     const acknowledged = await putUntilCut(directory, disk)
     await disk.cutPower(mulberry32(cutAfter))
-    const host = (await startAlone(directory, new Disk())) as ProcessHost
-    elect(host)
-    await until(() => raft.eventually?.reached(new Map([[0, host.node]])) === true)
-    for (const key of acknowledged) {
-      const found = decodeResult(host.application.query(encodeCommand({ kind: 'get', key })))
-      expect(found, `${key}, cut after ${cutAfter}`).toEqual({ kind: 'get', value: '' })
+    await expectKeys(directory, acknowledged, `cut after ${cutAfter}`)
+  }
+})
+
+test('a power cut at any operation of the migration from format 2 loses nothing, and the migration goes on', async () => {
+  const old = temporaryDirectory()
+  await createLog(
+    { disk: new Disk(), directory: old, owner: { protocol: 'raft', node: 0 } },
+    undefined,
+    { records: [] },
+  )
+  const before = await putUntilCut(old, new Disk(), { isDone: (_, keys) => keys === 10 })
+  const unlabelled = (directory: string) =>
+    readdirSync(directory).filter(
+      (name) => /-\d+$/.test(name) && !readableLabel(join(directory, name)),
+    )
+  expect(unlabelled(old).map((name) => name.split('-')[0])).toEqual(
+    expect.arrayContaining(['checkpoint', 'log', 'snapshot']),
+  )
+  for (let cutAfter = 0; cutAfter < 70; cutAfter += 1) {
+    const directory = temporaryDirectory()
+    cpSync(old, directory, { recursive: true })
+    const migrateUntil = (isDone: () => boolean) => (host: ProcessHost) => {
+      void host.addLabels()
+      return isDone()
     }
-    await host.stop()
+    const disk = Object.assign(new PowerCutDisk(directory), { cutAfter })
+    const during = await putUntilCut(directory, disk, {
+      client: 2,
+      isDone: migrateUntil(() => false),
+    })
+    await disk.cutPower(mulberry32(cutAfter))
+    const isMigrated = () => unlabelled(directory).length === 0
+    const after = await putUntilCut(directory, new Disk(), {
+      client: 3,
+      isDone: migrateUntil(isMigrated),
+    })
+    await expectKeys(directory, [...before, ...during, ...after], `cut after ${cutAfter}`)
   }
 })
 

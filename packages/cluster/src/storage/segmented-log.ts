@@ -117,8 +117,8 @@ export class SegmentedLog extends GroupCommit {
 
   /** Migrates a log of format 2, by a checkpoint. Earlier releases cannot open the directory afterwards. */
   async addLabels(): Promise<void> {
-    if (this.#hasLabels) return
     await this.#replaced()
+    if (this.#hasLabels) return
     this.#hasLabels = true
     this.#replaceFiles()
     await this.#replaced()

@@ -3,4 +3,3 @@ import { testMixedVersions, testRollingUpgrade } from './testing/upgrade-tests.t
 testRollingUpgrade('multi-paxos')
 testMixedVersions('multi-paxos', 'oldest')
 testMixedVersions('multi-paxos', 'newest')
-testMixedVersions('raft', 'newest')

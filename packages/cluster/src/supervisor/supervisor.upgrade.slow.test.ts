@@ -2,3 +2,4 @@ import { testMixedVersions, testRollingUpgrade } from './testing/upgrade-tests.t
 
 testRollingUpgrade('raft')
 testMixedVersions('raft', 'oldest')
+testMixedVersions('raft', 'newest')

@@ -1,12 +1,15 @@
 import { join } from 'node:path'
 import { decodeResult, encodeCommand, type KeyValueCommand } from '@quorate/core/machines'
-import { onTestFinished } from 'vitest'
+import { onTestFinished, vi } from 'vitest'
 import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
+import { ProcessHost } from '../host/process-host.ts'
 import type { ProgressEvent } from '../members/cluster-members.ts'
 import { internalRequest } from '../members/internal-request.ts'
 import { MembershipError } from '../members/membership.ts'
 import { ClusterNode } from '../node/cluster-node.ts'
 import { freePorts } from '../runtime/free-ports.ts'
+import { Disk } from '../storage/disk.ts'
+import { createLog } from '../storage/log-directory.ts'
 import type { StorageEvent } from '../storage/snapshot-files.ts'
 import { electIfAlone } from './elect-if-alone.ts'
 import { until } from './raw-peer.ts'
@@ -91,6 +94,21 @@ export class LocalNodes {
     )
     this.running.set(index, node)
     return node
+  }
+
+  /** Makes the initial members write directories of format 2, as they do while one of them runs an earlier release. */
+  async keepFormat2(): Promise<void> {
+    const spy = vi.spyOn(ProcessHost.prototype, 'addLabels').mockResolvedValue()
+    onTestFinished(() => spy.mockRestore())
+    for (const node of this.initialMembers) {
+      const location = {
+        disk: new Disk(),
+        directory: this.directory(node),
+        owner: { protocol: this.protocol, node },
+      }
+      await location.disk.createDirectory(location.directory)
+      await createLog(location, undefined, { records: [] })
+    }
   }
 
   async startAll(more = ''): Promise<void> {

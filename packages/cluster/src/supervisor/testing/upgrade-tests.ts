@@ -7,6 +7,7 @@ import type { Client } from '../../client/client.ts'
 import { eventually } from '../../etcd/testing/eventually.ts'
 import { isUpgradedDirectory } from '../../members/member-identity.ts'
 import { readBackup } from '../../storage/backup-file.ts'
+import { logFormatOf } from '../../storage/log-head.ts'
 import { extractRelease, hasCommit, root } from '../../testing/earlier-release.ts'
 import { temporaryDirectory } from '../../testing/temporary-directory.ts'
 import { Supervisor } from '../supervisor.ts'
@@ -114,7 +115,7 @@ export function testRollingUpgrade(protocol: string): void {
 export function testMixedVersions(protocol: string, release: keyof typeof laterReleases): void {
   const commit = laterReleases[release]
   test.runIf(hasCommit(commit))(
-    `a cluster of ${protocol} with nodes of ${commit} applies each write once, whichever version leads (needs the git history)`,
+    `a cluster of ${protocol} with nodes of ${commit} applies each write once through a rolling upgrade, whichever version leads (needs the git history)`,
     async () => {
       const versions = ['old', 'old', 'old']
       const cluster = await Supervisor.start({
@@ -151,8 +152,8 @@ export function testMixedVersions(protocol: string, release: keyof typeof laterR
       }
       /** Runs node 0 as a follower of one version, and the other two as the other version. */
       const leadWith = async (leading: string, following: string) => {
-        for (const node of cluster.nodes) if (versions[node] !== leading) await runAs(node, leading)
         await runAs(0, following)
+        for (const node of [1, 2]) if (versions[node] !== leading) await runAs(node, leading)
         while ((await leader()) === 0) await runAs(0, following)
         const goal = count + 100
         await Promise.race([load, eventually(() => expect(count).toBeGreaterThan(goal))])
@@ -162,6 +163,13 @@ export function testMixedVersions(protocol: string, release: keyof typeof laterR
 
       await leadWith('old', 'new')
       await leadWith('new', 'old')
+      // The directories keep their format until the last node is upgraded.
+      const formats = () => cluster.nodes.map((node) => logFormatOf(cluster.directoryOf(node)))
+      expect(formats()).toEqual([2, 2, 2])
+      await runAs(0, 'new')
+      await eventually(() => expect(formats()).toEqual([4, 4, 4]))
+      await expect(runAs(1, 'old')).rejects.toThrow('has format 4')
+      await runAs(1, 'new')
       isRunning = false
       await load
       expect((await client.entry('count'))?.version).toBe(count)

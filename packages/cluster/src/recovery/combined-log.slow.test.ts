@@ -1,0 +1,133 @@
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtcdStore } from '@quorate/core/machines/etcd'
+import { describe, expect, test } from 'vitest'
+import { LocalNodes } from '../testing/local-nodes.ts'
+import { temporaryDirectory } from '../testing/temporary-directory.ts'
+import { findSurvivor } from './survivor.ts'
+
+const find = (...directories: string[]) =>
+  findSurvivor(directories, {
+    create: () => new EtcdStore(),
+    isEmpty: ({ revision }) => revision <= 1,
+  })
+
+function filesIn(directory: string, kind: string): string[] {
+  return readdirSync(directory)
+    .filter((name) => name.startsWith(kind))
+    .map((name) => join(directory, name))
+}
+
+/** A copy of a directory, with a flipped bit in each file of one kind. */
+function damagedCopy(
+  directory: string,
+  kind: string,
+  offsetIn = (bytes: Buffer) => bytes.length - 1,
+): string {
+  const copy = temporaryDirectory()
+  cpSync(directory, copy, { recursive: true })
+  for (const path of filesIn(copy, kind)) {
+    const bytes = readFileSync(path)
+    writeFileSync(path, bytes.with(offsetIn(bytes), (bytes[offsetIn(bytes)] as number) ^ 1))
+  }
+  return copy
+}
+
+const inWrite = (key: string) => (bytes: Buffer) => bytes.indexOf(key)
+
+/** Member 2 has 3 keys. The others have 60, of which the last 20 are only in their last segments. */
+async function stoppedCluster(protocol: 'raft' | 'multi-paxos', format: number) {
+  const nodes = await LocalNodes.prepare(protocol)
+  if (format === 2) await nodes.keepFormat2()
+  await nodes.startAll()
+  await nodes.fill('first', 3)
+  await nodes.agree()
+  await nodes.stop(2)
+  await nodes.fill('second', 37)
+  await nodes.agree()
+  await nodes.stopAll()
+  const noSnapshots = `--checkpoint-bytes 1000000 --param snapshot${protocol === 'raft' ? 'Entries' : 'Slots'}=1000`
+  for (const index of [0, 1]) await nodes.start(index, noSnapshots)
+  await nodes.fill('third', 20)
+  await nodes.agree()
+  await nodes.stopAll()
+  return [0, 1, 2].map((index) => nodes.directory(index)) as [string, string, string]
+}
+
+const keysOf = ({ store }: { store: EtcdStore }) => store.history.live.count('')
+
+describe.each([
+  ['raft', 4],
+  ['raft', 2],
+  ['multi-paxos', 4],
+] as const)('%s in format %i', (protocol, format) => {
+  test('recovery combines the intact parts of damaged directories, and reports what each one had', async () => {
+    const [first, second, lagging] = await stoppedCluster(protocol, format)
+
+    const withoutCheckpoint = damagedCopy(first, 'checkpoint-')
+    const alone = keysOf(await find(withoutCheckpoint))
+    expect(alone).toBeGreaterThan(20)
+    expect(keysOf(await find(withoutCheckpoint, lagging))).toBe(alone)
+
+    expect(keysOf(await find(damagedCopy(first, 'log-', () => 0)))).toBe(60)
+
+    const withGap = damagedCopy(second, 'log-', inWrite('third5'))
+    expect(keysOf(await find(damagedCopy(first, 'snapshot-'), withGap))).toBe(60)
+    expect(keysOf(await find(damagedCopy(first, 'log-', inWrite('third12')), withGap))).toBe(60)
+
+    const survivor = await find(withGap, lagging)
+    const reportOn = (path: string) =>
+      survivor.directories.find(({ directory }) => directory === path)
+    expect([keysOf(survivor), survivor.mayHaveLostWrites]).toEqual([45, true])
+    expect(reportOn(lagging)).toMatchObject({
+      lastRevision: (await find(lagging)).store.revision,
+      droppedWrites: 0,
+      damage: [],
+    })
+    expect(reportOn(withGap)).toMatchObject({
+      lastRevision: survivor.store.revision,
+      damage: [expect.stringContaining('is damaged at byte')],
+    })
+    // The nodes' own commands are writes too.
+    expect(reportOn(withGap)?.droppedWrites).toBeGreaterThanOrEqual(14)
+  })
+})
+
+test("a peer's snapshot under the same name is damage, and a recovery can still use it", async () => {
+  const [first, second] = await stoppedCluster('raft', 4)
+  for (const path of filesIn(first, 'snapshot-'))
+    cpSync(filesIn(second, 'snapshot-').at(-1) as string, path)
+  rmSync(second, { recursive: true })
+  const survivor = await find(first)
+  expect(survivor.problems).toEqual([
+    expect.stringContaining('comes from another data directory, which belonged to node 1'),
+  ])
+  expect(keysOf(survivor)).toBeGreaterThan(30)
+})
+
+test('committed writes that a cluster has lost and overwritten are reported', async () => {
+  const nodes = await LocalNodes.prepare()
+  const noSnapshots = '--param snapshotEntries=1000'
+  await nodes.startAll(noSnapshots)
+  await nodes.fill('first', 2)
+  await nodes.agree()
+  await nodes.stopAll()
+  const oldCopy = temporaryDirectory()
+  cpSync(nodes.directory(1), oldCopy, { recursive: true })
+  const writeWith = async (members: number[], prefix: string) => {
+    for (const index of members) await nodes.start(index, noSnapshots)
+    await nodes.fill(prefix, 3)
+    await nodes.agree()
+    await nodes.stopAll()
+  }
+  await writeWith([0, 1], 'lost')
+  rmSync(nodes.directory(1), { recursive: true })
+  cpSync(oldCopy, nodes.directory(1), { recursive: true })
+  await writeWith([1, 2], 'later')
+  await writeWith([1, 2], 'last')
+  const { warnings, mayHaveLostWrites } = await find(
+    ...[0, 1, 2].map((index) => nodes.directory(index)),
+  )
+  expect(warnings).toContainEqual(expect.stringMatching(/committed writes of .* could not be kept/))
+  expect(mayHaveLostWrites).toBe(true)
+})

@@ -1,0 +1,30 @@
+import { joinPieces } from '@quorate/core/machines'
+import { EtcdStore } from '@quorate/core/machines/etcd'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { raiseRevision, recoveryRevisionBump } from './new-revision.ts'
+
+function setClock(time: string): void {
+  vi.useFakeTimers({ toFake: ['Date'], now: new Date(time) })
+  onTestFinished(() => void vi.useRealTimers())
+}
+
+test('each restore begins above the earlier ones, whichever backup it has', () => {
+  const backup = [...new EtcdStore().pieces()]
+  setClock('2030-01-01T00:00:00Z')
+  const first = raiseRevision(backup, 'auto')
+  setClock('2030-01-01T00:00:01Z')
+  const ofFirst = raiseRevision(first.snapshot, 'auto')
+  setClock('2030-01-01T00:00:02Z')
+  const again = raiseRevision(backup, 'auto')
+  expect([ofFirst.revision - first.revision, again.revision - ofFirst.revision]).toEqual([1e6, 1e6])
+  const store = new EtcdStore()
+  store.restore(joinPieces(again.snapshot))
+  expect([store.revision, store.history.compacted]).toEqual([again.revision, again.revision])
+})
+
+test('a clock that is behind the data does not lower the revision', () => {
+  setClock('2030-01-01T00:00:00Z')
+  const { snapshot, revision } = raiseRevision(new EtcdStore().pieces(), 'auto')
+  setClock('1970-01-01T00:00:00Z')
+  expect(raiseRevision(snapshot, 'auto').revision).toBe(revision + recoveryRevisionBump)
+})
