@@ -12,7 +12,7 @@ const two = '--param maxSessions=2'
 const find = (...directories: string[]) =>
   findSurvivor(directories, {
     create: () => new EtcdStore(),
-    isEmpty: ({ revision }) => revision <= 1,
+    countWrites: ({ revision }) => revision - 1,
   })
 
 /** Stops a cluster whose log ends with a write that was refused, and that a larger table would run. */

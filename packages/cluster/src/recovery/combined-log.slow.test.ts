@@ -9,7 +9,7 @@ import { findSurvivor } from './survivor.ts'
 const find = (...directories: string[]) =>
   findSurvivor(directories, {
     create: () => new EtcdStore(),
-    isEmpty: ({ revision }) => revision <= 1,
+    countWrites: ({ revision }) => revision - 1,
   })
 
 function filesIn(directory: string, kind: string): string[] {
@@ -105,29 +105,35 @@ test("a peer's snapshot under the same name is damage, and a recovery can still 
   expect(keysOf(survivor)).toBeGreaterThan(30)
 })
 
-test('committed writes that a cluster has lost and overwritten are reported', async () => {
-  const nodes = await LocalNodes.prepare()
-  const noSnapshots = '--param snapshotEntries=1000'
-  await nodes.startAll(noSnapshots)
-  await nodes.fill('first', 2)
-  await nodes.agree()
-  await nodes.stopAll()
-  const oldCopy = temporaryDirectory()
-  cpSync(nodes.directory(1), oldCopy, { recursive: true })
-  const writeWith = async (members: number[], prefix: string) => {
-    for (const index of members) await nodes.start(index, noSnapshots)
-    await nodes.fill(prefix, 3)
+test.each(['raft', 'multi-paxos'] as const)(
+  'if %s has overwritten committed writes, they are kept, unless clients have written since',
+  async (protocol) => {
+    const nodes = await LocalNodes.prepare(protocol)
+    const noSnapshots = `--param snapshot${protocol === 'raft' ? 'Entries' : 'Slots'}=1000`
+    await nodes.startAll(noSnapshots)
+    await nodes.fill('first', 2)
     await nodes.agree()
     await nodes.stopAll()
-  }
-  await writeWith([0, 1], 'lost')
-  rmSync(nodes.directory(1), { recursive: true })
-  cpSync(oldCopy, nodes.directory(1), { recursive: true })
-  await writeWith([1, 2], 'later')
-  await writeWith([1, 2], 'last')
-  const { warnings, mayHaveLostWrites } = await find(
-    ...[0, 1, 2].map((index) => nodes.directory(index)),
-  )
-  expect(warnings).toContainEqual(expect.stringMatching(/committed writes of .* could not be kept/))
-  expect(mayHaveLostWrites).toBe(true)
-})
+    const oldCopy = temporaryDirectory()
+    cpSync(nodes.directory(1), oldCopy, { recursive: true })
+    const writeWith = async (members: number[], prefix: string, count: number) => {
+      for (const index of members) await nodes.start(index, noSnapshots)
+      await nodes.fill(prefix, count)
+      await nodes.agree()
+      await nodes.stopAll()
+    }
+    await writeWith([0, 1], 'lost', 5)
+    rmSync(nodes.directory(1), { recursive: true })
+    cpSync(oldCopy, nodes.directory(1), { recursive: true })
+    await writeWith([1, 2], 'none', 0)
+    const all = [0, 1, 2].map((index) => nodes.directory(index))
+    const survivor = await find(...all)
+    expect([keysOf(survivor), survivor.mayHaveLostWrites]).toEqual([7, true])
+    expect(survivor.warnings).toEqual(
+      [1, 2].map(() => expect.stringContaining('lacks committed entries of')),
+    )
+
+    await writeWith([1, 2], 'later', 1)
+    await expect(find(...all)).rejects.toThrow('The two histories cannot be merged')
+  },
+)

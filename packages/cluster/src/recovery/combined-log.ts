@@ -6,7 +6,6 @@ import { handleOf } from '../storage/snapshot-format.ts'
 import type { DirectoryContents } from './directory-contents.ts'
 import { estimatedSnapshot, type FoundSnapshot, knownEntryOf } from './found-snapshots.ts'
 import { type FoundEntry, haveSameWrite } from './log-rules.ts'
-import { raftRules } from './raft-rules.ts'
 
 /**
  * The best log that some directories of one cluster give together: the newest whole snapshot in any of them, and the
@@ -25,7 +24,10 @@ export class CombinedLog {
         Number(left.term === undefined) - Number(right.term === undefined),
     )[0]
     const { index, term } = this.snapshot ?? { index: 0, term: 0 }
-    const runs = sources.flatMap(({ runs }) => runs)
+    const runs = sources.flatMap(({ runs, committed }) => [
+      ...runs,
+      { entries: committed, snapshots: [] },
+    ])
     this.#entries =
       term === undefined ? [] : rules.follow({ index, term }, runs, describeSources(sources))
   }
@@ -59,25 +61,8 @@ export class CombinedLog {
   }
 
   /** The writes in a directory's log that this log does not have. */
-  droppedFrom({ rules, runs, named }: DirectoryContents): FoundEntry[] {
-    const latest = new Map<number, FoundEntry>()
-    let lastIndex = 0
-    for (const entry of runs.flatMap(({ entries }) => entries)) {
-      latest.set(entry.index, entry)
-      lastIndex = rules.truncates ? entry.index : Math.max(lastIndex, entry.index)
-    }
-    // A snapshot from the leader may have replaced entries that were never committed.
-    const firstIndex = (named.at(-1)?.index ?? 0) + 1
-    // Raft's terms never decrease along a log.
-    const contradictsSnapshot = ({ index, term }: FoundEntry) =>
-      index <= this.snapshotIndex && term > (this.snapshot?.term ?? term)
-    return [...latest.values()].filter(
-      (entry) =>
-        entry.write !== undefined &&
-        entry.index >= firstIndex &&
-        entry.index <= lastIndex &&
-        (this.#lacks(entry) || (rules === raftRules && contradictsSnapshot(entry))),
-    )
+  droppedFrom({ entries }: DirectoryContents): FoundEntry[] {
+    return entries.filter((entry) => entry.write !== undefined && this.#lacks(entry))
   }
 
   /**

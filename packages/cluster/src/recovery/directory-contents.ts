@@ -15,7 +15,14 @@ import { checkRestoreFinished } from '../storage/restore-marker.ts'
 import { declaredRules } from './declared-rules.ts'
 import { findOwner } from './directory-owner.ts'
 import { damageOfNamed, readSnapshotFiles, type SnapshotFile } from './found-snapshots.ts'
-import type { DecodedRun, LogRules, NamedSnapshot, RunContents } from './log-rules.ts'
+import {
+  type DecodedRun,
+  type FoundEntry,
+  type LogRules,
+  latestEntries,
+  type NamedSnapshot,
+  type RunContents,
+} from './log-rules.ts'
 import { multiPaxosRules } from './multi-paxos-rules.ts'
 import { raftRules } from './raft-rules.ts'
 import { type RecordRun, salvageRecords } from './record-runs.ts'
@@ -37,6 +44,10 @@ export interface DirectoryContents {
   readonly snapshotFiles: readonly SnapshotFile[]
   /** An index up to which the node knew that entries were committed. */
   readonly commitIndex: number
+  /** The entries of its log after its last snapshot. */
+  readonly entries: readonly FoundEntry[]
+  /** Those that are committed. In a damaged log any entry may have been replaced, so the list is then empty. */
+  readonly committed: readonly FoundEntry[]
   /** Whether the log has all the records that the node wrote. */
   readonly isLogIntact: boolean
   /** What is wrong with the files. If the list is empty, the node would start. */
@@ -86,6 +97,13 @@ async function readLocked(directory: string): Promise<DirectoryContents> {
     logDamage === undefined
       ? [inUse && damageOfNamed(inUse, location, snapshots.damage)]
       : [logDamage, ...withoutFileOf(logDamage, [...records.damage, ...snapshots.damage])]
+  const commitIndex = Math.max(found.head?.commitIndex ?? 0, inUse?.index ?? 0)
+  const entries = latestEntries(rules, runs)
+  const committed = entries
+    .filter(
+      ({ index, isCommitted }) => logDamage === undefined && (isCommitted || index <= commitIndex),
+    )
+    .map((entry) => ({ ...entry, isCommitted: true }))
   return {
     directory,
     protocol,
@@ -96,7 +114,9 @@ async function readLocked(directory: string): Promise<DirectoryContents> {
     runs,
     named,
     snapshotFiles: snapshots.files,
-    commitIndex: Math.max(found.head?.commitIndex ?? 0, inUse?.index ?? 0),
+    commitIndex,
+    entries,
+    committed,
     isLogIntact: logDamage === undefined,
     damage: [...ofFiles, found.damage].filter((damage) => damage !== undefined),
   }

@@ -40,18 +40,12 @@ export function unreadableReport(directory: string, why: string): DirectoryRepor
 
 /** Says so if the saved commit indexes prove that the recovered log lacks committed entries. */
 export function lostEntryWarnings(nodes: readonly StoppedNode[], recovered: CombinedLog): string[] {
-  const forks = nodes.flatMap(({ directory, contents, damage }) => {
-    const dropped = damage === undefined ? recovered.droppedFrom(contents) : []
-    const { length } = dropped.filter(({ index }) => index <= contents.commitIndex)
-    if (length === 0) return []
-    return `${length} committed ${length === 1 ? 'write' : 'writes'} of ${directory} could not be kept, since other members lost data and then went on with another log. To keep its log instead, give that directory alone`
-  })
   const committed = maxOf(
     nodes.map(({ contents }) => contents.commitIndex),
     0,
   )
   const missing = committed - recovered.lastIndex
-  if (forks.length > 0 || missing <= 0) return forks
+  if (missing <= 0) return []
   return [
     `the last ${missing === 1 ? 'committed entry is' : `${missing} committed entries are`} lost`,
   ]

@@ -7,8 +7,8 @@ export interface FoundEntry extends EntryId {
   readonly write: StoredLog['entries'][number]
   /** In Raft, the term of the entry before it, if the records show that. */
   readonly previousTerm?: number | undefined
-  /** In Multi-Paxos, whether the records show that it was chosen. */
-  readonly isChosen?: boolean
+  /** Whether the files show that it was committed. */
+  readonly isCommitted?: boolean
 }
 
 /** A snapshot that a record or a checkpoint refers to. */
@@ -65,6 +65,21 @@ export function entriesAfter(
     }
   }
   return byIndex
+}
+
+/** The entries of one node's log after its last snapshot, as far as its records show them, in ascending order. */
+export function latestEntries({ truncates }: LogRules, runs: readonly RunContents[]): FoundEntry[] {
+  const latest = new Map<number, FoundEntry>()
+  let lastIndex = 0
+  for (const entry of runs.flatMap(({ entries }) => entries)) {
+    latest.set(entry.index, entry)
+    lastIndex = truncates ? entry.index : Math.max(lastIndex, entry.index)
+  }
+  // A snapshot from the leader may have replaced entries that were never committed.
+  const snapshotIndex = runs.flatMap(({ snapshots }) => snapshots).at(-1)?.index ?? 0
+  return [...latest.values()]
+    .filter(({ index }) => index > snapshotIndex && index <= lastIndex)
+    .sort((left, right) => left.index - right.index)
 }
 
 /** Whether two entries have the same effect. A new leader of Multi-Paxos proposes an old value in its own ballot. */

@@ -28,10 +28,10 @@ export const multiPaxosRules: LogRules = {
         open.set(first + offset, { index: first + offset, term: pvalue.ballot, write })
       }
     }
-    const close = (lastSlot: number, isChosen: boolean) => {
+    const close = (lastSlot: number, isCommitted: boolean) => {
       for (const entry of open.values()) {
         if (entry.index > lastSlot) continue
-        entries.push({ ...entry, isChosen })
+        entries.push({ ...entry, isCommitted })
         open.delete(entry.index)
       }
     }
@@ -61,13 +61,13 @@ export const multiPaxosRules: LogRules = {
     const entries: FoundEntry[] = []
     for (let slot = base.index + 1; ; slot += 1) {
       const found = (bySlot.get(slot) ?? []).sort((left, right) => right.term - left.term)
-      const entry = found.find(({ isChosen }) => isChosen) ?? found[0]
+      const entry = found.find(({ isCommitted }) => isCommitted) ?? found[0]
       if (entry === undefined) return entries
       // A later leader may have replaced the previous value at other acceptors, and have had that write acknowledged.
       const previous = entries.at(-1)
       const firstBallot = found.findLast((other) => haveSameWrite(other, entry))?.term ?? 0
       const mayHaveHole =
-        previous !== undefined && !previous.isChosen && previous.term < firstBallot
+        previous !== undefined && !previous.isCommitted && previous.term < firstBallot
       if (mayHaveHole && !(hasQuorum || hasOneMember)) return entries
       entries.push(entry)
     }

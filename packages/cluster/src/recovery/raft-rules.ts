@@ -54,7 +54,11 @@ export const raftRules: LogRules = {
     let ends = [best]
     for (let index = base.index + 1; ends.length > 0; index += 1) {
       const longer: LogEnd[] = []
-      for (const entry of byIndex.get(index) ?? []) {
+      const found = byIndex.get(index) ?? []
+      // An entry of a later term can lose to a committed one (§3.6.2, figure 3.7).
+      const committed = found.find(({ isCommitted }) => isCommitted)
+      for (const entry of found) {
+        if (committed && entry.term !== committed.term) continue
         const { term, previousTerm } = entry
         // Two entries of one term come from one leader, which only appends to its log.
         const previous = ends.find((end) =>
@@ -65,7 +69,7 @@ export const raftRules: LogRules = {
         if (previous && !longer.some((end) => end.term === term))
           longer.push({ term, entry, previous })
       }
-      for (const end of longer) if (end.term >= best.term) best = end
+      for (const end of longer) if (committed || end.term >= best.term) best = end
       ends = longer
     }
     const entries: FoundEntry[] = []

@@ -10,7 +10,7 @@ import { findSurvivor } from './survivor.ts'
 const find = (directories: readonly string[]) =>
   findSurvivor(directories, {
     create: () => new EtcdStore(),
-    isEmpty: ({ revision }) => revision <= 1,
+    countWrites: ({ revision }) => revision - 1,
   })
 
 async function stoppedCluster(size: number) {

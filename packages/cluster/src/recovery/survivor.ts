@@ -1,7 +1,14 @@
 import type { EtcdStore } from '@quorate/core/machines/etcd'
 import { isEvicted } from '@quorate/core/members/member-identity'
 import { LogDamageError } from '../storage/log-format.ts'
-import { CombinedLog } from './combined-log.ts'
+import {
+  type Candidate,
+  maxSessionsFor,
+  type Replayed,
+  replay,
+  revisionAlone,
+  type SurvivorStores,
+} from './candidate.ts'
 import { groupByCluster, knowsOtherDirectory } from './directory-groups.ts'
 import {
   type DirectoryReport,
@@ -9,16 +16,13 @@ import {
   reportOn,
   unreadableReport,
 } from './directory-report.ts'
+import { findFork } from './forks.ts'
 import { defaultMaxSessions, StoppedNode } from './stopped-node.ts'
 
 /** The best state that some stopped nodes give together. */
-export interface Survivor<Store extends EtcdStore = EtcdStore> {
-  /** The node whose own log comes closest to that state. */
-  readonly node: StoppedNode
+export interface Survivor<Store extends EtcdStore = EtcdStore> extends Replayed<Store> {
   /** The cluster's name; empty if it has none. */
   readonly cluster: string
-  readonly store: Store
-  readonly sessions: Uint8Array
   /** What each of the given directories had, in the order of their paths. */
   readonly directories: readonly DirectoryReport[]
   /** What is wrong with the directories that could not be read, or only in part. */
@@ -27,26 +31,6 @@ export interface Survivor<Store extends EtcdStore = EtcdStore> {
   readonly warnings: readonly string[]
   /** False only if the directories prove that the store has every acknowledged write. */
   readonly mayHaveLostWrites: boolean
-}
-
-/** How to replay a log, and to tell whether clients had written to it. */
-export interface SurvivorStores<Store> {
-  /** @param directories those of one cluster, from which the log comes */
-  create(directories: readonly [string, ...string[]]): Store
-  isEmpty(store: Store): boolean
-  /** The nodes' parameter of this name, for directories that do not record it. */
-  readonly maxSessions?: number | undefined
-}
-
-/** The directories of one cluster, and their state. */
-interface Candidate<Store extends EtcdStore> {
-  readonly nodes: readonly StoppedNode[]
-  readonly log: CombinedLog
-  /** Undefined if the damage has left nothing. */
-  readonly best: Pick<Survivor<Store>, 'node' | 'store' | 'sessions'> | undefined
-  /** For the nodes whose own log is a part of the combined one, the revision at its end. */
-  readonly revisions: ReadonlyMap<StoppedNode, number>
-  readonly holdsWrites: boolean
 }
 
 /**
@@ -65,14 +49,16 @@ export async function findSurvivor<Store extends EtcdStore>(
     ...nodes.flatMap(({ contents }) => contents.damage),
   ]
   const useful = nodes.filter((node, rank) => !addsNothing(node, nodes.slice(0, rank)))
-  const candidates = groupByCluster(useful).map((group) => replay(group, stores))
+  const clusters = groupByCluster(useful)
+  const candidates = clusters.map((cluster) => replayOneHistory(cluster, stores))
   const chosen = choose(candidates)
   if (chosen?.best === undefined)
     throw new LogDamageError(`${problems.join('; ')}${chosen ? ': restore a backup' : ''}`)
   const { node, store } = chosen.best
   const warnings = [
     ...candidates.flatMap((other) => (other === chosen ? [] : leftOut(other, node))),
-    ...(stores.isEmpty(store)
+    ...forkWarnings(clusters[candidates.indexOf(chosen)] ?? [], chosen),
+    ...(stores.countWrites(store) === 0
       ? [`${node.directory} holds no writes: check that it was not emptied`]
       : []),
     ...(node.identity && isEvicted(node.identity)
@@ -119,61 +105,32 @@ async function openAll(directories: readonly string[]) {
   return { nodes, unreadable }
 }
 
-/** @param nodes at least one, in the order of `openAll` */
-function replay<Store extends EtcdStore>(
+/** If a cluster's history has forked, a side is left out only if no client has written to it since. */
+function replayOneHistory<Store extends EtcdStore>(
   nodes: readonly StoppedNode[],
   stores: SurvivorStores<Store>,
 ): Candidate<Store> {
-  const log = new CombinedLog(nodes.map(({ contents }) => contents))
-  const revisions = new Map<StoppedNode, number>()
-  const isDamaged = nodes.some(({ damage }) => damage !== undefined)
-  if (isDamaged && log.lastIndex === 0)
-    return { nodes, log, best: undefined, revisions, holdsWrites: true }
-  const included = nodes.filter(({ ownLog }) => log.passesThrough(ownLog))
-  const rankOf = ({ lastIndex, damage }: StoppedNode) =>
-    2 * lastIndex + (damage === undefined ? 1 : 0)
-  const [node] = [
-    ...included.toSorted((left, right) => rankOf(right) - rankOf(left)),
-    ...nodes,
-  ] as [StoppedNode]
-  const others = nodes.filter((other) => other !== node).map(({ directory }) => directory)
-  const store = stores.create([node.directory, ...others])
-  const sessions = log.replayInto(
-    store,
-    maxSessionsFor(node, nodes, stores) ?? defaultMaxSessions(node.protocol),
-    (index) => {
-      for (const one of included) if (one.lastIndex === index) revisions.set(one, store.revision)
-    },
-  )
-  const holdsWrites = isDamaged || !stores.isEmpty(store)
-  return { nodes, log, best: { node, store, sessions }, revisions, holdsWrites }
-}
-
-/** The revision that a directory gives alone; undefined if it gives nothing. */
-function revisionAlone(
-  node: StoppedNode,
-  cluster: readonly StoppedNode[],
-  stores: SurvivorStores<EtcdStore>,
-): number | undefined {
-  try {
-    const store = stores.create([node.directory])
-    node.replayInto(store, maxSessionsFor(node, cluster, stores))
-    return store.revision
-  } catch {
-    // This replay is only for the report. An old entry that the machine no longer knows must not prevent the recovery.
-    return undefined
+  const fork = findFork(nodes)
+  if (fork === undefined) return replay(nodes, stores)
+  const [first, second] = fork.sides.map((side) => replay(side, stores, fork.index - 1)) as [
+    Candidate<Store>,
+    Candidate<Store>,
+  ]
+  if (first.holdsWrites && second.holdsWrites) {
+    throw new LogDamageError(
+      `${describe(first)} and ${describe(second)} have different committed writes, probably because a member was started from an old copy of its directory. The two histories cannot be merged: give only the directories of one`,
+    )
   }
+  return { ...(second.holdsWrites ? second : first), holdsWrites: true }
 }
 
-function maxSessionsFor(
-  node: StoppedNode,
-  cluster: readonly StoppedNode[],
-  stores: SurvivorStores<EtcdStore>,
-): number | undefined {
-  return (
-    [node, ...cluster].find(({ maxSessions }) => maxSessions !== undefined)?.maxSessions ??
-    stores.maxSessions
-  )
+function forkWarnings(cluster: readonly StoppedNode[], chosen: Candidate<EtcdStore>): string[] {
+  return cluster
+    .filter((node) => !chosen.nodes.includes(node))
+    .map(
+      ({ directory }) =>
+        `${directory} was left out, since it lacks committed entries of ${namesOf(chosen)}`,
+    )
 }
 
 /** A replay with another `maxSessions` than the leader's may refuse writes that were acknowledged, or repeat some. */

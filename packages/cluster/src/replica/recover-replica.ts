@@ -62,14 +62,14 @@ export async function recoverReplica<
   const { from, others = [], directory, machine } = options
   const onlyWarns = parseOnDivergence(options.onDivergence) === 'warn'
   const replays = new Map<MachineStore<State>, () => ReplayCheck>()
-  const isEmpty = (store: MachineStore<State>) => store.revision <= 1 && store.commandsRun === 0
+  const countWrites = (store: MachineStore<State>) => store.revision - 1 + store.commandsRun
   const survivor = await findSurvivor([from, ...others], {
     create(directories) {
       const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
       replays.set(store, watchReplay(store.machine, directories))
       return store
     },
-    isEmpty,
+    countWrites,
   })
   const { node, store, sessions, problems, warnings, mayHaveLostWrites, directories } = survivor
   const replay = (replays.get(store) as () => ReplayCheck)()
@@ -87,7 +87,7 @@ export async function recoverReplica<
       ...checkStore(store),
     ].join('; ') || undefined
   // A program may ignore the result, and would then go on with its initial state.
-  if (isEmpty(store)) throw new LogDamageError(`nothing can be recovered: ${damage}`)
+  if (countWrites(store) === 0) throw new LogDamageError(`nothing can be recovered: ${damage}`)
   const snapshot = snapshotOf(store)
   if (changed && !onlyWarns)
     throw new DivergedError(

@@ -56,7 +56,7 @@ export async function readSurvivor(
   try {
     return await findSurvivor<EtcdStore>(directories, {
       create: ([directory]) => new PlainStore(directory),
-      isEmpty: ({ revision }) => revision <= 1,
+      countWrites: ({ revision }) => revision - 1,
       maxSessions,
     })
   } catch (error) {
