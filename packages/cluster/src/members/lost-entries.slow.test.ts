@@ -64,7 +64,7 @@ async function expectToStopWithItsWrites(nodes: LocalNodes, protocol: ProtocolNa
     await nodes.start(0, `${patient[protocol]} ${noSnapshots[protocol]}`)
     expect(await nodes.failureOf(0)).toMatch(lastCopy)
   }
-  expect([...nodes.running.keys()].sort()).toEqual([1, 2])
+  expect(new Set(nodes.running.keys())).toEqual(new Set([1, 2]))
   await nodes.stopAll()
   const { host } = await nodes.start(0)
   await until(() => !host.isReplaying)
