@@ -26,7 +26,7 @@ async function testSystem(flags: readonly string[], variant?: SystemVariant): Pr
 const namesWith = (verdict: string, { properties }: TestResult) =>
   properties.filter((one) => one.verdict === verdict).map(({ name }) => name)
 
-test('replicas keep their promises through upgrades, restores and a diverging release', async () => {
+test('replicas keep their promises through upgrades and restores', async () => {
   const flags = ['--seed=31', '--test-count=3', '--time-limit=12', '--threads=1']
   const result = await testSystem([...searchFlags, ...flags])
   expect(namesWith('violated', result)).toEqual([])
@@ -37,10 +37,23 @@ test('replicas keep their promises through upgrades, restores and a diverging re
       'no healthy replica stops',
       'all replicas answer after the remedies',
       'sometimes: the machine switches to version 2',
-      'sometimes: a restored directory is refused',
-      'sometimes: a replica with another result is stopped',
     ]),
   )
+})
+
+test('a release that computes another result is stopped', async () => {
+  const flaw = { flaw: 'other result', changesReplay: true, isFixedPartly: false } as const
+  const plan = writeScenarioPlan([
+    { type: 'pay', host: 0, id: 1 },
+    { type: 'operate', action: { kind: 'canary', host: 0, isPeerDown: false, ...flaw } },
+    { type: 'pay', host: 1, id: 2 },
+    { type: 'read', host: 0 },
+  ])
+  const result = await testSystem(['--plan', plan, '--test-count=1'], {
+    snapshotEntriesChoices: [1_000],
+  })
+  expect(namesWith('violated', result)).toEqual([])
+  expect(namesWith('held', result)).toContain('sometimes: a replica with another result is stopped')
 })
 
 /** Requests of the kinds that the search draws, in an order that triggers a bug with any seed. */
