@@ -153,21 +153,21 @@ class RecordedRun {
   async start(members: readonly number[]): Promise<void> {
     const size = this.everyone.length
     const startOne = async (self: number) => {
-      const place = {
+      const options = {
         directory: this.#directoryOf(self),
         ports: this.#ports.slice(0, size),
         self,
         clientPort: this.#ports[size + self] as number,
         timeoutMs: patientMs,
       }
-      this.#running.set(self, await this.#subject.start(place))
+      this.#running.set(self, await this.#subject.start(options))
     }
     await Promise.all(members.map(startOne))
     for (const member of members) await this.#member(member).read()
   }
 
   async stop(members: readonly number[]): Promise<void> {
-    const stopping = members.map((member) => this.#running.get(member)?.close())
+    const stopping = members.flatMap((member) => this.#running.get(member)?.close() ?? [])
     for (const member of members) this.#running.delete(member)
     await Promise.all(stopping)
   }

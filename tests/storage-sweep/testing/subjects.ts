@@ -17,7 +17,7 @@ import { readRestoreSource } from '@quorate/engines/service/restore-source'
 import { backupOfStopped, readSurvivor } from '@quorate/engines/service/stopped-nodes'
 
 /** Where a member runs. */
-export interface Place {
+export interface MemberOptions {
   readonly directory: string
   /** The peer ports of all members. */
   readonly ports: readonly number[]
@@ -49,7 +49,7 @@ export interface Report {
 
 /** The store or the replicas, through the code that users run. A recovery or a restore makes a cluster of one. */
 export interface Subject {
-  start(place: Place): Promise<Member>
+  start(options: MemberOptions): Promise<Member>
   recover(directories: readonly string[], target: string): Promise<Report>
   restore(file: string, target: string): Promise<void>
   /** Backs up a stopped member, if that is possible. */
@@ -95,7 +95,7 @@ export function store(name: keyof typeof parameters, layout: 'directory' | 'fold
   const id = layout === 'directory' ? 0 : undefined
   const newCluster = { protocol, nodes: 1, id, cluster: '', bumpRevision: 'auto' } as const
   return {
-    start: (place) => startNode(name, place),
+    start: (options) => startNode(name, options),
     async recover(directories, data) {
       const {
         store,
@@ -117,8 +117,11 @@ export function store(name: keyof typeof parameters, layout: 'directory' | 'fold
   }
 }
 
-async function startNode(protocol: keyof typeof parameters, place: Place): Promise<Member> {
-  const { directory, ports, self, clientPort, timeoutMs } = place
+async function startNode(
+  protocol: keyof typeof parameters,
+  options: MemberOptions,
+): Promise<Member> {
+  const { directory, ports, self, clientPort, timeoutMs } = options
   const flags = Object.entries({
     protocol,
     id: self,
@@ -146,7 +149,10 @@ async function startNode(protocol: keyof typeof parameters, place: Place): Promi
       return { writes: inOrder.map(({ key }) => key), revision }
     },
     backUp: async (file) => void (await writeBackupFile(file, client.backupFile())),
-    close: () => client.close().finally(() => node.stop()),
+    async close() {
+      await client.close()
+      await node.stop()
+    },
   }
 }
 

@@ -143,14 +143,14 @@ function planTrial(
   random: Random,
 ): Plan | undefined {
   const { states } = cluster.own
-  const places = states.flatMap(({ directories }, time) =>
+  const locations = states.flatMap(({ directories }, time) =>
     directories.flatMap(({ files }, member) =>
       [...files.keys()]
         .filter((name) => kindOf(name) === first.name)
         .map((name) => ({ time, member, name })),
     ),
   )
-  const { time, ...file } = pick(places, random) as (typeof places)[number]
+  const { time, ...file } = pick(locations, random) as (typeof locations)[number]
   const intact = states[time] as CrashState
   const damage = (state: CrashState, one: Damage) => {
     const sources = {

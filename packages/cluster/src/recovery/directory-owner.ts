@@ -25,20 +25,19 @@ export interface DirectoryOwner {
 export function findOwner(directory: string): DirectoryOwner {
   const head = readableHead(directory)
   const { identity, damage } = readMember(directory)
-  const member = identity && fileOwnerOf(identity)
   const names = readdirSync(directory).filter((name) =>
     /^((log|checkpoint|snapshot)-\d+|max-sessions)$/.test(name),
   )
-  const labels = names.map((name) => readableLabel(join(directory, name)))
-  const headOwner = head?.label && { ...head.label, cluster: undefined }
+  const labels = names.map((name) => readableLabel(join(directory, name))?.owner)
+  const member = identity && ownerInMember(identity, labels)
   // Files of format 2 have no label, so only the file `member` says whose they are.
-  const isUnlabelled = (label: unknown) => label === undefined && !head?.label && head !== undefined
-  const votes = [
-    ...(member ? [member] : []),
-    ...labels.flatMap((label) => (isUnlabelled(label) ? [member] : label ? [label.owner] : [])),
-    ...(head ? [headOwner ?? member] : []),
-  ]
-  const owner = mostFrequent(votes, directory)
+  const isFormat2 = head !== undefined && head.label === undefined
+  const ofFiles = isFormat2 ? labels.map((label) => label ?? member) : labels.filter(Boolean)
+  const ofHead = head?.label ? { ...head.label, cluster: undefined } : member
+  const owner = commonest(
+    [...(member ? [member] : []), ...ofFiles, ...(head ? [ofHead] : [])],
+    directory,
+  )
   const isOwn = (other: Pick<FileOwner, 'directory'> | undefined) =>
     other?.directory === owner?.directory
   const isMisplaced = member !== undefined && !isOwn(member)
@@ -48,6 +47,15 @@ export function findOwner(directory: string): DirectoryOwner {
     head: head?.label === undefined || isOwn(head.label) ? head : undefined,
     damage: isMisplaced ? `${memberPath(directory)} ${fromOtherDirectory(member)}` : damage,
   }
+}
+
+/** A member that was removed has dropped its own id, which its labels still have. */
+function ownerInMember(
+  identity: MemberIdentity,
+  labels: readonly (FileOwner | undefined)[],
+): FileOwner {
+  const owner = fileOwnerOf(identity)
+  return (owner.directory === '' && labels.find((label) => label?.node === owner.node)) || owner
 }
 
 function readMember(directory: string): Pick<DirectoryOwner, 'identity' | 'damage'> {
@@ -64,7 +72,7 @@ function readMember(directory: string): Pick<DirectoryOwner, 'identity' | 'damag
 }
 
 /** The first of the owners that have the most frequent id. */
-function mostFrequent(
+function commonest(
   owners: readonly (FileOwner | undefined)[],
   directory: string,
 ): FileOwner | undefined {

@@ -2,8 +2,10 @@ import { cpSync, rmSync } from 'node:fs'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import { expect, test } from 'vitest'
 import { memberPath } from '../members/member-identity.ts'
+import { markAsOldCopy } from '../members/old-copy.ts'
 import { seedDataDirectory } from '../node/seed-directory.ts'
-import { LocalNodes } from '../testing/local-nodes.ts'
+import { LocalNodes, withRetries } from '../testing/local-nodes.ts'
+import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { findSurvivor } from './survivor.ts'
 
@@ -109,5 +111,25 @@ test('restored directories that never ran are preferred to emptied ones', async 
   expect(await find([...at(1, 2), ...restored])).toMatchObject({
     store: { revision: 4 },
     mayHaveLostWrites: true,
+  })
+})
+
+test('the directory of a removed member is intact, and an old copy proves nothing', async () => {
+  const nodes = await LocalNodes.prepare()
+  await nodes.startAll()
+  await nodes.fill('k', 3)
+  await nodes.agree()
+  const { members } = nodes.at(0)
+  await withRetries(
+    () => members.remove(members.idOf(2)),
+    () => members.list().length === 2,
+  )
+  await until(() => nodes.failures.has(2))
+  await nodes.stopAll()
+  markAsOldCopy(nodes.directory(1))
+  expect(await find([0, 1, 2].map((index) => nodes.directory(index)))).toMatchObject({
+    store: { revision: 4 },
+    problems: [],
+    warnings: [`${nodes.directory(1)} is an old copy`],
   })
 })

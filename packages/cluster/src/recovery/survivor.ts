@@ -1,5 +1,6 @@
 import type { EtcdStore } from '@quorate/core/machines/etcd'
 import { isEvicted } from '@quorate/core/members/member-identity'
+import { isOldCopy } from '../members/old-copy.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import {
   type Candidate,
@@ -64,6 +65,9 @@ export async function findSurvivor<Store extends EtcdStore>(
     ...(node.identity && isEvicted(node.identity)
       ? [`${node.directory} was emptied, and has only what was written to it afterwards`]
       : []),
+    ...chosen.nodes.flatMap(({ directory }) =>
+      isOldCopy(directory) ? `${directory} is an old copy` : [],
+    ),
     ...maxSessionsWarnings(node, chosen.nodes, stores),
     ...lostEntryWarnings(chosen.nodes, chosen.log),
   ]
