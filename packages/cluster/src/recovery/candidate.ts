@@ -1,6 +1,6 @@
 import type { EtcdStore } from '@quorate/core/machines/etcd'
 import { CombinedLog } from './combined-log.ts'
-import { defaultMaxSessions, type StoppedNode } from './stopped-node.ts'
+import { defaultMaxSessions, type SalvagedNode } from './salvaged-node.ts'
 
 /** How to replay a log, and to tell whether clients had written to it. */
 export interface SurvivorStores<Store> {
@@ -15,19 +15,19 @@ export interface SurvivorStores<Store> {
 /** The state that a log gives. */
 export interface Replayed<Store> {
   /** The node whose own log comes closest to that state. */
-  readonly node: StoppedNode
+  readonly node: SalvagedNode
   readonly store: Store
   readonly sessions: Uint8Array
 }
 
 /** The directories of one history, and the state that they give together. */
 export interface Candidate<Store extends EtcdStore> {
-  readonly nodes: readonly StoppedNode[]
+  readonly nodes: readonly SalvagedNode[]
   readonly log: CombinedLog
   /** Undefined if the damage has left nothing. */
   readonly best: Replayed<Store> | undefined
   /** For the nodes whose own log is a part of the combined one, the revision at its end. */
-  readonly revisions: ReadonlyMap<StoppedNode, number>
+  readonly revisions: ReadonlyMap<SalvagedNode, number>
   /** Whether clients may have written anything that only these directories have. */
   readonly holdsWrites: boolean
 }
@@ -37,22 +37,22 @@ export interface Candidate<Store extends EtcdStore> {
  * @param sharedIndex the last entry that other candidates have too
  */
 export function replay<Store extends EtcdStore>(
-  nodes: readonly StoppedNode[],
+  nodes: readonly SalvagedNode[],
   stores: SurvivorStores<Store>,
   sharedIndex = 0,
 ): Candidate<Store> {
   const log = new CombinedLog(nodes.map(({ contents }) => contents))
-  const revisions = new Map<StoppedNode, number>()
+  const revisions = new Map<SalvagedNode, number>()
   const isDamaged = nodes.some(({ damage }) => damage !== undefined)
   if (isDamaged && log.lastIndex === 0)
     return { nodes, log, best: undefined, revisions, holdsWrites: true }
   const included = nodes.filter(({ ownLog }) => log.passesThrough(ownLog))
-  const rankOf = ({ lastIndex, damage }: StoppedNode) =>
+  const rankOf = ({ lastIndex, damage }: SalvagedNode) =>
     2 * lastIndex + (damage === undefined ? 1 : 0)
   const [node] = [
     ...included.toSorted((left, right) => rankOf(right) - rankOf(left)),
     ...nodes,
-  ] as [StoppedNode]
+  ] as [SalvagedNode]
   const others = nodes.filter((other) => other !== node).map(({ directory }) => directory)
   const store = stores.create([node.directory, ...others])
   let sharedWrites = 0
@@ -70,8 +70,8 @@ export function replay<Store extends EtcdStore>(
 
 /** The revision that a directory gives alone; undefined if it gives nothing. */
 export function revisionAlone(
-  node: StoppedNode,
-  cluster: readonly StoppedNode[],
+  node: SalvagedNode,
+  cluster: readonly SalvagedNode[],
   stores: SurvivorStores<EtcdStore>,
 ): number | undefined {
   try {
@@ -85,8 +85,8 @@ export function revisionAlone(
 }
 
 export function maxSessionsFor(
-  node: StoppedNode,
-  cluster: readonly StoppedNode[],
+  node: SalvagedNode,
+  cluster: readonly SalvagedNode[],
   stores: SurvivorStores<EtcdStore>,
 ): number | undefined {
   return (

@@ -3,14 +3,14 @@ import {
   InitialCluster,
   type MemberIdentity,
 } from '@quorate/core/members/member-identity'
-import type { StoppedNode } from './stopped-node.ts'
+import type { SalvagedNode } from './salvaged-node.ts'
 
 /**
  * Groups stopped nodes by the cluster in which they ran, and keeps their order. The cluster's id cannot tell that,
  * since it follows from the flags. The random directory ids can: nodes of one cluster share some, and dispute none.
  */
-export function groupByCluster(nodes: readonly StoppedNode[]): StoppedNode[][] {
-  const groups: StoppedNode[][] = []
+export function groupByCluster(nodes: readonly SalvagedNode[]): SalvagedNode[][] {
+  const groups: SalvagedNode[][] = []
   const rest = new Set(nodes)
   for (const first of rest) {
     const group = new Set([first])
@@ -28,7 +28,7 @@ export function groupByCluster(nodes: readonly StoppedNode[]): StoppedNode[][] {
 }
 
 /** Whether a node knows a peer with the other's number, but with another directory. */
-export function knowsOtherDirectory({ identity }: StoppedNode, other: StoppedNode): boolean {
+export function knowsOtherDirectory({ identity }: SalvagedNode, other: SalvagedNode): boolean {
   if (identity === undefined || other.identity === undefined) return false
   const { self, initialCluster } = other.identity
   if (!InitialCluster.equal(initialCluster, identity.initialCluster)) return false
@@ -38,16 +38,16 @@ export function knowsOtherDirectory({ identity }: StoppedNode, other: StoppedNod
   )
 }
 
-function sharesId(left: StoppedNode, right: StoppedNode): boolean {
+function sharesId(left: SalvagedNode, right: SalvagedNode): boolean {
   return compareIds(left, right).includes(true)
 }
 
-function disputesId(left: StoppedNode, right: StoppedNode): boolean {
+function disputesId(left: SalvagedNode, right: SalvagedNode): boolean {
   return compareIds(left, right).includes(false)
 }
 
 /** For each node that both know, whether they know it with the same directory. */
-function compareIds(left: StoppedNode, right: StoppedNode): boolean[] {
+function compareIds(left: SalvagedNode, right: SalvagedNode): boolean[] {
   const theirs = knownIds(right)
   return knownIds(left).flatMap(({ node, id }) => {
     const other = theirs.find((known) => known.node === node)
@@ -56,6 +56,6 @@ function compareIds(left: StoppedNode, right: StoppedNode): boolean[] {
 }
 
 /** Without the file `member`, the labels still have the directory's own id. */
-function knownIds({ identity, contents: { owner } }: StoppedNode): MemberIdentity['directories'] {
+function knownIds({ identity, contents: { owner } }: SalvagedNode): MemberIdentity['directories'] {
   return identity?.directories ?? (owner ? [{ node: owner.node, id: owner.directory }] : [])
 }

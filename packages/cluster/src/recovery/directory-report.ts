@@ -1,6 +1,6 @@
 import { maxOf } from '@quorate/core/base/long-lists'
 import type { CombinedLog } from './combined-log.ts'
-import type { StoppedNode } from './stopped-node.ts'
+import type { SalvagedNode } from './salvaged-node.ts'
 
 /** What a recovery has found in one data directory. */
 export interface DirectoryReport {
@@ -20,7 +20,7 @@ export interface DirectoryReport {
 
 /** @param recovered undefined if the directory was left out */
 export function reportOn(
-  { directory, contents }: StoppedNode,
+  { directory, contents }: SalvagedNode,
   lastRevision: number | undefined,
   recovered: CombinedLog | undefined,
 ): DirectoryReport {
@@ -39,7 +39,10 @@ export function unreadableReport(directory: string, why: string): DirectoryRepor
 }
 
 /** Says so if the saved commit indexes prove that the recovered log lacks committed entries. */
-export function lostEntryWarnings(nodes: readonly StoppedNode[], recovered: CombinedLog): string[] {
+export function lostEntryWarnings(
+  nodes: readonly SalvagedNode[],
+  recovered: CombinedLog,
+): string[] {
   const committed = maxOf(
     nodes.map(({ contents }) => contents.commitIndex),
     0,

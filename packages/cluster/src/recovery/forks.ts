@@ -2,7 +2,7 @@ import type { EntryId } from '../storage/file-label.ts'
 import type { DirectoryContents } from './directory-contents.ts'
 import { haveSameWrite } from './log-rules.ts'
 import { raftRules } from './raft-rules.ts'
-import type { StoppedNode } from './stopped-node.ts'
+import type { SalvagedNode } from './salvaged-node.ts'
 
 /**
  * Two histories of one cluster. A member that was started from an old copy of its directory can help to elect a leader
@@ -12,11 +12,11 @@ export interface Fork {
   /** The first index at which the histories are known to differ. */
   readonly index: number
   /** A node that has committed nothing after the fork is on neither side. */
-  readonly sides: readonly [StoppedNode[], StoppedNode[]]
+  readonly sides: readonly [SalvagedNode[], SalvagedNode[]]
 }
 
-export function findFork(nodes: readonly StoppedNode[]): Fork | undefined {
-  const conflictsWith = (other: StoppedNode) => (node: StoppedNode) =>
+export function findFork(nodes: readonly SalvagedNode[]): Fork | undefined {
+  const conflictsWith = (other: SalvagedNode) => (node: SalvagedNode) =>
     firstConflict(node.contents, other.contents) !== undefined
   for (const [rank, left] of nodes.entries()) {
     for (const right of nodes.slice(rank + 1)) {

@@ -1,14 +1,6 @@
 import type { MemberIdentity } from '@quorate/core/members/member-identity'
-import {
-  type Protocol,
-  parameterValues,
-  type StateMachine,
-  type StoredLog,
-} from '@quorate/core/model'
-import { checkUsableAsSource } from '../etcd/comparison/corrupt-file.ts'
-import { DataLossError } from '../storage/log-format.ts'
-import { CombinedLog } from './combined-log.ts'
-import { type DirectoryContents, readDirectory } from './directory-contents.ts'
+import type { Protocol, StateMachine, StoredLog } from '@quorate/core/model'
+import { defaultMaxSessions, SalvagedNode } from './salvaged-node.ts'
 
 /** The data directory of a node that is not running. Reading it needs no quorum, and changes no data. */
 export class StoppedNode {
@@ -22,31 +14,26 @@ export class StoppedNode {
   readonly damage: string | undefined
   /** The parameter that the node ran with; undefined if an earlier release wrote the directory, or the file is damaged. */
   readonly maxSessions: number | undefined
-  /** @internal */
-  readonly contents: DirectoryContents
-  /** @internal The log that this directory gives alone. */
-  readonly ownLog: CombinedLog
+  readonly #node: SalvagedNode
 
   /** @throws DirectoryInUseError, or LogDamageError if the directory holds no data that can be recovered */
   static async open(directory: string): Promise<StoppedNode> {
-    checkUsableAsSource(directory)
-    return new StoppedNode(await readDirectory(directory))
+    return new StoppedNode(await SalvagedNode.open(directory))
   }
 
-  private constructor(contents: DirectoryContents) {
-    this.contents = contents
-    this.ownLog = new CombinedLog([contents])
-    this.directory = contents.directory
-    this.protocol = contents.protocol
-    this.identity = contents.identity
-    this.log = this.ownLog.stored
-    this.damage = contents.damage.join('; ') || undefined
-    this.maxSessions = contents.maxSessions
+  private constructor(node: SalvagedNode) {
+    this.#node = node
+    this.directory = node.directory
+    this.protocol = node.protocol
+    this.identity = node.identity
+    this.log = node.log
+    this.damage = node.damage
+    this.maxSessions = node.maxSessions
   }
 
   /** The index of the last entry that could be read. */
   get lastIndex(): number {
-    return this.ownLog.lastIndex
+    return this.#node.lastIndex
   }
 
   /**
@@ -59,11 +46,6 @@ export class StoppedNode {
     machine: StateMachine,
     assumedMaxSessions = defaultMaxSessions(this.protocol),
   ): Uint8Array {
-    if (this.damage !== undefined && this.lastIndex === 0) throw new DataLossError(this.damage)
-    return this.ownLog.replayInto(machine, this.maxSessions ?? assumedMaxSessions)
+    return this.#node.replayInto(machine, assumedMaxSessions)
   }
-}
-
-export function defaultMaxSessions(protocol: Protocol): number {
-  return parameterValues(protocol.node.schema.parameters, {}).maxSessions as number
 }

@@ -18,7 +18,7 @@ import {
   unreadableReport,
 } from './directory-report.ts'
 import { findFork } from './forks.ts'
-import { defaultMaxSessions, StoppedNode } from './stopped-node.ts'
+import { defaultMaxSessions, SalvagedNode } from './salvaged-node.ts'
 
 /** The best state that some stopped nodes give together. */
 export interface Survivor<Store extends EtcdStore = EtcdStore> extends Replayed<Store> {
@@ -93,11 +93,11 @@ export async function findSurvivor<Store extends EtcdStore>(
 
 /** Returns the nodes by Raft's rule for the more up-to-date log, whatever the order of the directories. */
 async function openAll(directories: readonly string[]) {
-  const nodes: StoppedNode[] = []
+  const nodes: SalvagedNode[] = []
   const unreadable: DirectoryReport[] = []
   for (const directory of [...new Set(directories)].sort()) {
     try {
-      nodes.push(await StoppedNode.open(directory))
+      nodes.push(await SalvagedNode.open(directory))
     } catch (error) {
       if (!(error instanceof LogDamageError)) throw error
       unreadable.push(unreadableReport(directory, error.message))
@@ -111,7 +111,7 @@ async function openAll(directories: readonly string[]) {
 
 /** If a cluster's history has forked, a side is left out only if no client has written to it since. */
 function replayOneHistory<Store extends EtcdStore>(
-  nodes: readonly StoppedNode[],
+  nodes: readonly SalvagedNode[],
   stores: SurvivorStores<Store>,
 ): Candidate<Store> {
   const fork = findFork(nodes)
@@ -128,7 +128,7 @@ function replayOneHistory<Store extends EtcdStore>(
   return { ...(second.holdsWrites ? second : first), holdsWrites: true }
 }
 
-function forkWarnings(cluster: readonly StoppedNode[], chosen: Candidate<EtcdStore>): string[] {
+function forkWarnings(cluster: readonly SalvagedNode[], chosen: Candidate<EtcdStore>): string[] {
   return cluster
     .filter((node) => !chosen.nodes.includes(node))
     .map(
@@ -139,8 +139,8 @@ function forkWarnings(cluster: readonly StoppedNode[], chosen: Candidate<EtcdSto
 
 /** A replay with another `maxSessions` than the leader's may refuse writes that were acknowledged, or repeat some. */
 function maxSessionsWarnings(
-  chosen: StoppedNode,
-  nodes: readonly StoppedNode[],
+  chosen: SalvagedNode,
+  nodes: readonly SalvagedNode[],
   stores: SurvivorStores<EtcdStore>,
 ): string[] {
   const { directory, protocol, log } = chosen
@@ -160,7 +160,7 @@ function maxSessionsWarnings(
 }
 
 /** A restored node that needs peers and has met none has only its backup, which a better one may have too. */
-function addsNothing({ identity, log }: StoppedNode, better: readonly StoppedNode[]): boolean {
+function addsNothing({ identity, log }: SalvagedNode, better: readonly SalvagedNode[]): boolean {
   if (identity === undefined || log.snapshotIndex > 1 || log.entries.length > 0) return false
   const { initialCluster, directories } = identity
   if (initialCluster.backup === '' || initialCluster.voters === 1 || directories.length > 1)
@@ -201,7 +201,7 @@ function describe(candidate: Candidate<EtcdStore>): string {
   return `${namesOf(candidate)} (${best ? `up to revision ${best.store.revision}` : 'damaged'})`
 }
 
-function leftOut({ nodes, best }: Candidate<EtcdStore>, chosen: StoppedNode): string[] {
+function leftOut({ nodes, best }: Candidate<EtcdStore>, chosen: SalvagedNode): string[] {
   return nodes.map(({ directory, identity }) =>
     identity === undefined && best !== undefined
       ? `${directory} was left out, since its file 'member' cannot show which cluster it belongs to. It goes up to revision ${best.store.revision}: to use it, give it alone`
@@ -213,7 +213,7 @@ function leftOut({ nodes, best }: Candidate<EtcdStore>, chosen: StoppedNode): st
  * An acknowledged write is on a majority of the voters. It is in one of these directories, which are intact and of
  * one cluster, if too few voters are missing to form a majority.
  */
-function meetsEveryMajority(nodes: readonly StoppedNode[]): boolean {
+function meetsEveryMajority(nodes: readonly SalvagedNode[]): boolean {
   const identities = nodes.flatMap(({ identity }) => identity ?? [])
   const voters = identities[0]?.initialCluster.voters
   // After a membership change, the majority of an earlier or a later configuration may have acknowledged writes.

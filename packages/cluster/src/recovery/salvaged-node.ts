@@ -1,0 +1,59 @@
+import type { MemberIdentity } from '@quorate/core/members/member-identity'
+import {
+  type Protocol,
+  parameterValues,
+  type StateMachine,
+  type StoredLog,
+} from '@quorate/core/model'
+import { checkUsableAsSource } from '../etcd/comparison/corrupt-file.ts'
+import { DataLossError } from '../storage/log-format.ts'
+import { CombinedLog } from './combined-log.ts'
+import { type DirectoryContents, readDirectory } from './directory-contents.ts'
+
+/** One of the directories that a recovery reads. */
+export class SalvagedNode {
+  readonly directory: string
+  readonly protocol: Protocol
+  readonly identity: MemberIdentity | undefined
+  readonly log: StoredLog
+  readonly damage: string | undefined
+  readonly maxSessions: number | undefined
+  readonly contents: DirectoryContents
+  /** The log that this directory gives alone. */
+  readonly ownLog: CombinedLog
+
+  /** @throws DirectoryInUseError, or LogDamageError if the directory holds no data that can be recovered */
+  static async open(directory: string): Promise<SalvagedNode> {
+    checkUsableAsSource(directory)
+    return new SalvagedNode(await readDirectory(directory))
+  }
+
+  private constructor(contents: DirectoryContents) {
+    this.contents = contents
+    this.ownLog = new CombinedLog([contents])
+    this.directory = contents.directory
+    this.protocol = contents.protocol
+    this.identity = contents.identity
+    this.log = this.ownLog.stored
+    this.damage = contents.damage.join('; ') || undefined
+    this.maxSessions = contents.maxSessions
+  }
+
+  /** The index of the last entry that could be read. */
+  get lastIndex(): number {
+    return this.ownLog.lastIndex
+  }
+
+  /** @throws DataLossError if the damage has left nothing to apply */
+  replayInto(
+    machine: StateMachine,
+    assumedMaxSessions = defaultMaxSessions(this.protocol),
+  ): Uint8Array {
+    if (this.damage !== undefined && this.lastIndex === 0) throw new DataLossError(this.damage)
+    return this.ownLog.replayInto(machine, this.maxSessions ?? assumedMaxSessions)
+  }
+}
+
+export function defaultMaxSessions(protocol: Protocol): number {
+  return parameterValues(protocol.node.schema.parameters, {}).maxSessions as number
+}
