@@ -88,7 +88,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   readonly #firstElection: FirstElection | undefined
   readonly #unanimousElection: UnanimousFirstElection | undefined
   readonly #refusedPeers: RefusedPeers
-  readonly #logComparison: LogComparison<never> | undefined
+  readonly #logComparison: Pick<LogComparison<unknown>, 'forget'> | undefined
   #endWarnings: (() => void) | undefined
   #progressTimer: NodeJS.Timeout | undefined
   readonly #ids: bigint[] = []

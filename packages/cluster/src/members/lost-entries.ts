@@ -33,7 +33,9 @@ export interface LostEntriesParts {
  * Puts a `LogComparison` in front of the node, and stops the node if the comparison shows a loss.
  * @returns undefined unless the protocol is Raft or Multi-Paxos
  */
-export function watchForLostEntries(parts: LostEntriesParts): LogComparison<never> | undefined {
+export function watchForLostEntries(
+  parts: LostEntriesParts,
+): Pick<LogComparison<unknown>, 'forget'> | undefined {
   const { options, host, calls, canRejoin, warn, stop } = parts
   const warned = new Set<NodeId>()
   const stopAsOldCopy = (leader: NodeId) => {
@@ -60,7 +62,7 @@ export function watchForLostEntries(parts: LostEntriesParts): LogComparison<neve
   calls.serve(method, (body, from) =>
     encode(LogSummary, comparison.summaryFor(from, decode(natural, body))),
   )
-  return comparison as LogComparison<never>
+  return comparison
 }
 
 function comparisonOf({ node }: ProcessHost, parts: LogComparisonParts<unknown>) {
