@@ -20,6 +20,12 @@ export const restoredDirectoryIgnoresPeers: PlantedBug = [
     right: 'if (!isSoleMember(own)) return []',
     wrong: 'return []',
   },
+  // Otherwise the other replicas, which are still empty, stop when they meet the restored one.
+  {
+    file: 'members/refused-peers.ts',
+    right: 'return this.#metRestored(own, peer, theirs)',
+    wrong: 'return',
+  },
 ]
 
 /** The replay of a `keepThisState()` forgets the saved hashes, also those of later states. */
