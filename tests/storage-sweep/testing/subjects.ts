@@ -17,7 +17,7 @@ import { readRestoreSource } from '@quorate/engines/service/restore-source'
 import { backupOfStopped, readSurvivor } from '@quorate/engines/service/stopped-nodes'
 
 /** Where a member runs. */
-export interface MemberOptions {
+interface MemberOptions {
   readonly directory: string
   /** The peer ports of all members. */
   readonly ports: readonly number[]
