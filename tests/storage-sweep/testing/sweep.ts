@@ -209,8 +209,6 @@ function secondDamage(
   const member = below(directories.length, random)
   const name = pick([...(directories[member]?.files.keys() ?? [])], random) as string
   const second = { member, name, kind: pick(damageKinds, random) as Damage['kind'] }
-  // Nothing else shows that two directories belong to one cluster.
-  if (first.name === 'member' && name === 'member') return undefined
   // Half of the files of a young directory could then be another's.
   const areMisplaced = [first, second].every(({ kind }) => kind.endsWith("'s"))
   return areMisplaced && member === first.member ? undefined : second

@@ -151,8 +151,11 @@ function directoryText({
 function growthAdvice({ protocol, nodes, id }: NewCluster): string[] {
   if (id === undefined || nodes > 1) return []
   return protocol.membershipOf
-    ? ['Then start each other node with an empty directory, --listen HOST:PORT and --join.']
+    ? [
+        'Then start each other node with an empty directory, --listen HOST:PORT and --join.',
+        "With etcd's flags, give the new directory as --data-dir, and add the others with 'etcdctl member add'.",
+      ]
     : [
-        `${protocol.title} cannot add members later: for more than one, run this with --nodes and each --id.`,
+        `${protocol.title} cannot add members later: for more than one, run this with --nodes, and copy each node's directory to its machine.`,
       ]
 }

@@ -8,6 +8,8 @@ import type { NewCluster } from '@quorate/engines/service/new-cluster'
 import { UsageError } from '@quorate/engines/usage-error'
 import { integerFlag } from '../run/run-flags.ts'
 
+const dayMicros = 24 * 3_600 * 1e6
+
 /** Parses the value of `--bump-revision`. */
 export function revisionBumpFlag(text: string): RevisionBump {
   return text === 'auto' ? text : integerFlag('bump-revision', 0, 2 ** 52)(text)
@@ -40,11 +42,14 @@ export function revisionText(
   { lastRevision, revision }: { readonly lastRevision: number; readonly revision: number },
 ): string {
   const remedy = isOneOfSeveralRuns(cluster)
-    ? `write every member with ${sharedBump(lastRevision)}`
-    : 'use --bump-revision auto'
+    ? `write every member again into an empty directory, all with the same number, such as ${sharedBump(lastRevision)}`
+    : 'repeat this into an empty folder with --bump-revision auto'
   if (revision === lastRevision)
     return `The revision was not raised, so fencing tokens may repeat. To prevent that, ${remedy}.`
   const continues = `The new cluster continues at revision ${formatInteger(revision)}`
+  // Such a number comes from this advice, and a new number would differ from the other members'.
+  const isFromClock = (clockBump(revision) ?? 0) < dayMicros
+  if (cluster.bumpRevision !== 'auto' && isFromClock) return `${continues}.`
   if (cluster.bumpRevision !== 'auto')
     return `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat. To prevent that, ${remedy}.`
   return clockBump(lastRevision) === undefined

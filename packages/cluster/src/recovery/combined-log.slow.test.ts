@@ -1,7 +1,13 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { encodeCommand } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
+import type { Protocol } from '@quorate/core/model'
+import { protocolNamed } from '@quorate/core/protocols'
 import { describe, expect, test } from 'vitest'
+import { markAsLastCopy } from '../members/last-copy.ts'
+import { seedDataDirectory } from '../node/seed-directory.ts'
+import { readLabel } from '../storage/file-label.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { findSurvivor } from './survivor.ts'
@@ -105,28 +111,31 @@ test("a peer's snapshot under the same name is damage, and a recovery can still 
   expect(keysOf(survivor)).toBeGreaterThan(30)
 })
 
+/** Member 1 is turned back, so that only member 0 has the lost writes. */
+async function withOldCopy(protocol: 'raft' | 'multi-paxos', flags: string, lost: number) {
+  const nodes = await LocalNodes.prepare(protocol)
+  const writeWith = async (members: number[], prefix: string, count: number) => {
+    for (const index of members) await nodes.start(index, flags)
+    await nodes.fill(prefix, count)
+    await nodes.agree()
+    await nodes.stopAll()
+  }
+  await nodes.startAll(flags)
+  await writeWith([], 'first', 2)
+  const oldCopy = temporaryDirectory()
+  cpSync(nodes.directory(1), oldCopy, { recursive: true })
+  await writeWith([0, 1], 'lost', lost)
+  rmSync(nodes.directory(1), { recursive: true })
+  cpSync(oldCopy, nodes.directory(1), { recursive: true })
+  return { nodes, writeWith, all: [0, 1, 2].map((index) => nodes.directory(index)) }
+}
+
 test.each(['raft', 'multi-paxos'] as const)(
   'if %s has overwritten committed writes, they are kept, unless clients have written since',
   async (protocol) => {
-    const nodes = await LocalNodes.prepare(protocol)
     const noSnapshots = `--param snapshot${protocol === 'raft' ? 'Entries' : 'Slots'}=1000`
-    await nodes.startAll(noSnapshots)
-    await nodes.fill('first', 2)
-    await nodes.agree()
-    await nodes.stopAll()
-    const oldCopy = temporaryDirectory()
-    cpSync(nodes.directory(1), oldCopy, { recursive: true })
-    const writeWith = async (members: number[], prefix: string, count: number) => {
-      for (const index of members) await nodes.start(index, noSnapshots)
-      await nodes.fill(prefix, count)
-      await nodes.agree()
-      await nodes.stopAll()
-    }
-    await writeWith([0, 1], 'lost', 5)
-    rmSync(nodes.directory(1), { recursive: true })
-    cpSync(oldCopy, nodes.directory(1), { recursive: true })
+    const { writeWith, all } = await withOldCopy(protocol, noSnapshots, 5)
     await writeWith([1, 2], 'none', 0)
-    const all = [0, 1, 2].map((index) => nodes.directory(index))
     const survivor = await find(...all)
     expect([keysOf(survivor), survivor.mayHaveLostWrites]).toEqual([7, true])
     expect(survivor.warnings).toEqual(
@@ -137,3 +146,62 @@ test.each(['raft', 'multi-paxos'] as const)(
     await expect(find(...all)).rejects.toThrow('The two histories cannot be merged')
   },
 )
+
+test.each([
+  ['raft', 'the side that has lost writes', 2, 30],
+  ['raft', 'the last copy', 30, 2],
+  ['multi-paxos', 'the side that has lost writes', 2, 30],
+] as const)(
+  'a fork of %s is found although %s has compacted its log',
+  async (protocol, _, lost, later) => {
+    const { nodes, writeWith, all } = await withOldCopy(protocol, '', lost)
+    await writeWith([1, 2], 'later', later)
+    await expect(find(...all)).rejects.toThrow('The two histories cannot be merged')
+    expect(keysOf(await find(nodes.directory(0)))).toBe(2 + lost)
+  },
+)
+
+test('a directory that has stopped with the last copy is never taken for one that merely lags', async () => {
+  const [first, second, lagging] = await stoppedCluster('raft', 4)
+  markAsLastCopy(lagging)
+  await expect(find(first, second, lagging)).rejects.toThrow('The two histories cannot be merged')
+})
+
+test('in format 2, a misplaced snapshot is found by comparing it with the other logs', async () => {
+  const nodes = await LocalNodes.prepare()
+  await nodes.keepFormat2()
+  await nodes.start(0)
+  await nodes.start(1, '--param snapshotEntries=1000')
+  const writeAndStop = async () => {
+    await nodes.fill('k', 20)
+    await nodes.agree()
+    await nodes.stop(0)
+  }
+  await writeAndStop()
+  const earlier = readFileSync(filesIn(nodes.directory(0), 'snapshot-')[0] as string)
+  await nodes.start(0)
+  await writeAndStop()
+  await nodes.stopAll()
+  for (const path of filesIn(nodes.directory(0), 'snapshot-')) writeFileSync(path, earlier)
+  await expect(find(nodes.directory(0), nodes.directory(1))).rejects.toThrow(
+    "the members' stores differ",
+  )
+})
+
+test('in format 2, a directory without its file `member` is recognised by its clients', async () => {
+  const [first, , lagging] = await stoppedCluster('raft', 2)
+  rmSync(join(first, 'member'))
+  expect(keysOf(await find(first, lagging))).toBe(60)
+})
+
+test('in format 2, a restored directory that has lost its log still gives its snapshot', async () => {
+  const store = new EtcdStore()
+  store.apply(encodeCommand({ kind: 'put', key: 'k', value: '' }))
+  const directory = temporaryDirectory()
+  const protocol = protocolNamed('raft') as Protocol
+  await seedDataDirectory({ directory, protocol, self: 0, nodes: 1, snapshot: store.snapshot() })
+  const [path] = filesIn(directory, 'snapshot-') as [string]
+  writeFileSync(path, readFileSync(path).subarray(readLabel(path).start))
+  for (const file of filesIn(directory, 'log')) rmSync(file)
+  expect(keysOf(await find(directory))).toBe(1)
+})

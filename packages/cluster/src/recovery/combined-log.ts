@@ -6,6 +6,7 @@ import { handleOf } from '../storage/snapshot-format.ts'
 import type { DirectoryContents } from './directory-contents.ts'
 import { estimatedSnapshot, type FoundSnapshot, knownEntryOf } from './found-snapshots.ts'
 import { type FoundEntry, haveSameWrite } from './log-rules.ts'
+import { raftRules } from './raft-rules.ts'
 
 /**
  * The best log that some directories of one cluster give together: the newest whole snapshot in any of them, and the
@@ -14,10 +15,12 @@ import { type FoundEntry, haveSameWrite } from './log-rules.ts'
 export class CombinedLog {
   readonly snapshot: FoundSnapshot | undefined
   readonly #entries: readonly FoundEntry[]
+  readonly #isRaft: boolean
 
   /** @param sources at least one directory */
   constructor(sources: readonly DirectoryContents[]) {
     const [{ rules }] = sources as [DirectoryContents]
+    this.#isRaft = rules === raftRules
     this.snapshot = usableSnapshots(sources).sort(
       (left, right) =>
         right.index - left.index ||
@@ -34,6 +37,10 @@ export class CombinedLog {
 
   get snapshotIndex(): number {
     return this.snapshot?.index ?? 0
+  }
+
+  get isEmpty(): boolean {
+    return this.snapshot === undefined && this.#entries.length === 0
   }
 
   get lastIndex(): number {
@@ -54,7 +61,17 @@ export class CombinedLog {
     }
   }
 
-  /** Whether the state after another log's last entry comes up while this log is replayed. */
+  /** Whether this log's entries are known to be the ones that another node's snapshot covers. */
+  leadsTo({ index, term }: FoundSnapshot): boolean {
+    if (index < this.snapshotIndex || index > this.lastIndex) return false
+    const covered = this.#entries.slice(0, index - this.snapshotIndex)
+    return (
+      (this.#isRaft && covered.at(-1)?.term === term) ||
+      covered.every(({ isCommitted }) => isCommitted)
+    )
+  }
+
+  /** Whether another log ends with an entry of this log, or with its snapshot. */
   passesThrough(other: CombinedLog): boolean {
     if (other.lastIndex < this.snapshotIndex) return false
     return other.lastIndex <= this.lastIndex && other.#entries.every((entry) => !this.#lacks(entry))

@@ -28,7 +28,8 @@ export function declaredRules(storedLogOf: (node: AnyNode) => StoredLog): LogRul
     follow(base, runs) {
       const logs = runs
         .map(({ entries }) => entries.filter(({ index }) => index > base.index))
-        .filter(([first]) => first?.index === base.index + 1)
+        // The log of a deposed leader may differ from a later snapshot.
+        .filter(([first]) => first?.index === base.index + 1 && first.term >= base.term)
       const termOf = (entries: (typeof logs)[number]) => entries[0]?.term ?? 0
       return (
         logs.sort((left, right) => termOf(right) - termOf(left) || right.length - left.length)[0] ??

@@ -17,7 +17,8 @@ export function groupByCluster(nodes: readonly SalvagedNode[]): SalvagedNode[][]
     rest.delete(first)
     for (const member of group) {
       for (const node of rest) {
-        if (!sharesId(member, node) || [...group].some((one) => disputesId(one, node))) continue
+        const isRelated = sharesId(member, node) || sharesClient(member, node)
+        if (!isRelated || [...group].some((one) => disputesId(one, node))) continue
         group.add(node)
         rest.delete(node)
       }
@@ -40,6 +41,25 @@ export function knowsOtherDirectory({ identity }: SalvagedNode, other: SalvagedN
 
 function sharesId(left: SalvagedNode, right: SalvagedNode): boolean {
   return compareIds(left, right).includes(true)
+}
+
+/** Client ids are random too, and help if the file `member` is lost or old. */
+function sharesClient(left: SalvagedNode, right: SalvagedNode): boolean {
+  const theirs = new Set(clientsOf(right))
+  return clientsOf(left).some((client) => theirs.has(client))
+}
+
+function clientsOf({ snapshotSessions, contents }: SalvagedNode): number[] {
+  // A recovered cluster inherits the sessions of the old one, with the index 0.
+  const inSnapshot = [...snapshotSessions].flatMap(([client, { lastUsed }]) =>
+    lastUsed > 0 ? client : [],
+  )
+  const entries = contents.runs.flatMap((run) => run.entries)
+  // A client of an earlier cluster may go on with its session, but it sends its first request only once.
+  const inLog = entries.flatMap(({ write }) =>
+    write?.request.sequence === 1 ? write.request.client : [],
+  )
+  return [...inSnapshot, ...inLog]
 }
 
 function disputesId(left: SalvagedNode, right: SalvagedNode): boolean {

@@ -9,6 +9,8 @@ export interface DirectoryReport {
   readonly isUsed: boolean
   /** The revision that a recovery from this directory alone reaches; undefined if it gives nothing alone. */
   readonly lastRevision: number | undefined
+  /** The index of the last log entry that this directory gives alone. A replica's commands raise only this number. */
+  readonly lastIndex: number
   /**
    * How many intact writes in its log are not in the recovered data. They follow writes that no directory has, or they
    * were replaced by a later leader. It is 0 for a directory that is not used.
@@ -20,7 +22,7 @@ export interface DirectoryReport {
 
 /** @param recovered undefined if the directory was left out */
 export function reportOn(
-  { directory, contents }: SalvagedNode,
+  { directory, contents, lastIndex }: SalvagedNode,
   lastRevision: number | undefined,
   recovered: CombinedLog | undefined,
 ): DirectoryReport {
@@ -29,13 +31,21 @@ export function reportOn(
     directory,
     isUsed: recovered !== undefined,
     lastRevision,
+    lastIndex,
     droppedWrites,
     damage: contents.damage,
   }
 }
 
 export function unreadableReport(directory: string, why: string): DirectoryReport {
-  return { directory, isUsed: false, lastRevision: undefined, droppedWrites: 0, damage: [why] }
+  return {
+    directory,
+    isUsed: false,
+    lastRevision: undefined,
+    lastIndex: 0,
+    droppedWrites: 0,
+    damage: [why],
+  }
 }
 
 /** Says so if the saved commit indexes prove that the recovered log lacks committed entries. */

@@ -1,3 +1,5 @@
+import { lacksRequests } from '@quorate/core/machines/lost-sessions'
+import { isLastCopy } from '../members/last-copy.ts'
 import type { EntryId } from '../storage/file-label.ts'
 import type { DirectoryContents } from './directory-contents.ts'
 import { haveSameWrite } from './log-rules.ts'
@@ -9,48 +11,82 @@ import type { SalvagedNode } from './salvaged-node.ts'
  * that lacks committed entries, and that leader commits others in their place.
  */
 export interface Fork {
-  /** The first index at which the histories are known to differ. */
-  readonly index: number
+  /** An entry that both histories are known to have; 0 if there is none. */
+  readonly sharedIndex: number
   /** A node that has committed nothing after the fork is on neither side. */
   readonly sides: readonly [SalvagedNode[], SalvagedNode[]]
 }
 
 export function findFork(nodes: readonly SalvagedNode[]): Fork | undefined {
+  return forkBy(nodes, contradicts) ?? forkBy(nodes, mayHideLoss)
+}
+
+function forkBy(
+  nodes: readonly SalvagedNode[],
+  test: (own: SalvagedNode, other: SalvagedNode) => boolean,
+): Fork | undefined {
   const conflictsWith = (other: SalvagedNode) => (node: SalvagedNode) =>
-    firstConflict(node.contents, other.contents) !== undefined
-  for (const [rank, left] of nodes.entries()) {
-    for (const right of nodes.slice(rank + 1)) {
-      const index = firstConflict(left.contents, right.contents)
-      if (index === undefined) continue
-      const ofLeft = nodes.filter(conflictsWith(right))
-      const ofRight = nodes.filter((node) => !ofLeft.includes(node)).filter(conflictsWith(left))
-      return { index, sides: [ofLeft, ofRight] }
-    }
+    node !== other && (test(node, other) || test(other, node))
+  for (const left of nodes) {
+    const right = nodes.find(conflictsWith(left))
+    if (right === undefined) continue
+    const ofLeft = nodes.filter(conflictsWith(right))
+    const ofRight = nodes.filter((node) => !ofLeft.includes(node)).filter(conflictsWith(left))
+    return { sharedIndex: lastSharedWrite(left.contents, right.contents), sides: [ofLeft, ofRight] }
   }
   return undefined
 }
 
-/** The first index at which two nodes have committed entries that cannot be of one log. */
-function firstConflict(left: DirectoryContents, right: DirectoryContents): number | undefined {
-  const theirs = new Map(right.committed.map((entry) => [entry.index, entry]))
-  const differing = left.committed.find(
-    (entry) => !haveSameWrite(entry, theirs.get(entry.index) ?? entry),
+/** Whether one node has committed something that cannot be in the other's history. */
+function contradicts(own: SalvagedNode, other: SalvagedNode): boolean {
+  const theirs = new Map(other.contents.committed.map((entry) => [entry.index, entry]))
+  return (
+    own.contents.committed.some(
+      (entry) => !haveSameWrite(entry, theirs.get(entry.index) ?? entry),
+    ) ||
+    (own.contents.rules === raftRules && hasLaterTermEarlier(own.contents, other.contents)) ||
+    isMissingFromSnapshot(own, other)
   )
-  const byTerm =
-    left.rules === raftRules ? [firstLaterTerm(left, right), firstLaterTerm(right, left)] : []
-  return [differing, ...byTerm].flatMap((entry) => entry?.index ?? []).sort((a, b) => a - b)[0]
 }
 
-/** Raft's terms never decrease along a log. This finds an entry whose term is later than that of a later entry. */
-function firstLaterTerm(own: DirectoryContents, other: DirectoryContents): EntryId | undefined {
-  const lastIndexes = new Map(committedIds(other).map(({ index, term }) => [term, index]))
-  const termEnds = [...lastIndexes]
-  return committedIds(own).find(({ index, term }) =>
+/** Raft's terms never decrease along a log. */
+function hasLaterTermEarlier(own: DirectoryContents, other: DirectoryContents): boolean {
+  const committedIds = ({ named, committed }: DirectoryContents): EntryId[] => [
+    ...named.slice(-1),
+    ...committed,
+  ]
+  const termEnds = [...new Map(committedIds(other).map(({ index, term }) => [term, index]))]
+  return committedIds(own).some(({ index, term }) =>
     termEnds.some(([otherTerm, lastIndex]) => term > otherTerm && index <= lastIndex),
   )
 }
 
-/** In ascending order. */
-function committedIds({ named, committed }: DirectoryContents): EntryId[] {
-  return [...named.slice(-1), ...committed]
+/** A snapshot has no entries to compare, but it has a session for each client that has written. */
+function isMissingFromSnapshot(own: SalvagedNode, other: SalvagedNode): boolean {
+  // Only a client's first request is sure to run. A later one is refused if its session has expired.
+  const firstRequests = own.contents.committed.flatMap(({ index, write }) =>
+    write?.request.sequence === 1
+      ? [[write.request.client, { sequence: 1, lastUsed: index }] as const]
+      : [],
+  )
+  const snapshot = { sessions: other.snapshotSessions, index: other.ownLog.snapshotIndex }
+  return lacksRequests(snapshot, [...own.snapshotSessions, ...firstRequests])
+}
+
+/** A running node has seen the fork, and the other node has since compacted the entries that would show it. */
+function mayHideLoss(own: SalvagedNode, other: SalvagedNode): boolean {
+  const isCompacted = other.ownLog.snapshotIndex >= own.contents.commitIndex
+  return isLastCopy(own.directory) && !isLastCopy(other.directory) && isCompacted
+}
+
+/** The last write before the first difference that both logs have. */
+function lastSharedWrite(left: DirectoryContents, right: DirectoryContents): number {
+  const theirs = new Map(right.committed.map((entry) => [entry.index, entry]))
+  let shared = 0
+  for (const entry of left.committed) {
+    const other = theirs.get(entry.index)
+    if (other && !haveSameWrite(entry, other)) break
+    if (other?.write) shared = entry.index
+  }
+  return shared
 }

@@ -1,6 +1,11 @@
-import { Sessions } from '@quorate/core/machines'
+import { type Session, Sessions } from '@quorate/core/machines'
 import { decode } from '@quorate/core/model'
-import { hasValidChecksum, isMediaError, readChecksummed } from '../storage/checksummed-file.ts'
+import {
+  contentOffset,
+  hasValidChecksum,
+  isMediaError,
+  readChunks,
+} from '../storage/checksummed-file.ts'
 import { Disk } from '../storage/disk.ts'
 import { type EntryId, type FileStart, readLabel } from '../storage/file-label.ts'
 import { DataLossError } from '../storage/log-format.ts'
@@ -94,8 +99,7 @@ export function estimatedSnapshot(
   if (!file.label && earlier.some(({ handle }) => snapshotIdOf(handle).id !== undefined))
     return undefined
   let last = { index: 0, client: -1 }
-  const { sessions } = headOf(readChecksummed(file.path, file.start))
-  for (const [client, { lastUsed: index }] of decode(Sessions, sessions))
+  for (const [client, { lastUsed: index }] of sessionsIn(file))
     if (index > last.index) last = { index, client }
   const previous = earlier.at(-1) ?? { index: 0, term: 0 }
   if (last.index <= previous.index) return { ...file, index: previous.index, term: previous.term }
@@ -103,6 +107,11 @@ export function estimatedSnapshot(
     .flatMap(({ entries }) => entries)
     .findLast(({ index, write }) => index === last.index && write?.request.client === last.client)
   return { ...file, index: last.index, term: same?.term }
+}
+
+/** Reads only the beginning of the file, whose checksum was verified when it was found. */
+export function sessionsIn({ path, start }: SnapshotFile): Map<number, Session> {
+  return decode(Sessions, headOf(readChunks(path, start + contentOffset)).sessions)
 }
 
 function snapshotsIn(directory: string): NumberedFiles {

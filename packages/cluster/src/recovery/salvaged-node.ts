@@ -1,14 +1,10 @@
+import type { Session } from '@quorate/core/machines'
 import type { MemberIdentity } from '@quorate/core/members/member-identity'
-import {
-  type Protocol,
-  parameterValues,
-  type StateMachine,
-  type StoredLog,
-} from '@quorate/core/model'
+import { type Protocol, parameterValues, type StoredLog } from '@quorate/core/model'
 import { checkUsableAsSource } from '../etcd/comparison/corrupt-file.ts'
-import { DataLossError } from '../storage/log-format.ts'
 import { CombinedLog } from './combined-log.ts'
 import { type DirectoryContents, readDirectory } from './directory-contents.ts'
+import { sessionsIn } from './found-snapshots.ts'
 
 /** One of the directories that a recovery reads. */
 export class SalvagedNode {
@@ -21,6 +17,8 @@ export class SalvagedNode {
   readonly contents: DirectoryContents
   /** The log that this directory gives alone. */
   readonly ownLog: CombinedLog
+  /** The client sessions in the snapshot of that log. */
+  readonly snapshotSessions: ReadonlyMap<number, Session>
 
   /** @throws DirectoryInUseError, or LogDamageError if the directory holds no data that can be recovered */
   static async open(directory: string): Promise<SalvagedNode> {
@@ -31,6 +29,7 @@ export class SalvagedNode {
   private constructor(contents: DirectoryContents) {
     this.contents = contents
     this.ownLog = new CombinedLog([contents])
+    this.snapshotSessions = this.ownLog.snapshot ? sessionsIn(this.ownLog.snapshot) : new Map()
     this.directory = contents.directory
     this.protocol = contents.protocol
     this.identity = contents.identity
@@ -44,13 +43,9 @@ export class SalvagedNode {
     return this.ownLog.lastIndex
   }
 
-  /** @throws DataLossError if the damage has left nothing to apply */
-  replayInto(
-    machine: StateMachine,
-    assumedMaxSessions = defaultMaxSessions(this.protocol),
-  ): Uint8Array {
-    if (this.damage !== undefined && this.lastIndex === 0) throw new DataLossError(this.damage)
-    return this.ownLog.replayInto(machine, this.maxSessions ?? assumedMaxSessions)
+  /** Whether the damage has left nothing to apply. */
+  get hasNothing(): boolean {
+    return this.damage !== undefined && this.ownLog.isEmpty
   }
 }
 

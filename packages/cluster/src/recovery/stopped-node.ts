@@ -1,5 +1,6 @@
 import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import type { Protocol, StateMachine, StoredLog } from '@quorate/core/model'
+import { DataLossError } from '../storage/log-format.ts'
 import { defaultMaxSessions, SalvagedNode } from './salvaged-node.ts'
 
 /** The data directory of a node that is not running. Reading it needs no quorum, and changes no data. */
@@ -46,6 +47,7 @@ export class StoppedNode {
     machine: StateMachine,
     assumedMaxSessions = defaultMaxSessions(this.protocol),
   ): Uint8Array {
-    return this.#node.replayInto(machine, assumedMaxSessions)
+    if (this.#node.hasNothing) throw new DataLossError(this.damage ?? '')
+    return this.#node.ownLog.replayInto(machine, this.maxSessions ?? assumedMaxSessions)
   }
 }

@@ -1,4 +1,4 @@
-import type { EtcdStore } from '@quorate/core/machines/etcd'
+import { alarmTypes, type EtcdStore } from '@quorate/core/machines/etcd'
 import { isEvicted } from '@quorate/core/members/member-identity'
 import { isOldCopy } from '../members/old-copy.ts'
 import { LogDamageError } from '../storage/log-format.ts'
@@ -68,12 +68,17 @@ export async function findSurvivor<Store extends EtcdStore>(
     ...chosen.nodes.flatMap(({ directory }) =>
       isOldCopy(directory) ? `${directory} is an old copy` : [],
     ),
+    ...(store.alarms.raised.some(({ alarm }) => alarm === alarmTypes.corrupt)
+      ? [
+          "the members had raised the alarm CORRUPT, since their stores differed. Check the data. A cluster that starts from it refuses writes until you run 'etcdctl alarm disarm'",
+        ]
+      : []),
     ...maxSessionsWarnings(node, chosen.nodes, stores),
     ...lostEntryWarnings(chosen.nodes, chosen.log),
   ]
   const reports = nodes.map((one) => {
     const own = candidates.find((candidate) => candidate.nodes.includes(one))
-    const lastRevision = own?.revisions.get(one) ?? revisionAlone(one, own?.nodes ?? [one], stores)
+    const lastRevision = own ? own.revisions.get(one) : revisionAlone(one, [one], stores)
     return reportOn(one, lastRevision, own === chosen ? chosen.log : undefined)
   })
   const isInDoubt = problems.length > 0 || warnings.length > 0
@@ -116,13 +121,13 @@ function replayOneHistory<Store extends EtcdStore>(
 ): Candidate<Store> {
   const fork = findFork(nodes)
   if (fork === undefined) return replay(nodes, stores)
-  const [first, second] = fork.sides.map((side) => replay(side, stores, fork.index - 1)) as [
+  const [first, second] = fork.sides.map((side) => replay(side, stores, fork.sharedIndex)) as [
     Candidate<Store>,
     Candidate<Store>,
   ]
   if (first.holdsWrites && second.holdsWrites) {
     throw new LogDamageError(
-      `${describe(first)} and ${describe(second)} have different committed writes, probably because a member was started from an old copy of its directory. The two histories cannot be merged: give only the directories of one`,
+      `${describe(first)} and ${describe(second)} have different committed writes, probably because a member was started from an old copy of its directory. The two histories cannot be merged: give only the directories of one. That loses the other's writes since the fork, so back up one of its directories first`,
     )
   }
   return { ...(second.holdsWrites ? second : first), holdsWrites: true }
@@ -198,7 +203,7 @@ function namesOf({ nodes }: Candidate<EtcdStore>): string {
 
 function describe(candidate: Candidate<EtcdStore>): string {
   const { best } = candidate
-  return `${namesOf(candidate)} (${best ? `up to revision ${best.store.revision}` : 'damaged'})`
+  return `${namesOf(candidate)} (${best ? `up to revision ${best.store.revision}, and log entry ${candidate.log.lastIndex}` : 'damaged'})`
 }
 
 function leftOut({ nodes, best }: Candidate<EtcdStore>, chosen: SalvagedNode): string[] {

@@ -39,7 +39,10 @@ export interface RecoverReplicaOptions<State extends object, UserCommands extend
 export interface RecoveryReport {
   /** Says what is wrong if a directory was left out or could be read only in part, or if the replay was not checked. */
   readonly damage: string | undefined
-  /** False only if the directories prove that the new cluster has every acknowledged command and write. */
+  /**
+   * False only if the directories prove that the new cluster has every acknowledged command and write. The proof assumes
+   * that no directory is an old copy.
+   */
   readonly mayHaveLostWrites: boolean
   /** What each directory had, and what was dropped. */
   readonly directories: readonly DirectoryReport[]

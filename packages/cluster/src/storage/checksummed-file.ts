@@ -16,6 +16,8 @@ export const formatVersion = 2
 export const upgradedFormat = 3
 /** The version of a directory whose files have labels: see file-label.ts. */
 export const labelledFormat = 4
+/** Where the content begins, after the magic and the version. */
+export const contentOffset = magic.length + 1
 export const checksumBytes = 4
 const lengthBytes = 4
 /** The CRC-32 of any bytes that end with their own CRC-32. */
@@ -51,9 +53,9 @@ export function checksummedBlock(content: Uint8Array): Uint8Array {
 export function contentOfBlock(
   bytes: Uint8Array,
 ): { readonly content: Uint8Array; readonly end: number } | undefined {
-  const start = magic.length + 1 + lengthBytes
+  const start = contentOffset + lengthBytes
   if (bytes.length < start || versionOf(bytes) !== labelledFormat) return undefined
-  const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(magic.length + 1, true)
+  const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(contentOffset, true)
   const end = start + length + checksumBytes
   if (end > bytes.length || crc32(bytes.subarray(0, end)) !== residue) return undefined
   return { content: bytes.subarray(start, start + length), end }
