@@ -5,8 +5,8 @@ import { MachineStore } from './machine-store.ts'
 
 type Command = AnyMachine['commands'][string]
 
-function check(state: object, initial: object, command: Command): string[] {
-  const store = new MachineStore<object>({ state: initial, commands: { command } })
+function check(state: object, initial: object, command: Command, more = {}): string[] {
+  const store = new MachineStore<object>({ state: initial, commands: { command, ...more } })
   store.machine.adopt({ version: 1, state }, 1)
   return checkStore(store)
 }
@@ -18,6 +18,17 @@ test('the state of another machine is refused', () => {
   expect(() => check({ books: [] }, { euros: 0 }, pay)).toThrow(
     "its state has 'books', but version 1 of this machine has 'euros'",
   )
+})
+
+test('a state whose fields a called function may have replaced is refused only if a command needs them', () => {
+  const replace = (state: Record<string, number>, name: string) => {
+    for (const key of Object.keys(state)) delete state[key]
+    state[name] = 0
+  }
+  const rename: Command = (state, name) => replace(state, name)
+  const checkWith = (command: Command) => check({ pounds: 0 }, { euros: 0 }, command, { rename })
+  expect(checkWith(paid)).toEqual([expect.stringContaining("lacks 'euros'")])
+  expect(() => checkWith(pay)).toThrow('another machine')
 })
 
 test.each<[string, object, object, Command, string]>([

@@ -2,6 +2,7 @@ import { withoutPauses } from '@quorate/core/machines'
 import { decodeAnswer } from '@quorate/core/machines/etcd'
 import { CommandContext, type Stamp } from '../machine/current-command.ts'
 import { type Entry, encodeEntry, type Outcome, unpack } from '../machine/formats.ts'
+import { findingWarning } from '../machine/migration-trial.ts'
 import type { RunningMachine } from '../machine/running-machine.ts'
 import { notANumberWarnings } from '../machine/state-warnings.ts'
 import { entryOf, resolveCommand, translate } from '../machine/until-switch.ts'
@@ -49,6 +50,7 @@ export class MachineCopies {
   #snapshot: Uint8Array | undefined
   #log: Uint8Array[] = []
   #latestStamp: Stamp = {}
+  readonly #migrationWarnings: string[] = []
 
   constructor(options: CopiesOptions) {
     this.#options = options
@@ -95,11 +97,11 @@ export class MachineCopies {
     }
   }
 
-  /** What a replica would warn of: commands that have returned a new state, and NaN in the current state. */
+  /** What a replica would warn of: commands that have returned a new state, a suspicious migration, and NaN in the current state. */
   warnings(): string[] {
     const { reducers, version } = this.machine
     const [notANumber] = notANumberWarnings(this.#summary(), version).values()
-    return [...reducers.warnings, ...(notANumber ? [notANumber] : [])]
+    return [...reducers.warnings, ...this.#migrationWarnings, ...(notANumber ? [notANumber] : [])]
   }
 
   #summary(): StateSummary {
@@ -144,7 +146,9 @@ export class MachineCopies {
   #migrate(to: Version, stamp: Stamp): void {
     const { version, state, timeMs } = this.machine
     // As in a cluster, a trial comes first.
-    migratedCopy({ state, from: version, to, newContext: () => new CommandContext(stamp, timeMs) })
+    const trial = { state, from: version, to, newContext: () => new CommandContext(stamp, timeMs) }
+    const warning = withoutPauses(findingWarning(trial, migratedCopy(trial)))
+    if (warning) this.#migrationWarnings.push(warning)
     this.#apply({ kind: 'migrate', from: version.number, to: to.number, ...stamp })
   }
 

@@ -1,6 +1,7 @@
 import { withoutPauses } from '@quorate/core/machines'
+import type { Trial } from '../machine/absent-properties.ts'
 import { CommandContext, runAsCommand, type Stamp } from '../machine/current-command.ts'
-import { type Trial, tryingMigration } from '../machine/migration-trial.ts'
+import { tryingMigration } from '../machine/migration-trial.ts'
 import { type TranslatedCall, translate } from '../machine/until-switch.ts'
 import type { Version } from '../machine/versions.ts'
 import { copyOf } from '../values/read-only.ts'

@@ -1,4 +1,4 @@
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { currentCommand } from '../machine/current-command.ts'
 import { testMachine } from './test-machine.ts'
 
@@ -205,9 +205,15 @@ test('a test that exercises nothing does not pass', () => {
   )
 })
 
-test('a test in which no call changes the state does not pass, and names a reducer', () => {
-  const idle = queueWith(() => {})
-  expect(() => testMachine(idle, { commands, runs: 3 })).toThrow('no call has changed the state')
+test('a machine with only queries passes with a warning', () => {
+  const emitWarning = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  onTestFinished(() => emitWarning.mockRestore())
+  const clock = { state: {}, commands: { now: () => currentCommand().timeMs } }
+  testMachine(clock, { commands: { now: () => [] }, runs: 3 })
+  expect(emitWarning.mock.calls.join()).toContain('no call has changed the state')
+})
+
+test('a machine whose only change is a returned copy of the state does not pass', () => {
   const reducer = queueWith((state, job) => ({ ...state, jobs: [...state.jobs, job] }))
   expect(() => testMachine(reducer, { commands, runs: 3 })).toThrow(
     /inconclusive.*\nthe command 'add' has returned a changed copy of the state/,

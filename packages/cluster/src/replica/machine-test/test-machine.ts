@@ -56,7 +56,7 @@ const maxWarnings = 5
  * A likely mistake that a correct machine may show too, such as NaN in the state, causes a warning on stderr.
  * @returns how often each command returned, and how often it threw
  * @throws Error if a check fails. The error lists the fewest steps that show the failure. The test also throws if some
- * command never returned normally, or if no call changed the state.
+ * command never returned normally, or if commands return a changed copy of the state and no call changes the state.
  */
 export function testMachine<State extends object, UserCommands extends Commands<State>>(
   machine: Machine<State, UserCommands>,
@@ -75,6 +75,7 @@ export function testMachine<State extends object, UserCommands extends Commands<
   const counts = Object.fromEntries(names.map((name) => [name, { returned: 0, threw: 0 }]))
   const warnings = new Set<string>()
   let hasChangedState = false
+  let reducerWarning: string | undefined
   for (let run = 0; run < wholeNumber('runs', runs, 1); run += 1) {
     const random = new Random(seed).split(run)
     const setup: CopiesOptions = {
@@ -96,6 +97,7 @@ export function testMachine<State extends object, UserCommands extends Commands<
       if (count) count[copies.hasThrown ? 'threw' : 'returned'] += 1
     }
     hasChangedState ||= copies.hasChangedState
+    reducerWarning ??= copies.machine.reducers.warnings[0]
     for (const warning of copies.warnings()) warnings.add(warning)
   }
   const unused = names.find((name) => counts[name]?.returned === 0)
@@ -103,14 +105,16 @@ export function testMachine<State extends object, UserCommands extends Commands<
     throw new Error(
       `the test is inconclusive: '${unused}' never ran without throwing. Draw arguments that it accepts`,
     )
-  const firstWarnings = [...warnings].slice(0, maxWarnings)
   if (!hasChangedState) {
-    const advice =
-      firstWarnings.join('\n') ||
-      'A command must change its first parameter in place. If yours do, draw arguments for which they change it'
-    throw new Error(`the test is inconclusive: no call has changed the state.\n${advice}`)
+    // A machine may have only queries, such as one that hands out the cluster's time.
+    if (reducerWarning)
+      throw new Error(`the test is inconclusive: no call has changed the state.\n${reducerWarning}`)
+    warnings.add(
+      'no call has changed the state, so the test has checked only results. A command must change its first parameter in place. If yours do, draw arguments for which they change it',
+    )
   }
-  for (const message of firstWarnings) printWarning({ kind: 'machine', level: 'warning', message })
+  for (const message of [...warnings].slice(0, maxWarnings))
+    printWarning({ kind: 'machine', level: 'warning', message })
   return counts as Record<keyof UserCommands, { returned: number; threw: number }>
 }
 

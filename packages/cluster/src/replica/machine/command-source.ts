@@ -33,6 +33,29 @@ export function treatsAsOptional(source: string, field: string): boolean {
   return new RegExp(forms.join('|')).test(source)
 }
 
+/** Whether a function provides for the absence of this property, which it may have destructured. */
+export function testsForValue(source: string, name: string): boolean {
+  const test = `(\\?|\\|\\||&&|[!=]==?\\s*(undefined|null|void)|=\\s*(Number\\.)?NaN)`
+  return (
+    treatsAsOptional(source, name) ||
+    new RegExp(`(?<![\\w$])${escaped(name)}\\s*${test}`).test(source)
+  )
+}
+
+/** Whether a command may hand the state itself to code that is not in its source, as in `clear(state)`. */
+export function passesStateOn(source: string): boolean {
+  const [head = '', bare, inParentheses] = firstParameter.exec(source) ?? []
+  const state = bare ?? inParentheses
+  if (state === undefined) return /\(\s*\.\.\.|\barguments\b|\[native code]/.test(source)
+  const use = `(?<![\\w$.])${escaped(state)}(?![\\w$]|\\s*\\??\\.)`
+  return new RegExp(use).test(source.slice(head.length))
+}
+
+/** Whether a function would throw or compute NaN without this field, as in `state.cars.push(car)` or `state.count += 1`. */
+export function needsField(source: string, field: string): boolean {
+  return new RegExp(`\\.${escaped(field)}\\s*([.[]|[-+*/]=|\\+\\+|--)`).test(source)
+}
+
 /** Whether a command computes the keys of the state itself, as in `state[key] = value`. */
 export function usesStateAsDictionary(source: string): boolean {
   return hasUseOfState(

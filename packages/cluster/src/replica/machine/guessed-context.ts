@@ -15,7 +15,16 @@ export const guesses = [
   { delayMs: 400 * oddDayMs, seed: 2, highBits: 0xfff },
 ] as const
 
-export type Guess = (typeof guesses)[number]
+export interface Guess {
+  readonly delayMs: number
+  readonly seed: number
+  readonly highBits: number | undefined
+}
+
+/** Takes the place of a guess with which the migration throws. A correct migration may reject a time far ahead. */
+export function ordinaryGuess({ seed }: Guess): Guess {
+  return { delayMs: seed * (secondMs + 1), seed, highBits: undefined }
+}
 
 /** A loop that draws until it finds an unused number must end, so later draws are ordinary ones. */
 const maxExtremeDraws = 100_000

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { AnyMachine } from '../machine.ts'
 import { CommandContext } from './current-command.ts'
 import { encodeEntry } from './formats.ts'
-import { tryingMigration } from './migration-trial.ts'
+import { findingWarning, tryingMigration } from './migration-trial.ts'
 import { RunningMachine } from './running-machine.ts'
 import { type Version, versionsOf } from './versions.ts'
 
@@ -17,10 +17,12 @@ const previous: AnyMachine = {
 const versionsWith = (migrate: Migrate, state: object = { cents: 0 }) =>
   versionsOf({ version: 2, previous, migrate, state, commands: {} })
 
-function trial(migrate: Migrate, state = previous.state, initial?: object): object {
+/** Returns the trial's warning. */
+function trial(migrate: Migrate, state = previous.state, initial?: object): string | undefined {
   const [from, to] = versionsWith(migrate, initial) as [Version, Version]
   const newContext = () => new CommandContext({}, 0)
-  return withoutPauses(tryingMigration({ state, from, to, newContext }))
+  const tried = { state, from, to, newContext }
+  return withoutPauses(findingWarning(tried, withoutPauses(tryingMigration(tried))))
 }
 
 const misspelt: Migrate = ({ euro }) => ({ cents: 100 * euro })
@@ -34,14 +36,28 @@ test.each<[string, Migrate, string]>([
     misspelt,
     "'euro', which the state of version 1 does not have (Did you mean euros?), and so puts NaN",
   ],
-  ['a field that is copied', (old) => ({ cents: old.amount }), "'amount'"],
+  ['two misspelt fields', (old) => ({ cents: old.euro * old.rate }), "'euro', 'rate'"],
+  ['a name from another object', (old) => ({ cents: 100 * old.sinceMs }), 'in that place'],
+  ['a property of an array', (old) => ({ cents: 100 * old.cars.size }), "'size'"],
+  ['a text that is parsed', (old) => ({ cents: Number.parseFloat(old.prise) }), "'prise'"],
+  ['a misspelt field beside NaN', (old) => ({ cents: 100 * old.euro, mean: Number.NaN }), "'euro'"],
   ['a number in a record', withCars((car) => (car.since as number) / 1_000), "'since'"],
   ['a date in a record', withCars((car) => new Date(car.since as number)), "'since'"],
-  ['a text in a record', withCars((car) => ({ id: car.palte })), 'and so puts undefined'],
   ['a change in place', (old) => Object.assign(old, { cents: 100 * old.euro }), "'euro'"],
-  ['a text that is not a number', (old) => ({ cents: 100 * old.price }), "has NaN in 'cents'"],
 ])('a trial fails for %s', (_, migrate, message) => {
   expect(() => trial(migrate)).toThrow(message)
+})
+
+test.each<[string, Migrate, string]>([
+  ['a field that is undefined', (old) => ({ cents: old.amount }), "'amount'"],
+  [
+    'an optional property with a new name',
+    withCars((car) => ({ rear: car.plate2 })),
+    'puts undefined',
+  ],
+  ['the mean of no values', ({ euros }) => ({ cents: 0 / (euros - 3) }), "has NaN in 'cents'"],
+])('a trial only warns of %s', (_, migrate, message) => {
+  expect(trial(migrate)).toContain(message)
 })
 
 test('a NaN that the state holds on purpose does not hide a misspelt field', () => {
@@ -59,6 +75,19 @@ test.each<[string, Migrate, object?, object?]>([
     { mean: Number.NaN },
   ],
   ['a NaN beside a default', (old) => ({ cents: old.tips ?? 0, mean: Number(old.price) })],
+  ['NaN as a default', (old) => ({ cents: 100 * (old.fee ?? Number.NaN) })],
+  ['NaN as a default in a function that it calls', withCars((car) => car.fee ?? Number.NaN)],
+  ['NaN as the default of a parameter', ({ fee = Number.NaN }) => ({ cents: 100 * fee })],
+  [
+    'an old NaN that an optional property would replace',
+    (old) => ({ cents: 0, mean: old.override ?? old.mean }),
+    { mean: Number.NaN },
+  ],
+  [
+    'an old NaN in a record that an optional property would drop',
+    (old) => ({ cents: 0, cars: old.cars.filter((car: Car) => !car.isGone) }),
+    { cars: [{ fee: Number.NaN }] },
+  ],
   ['an optional field', ({ fines }) => ({ cents: fines })],
   ['an optional property that no record has', withCars(({ plates }) => ({ plates }))],
   [
@@ -67,7 +96,7 @@ test.each<[string, Migrate, object?, object?]>([
     { cars: [{}, { fee: 1 }] },
   ],
 ])('a trial passes with %s', (_, migrate, state, initial) => {
-  expect(() => trial(migrate, state, initial)).not.toThrow()
+  expect(trial(migrate, state, initial)).toBeUndefined()
 })
 
 test('a switch that is in the log is replayed as it was, although its trial would fail', () => {

@@ -1,36 +1,26 @@
 import { didYouMean } from '@quorate/core/base/nearest-name'
 import { BadRequestError } from '../../client/client-errors.ts'
-import { copyingLeniently } from '../values/lenient-copy.ts'
-import { countingMissingValues, type MissingValues } from '../values/missing-values.ts'
-import { Numbering } from '../values/numbering.ts'
-import { named, type Parts } from '../values/parts.ts'
-import { forEachInSteps, type Steps } from '../values/steps.ts'
-import { Walk } from '../values/walk.ts'
-import { mentionsProperty } from './command-source.ts'
-import type { CommandContext } from './current-command.ts'
-import { migrating, runMigration, type Version } from './versions.ts'
+import { countingMissingValues } from '../values/missing-values.ts'
+import type { Steps } from '../values/steps.ts'
+import {
+  listingAbsentNames,
+  listingNames,
+  runningWithDefaults,
+  type Trial,
+} from './absent-properties.ts'
+import { mentions, mentionsProperty, testsForValue } from './command-source.ts'
+import { migrating, type Version } from './versions.ts'
 
 // A migration that misspells a property does not throw. It puts NaN or undefined in the place of the data, and after
-// the switch that data is lost. But a state may hold these values on purpose, so a trial fails only with evidence of a
-// mistake. The switch itself has none of these checks, since it must do the same in every release and in every replay.
+// the switch that data is lost. But an optional property that no record has yet gives undefined too, and 0 / 0 gives
+// NaN. So a trial fails only if the migration computes NaN from an absent property, and the other signs cause warnings.
+// The switch itself has none of these checks, since it must do the same in every release and in every replay.
 
-/** A migration that is about to be tried. */
-export interface Trial {
-  readonly state: object
-  readonly from: Version
-  readonly to: Version
-  /** Each run of the migration needs its own context, which must give the same time and random numbers. */
-  newContext(): CommandContext
-}
-
-/** Each suspect costs another run of the migration. */
+/** Each suspect costs further runs of the migration. */
 const maxSuspects = 4
-/** A state that is used as a dictionary has any number of names. */
-const maxNames = 10_000
-const maxNamesPerObject = 100
 
 /**
- * Migrates a copy of a state, and checks that the result has lost no value.
+ * Migrates a copy of a state, and checks the result.
  * @throws what the migration throws, or BadRequestError
  */
 export function* tryingMigration(trial: Trial): Steps<object> {
@@ -39,115 +29,106 @@ export function* tryingMigration(trial: Trial): Steps<object> {
   return migrated
 }
 
-/** The checks of `tryingMigration`, for a result that the caller has computed. @throws BadRequestError */
+/** The check of `tryingMigration`, for a result that the caller has computed. @throws BadRequestError */
 export function* checkingMigration(trial: Trial, migrated: object): Steps {
-  const after = yield* countingMissingValues(migrated)
-  if (after.notANumber + after.undefined === 0) return
-  const before = yield* countingMissingValues(trial.state)
-  if (after.notANumber === 0 && after.undefined <= before.undefined) return
-  const mistake =
-    (yield* findingMisspelling(trial, migrated, after)) ??
-    (before.notANumber === 0 ? lostNumberIn(migrated, trial.to) : undefined)
-  if (mistake !== undefined) throw new BadRequestError(mistake)
-}
-
-function lostNumberIn(migrated: object, to: Version): string | undefined {
-  if (to.mentionsNotANumber) return undefined
-  const [field] =
-    [...to.fields].find(
-      ([key, initial]) => Number.isFinite(initial) && Number.isNaN(Reflect.get(migrated, key)),
-    ) ?? []
-  return (
-    field &&
-    `the migrated state has NaN in '${field}', where the initial state of version ${to.number} has a number. If that is intended, write NaN in migrate`
-  )
-}
-
-/** Finds a property that the migration reads and the old version never had, and without which values are missing. */
-function* findingMisspelling(
-  trial: Trial,
-  migrated: object,
-  missing: MissingValues,
-): Steps<string | undefined> {
+  const { notANumber } = yield* countingMissingValues(migrated)
+  if (notANumber === 0) return
   const { from, to } = trial
-  const absent = new Set<string>()
-  const observed = yield* runningWithDefaults(trial, (name) => {
-    if (absent.size < maxNames) absent.add(name)
-  })
-  const isOptional = (name: string) =>
-    observed.names.has(name) ||
-    [...from.sources.values()].some((source) => mentionsProperty(source, name))
-  const lostFields = [...to.fields.keys()].filter((key) => Reflect.get(migrated, key) === undefined)
-  for (const suspect of [...absent].filter((name) => !isOptional(name)).slice(0, maxSuspects)) {
-    const { result } = yield* runningWithDefaults(trial, (name) =>
-      name === suspect ? 1 : undefined,
+  const names = yield* listingNames(trial.state)
+  const isIntended = (name: string) =>
+    mentions(to.migrationSource, 'NaN') && testsForValue(to.migrationSource, name)
+  const absent = (yield* listingAbsentNames(trial)).filter((name) => !isIntended(name))
+  const unknown = absent.filter((name) => !isKnown(name, names, from))
+  const lost = lostNumbersIn(migrated, to).length
+  // A name that the old version has elsewhere may be optional here. It counts only if a whole field is lost.
+  const known = lost > 0 ? absent.filter((name) => isKnown(name, names, from)) : []
+  for (const suspects of [...groupsOf(unknown), ...groupsOf(known)]) {
+    const left = yield* countingWith(trial, suspects, 1)
+    if (left === undefined || left.notANumber >= notANumber) continue
+    if (known.includes(suspects[0] as string) && left.lost >= lost) continue
+    const control = yield* countingWith(trial, suspects, Number.NaN)
+    if (control === undefined || control.notANumber <= left.notANumber) continue
+    throw new BadRequestError(
+      `${readingOf(suspects, names, from)}, and so puts NaN into the new state. If the property is optional, give it a default in migrate, as in '?? 0' or '?? NaN'`,
     )
-    if (result === undefined) continue
-    const left = yield* countingMissingValues(result)
-    const hint = didYouMean(suspect, [...observed.names])
-    const mistake = (value: string) =>
-      `migrate reads the property '${suspect}', which the state of version ${from.number} does not have${hint}, and so puts ${value} into the new state`
-    if (left.notANumber < missing.notANumber) return mistake('NaN')
-    // An optional property that no record has yet is undefined too, but it usually keeps its name.
-    const isRenamed = !(yield* listingNames(migrated)).has(suspect)
+  }
+}
+
+/** A warning about a migration that has passed its trial, if the result may have lost a value all the same. */
+export function* findingWarning(trial: Trial, migrated: object): Steps<string | undefined> {
+  const sign =
+    (yield* findingLostNumber(trial, migrated)) ?? (yield* findingLostValue(trial, migrated))
+  return sign && `check the migration to version ${trial.to.number}: ${sign}`
+}
+
+function* findingLostNumber({ state, to }: Trial, migrated: object): Steps<string | undefined> {
+  const [field] = lostNumbersIn(migrated, to)
+  if (field === undefined || to.mentionsNotANumber) return undefined
+  if ((yield* countingMissingValues(state)).notANumber > 0) return undefined
+  return `the migrated state has NaN in '${field}', where the initial state has a number`
+}
+
+function* findingLostValue(trial: Trial, migrated: object): Steps<string | undefined> {
+  const { state, from, to } = trial
+  const after = (yield* countingMissingValues(migrated)).undefined
+  if (after === 0 || after <= (yield* countingMissingValues(state)).undefined) return undefined
+  const [names, newNames] = [yield* listingNames(state), yield* listingNames(migrated)]
+  // An optional property that no record has yet usually keeps its name.
+  const suspects = (yield* listingAbsentNames(trial)).filter(
+    (name) => !(isKnown(name, names, from) || newNames.has(name)),
+  )
+  const lostFields = [...to.fields.keys()].filter((key) => Reflect.get(migrated, key) === undefined)
+  for (const suspect of suspects.slice(0, maxSuspects)) {
+    const result = yield* runningWithDefaults(trial, (name) => (name === suspect ? 1 : undefined))
+    if (!result || (yield* countingMissingValues(result)).undefined >= after) continue
     const isFieldLost = lostFields.some((key) => Reflect.get(result, key) !== undefined)
-    if (left.undefined < missing.undefined && isRenamed && (hint || isFieldLost))
-      return mistake('undefined')
+    if (isFieldLost || didYouMean(suspect, [...names]))
+      return `${readingOf([suspect], names, from)}, and so puts undefined into the new state. That is harmless if the property is optional`
   }
   return undefined
 }
 
 /**
- * Runs the migration on a copy of the state, in which `defaultOf` supplies the properties that an object lacks.
- * @returns the result, unless the migration throws, and the names of the state's properties
+ * Counts NaN in the result that the migration gives if the absent suspects have this value. An object wraps the value, so
+ * that a test such as `!record.deleted` goes the same way for 1 and for NaN. Only arithmetic then tells the two apart.
  */
-function* runningWithDefaults(
-  { state, to, newContext }: Trial,
-  defaultOf: (name: string) => unknown,
-): Steps<{ result: object | undefined; names: Set<string> }> {
-  // Only a read of an absent property reaches the prototype.
-  const prototype = new Proxy(
-    {},
-    {
-      get: (target, key, receiver) =>
-        typeof key === 'symbol' || key in target
-          ? Reflect.get(target, key, receiver)
-          : defaultOf(key),
-    },
+function* countingWith(
+  trial: Trial,
+  suspects: readonly string[],
+  value: number,
+): Steps<{ notANumber: number; lost: number } | undefined> {
+  const [supplied, boxed] = [new Set(suspects), { [Symbol.toPrimitive]: () => value }]
+  const result = yield* runningWithDefaults(trial, (name) =>
+    supplied.has(name) ? boxed : undefined,
   )
-  const copy = yield* copyingLeniently(state)
-  const records: object[] = []
-  const names = yield* listingNames(copy, records)
-  const setPrototypes = (to: object) =>
-    forEachInSteps(records, (record) => Reflect.setPrototypeOf(record, to))
-  yield* setPrototypes(prototype)
-  let result: object | undefined
-  try {
-    result = runMigration(copy, to, newContext())
-  } catch {
-    // A default of the wrong type proves nothing.
-  }
-  yield* setPrototypes(Object.prototype)
-  return { result, names }
+  if (result === undefined) return undefined
+  const { notANumber } = yield* countingMissingValues(result)
+  return { notANumber, lost: lostNumbersIn(result, trial.to).length }
 }
 
-/** The names of the properties in a value. Its plain objects are added to `records`. */
-function* listingNames(value: object, records: object[] = []): Steps<Set<string>> {
-  const names = new Set<string>()
-  const seen = new Numbering<object>()
-  const walk = new Walk(value, 'state', {
-    primitive: () => undefined,
-    repeats: (object) => seen.numberOf(object) >= 0,
-    notPlain: (object) => named(object, 'null', [], []),
-    open({ object, kind, keys = [] }: Parts) {
-      seen.add(object)
-      if (kind === 'Object') records.push(object)
-      // The keys of a dictionary are data, and must not crowd out the names of fields.
-      if (names.size < maxNames) for (const key of keys.slice(0, maxNamesPerObject)) names.add(key)
-      return undefined
-    },
-    close() {},
-  })
-  while (walk.step()) yield
-  return names
+/** The first names one by one, and then all together, since one expression may have two misspellings. */
+function groupsOf(names: readonly string[]): (readonly string[])[] {
+  const single = names.slice(0, maxSuspects).map((name) => [name])
+  return names.length > 1 ? [...single, names] : single
+}
+
+/** Whether some object of the old state has a property of this name, or an old command uses such a property. */
+function isKnown(name: string, names: ReadonlySet<string>, from: Version): boolean {
+  return names.has(name) || [...from.sources.values()].some((one) => mentionsProperty(one, name))
+}
+
+/** The fields that are NaN, although the initial state has a number there. */
+function lostNumbersIn(migrated: object, { fields }: Version): string[] {
+  return [...fields.keys()].filter(
+    (key) => Number.isFinite(fields.get(key)) && Number.isNaN(Reflect.get(migrated, key)),
+  )
+}
+
+function readingOf(suspects: readonly string[], names: ReadonlySet<string>, from: Version): string {
+  const [first, ...more] = suspects.slice(0, 2 * maxSuspects) as [string, ...string[]]
+  const lacking = `which the state of version ${from.number} does not have`
+  if (more.length > 0)
+    return `migrate reads the properties '${[first, ...more].join("', '")}', ${lacking}`
+  const hint = names.has(first) ? ' in that place' : didYouMean(first, [...names])
+  return `migrate reads the property '${first}', ${lacking}${hint}`
 }

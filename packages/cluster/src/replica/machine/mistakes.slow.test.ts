@@ -80,6 +80,24 @@ test('a migration that misspells a field is neither previewed nor committed, so 
   expect(await corrected.read(eurosOf)).toBe(8)
 })
 
+test('a migration that renames an optional property which no record has yet only causes a warning', async () => {
+  type Address = { line1: string; line2?: string }
+  const add = (state: { all: Address[] }, address: Address) => state.all.push(address)
+  const previous = { state: { all: [] as Address[] }, commands: { add } }
+  const { start } = await prepareReplicas(1, previous)
+  const old = await start(0)
+  await old.run.add({ line1: '1 Main St' })
+  await old.close()
+  const migrate = ({ all }: { all: Address[] }) => ({
+    all: all.map(({ line1, line2 }) => ({ street: line1, extra: line2 })),
+  })
+  const replica = await start(0, {
+    machine: { ...previous, version: 2, previous, migrate } as never,
+  })
+  await poll(() => replica.status().machine?.version).toBe(2)
+  await poll(() => replica.warnings('machine').join()).toContain("reads the property 'line2'")
+})
+
 test("another application's backup is refused", async () => {
   const commands = { add: (state: { books: number }) => (state.books += 1) }
   const { start, folder } = await prepareReplicas(1, { state: { books: 0 }, commands })

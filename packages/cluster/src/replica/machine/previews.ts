@@ -7,7 +7,7 @@ import { capturingLeniently, copyingLeniently } from '../values/lenient-copy.ts'
 import { countingMissingValues } from '../values/missing-values.ts'
 import { deriveFrom } from '../values/read-only.ts'
 import type { Steps } from '../values/steps.ts'
-import { type Guess, GuessedContext, guesses } from './guessed-context.ts'
+import { type Guess, GuessedContext, guesses, ordinaryGuess } from './guessed-context.ts'
 import type { MachineCoordinator } from './machine-coordinator.ts'
 import { checkingMigration } from './migration-trial.ts'
 import { StateReader } from './state-readers.ts'
@@ -38,8 +38,8 @@ export class Previews {
   #mayShare = true
   /** Whether a migration has called `currentCommand()`. Each preview then has a state for each guess. */
   #needsGuesses = false
-  /** Whether a migration has put NaN or undefined into the state, and whether it has then passed the checks of a trial. */
-  #missingValues: 'none' | 'unchecked' | 'checked' = 'none'
+  /** Whether a migration has put NaN into the state, and whether it has then passed the checks of a trial. */
+  #notANumber: 'none' | 'unchecked' | 'checked' = 'none'
   #copying: Promise<void> | undefined
   #nextCopyMs = 0
   #warning: 'none' | 'shared' | 'copied' = 'none'
@@ -85,7 +85,7 @@ export class Previews {
     for (const guess of guesses) {
       const state = this.#mayShare ? this.#derive(later, guess) : undefined
       this.#mayShare = state !== undefined
-      if (state === undefined || this.#missingValues === 'unchecked') return undefined
+      if (state === undefined || this.#notANumber === 'unchecked') return undefined
       states.push(state)
       if (!this.#needsGuesses) break
     }
@@ -155,14 +155,21 @@ export class Previews {
   ): Steps<object[] | undefined> {
     const old = yield* yield* encoder.finishing()
     const needsGuesses = this.#needsGuesses
-    const isChecking = this.#missingValues === 'unchecked'
+    const isChecking = this.#notANumber === 'unchecked'
+    const versions = [from, ...later] as const
     const states: object[] = []
     for (const guess of needsGuesses ? guesses : guesses.slice(0, 1)) {
       const state = needsGuesses ? yield* copyingLeniently(old) : old
-      states.push(yield* this.#migratingCopy(state, [from, ...later], guess, isChecking))
+      try {
+        states.push(yield* this.#migratingCopy(state, versions, guess, isChecking))
+      } catch (error) {
+        if (guess === guesses[0]) throw error
+        const [copy, other] = [yield* copyingLeniently(old), ordinaryGuess(guess)]
+        states.push(yield* this.#migratingCopy(copy, versions, other, isChecking))
+      }
     }
-    if (isChecking) this.#missingValues = 'checked'
-    const isComplete = needsGuesses === this.#needsGuesses && this.#missingValues !== 'unchecked'
+    if (isChecking) this.#notANumber = 'checked'
+    const isComplete = needsGuesses === this.#needsGuesses && this.#notANumber !== 'unchecked'
     return isComplete ? states : undefined
   }
 
@@ -193,9 +200,9 @@ export class Previews {
     const context = this.#context(guess)
     const migrated = runMigration(state, to, context)
     this.#needsGuesses ||= context.isUsed
-    if (this.#missingValues === 'none') {
+    if (this.#notANumber === 'none') {
       const missing = yield* countingMissingValues(migrated)
-      if (missing.notANumber + missing.undefined > 0) this.#missingValues = 'unchecked'
+      if (missing.notANumber > 0) this.#notANumber = 'unchecked'
     }
     return migrated
   }

@@ -1,4 +1,10 @@
-import { mentions, treatsAsOptional, usesStateAsDictionary } from './command-source.ts'
+import {
+  mentions,
+  needsField,
+  passesStateOn,
+  treatsAsOptional,
+  usesStateAsDictionary,
+} from './command-source.ts'
 import type { Version } from './versions.ts'
 
 // Compares the top level of a state that was loaded with the initial state of its version. Commands may add and delete
@@ -29,6 +35,10 @@ export function reasonToRejectState(state: object, version: Version): string | u
   const isUsed = (field: string) => sources.some((source) => mentions(source, field))
   const missing = missingFields(state, version)
   if ([...fields.keys()].some((field) => field in state) || !missing.some(isUsed)) return undefined
+  // A function that a command calls may have deleted the fields, unless another command cannot do without them.
+  const isNeeded = (field: string) =>
+    sources.some((source) => !passesStateOn(source) && needsField(source, field))
+  if (sources.some(passesStateOn) && !missing.some(isNeeded)) return undefined
   const found = Object.keys(state)
   if (found.length === 0 || found.slice(0, 100).some(isUsed)) return undefined
   return `the data is of another machine: its state has ${listOf(found)}, but version ${number} of this machine has ${listOf([...fields.keys()])}. Pass the machine that wrote the data. If this release has changed the state's fields, give it a new version, with the old machine as 'previous'`

@@ -154,6 +154,17 @@ test.each([
   },
 )
 
+test('a migration that rejects a time far ahead has previews', async () => {
+  const limitMs = Date.now() + 100 * 86_400_000
+  const migrate = (old: Units) => {
+    if (currentCommand().timeMs > limitMs) throw new Error('the exchange rate has expired')
+    return undeclared.migrate(old)
+  }
+  const { a, old } = await duringUpgrade({ ...second, migrate })
+  await old.run.pay(1)
+  expect(await a.read(({ cents }) => cents)).toBe(100)
+})
+
 test('a read that depends on the switch is refused in the end', async () => {
   const migrate = (old: Units) => ({ ...undeclared.migrate(old), cents: currentCommand().timeMs })
   const { at, start } = await prepareReplicas(2, { ...second, migrate })

@@ -17,6 +17,7 @@ export interface Version {
   readonly commands: ReadonlyMap<string, (state: object, ...operands: unknown[]) => unknown>
   /** The source text of each command. */
   readonly sources: ReadonlyMap<string, string>
+  readonly migrationSource: string
   /** Whether a command or the migration has the word, which suggests that the state holds NaN on purpose. */
   readonly mentionsNotANumber: boolean
   readonly migrate: ((state: object) => unknown) | undefined
@@ -68,6 +69,7 @@ export function versionsOf(machine: AnyMachine): Version[] {
       initialState,
       commands: new Map(bound),
       sources: new Map(Object.entries(commands).map(([name, one]) => [name, sourceOf(one)])),
+      migrationSource: sourceOf(migrate ?? ''),
       mentionsNotANumber: [...Object.values(commands), migrate].some((one) =>
         mentions(sourceOf(one), 'NaN'),
       ),
