@@ -29,6 +29,7 @@ export class LocalNodes {
   /** Why connections ended. */
   readonly reasons: string[] = []
   readonly peerWarnings: string[] = []
+  readonly comparisonMessages: string[] = []
   readonly progressEvents: ProgressEvent[] = []
   readonly storageEvents: StorageEvent[] = []
   private readonly top = temporaryDirectory()
@@ -84,6 +85,7 @@ export class LocalNodes {
         },
         storage: (event) => this.storageEvents.push(event),
         peerWarning: (message) => this.peerWarnings.push(message),
+        comparison: ({ message }) => this.comparisonMessages.push(message),
         progress: (event) => this.progressEvents.push(event),
         failed: ({ message }) => {
           this.running.delete(index)

@@ -10,6 +10,7 @@ import { prepareCluster, withoutChecks } from '../testing/differing-cluster.ts'
 import { eventually } from '../testing/eventually.ts'
 import { base64, http, post } from '../testing/http-client.ts'
 import { protocols } from '../testing/service-cluster.ts'
+import { comparisonMessages } from './store-comparison.ts'
 
 const differsFromMajority = /differs from that of the majority \(node \d, node \d\).*files are kept/
 const corruptCluster = 'etcdserver: corrupt cluster'
@@ -172,4 +173,34 @@ test('a member that was down decides a dispute', async () => {
   await start(2)
   expect(await failureOf(1)).toMatch(differsFromMajority)
   await eventually(async () => expect((await get(0, 'other')).status).toBe(200))
+})
+
+test('a leader in a dispute says once why a member that is far behind gets no snapshot', async () => {
+  const { nodes, start, service } = await prepareCluster()
+  const shortLog = '--param trailingEntries=0 --param snapshotEntries=1'
+  for (const index of [0, 1, 2]) await start(index, often, shortLog)
+  await nodes.agree()
+  await nodes.stop(2)
+  await nodes.fill('k', 1)
+  const rafts = [0, 1].map((index) => nodes.at(index).host.node as Raft)
+  const missedIndex = Math.max(...rafts.map(({ lastIndex }) => lastIndex))
+  await eventually(async () => {
+    await nodes.fill('k', 1)
+    for (const raft of rafts) expect(raft.discardedIndex).toBeGreaterThan(missedIndex)
+  })
+  // Messages that are still queued for member 2 would let it catch up.
+  await nodes.stopAll()
+  for (const index of [0, 1]) await start(index, often)
+  await nodes.agree()
+  service(1).store.leases.grant(7n, 600)
+  await eventually(() => {
+    for (const index of [0, 1]) expect(service(index).guard.standing).toBe('disputed')
+  })
+  await start(2)
+  const warnings = () =>
+    nodes.comparisonMessages.filter((message) => message === comparisonMessages.withholdsSnapshot)
+  await eventually(() => expect(warnings()).not.toEqual([]))
+  for (const index of [0, 1, 0, 1])
+    expect(service(index).comparison.snapshotGuard?.maySend()).toBe(false)
+  expect(warnings()).toHaveLength(2)
 })

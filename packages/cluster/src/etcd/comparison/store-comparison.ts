@@ -26,10 +26,14 @@ export interface ComparisonEvent {
   readonly message: string
 }
 
+const remedy =
+  "stop all members, run 'quorate backup FILE --from DIRECTORY' on the member whose data you want to keep, restore every member from that file, and run 'etcdctl alarm disarm'"
+
 export const comparisonMessages = {
   agreed: "this node's store is the same as that of a majority",
   /** The beginning of the warning about a peer with another hash. */
   differs: "this node's store differs from the store of",
+  withholdsSnapshot: `a member is too far behind for the log, but this node does not send it a snapshot, because the members' stores differ and a copy of a wrong store would form a majority. So that member cannot settle the dispute. Unless another member can, ${remedy}`,
 } as const
 
 export interface StoreComparisonOptions {
@@ -61,7 +65,14 @@ const sendingWaitMs = 2_000
 /** The member id of an alarm that cannot name the corrupt member, as in etcd. */
 const wholeCluster = 0n
 
-/** Decides when the members' stores are compared, and what this member does about the verdict. */
+/**
+ * Decides when the members' stores are compared, and what this member does about the verdict.
+ *
+ * The guard's standing alone decides whether this member serves during a dispute. `#compareAndDecide` derives that
+ * standing from two kinds of evidence. `#differing` is what this process has seen. It holds back snapshots at once,
+ * while a second comparison still waits for further peers. The alarm of the whole cluster outlives a restart, so that a
+ * member does not forget a dispute while the other party is down. A verdict with a majority overrules both.
+ */
 export class StoreComparison {
   /** The comparisons in which a majority had this member's hash. */
   agreements = 0
@@ -75,6 +86,7 @@ export class StoreComparison {
   #last: { readonly atMs: number; readonly compacted: number }
   /** The voters with another hash, in the latest comparison that had no majority. */
   #differing: readonly NodeId[] = []
+  #hasWarnedOfSnapshot = false
   #maySendUntilMs = 0
   #wantsToSendSinceMs: number | undefined
 
@@ -136,6 +148,11 @@ export class StoreComparison {
    * a copy of a wrong store could form a majority with the original.
    */
   #maySendSnapshot(): boolean {
+    if (this.#guard.standing === 'disputed' && !this.#hasWarnedOfSnapshot) {
+      this.#hasWarnedOfSnapshot = true
+      const message = comparisonMessages.withholdsSnapshot
+      this.#options.reportComparison({ level: 'warning', message })
+    }
     if (this.#guard.differs || this.#differing.length > 0) return false
     const nowMs = performance.now()
     if (nowMs > this.#maySendUntilMs && this.#options.connected().length > 1) {
@@ -218,6 +235,7 @@ export class StoreComparison {
 
   #trust(): void {
     this.#differing = []
+    this.#hasWarnedOfSnapshot = false
     this.#guard.standing = 'trusted'
     this.#allowSending()
   }
@@ -225,7 +243,7 @@ export class StoreComparison {
   async #dispute(voters: readonly NodeId[]): Promise<void> {
     if (!this.#guard.differs) {
       this.#warn(
-        "the members' stores differ, and no majority has the same store, so this node refuses to read and write keys. Start the members that are down. If all are running, remove the members whose data you do not want to keep",
+        `the members' stores differ, and no majority has the same store, so this node refuses to read and write keys. Start the members that are down. If the dispute goes on, ${remedy}`,
       )
     }
     this.#guard.standing = 'disputed'
