@@ -210,7 +210,7 @@ test('a machine with only queries passes with a warning', () => {
   onTestFinished(() => emitWarning.mockRestore())
   const clock = { state: {}, commands: { now: () => currentCommand().timeMs } }
   testMachine(clock, { commands: { now: () => [] }, runs: 3 })
-  expect(emitWarning.mock.calls.join()).toContain('no call has changed the state')
+  expect(emitWarning.mock.lastCall?.[0]).toContain('no call has changed the state')
 })
 
 test('a machine whose only change is a returned copy of the state does not pass', () => {

@@ -42,7 +42,7 @@ export function* runningWithDefaults(
   const copy = yield* copyingLeniently(state)
   const containers: object[] = []
   yield* listingNames(copy, containers)
-  // Only a read of an absent property gets past the usual prototype.
+  // Only a read of an absent property gets past the standard prototype.
   const proxies = new Map<object, object>()
   for (const { prototype } of [Object, Array, Map, Set]) {
     const get = (target: object, key: string | symbol, receiver: unknown) =>
@@ -61,7 +61,7 @@ export function* runningWithDefaults(
   } catch {
     // A default of the wrong type proves nothing.
   }
-  yield* replacingPrototypes(new Map([...proxies].map(([usual, proxy]) => [proxy, usual])))
+  yield* replacingPrototypes(new Map([...proxies].map(([standard, proxy]) => [proxy, standard])))
   return result
 }
 

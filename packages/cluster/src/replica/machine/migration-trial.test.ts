@@ -55,7 +55,11 @@ test.each<[string, Migrate, string]>([
     withCars((car) => ({ rear: car.plate2 })),
     'puts undefined',
   ],
-  ['the mean of no values', ({ euros }) => ({ cents: 0 / (euros - 3) }), "has NaN in 'cents'"],
+  [
+    'the mean of no values',
+    ({ euros }) => ({ cents: (euros - 3) / (euros - 3) }),
+    "has NaN in 'cents'",
+  ],
 ])('a trial only warns of %s', (_, migrate, message) => {
   expect(trial(migrate)).toContain(message)
 })
