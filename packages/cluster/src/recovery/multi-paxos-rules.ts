@@ -46,11 +46,14 @@ export const multiPaxosRules: LogRules = {
       close(settledSlot, true)
       if (snapshot) addSnapshot(snapshot)
     }
+    let settled = 0
     for (const record of records as Iterable<MultiPaxosRecord>) {
       if (record.kind === 'snapshot') addSnapshot(record.snapshot)
       if (record.kind !== 'accept') continue
       accept(record.slot, record.pvalues as MultiPaxos['log'])
-      close(record.settledSlot, true)
+      // A replica that waits for a missing slot may have many open ones.
+      if (record.settledSlot > settled) close(record.settledSlot, true)
+      settled = record.settledSlot
     }
     close(Number.POSITIVE_INFINITY, false)
     return { entries, snapshots }

@@ -127,7 +127,7 @@ function replayOneHistory<Store extends EtcdStore>(
   ]
   if (first.holdsWrites && second.holdsWrites) {
     throw new LogDamageError(
-      `${describe(first)} and ${describe(second)} have different committed writes, probably because a member was started from an old copy of its directory. The two histories cannot be merged: give only the directories of one. That loses the other's writes since the fork, so back up one of its directories first`,
+      `${describe(first)} and ${describe(second)} have different committed writes, probably because a member was started from an old copy of its directory or of a file. The two histories cannot be merged: give only the directories of one. That loses the other's writes since the fork, so back up one of its directories first`,
     )
   }
   return { ...(second.holdsWrites ? second : first), holdsWrites: true }
