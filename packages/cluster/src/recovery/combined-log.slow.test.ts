@@ -1,13 +1,14 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { encodeCommand } from '@quorate/core/machines'
+import { encodeCommand, Sessions } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
-import type { Protocol } from '@quorate/core/model'
+import { encode, type Protocol } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import { describe, expect, test } from 'vitest'
 import { markAsLastCopy } from '../members/last-copy.ts'
 import { seedDataDirectory } from '../node/seed-directory.ts'
 import { readLabel } from '../storage/file-label.ts'
+import { snapshotFile } from '../storage/snapshot-format.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { findSurvivor } from './survivor.ts'
@@ -165,6 +166,20 @@ test('a directory that has stopped with the last copy is never taken for one tha
   const [first, second, lagging] = await stoppedCluster('raft', 4)
   markAsLastCopy(lagging)
   await expect(find(first, second, lagging)).rejects.toThrow('The two histories cannot be merged')
+})
+
+test('of two equal logs after different snapshots, neither is taken', async () => {
+  const [first, second] = await stoppedCluster('raft', 4)
+  for (const path of filesIn(first, 'snapshot-')) {
+    const label = readFileSync(path).subarray(0, readLabel(path).start)
+    const session = { sequence: 1, result: new Uint8Array(), lastUsed: 1 }
+    const head = {
+      sessions: encode(Sessions, new Map([[1, session]])),
+      addressBook: new Uint8Array(),
+    }
+    writeFileSync(path, Buffer.concat([label, ...snapshotFile(head, new EtcdStore().pieces())]))
+  }
+  await expect(find(first, second)).rejects.toThrow(/[gG]ive only the directories/)
 })
 
 test('in format 2, a misplaced snapshot is found by comparing it with the other logs', async () => {

@@ -32,7 +32,11 @@ function forkBy(
     if (right === undefined) continue
     const ofLeft = nodes.filter(conflictsWith(right))
     const ofRight = nodes.filter((node) => !ofLeft.includes(node)).filter(conflictsWith(left))
-    return { sharedIndex: lastSharedWrite(left.contents, right.contents), sides: [ofLeft, ofRight] }
+    // Equal entries after different snapshots are no shared history.
+    const differInSnapshot =
+      isMissingFromSnapshot(left, right) || isMissingFromSnapshot(right, left)
+    const sharedIndex = differInSnapshot ? 0 : lastSharedWrite(left.contents, right.contents)
+    return { sharedIndex, sides: [ofLeft, ofRight] }
   }
   return undefined
 }
