@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
+import { EntryId } from '@quorate/core/members/entry-id'
 import { InitialCluster } from '@quorate/core/members/member-identity'
 import {
   decode,
@@ -35,9 +36,7 @@ export const FileOwner = struct({
 })
 export type FileOwner = Infer<typeof FileOwner>
 
-/** An entry of the replicated log. */
-export const EntryId = struct({ index: natural, term: natural })
-export type EntryId = Infer<typeof EntryId>
+export { EntryId }
 
 const FileLabel = struct({
   owner: FileOwner,
