@@ -13,6 +13,7 @@ import {
   type Protocol,
   type RequestId,
   type Signature,
+  type SnapshotHead,
   type SnapshotStore,
   type StateMachine,
   type Type,
@@ -56,6 +57,8 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   accepts: ((message: unknown) => boolean) | undefined
   /** @internal If set, it gets each accepted message in place of the node, and may pass it to `deliver`. */
   filter: ((from: NodeId, message: unknown) => void) | undefined
+  /** @internal If set, a peer's snapshot replaces the log only if this accepts it. */
+  acceptsSnapshot: ((head: SnapshotHead, index: number) => boolean) | undefined
   readonly #options: ProcessHostOptions
   readonly #messageType: Type<unknown>
   readonly #encoder = new PooledEncoder()
@@ -108,6 +111,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
       disk: options.disk ?? new Disk(),
       checkpointBytes: options.checkpointBytes,
       guard: options.snapshotGuard,
+      acceptsSnapshot: (head, index) => this.acceptsSnapshot?.(head, index) ?? true,
       durable: (position) => this.#becameDurable(position),
       written: () => this.#snapshotWritten(),
       damaged: () => setImmediate(() => this.#step(() => this.node.snapshotDamaged?.())),

@@ -3,7 +3,10 @@
 
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { NodeOptions } from '../config/node-options.ts'
 import { syncDirectoryNow } from '../storage/directory-sync.ts'
+import { NotAMemberError } from './member-identity.ts'
+import { howToRejoin } from './remedies.ts'
 
 export function lastCopyPath(directory: string): string {
   return join(directory, 'last-copy')
@@ -16,4 +19,22 @@ export function markAsLastCopy(directory: string): void {
 
 export function isLastCopy(directory: string): boolean {
   return existsSync(lastCopyPath(directory))
+}
+
+/** @throws NotAMemberError if the node has stopped to protect the writes in its directory */
+export function checkNotLastCopy(options: NodeOptions): void {
+  if (isLastCopy(options.directory))
+    throw lastCopyError('an earlier start found that the cluster', options)
+}
+
+/** @param subject what lacks the writes */
+export function lastCopyError(subject: string, options: NodeOptions): NotAMemberError {
+  const { directory, protocol, publicKeysPath } = options
+  const giveUp =
+    protocol.membershipOf && publicKeysPath === undefined
+      ? `start this node with an empty directory and ${howToRejoin(options)}`
+      : "run 'quorate backup' on the other nodes, and restore every node from that file"
+  return new NotAMemberError(
+    `${subject} lacks committed writes that ${directory} holds, probably because a member was started from an old copy of its directory. This node must not run, since it may have the last copy of those writes. To keep the writes, stop the other nodes too, and run 'quorate recover' on all their data directories, including this one. To give the writes up, ${giveUp}. If the other members have their current directories back, delete ${lastCopyPath(directory)}, and start this node again`,
+  )
 }

@@ -1,23 +1,30 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Sessions } from '@quorate/core/machines/session'
 import {
+  emptySummary,
   type LogComparison,
   type LogComparisonParts,
   LogSummary,
+  SummaryRequest,
 } from '@quorate/core/members/log-comparison'
 import { MultiPaxosLogComparison } from '@quorate/core/members/multi-paxos-log-comparison'
 import { RaftLogComparison } from '@quorate/core/members/raft-log-comparison'
-import { DecodeError, decode, encode, type NodeId, natural } from '@quorate/core/model'
+import { DecodeError, decode, encode, type NodeId } from '@quorate/core/model'
 import { Raft } from '@quorate/core/protocols'
 import { MultiPaxos } from '@quorate/core/protocols/multi-paxos/multi-paxos'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { isUnknownCall, PeerCallError, type PeerCalls } from '../network/peer-calls.ts'
+import { lastCopyError, markAsLastCopy } from './last-copy.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { markAsOldCopy } from './old-copy.ts'
-import { howToRejoin } from './remedies.ts'
 
-/** A node sends its commit index, and the peer replies with a `LogSummary`. */
+/** A node sends a `SummaryRequest`, and the peer replies with a `LogSummary`. */
 const method = 'members.logSummary'
 const callTimeoutMs = 5_000
+/** A peer's first message may arrive before this node's own connection to that peer is open. */
+const connectTimeoutMs = 500
+const pauseMs = 10
 
 export interface LostEntriesParts {
   readonly options: NodeOptions
@@ -42,15 +49,25 @@ export function watchForLostEntries(
     markAsOldCopy(options.directory)
     stop(oldCopyError(leader, options))
   }
+  const stopAsLastCopy = (subject: string) => {
+    const error = lastCopyError(subject, options)
+    try {
+      markAsLastCopy(options.directory)
+    } catch (cause) {
+      // The node must stop even if its disk is full.
+      error.cause = cause
+    }
+    stop(error)
+  }
   const comparison = comparisonOf(host, {
-    request: (peer, commitIndex, done) => {
-      summaryOf(calls, peer, commitIndex)
+    request: (peer, request, done) => {
+      summaryOf(calls, peer, request)
         .then((summary) => host.isRunning && done(summary))
         .catch((error: Error) => host.fail(error))
     },
     deliver: (from, message) => host.deliver(from, message),
     peerLacksEntries: (peer, isLeader) => {
-      if (isLeader) return stop(lastCopyError(peer, options))
+      if (isLeader) return stopAsLastCopy(`the leader, node ${peer},`)
       if (!warned.has(peer)) warn(incompletePeerWarning(peer))
       warned.add(peer)
     },
@@ -59,8 +76,16 @@ export function watchForLostEntries(
   })
   if (comparison === undefined) return undefined
   host.filter = (from, message) => comparison.receive(from, message as never)
+  host.acceptsSnapshot = ({ sessions }, index) => {
+    const isLacking = comparison.snapshotLacksRequests({
+      sessions: decode(Sessions, sessions),
+      index,
+    })
+    if (isLacking) stopAsLastCopy("a peer's snapshot")
+    return !isLacking
+  }
   calls.serve(method, (body, from) =>
-    encode(LogSummary, comparison.summaryFor(from, decode(natural, body))),
+    encode(LogSummary, comparison.summaryFor(from, decode(SummaryRequest, body))),
   )
   return comparison
 }
@@ -73,26 +98,21 @@ function comparisonOf({ node }: ProcessHost, parts: LogComparisonParts<unknown>)
 async function summaryOf(
   calls: PeerCalls,
   peer: NodeId,
-  commitIndex: number,
+  request: SummaryRequest,
 ): Promise<LogSummary | undefined> {
-  try {
-    const body = encode(natural, commitIndex)
-    return decode(LogSummary, await calls.call(peer, method, body, callTimeoutMs))
-  } catch (error) {
-    if (isUnknownCall(error)) return { termStarts: [], leader: undefined }
-    if (error instanceof PeerCallError || error instanceof DecodeError) return undefined
-    throw error
+  const body = encode(SummaryRequest, request)
+  for (let waitedMs = 0; waitedMs < connectTimeoutMs; waitedMs += pauseMs) {
+    try {
+      return decode(LogSummary, await calls.call(peer, method, body, callTimeoutMs))
+    } catch (error) {
+      if (isUnknownCall(error)) return emptySummary
+      if (error instanceof DecodeError) return undefined
+      if (!(error instanceof PeerCallError)) throw error
+      if (error.wasSent) return undefined
+    }
+    await sleep(pauseMs, undefined, { ref: false })
   }
-}
-
-function lastCopyError(leader: NodeId, options: NodeOptions): NotAMemberError {
-  const { directory, protocol } = options
-  const giveUp = protocol.membershipOf
-    ? `. To give those writes up instead, start this node with an empty directory and ${howToRejoin(options)}`
-    : ''
-  return new NotAMemberError(
-    `the leader, node ${leader}, lacks committed writes that ${directory} holds, probably because a member was started from an old copy of its directory. This node has stopped, since it may have the last copy of those writes. Stop the other nodes too, and run 'quorate recover' on all their data directories, including this one${giveUp}`,
-  )
+  return undefined
 }
 
 function incompletePeerWarning(peer: NodeId): string {

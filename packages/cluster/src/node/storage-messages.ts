@@ -7,4 +7,6 @@ export const storageMessages = {
     'the state cannot be saved, so the log is kept and grows until a command repairs it',
   rejoined:
     "the data directory was damaged, so this node has rejoined as a new member; the old files are in its folder 'damaged': check the disk",
+  'old copy replaced':
+    "the data directory was an old copy, so this node has rejoined as a new member; the old files are in its folder 'damaged'",
 }

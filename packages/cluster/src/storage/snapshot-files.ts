@@ -18,6 +18,7 @@ import { NumberedFiles } from './numbered-files.ts'
 import {
   checkSnapshotLabel,
   handleOf,
+  headOf,
   preparing,
   snapshotFile,
   snapshotIdOf,
@@ -33,6 +34,8 @@ export type StorageEvent =
   | { readonly kind: 'snapshot failed'; readonly reason: string }
   /** The data directory was damaged at startup, so the node has joined as a new member. */
   | { readonly kind: 'rejoined'; readonly damage: string }
+  /** The data directory was an old copy, so the node has joined as a new member. */
+  | { readonly kind: 'old copy replaced'; readonly directory: string }
 
 /** A state machine that has a say in when it is saved. */
 export interface SnapshotTiming {
@@ -59,6 +62,8 @@ export interface SnapshotFilesOptions {
   readonly application: StateMachine & Partial<SnapshotTiming>
   /** What the labels say; undefined while the directory has format 2. */
   labelOwner(): FileOwner | undefined
+  /** Whether an intact snapshot from a peer, which ends at this index, may be written and then replace the log. */
+  acceptsSnapshot?(head: SnapshotHead, index: number): boolean
   /** The latest snapshot is durable. One from a peer can be restored at once, during this call. */
   written(): void
   /** A snapshot in use is corrupt. This may be called from inside `read`. */
@@ -94,6 +99,8 @@ interface SnapshotWork {
   readonly preparation: Generator<void, (() => SnapshotHead) | undefined>
   readonly failure: 'snapshot failed' | 'snapshot rejected'
   readonly approve?: SnapshotTiming['approveSnapshot'] | undefined
+  /** Called after a successful preparation. The snapshot is dropped if this returns false. */
+  readonly isAccepted?: () => boolean
 }
 
 /** Keeps each snapshot in a separate file. */
@@ -161,12 +168,21 @@ export class SnapshotFiles implements SnapshotStore {
   }
 
   assemble(pieces: readonly Uint8Array[], entry?: EntryId): SnapshotHandle {
-    const { application } = this.#options
+    const { application, acceptsSnapshot } = this.#options
+    let head: SnapshotHead
     function* preparation() {
-      return yield* preparing(application, yield* verifyingChecksum("a peer's snapshot", pieces))
+      const content = yield* verifyingChecksum("a peer's snapshot", pieces)
+      head = headOf(content)
+      return yield* preparing(application, content)
     }
     this.#replacesLog = false
-    return this.#begin({ pieces, entry, preparation: preparation(), failure: 'snapshot rejected' })
+    return this.#begin({
+      pieces,
+      entry,
+      preparation: preparation(),
+      failure: 'snapshot rejected',
+      isAccepted: () => entry === undefined || acceptsSnapshot?.(head, entry.index) !== false,
+    })
   }
 
   restore(handle: SnapshotHandle): SnapshotHead {
@@ -279,7 +295,14 @@ export class SnapshotFiles implements SnapshotStore {
     this.#options.damaged()
   }
 
-  #begin({ pieces, entry, preparation, failure, approve }: SnapshotWork): SnapshotHandle {
+  #begin({
+    pieces,
+    entry,
+    preparation,
+    failure,
+    approve,
+    isAccepted,
+  }: SnapshotWork): SnapshotHandle {
     this.#cancel?.abort()
     this.#cancel = new AbortController()
     const { signal } = this.#cancel
@@ -305,6 +328,7 @@ export class SnapshotFiles implements SnapshotStore {
       signal.throwIfAborted()
       // The protocol drops a damaged snapshot and keeps its log. The state machine reports why it has refused.
       if (approval && !(await approval)) this.#damaged.add(number)
+      if (prepared && isAccepted?.() === false) this.#damaged.add(number)
       if (!this.#damaged.has(number)) {
         const checksums = new BlockChecksums()
         const labelBytes = encodeLabel(label)

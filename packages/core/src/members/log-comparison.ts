@@ -1,14 +1,34 @@
-import { bytes, type Infer, list, type NodeId, natural, option, struct } from '../model/index.ts'
+import { lacksRequests, type RequestRun } from '../machines/lost-sessions.ts'
+import {
+  bool,
+  bytes,
+  type Infer,
+  list,
+  type NodeId,
+  natural,
+  option,
+  struct,
+} from '../model/index.ts'
 import { equalBytes } from '../model/schema/scalars.ts'
+import { EntryId } from './entry-id.ts'
 
-/** In Multi-Paxos, these are a slot and a ballot. */
-const EntryId = struct({ index: natural, term: natural })
-export type EntryId = Infer<typeof EntryId>
+/** The request that a node has applied last. Sessions outlast compaction, so any peer can tell whether it has run. */
+const LastRequest = option(struct({ client: natural, sequence: natural, lastUsed: natural }))
+type LastRequest = Infer<typeof LastRequest>
 
-/** What a node tells a peer that has named its commit index. */
+/** What a node tells a peer whose summary it wants. */
+export const SummaryRequest = struct({ commitIndex: natural, lastRequest: LastRequest })
+export type SummaryRequest = Infer<typeof SummaryRequest>
+
+/** The answer to a `SummaryRequest`. */
 export const LogSummary = struct({
   /** From each of these indexes on, no entry of an earlier term is committed. They outlast compaction. */
   termStarts: list(EntryId),
+  /** The hash of the entry at the peer's commit index, if this node has that entry and knows it to be committed. */
+  committedDigest: option(bytes),
+  lastRequest: LastRequest,
+  /** Whether this node has applied another entry in place of the peer's last request. */
+  lacksLastRequest: bool,
   /** Set if the node leads. */
   leader: option(
     struct({
@@ -23,9 +43,25 @@ export const LogSummary = struct({
 })
 export type LogSummary = Infer<typeof LogSummary>
 
+/** Stands for the summary of a peer of an earlier release. */
+export const emptySummary: LogSummary = {
+  termStarts: [],
+  committedDigest: undefined,
+  lastRequest: undefined,
+  lacksLastRequest: false,
+  leader: undefined,
+}
+
+/** The sessions of a state that has applied the entries up to `index`. */
+export type AppliedSessions = Parameters<typeof lacksRequests>[0]
+
 export interface LogComparisonParts<Message> {
-  /** Gets a peer's summary, and calls `done` later. A peer of an earlier release has an empty summary. */
-  request(peer: NodeId, commitIndex: number, done: (summary: LogSummary | undefined) => void): void
+  /** Gets a peer's summary, and calls `done` later. */
+  request(
+    peer: NodeId,
+    request: SummaryRequest,
+    done: (summary: LogSummary | undefined) => void,
+  ): void
   /** Hands a message to the protocol. */
   deliver(from: NodeId, message: Message): void
   /** A peer lacks committed entries that this node has, so its message was dropped. */
@@ -41,9 +77,9 @@ const maxTermStarts = 1_000
  * time. If a member starts from an old copy of its directory, it lacks entries that it has acknowledged, and it may
  * help to elect a leader that lacks committed entries.
  *
- * So a node compares its log with each new leader's, and holds that leader's messages meanwhile. Every test is a
- * statement that stays true in a correct run, however late it is checked. Crashes and delays therefore cause no false
- * alarm. The class only delays and drops messages, so it cannot weaken the protocol's own guarantees.
+ * So a node compares its log with that of each new leader or candidate, and holds that peer's messages meanwhile. Every
+ * test is a statement that stays true in a correct run, however late it is checked. Crashes and delays therefore cause
+ * no false alarm. The class only delays and drops messages, so it cannot weaken the protocol's own guarantees.
  */
 export abstract class LogComparison<Message> {
   readonly #parts: LogComparisonParts<Message>
@@ -80,16 +116,30 @@ export abstract class LogComparison<Message> {
   /** Call this for each new connection. A virtual machine may have been reset to a snapshot, with its memory. */
   forget(peer: NodeId): void {
     this.#comparedTerms.delete(peer)
+    this.#comparedOccasions.delete(peer)
   }
 
-  summaryFor(peer: NodeId, commitIndex: number): LogSummary {
+  summaryFor(peer: NodeId, { commitIndex, lastRequest }: SummaryRequest): LogSummary {
     this.noteTermStarts()
-    const termStarts = [...this.#termStarts].map(([term, index]) => ({ index, term }))
-    if (!this.isLeader) return { termStarts, leader: undefined }
     const { term, lastIndex } = this
     const digest = this.digestAt(commitIndex)
-    const acknowledged = this.acknowledgedBy(peer)
-    return { termStarts, leader: { term, lastIndex, digest, acknowledged } }
+    return {
+      termStarts: [...this.#termStarts].map(([term, index]) => ({ index, term })),
+      committedDigest: commitIndex <= (this.lastCommitted?.index ?? 0) ? digest : undefined,
+      lastRequest: this.#lastRequest,
+      lacksLastRequest: this.#lacksRequest(lastRequest),
+      leader: this.isLeader
+        ? { term, lastIndex, digest, acknowledged: this.acknowledgedBy(peer) }
+        : undefined,
+    }
+  }
+
+  /**
+   * Whether a peer's snapshot lacks requests that this node knows to be committed. This needs no summary, so it also
+   * works with a peer of an earlier release.
+   */
+  snapshotLacksRequests(snapshot: AppliedSessions): boolean {
+    return lacksRequests(snapshot, [...this.applied.sessions, ...this.unappliedRuns()])
   }
 
   protected abstract get term(): number
@@ -97,6 +147,7 @@ export abstract class LogComparison<Message> {
   protected abstract get lastIndex(): number
   /** The last entry that this node knows to be committed; undefined if it cannot be compared. */
   protected abstract get lastCommitted(): EntryId | undefined
+  protected abstract get applied(): AppliedSessions
   /** The hash of an entry; undefined if the log does not have it. */
   protected abstract digestAt(index: number): Uint8Array | undefined
   /** Calls `noteTermStart` for what this node has learnt since the last call. */
@@ -109,6 +160,11 @@ export abstract class LogComparison<Message> {
   /** Whether a message of the current leader shows by itself that the leader lacks a committed entry. */
   protected contradicts(_message: Message): boolean {
     return false
+  }
+
+  /** By client, the committed requests that this node has not applied yet, but that are certain to run. */
+  protected unappliedRuns(): [number, RequestRun][] {
+    return []
   }
 
   protected acknowledgedBy(_peer: NodeId): EntryId | undefined {
@@ -131,12 +187,14 @@ export abstract class LogComparison<Message> {
     const held = [message]
     this.#held.set(peer, held)
     const { term, lastCommitted } = this
-    this.#parts.request(peer, lastCommitted?.index ?? 0, (summary) => {
+    const request = { commitIndex: lastCommitted?.index ?? 0, lastRequest: this.#lastRequest }
+    this.#parts.request(peer, request, (summary) => {
       this.#held.delete(peer)
       if (summary === undefined) return
       // A deposed leader may lack what its successors have committed.
       const leader = summary.leader && summary.leader.term >= term ? summary.leader : undefined
-      if (lastCommitted && this.#lacks(lastCommitted, summary.termStarts, leader))
+      const hasOtherRequests = summary.lacksLastRequest || this.#lacksRequest(summary.lastRequest)
+      if (hasOtherRequests || (lastCommitted && this.#lacks(lastCommitted, { ...summary, leader })))
         return this.#parts.peerLacksEntries(peer, leader !== undefined)
       const { lacksOwnEntries } = this.#parts
       if (lacksOwnEntries && leader?.acknowledged && this.hasLost(leader.acknowledged, leader.term))
@@ -147,17 +205,24 @@ export abstract class LogComparison<Message> {
     })
   }
 
-  #lacks(
-    committed: EntryId,
-    termStarts: LogSummary['termStarts'],
-    leader: LogSummary['leader'],
-  ): boolean {
+  #lacks(committed: EntryId, { termStarts, committedDigest, leader }: LogSummary): boolean {
     if (termStarts.some(({ index, term }) => index <= committed.index && term > committed.term))
       return true
-    if (leader === undefined) return false
-    if (leader.lastIndex < committed.index) return true
+    if (leader && leader.lastIndex < committed.index) return true
     // A member that has forgotten its vote can give a term a second leader, so equal terms prove nothing.
     const own = this.digestAt(committed.index)
-    return own !== undefined && leader.digest !== undefined && !equalBytes(own, leader.digest)
+    const theirs = leader?.digest ?? committedDigest
+    return own !== undefined && theirs !== undefined && !equalBytes(own, theirs)
+  }
+
+  get #lastRequest(): LastRequest {
+    let last: LastRequest
+    for (const [client, { sequence, lastUsed }] of this.applied.sessions)
+      if (lastUsed > (last?.lastUsed ?? 0)) last = { client, sequence, lastUsed }
+    return last
+  }
+
+  #lacksRequest(request: LastRequest): boolean {
+    return request !== undefined && lacksRequests(this.applied, [[request.client, request]])
   }
 }

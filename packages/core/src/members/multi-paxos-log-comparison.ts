@@ -4,7 +4,8 @@ import {
   type MultiPaxosMessage,
   Value,
 } from '../protocols/multi-paxos/multi-paxos.ts'
-import { type EntryId, LogComparison, type LogComparisonParts } from './log-comparison.ts'
+import type { EntryId } from './entry-id.ts'
+import { type AppliedSessions, LogComparison, type LogComparisonParts } from './log-comparison.ts'
 
 /**
  * Checks at run time that a leader has recovered every chosen value (P2c). A replica never replaces an executed slot,
@@ -40,6 +41,10 @@ export class MultiPaxosLogComparison extends LogComparison<MultiPaxosMessage> {
     return pvalue && { index, term: pvalue.ballot }
   }
 
+  protected get applied(): AppliedSessions {
+    return { sessions: this.#node.sessions, index: this.#node.executedSlot }
+  }
+
   protected digestAt(slot: number): Uint8Array | undefined {
     const pvalue = this.#node.pvalueAt(slot)
     return pvalue && this.#node.host.hash(encode(Value, pvalue.value))
@@ -57,8 +62,10 @@ export class MultiPaxosLogComparison extends LogComparison<MultiPaxosMessage> {
     return message.kind === 'accept' ? message.ballot : undefined
   }
 
-  /** Any node may send a snapshot to a candidate. */
+  /** Phase 1 leaves out the slots that the candidate has executed, and any node may send a snapshot to a candidate. */
   protected occasionOf(message: MultiPaxosMessage): string | undefined {
+    if (message.kind === 'prepare' && this.#node.executedSlot > 0)
+      return `candidate with ballot ${message.ballot}`
     return message.kind === 'snapshot' ? `snapshot of slot ${message.slot}` : undefined
   }
 }

@@ -1,7 +1,9 @@
+import type { RequestRun } from '../machines/lost-sessions.ts'
 import { encode, type NodeId } from '../model/index.ts'
 import { Entry, type RaftMessage } from '../protocols/raft/raft.messages.ts'
 import type { Raft } from '../protocols/raft/raft.ts'
-import { type EntryId, LogComparison, type LogComparisonParts } from './log-comparison.ts'
+import type { EntryId } from './entry-id.ts'
+import { type AppliedSessions, LogComparison, type LogComparisonParts } from './log-comparison.ts'
 
 /** Checks Leader Completeness at run time: a leader has every entry that was committed before its term (§3.6.3). */
 export class RaftLogComparison extends LogComparison<RaftMessage> {
@@ -29,6 +31,22 @@ export class RaftLogComparison extends LogComparison<RaftMessage> {
     return this.#idAt(this.#raft.commitIndex)
   }
 
+  protected get applied(): AppliedSessions {
+    return { sessions: this.#raft.sessions, index: this.#raft.lastApplied }
+  }
+
+  /** Only a client's first request is certain to run. A later request is refused if the session has expired. */
+  protected override unappliedRuns(): [number, RequestRun][] {
+    const raft = this.#raft
+    const runs: [number, RequestRun][] = []
+    for (let index = raft.lastApplied + 1; index <= raft.commitIndex; index += 1) {
+      const { content } = raft.entryAt(index)
+      if (content.kind === 'write' && content.request.sequence === 1)
+        runs.push([content.request.client, { sequence: 1, lastUsed: index }])
+    }
+    return runs
+  }
+
   protected digestAt(index: number): Uint8Array | undefined {
     const raft = this.#raft
     if (index <= raft.discardedIndex || index > raft.lastIndex) return undefined
@@ -52,11 +70,13 @@ export class RaftLogComparison extends LogComparison<RaftMessage> {
     return kind === 'appendEntries' || kind === 'installSnapshot' ? term : undefined
   }
 
-  /** A candidate whose last entry has a later term gets this node's vote, however short its log is. */
+  /** The election restriction looks only at the last entry, so it cannot tell two histories apart (§3.6.1). */
   protected occasionOf(message: RaftMessage): string | undefined {
     const asksForVote = message.kind === 'requestPreVote' || message.kind === 'requestVote'
-    return asksForVote && message.lastLogTerm > this.#raft.lastTerm
-      ? `candidate with term ${message.lastLogTerm}`
+    if (!asksForVote || this.#raft.commitIndex === 0) return undefined
+    const { lastLogIndex, lastLogTerm } = message
+    return this.#raft.isUpToDate(lastLogIndex, lastLogTerm)
+      ? `candidate with entry ${lastLogIndex} of term ${lastLogTerm}`
       : undefined
   }
 

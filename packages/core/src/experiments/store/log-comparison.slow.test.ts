@@ -37,6 +37,14 @@ function saveCommitIndexOf(host: SimulatedNode): void {
   })
 }
 
+/** What a snapshot of the node would hold now. */
+function stateOf(node: AnyNode | undefined) {
+  if (node === undefined) return undefined
+  if (node instanceof Raft) return { sessions: node.sessions, index: node.lastApplied }
+  const { sessions, executedSlot } = node as MultiPaxos
+  return { sessions, index: executedSlot }
+}
+
 function run(protocol: string, seed: number) {
   const experiment = new Experiment(planOf(campaignScenario(protocol, seed)))
   const { world } = experiment
@@ -51,9 +59,12 @@ function run(protocol: string, seed: number) {
     const { node, self } = host
     if (node === undefined || comparisons.has(node)) return node && comparisons.get(node)
     const parts: LogComparisonParts<unknown> = {
-      request: (peer, commitIndex, done) =>
+      request: (peer, request, done) =>
         later(() => {
-          const summary = comparisonOf(world.hostOf(peer))?.summaryFor(self, commitIndex)
+          const state = stateOf(world.hostOf(peer).node)
+          if (state && comparisons.get(node)?.snapshotLacksRequests(state))
+            alarms.push(`seed ${seed}: ${self} would refuse a snapshot of ${peer}`)
+          const summary = comparisonOf(world.hostOf(peer))?.summaryFor(self, request)
           replies += Number(summary !== undefined)
           later(() => host.node === node && done(summary))
         }),
