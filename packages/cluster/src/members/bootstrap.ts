@@ -20,6 +20,7 @@ import {
   readIdentity,
   withNewDirectory,
 } from './member-identity.ts'
+import { nameOf } from './member-table.ts'
 import { checkNotOldCopy } from './old-copy.ts'
 import { checkOwnAddress } from './own-address.ts'
 import { howToJoin, howToRejoin } from './remedies.ts'
@@ -39,7 +40,7 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   const logFormat = logFormatOf(directory)
   if (saved !== undefined) {
     if (logFormat === undefined) throw new DataLossError(`${headPath(directory)} is missing`)
-    if (isEvicted(saved)) throw lostDataError(saved.self, options, true)
+    if (isEvicted(saved)) throw lostDataError(saved, options, true)
     checkNotOldCopy(directory)
     if (join !== undefined && mustStillJoin(saved, options))
       return await becomeMember(options, await requestJoin(options, join))
@@ -117,11 +118,15 @@ function withGivenName(saved: MemberIdentity, { cluster }: NodeOptions): MemberI
     : saved
 }
 
-/** @param hasServed whether the node may have acknowledged writes since it lost its data */
+/**
+ * @param hasServed whether the node may have acknowledged writes since it lost its data
+ * @param peer the node that has just shown the loss
+ */
 export function lostDataError(
-  node: NodeId,
+  { self, table, initialCluster }: MemberIdentity,
   options: NodeOptions,
   hasServed: boolean,
+  peer?: NodeId,
 ): NotAMemberError {
   const { directory, protocol } = options
   const written = hasServed
@@ -130,8 +135,13 @@ export function lostDataError(
   const remedy = protocol.membershipOf
     ? `or with an empty one and ${howToRejoin(options)}`
     : "or run 'quorate backup' on the other nodes and restore every node from that file"
+  const source = peer === undefined ? '' : ` Its peer, ${nameOf(table, peer)}, has reported this.`
+  const start =
+    peer !== undefined && initialCluster.backup !== ''
+      ? `If you have restored the backup again and left out node ${peer}, stop node ${peer}, empty its directory, and restore the same backup into it. Then start this node again as it is. Otherwise start this node`
+      : 'Start it'
   return new NotAMemberError(
-    `node ${node} has lost its data: it has run before with other data than ${directory} holds, so it must not vote.${written} Start it with its own directory, ${remedy}`,
+    `node ${self} has lost its data: it has run before with other data than ${directory} holds, so it must not vote.${source}${written} ${start} with its own directory, ${remedy}`,
   )
 }
 

@@ -26,6 +26,7 @@ import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 import { hasValidChecksum } from '../storage/checksummed-file.ts'
 import { ignoredParameter } from './bootstrap.ts'
+import { hasClientData } from './client-data.ts'
 import { watchForLostEntries } from './lost-entries.ts'
 import { isUpgradedDirectory, memberPath, writeIdentity } from './member-identity.ts'
 import { activeEntries, Change } from './member-table.ts'
@@ -106,7 +107,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     this.clusterId = idFrom(encode(InitialCluster, identity.initialCluster))
     this.#known = new KnownMembers(
       identity,
-      { changed: (next) => this.#changed(next), evicted },
+      { changed: (next) => this.#changed(next), evicted, hasData: () => hasClientData(host) },
       randomUUID,
     )
     if (host.node instanceof Raft && options.publicKeysPath === undefined) {
@@ -141,8 +142,10 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     const isWaiting = () => this.#unanimousElection?.isWaiting === true
     const ignored = ignoredParameter(this.#parts.options, this.#known.identity)
     if (ignored !== undefined) warn(ignored)
+    const isForeign = (node: NodeId) => this.#refusedPeers.isForeign(node)
     // Only a gate exchanges directory ids.
-    if (transport.gate) this.#endWarnings = warnOfUnmetVoters(this.#known, isWaiting, warn)
+    if (transport.gate)
+      this.#endWarnings = warnOfUnmetVoters(this.#known, isWaiting, isForeign, warn)
     if (this.#replicated) {
       const changed = (node: NodeId, isStalled: boolean) => this.#reportProgress(node, isStalled)
       const stalled = new StalledMembers(this.#replicated.raft, transport, changed)
@@ -259,6 +262,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
 
   dialled(cluster: string, from?: NodeId): void {
     this.#wasDialled = true
+    if (from !== undefined) this.#refusedPeers.dialled(this.#known.identity, from, cluster)
     if (this.#firstElection?.isForbiddenBy(cluster)) this.#parts.evicted('address taken')
     else if (!this.#hasWarnedOfOtherCluster) {
       const warning = dialledWarning(this.#known.identity, from, this.#parts.options)
@@ -274,7 +278,8 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
       this.#refusedPeers.accepted(peer)
       this.#logComparison?.forget(peer)
       this.#checkAddressAt(theirs)
-    } else if (isOutgoing) this.#refusedPeers.refused(this.#known.identity, peer, theirs)
+    } else if (isOutgoing && this.#parts.host.isRunning)
+      this.#refusedPeers.refused(this.#known.identity, peer, theirs)
     return refusal
   }
 

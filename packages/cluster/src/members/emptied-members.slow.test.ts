@@ -1,5 +1,5 @@
 // A service manager restarts members that have lost their directories, with their old flags.
-import { cpSync, existsSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import type { Protocol } from '@quorate/core/model'
 import { protocolNamed, type Raft } from '@quorate/core/protocols'
@@ -103,18 +103,70 @@ test.each([false, true])(
 )
 
 test.each(['', '--cluster etcd-cluster'])(
-  'so does the emptied first member of a restored cluster (flags: %s)',
+  'so does the emptied first member of a restored cluster, if it has no data (flags: %s)',
   async (flags) => {
     const nodes = await grownCluster(true)
     await empty(nodes, 0)
     await nodes.stopAll()
     await nodes.startAll(flags)
-    await nodes.fill('other', 1)
+    await nodes.leader()
     for (const index of [1, 2]) await nodes.start(index, `--join ${nodes.address(0)}`)
     expect(await nodes.failureOf(0)).toContain('node 0 has lost its data')
     await nodes.agree()
-    expect([nodes.valueAt(1, 'k2'), nodes.valueAt(1, 'other0')]).toEqual(['2', undefined])
+    expect(nodes.valueAt(1, 'k2')).toBe('2')
     await expect(nodes.start(0, flags)).rejects.toThrow('node 0 has lost its data')
+  },
+)
+
+test('a cluster of one with data only warns when a member of a restored cluster dials it', async () => {
+  const nodes = await grownCluster(true)
+  await empty(nodes, 0)
+  await nodes.stopAll()
+  await nodes.startAll()
+  await nodes.fill('own', 1)
+  const identity = readFileSync(memberPath(nodes.directory(0)))
+  nodes.reasons.length = 0
+  await nodes.start(1, `--join ${nodes.address(0)}`)
+  await until(() => nodes.reasons.some((reason) => reason.includes('another')))
+  await nodes.fill('later', 1)
+  expect(nodes.failures.size).toBe(0)
+  expect(nodes.peerWarnings.join()).toContain('a node of another cluster expects')
+  expect(readFileSync(memberPath(nodes.directory(0)))).toEqual(identity)
+})
+
+test('a member that a second restore has left out stops a single node, but not a majority', async () => {
+  const nodes = await restoredCluster()
+  for (const index of [0, 1]) {
+    await empty(nodes, index)
+    await restore(nodes, index)
+  }
+  await nodes.start(0)
+  expect(await nodes.failureOf(0)).toMatch(/Its peer, node 2 at .* left out node 2, stop node 2/)
+  await nodes.stop(2)
+  for (const index of [0, 1]) await nodes.start(index)
+  await nodes.fill('second', 1)
+  await nodes.start(2)
+  const count = (part: string) => nodes.peerWarnings.filter((text) => text.includes(part)).length
+  await until(() => count('an earlier restore') === 2 && count('restored again there') >= 2)
+  await empty(nodes, 2)
+  await restore(nodes, 2)
+  await nodes.start(2)
+  await nodes.agree()
+  expect([nodes.failures.size, nodes.valueAt(2, 'second0')]).toEqual([0, '0'])
+})
+
+test.each(['', '--cluster other'])(
+  'a member that alone was restored warns that its peers are of another cluster (their flags: %s)',
+  async (flags) => {
+    const nodes = await LocalNodes.prepare()
+    for (const index of [1, 2]) await nodes.start(index, flags)
+    await nodes.fill('k', 1)
+    await nodes.agree()
+    await restore(nodes, 0)
+    await nodes.start(0)
+    const isWarning = (text: string) => /but node \d at .* belongs to another cluster/.test(text)
+    await until(() => nodes.peerWarnings.filter(isWarning).length === 2)
+    expect(nodes.failures.size).toBe(0)
   },
 )
 

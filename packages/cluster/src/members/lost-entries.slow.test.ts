@@ -1,12 +1,19 @@
 // A member is started from an old copy of its directory, such as a disk image.
 import { cpSync, existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { emptySummary, LogComparison } from '@quorate/core/members/log-comparison'
+import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import type { Raft } from '@quorate/core/protocols'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
+import { type Address, parseAddress } from '../network/address.ts'
+import type { ClusterNode } from '../node/cluster-node.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
+import { lastCopyPath } from './last-copy.ts'
+import { readIdentity } from './member-identity.ts'
+import { checkOwnAddress } from './own-address.ts'
 
 type ProtocolName = 'raft' | 'multi-paxos'
 
@@ -19,7 +26,7 @@ const noSnapshots = {
   raft: '--param snapshotEntries=1000',
   'multi-paxos': '--param snapshotSlots=1000',
 }
-const lastCopy = /the leader, node \d, lacks committed writes.* run 'quorate recover' on all/
+const lastCopy = /lacks committed writes.* run 'quorate recover' on all/
 
 /** Stops a node, and returns a function that turns its directory back to this moment. */
 async function takeImage(nodes: LocalNodes, index: number): Promise<() => void> {
@@ -60,12 +67,16 @@ async function loseWrites(protocol: ProtocolName): Promise<LocalNodes> {
 }
 
 async function expectToStopWithItsWrites(nodes: LocalNodes, protocol: ProtocolName): Promise<void> {
-  for (let start = 0; start < 2; start += 1) {
-    await nodes.start(0, `${patient[protocol]} ${noSnapshots[protocol]}`)
-    expect(await nodes.failureOf(0)).toMatch(lastCopy)
-  }
+  await nodes.start(0, `${patient[protocol]} ${noSnapshots[protocol]}`)
+  await expectToKeepItsWrites(nodes)
+}
+
+async function expectToKeepItsWrites(nodes: LocalNodes): Promise<void> {
+  expect(await nodes.failureOf(0)).toMatch(lastCopy)
   expect(new Set(nodes.running.keys())).toEqual(new Set([1, 2]))
   await nodes.stopAll()
+  await expect(nodes.start(0)).rejects.toThrow(/an earlier start found .* delete .*last-copy/)
+  rmSync(lastCopyPath(nodes.directory(0)))
   const { host } = await nodes.start(0)
   await until(() => !host.isReplaying)
   expect([nodes.valueAt(0, 'lost4'), nodes.valueAt(0, 'new0')]).toEqual(['4', undefined])
@@ -98,6 +109,66 @@ test.each(['raft', 'multi-paxos'] as const)(
     await nodes.start(first, noSnapshots[protocol])
     await nodes.fill('later', 20)
     await expectToStopWithItsWrites(nodes, protocol)
+  },
+)
+
+test.each(['raft', 'multi-paxos'] as const)(
+  'on %s, it does not take the snapshot of a leader that tells nothing about its log',
+  async (protocol) => {
+    const nodes = await loseWrites(protocol)
+    const spy = vi.spyOn(LogComparison.prototype, 'summaryFor').mockReturnValue(emptySummary)
+    onTestFinished(() => spy.mockRestore())
+    for (const index of [1, 2]) await nodes.start(index)
+    const hasCompacted = ({ host }: ClusterNode) =>
+      (host.protocol.storedLogOf?.(host.node).snapshotIndex ?? 0) > 30
+    while (![...nodes.running.values()].every(hasCompacted)) await nodes.fill('new', 8)
+    // The restart drops the entries that wait in the leader's queue for node 0.
+    await nodes.stopAll()
+    for (const index of [1, 2]) await nodes.start(index)
+    await expectToStopWithItsWrites(nodes, protocol)
+  },
+)
+
+test.for([
+  ['raft', 'kept'],
+  ['raft', 'compacted'],
+  ['multi-paxos', 'kept'],
+  ['multi-paxos', 'compacted'],
+] as const)(
+  'on %s, a returning member with later terms and a %s log gets no vote from the majority',
+  async ([protocol, log]) => {
+    const flags = `${patient[protocol]} ${log === 'kept' ? noSnapshots[protocol] : ''}`
+    const campaign = (index: number) =>
+      nodes.at(index).host.setTimer(protocol === 'raft' ? 'election' : 'leader', 0)
+    const nodes = await steadyCluster(protocol)
+    await nodes.stop(2)
+    const turnBack = await takeImage(nodes, 1)
+    await nodes.start(1, patient[protocol])
+    await nodes.fill('lost', 20)
+    await stopWithoutTransfer(nodes)
+    for (let election = 0; election < 3; election += 1) {
+      await nodes.start(0, log === 'kept' ? noSnapshots[protocol] : '')
+      await nodes.start(1)
+      await nodes.agree()
+      await nodes.stopAll()
+    }
+    turnBack()
+    for (const index of [1, 2]) await nodes.start(index)
+    await nodes.fill('new', 2)
+    await nodes.agree()
+    await nodes.stopAll()
+
+    // Node 0 is the only candidate until both others have refused it.
+    for (const index of [0, 1, 2]) await nodes.start(index, flags)
+    await until(() => {
+      campaign(0)
+      return nodes.peerWarnings.filter((text) => text.startsWith('node 0 lacks')).length === 2
+    })
+    for (const index of [1, 2]) await nodes.stop(index)
+    for (const index of [1, 2]) await nodes.start(index)
+    await until(() => nodes.failures.size > 0)
+    await nodes.fill('later', 1)
+    await expectToKeepItsWrites(nodes)
   },
 )
 
@@ -150,6 +221,11 @@ test('an old copy stops when it meets its leader, and joins as a new member at i
   await nodes.agree()
   const isMarked = (folder: string) => existsSync(join(nodes.directory(2), folder, 'old-copy'))
   expect([host.self, isMarked(''), isMarked('damaged')]).toEqual([3, false, true])
+  expect(nodes.storageEvents.map(({ kind }) => kind)).toEqual(['old copy replaced'])
+  const saved = { ...(readIdentity(nodes.directory(2)) as MemberIdentity), self: 2 }
+  expect(() =>
+    checkOwnAddress(saved, parseAddress(nodes.address(2)) as Address, { directory: 'c' }),
+  ).toThrow('node 2, which is no longer a member')
 })
 
 test('on multi-paxos, an old copy catches up with its leader', async () => {

@@ -32,6 +32,12 @@ export function activeEntries({ entries }: MemberTable): MemberEntry[] {
   return entries.filter(({ role }) => role !== 'leaving')
 }
 
+/** How a message names a node. */
+export function nameOf({ entries }: MemberTable, peer: NodeId): string {
+  const entry = entries.find(({ node }) => node === peer)
+  return entry ? `node ${peer} at ${entry.address}` : `node ${peer}`
+}
+
 /** @throws MembershipError */
 export function applyChange(present: MemberTable, change: Change, health: Health): Changed {
   const table = { ...present, version: present.version + 1 }

@@ -19,6 +19,10 @@ export function checkOwnAddress(
 ): void {
   const owner = activeEntries(table).find((entry) => entry.address === addressText(address))
   if (owner === undefined || owner.node === self) return
+  if (!activeEntries(table).some(({ node }) => node === self))
+    throw new NotAMemberError(
+      `${options.directory} belongs to node ${self}, which is no longer a member, and ${owner.address} is now the address of node ${owner.node}. Start this node with the current directory of node ${owner.node}, or with an empty one and ${howToRejoin(options)}`,
+    )
   throw new NotAMemberError(
     `${options.directory} belongs to node ${self}, but ${owner.address} is the address of node ${owner.node}, and a copy of another member's directory cannot replace it. Start this node with its own directory, or with an empty one and ${howToRejoin(options)}`,
   )

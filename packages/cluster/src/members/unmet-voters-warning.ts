@@ -1,4 +1,5 @@
 import type { KnownMembers } from '@quorate/core/members/known-members'
+import type { NodeId } from '@quorate/core/model'
 
 const checkMs = 1_000
 /** In an ordinary start, the members come up within this time. A cluster that cannot serve says why sooner. */
@@ -9,11 +10,13 @@ export const allHaveMet = 'all initial members have now met'
 /**
  * Warns while the initial voters have not all met, and says when they have.
  * @param isWaiting whether the unanimous first election holds this node back
+ * @param isForeign whether a voter runs in another cluster, so that the advice to start it would mislead
  * @returns a function that ends the warnings
  */
 export function warnOfUnmetVoters(
   known: KnownMembers,
   isWaiting: () => boolean,
+  isForeign: (node: NodeId) => boolean,
   warn: (message: string) => void,
 ): () => void {
   // What its peers have stored is forgotten at a restart. A node that has all ids assumes that they do too, or else it
@@ -30,15 +33,20 @@ export function warnOfUnmetVoters(
     }
     const firstMs = isWaiting() ? graceMs.waiting : graceMs.serving
     if (elapsedMs < (warnedMs === undefined ? firstMs : warnedMs + repeatMs)) return
+    const missing = missingVoters(known).filter((node) => !isForeign(node))
+    if (missing.length === 0) return
     warnedMs = elapsedMs
-    warn(warningOf(known, isWaiting()))
+    warn(warningOf(known, missing, isWaiting()))
   }, checkMs).unref()
   return () => clearInterval(timer)
 }
 
-function warningOf(known: KnownMembers, isWaiting: boolean): string {
-  // While one voter is unknown, no other can confirm that it knows all, so naming those would mislead.
-  const missing = known.unknownVoters.length > 0 ? known.unknownVoters : known.unconfirmedVoters
+/** While one voter is unknown, no other can confirm that it knows all, so naming those would mislead. */
+function missingVoters(known: KnownMembers): NodeId[] {
+  return known.unknownVoters.length > 0 ? known.unknownVoters : known.unconfirmedVoters
+}
+
+function warningOf(known: KnownMembers, missing: readonly NodeId[], isWaiting: boolean): string {
   const names = known.identity.table.entries
     .filter(({ node }) => missing.includes(node))
     .map(({ node, address }) => `node ${node} (${address})`)

@@ -3,7 +3,7 @@ import { KeyValueStore } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import type { Eviction } from '@quorate/core/members/known-members'
 import type { MemberIdentity } from '@quorate/core/members/member-identity'
-import type { Output, ParameterValues } from '@quorate/core/model'
+import type { NodeId, Output, ParameterValues } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { checkNotCorrupt } from '../etcd/comparison/corrupt-file.ts'
 import type { ComparisonEvent } from '../etcd/comparison/store-comparison.ts'
@@ -15,6 +15,7 @@ import {
   removedError,
 } from '../members/bootstrap.ts'
 import { ClusterMembers, type ProgressEvent } from '../members/cluster-members.ts'
+import { checkNotLastCopy } from '../members/last-copy.ts'
 import { transferLeadership } from '../members/leadership-transfer.ts'
 import { fileOwnerOf, memberPath, NotAMemberError } from '../members/member-identity.ts'
 import type { Membership } from '../members/membership.ts'
@@ -89,8 +90,7 @@ export class ClusterNode {
     const lock = DirectoryLock.acquire(directory)
     let node: ClusterNode | undefined
     try {
-      checkNotCorrupt(options)
-      checkMaxSessions(options)
+      checkDirectory(options)
       const reportDamage = (path: string) => events.storage?.({ kind: 'damaged', path })
       const keyFile = new KeyFile(directory, options.publicKeysPath !== undefined, reportDamage)
       let clientSide: ClientServices | undefined
@@ -109,8 +109,8 @@ export class ClusterNode {
       )
       node = started
       saveMaxSessions(options, host.fileOwner, reportDamage)
-      const leave = (why: Eviction | Error) =>
-        void started.#leave(why, options).catch(events.failed)
+      const leave = (why: Eviction | Error, peer?: NodeId) =>
+        void started.#leave(why, peer, identity, options).catch(events.failed)
       const warn = (message: string) => events.peerWarning?.(message)
       const members = new ClusterMembers({
         options,
@@ -216,9 +216,15 @@ export class ClusterNode {
 
   /**
    * Stops a node that is no longer a member, or must not act as one.
+   * @param peer the node that has shown this node's loss of data
    * @throws NotAMemberError unless the node was already stopping
    */
-  async #leave(why: Eviction | Error, options: NodeOptions): Promise<void> {
+  async #leave(
+    why: Eviction | Error,
+    peer: NodeId | undefined,
+    identity: MemberIdentity,
+    options: NodeOptions,
+  ): Promise<void> {
     const { directory } = options
     if (why === 'removed') await sleep(removalGraceMs)
     if (this.#stopped !== undefined) return
@@ -230,8 +236,15 @@ export class ClusterNode {
     if (why instanceof Error) throw why
     if (why === 'removed') throw removedError(host.self, options)
     if (why === 'address taken') throw addressTakenError(options)
-    throw lostDataError(host.self, options, host.positions.recorded > 0)
+    throw lostDataError(identity, options, host.positions.recorded > 0, peer)
   }
+}
+
+/** These checks come before the log is opened, so that a repair cannot move the files of a refused node. */
+function checkDirectory(options: NodeOptions): void {
+  checkNotLastCopy(options)
+  checkNotCorrupt(options)
+  checkMaxSessions(options)
 }
 
 /** The identity with which a node starts again after this error. @throws if the node cannot be repaired */
@@ -244,8 +257,12 @@ async function repaired(
     error.message +=
       ". Start a majority of its nodes; if they are lost for good, stop the rest and run 'quorate recover' on their data directories"
   if (!(error instanceof DataLossError)) throw error
+  const { directory } = options
+  const event: StorageEvent = isOldCopy(directory)
+    ? { kind: 'old copy replaced', directory }
+    : { kind: 'rejoined', damage: error.damage }
   const replacement = await repairFromPeer(options, error)
-  events.storage?.({ kind: 'rejoined', damage: error.damage })
+  events.storage?.(event)
   return replacement
 }
 

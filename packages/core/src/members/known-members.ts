@@ -19,7 +19,10 @@ export type Eviction = 'lost' | 'address taken' | 'removed'
 export interface KnownMembersEvents {
   /** The identity has changed. It must be durable when this returns. */
   changed(identity: MemberIdentity): void
-  evicted(why: Eviction): void
+  /** @param peer the node whose identity has shown a loss */
+  evicted(why: Eviction, peer?: NodeId): void
+  /** Whether the node may hold data of its clients. */
+  hasData(): boolean
 }
 
 /** A sanity limit on node numbers, since the protocol allocates arrays of this length. */
@@ -97,7 +100,7 @@ export class KnownMembers {
       // A node without peers would otherwise serve again after each restart, until it is next dialled.
       if (table.entries.length === 1)
         this.#events.changed(withDirectory(this.#identity, this.#newDirectoryId()))
-      this.#events.evicted('lost')
+      this.#events.evicted('lost', peer)
       return `node ${self} has lost its data directory, or is of another cluster`
     }
     if (!InitialCluster.equal(initialCluster, theirs.initialCluster)) {
@@ -144,13 +147,28 @@ export class KnownMembers {
       theirs.directories.length > 0 &&
       !theirs.directories.some(({ node, id }) => id === this.#idOf(node))
     if (!isDisputed && !isReplaced) return false
-    // A stray incoming connection must not stop this node. It counts only from a node that this one cannot dial.
-    if (InitialCluster.equal(initialCluster, theirs.initialCluster))
+    if (InitialCluster.equal(initialCluster, theirs.initialCluster)) {
+      if (this.#isSeparateRestoreFrom(theirs)) return false
+      // This node does not dial a member that joined after the loss, so that member's incoming connection must count.
       return isOutgoing || this.standingOf(peer) === 'unknown'
+    }
     // An emptied member does not know which backup its cluster began with.
     if (initialCluster.backup !== '' || table.version > 0) return false
     const { backup, cluster } = theirs.initialCluster
-    return isOutgoing || (backup !== '' && this.mayBeEmptiedFirstMemberOf(cluster))
+    if (isOutgoing) return true
+    // The caller may have been restored from this node's own backup, so it stops only a node that has nothing to lose.
+    return backup !== '' && this.mayBeEmptiedFirstMemberOf(cluster) && !this.#events.hasData()
+  }
+
+  /**
+   * Whether a majority was restored from the same backup as the peer, but none of these directories is in the peer's
+   * cluster. The operator has then repeated the restore. An emptied member is never part of such a majority, because
+   * it has no backup.
+   */
+  #isSeparateRestoreFrom(theirs: MemberIdentity): boolean {
+    if (this.#identity.initialCluster.backup === '') return false
+    if (theirs.directories.some(({ node, id }) => id === this.#idOf(node))) return false
+    return 2 * this.unknownVoters.length < this.#initialVoters.length
   }
 
   #learn(table: MemberTable, reported: MemberIdentity['directories']): void {
