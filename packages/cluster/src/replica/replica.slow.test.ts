@@ -141,7 +141,11 @@ test('recoverReplica refuses an emptied directory, and makes a new cluster from 
   await expect(recoverReplica(options)).rejects.toThrow('check that it was not emptied')
   const { directory, members } = optionsOf(0)
   const fromSurvivor = { ...options, from: directory, directory: temporaryDirectory() }
-  expect(await recoverReplica(fromSurvivor)).toEqual({ damage: undefined })
+  expect(await recoverReplica(fromSurvivor)).toEqual({
+    damage: undefined,
+    mayHaveLostWrites: true,
+    directories: [expect.objectContaining({ directory, isUsed: true, droppedWrites: 0 })],
+  })
   const { damage } = await recoverReplica({ ...options, others: [directory] })
   expect(damage).toContain(`${from} was left out`)
   const first = await startBank({
