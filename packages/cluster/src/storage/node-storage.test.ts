@@ -47,7 +47,7 @@ describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
     ])
   })
 
-  test('a new cluster begins from a backup, and refuses a node that began without it', async () => {
+  test('a new cluster begins from a backup, and a node that began without it stops', async () => {
     const store = new EtcdStore()
     store.apply(encodeCommand({ kind: 'put', key: 'old', value: 'kept' }))
     const nodes = await LocalNodes.prepare(name)
@@ -64,13 +64,9 @@ describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
     await seed(1)
     await expect(seed(1)).rejects.toThrow('holds the data of a node')
     for (const index of [0, 1, 2]) await nodes.start(index)
+    expect(await nodes.failureOf(2)).toContain('restore the same backup into it')
     await nodes.fill('a', 1)
-    await until(() => nodes.reasons.some((reason) => reason.includes('from another backup')))
-    expect([0, 1, 2].map((index) => nodes.valueAt(index, 'old'))).toEqual([
-      'kept',
-      'kept',
-      undefined,
-    ])
+    expect([0, 1].map((index) => nodes.valueAt(index, 'old'))).toEqual(['kept', 'kept'])
   })
 })
 

@@ -91,7 +91,7 @@ export type { ProtocolNode } from './protocol-node.ts'
 export { requestId } from './request-id.ts'
 export * from './schema/index.ts'
 export { microsUntilSlot, slotAt } from './slots.ts'
-export type { SnapshotEnd, SnapshotHandle, SnapshotHead, SnapshotStore } from './snapshot-store.ts'
+export type { SnapshotHandle, SnapshotHead, SnapshotStore } from './snapshot-store.ts'
 export type {
   ClientContext,
   CommandModel,

@@ -9,7 +9,7 @@ export interface SnapshotHead {
 }
 
 /** The last log entry that a snapshot covers. */
-export interface SnapshotEnd {
+interface SnapshotEnd {
   readonly index: number
   /** 0 if the protocol's entries have no term. */
   readonly term: number
