@@ -44,7 +44,9 @@ function observe(prototype: object, name: string): void {
   const replacement: Method = async function (...parameters) {
     const path = paths.get(this) ?? String(parameters[0])
     const bytes = name === 'write' ? (parameters[0] as Uint8Array) : undefined
-    const run = () => original.apply(this, parameters)
+    // A crash state is what `kill -9` leaves, which no fsync changes. Syncs would be most of the sweep's time.
+    const run = async () =>
+      name.startsWith('sync') ? undefined : await original.apply(this, parameters.slice(0, 2))
     const observer = [...observers].find(([folder]) => `${path}/`.startsWith(`${folder}/`))?.[1]
     const result = await (observer ? observer({ name, path, bytes }, run) : run())
     if (name === 'open') paths.set(result as object, path)

@@ -13,7 +13,7 @@ interface Edit {
 const bugs: { readonly [name: string]: readonly Edit[] } = {
   'recovery ranks a damaged log last': [
     {
-      file: 'recovery/survivor.ts',
+      file: 'recovery/candidate.ts',
       from: 'CombinedLog(nodes.map(',
       to: 'CombinedLog(nodes.slice(0, 1).map(',
     },

@@ -121,7 +121,7 @@ async function withOldCopy(protocol: 'raft' | 'multi-paxos', flags: string, lost
     await nodes.agree()
     await nodes.stopAll()
   }
-  await nodes.startAll(flags)
+  await nodes.startAll(`--param snapshot${protocol === 'raft' ? 'Entries' : 'Slots'}=1000`)
   await writeWith([], 'first', 2)
   const oldCopy = temporaryDirectory()
   cpSync(nodes.directory(1), oldCopy, { recursive: true })
@@ -162,10 +162,19 @@ test.each([
   },
 )
 
-test('a directory that has stopped with the last copy is never taken for one that merely lags', async () => {
-  const [first, second, lagging] = await stoppedCluster('raft', 4)
+test('a directory that has stopped with the last copy still combines with a later one of its history', async () => {
+  const [first, , lagging] = await stoppedCluster('raft', 4)
   markAsLastCopy(lagging)
-  await expect(find(first, second, lagging)).rejects.toThrow('The two histories cannot be merged')
+  const survivor = await find(first, lagging)
+  expect([keysOf(survivor), survivor.mayHaveLostWrites]).toEqual([60, true])
+})
+
+test('a last copy with a snapshot is taken if no client has written since the loss', async () => {
+  const { nodes, all } = await withOldCopy('raft', '', 30)
+  for (const index of [1, 2]) await nodes.start(index, '--param snapshotEntries=1000')
+  await nodes.agree()
+  await nodes.stopAll()
+  expect(keysOf(await find(...all))).toBe(32)
 })
 
 test('of two equal logs after different snapshots, neither is taken', async () => {

@@ -2,7 +2,7 @@ import { lacksRequests } from '@quorate/core/machines/lost-sessions'
 import { isLastCopy } from '../members/last-copy.ts'
 import type { EntryId } from '../storage/file-label.ts'
 import type { DirectoryContents } from './directory-contents.ts'
-import { haveSameWrite } from './log-rules.ts'
+import { type FoundEntry, haveSameWrite } from './log-rules.ts'
 import { raftRules } from './raft-rules.ts'
 import type { SalvagedNode } from './salvaged-node.ts'
 
@@ -35,7 +35,9 @@ function forkBy(
     // Equal entries after different snapshots are no shared history.
     const differInSnapshot =
       isMissingFromSnapshot(left, right) || isMissingFromSnapshot(right, left)
-    const sharedIndex = differInSnapshot ? 0 : lastSharedWrite(left.contents, right.contents)
+    const sharedIndex = differInSnapshot
+      ? Math.max(lastWriteInSnapshot(left, right), lastWriteInSnapshot(right, left))
+      : lastSharedWrite(left.contents, right.contents)
     return { sharedIndex, sides: [ofLeft, ofRight] }
   }
   return undefined
@@ -77,10 +79,24 @@ function isMissingFromSnapshot(own: SalvagedNode, other: SalvagedNode): boolean 
   return lacksRequests(snapshot, [...own.snapshotSessions, ...firstRequests])
 }
 
-/** A running node has seen the fork, and the other node has since compacted the entries that would show it. */
+/** A running node has seen a fork, and the other node's snapshot does not show that it has that node's last write. */
 function mayHideLoss(own: SalvagedNode, other: SalvagedNode): boolean {
   const isCompacted = other.ownLog.snapshotIndex >= own.contents.commitIndex
-  return isLastCopy(own.directory) && !isLastCopy(other.directory) && isCompacted
+  if (!isLastCopy(own.directory) || isLastCopy(other.directory) || !isCompacted) return false
+  const last = own.contents.committed.findLast(({ write }) => write)?.write?.request
+  return (
+    last === undefined || (other.snapshotSessions.get(last.client)?.sequence ?? 0) < last.sequence
+  )
+}
+
+/** The last committed write of one node that the other's snapshot has as the latest request of its client. */
+function lastWriteInSnapshot(own: SalvagedNode, other: SalvagedNode): number {
+  const isInSnapshot = ({ index, write }: FoundEntry) => {
+    const session = write && other.snapshotSessions.get(write.request.client)
+    // At the snapshot's own index, the other node would seem to have written nothing since.
+    return session?.lastUsed === index && index < other.ownLog.snapshotIndex
+  }
+  return own.contents.committed.findLast(isInSnapshot)?.index ?? 0
 }
 
 /** The last write before the first difference that both logs have. */

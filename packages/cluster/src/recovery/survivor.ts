@@ -1,5 +1,6 @@
 import { alarmTypes, type EtcdStore } from '@quorate/core/machines/etcd'
 import { isEvicted } from '@quorate/core/members/member-identity'
+import { isLastCopy } from '../members/last-copy.ts'
 import { isOldCopy } from '../members/old-copy.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import {
@@ -73,6 +74,11 @@ export async function findSurvivor<Store extends EtcdStore>(
           "the members had raised the alarm CORRUPT, since their stores differed. Check the data. A cluster that starts from it refuses writes until you run 'etcdctl alarm disarm'",
         ]
       : []),
+    ...chosen.nodes.flatMap(({ directory }) =>
+      isLastCopy(directory)
+        ? `the node of ${directory} has stopped because a leader lacked its writes`
+        : [],
+    ),
     ...maxSessionsWarnings(node, chosen.nodes, stores),
     ...lostEntryWarnings(chosen.nodes, chosen.log),
   ]

@@ -60,7 +60,7 @@ test('a locked or corrupt data directory exits with code 2 and a one-line error'
   writeFileSync(path, log)
   const third = startNode(await flagsFor(directory))
   expect(await third.ended).toBe(2)
-  expect(await third.errors).toContain(`${path} is damaged at byte 8 (batch 0)`)
+  expect(await third.errors).toContain(`${path} does not match its checksum`)
 })
 
 test('the end of standard input shuts the process down cleanly', async () => {

@@ -193,8 +193,7 @@ export abstract class LogComparison<Message> {
       if (summary === undefined) return
       // A deposed leader may lack what its successors have committed.
       const leader = summary.leader && summary.leader.term >= term ? summary.leader : undefined
-      const hasOtherRequests = summary.lacksLastRequest || this.#lacksRequest(summary.lastRequest)
-      if (hasOtherRequests || (lastCommitted && this.#lacks(lastCommitted, { ...summary, leader })))
+      if (this.#hasOtherHistory(lastCommitted, { ...summary, leader }))
         return this.#parts.peerLacksEntries(peer, leader !== undefined)
       const { lacksOwnEntries } = this.#parts
       if (lacksOwnEntries && leader?.acknowledged && this.hasLost(leader.acknowledged, leader.term))
@@ -205,14 +204,19 @@ export abstract class LogComparison<Message> {
     })
   }
 
-  #lacks(committed: EntryId, { termStarts, committedDigest, leader }: LogSummary): boolean {
-    if (termStarts.some(({ index, term }) => index <= committed.index && term > committed.term))
-      return true
-    if (leader && leader.lastIndex < committed.index) return true
-    // A member that has forgotten its vote can give a term a second leader, so equal terms prove nothing.
-    const own = this.digestAt(committed.index)
-    const theirs = leader?.digest ?? committedDigest
-    return own !== undefined && theirs !== undefined && !equalBytes(own, theirs)
+  #hasOtherHistory(committed: EntryId | undefined, summary: LogSummary): boolean {
+    const { termStarts, committedDigest, leader, lacksLastRequest, lastRequest } = summary
+    if (committed !== undefined) {
+      if (termStarts.some(({ index, term }) => index <= committed.index && term > committed.term))
+        return true
+      if (leader && leader.lastIndex < committed.index) return true
+      // A member that has forgotten its vote can give a term a second leader, so equal terms prove nothing.
+      const own = this.digestAt(committed.index)
+      const theirs = leader?.digest ?? committedDigest
+      // If the logs agree and the sessions do not, then one store is wrong, which the comparison of stores finds.
+      if (own !== undefined && theirs !== undefined) return !equalBytes(own, theirs)
+    }
+    return lacksLastRequest || this.#lacksRequest(lastRequest)
   }
 
   get #lastRequest(): LastRequest {
