@@ -29,6 +29,7 @@ export interface Recording {
 }
 
 const patientMs = 60_000
+const writesPerSnapshot = 3
 const unansweredMs = 100
 
 /**
@@ -115,7 +116,10 @@ class RecordedRun {
   }
 
   /** Makes one call at a time, so that no file changes while the directories are saved. */
-  readonly observer = (call: DiskCall, run: () => Promise<unknown>): Promise<unknown> => {
+  readonly observer = async (call: DiskCall, run: () => Promise<unknown>): Promise<unknown> => {
+    // A real snapshot takes a while, so writes come between it and its record.
+    if (call.name === 'rename' && basename(call.path).startsWith('snapshot'))
+      await this.#moreWrites()
     const last = this.#lastWritesIn(dirname(call.path))
     const { synced } = last
     const result = this.#calls.then(async () => {
@@ -131,7 +135,7 @@ class RecordedRun {
       return value
     })
     this.#calls = result.catch(() => {})
-    return result
+    return await result
   }
 
   saveState(): void {
@@ -191,6 +195,12 @@ class RecordedRun {
   async backUp(member: number, path: string): Promise<History> {
     await this.#member(member).backUp(path)
     return this.#history
+  }
+
+  /** Waits for a few further writes, unless the client has paused. */
+  async #moreWrites(): Promise<void> {
+    const goal = this.#acknowledged.length + writesPerSnapshot
+    for (let polls = 0; polls < 50 && this.#acknowledged.length < goal; polls++) await sleep(2)
   }
 
   get #history(): History {
