@@ -1,4 +1,3 @@
-import { maxOf } from '@quorate/core/base/long-lists'
 import type { CombinedLog } from './combined-log.ts'
 import type { SalvagedNode } from './salvaged-node.ts'
 
@@ -46,20 +45,4 @@ export function unreadableReport(directory: string, why: string): DirectoryRepor
     droppedWrites: 0,
     damage: [why],
   }
-}
-
-/** Says so if the saved commit indexes prove that the recovered log lacks committed entries. */
-export function lostEntryWarnings(
-  nodes: readonly SalvagedNode[],
-  recovered: CombinedLog,
-): string[] {
-  const committed = maxOf(
-    nodes.map(({ contents }) => contents.commitIndex),
-    0,
-  )
-  const missing = committed - recovered.lastIndex
-  if (missing <= 0) return []
-  return [
-    `the last ${missing === 1 ? 'committed entry is' : `${missing} committed entries are`} lost`,
-  ]
 }

@@ -1,25 +1,17 @@
-import { alarmTypes, type EtcdStore } from '@quorate/core/machines/etcd'
-import { isEvicted } from '@quorate/core/members/member-identity'
-import { isLastCopy } from '../members/last-copy.ts'
-import { isOldCopy } from '../members/old-copy.ts'
+import type { EtcdStore } from '@quorate/core/machines/etcd'
 import { LogDamageError } from '../storage/log-format.ts'
 import {
   type Candidate,
-  maxSessionsFor,
   type Replayed,
   replay,
   revisionAlone,
   type SurvivorStores,
 } from './candidate.ts'
 import { groupByCluster, knowsOtherDirectory } from './directory-groups.ts'
-import {
-  type DirectoryReport,
-  lostEntryWarnings,
-  reportOn,
-  unreadableReport,
-} from './directory-report.ts'
+import { type DirectoryReport, reportOn, unreadableReport } from './directory-report.ts'
 import { findFork } from './forks.ts'
-import { defaultMaxSessions, SalvagedNode } from './salvaged-node.ts'
+import { SalvagedNode } from './salvaged-node.ts'
+import { warningsAbout } from './warnings.ts'
 
 /** The best state that some stopped nodes give together. */
 export interface Survivor<Store extends EtcdStore = EtcdStore> extends Replayed<Store> {
@@ -56,31 +48,11 @@ export async function findSurvivor<Store extends EtcdStore>(
   const chosen = choose(candidates)
   if (chosen?.best === undefined)
     throw new LogDamageError(`${problems.join('; ')}${chosen ? ': restore a backup' : ''}`)
-  const { node, store } = chosen.best
+  const { node } = chosen.best
   const warnings = [
     ...candidates.flatMap((other) => (other === chosen ? [] : leftOut(other, node))),
     ...forkWarnings(clusters[candidates.indexOf(chosen)] ?? [], chosen),
-    ...(stores.countWrites(store) === 0
-      ? [`${node.directory} holds no writes: check that it was not emptied`]
-      : []),
-    ...(node.identity && isEvicted(node.identity)
-      ? [`${node.directory} was emptied, and has only what was written to it afterwards`]
-      : []),
-    ...chosen.nodes.flatMap(({ directory }) =>
-      isOldCopy(directory) ? `${directory} is an old copy` : [],
-    ),
-    ...(store.alarms.raised.some(({ alarm }) => alarm === alarmTypes.corrupt)
-      ? [
-          "the members had raised the alarm CORRUPT, since their stores differed. Check the data. A cluster that starts from it refuses writes until you run 'etcdctl alarm disarm'",
-        ]
-      : []),
-    ...chosen.nodes.flatMap(({ directory }) =>
-      isLastCopy(directory)
-        ? `the node of ${directory} has stopped because a leader lacked its writes`
-        : [],
-    ),
-    ...maxSessionsWarnings(node, chosen.nodes, stores),
-    ...lostEntryWarnings(chosen.nodes, chosen.log),
+    ...warningsAbout({ ...chosen, best: chosen.best }, stores),
   ]
   const reports = nodes.map((one) => {
     const own = candidates.find((candidate) => candidate.nodes.includes(one))
@@ -145,28 +117,6 @@ function forkWarnings(cluster: readonly SalvagedNode[], chosen: Candidate<EtcdSt
     .map(
       ({ directory }) =>
         `${directory} was left out, since it lacks committed entries of ${namesOf(chosen)}`,
-    )
-}
-
-/** A replay with another `maxSessions` than the leader's may refuse writes that were acknowledged, or repeat some. */
-function maxSessionsWarnings(
-  chosen: SalvagedNode,
-  nodes: readonly SalvagedNode[],
-  stores: SurvivorStores<EtcdStore>,
-): string[] {
-  const { directory, protocol, log } = chosen
-  const used = maxSessionsFor(chosen, nodes, stores)
-  if (used === undefined) {
-    if (!log.entries.some(Boolean)) return []
-    return [
-      `${directory} does not record maxSessions, so the default of ${defaultMaxSessions(protocol)} was assumed. If its node had another value, start it once with this version and that value, and repeat this`,
-    ]
-  }
-  return nodes
-    .filter(({ maxSessions = used }) => maxSessions !== used)
-    .map(
-      (other) =>
-        `${other.directory} has maxSessions=${other.maxSessions}, but ${directory} was read with maxSessions=${used}, so their data may differ`,
     )
 }
 
