@@ -12,12 +12,15 @@ import {
 import { equalBytes } from '../model/schema/scalars.ts'
 import { EntryId } from './entry-id.ts'
 
-/** The request that a node has applied last. Sessions outlast compaction, so any peer can tell whether it has run. */
-const LastRequest = option(struct({ client: natural, sequence: natural, lastUsed: natural }))
-type LastRequest = Infer<typeof LastRequest>
+/**
+ * The last request of each of the clients that have written last. Sessions outlast compaction, so any peer can tell
+ * whether these requests have run. One client is not enough, since it may have gone on writing in another history.
+ */
+const LastRequests = list(struct({ client: natural, sequence: natural, lastUsed: natural }))
+type LastRequests = Infer<typeof LastRequests>
 
 /** What a node tells a peer whose summary it wants. */
-export const SummaryRequest = struct({ commitIndex: natural, lastRequest: LastRequest })
+export const SummaryRequest = struct({ commitIndex: natural, lastRequests: LastRequests })
 export type SummaryRequest = Infer<typeof SummaryRequest>
 
 /** The answer to a `SummaryRequest`. */
@@ -26,8 +29,8 @@ export const LogSummary = struct({
   termStarts: list(EntryId),
   /** The hash of the entry at the peer's commit index, if this node has that entry and knows it to be committed. */
   committedDigest: option(bytes),
-  lastRequest: LastRequest,
-  /** Whether this node has applied another entry in place of the peer's last request. */
+  lastRequests: LastRequests,
+  /** Whether this node has applied another entry in place of one of the peer's last requests. */
   lacksLastRequest: bool,
   /** Set if the node leads. */
   leader: option(
@@ -47,7 +50,7 @@ export type LogSummary = Infer<typeof LogSummary>
 export const emptySummary: LogSummary = {
   termStarts: [],
   committedDigest: undefined,
-  lastRequest: undefined,
+  lastRequests: [],
   lacksLastRequest: false,
   leader: undefined,
 }
@@ -71,6 +74,7 @@ export interface LogComparisonParts<Message> {
 }
 
 const maxTermStarts = 1_000
+const maxLastRequests = 64
 
 /**
  * Finds lost entries before the protocol builds on the loss. Raft and Multi-Paxos assume that a disk never goes back in
@@ -119,15 +123,15 @@ export abstract class LogComparison<Message> {
     this.#comparedOccasions.delete(peer)
   }
 
-  summaryFor(peer: NodeId, { commitIndex, lastRequest }: SummaryRequest): LogSummary {
+  summaryFor(peer: NodeId, { commitIndex, lastRequests }: SummaryRequest): LogSummary {
     this.noteTermStarts()
     const { term, lastIndex } = this
     const digest = this.digestAt(commitIndex)
     return {
       termStarts: [...this.#termStarts].map(([term, index]) => ({ index, term })),
       committedDigest: commitIndex <= (this.lastCommitted?.index ?? 0) ? digest : undefined,
-      lastRequest: this.#lastRequest,
-      lacksLastRequest: this.#lacksRequest(lastRequest),
+      lastRequests: this.#lastRequests,
+      lacksLastRequest: this.#lacksAny(lastRequests),
       leader: this.isLeader
         ? { term, lastIndex, digest, acknowledged: this.acknowledgedBy(peer) }
         : undefined,
@@ -187,7 +191,7 @@ export abstract class LogComparison<Message> {
     const held = [message]
     this.#held.set(peer, held)
     const { term, lastCommitted } = this
-    const request = { commitIndex: lastCommitted?.index ?? 0, lastRequest: this.#lastRequest }
+    const request = { commitIndex: lastCommitted?.index ?? 0, lastRequests: this.#lastRequests }
     this.#parts.request(peer, request, (summary) => {
       this.#held.delete(peer)
       if (summary === undefined) return
@@ -205,7 +209,7 @@ export abstract class LogComparison<Message> {
   }
 
   #hasOtherHistory(committed: EntryId | undefined, summary: LogSummary): boolean {
-    const { termStarts, committedDigest, leader, lacksLastRequest, lastRequest } = summary
+    const { termStarts, committedDigest, leader, lacksLastRequest, lastRequests } = summary
     if (committed !== undefined) {
       if (termStarts.some(({ index, term }) => index <= committed.index && term > committed.term))
         return true
@@ -216,17 +220,21 @@ export abstract class LogComparison<Message> {
       // If the logs agree and the sessions do not, then one store is wrong, which the comparison of stores finds.
       if (own !== undefined && theirs !== undefined) return !equalBytes(own, theirs)
     }
-    return lacksLastRequest || this.#lacksRequest(lastRequest)
+    return lacksLastRequest || this.#lacksAny(lastRequests)
   }
 
-  get #lastRequest(): LastRequest {
-    let last: LastRequest
-    for (const [client, { sequence, lastUsed }] of this.applied.sessions)
-      if (lastUsed > (last?.lastUsed ?? 0)) last = { client, sequence, lastUsed }
-    return last
+  get #lastRequests(): LastRequests {
+    return [...this.applied.sessions]
+      .map(([client, { sequence, lastUsed }]) => ({ client, sequence, lastUsed }))
+      .filter(({ lastUsed }) => lastUsed > 0)
+      .sort((left, right) => right.lastUsed - left.lastUsed)
+      .slice(0, maxLastRequests)
   }
 
-  #lacksRequest(request: LastRequest): boolean {
-    return request !== undefined && lacksRequests(this.applied, [[request.client, request]])
+  #lacksAny(requests: LastRequests): boolean {
+    return lacksRequests(
+      this.applied,
+      requests.map((request) => [request.client, request]),
+    )
   }
 }
