@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -55,7 +55,11 @@ async function startCluster(processes: readonly ReplicaProcess[]) {
   }
   onTestFinished(async () => void (await Promise.all(processes.map((one) => one.call('close')))))
   await Promise.all(all.map((index) => restart(index, { version: 1 })))
-  return { at, restart, expectAgreement }
+  const snapshotNumbers = (self: number) =>
+    readdirSync(join(folder, `${self}`))
+      .filter((name) => /^snapshot-\d+$/.test(name))
+      .map((name) => Number(name.split('-')[1]))
+  return { at, restart, expectAgreement, snapshotNumbers }
 }
 
 describe.runIf(releases.every(({ commit }) => hasCommit(commit))).for(releases)(
@@ -78,7 +82,7 @@ describe.runIf(releases.every(({ commit }) => hasCommit(commit))).for(releases)(
       ['earlier', 'current'],
       ['current', 'earlier'],
     ] as const)('two %s replicas and one %s replica are one cluster', async ([two, one]) => {
-      const { at, restart, expectAgreement } = await startCluster([
+      const { at, restart, expectAgreement, snapshotNumbers } = await startCluster([
         ...processes[two],
         processes[one][0] as ReplicaProcess,
       ])
@@ -87,10 +91,16 @@ describe.runIf(releases.every(({ commit }) => hasCommit(commit))).for(releases)(
 
       // Only a replica of the other release can send the snapshot.
       await at(lone).call('close')
+      const before = [0, 1].map((index) => snapshotNumbers(index).at(-1) ?? 0)
       for (let i = 0; i < 97; i++) await at(0).call('add', 1)
+      // The next snapshot may have begun before the replica stopped. A snapshot also waits for a comparison.
+      const hasCompacted = (number: number, index: number) =>
+        (snapshotNumbers(index)[0] ?? 0) >= number + 2
+      let missed = 97
+      for (; !before.every(hasCompacted); missed += 1) await at(0).call('add', 0)
       await restart(lone, { version: 1 })
       await expectAgreement(100, 1)
-      expect((await at(lone).call('status')).commandsSinceOpen).toBeLessThan(97)
+      expect((await at(lone).call('status')).commandsSinceOpen).toBeLessThan(missed)
 
       for (const index of all) await restart(index, { version: 2 })
       for (const index of all)
