@@ -12,7 +12,10 @@ const dayMicros = 24 * 3_600 * 1e6
 
 /** Parses the value of `--bump-revision`. */
 export function revisionBumpFlag(text: string): RevisionBump {
-  return text === 'auto' ? text : integerFlag('bump-revision', 0, 2 ** 52)(text)
+  if (text === 'auto') return text
+  if (/^[a-z]/i.test(text))
+    throw new UsageError(`--bump-revision is '${text}': it must be auto or a whole number`)
+  return integerFlag('bump-revision', 0, 2 ** 52)(text)
 }
 
 /** Whether other runs of the command write the other members. They must get the same revision, which rules out the clock. */
@@ -48,7 +51,8 @@ export function revisionText(
     return `The revision was not raised, so fencing tokens may repeat. To prevent that, ${remedy}.`
   const continues = `The new cluster continues at revision ${formatInteger(revision)}`
   // Such a number comes from this advice, and a new number would differ from the other members'.
-  const isFromClock = (clockBump(revision) ?? 0) < dayMicros
+  const isFromClock =
+    cluster.bumpRevision !== recoveryRevisionBump && (clockBump(revision) ?? dayMicros) < dayMicros
   if (cluster.bumpRevision !== 'auto' && isFromClock) return `${continues}.`
   if (cluster.bumpRevision !== 'auto')
     return `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat. To prevent that, ${remedy}.`
