@@ -1,10 +1,10 @@
 // A node that has met a leader without its committed writes records that in the empty file `last-copy`. Later the other
 // members may have compacted the evidence, and neither a restart nor a recovery could then see the loss.
 
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { NodeOptions } from '../config/node-options.ts'
-import { syncDirectoryNow } from '../storage/directory-sync.ts'
+import { writeMarkerFile } from '../storage/marker-file.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { howToRejoin } from './remedies.ts'
 
@@ -13,8 +13,7 @@ export function lastCopyPath(directory: string): string {
 }
 
 export function markAsLastCopy(directory: string): void {
-  writeFileSync(lastCopyPath(directory), '', { flush: true })
-  syncDirectoryNow(directory)
+  writeMarkerFile(lastCopyPath(directory))
 }
 
 export function isLastCopy(directory: string): boolean {

@@ -1,18 +1,17 @@
 // Only the leader of one term can tell a node that its directory is an old copy. The node records that in the empty
 // file `old-copy`, or else it would vote after its next start.
 
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { syncDirectoryNow } from '../storage/directory-sync.ts'
 import { DataLossError } from '../storage/log-format.ts'
+import { writeMarkerFile } from '../storage/marker-file.ts'
 
 function markPath(directory: string): string {
   return join(directory, 'old-copy')
 }
 
 export function markAsOldCopy(directory: string): void {
-  writeFileSync(markPath(directory), '', { flush: true })
-  syncDirectoryNow(directory)
+  writeMarkerFile(markPath(directory))
 }
 
 export function isOldCopy(directory: string): boolean {

@@ -6,7 +6,7 @@ import { LogDamageError } from './log-format.ts'
 // A restore writes several files, and may be killed between any two. So it first creates the empty file `restoring`,
 // and deletes that file last. No node starts from such a directory, and the next restore may replace what it holds.
 
-export const restoreMarkerName = 'restoring'
+const restoreMarkerName = 'restoring'
 
 export function hasRestoreMarker(directory: string): boolean {
   return existsSync(join(directory, restoreMarkerName))

@@ -1,10 +1,10 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../../config/node-options.ts'
 import { howToRejoin } from '../../members/remedies.ts'
-import { syncDirectoryNow } from '../../storage/directory-sync.ts'
 import { LogDamageError } from '../../storage/log-format.ts'
+import { writeMarkerFile } from '../../storage/marker-file.ts'
 
 // The file `corrupt` keeps a member whose store differs from starting again, even while its peers are down. Only its
 // existence counts. Its text is for the operator.
@@ -40,9 +40,7 @@ export function markCorrupt(options: NodeOptions, majority: readonly NodeId[]): 
   const finding = `differs from that of the majority (node ${majority.join(', node ')})`
   const error = corruptStoreError(finding, options)
   try {
-    const text = `${new Date().toISOString()} ${error.message}\n`
-    writeFileSync(corruptPath(directory), text, { flush: true })
-    syncDirectoryNow(directory)
+    writeMarkerFile(corruptPath(directory), `${new Date().toISOString()} ${error.message}\n`)
   } catch (cause) {
     // The node must stop all the same. After a restart, its first comparison stops it again.
     error.cause = cause

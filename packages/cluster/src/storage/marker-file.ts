@@ -1,0 +1,13 @@
+import { writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { syncDirectoryNow } from './directory-sync.ts'
+
+/**
+ * Durably creates a file whose existence records why a node has stopped. It blocks, so that the node handles no other
+ * event first.
+ * @param text for the operator; no program reads it
+ */
+export function writeMarkerFile(path: string, text = ''): void {
+  writeFileSync(path, text, { flush: true })
+  syncDirectoryNow(dirname(path))
+}
