@@ -55,9 +55,9 @@ export function addRecover(program: Command): void {
       'after',
       `
 Use it when a majority of the nodes is lost for good. Stop the survivors first.
-Give it all directories that are left, also damaged ones. It combines what they
-hold, ignores directories that were emptied, and says what may be lost. The old
-directories are not changed. Never start the old nodes again.
+Give it all directories that are left, including damaged ones. It combines what
+they hold, ignores directories that were emptied, and says what may be lost. The
+old directories are not changed. Never start the old nodes again.
 
 Examples:
   quorate recover /var/lib/quorate --data /var/lib/quorate-new

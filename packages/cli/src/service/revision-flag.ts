@@ -50,12 +50,15 @@ export function revisionText(
   if (revision === lastRevision)
     return `The revision was not raised, so fencing tokens may repeat. To prevent that, ${remedy}.`
   const continues = `The new cluster continues at revision ${formatInteger(revision)}`
-  // Such a number comes from this advice, and a new number would differ from the other members'.
-  const isFromClock =
-    cluster.bumpRevision !== recoveryRevisionBump && (clockBump(revision) ?? dayMicros) < dayMicros
-  if (cluster.bumpRevision !== 'auto' && isFromClock) return `${continues}.`
-  if (cluster.bumpRevision !== 'auto')
-    return `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat. To prevent that, ${remedy}.`
+  if (cluster.bumpRevision !== 'auto') {
+    // A number that reaches the clock comes from `sharedBump`. Advising a new one would make the members differ.
+    const isFromClock =
+      cluster.bumpRevision !== recoveryRevisionBump &&
+      (clockBump(revision) ?? dayMicros) < dayMicros
+    return isFromClock
+      ? `${continues}.`
+      : `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat. To prevent that, ${remedy}.`
+  }
   return clockBump(lastRevision) === undefined
     ? `${continues}. The old revision is ahead of this machine's clock, so fencing tokens may repeat if this data was restored before.`
     : `${continues}, which is the time in microseconds. So open watches fail, and fencing tokens do not repeat.`

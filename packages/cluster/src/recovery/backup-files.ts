@@ -8,7 +8,7 @@ import { Disk } from '../storage/disk.ts'
 
 type Chunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array>
 
-/** An fsync of a running node's WAL may have to wait for all dirty pages of the disk, so a backup never has more. */
+/** A backup is synced after this many bytes, since an fsync of the WAL may have to wait for all dirty pages of the disk. */
 const batchBytes = 2 << 20
 
 /** The file could not be written. The cause is the system's error. */

@@ -7,7 +7,8 @@ import type { SalvagedNode } from './salvaged-node.ts'
 
 /**
  * Groups stopped nodes by the cluster in which they ran, and keeps their order. The cluster's id cannot tell that,
- * since it follows from the flags. The random directory ids can: nodes of one cluster share some, and dispute none.
+ * since it follows from the flags. The random directory ids can: nodes of one cluster have some in common, and never
+ * know one member under two ids.
  */
 export function groupByCluster(nodes: readonly SalvagedNode[]): SalvagedNode[][] {
   const groups: SalvagedNode[][] = []

@@ -32,7 +32,7 @@ function forkBy(
     if (right === undefined) continue
     const ofLeft = nodes.filter(conflictsWith(right))
     const ofRight = nodes.filter((node) => !ofLeft.includes(node)).filter(conflictsWith(left))
-    // Equal entries after different snapshots are no shared history.
+    // If the snapshots differ, equal entries after them do not show that the histories are the same.
     const differInSnapshot =
       isMissingFromSnapshot(left, right) || isMissingFromSnapshot(right, left)
     const sharedIndex = differInSnapshot
@@ -89,7 +89,7 @@ function mayHideLoss(own: SalvagedNode, other: SalvagedNode): boolean {
   )
 }
 
-/** The last committed write of one node that the other's snapshot has as the latest request of its client. */
+/** The index of one node's last committed write that a session in the other node's snapshot confirms. */
 function lastWriteInSnapshot(own: SalvagedNode, other: SalvagedNode): number {
   const isInSnapshot = ({ index, write }: FoundEntry) => {
     const session = write && other.snapshotSessions.get(write.request.client)

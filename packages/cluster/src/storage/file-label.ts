@@ -71,7 +71,7 @@ export function newFileId(): number {
   return randomInt(1, 2 ** 32)
 }
 
-/** No bytes without a label. */
+/** Returns no bytes for a file of format 2, which has no label. */
 export function encodeLabel(label: FileLabel | undefined): Uint8Array {
   return label ? checksummedBlock(encode(FileLabel, label)) : new Uint8Array(0)
 }

@@ -73,7 +73,7 @@ function* findingLostValue(trial: Trial, migrated: object): Steps<string | undef
   const after = (yield* countingMissingValues(migrated)).undefined
   if (after === 0 || after <= (yield* countingMissingValues(state)).undefined) return undefined
   const [names, newNames] = [yield* listingNames(state), yield* listingNames(migrated)]
-  // An optional property that no record has yet usually keeps its name.
+  // If the result has a property of the same name, the migration probably copies an optional property.
   const suspects = (yield* listingAbsentNames(trial)).filter(
     (name) => !(isKnown(name, names, from) || newNames.has(name)),
   )
