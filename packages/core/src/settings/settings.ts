@@ -106,6 +106,13 @@ export const settings = {
     verbatim: true,
     what: 'a request to send at a given time or trigger, such as "put k1 v1@1s", "get k1 at 2@4s", "transfer 2@5s" or "configure 0,1,2@3s"',
   },
+  commands: {
+    kind: 'texts',
+    name: 'command',
+    value: '<spec>',
+    verbatim: true,
+    what: 'one of the protocol’s own commands, in place of those that the clients draw. With "0>2:lock@12ms", client 0 sends a lock to node 2 at 12 ms',
+  },
   chaos: {
     kind: 'switch',
     name: 'chaos',

@@ -8,9 +8,11 @@ import {
   defaultKeyValueSettings,
   defaultMaxOperations,
 } from '../../simulator/workload/key-value-settings.ts'
+import { ListedCommandWorkload } from '../../simulator/workload/listed-commands.ts'
 import { PaymentWorkload } from '../../simulator/workload/payments.ts'
 import { ProposalWorkload } from '../../simulator/workload/proposals.ts'
 import { ScriptedCommands } from '../../simulator/workload/scripted-commands.ts'
+import { SteppedCommandWorkload } from '../../simulator/workload/stepped-commands.ts'
 import { TransactionWorkload } from '../../simulator/workload/transactions.ts'
 import type { Workload, World } from '../../simulator/world.ts'
 import { faultyShare } from '../plan/derived-settings.ts'
@@ -52,6 +54,15 @@ function chainClientsOf(plan: Plan) {
   }
 }
 
+function commandWorkloadOf(plan: Plan): CommandWorkload {
+  const { protocol, clients, thinkMicros = commandThinkMicros, commands, steps } = plan
+  const settings = { clients, thinkMicros }
+  const asks = steps?.filter((step) => step.kind === 'ask')
+  if (asks) return new SteppedCommandWorkload(protocol, settings, asks)
+  if (commands) return new ListedCommandWorkload(protocol, settings, commands)
+  return new CommandWorkload(protocol, settings)
+}
+
 /** The clients of a run: those of its workload, and an administrator if the membership changes. */
 export class Clients {
   readonly keyValue: KeyValueWorkload | undefined
@@ -64,7 +75,7 @@ export class Clients {
   scripted: ScriptedCommands | undefined
   /** Turns requests into the protocol's commands. */
   readonly forms: RequestForms
-  /** Replaces all other clients if the run's steps are listed. */
+  /** Replaces all other clients if the run's steps list standard requests. */
   readonly listed: ListedClients | undefined
   /** The clients whose latency is measured. */
   private readonly measured:
@@ -91,7 +102,7 @@ export class Clients {
     maxOperations = defaultMaxOperations,
   ) {
     this.forms = requests
-    if (plan.steps) {
+    if (plan.steps && plan.workload !== 'commands') {
       const asks = plan.steps.filter((step) => step.kind === 'ask')
       const { nodes } = plan
       const size = { nodes, endpoints: clientsOf(plan) }
@@ -142,10 +153,7 @@ export class Clients {
       this.transactions = new TransactionWorkload(settings, submit)
     }
     if (plan.workload === 'store') this.store = new StoreWorkload(plan, maxOperations)
-    if (plan.workload === 'commands') {
-      const { protocol, clients, thinkMicros = commandThinkMicros } = plan
-      this.commands = new CommandWorkload(protocol, { clients, thinkMicros })
-    }
+    if (plan.workload === 'commands') this.commands = commandWorkloadOf(plan)
     const ofWorkload = this.progressing ?? this.proposals ?? this.payments
     if (ofWorkload) ofWorkload.onLatency = onLatency
     this.measured = ofWorkload

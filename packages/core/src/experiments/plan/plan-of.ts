@@ -23,10 +23,12 @@ import { type DiskModel, defaultDisk, instantDisk } from '../../simulator/node/d
 import { parseRequestSize } from '../../simulator/sizes.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep, parseStep } from '../../simulator/steps/step-spec.ts'
+import { parseCommandName } from '../../simulator/workload/command-names.ts'
 import type { ProtocolDeclaration } from '../../user-protocols/define-protocol.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { clientsOf } from '../clients/clients.ts'
 import { checkFaults, parseByzantine } from '../scenario/byzantine-spec.ts'
+import { parseListedCommand } from '../scenario/command-spec.ts'
 import { drawByzantine } from '../scenario/drawn-byzantine.ts'
 import { commandOf, parseRequest } from '../scenario/request-text.ts'
 import { type Scenario, ScenarioError, scenarioFrom, within } from '../scenario/scenario.ts'
@@ -121,7 +123,16 @@ export function planOf(wanted: Scenario | UserScenario): Plan {
   }
   if (scenario.steps) return planWithSteps(plan, scenario.steps)
   checkPropertyNames(plan)
-  return plan
+  return scenario.commands?.length ? planWithCommands(plan, scenario.commands) : plan
+}
+
+function planWithCommands(plan: Plan, specs: readonly string[]): Plan {
+  if (plan.workload !== 'commands')
+    throw new ScenarioError(
+      `commands: only the workload commands sends them, not '${plan.workload}': leave them out, or use requests`,
+    )
+  const commands = specs.map((spec) => within('', () => parseListedCommand(spec, plan)))
+  return { ...plan, commands }
 }
 
 function planWithSteps(plan: Plan, specs: readonly string[]): Plan {
@@ -132,6 +143,10 @@ function planWithSteps(plan: Plan, specs: readonly string[]): Plan {
   if (plan.requests)
     throw new ScenarioError(
       'requests: steps already list every request of a run: remove one of the two settings',
+    )
+  if (plan.scenario.commands?.length)
+    throw new ScenarioError(
+      'commands: steps already list every command of a run: remove one of the two settings',
     )
   const why = whyNotToWithhold(plan)
   if (why !== undefined) throw new ScenarioError(`steps: ${why}: leave them out`)
@@ -154,9 +169,10 @@ function planWithSteps(plan: Plan, specs: readonly string[]): Plan {
 
 function checkCommand(
   { command }: Extract<Step, { readonly kind: 'ask' }>,
-  { protocol }: Plan,
+  { protocol, workload }: Plan,
 ): void {
-  if (commandOf(parseRequest(command), protocol.requests) === undefined)
+  if (workload === 'commands') parseCommandName(command, protocol)
+  else if (commandOf(parseRequest(command), protocol.requests) === undefined)
     throw new RangeError(`${protocol.title} has no such command`)
 }
 
@@ -167,10 +183,13 @@ function checkCommand(
 export function whyNotToWithhold({
   protocol,
   workload,
+  requests,
+  membershipChanges,
 }: Pick<Plan, 'protocol'> & Partial<Plan>): string | undefined {
   if (workload === 'store') return 'steps cannot list the watches and leases of the workload store'
-  if (workload === 'transactions' || workload === 'commands')
-    return `steps cannot list the workload ${workload}`
+  if (workload === 'transactions') return 'steps cannot list the workload transactions'
+  if (workload === 'commands' && (requests || membershipChanges))
+    return 'steps cannot list both the workload commands and other requests'
   if (protocol.synchrony === 'synchronous' || protocol.longestOutageMicros)
     return `${protocol.title} needs every message to arrive in time, but steps withhold those that they do not list`
   if (!channelFaultsOf(protocol).reorder)

@@ -16,6 +16,7 @@ import type { Costs } from '../../simulator/node/costs.ts'
 import type { DiskModel } from '../../simulator/node/disk.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import type { KeyValueSettings } from '../../simulator/workload/key-value-settings.ts'
+import type { ListedCommand } from '../../simulator/workload/listed-commands.ts'
 import type { ScriptedRequest } from '../scenario/request-spec.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
@@ -38,6 +39,8 @@ export interface Plan {
   readonly faults: readonly Fault[]
   /** @internal Absent if the scenario scripts no request. */
   readonly requests?: readonly ScriptedRequest[]
+  /** @internal Absent if the clients draw their commands. */
+  readonly commands?: readonly ListedCommand[]
   readonly chaos: boolean
   /** @internal */
   readonly byzantine: ReadonlyMap<NodeId, ByzantineStrategy>

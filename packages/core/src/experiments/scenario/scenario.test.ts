@@ -28,6 +28,7 @@ const right: { readonly [name in keyof Scenario]-?: fc.Arbitrary<unknown> } = {
   synchrony: fc.string(),
   faults: fc.array(fc.string()),
   requests: fc.array(fc.string()),
+  commands: fc.array(fc.string()),
   properties: fc.array(fc.string()),
   variedRequests: fc.boolean(),
   chaos: fc.boolean(),

@@ -41,6 +41,14 @@ export interface Scenario {
    * `get k1 at it@restarted`. The rest of the run proceeds normally.
    */
   readonly requests?: readonly string[]
+  /**
+   * The protocol's own commands, in place of those that the clients of the workload `commands` draw.
+   * - `0>2:lock@12ms`: client 0 sends a `lock` to node 2 at 12 ms, or as soon as its previous request has ended.
+   * - `0>2:write#3@20ms`: the client draws the fields of a `write` from the seed 3.
+   * - `0>1@512ms`: the client's retry goes to node 1.
+   * - `0>2:*@5s`: the client draws all further commands itself.
+   */
+  readonly commands?: readonly string[]
   /** Injects random faults drawn from the seed, then heals them and checks liveness. */
   readonly chaos?: boolean
   /** Lets chaos duplicate messages even if the protocol's channels do not. Traces from before version 0.7 need it. */

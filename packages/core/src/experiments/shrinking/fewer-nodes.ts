@@ -6,6 +6,7 @@ import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
 import { byzantineOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
+import { formatListedCommand } from '../scenario/command-spec.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { withoutEmptySettings } from './explicit-scenario.ts'
 
@@ -32,6 +33,10 @@ export function withoutNodes(plan: Plan, gone: ReadonlySet<NodeId>): Scenario {
     const left = stepAmong(step, numbers)
     return left ? [formatStep(left)] : []
   })
+  // Another node may serve a command just as well.
+  const commands = plan.commands?.map((one) =>
+    formatListedCommand({ ...one, to: numbers.get(one.to) ?? one.to % left.length }),
+  )
   const { hashPower, stakes } = plan.scenario
   return withoutEmptySettings(
     {
@@ -41,6 +46,7 @@ export function withoutNodes(plan: Plan, gone: ReadonlySet<NodeId>): Scenario {
       faults,
       byzantine,
       ...(steps && { steps }),
+      ...(commands && { commands }),
       ...(hashPower ? { hashPower: left.map((node) => hashPower[node] as number) } : {}),
       ...(stakes ? { stakes: left.map((node) => stakes[node] as number) } : {}),
     },

@@ -53,7 +53,12 @@ export class FewerSteps {
       clients: plan.clients + scriptedClientsOf(plan),
     }
     for (const steps of lists) {
-      const changes = { steps: texts(steps), faults: faults.map(formatFault), ...clients }
+      const changes = {
+        steps: texts(steps),
+        faults: faults.map(formatFault),
+        commands: [],
+        ...clients,
+      }
       const candidate = edited(search.best(), changes)
       if (yield { ...candidate, recordSendings: true }) return
     }

@@ -3,6 +3,7 @@ import { classOf } from '../../simulator/adversary.ts'
 import type { JournalRequest } from '../../simulator/steps/journal.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import type { TraceEvent } from '../../simulator/trace.ts'
+import { formatCommandName } from '../../simulator/workload/command-names.ts'
 import { clientsOf } from '../clients/clients.ts'
 import type { Experiment } from '../experiment.ts'
 
@@ -91,13 +92,15 @@ function requestLookup({
   world,
   plan,
   asked,
+  clients,
 }: Experiment): (name: string, byMicros: number) => Asked | undefined {
   const { command: type } = plan.node.schema
   const operations = new Map<number, Map<string, number>>()
   const things = new Map<string, Asked[]>()
   for (const asking of world.journal?.askings ?? []) {
     const { client, to, request } = asking
-    const text = asked?.textOf(asking.command)
+    const own = clients.commands?.nameOf(request)
+    const text = own ? formatCommandName(own) : asked?.textOf(asking.command)
     if (text === undefined) continue
     const session = Math.floor(request.client / clientsOf(plan))
     const command = session > 1 ? `${text} in session ${session}` : text

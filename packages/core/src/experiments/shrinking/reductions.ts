@@ -12,6 +12,7 @@ import { whyNotToWithhold } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { failsLate } from './condensed-runs.ts'
 import { explicitScenario } from './explicit-scenario.ts'
+import { fewerCommands, listCommands } from './fewer-commands.ts'
 import { leastNamed, withoutNodes } from './fewer-nodes.ts'
 import { FewerSteps } from './fewer-steps.ts'
 import {
@@ -26,7 +27,7 @@ import {
   violationMicrosOf,
 } from './reduction.ts'
 import { ReseededRuns } from './reseeded-runs.ts'
-import { shorterLiveness } from './shorter-liveness.ts'
+import { durationBeforeGoal, shorterLiveness } from './shorter-liveness.ts'
 import { TimeTable } from './time-table.ts'
 
 /** The budget share for removing nodes and clients, which re-randomises the run. */
@@ -39,6 +40,7 @@ const maxRepeatedEvents = 100_000
  * 1. Write the random faults into the scenario, and truncate the run at the violation, so later tests are cheaper.
  * 2. Try other seeds for a shorter run, then fewer nodes and clients.
  * 3. If the protocol's model allows it, list the run's steps. One can then be removed without changing the others.
+ *    Otherwise list at least the protocol's own commands.
  * 4. If that list is still long, restart from other failing runs.
  */
 export function* reductions(search: Search): Reductions {
@@ -62,17 +64,22 @@ function* minimize(search: Search, original: FailingRun, isWorthwhile = () => tr
   if (!search.best().plan.steps) {
     const listsSteps = mayWithhold(search.best())
     yield* shorterLiveness(search, original)
-    yield* smallerWorld(search, listsSteps ? smallerWorldBudgetShare : 1)
+    const hasList = listsSteps || search.best().plan.workload === 'commands'
+    yield* smallerWorld(search, hasList ? smallerWorldBudgetShare : 1)
     yield* simplerWorld(search)
     if (listsSteps) {
       yield* steps.listed()
       yield* fewerFaults(search)
       yield* steps.inPieces()
     }
+    yield* listCommands(search)
   }
   for (let before = ''; before !== serialize(search.best()) && isWorthwhile(); ) {
     before = serialize(search.best())
+    // The first attempt may have lost the violation, and faults that chaos draws cannot be removed.
+    if (search.best().plan.chaos) yield* makeExplicit(search)
     yield* fewerFaults(search)
+    yield* fewerCommands(search)
     yield* smallerWorld(search, 1)
     yield* simplerWorld(search)
     yield* shorterLiveness(search, original)
@@ -81,6 +88,7 @@ function* minimize(search: Search, original: FailingRun, isWorthwhile = () => tr
     if (search.best().plan.steps) yield* steps.oneByOne()
     // The run's end has been rounded up since the nodes were tried, and fewer nodes may fail a little later.
     if (before === serialize(search.best())) yield* nodesOneByOne(search)
+    if (before === serialize(search.best())) yield* fewerFaultsReseeded(search)
   }
 }
 
@@ -140,7 +148,7 @@ function stepCount(search: Search): number {
 /** Writes the run's random choices into the scenario, and ends the run at the violation. */
 function* makeExplicit(search: Search): Reductions {
   const best = search.best()
-  const scenario = explicitScenario(best.experiment)
+  const scenario = { ...explicitScenario(best.experiment), ...durationBeforeGoal(best) }
   // What follows a late violation may be most of the run, and simulating it again would use up the budget.
   const truncated = { ...scenario, for: formatDuration(violationMicrosOf(best)) }
   if (failsLate(best) && (yield { scenario: truncated })) return
@@ -223,6 +231,19 @@ function* fewerFaults(search: Search): Reductions {
   if (requests) yield* fewest(search, requests, (part) => edited(search.best(), { requests: part }))
 }
 
+/**
+ * Without listed steps, the removal of a fault changes the latencies of all later messages, which alone may lose the
+ * violation. Listed commands do not depend on the seed, so each removal is also tried with other latencies.
+ */
+function* fewerFaultsReseeded(search: Search): Reductions {
+  const { plan, scenario } = search.best()
+  const { faults = [] } = scenario
+  for (const index of plan.commands ? faults.keys() : []) {
+    const candidate = edited(search.best(), { faults: faults.toSpliced(index, 1) })
+    if (yield* trySeeds(search, candidate.scenario)) return
+  }
+}
+
 /** Without a fault the nodes do more work, so the run may get longer. Removing the fault is worth that. */
 function relaxedEventLimit(search: Search): number {
   const length = lengthOf(search.best())
@@ -243,8 +264,8 @@ function* smallerWorld(search: Search, share: number): Reductions {
     const specs = byzantineOf(search.best().plan)
     if (spec !== silent) yield edited(search.best(), { byzantine: specs.with(i, silent) })
   }
-  const { clients, steps, nodes } = search.best().plan
-  if (steps) return
+  const { clients, steps, commands, nodes } = search.best().plan
+  if (steps || commands) return
   // Every node must decide, so every node needs a client.
   const minClients = search.best().property.name === 'termination' ? nodes : 0
   for (const fewer of smallerNumbers(clients).filter((number) => number >= minClients)) {

@@ -1,5 +1,8 @@
+import { goalsOf } from '../../checkers/specification/goals.ts'
+import { formatDuration } from '../../simulator/faults/units.ts'
 import type { Experiment } from '../experiment.ts'
 import { faultsEndOf, progressBoundOf } from '../plan/derived-settings.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 import type { FailingRun } from './reduction.ts'
 import { edited, lengthOf, type Reductions, type Search } from './reduction.ts'
 
@@ -22,6 +25,16 @@ export function* shorterLiveness(search: Search, given: FailingRun): Reductions 
     scenario: { ...rest, network: 'wan', ...(parameters && { parameters }) },
     eventLimit: lengthOf(search.best()) * 0.8,
   }
+}
+
+/**
+ * The duration of a run that misses a goal, without its wait for that goal. The wait begins at the scenario's end, so
+ * a scenario that included the wait would wait twice. Empty for other violations.
+ */
+export function durationBeforeGoal(run: FailingRun): Pick<Scenario, 'for'> {
+  const { plan, property, experiment } = run
+  if (!goalsOf(plan.protocol).some((goal) => goal.property === property.name)) return {}
+  return { for: formatDuration(Math.max(1, experiment.world.nowMicros - progressBoundOf(plan))) }
 }
 
 /** A trial must have stalled after this share of the liveness bound. */

@@ -205,9 +205,10 @@ export class Shrinking {
     }
   }
 
-  /** A run that differs from the best one only in its faults has the same control run, if that has no faults. */
+  /** A run that differs from the best one only in its faults and commands has the same control run, if that has no faults. */
   private controlHolds({ plan, scenario }: FailingRun): boolean {
-    const withoutFaults = (one: Scenario) => JSON.stringify({ ...one, faults: [], for: '' })
+    const withoutFaults = (one: Scenario) =>
+      JSON.stringify(inReadingOrder({ ...one, faults: [], commands: [], for: '' }))
     const { best } = this
     if (!best || plan.mutant || plan.endMicros > best.plan.endMicros) return false
     return withoutFaults(scenario) === withoutFaults(best.scenario)
@@ -347,7 +348,9 @@ function controlOf({ plan, property, experiment }: FailingRun): Plan | undefined
   if (property.kind !== 'liveness' || !userProtocolNamed(plan.protocol.name)) return undefined
   // A chaos run goes on beyond its planned end, until progress is due.
   const endMicros = Math.max(plan.endMicros, experiment.world.nowMicros)
-  return { ...plan, endMicros, chaos: false, faults: [], steps: undefined, byzantine: new Map() }
+  // The clients draw their commands, or a stall that listed commands cause alone would have to keep a needless fault.
+  const { commands: _, ...drawn } = plan
+  return { ...drawn, endMicros, chaos: false, faults: [], steps: undefined, byzantine: new Map() }
 }
 
 /** The experiment for the original run or the result. */

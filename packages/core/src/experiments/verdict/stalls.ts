@@ -31,6 +31,8 @@ const extensionsPerInterval = 300
 interface ProgressingClients {
   readonly unanswered: Waits
   readonly completedSinceMark: readonly number[]
+  /** Whether clients may have nothing to send for any length of time. */
+  readonly mayRest?: boolean
   /** Without it, the report of a stall names the client but not its request. */
   lastRequestOf?(client: number): LastRequest | undefined
   /** Whether the protocol's specification lets the client wait for ever. */
@@ -147,7 +149,8 @@ export class StallDetector {
   }
 
   /** The number of clients that have had no answer since the faults, and should have had one. */
-  #unservedAmong({ unanswered, completedSinceMark }: ProgressingClients): number {
+  #unservedAmong({ unanswered, completedSinceMark, mayRest }: ProgressingClients): number {
+    if (mayRest) return 0
     if (!this.#progress.marked) return completedSinceMark.length
     const { operationsPerSecond, chaos } = this.#plan
     // Some of an open loop's many clients have had no request yet, or only just. A chaos run goes on until they have.

@@ -1,16 +1,26 @@
 import { toHex } from '../../base/hex.ts'
+import type { Random } from '../../base/random.ts'
 import { HistoryRecorder } from '../../checkers/history.ts'
 import { type CompiledModel, compiledModelOf } from '../../checkers/specification/command-model.ts'
 import { kindOfCommand, OwnCommands } from '../../checkers/specification/own-commands.ts'
 import { plainValueWords } from '../../checkers/specification/request-text.ts'
 import { type LastRequest, Waits } from '../../checkers/waits.ts'
-import type { ClientContext, Micros, NodeId, Outcome, Protocol, Reply } from '../../model/index.ts'
+import type {
+  ClientContext,
+  Micros,
+  NodeId,
+  Outcome,
+  Protocol,
+  Reply,
+  RequestId,
+} from '../../model/index.ts'
 import { rolesOfNodes } from '../../system-model/role-assignment.ts'
 import type { Workload, World } from '../world.ts'
 import { Answers } from './answers.ts'
+import { type CommandName, CommandNames, type Situation } from './command-names.ts'
 import { MatchingAnswers } from './matching-answers.ts'
 
-interface CommandSettings {
+export interface CommandSettings {
   readonly clients: number
   /** The mean pause between a result and the next request. */
   readonly thinkMicros: Micros
@@ -25,7 +35,7 @@ const backoffMicros = 50_000
 const switchShare = 0.3
 
 /** A request that has no result yet. */
-interface Pending {
+export interface Pending {
   readonly sequence: number
   readonly command: unknown
   readonly calledMicros: Micros
@@ -35,17 +45,21 @@ interface Pending {
   readonly answers: MatchingAnswers
 }
 
-interface ClientState {
+export interface ClientState {
   readonly client: number
   sequence: number
   node: NodeId
+  /** The stream of its random choices, if it does not share that of the workload. */
+  random: Random | undefined
   /** The request that the client waits for. */
   current: Pending | undefined
   /** Its latest request, even if that has ended. */
   last: Pending | undefined
   /** The command that it must send next, if the previous request has decided that. */
   next: unknown
-  /** How often that command was refused. */
+  /** The last command that it has finished, with or without a result. */
+  finished: Situation['finished']
+  /** How often the command in `next` was refused. */
   refusals: number
   /** By sequence number. A request that the client has given up stays here, since its reply still tells the checker something. */
   readonly pending: Map<number, Pending>
@@ -72,19 +86,27 @@ export class CommandWorkload implements Workload {
   readonly #settings: CommandSettings
   readonly #commands: OwnCommands
   readonly #clients: ClientState[]
+  protected readonly retries: boolean
+  protected readonly names: CommandNames
+  /** The name of each request's command, if the world keeps a journal. */
+  readonly #sent = new Map<string, CommandName>()
 
   constructor(protocol: Protocol, settings: CommandSettings) {
     this.#protocol = protocol
     this.#settings = settings
     this.#commands = new OwnCommands(protocol)
+    this.retries = this.#commands.retries
+    this.names = new CommandNames(protocol)
     this.model = protocol.model && compiledModelOf(protocol)
     this.#clients = Array.from({ length: settings.clients }, (_, client) => ({
       client,
       sequence: 0,
       node: 0,
+      random: undefined,
       current: undefined,
       last: undefined,
       next: undefined,
+      finished: undefined,
       refusals: 0,
       pending: new Map(),
     }))
@@ -95,21 +117,21 @@ export class CommandWorkload implements Workload {
   start(world: World): void {
     for (const state of this.#clients) {
       state.node = state.client % world.options.nodes
-      this.#wait(world, state, this.#settings.thinkMicros)
+      this.pause(world, state, this.#settings.thinkMicros)
     }
   }
 
   woken(world: World, client: number): void {
-    const state = this.#clients[client] as ClientState
+    const state = this.stateOf(client)
     const { current } = state
-    if (!current) return this.#begin(world, state)
-    state.node = world.workloadRandom.below(world.options.nodes)
-    if (this.#commands.retries) return this.#send(world, state, current)
-    this.#giveUp(world, state, current)
+    if (!current) return this.beginNext(world, state)
+    state.node = randomOf(world, state).below(world.options.nodes)
+    if (this.retries) return this.send(world, state, current)
+    this.giveUp(world, state, current)
   }
 
   replied(world: World, client: number, { request, outcome }: Reply, from: NodeId): void {
-    const state = this.#clients[client] as ClientState
+    const state = this.stateOf(client)
     const pending = state.pending.get(request.sequence)
     if (!pending || request.client !== client) return
     // Without a rule that protects clients, the model checker ignores a Byzantine node's replies too.
@@ -130,32 +152,52 @@ export class CommandWorkload implements Workload {
 
   /** Whether the model itself makes the client's latest command wait, as an empty blocking queue does. */
   mustWait(client: number): boolean {
-    const { last } = this.#clients[client] as ClientState
+    const { last } = this.stateOf(client)
     return Boolean(last && this.model?.makesWait(last.command, client, this.history.history()))
   }
 
   /** A quick guess at `mustWait`. */
   seemsToWait(client: number): boolean {
-    const { last } = this.#clients[client] as ClientState
+    const { last } = this.stateOf(client)
     return Boolean(last && this.model?.seemsToWait(last.command, client, this.history.history()))
   }
 
   lastRequestOf(client: number): LastRequest | undefined {
-    const { last } = this.#clients[client] as ClientState
+    const { last } = this.stateOf(client)
     if (!last) return undefined
     const { sequence, command, calledMicros, firstNode } = last
     const node = this.#protocol.clients?.asks === 'all' ? undefined : firstNode
     return { request: { client, sequence }, command: plainValueWords(command), calledMicros, node }
   }
 
-  #begin(world: World, state: ClientState): void {
-    const { client, next } = state
+  /** The name of a request's command. Undefined unless the world keeps a journal. */
+  nameOf({ client, sequence }: RequestId): CommandName | undefined {
+    return this.#sent.get(`${client} ${sequence}`)
+  }
+
+  protected stateOf(client: number): ClientState {
+    return this.#clients[client] as ClientState
+  }
+
+  /** Begins the request that follows from the previous one, or else a drawn one. */
+  protected beginNext(world: World, state: ClientState): void {
+    const { next } = state
     if (next === undefined && this.isStopping) return
-    const command = next ?? this.#commands.draw(this.#contextOf(world, state))
+    this.begin(world, state, next ?? this.#commands.draw(this.#contextOf(world, state)))
+  }
+
+  /** @param name the command's name, if it is known already */
+  protected begin(world: World, state: ClientState, command: unknown, name?: CommandName): void {
+    const { client } = state
     const { nowMicros, options } = world
+    if (world.journal)
+      this.#sent.set(
+        `${client} ${state.sequence + 1}`,
+        name ?? this.names.nameOf(command, this.situationOf(world, state)),
+      )
     state.next = undefined
     state.sequence += 1
-    state.node = this.#serverFor(world, state.node, command)
+    state.node = this.#serverFor(world, state, command)
     state.current = {
       sequence: state.sequence,
       command,
@@ -168,29 +210,31 @@ export class CommandWorkload implements Workload {
     state.pending.set(state.sequence, state.current)
     this.sentKinds.add(kindOfCommand(command))
     this.unanswered.begin(client, nowMicros)
-    this.#send(world, state, state.current)
+    this.send(world, state, state.current)
   }
 
   /** Keeps the node if it has a role that takes the command, and otherwise draws one that has. */
-  #serverFor(world: World, node: NodeId, command: unknown): NodeId {
+  #serverFor(world: World, state: ClientState, command: unknown): NodeId {
+    const { node } = state
     const servers = world.serversOf(command)
-    return !servers || servers.includes(node) ? node : world.workloadRandom.pick(servers)
+    return !servers || servers.includes(node) ? node : randomOf(world, state).pick(servers)
   }
 
-  #send(world: World, state: ClientState, { command, sequence, answers }: Pending): void {
-    state.node = this.#serverFor(world, state.node, command)
+  protected send(world: World, state: ClientState, { command, sequence, answers }: Pending): void {
+    state.node = this.#serverFor(world, state, command)
     const { client, node } = state
     const asksAll = this.#protocol.clients?.asks === 'all' || answers.hasAny
     for (const to of asksAll
       ? (world.serversOf(command) ?? world.hosts.map(({ self }) => self))
       : [node])
       world.request(client, to, command, { client, sequence })
-    world.wakeAt(world.nowMicros + (this.#commands.retries ? retryMicros : timeoutMicros), client)
+    world.wakeAt(world.nowMicros + (this.retries ? retryMicros : timeoutMicros), client)
   }
 
   #complete(world: World, state: ClientState, pending: Pending, result: Uint8Array, from: NodeId) {
     const { client } = state
-    const { nowMicros, workloadRandom: random } = world
+    const { nowMicros } = world
+    const random = randomOf(world, state)
     state.pending.delete(pending.sequence)
     if (pending.operation !== undefined) {
       this.history.return(pending.operation, nowMicros, toHex(result))
@@ -211,7 +255,7 @@ export class CommandWorkload implements Workload {
     pending: Pending,
     { leader }: Extract<Outcome, { kind: 'refused' }>,
   ): void {
-    const { retries } = this.#commands
+    const { retries } = this
     // Another attempt under the same id may still take effect.
     if (!retries) {
       state.pending.delete(pending.sequence)
@@ -221,20 +265,20 @@ export class CommandWorkload implements Workload {
     const isServer =
       leader !== undefined && (world.serversOf(pending.command)?.includes(leader) ?? true)
     const isRedirected = isServer && leader !== state.node
-    state.node = isRedirected ? leader : world.workloadRandom.below(world.options.nodes)
+    state.node = isRedirected ? leader : randomOf(world, state).below(world.options.nodes)
     state.refusals += 1
     if (retries) {
-      if (isRedirected) this.#send(world, state, pending)
-      else this.#wait(world, state, backoffMicros)
-    } else if (state.refusals >= maxRefusals) this.#giveUp(world, state, pending)
+      if (isRedirected) this.send(world, state, pending)
+      else this.pause(world, state, backoffMicros)
+    } else if (state.refusals >= maxRefusals) this.giveUp(world, state, pending)
     else {
       state.current = undefined
       state.next = pending.command
-      this.#wait(world, state, isRedirected ? 0 : backoffMicros)
+      this.pause(world, state, isRedirected ? 0 : backoffMicros)
     }
   }
 
-  #giveUp(world: World, state: ClientState, pending: Pending): void {
+  protected giveUp(world: World, state: ClientState, pending: Pending): void {
     this.givenUp += 1
     this.onLatency?.(world.nowMicros - pending.calledMicros, true)
     this.#goOn(world, state, pending, undefined)
@@ -243,19 +287,31 @@ export class CommandWorkload implements Workload {
   #goOn(world: World, state: ClientState, { command }: Pending, result: Uint8Array | undefined) {
     state.current = undefined
     state.refusals = 0
+    state.finished = { command, result }
     state.next = this.#commands.after(this.#contextOf(world, state), command, result)
-    this.#wait(world, state, this.#settings.thinkMicros)
+    this.pause(world, state, this.#settings.thinkMicros)
   }
 
-  #contextOf(world: World, { client, sequence }: ClientState): ClientContext {
+  protected situationOf(world: World, state: ClientState): Situation {
+    const { finished, refusals, next } = state
+    const refused = refusals > 0 ? next : undefined
+    return { context: this.#contextOf(world, state), finished, refused }
+  }
+
+  #contextOf(world: World, state: ClientState): ClientContext {
+    const { client, sequence } = state
     const nodes = world.hosts.map(({ self }) => self)
     const roles = rolesOfNodes(this.#protocol, nodes.length)
-    return { client, sequence: sequence + 1, nodes, roles, random: world.workloadRandom }
+    return { client, sequence: sequence + 1, nodes, roles, random: randomOf(world, state) }
   }
 
   /** The pause varies around its mean, so that clients overlap in many ways. */
-  #wait(world: World, { client }: ClientState, meanMicros: Micros): void {
-    const micros = Math.round(world.workloadRandom.uniform(0, 2 * meanMicros))
-    world.wakeAt(world.nowMicros + Math.max(1, micros), client)
+  protected pause(world: World, state: ClientState, meanMicros: Micros): void {
+    const micros = Math.round(randomOf(world, state).uniform(0, 2 * meanMicros))
+    world.wakeAt(world.nowMicros + Math.max(1, micros), state.client)
   }
+}
+
+function randomOf(world: World, { random }: ClientState): Random {
+  return random ?? world.workloadRandom
 }
