@@ -8,6 +8,7 @@ import type { CheckSubject, DeepSubject } from './check-subject.ts'
 import { ExhaustiveSearches, hasLimit } from './exhaustive-searches.ts'
 import { RandomSearches } from './random-searches.ts'
 import type { SearchChoice } from './search-choice.ts'
+import { shorterRun } from './shorter-run.ts'
 import { type SimulationsOutcome, withShrunkFailure } from './simulations/simulations-report.ts'
 
 /**
@@ -45,9 +46,10 @@ export async function checkWorlds(
   } finally {
     await random?.close()
   }
-  const simulations: SimulationsOutcome | undefined =
+  const shrunk =
     random &&
     (await withShrunkFailure(random.simulated, !worlds.hasFailed, keptSettings(subject), job))
+  const simulations = shrunk && (await withShorterRun(shrunk, subject, choice, job))
   const { searched, skipped } = worlds
   const outcome = {
     searched,
@@ -57,6 +59,18 @@ export async function checkWorlds(
     linesNeverRun: random?.linesNeverRun,
   }
   return checkReport(subject, choice.name, outcome, job.signal.aborted)
+}
+
+async function withShorterRun(
+  outcome: SimulationsOutcome,
+  { deep }: CheckSubject,
+  { seed }: SearchChoice,
+  job: Job,
+): Promise<SimulationsOutcome> {
+  const { failure } = outcome
+  if (!failure?.shrunk || !deep || job.signal.aborted) return outcome
+  const shorter = await shorterRun(deep, failure.shrunk, failure.property, seed, job)
+  return { ...outcome, failure: { ...failure, shorter } }
 }
 
 function keptSettings({ deep }: CheckSubject): ShrinkOptions['keep'] {

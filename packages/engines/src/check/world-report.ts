@@ -72,7 +72,7 @@ export interface CheckedWorldReport {
   readonly counterexample?: CounterexampleReport
 }
 
-interface CounterexampleReport {
+export interface CounterexampleReport {
   readonly property: string
   readonly message: string
   readonly nodes: readonly number[]

@@ -11,6 +11,7 @@ import { stormDescription } from '@quorate/core/simulator/network/backlog'
 import type { Job } from '../../job.ts'
 import { displayedCommand } from '../../output/display-names.ts'
 import { shrinkToEnd } from '../../run/shrink-to-end.ts'
+import type { ShorterRun } from '../shorter-run.ts'
 import type { CheckedProperty } from '../world-report.ts'
 import type { FailedRun, SimulationResult } from './simulation-batch.ts'
 
@@ -38,11 +39,16 @@ export interface SimulationFailure {
   readonly replay: string
   /** Absent if the check was interrupted before that. */
   readonly shrunk?: Shrunk
+  /** A shorter run than `shrunk` that violates the same property. Absent unless the deep search has found one. */
+  readonly shorter?: ShorterRun
 }
 
 export interface SimulationsOutcome {
   readonly batches: readonly SimulationResult[]
-  readonly failure?: FailedRun & { readonly shrunk: Shrunk | undefined }
+  readonly failure?: FailedRun & {
+    readonly shrunk: Shrunk | undefined
+    readonly shorter?: ShorterRun | undefined
+  }
 }
 
 /** Shrinking may take this much work, in events: a few seconds. */
@@ -78,13 +84,20 @@ export function simulationsReport(
     neededNodes: [...new Set(batches.flatMap(({ neededNodes }) => neededNodes))].sort(),
   }
   if (!failure) return totals
-  const { scenario, shrunk, property } = failure
+  const { scenario, shrunk, shorter, property } = failure
   const because =
     shrunk?.because ?? `${displayName(protocol, property.name)}: ${property.witness?.message}`
   const replay = replayCommand(scenario)
   return {
     ...totals,
-    failure: { property: property.name, because, scenario, replay, ...(shrunk && { shrunk }) },
+    failure: {
+      property: property.name,
+      because,
+      scenario,
+      replay,
+      ...(shrunk && { shrunk }),
+      ...(shorter && { shorter }),
+    },
   }
 }
 
