@@ -30,13 +30,14 @@ function violation(report: CheckReport, subject: CheckSubject): [string, ...stri
     return `${subject.title} breaks the property ‘${name}’: ${how.replace(`${name}: `, '').replace(/\.$/, '')}.`
   }
   const failure = report.simulations?.failure
-  if (failure) {
+  if (failure && !failure.shorter) {
     const sentence = breaks(failure.property, failure.because)
     if (!failure.shrunk) return [sentence]
     const { events, byzantine, faults } = failure.shrunk.to
     return [sentence, runSentence(pluralize(events, 'event'), byzantine, counted(faults, 'fault'))]
   }
-  const { counterexample, world } = report.worlds.find((one) => one.counterexample) ?? {}
+  const { counterexample, world } =
+    failure?.shorter ?? report.worlds.find((one) => one.counterexample) ?? {}
   if (!counterexample) return [`${subject.title} fails the check: ${reason(report, subject)}`]
   const { property, message, steps, cycle = [] } = counterexample
   const { twins = [], attackers = [] } = subject.protocol ? (world as CheckWorld) : {}

@@ -285,8 +285,9 @@ function propertyLine(
 }
 
 function diagramTitle({ worlds, simulations }: CheckReport, shown: Shown): string {
-  if (simulations?.failure) return `How ${shown(simulations.failure.property)} breaks`
-  const world = worlds.find(({ counterexample }) => counterexample)
+  const failure = simulations?.failure
+  if (failure && !failure.shorter) return `How ${shown(failure.property)} breaks`
+  const world = failure?.shorter ?? worlds.find(({ counterexample }) => counterexample)
   const { property = '', steps = [], cycle = [], foundAfter } = world?.counterexample ?? {}
   const found =
     foundAfter === undefined ? '' : ` (shrunk from the ${formatInteger(foundAfter)} found)`

@@ -36,11 +36,14 @@ export interface FoundCounterexample {
 /** The counterexample of a report, replayed; undefined if the report has none. */
 export function foundCounterexample(report: CheckReport): FoundCounterexample | undefined {
   const failure = report.simulations?.failure
-  return failure ? ofSimulation(report, failure) : ofWorld(report)
+  return failure && !failure.shorter ? ofSimulation(report, failure) : ofWorld(report)
 }
 
-function ofWorld({ subject, search, worlds }: CheckReport): FoundCounterexample | undefined {
-  const found = worlds.find(({ counterexample }) => counterexample)
+function ofWorld(report: CheckReport): FoundCounterexample | undefined {
+  const { subject, worlds, simulations } = report
+  const shorter = simulations?.failure?.shorter
+  const search = shorter ? 'deep' : report.search
+  const found = shorter ?? worlds.find(({ counterexample }) => counterexample)
   if (!found?.counterexample) return undefined
   const { property, message, nodes, steps, cycle = [] } = found.counterexample
   // If a node throws as it starts, there is no state to draw or replay.
@@ -48,7 +51,7 @@ function ofWorld({ subject, search, worlds }: CheckReport): FoundCounterexample 
   const text = encodeCounterexample({
     quorate: version,
     protocol: subject,
-    world: found.world as { readonly [name: string]: View },
+    world: found.world as object as { readonly [name: string]: View },
     property,
     message,
     nodes,

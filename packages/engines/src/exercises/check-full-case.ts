@@ -20,8 +20,12 @@ export async function checkFullCase(
   const { verdict, because = '', worlds, simulations, deepSearch, uniqueStates } = report
   const found = foundCounterexample(report)
   if (found) {
-    const { property, message } = simulations?.failure
-      ? { property: simulations.failure.property, message: simulations.failure.because }
+    const failure = simulations?.failure
+    const { property, message } = failure
+      ? (failure.shorter?.counterexample ?? {
+          property: failure.property,
+          message: failure.because,
+        })
       : (worlds.find(({ counterexample }) => counterexample)?.counterexample ?? {})
     return {
       kind: 'failed',
