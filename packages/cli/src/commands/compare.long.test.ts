@@ -2,17 +2,9 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url))
-
-test('without arguments, it prints the overview of the manual, in at most 30 lines of 80 columns', async () => {
-  const { exitCode, stdout } = await start(['compare'], { npm_command: 'start' }).result
-  const lines = stdout.trimEnd().split('\n')
-  expect([exitCode, lines.filter((line) => line.length > 80)]).toEqual([0, []])
-  expect(lines.length).toBeLessThanOrEqual(30)
-  expect(readFileSync(join(root, 'docs/comparing.md'), 'utf8')).toContain(`text\n${stdout}\`\`\``)
-})
 
 test('the manual’s commands run with its files', async () => {
   const page = readFileSync(join(root, 'docs/comparing.md'), 'utf8')

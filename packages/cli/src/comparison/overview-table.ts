@@ -1,6 +1,11 @@
 import { durationText, percentText } from '@quorate/core/base/quantity'
 import { type Compared, type Comparison, formatInteger } from '@quorate/core/experiments'
-import { hasBlockLottery, perSecondText } from '@quorate/engines/comparison/comparison-rows'
+import {
+  continuingSideText,
+  hasBlockLottery,
+  perSecondText,
+  sideSizes,
+} from '@quorate/engines/comparison/comparison-rows'
 
 /** A cell that may need a footnote. */
 type Cell = string | { readonly text: string; readonly note: string }
@@ -27,9 +32,21 @@ export function overviewTable({ nodes, protocols }: Comparison) {
     [],
     row('the leader crashes', afterLeaderCrash),
     row(`${protocols[0]?.offline.offlineNodes} of ${nodes} go offline`, duringOutage),
-    row('network cut in half', duringSplit),
+    ...onTwoLines(
+      row('the network splits', duringSplit),
+      `into ${sideSizes(protocols[0] as Compared)} nodes`,
+    ),
   ]
   return { rows, notes }
+}
+
+/** Breaks a row that would not fit 80 columns. Only "larger side continues" and the like are too long for a cell. */
+function onTwoLines([name = '', ...cells]: string[], restOfName: string): string[][] {
+  const parts = cells.map((cell) => cell.split(/(?<= side) /))
+  return [
+    [name, ...parts.map(([first = '']) => first)],
+    [restOfName, ...parts.map(([, second = '']) => second)],
+  ]
 }
 
 /** Whether a node can vote without being on a list of members. */
@@ -87,12 +104,14 @@ function duringOutage({ offline: { includes, finalises } }: Compared): Cell {
 }
 
 /** The number of undone blocks is not shown, since it depends on chance and on the length of the split. */
-function duringSplit({ evenSplit: { sidesIncluding, undoneBlocks } }: Compared): Cell {
+function duringSplit(column: Compared): Cell {
+  const { sides, undoneBlocks } = column.split
+  const sidesIncluding = sides.filter(({ includes }) => includes).length
   if (sidesIncluding === 0) return 'waits'
-  if (sidesIncluding === 1) return 'half waits'
+  if (sidesIncluding === 1) return continuingSideText(column)
   if (undoneBlocks === 0) return 'continues'
   return {
     text: 'forks',
-    note: 'Both halves continue. When they reconnect, one half’s payments are undone.',
+    note: 'Both sides continue. When they reconnect, one side’s blocks are undone.',
   }
 }

@@ -35,10 +35,10 @@ test('the cells and sentences have the results of the runs', () => {
     'has no leader',
   ])
   expect(cellsOf(screen, '2 of 4 go offline')).toEqual(['waits', 'continues'])
-  expect(cellsOf(screen, 'network cut in half')).toEqual(['waits', 'forks (3)'])
+  expect(cellsOf(screen, 'the network splits')).toEqual(['waits', 'forks (3)'])
   expect(unwrapped(screen)).toContain('which Bitcoin uses, lets strangers agree')
   expect(unwrapped(screen)).toContain('continues through an outage that stops Raft.')
-  expect(unwrapped(screen)).toContain('a payment takes 57 min instead of Raft’s')
+  expect(unwrapped(screen)).toContain('a payment takes 60 min instead of Raft’s')
 })
 
 test('other results change the cells and the sentences', () => {
@@ -52,13 +52,13 @@ test('other results change the cells and the sentences', () => {
       ...nakamoto,
       meanLatencyMs: 100,
       offline: { ...nakamoto.offline, includes: false, finalises: false },
-      evenSplit: { ...nakamoto.evenSplit, sidesIncluding: 0 },
+      split: raft.split,
     },
   )
   expect(cellsOf(screen, 'time until final')).toEqual(['250 ms', '100 ms (2)'])
   expect(cellsOf(screen, 'the leader crashes')?.[0]).toBe('4.3 s pause')
   expect(cellsOf(screen, '2 of 4 go offline')).toEqual(['waits', 'waits'])
-  expect(cellsOf(screen, 'network cut in half')).toEqual(['waits', 'waits'])
+  expect(cellsOf(screen, 'the network splits')).toEqual(['waits', 'waits'])
   expect(unwrapped(screen)).not.toMatch(/outage|instead of|\(3\)/)
   expect(unwrapped(screen)).toContain('The price is that only 6.7 payments go through per second')
 })

@@ -1,7 +1,7 @@
 import type { Verdict } from '../experiments/report.ts'
 import { microsPerSecond, type NodeId } from '../model/index.ts'
 import { type FaultRun, runTrial } from './fault-run.ts'
-import { nodesByRegion, partitionInto, withEvenNodes, withNonVoters } from './fault-targets.ts'
+import { nodesByRegion, partitionInto, withAddedVoter, withNonVoters } from './fault-targets.ts'
 import type { Trial } from './fault-trial.ts'
 import { worstOf } from './run-verdict.ts'
 
@@ -35,6 +35,27 @@ export interface EvenSplitResult {
   readonly because?: string
 }
 
+/** What the nodes on one side of a partition do while it lasts. */
+export interface SideResult {
+  /** The number of nodes that vote. */
+  readonly nodes: number
+  /** Whether they still reply that requests are in the log or in a block. */
+  readonly includes: boolean
+  /** Whether they also reply that requests are final. */
+  readonly finalises: boolean
+}
+
+/** What a protocol does when its own nodes are partitioned into two sides that are as equal as possible. */
+export interface SplitResult {
+  readonly lastingSeconds: number
+  /** The larger side comes first. */
+  readonly sides: readonly [SideResult, SideResult]
+  /** The most blocks that a node undoes when the partition heals. */
+  readonly undoneBlocks: number
+  readonly verdict: Verdict
+  readonly because?: string
+}
+
 export function offlineResult(trial: Trial): OfflineResult {
   const nodes = nodesByRegion(trial.deployment)
   const offlineNodes = Math.round(0.4 * nodes.length)
@@ -47,24 +68,42 @@ export function offlineResult(trial: Trial): OfflineResult {
   }
 }
 
-export function evenSplitResult(trial: Trial): EvenSplitResult {
-  const deployment = withEvenNodes(trial.deployment)
-  const nodes = nodesByRegion(deployment)
-  const sides = withNonVoters(
-    deployment,
-    nodes.slice(0, nodes.length / 2),
-    nodes.slice(nodes.length / 2),
+export function splitResult(trial: Trial): SplitResult {
+  const nodes = nodesByRegion(trial.deployment)
+  const smallerNodes = Math.floor(nodes.length / 2)
+  const [smaller = [], larger = []] = withNonVoters(
+    trial.deployment,
+    nodes.slice(0, smallerNodes),
+    nodes.slice(smallerNodes),
   )
-  const run = runTrial({ ...trial, deployment }, partitionInto(sides))
-  const progress = sides.map((side) => progressOf(side, run, trial))
+  const run = runTrial(trial, partitionInto([smaller, larger]))
   return {
-    nodes: nodes.length,
     lastingSeconds: trial.lastingMicros / microsPerSecond,
-    sidesIncluding: progress.filter(({ includes }) => includes).length,
-    sidesFinalising: progress.filter(({ finalises }) => finalises).length,
+    sides: [
+      { nodes: nodes.length - smallerNodes, ...progressOf(larger, run, trial) },
+      { nodes: smallerNodes, ...progressOf(smaller, run, trial) },
+    ],
     undoneBlocks: run.undoneBlocks,
     ...worstOf([run]),
   }
+}
+
+/** @param split the result for the trial's own nodes, which serves if its sides are equal */
+export function evenSplitResult(trial: Trial, split: SplitResult): EvenSplitResult {
+  const { sides, ...even } = isEven(split)
+    ? split
+    : splitResult({ ...trial, deployment: withAddedVoter(trial.deployment) })
+  return {
+    nodes: sides[0].nodes + sides[1].nodes,
+    sidesIncluding: sides.filter(({ includes }) => includes).length,
+    sidesFinalising: sides.filter(({ finalises }) => finalises).length,
+    ...even,
+  }
+}
+
+/** Whether both sides have the same number of voters. */
+export function isEven({ sides: [larger, smaller] }: SplitResult): boolean {
+  return larger.nodes === smaller.nodes
 }
 
 /**

@@ -71,11 +71,14 @@ describe('the time until final', () => {
   })
 
   test('is the same in all regions if it is computed, and says what that assumes', () => {
-    const { latencyByRegionMs, latencyMs, finality } = chainFigures(
+    const { latencyByRegionMs, latencyMs, meanLatencyMs, finality, alone } = chainFigures(
       deploymentOf('praos', settings),
       settings,
     )
     expect(latencyByRegionMs).toEqual({ near: latencyMs, far: latencyMs })
+    expect(alone).toMatchObject({
+      spacingSeconds: expect.closeTo(meanLatencyMs / finality.depth / 1000),
+    })
     expect(finality.note).toContain('no network delay')
   })
 })

@@ -33,7 +33,10 @@ export function chainFigures(deployment: Deployment, settings: ComparisonSetting
     load: [],
     throughput: underLoad.throughput,
     latencyMs,
-    meanLatencyMs: meanMsOf(deployment, latencyByRegionMs),
+    // The wait for blocks is so skewed that its median is no estimate of its mean.
+    meanLatencyMs: byDepth
+      ? byDepth.depth * alone.spacingSeconds * 1000
+      : meanMsOf(deployment, latencyByRegionMs),
     latencyByRegionMs,
     ...(rate && {
       atRate: {

@@ -1,6 +1,6 @@
 import type { Verdict } from '../experiments/report.ts'
 import type { DesignAxes, Protocol } from '../model/index.ts'
-import type { EvenSplitResult, OfflineResult } from './availability.ts'
+import type { EvenSplitResult, OfflineResult, SplitResult } from './availability.ts'
 import type { DecisionCost } from './decision-cost.ts'
 import type { Finality } from './finality.ts'
 import type { LoadPoint } from './load.ts'
@@ -68,7 +68,7 @@ export interface Figures {
   readonly latencyMs: Quantiles
   /**
    * The mean over the clients of their regions' medians. If reads need no quorum, the medians of reads and of writes
-   * count by their shares.
+   * count by their shares. If finality takes a number of blocks, it is the mean wait for those blocks.
    */
   readonly meanLatencyMs: number
   /** The median and the 99th percentile for the clients in each region. */
@@ -86,11 +86,13 @@ export interface Figures {
   readonly because?: string
 }
 
-/** What clients see of four faults. */
+/** What clients see of five faults. */
 export interface FaultFigures {
   readonly leaderCrash: OutageResult
   readonly partition: OutageResult
   readonly offline: OfflineResult
+  readonly split: SplitResult
+  /** With one node more than `split`, if the number of nodes that vote is odd. */
   readonly evenSplit: EvenSplitResult
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { type ComparisonSettings, defaultComparison } from './comparison-settings.ts'
 import { deploymentOf, withLeaderIn } from './deployment.ts'
 import { faultFigures } from './fault-figures.ts'
-import { nodesByRegion, withEvenNodes } from './fault-targets.ts'
+import { nodesByRegion, withAddedVoter } from './fault-targets.ts'
 import { declaredFinality, type Finality } from './finality.ts'
 
 const immediate = declaredFinality('immediate', 0.1)
@@ -16,7 +16,7 @@ describe('the faults of a log', () => {
   test('last equally long, and the outage is the longest gap in the timeline', () => {
     const figures = figuresOf('raft', immediate)
     expect(Object.values(figures)).toMatchObject(
-      new Array(4).fill({ lastingSeconds: 10, verdict: 'held' }),
+      new Array(5).fill({ lastingSeconds: 10, verdict: 'held' }),
     )
     const { timeline, bucketSeconds, struckSeconds, secondsWithoutProgress, usualSeconds } =
       figures.leaderCrash
@@ -49,13 +49,19 @@ describe('the faults of a log', () => {
     const deployment = deploymentOf('raft', { ...defaultComparison, regions })
     for (const leader of ['Frankfurt', 'London', 'Tokyo']) {
       const placed = withLeaderIn(deployment, leader)
-      const even = withEvenNodes(placed)
+      const even = withAddedVoter(placed)
       const names = nodesByRegion(even).map(
         (node) => even.regions[even.regionOfNode[node] as number],
       )
       expect(names.join()).toBe('Frankfurt,Frankfurt,London,London,Tokyo,Tokyo')
       expect(faultFigures(placed, immediate).figures).toMatchObject({
         offline: { finalises: true },
+        split: {
+          sides: [
+            { nodes: 3, finalises: true },
+            { nodes: 2, includes: false },
+          ],
+        },
         evenSplit: { nodes: 6, sidesIncluding: 0, verdict: 'held' },
       })
     }
@@ -84,7 +90,7 @@ describe('the faults of a chain', () => {
   test('leave the clients of Nakamoto consensus with replies on both sides', () => {
     const figures = figuresOf('nakamoto', { ...immediate, depth: 6 }, { nodes: 11 })
     expect(Object.values(figures)).toMatchObject(
-      new Array(4).fill({ lastingSeconds: 40 * 600, verdict: 'held' }),
+      new Array(5).fill({ lastingSeconds: 40 * 600, verdict: 'held' }),
     )
     expect(figures.offline.finalises).toBe(true)
     expect(figures.evenSplit.sidesFinalising).toBe(2)
@@ -95,7 +101,7 @@ describe('the faults of a chain', () => {
     // The faults start after 20 slots, and the first epoch takes 32.
     const figures = figuresOf('gasper', finalAfter(Number.NaN), { nodes: 4 })
     expect(Object.values(figures)).toMatchObject(
-      new Array(4).fill({
+      new Array(5).fill({
         verdict: 'inconclusive',
         because: 'no client got a final reply before the fault',
       }),

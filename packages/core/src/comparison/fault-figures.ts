@@ -1,5 +1,5 @@
 import { minOf } from '../model/index.ts'
-import { evenSplitResult, offlineResult } from './availability.ts'
+import { evenSplitResult, offlineResult, splitResult } from './availability.ts'
 import type { FaultFigures, FaultTimeouts } from './compared.ts'
 import { type Deployment, isLarge } from './deployment.ts'
 import { type FaultRun, runTrial } from './fault-run.ts'
@@ -13,17 +13,19 @@ import { worstOf } from './run-verdict.ts'
 const maxStretch = 16
 const seedsPerOutage = 3
 
-/** Measures what clients see of a crash, a partition, 40% of the nodes offline and an even split. Its trials, one for each seed, serve further faults. */
+/** Measures what clients see of a crash, a partition, 40% of the nodes offline and a split of the network. Its trials, one for each seed, serve further faults. */
 export function faultFigures(deployment: Deployment, finality: Finality) {
   const { trials, ...outages } =
     deployment.protocol.shape === 'chain'
       ? outagesIn(chainTrial(deployment, finality))
       : logOutages(deployment)
   const [trial] = trials as [Trial]
+  const split = splitResult(trial)
   const figures: FaultFigures = {
     ...outages,
     offline: offlineResult(trial),
-    evenSplit: evenSplitResult(trial),
+    split,
+    evenSplit: evenSplitResult(trial, split),
   }
   const { retryMicros } = trial
   const timeouts: FaultTimeouts = {

@@ -1,10 +1,9 @@
 import type { NodeId } from '../model/index.ts'
 import { type Deployment, votingNodesOf } from './deployment.ts'
 
-/** Adds a voter to the last region that has one, if the number of nodes that vote is odd. */
-export function withEvenNodes(deployment: Deployment): Deployment {
+/** Adds a voter to the last region that has one. */
+export function withAddedVoter(deployment: Deployment): Deployment {
   const { regionOfNode, roleOfNode, scenario } = deployment
-  if (votingNodesOf(deployment) % 2 === 0) return deployment
   const voters = roleOfNode.lastIndexOf('voter') + 1
   const lastRegion = regionOfNode.slice(0, voters).reduce((last, region) => Math.max(last, region))
   return {

@@ -7,7 +7,7 @@ import { busyMicros, deployedPlan } from './deployed-plan.ts'
 import { type Deployment, sampleSize } from './deployment.ts'
 import type { Finality } from './finality.ts'
 
-/** What the runs behind the four fault rows of a column have in common: their clients and their timing. */
+/** What the runs behind the fault rows of a column have in common: their clients and their timing. */
 export interface Trial {
   readonly deployment: Deployment
   /** When the fault starts, and how long it lasts. */

@@ -5,7 +5,7 @@ import type { Compared, Figures, Loss, Quantiles, RegionLoss } from './compared.
 import { clientRegionsOf, type Deployment, isLarge } from './deployment.ts'
 import { type FaultRun, runTrial } from './fault-run.ts'
 import type { Trial } from './fault-trial.ts'
-import { meanMsOf, quantilesMs } from './latency.ts'
+import { quantilesMs } from './latency.ts'
 import { type LossCase, locationsWithNodes, losesLeader, lossCasesOf } from './loss-cases.ts'
 import { type LatencyAfterLoss, latenciesAfter } from './loss-latency.ts'
 import { worstOf } from './run-verdict.ts'
@@ -124,8 +124,7 @@ function outcomeOf(
     return { judgement: worstOf(verdicts) }
   const gapMs = run.outageMicros / 1_000
   if (protocol.shape !== 'log') {
-    const latencyByRegionMs = chainLatency(trial, run, left.length, faultFree)
-    const only = { latencyByRegionMs, meanLatencyMs: meanMsOf(deployment, latencyByRegionMs) }
+    const only = chainLatency(trial, run, left.length, faultFree)
     return {
       judgement: worstOf(verdicts),
       recovery: { gapMs, elected: only, best: only, worst: only },
@@ -146,8 +145,8 @@ function chainLatency(
   trial: Trial,
   { replies }: FaultRun,
   nodesLeft: number,
-  { latencyMs }: Figures,
-) {
+  { latencyMs, meanLatencyMs }: Figures,
+): Latency {
   const { deployment, struckMicros, lastingMicros, awaitsOnlyInclusion } = trial
   const slower = deployment.scenario.nodes / nodesLeft
   const during = replies.filter(
@@ -157,5 +156,10 @@ function chainLatency(
   const quantiles: Quantiles = awaitsOnlyInclusion
     ? { p50: slower * latencyMs.p50, p99: slower * latencyMs.p99 }
     : quantilesMs(during.map(({ waitedMicros }) => waitedMicros))
-  return Object.fromEntries(clientRegionsOf(deployment).map((name) => [name, quantiles]))
+  return {
+    latencyByRegionMs: Object.fromEntries(
+      clientRegionsOf(deployment).map((name) => [name, quantiles]),
+    ),
+    meanLatencyMs: awaitsOnlyInclusion ? slower * meanLatencyMs : quantiles.p50,
+  }
 }

@@ -50,6 +50,9 @@ export function comparisonCsv({ nodes, network, seed, protocols }: Comparison): 
           ],
         ),
       ),
+      splitLargerSideFinalises: column.split.sides[0].finalises,
+      splitSmallerSideFinalises: column.split.sides[1].finalises,
+      splitUndoneBlocks: column.split.undoneBlocks,
     })),
   )
 }

@@ -1,4 +1,5 @@
 import { durationText } from '@quorate/core/base/quantity'
+import { isEven } from '@quorate/core/comparison/availability'
 import type { Loss } from '@quorate/core/comparison/compared'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { byteCount, pluralize } from '@quorate/core/experiments'
@@ -64,7 +65,11 @@ export function comparisonRows(comparison: Comparison): RowGroup[] {
     clientRow('leader crash', ({ leaderCrash }) => gap(leaderCrash.secondsWithoutProgress)),
     clientRow('partition', ({ partition }) => gap(partition.secondsWithoutProgress)),
     clientRow('40% offline', offline),
-    clientRow('even split', evenSplit),
+    ...protocols
+      .slice(0, 1)
+      .filter(({ split }) => !isEven(split))
+      .map((first) => clientRow(`split ${sideSizes(first)}`, unevenSplit)),
+    clientRow(`even split of ${protocols[0]?.evenSplit.nodes}`, evenSplit),
     row('timeouts', allTimeouts),
     row('client retry', clientRetry),
   ]
@@ -344,9 +349,33 @@ function offline({ offline: { includes, finalises } }: Compared): string {
   return includes ? 'blocks, but no finality' : 'halts'
 }
 
+/** `4 and 3`. */
+export function sideSizes({ split: { sides } }: Compared): string {
+  return sides.map(({ nodes }) => nodes).join(' and ')
+}
+
+/** `larger side continues`, for a split in which exactly one side does. */
+export function continuingSideText({ split }: Compared): string {
+  if (isEven(split)) return 'one side continues'
+  return `${split.sides[0].includes ? 'larger' : 'smaller'} side continues`
+}
+
+function unevenSplit(column: Compared): string {
+  const { sides, undoneBlocks } = column.split
+  const sidesIncluding = sides.filter(({ includes }) => includes).length
+  const sidesFinalising = sides.filter(({ finalises }) => finalises).length
+  if (sidesIncluding === 1 && sidesFinalising === 1 && undoneBlocks === 0)
+    return continuingSideText(column)
+  return splitText(sidesIncluding, sidesFinalising, undoneBlocks)
+}
+
 function evenSplit({
   evenSplit: { sidesIncluding, sidesFinalising, undoneBlocks },
 }: Compared): string {
+  return splitText(sidesIncluding, sidesFinalising, undoneBlocks)
+}
+
+function splitText(sidesIncluding: number, sidesFinalising: number, undoneBlocks: number): string {
   if (sidesIncluding === 0) return 'halts'
   const during = sidesIncluding === 1 ? 'one side continues' : 'forks'
   const finality = sidesFinalising === 0 ? ', no finality' : ''

@@ -77,7 +77,7 @@ function costOfOpenness(
     depth > 0
       ? `, when ${percentText(attackerShare)} of the hash power reverses it with probability ${percentText(risk, { significantDigits: 3 })}`
       : ', with a risk that was not computed'
-  return `${chain.title} is open to anyone, and not to ${nodes} known nodes as ${closed.title} is. A payment is final after ${durationText(chain.latencyMs.p50)}${odds}.`
+  return `${chain.title} is open to anyone, and not to ${nodes} known nodes as ${closed.title} is. A payment is final after ${durationText(chain.meanLatencyMs)} on average${odds}.`
 }
 
 function withStake(
