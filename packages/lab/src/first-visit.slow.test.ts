@@ -19,6 +19,16 @@ function logsOf({ page }: Visitor): Promise<string> {
     )
 }
 
+/** The terms of the entries on the screen, once for each log that differs: `1222 12333`. */
+async function termsOf({ page }: Visitor): Promise<string> {
+  const logs = await page
+    .locator('.logs tbody tr')
+    .evaluateAll((rows) =>
+      rows.map((row) => [...row.querySelectorAll('b')].map((term) => term.textContent).join('')),
+    )
+  return [...new Set(logs)].join(' ')
+}
+
 /** How much of an element can be seen only by scrolling, in pixels. */
 function hiddenHeight({ page }: Visitor, selector: string): Promise<number> {
   return page
@@ -46,18 +56,53 @@ describe.skipIf(!chromiumFound)(`a first visit${unlessFound}`, { timeout: 600_00
       'Quorate\nShow all controls\nCrash the leader',
     )
     await user.find(/^1 leads term 1/).waitFor()
-    expect(await logsOf(user)).toBe('4/4 4/4 4/4 4/4 4/4')
+    expect(await logsOf(user)).toBe('3/3 3/3 3/3 3/3 3/3')
+    expect(await user.read('.logs')).toContain('k1=2')
     expect(await user.barriers()).toEqual([])
-    for (const [suggestion, title, logs] of [
-      ['Crash the leader', 'Server 0 is the new leader.', '5/5 4/4 5/5 5/5 5/5'],
-      ['Restart server 1', 'Server 1 has caught up.', '5/5 5/5 5/5 5/5 5/5'],
-      ['Partition the network', 'The leader cannot commit.', '3/5 3/5 3/3 3/3 3/3'],
-      ['Heal the network', 'The logs agree again.', '5/5 5/5 5/5 5/5 5/5'],
+    for (const [suggestion, title, leader, logs, terms] of [
+      [
+        'Crash the leader',
+        'Server 0 is the new leader.',
+        '0 leads term 2',
+        '4/4 3/3 4/4 4/4 4/4',
+        '1112 111',
+      ],
+      [
+        'Restart server 1',
+        'Server 1 has caught up.',
+        '0 leads term 2',
+        '4/4 4/4 4/4 4/4 4/4',
+        '1112',
+      ],
+      [
+        'Partition the network',
+        'The leader cannot commit.',
+        '0 leads term 2',
+        '3/5 3/5 3/3 3/3 3/3',
+        '11222 112',
+      ],
+      [
+        'Keep waiting',
+        'The majority continues.',
+        '2 leads term 3',
+        '2/4 2/4 5/5 5/5 5/5',
+        '1222 12333',
+      ],
+      [
+        'Heal the network',
+        'The dashed entries are discarded.',
+        '2 leads term 3',
+        '5/5 5/5 5/5 5/5 5/5',
+        '12333',
+      ],
     ] as const) {
       await user.press(suggestion)
       await user.sees(title)
-      await user.find(/^0 leads term 2/).waitFor()
-      expect(await logsOf(user)).toBe(logs)
+      await user.find(new RegExp(`^${leader}`)).waitFor()
+      expect([await logsOf(user), await termsOf(user)]).toEqual([logs, terms])
+      // The tour explains no other command.
+      for (const entry of await user.page.locator('.entry').allTextContents())
+        expect(entry).toMatch(/^\d (no-op|k\d+=\d)/)
     }
     expect(user.fragment).toBe('')
     await user.press('Explore the full lab')

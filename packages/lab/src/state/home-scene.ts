@@ -1,15 +1,22 @@
 import type { Setting } from '../setting-texts.ts'
 
-/** The opening scene: a healthy cluster. It is recorded at build time, so it shows before the simulator has loaded. */
-export const homeScene: readonly Setting[] = [
+const fiveServers: readonly Setting[] = [
   ['protocol', 'raft'],
   ['nodes', '5'],
   ['network', 'wan'],
-  ['seed', '39'],
+]
+
+/**
+ * The opening scene: a healthy cluster. It is recorded at build time, so it shows before the simulator has loaded.
+ * With this seed, no election of the tour has a split vote, and all of the tour's commands are puts.
+ */
+export const homeScene: readonly Setting[] = [
+  ...fiveServers,
+  ['seed', '210'],
   ['clients', '2'],
   ['reads', '0'],
-  ['think-time', '250ms'],
-  ['for', '7s'],
+  ['think-time', '500ms'],
+  ['for', '8s'],
 ]
 
 /**
@@ -17,6 +24,11 @@ export const homeScene: readonly Setting[] = [
  * releases opened on this scene, so an address with only a moment still refers to it.
  */
 export const partitionScene: readonly Setting[] = [
-  ...homeScene,
+  ...fiveServers,
+  ['seed', '39'],
+  ['clients', '2'],
+  ['reads', '0'],
+  ['think-time', '250ms'],
+  ['for', '7s'],
   ['fault', 'partition:0,1|2,3,4@2.2s+3s'],
 ]

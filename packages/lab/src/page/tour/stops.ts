@@ -13,7 +13,8 @@ export interface Stop {
 
 export interface Suggestion {
   readonly label: string
-  inject(injector: FaultInjector): void
+  /** Absent if the user only lets time pass. */
+  inject?(injector: FaultInjector): void
   /** The time of the next stop. */
   readonly untilMicros: Micros
   /** How long the user watches the run play to the next stop. */
@@ -21,16 +22,16 @@ export interface Suggestion {
 }
 
 /** By this time there is a leader, and the logs have entries. */
-export const tourStartMicros = 2_230_000
+export const tourStartMicros = 1_600_000
 
 export const stops: readonly Stop[] = [
   {
     title: 'Five servers keep the same log.',
-    text: 'The log is a list of commands, such as k5=3, which sets a key. The servers run Raft: server 1 is the leader, and the others copy its entries. What if the leader fails?',
+    text: 'The log is a list of commands: k1=2 sets a key, and no-op does nothing. The servers run Raft: server 1 is the leader, and the others copy its entries. What if the leader fails?',
     suggestion: {
       label: 'Crash the leader',
       inject: (injector) => injector.crash(1),
-      untilMicros: 3_700_000,
+      untilMicros: 3_470_000,
       playSeconds: 8,
     },
   },
@@ -40,7 +41,7 @@ export const stops: readonly Stop[] = [
     suggestion: {
       label: 'Restart server 1',
       inject: (injector) => injector.restart(1),
-      untilMicros: 4_000_000,
+      untilMicros: 3_680_000,
       playSeconds: 3,
     },
   },
@@ -54,22 +55,27 @@ export const stops: readonly Stop[] = [
           [0, 1],
           [2, 3, 4],
         ]),
-      untilMicros: 4_850_000,
+      untilMicros: 4_190_000,
       playSeconds: 5,
     },
   },
   {
     title: 'The leader cannot commit.',
-    text: 'An entry is committed, or final, once a majority has stored it. Only two of the five servers have the new entries, so those entries stay dashed.',
+    text: 'An entry is committed, or final, once a majority has stored it. Only two of the five servers have the new entries, so those entries stay dashed. What will the other three do?',
+    suggestion: { label: 'Keep waiting', untilMicros: 6_400_000, playSeconds: 9 },
+  },
+  {
+    title: 'The majority continues.',
+    text: 'Its three servers elected server 2 for term 3. The clients sent their unconfirmed commands again, and server 2 committed them. Entries 5 and 6 now conflict.',
     suggestion: {
       label: 'Heal the network',
       inject: (injector) => injector.heal(),
-      untilMicros: 5_250_000,
+      untilMicros: 6_610_000,
       playSeconds: 4,
     },
   },
   {
-    title: 'The logs agree again.',
-    text: 'The new entries reached a majority, and no committed entry was lost. In the full lab you can rewind this run, inject your own faults and try other protocols.',
+    title: 'The dashed entries are discarded.',
+    text: 'Servers 0 and 1 replaced them with the new leader’s entries. No committed entry was lost. In the full lab you can rewind this run, inject your own faults and try other protocols.',
   },
 ]

@@ -48,7 +48,7 @@ function Guide({ session: { run, injector }, onLeave }: Props) {
   const isUnderWay = isWaiting || player.isPlaying.value
   const follow = async ({ inject, untilMicros, playSeconds }: Suggestion) => {
     setWaiting(true)
-    inject(injector)
+    inject?.(injector)
     await run.windowReady()
     player.playTo(untilMicros, playSeconds)
     setIndex(index + 1)
