@@ -3,7 +3,12 @@ import type MarkdownIt from 'markdown-it'
 const stage =
   '<div class="stage"><noscript>This figure runs in the browser, so it needs JavaScript.</noscript></div>'
 
-/** A markdown-it plugin for the fence `figure NAME`, whose content is the caption. */
+const answerMark = /^The answer: /m
+
+/**
+ * A markdown-it plugin for the fence `figure NAME`, whose content is the caption. What follows `The answer: ` is
+ * folded away, so that the reader can try the figure's task first.
+ */
 export function figureBlocks(markdown: MarkdownIt): void {
   const { rules } = markdown.renderer
   const otherFence = rules.fence
@@ -13,6 +18,10 @@ export function figureBlocks(markdown: MarkdownIt): void {
     if (kind !== 'figure') return otherFence?.(tokens, index, ...rest) ?? ''
     const id = markdown.utils.escapeHtml(name)
     const tools = `<span class="figure-tools"><a href="#figure-${id}" aria-label="Link to this figure">Link</a></span>`
-    return `<figure class="live-figure" id="figure-${id}" data-figure="${id}">${stage}<figcaption>${markdown.renderInline(content.trim())} ${tools}</figcaption></figure>\n`
+    const [caption, answer] = content
+      .split(answerMark)
+      .map((text) => markdown.renderInline(text.trim()))
+    const folded = answer ? `<details><summary>Show the answer</summary>${answer}</details>` : ''
+    return `<figure class="live-figure" id="figure-${id}" data-figure="${id}">${stage}<figcaption>${caption} ${tools}${folded}</figcaption></figure>\n`
   }
 }

@@ -62,6 +62,10 @@ describe('the pages', () => {
     ['[a](lab:protocol=raft&for=1s)', '<a href="../lab.html#protocol=raft&amp;for=1s">a</a>'],
     ['[a](../page.md "lab:protocol=raft")', '<a href="../lab.html#protocol=raft">a</a>'],
     ['a\n\n![b](b.png) <!-- not on the site -->\n\nc', '<p>a</p>\n<p>c</p>'],
+    [
+      '```figure a\nLook.\n\nThe answer: *No.*\n```',
+      '<details><summary>Show the answer</summary><em>No.</em></details></figcaption>',
+    ],
     ['```figure a\nLook.\n```\n<!-- on the site: *Drag.* -->', 'Look.\n<em>Drag.</em>'],
     ['[a](../../src/a.ts) [b](two.md)', '<p>a <a href="two.html">b</a></p>'],
     ['![a](<a b.png>)', '<img src="a%20b.png" alt="a">'],
