@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { replayCommand, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
 import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/core/settings'
+import { ticketOffice } from '@quorate/core/user-protocols/testing/ticket-office'
 import { Command } from 'commander'
 import { describe, expect, test } from 'vitest'
 import {
@@ -27,7 +28,10 @@ const examples: { readonly [field in SettingField]: Partial<Scenario> } = {
   synchrony: { synchrony: 'partial:5s' },
   faults: { faults: ['crash:leader@5s+3s', 'partition:0,1|2@10s+5s', 'loss:5%@0s'] },
   requests: { requests: ['put Key Value@1s', 'configure 0,1|2 at it@every:elected'] },
-  commands: { commands: ['0>2:giveBack#3@12ms', '0>1@512ms', '1>0:*@5s'] },
+  commands: {
+    protocol: ticketOffice().name,
+    commands: ['0>2:giveBack#3@12ms', '0>1@512ms', '1>0:*@5s'],
+  },
   properties: { properties: ['election safety', 'progress'] },
   variedRequests: { variedRequests: true },
   chaos: { chaos: true },

@@ -5,8 +5,10 @@ import {
   edited,
   type FailingRun,
   fewest,
+  laterEnd,
   type Reductions,
   type Search,
+  untilViolation,
 } from './reduction.ts'
 
 /**
@@ -30,7 +32,7 @@ export function* fewerCommands(search: Search): Reductions {
   const active = [...new Set(left.map(({ client }) => client))].sort((one, other) => one - other)
   if (active.length === clients) return
   const renumbered = left.map((one) => ({ ...one, client: active.indexOf(one.client) }))
-  yield withCommands(search.best(), renumbered, active.length)
+  if (yield withCommands(search.best(), renumbered, active.length)) yield* untilViolation(search)
 }
 
 function withCommands(
@@ -40,7 +42,7 @@ function withCommands(
 ): Candidate {
   // Without a list, clients would draw their commands again.
   const changes = { clients: commands.length === 0 ? 0 : clients }
-  return edited(run, { ...changes, commands: commands.map(formatListedCommand) })
+  return edited(run, { ...changes, ...laterEnd(run), commands: commands.map(formatListedCommand) })
 }
 
 /** The lists that may reproduce a run, the shortest first. */

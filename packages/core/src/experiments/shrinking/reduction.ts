@@ -65,6 +65,20 @@ export function violationMicrosOf({ experiment, property, plan }: FailingRun): M
   return maxOf(times, 1)
 }
 
+/** A trial may show the violation later than the best run, by this share of the time and by this much more. */
+const slackShare = 0.1
+const slackMicros = 10_000
+
+/**
+ * A later end for the trials of a run with listed commands. The best run ends at its violation, so a removal that
+ * changes a latency would otherwise lose the violation by microseconds. Empty for other runs.
+ */
+export function laterEnd(run: FailingRun): Pick<Scenario, 'for'> {
+  if (!run.plan.commands || run.property.kind !== 'safety') return {}
+  const micros = Math.round(violationMicrosOf(run) * (1 + slackShare)) + slackMicros
+  return { for: formatDuration(micros) }
+}
+
 /** Shrinks one list of the scenario by delta debugging. */
 export function* fewest<T>(
   search: Search,
@@ -75,6 +89,20 @@ export function* fewest<T>(
   const minimisation = new DeltaDebugger(list, smallest)
   while (!minimisation.over) minimisation.answer(yield withList(minimisation.candidate))
   yield* untilViolation(search)
+}
+
+const maxEventsForMoreSeeds = 500
+
+/** Tries a short, random run with a few seeds, since one seed may miss the violation. */
+export function* trySeeds(
+  search: Search,
+  scenario: Scenario,
+): Generator<Candidate, boolean, boolean> {
+  const { plan, experiment } = search.best()
+  const isShort = !plan.steps && experiment.world.trace.length <= maxEventsForMoreSeeds
+  const seeds = isShort ? [0, 1, 2, 3].map((more) => plan.seed + more) : [plan.seed]
+  for (const seed of seeds) if (yield { scenario: { ...scenario, seed } }) return true
+  return false
 }
 
 /** A run that reproduced the violation. */

@@ -6,6 +6,7 @@ import { definitionOf } from '../../simulator/faults/fault-table.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
+import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { byzantineOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 import { whyNotToWithhold } from '../plan/plan-of.ts'
@@ -15,14 +16,17 @@ import { explicitScenario } from './explicit-scenario.ts'
 import { fewerCommands, listCommands } from './fewer-commands.ts'
 import { leastNamed, withoutNodes } from './fewer-nodes.ts'
 import { FewerSteps } from './fewer-steps.ts'
+import { withoutNeedlessFault } from './needless-faults.ts'
 import {
   type Candidate,
   edited,
   type FailingRun,
   fewest,
+  laterEnd,
   lengthOf,
   type Reductions,
   type Search,
+  trySeeds,
   untilViolation,
   violationMicrosOf,
 } from './reduction.ts'
@@ -61,6 +65,7 @@ export function* reductions(search: Search): Reductions {
 /** Repeats the reductions until none of them changes the scenario. */
 function* minimize(search: Search, original: FailingRun, isWorthwhile = () => true): Reductions {
   const steps = new FewerSteps(search)
+  const isOfUser = userProtocolNamed(original.plan.protocol.name) !== undefined
   if (!search.best().plan.steps) {
     const listsSteps = mayWithhold(search.best())
     yield* shorterLiveness(search, original)
@@ -88,7 +93,8 @@ function* minimize(search: Search, original: FailingRun, isWorthwhile = () => tr
     if (search.best().plan.steps) yield* steps.oneByOne()
     // The run's end has been rounded up since the nodes were tried, and fewer nodes may fail a little later.
     if (before === serialize(search.best())) yield* nodesOneByOne(search)
-    if (before === serialize(search.best())) yield* fewerFaultsReseeded(search)
+    if (before === serialize(search.best()) && isOfUser) yield* withoutNeedlessFault(search)
+    if (before === serialize(search.best()) && isOfUser) yield* namedNetwork(search)
   }
 }
 
@@ -224,24 +230,11 @@ function mayWithhold({ plan, property }: FailingRun): boolean {
 function* fewerFaults(search: Search): Reductions {
   const { faults = [] } = search.best().scenario
   yield* fewest(search, faults, (part) => ({
-    ...edited(search.best(), { faults: part }),
+    ...edited(search.best(), { faults: part, ...laterEnd(search.best()) }),
     eventLimit: relaxedEventLimit(search),
   }))
   const { requests } = search.best().scenario
   if (requests) yield* fewest(search, requests, (part) => edited(search.best(), { requests: part }))
-}
-
-/**
- * Without listed steps, the removal of a fault changes the latencies of all later messages, which alone may lose the
- * violation. Listed commands do not depend on the seed, so each removal is also tried with other latencies.
- */
-function* fewerFaultsReseeded(search: Search): Reductions {
-  const { plan, scenario } = search.best()
-  const { faults = [] } = scenario
-  for (const index of plan.commands ? faults.keys() : []) {
-    const candidate = edited(search.best(), { faults: faults.toSpliced(index, 1) })
-    if (yield* trySeeds(search, candidate.scenario)) return
-  }
 }
 
 /** Without a fault the nodes do more work, so the run may get longer. Removing the fault is worth that. */
@@ -312,17 +305,6 @@ function* nodesOneByOne(search: Search): Reductions {
     yield { scenario: withoutNodes(search.best().plan, new Set([node])) }
 }
 
-const maxEventsForMoreSeeds = 500
-
-/** Tries a short, random run with a few seeds, since one seed may miss the violation. */
-function* trySeeds(search: Search, scenario: Scenario): Generator<Candidate, boolean, boolean> {
-  const { plan, experiment } = search.best()
-  const isShort = !plan.steps && experiment.world.trace.length <= maxEventsForMoreSeeds
-  const seeds = isShort ? [0, 1, 2, 3].map((more) => plan.seed + more) : [plan.seed]
-  for (const seed of seeds) if (yield { scenario: { ...scenario, seed } }) return true
-  return false
-}
-
 /** Positive numbers below `number`: all the small ones, then with growing gaps. */
 function smallerNumbers(number: number): number[] {
   const numbers: number[] = []
@@ -370,6 +352,12 @@ function* simplerNetwork(search: Search): Reductions {
   const networks = plan.steps ? ['lan'] : [constantNetwork, 'lan']
   for (const network of networks)
     if (yield edited({ ...search.best(), scenario }, { network })) return
+}
+
+/** The constant network keeps trials alike, but flags cannot give it, so the command that repeats the run is long. */
+function* namedNetwork(search: Search): Reductions {
+  if (search.best().scenario.network === constantNetwork)
+    yield edited(search.best(), { network: 'lan' })
 }
 
 /** Tries faults that hit fewer nodes. Then makes each fault permanent, or else one millisecond long. */

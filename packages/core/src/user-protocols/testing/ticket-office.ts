@@ -53,3 +53,11 @@ export function ticketOffice(more: OfficeDeclaration = {}) {
   const declaration = { name: 'office', family: 'crash', shape: 'none', result: natural } as const
   return defineProtocol({ ...declaration, node: TicketOffice, ...more })
 }
+
+/** It refuses every request once it has issued three tickets, so its clients stall. */
+export class SoldOutOffice extends TicketOffice {
+  override propose(command: Infer<typeof Command>, request: RequestId) {
+    if (this.issued < 3) return super.propose(command, request)
+    this.host.reply(request, { kind: 'refused', reason: 'sold out', leader: undefined })
+  }
+}
