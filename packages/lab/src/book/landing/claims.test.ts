@@ -141,6 +141,9 @@ test.for([{ switched: [] }, { switched: ['accomplice'] }])(
       if (!hasAccomplice) expect([paid.size > 1, seen.isViolated]).toEqual([false, false])
       if (seen.narration.includes('You tell every backup the same'))
         expect(replicas.correct.filter((id) => !replicas.executedBy(id))).toEqual([])
+      // The picture has no commit phase, so three signatures for a proposal must be enough.
+      for (const id of replicas.correct)
+        expect(replicas.executedBy(id) !== undefined).toBe(replicas.isPrepared(id))
     })
   },
 )

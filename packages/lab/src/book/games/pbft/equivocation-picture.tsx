@@ -30,12 +30,17 @@ const layouts = {
   },
 }
 const boxHeight = 72
+/** Without the commit phase, each backup's result is this far below the middle of its signatures. */
+const earlyResultOffset = boxHeight / 2 + 16
 /** The figure opens without the signatures, and shows each backup's result this far below it. */
 const firstResultOffset = 32
 const backups = [1, 2, 3]
 const quorumSlots = [0, 1, 2]
 
-type Props = PictureProps<EquivocationState>
+type Props = PictureProps<EquivocationState> & {
+  /** Leaves out the commit phase, for a game in which every prepared backup executes. */
+  readonly endsAtPrepare?: boolean
+}
 type Layout = (typeof layouts)['wide']
 type ColumnProps = Props & {
   readonly layout: Layout
@@ -47,10 +52,11 @@ type ColumnProps = Props & {
 
 /** A column for each backup, with the proposal that it got and the signatures that it has counted. */
 export function EquivocationPicture(props: Props) {
-  const { state, viewer, isNarrow, hasBegun } = props
+  const { state, viewer, isNarrow, hasBegun, endsAtPrepare = false } = props
   const layout = isNarrow ? layouts.narrow : layouts.wide
   const { columns, rows, boxWidth } = layout
-  const height = hasBegun ? layout.height : rows.backup + firstResultOffset + 12
+  const fullHeight = endsAtPrepare ? rows.prepare + earlyResultOffset + 14 : layout.height
+  const height = hasBegun ? fullHeight : rows.backup + firstResultOffset + 12
   const middle = columns[1] as number
   const xOf = (id: NodeId) => columns[id - 1] as number
   return (
@@ -72,12 +78,17 @@ export function EquivocationPicture(props: Props) {
         if (viewer !== undefined && viewer !== id)
           return <NodeCircle key={id} x={x} y={rows.backup} radius={16} fill="dashed" text={id} />
         if (!state.replicas.correct.includes(id))
-          return <Accomplice key={id} {...{ x, layout, state }} />
+          return <Accomplice key={id} {...{ x, layout, state, endsAtPrepare }} />
         const value = state.replicas.proposalAt(id) as Value
         const name = state.wording.names[value]
         return <Backup key={id} {...props} {...{ layout, id, x, value, name }} />
       })}
-      {hasBegun && <Headings rows={rows} isNarrow={isNarrow} />}
+      {hasBegun &&
+        (endsAtPrepare ? (
+          <SignaturesHeading rows={rows} isNarrow={isNarrow} />
+        ) : (
+          <Headings rows={rows} isNarrow={isNarrow} />
+        ))}
       {!isNarrow && <Label x={0} y={rows.backup} anchor="start" kind="small" text="Backups" />}
       <Label
         x={middle}
@@ -106,7 +117,23 @@ export function EquivocationPicture(props: Props) {
   )
 }
 
-function Headings({ rows, isNarrow }: Pick<Layout, 'rows'> & { readonly isNarrow: boolean }) {
+type HeadingProps = Pick<Layout, 'rows'> & { readonly isNarrow: boolean }
+
+function SignaturesHeading({ rows, isNarrow }: HeadingProps) {
+  return isNarrow ? (
+    <Label x={179} y={rows.prepare - 50} text="Each backup needs three signatures" />
+  ) : (
+    <Label
+      x={0}
+      y={rows.prepare - 8}
+      anchor="start"
+      kind="small"
+      text={'Each needs\nthree signatures'}
+    />
+  )
+}
+
+function Headings({ rows, isNarrow }: HeadingProps) {
   if (isNarrow)
     return (
       <>
@@ -165,11 +192,21 @@ function Backup(props: ColumnProps) {
 
 function Phases(props: ColumnProps & { readonly text: string }) {
   const isPrepared = props.state.replicas.isPrepared(props.id)
+  const NextPhase = isPrepared ? Commit : Unprepared
   return (
     <>
       <Signatures {...props} phase="prepare" text={`“${props.text}”`} isFull={isPrepared} />
-      {isPrepared ? <Commit {...props} /> : <Unprepared {...props} />}
+      {props.endsAtPrepare ? <EarlyResult {...props} /> : <NextPhase {...props} />}
     </>
+  )
+}
+
+function EarlyResult({ state, layout: { rows }, id, x, value, name }: ColumnProps) {
+  const y = rows.prepare + earlyResultOffset
+  return state.replicas.executedBy(id) === undefined ? (
+    <Label x={x} y={y} text="waits" />
+  ) : (
+    <Label x={x} y={y} kind="strong" tone={value} text={`${state.wording.verb} ${name}`} />
   )
 }
 
@@ -289,10 +326,11 @@ function Signatures(
   )
 }
 
-function Accomplice(props: Pick<ColumnProps, 'x' | 'layout' | 'state'>) {
+function Accomplice(props: Pick<ColumnProps, 'x' | 'layout' | 'state' | 'endsAtPrepare'>) {
   const { x, layout, state } = props
   const { rows, columns, boxWidth } = layout
   const reach = x - (columns[0] as number) - boxWidth / 2
+  const resultY = props.endsAtPrepare ? rows.prepare + earlyResultOffset : rows.result
   return (
     <>
       <Line from={{ x, y: rows.primary }} to={{ x, y: rows.backup }} tone="fault" />
@@ -302,19 +340,11 @@ function Accomplice(props: Pick<ColumnProps, 'x' | 'layout' | 'state'>) {
       {disagree(state) && (
         <>
           <Line
-            from={{ x: x - reach, y: rows.result }}
-            to={{ x: x + reach, y: rows.result }}
+            from={{ x: x - reach, y: resultY }}
+            to={{ x: x + reach, y: resultY }}
             tone="violation"
           />
-          <Box
-            x={x}
-            y={rows.result}
-            width={26}
-            height={26}
-            tone="violation"
-            fill="solid"
-            text="≠"
-          />
+          <Box x={x} y={resultY} width={26} height={26} tone="violation" fill="solid" text="≠" />
         </>
       )}
     </>

@@ -107,13 +107,13 @@ export const disagree = ({ replicas }: EquivocationState) =>
 const areBothPrepared = ({ replicas }: EquivocationState) =>
   replicas.cluster.violation('prepared certificates agree') !== undefined
 
-const isSplit = ({ sentB, replicas }: EquivocationState) =>
+export const isSplit = ({ sentB, replicas }: EquivocationState) =>
   sentB.size > 0 && sentB.size < replicas.correct.length
 
-const waitingBackups = ({ replicas }: EquivocationState) =>
+export const waitingBackups = ({ replicas }: EquivocationState) =>
   replicas.correct.filter((id) => replicas.isPrepared(id) && !replicas.executedBy(id))
 
-function nameAt({ replicas, wording }: EquivocationState, id: NodeId): string {
+export function nameAt({ replicas, wording }: EquivocationState, id: NodeId): string {
   const value = replicas.proposalAt(id) as Value
   return `{${value}:${wording.names[value]}}`
 }
