@@ -1,30 +1,22 @@
-import { secondsText } from '@quorate/core/base/quantity'
-import { diagramOfRun, type MessageDiagram } from '@quorate/core/diagram'
-import {
-  type Comparison,
-  Experiment,
-  planOf,
-  replayCommand,
-  type SweepReport,
-  sizeText,
-} from '@quorate/core/experiments'
+import type { Comparison, SweepReport } from '@quorate/core/experiments'
+import type { Explanation } from '@quorate/core/explanation/explanation'
 import { displayName } from '@quorate/core/model'
-import { firstViolation, jsonText } from '@quorate/core/user-systems/index'
-import { foundCounterexample } from './check/check-counterexample.ts'
+import { firstViolation } from '@quorate/core/user-systems/index'
 import type { CheckReport } from './check/check-report.ts'
 import { withCodeOf } from './job-code.ts'
-import { abridgedLines } from './output/abridged-diagram.ts'
 import { displayedCommand, displayNameIn } from './output/display-names.ts'
+import { explanationReport } from './output/explanation-report.ts'
 import type { RunResult } from './run/run.ts'
+import type { SweepResult } from './sweep/sweep.ts'
 import type { TestResult } from './user-systems/test-document.ts'
 
-/** Longer lists of requests or failures are cut off. */
+/** A longer list of failures is cut off. */
 const maxListed = 20
 
 /**
  * Fails a test unless the verdict in `result` is `held`, or is the verdict that the scenario expects. An inconclusive
  * result also fails the test, and so does the result of an aborted call.
- * @throws Error whose message has the counterexample
+ * @throws Error whose message has the explanation of the violation
  */
 export function assertHeld(
   result: CheckReport | RunResult | SweepReport | TestResult | Comparison,
@@ -55,41 +47,31 @@ function failureLines(result: Parameters<typeof assertHeld>[0]): string[] {
   }
 }
 
-function checkLines(report: CheckReport): string[] {
-  if (report.verdict === 'held') return []
-  const found = foundCounterexample(report)
-  return [
-    `${displayNameIn(report.subject, report.subject)}: ${report.verdict}: ${report.because}`,
-    ...(found?.replay.kind === 'run'
-      ? [`replay: ${displayedCommand(replayCommand(found.replay.scenario))}`]
-      : []),
-    ...diagramLines(found?.diagram),
-  ]
+function checkLines({ subject, verdict, because, explanation }: CheckReport): string[] {
+  if (verdict === 'held') return []
+  return explained(explanation) ?? [`${displayNameIn(subject, subject)}: ${verdict}: ${because}`]
 }
 
-function runLines({ protocol, verdict, because, asExpected, replay, shrunk }: RunResult): string[] {
+function runLines(result: RunResult): string[] {
+  const { protocol, verdict, because, asExpected, replay, explanation } = result
   if (asExpected ?? verdict === 'held') return []
   const reason = because ?? 'this is not what the scenario expects'
-  const lines = [
-    `${displayNameIn(protocol, protocol)}: ${verdict}: ${reason}`,
-    `replay: ${displayedCommand(replay)}`,
-  ]
-  if (!shrunk) return lines
-  const { scenario, to } = shrunk
-  const diagram = diagramOfRun(new Experiment(planOf(scenario)).complete())
-  return [
-    ...lines,
-    `shrunk to ${sizeText(to)}: ${displayedCommand(replayCommand(scenario))}`,
-    ...diagramLines(diagram),
-  ]
+  return (
+    explained(explanation) ?? [
+      `${displayNameIn(protocol, protocol)}: ${verdict}: ${reason}`,
+      `replay: ${displayedCommand(replay)}`,
+    ]
+  )
 }
 
-function sweepLines(report: SweepReport): string[] {
+function sweepLines(report: SweepResult): string[] {
   const { failed, doneRuns, plannedRuns, crashed, verdicts, failures, sweep } = report
   const { protocol, expect } = sweep.scenario
   const inconclusive = expect === undefined ? verdicts.inconclusive : 0
   if (failed + inconclusive === 0 && doneRuns === plannedRuns) return []
+  const first = explained(report.explanation)
   return [
+    ...(first ? [...first, ''] : []),
     `${displayNameIn(protocol, protocol)}: of ${plannedRuns} runs, ${failed} failed, ${inconclusive} were inconclusive and ${plannedRuns - doneRuns} did not finish`,
     ...failures
       .slice(0, maxListed)
@@ -102,26 +84,21 @@ function sweepLines(report: SweepReport): string[] {
 }
 
 function testLines(result: TestResult): string[] {
-  const { workload, seed, verdict, properties, shrunk, replay, store } = result
+  const { workload, seed, verdict, properties, explanation, replay, store } = result
   if (verdict === 'held') return []
   const property =
     firstViolation(result) ?? properties.find((one) => one.verdict !== 'held' && one.detail)
   const name = property && displayName(undefined, property.name)
-  const requests = (shrunk?.requests ?? []).map(
-    ({ atMicros, client, f, value }) =>
-      `  at ${secondsText(atMicros, { maxDecimals: 6 })}, client ${client}: ${f} ${jsonText(value)}`,
-  )
+  const why = [name, property?.detail].filter(Boolean).join(': ')
   return [
-    `${workload}, seed ${seed}: ${verdict}: ${[name, property?.detail].filter(Boolean).join(': ')}`,
-    ...(shrunk ? [`shrunk: ${shrunk.detail ?? name}`] : []),
-    ...(shrunk?.faults ?? []).map((fault) => `  fault ${fault}`),
-    ...requests.slice(0, maxListed),
-    ...(requests.length > maxListed ? [`  and ${requests.length - maxListed} more requests`] : []),
-    `replay: ${replay}`,
+    ...(explained(explanation) ?? [
+      `${workload}, seed ${seed}: ${verdict}: ${why}`,
+      `replay: ${replay}`,
+    ]),
     ...(store === undefined ? [] : [`report: ${store}`]),
   ]
 }
 
-function diagramLines(diagram: MessageDiagram | undefined): string[] {
-  return diagram ? ['', ...abridgedLines(diagram, 120)] : []
+function explained(explanation: Explanation | undefined): string[] | undefined {
+  return explanation && explanationReport(explanation, { columns: Number.POSITIVE_INFINITY })
 }

@@ -5,6 +5,7 @@
  */
 
 export { ScenarioError } from '@quorate/core/experiments'
+export type { Explanation } from '@quorate/core/explanation/explanation'
 export { assertHeld } from './assert-held.ts'
 export { check } from './check/check.ts'
 export type { CheckOptions } from './check/check-options.ts'
@@ -13,7 +14,7 @@ export { compare } from './comparison/compare.ts'
 export type { ComparisonOptions } from './comparison/comparison-options.ts'
 export type { JobOptions } from './job.ts'
 export { type RunOptions, type RunResult, run } from './run/run.ts'
-export { type SweepOptions, sweep } from './sweep/sweep.ts'
+export { type SweepOptions, type SweepResult, sweep } from './sweep/sweep.ts'
 export { UsageError } from './usage-error.ts'
 export { type IncentivesOptions, incentives } from './user-chains/incentives.ts'
 export type { IncentivesReport } from './user-chains/incentives-report.ts'

@@ -2,7 +2,6 @@ import { unexercisedText } from '@quorate/core/checkers/specification/declared-c
 import { pluralize } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
 import { listText } from '@quorate/core/model/caption-text'
-import type { CheckWorld, Step } from '@quorate/core/model-checker'
 import type { CheckReport } from '@quorate/engines/check/check-report'
 import type { CheckSubject } from '@quorate/engines/check/check-subject'
 
@@ -24,49 +23,13 @@ export function checkAnswer(report: CheckReport, subject: CheckSubject): [string
   }
 }
 
+/** A violation that has no run to explain it. */
 function violation(report: CheckReport, subject: CheckSubject): [string, ...string[]] {
-  const breaks = (property: string, how: string) => {
-    const name = displayName(subject.protocol, property)
-    return `${subject.title} breaks the property ‘${name}’: ${how.replace(`${name}: `, '').replace(/\.$/, '')}.`
-  }
-  const failure = report.simulations?.failure
-  if (failure && !failure.shorter) {
-    const sentence = breaks(failure.property, failure.because)
-    if (!failure.shrunk) return [sentence]
-    const { events, byzantine, faults } = failure.shrunk.to
-    return [sentence, runSentence(pluralize(events, 'event'), byzantine, counted(faults, 'fault'))]
-  }
-  const { counterexample, world } =
-    failure?.shorter ?? report.worlds.find((one) => one.counterexample) ?? {}
+  const { counterexample } = report.worlds.find((one) => one.counterexample) ?? {}
   if (!counterexample) return [`${subject.title} fails the check: ${reason(report, subject)}`]
-  const { property, message, steps, cycle = [] } = counterexample
-  const { twins = [], attackers = [] } = subject.protocol ? (world as CheckWorld) : {}
-  const all = [...steps, ...cycle]
-  const lies = all.flatMap((step) => (step.kind === 'lie' ? [step] : []))
-  const byzantine = new Set([...twins, ...attackers, ...lies].map(({ node }) => node))
-  if (property === 'assertion' && steps.length === 0)
-    return [breaks(property, message), 'The node fails as it starts.']
-  const length = `${pluralize(steps.length, 'event')}${cycle.length > 0 ? ' and an endless cycle' : ''}`
-  return [breaks(property, message), runSentence(length, byzantine.size, faultsIn(all))]
-}
-
-function runSentence(length: string, byzantine: number, faults: readonly string[]): string {
-  const causes = [...counted(byzantine, 'Byzantine node'), ...faults]
-  return `The run below shows it in ${length}${causes.length > 0 ? `, with ${listText(causes)}` : ''}.`
-}
-
-/** The faults that the run has. Its world may allow, and be named after, more. */
-function faultsIn(steps: readonly Step[]): string[] {
-  const count = (kind: Step['kind']) => steps.filter((step) => step.kind === kind).length
-  return [
-    ...(count('crash') > 1 ? [`${count('crash')} crashes`] : counted(count('crash'), 'crash')),
-    ...counted(count('lose'), 'lost message'),
-    ...counted(count('duplicate'), 'duplicated message'),
-  ]
-}
-
-function counted(count: number, noun: string): string[] {
-  return count === 0 ? [] : [pluralize(count, noun)]
+  const name = displayName(subject.protocol, counterexample.property)
+  const how = counterexample.message.replace(/\.$/, '')
+  return [`${subject.title} breaks the property ‘${name}’: ${how}.`, 'The node fails as it starts.']
 }
 
 /** How many worlds were explored in full, and what else was tried. */

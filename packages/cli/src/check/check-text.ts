@@ -12,13 +12,14 @@ import { worldText } from '@quorate/engines/check/world-text'
 import { columnsOf, labelled, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
-import { diagramText } from '../counterexample/counterexample-text.ts'
+import { explanationText } from '../counterexample/counterexample-text.ts'
 import { checkAnswer } from './check-answer.ts'
-import { failedSimulationLines, simulationLines } from './simulations-text.ts'
+import { foundText } from './found-text.ts'
+import { simulationLines } from './simulations-text.ts'
 import { stallLines } from './stall-text.ts'
 
 /**
- * An exploration, for a person to read: the answer, the steps that break a property, each world and the properties.
+ * An exploration, for a person to read: the explanation of a violation, or else the answer, each world and the properties.
  * @param typed the words of the command that was run
  */
 export function checkText(
@@ -29,34 +30,42 @@ export function checkText(
   columns = columnsOf(process.stdout),
 ): string {
   const shown: Shown = (identifier) => displayName(subject.protocol, identifier)
-  // After a violation, what the other searches had seen until then is of no interest.
-  const worlds = report.worlds.filter(({ counterexample }) => !found || counterexample)
-  const properties = report.properties.filter(({ kind, held, undecided }) =>
-    kind === 'sometimes' ? !subject.protocol : !found || !(held || undecided),
+  const properties = report.properties.filter(
+    ({ kind }) => kind !== 'sometimes' || !subject.protocol,
   )
-  const paragraphs = [
-    answerLines(report, subject, columns),
-    remarkLines(report, columns),
-    found
-      ? [styleText('bold', diagramTitle(report, shown)), diagramText(found.diagram).trimEnd()]
-      : [],
-    searchLines(report, subject, columns),
-    [
-      ...worlds.flatMap((world) => worldLines(world, subject, columns)),
-      ...report.skipped.flatMap((world) =>
-        skippedLines({ ...world, name: shown(world.name) }, columns),
-      ),
-    ],
-    found ? failedSimulationLines(report, columns) : simulationLines(report, columns),
-    found ? [] : deepSearchLines(report, shown, columns),
-    properties.map((property) => propertyLine(property, report, shown, columns)),
-    found && !properties.some(({ kind }) => kind === 'liveness')
-      ? []
-      : assumptionLines(report, shown, columns),
-    found ? [] : evidenceLines(report, columns),
-    leftOutLines(report, shown, columns),
-    stallLines(report, subject, typed, columns),
-  ]
+  const isStall = properties.some(
+    ({ kind, held, undecided }) => kind === 'liveness' && !held && !undecided,
+  )
+  // After a violation, what the other searches had seen until then is of no interest.
+  const paragraphs = found?.explanation
+    ? [
+        [explanationText(found.explanation, { columns }).trimEnd()],
+        remarkLines(report, columns),
+        [
+          ...wrapped(foundText(report, subject), columns),
+          ...(isStall && found.replay.kind === 'counterexample'
+            ? assumptionLines(report, shown, columns)
+            : []),
+        ],
+        stallLines(report, subject, typed, columns),
+      ]
+    : [
+        answerLines(report, subject, columns),
+        remarkLines(report, columns),
+        searchLines(report, subject, columns),
+        [
+          ...report.worlds.flatMap((world) => worldLines(world, subject, columns)),
+          ...report.skipped.flatMap((world) =>
+            skippedLines({ ...world, name: shown(world.name) }, columns),
+          ),
+        ],
+        simulationLines(report, columns),
+        deepSearchLines(report, shown, columns),
+        properties.map((property) => propertyLine(property, report, shown, columns)),
+        assumptionLines(report, shown, columns),
+        evidenceLines(report, columns),
+        leftOutLines(report, shown, columns),
+      ]
   const printed = paragraphs.filter((lines) => lines.length > 0)
   return `${printed.map((lines) => lines.join('\n')).join('\n\n')}\n`
 }
@@ -282,16 +291,4 @@ function propertyLine(
   const [first = '', ...more] = wrapped(name, columns - 2)
   if (name.length < nameColumns) return `${mark} ${labelled(name, nameColumns, said, columns - 2)}`
   return [`${mark} ${first}`, ...more.map((line) => `  ${line}`), `  ${said}`].join('\n')
-}
-
-function diagramTitle({ worlds, simulations }: CheckReport, shown: Shown): string {
-  const failure = simulations?.failure
-  if (failure && !failure.shorter) return `How ${shown(failure.property)} breaks`
-  const world = failure?.shorter ?? worlds.find(({ counterexample }) => counterexample)
-  const { property = '', steps = [], cycle = [], foundAfter } = world?.counterexample ?? {}
-  const found =
-    foundAfter === undefined ? '' : ` (shrunk from the ${formatInteger(foundAfter)} found)`
-  const round =
-    cycle.length === 0 ? '' : `, and then ${formatInteger(cycle.length)} again and again`
-  return `How ${shown(property)} breaks in ${pluralize(steps.length, 'event')}${found}${round}`
 }

@@ -1,10 +1,7 @@
 import { styleText } from 'node:util'
-import { pluralize, replayCommand, sizeText } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/core/experiments'
 import type { CheckReport } from '@quorate/engines/check/check-report'
-import { labelled, labelledCommand } from '@quorate/engines/output/text-layout'
-import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
-import { asTyped } from '../run/run-text.ts'
-import { maxCommandLength } from '../run/shrunk-text.ts'
+import { labelled } from '@quorate/engines/output/text-layout'
 
 /** What a check's simulations have done, if none failed. */
 export function simulationLines({ simulations }: CheckReport, columns: number): string[] {
@@ -27,25 +24,5 @@ export function simulationLines({ simulations }: CheckReport, columns: number): 
           ),
         ]),
     ...(neededNodes.length === 0 ? [] : [labelled('', 2, exempt, columns)]),
-  ]
-}
-
-/** The simulation that failed, and the command that repeats it. */
-export function failedSimulationLines({ simulations }: CheckReport, columns: number): string[] {
-  if (!simulations?.failure) return []
-  const { failure, runs } = simulations
-  const { scenario } = failure.shrunk ?? failure
-  const parameters = Object.entries(scenario.parameters ?? {}).map((pair) => pair.join('='))
-  const facts = [
-    ...(failure.shrunk ? [`shrunk to ${sizeText(failure.shrunk.to)}`] : []),
-    ...(parameters.length > 0 ? [`with ${parameters.join(', ')}`] : []),
-  ]
-  const command = replayCommand(scenario)
-  return [
-    `${styledAs('violated', verdictWords.violated.slice(0, 1))} ${styleText('bold', `simulation ${runs}`)}`,
-    ...(facts.length === 0 ? [] : [labelled('', 2, facts.join(', '), columns)]),
-    command.length <= maxCommandLength
-      ? labelledCommand('', 2, asTyped(command), columns)
-      : labelled('', 2, 'its scenario is long: --trace FILE saves it for quorate replay', columns),
   ]
 }

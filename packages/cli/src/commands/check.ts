@@ -6,6 +6,7 @@ import { prepareCheck } from '@quorate/engines/check/check'
 import {
   CounterexampleFiles,
   foundCounterexample,
+  withExplanation,
 } from '@quorate/engines/check/check-counterexample'
 import { checkWorlds } from '@quorate/engines/check/check-stages'
 import { modelSubject, worldsFor } from '@quorate/engines/check/check-subject'
@@ -116,10 +117,10 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
       ),
       interrupted: job.signal.aborted,
     }))
-    const found = foundCounterexample(report)
+    const found = foundCounterexample(report, repeatingCommands(flags))
     process.stdout.write(
       flags.json
-        ? `${JSON.stringify(report, null, 2)}\n`
+        ? `${JSON.stringify(withExplanation(report, found), null, 2)}\n`
         : checkText(report, subject, found, typedWords()),
     )
     if (found) files.write(found)
@@ -138,6 +139,19 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
 
 function typedWords(): string[] {
   return ['quorate', ...process.argv.slice(2).map(withoutRedisPassword)]
+}
+
+/** The check without the flags that only choose its output, and the replay of its file. */
+function repeatingCommands({ trace }: CheckFlags) {
+  const words = typedWords()
+  const takesFile = (word = '') => /^--(trace|html|svg)$/.test(word)
+  const ofSearch = words.filter(
+    (word, i) => !/^--(json|open|trace|html|svg)(=|$)/.test(word) && !takesFile(words[i - 1]),
+  )
+  return {
+    check: ofSearch.map(shellWord).join(' '),
+    replay: trace === undefined ? undefined : `quorate replay ${shellWord(trace)}`,
+  }
 }
 
 /** If a violation is in no file, the same check has to find it again. */

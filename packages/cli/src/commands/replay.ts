@@ -3,6 +3,7 @@ import {
   pluralize,
   type RecordedRun,
   readTraceFile,
+  shellWord,
   type TraceSource,
 } from '@quorate/core/experiments'
 import { scenarioAsRecorded } from '@quorate/core/experiments/trace-file/earlier-traces'
@@ -11,9 +12,11 @@ import { looksLikeCounterexample } from '@quorate/core/model-checker'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import { plainReason } from '@quorate/engines/input/text-file'
 import { columnsOf } from '@quorate/engines/output/text-layout'
+import { explainUnshrunk } from '@quorate/engines/run/explained-run'
 import { toVerdict } from '@quorate/engines/run/run-to-end'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
+import { explanationText } from '../counterexample/counterexample-text.ts'
 import { showCounterexample } from '../counterexample/replay-counterexample.ts'
 import {
   shownEvents,
@@ -34,7 +37,7 @@ import {
 import { writeEvents, writeEventsAsJson } from '../run/event-text.ts'
 import { momentOf, momentText } from '../run/moment.ts'
 import { partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
-import { runText } from '../run/run-text.ts'
+import { runText, violatedRunText } from '../run/run-text.ts'
 import { openSource } from '../run/trace-input.ts'
 import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
@@ -65,13 +68,14 @@ export function addReplay(program: Command): void {
       'draw a message diagram of these events (default: the events that led to the violation)',
     )
     .option('--svg <file>', 'write the diagram as SVG')
-    .option('--html <file>', 'write the diagram as an HTML page, with a description of each step')
+    .option('--html <file>', 'write the explanation and the diagram as an HTML page')
     .option('--ascii', 'draw with ASCII characters only')
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
-A counterexample is always drawn, with each step and the violated property.
+A violation is explained as by the command that found it. --diagram also draws
+the steps that the explanation folds away.
 
 For a recorded run, the exit codes are those of quorate run. The code is also 1
 if the replay differs from the recording. For a counterexample, the code is 1 if
@@ -94,7 +98,7 @@ Examples:
       const text = textOf(source)
       process.exitCode = looksLikeCounterexample(text)
         ? await counterexample(path, text, flags)
-        : await replay(traceIn(source, path), flags)
+        : await replay(path, traceIn(source, path), flags)
     })
 }
 
@@ -133,7 +137,7 @@ function traceIn(source: TraceSource, path: string): RecordedRun {
   }
 }
 
-async function replay(stored: RecordedRun, flags: ReplayFlags): Promise<number> {
+async function replay(path: string, stored: RecordedRun, flags: ReplayFlags): Promise<number> {
   const modes = (['to', 'events', 'past', 'order', 'concurrency', 'diagram'] as const).filter(
     (mode) => flags[mode] !== undefined,
   )
@@ -149,10 +153,12 @@ async function replay(stored: RecordedRun, flags: ReplayFlags): Promise<number> 
     throw new UsageError(`--${modes[0]} has no diagram: leave out --svg and --html`)
   if (flags.events !== undefined) return listEvents(recorded, flags.events, flags.json ?? false)
   if (modes.some((mode) => mode !== 'to')) return causality(recorded, flags)
-  return flags.to === undefined ? replayAll(recorded, flags) : moment(recorded, flags.to, flags)
+  return flags.to === undefined
+    ? replayAll(path, recorded, flags)
+    : moment(recorded, flags.to, flags)
 }
 
-async function replayAll(recorded: RecordedRun, flags: ReplayFlags): Promise<number> {
+async function replayAll(path: string, recorded: RecordedRun, flags: ReplayFlags): Promise<number> {
   const run = await replayed(recorded, wholeOf(recorded))
   if (typeof run === 'number') return run
   const { experiment } = run
@@ -161,7 +167,14 @@ async function replayAll(recorded: RecordedRun, flags: ReplayFlags): Promise<num
   )
   const report = experiment.report(wallSeconds)
   const same = `  ${pluralize(experiment.world.trace.length, 'event')}, the same as recorded\n`
-  process.stdout.write(flags.json ? json(report) : `${runText(report, experiment)}${same}`)
+  const explanation =
+    report.verdict === 'violated' && !interrupted
+      ? explainUnshrunk(experiment, `quorate replay ${shellWord(path)}`)
+      : undefined
+  const text = explanation
+    ? `${explanationText(explanation, { ascii: flags.ascii ?? false })}\n${violatedRunText(report, experiment)}`
+    : runText(report, experiment)
+  process.stdout.write(flags.json ? json({ ...report, explanation }) : text + same)
   return interrupted ? exitCodes.interrupted : exitCodeOf(report)
 }
 

@@ -1,18 +1,11 @@
-import { diagramOfRun } from '@quorate/core/diagram'
-import {
-  Experiment,
-  planOf,
-  type Scenario,
-  type Shrunk,
-  traceFilePieces,
-} from '@quorate/core/experiments'
+import { type Experiment, planOf, type Scenario, traceFilePieces } from '@quorate/core/experiments'
 import { displayNameIn } from '@quorate/engines/output/display-names'
 import { OutputFile } from '@quorate/engines/output/output-file'
-import { runPlan } from '@quorate/engines/run/run'
+import { type RunResult, runPlan } from '@quorate/engines/run/run'
 import { scenarioBytes } from '@quorate/engines/run/scenario-file'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
-import { diagramText } from '../counterexample/counterexample-text.ts'
+import { explanationText } from '../counterexample/counterexample-text.ts'
 import { exitCodeOf, exitCodes } from '../exit-codes.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
@@ -27,8 +20,8 @@ import {
   isName,
   type RunFlags,
 } from '../run/run-flags.ts'
-import { libraryText, runText } from '../run/run-text.ts'
-import { shrunkText } from '../run/shrunk-text.ts'
+import { libraryText, runText, violatedRunText } from '../run/run-text.ts'
+import { quotedPath, shrunkText } from '../run/shrunk-text.ts'
 import { addFlpFlags, type FlpFlags, flp, refuseFlpFlags } from './flp.ts'
 
 export function addRun(program: Command): void {
@@ -101,25 +94,34 @@ async function run(
   }
   try {
     const replay = rerunCommand(subject, flags, plan.scenario)
+    let experiment: Experiment | undefined
     const { result, interrupted } = await runPlan(plan, {
       shrink: wantsShrinking(flags),
       shrinkFrom: scenario,
       keep: given,
       recordTrace: file !== undefined,
       withJob: (act) => withWatchdog(scenario.protocol, discardFiles, () => untilInterrupted(act)),
-      onVerdict(report, experiment) {
-        if (!flags.json)
-          process.stdout.write(
-            runText({ ...report, replay }, experiment) + drawnText(given, scenario),
-          )
-        if (!flags.json && report.verdict === 'violated' && isName(subject))
-          process.stdout.write(libraryText(libraryCall(given, true)))
-        file?.write(traceFilePieces(scenario, experiment.world.trace, experiment.isOver))
+      replay,
+      shrunkReplay:
+        flags.shrunk === undefined ? undefined : `quorate run ${quotedPath(flags.shrunk)}`,
+      onVerdict(_report, ended) {
+        experiment = ended
+        file?.write(traceFilePieces(scenario, ended.world.trace, ended.isOver))
       },
     })
     const { shrunk } = result
-    if (flags.json) process.stdout.write(`${JSON.stringify({ ...result, replay }, null, 2)}\n`)
-    else if (shrunk) process.stdout.write(shrunkText(shrunk, flags.shrunk) + shrunkDiagram(shrunk))
+    const report = { ...result, replay }
+    if (flags.json) process.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
+    else {
+      const isViolated = result.verdict === 'violated'
+      const library = isViolated && isName(subject) ? libraryText(libraryCall(given, true)) : ''
+      process.stdout.write(
+        reportText(report, experiment as Experiment) +
+          drawnText(given, scenario) +
+          library +
+          (shrunk ? shrunkText(shrunk, flags.shrunk, result.explanation?.command) : ''),
+      )
+    }
     if (!flags.json && result.asExpected === false)
       process.stderr.write(`quorate: ${unexpected(scenario)}\n`)
     if (shrunk && flags.shrunk !== undefined)
@@ -143,8 +145,10 @@ function foundRun(replay: string, scenario: Scenario, isDrawn: boolean): Found {
   }
 }
 
-function shrunkDiagram({ scenario }: Shrunk): string {
-  return `\n${diagramText(diagramOfRun(new Experiment(planOf(scenario)).complete()))}`
+function reportText(report: RunResult, experiment: Experiment): string {
+  const { explanation } = report
+  if (!explanation) return runText(report, experiment)
+  return `${explanationText(explanation)}\n${violatedRunText(report, experiment)}`
 }
 
 interface ShrinkFlags {

@@ -1,54 +1,37 @@
-import { styleText } from 'node:util'
 import { type MessageDiagram, textDiagram } from '@quorate/core/diagram'
-import { pluralize } from '@quorate/core/experiments'
-import type { Counterexample, CounterexampleReplay } from '@quorate/core/model-checker'
-import { abridgedLines } from '@quorate/engines/output/abridged-diagram'
+import type { Explanation } from '@quorate/core/explanation/explanation'
+import type { Counterexample } from '@quorate/core/model-checker'
 import { displayNameIn } from '@quorate/engines/output/display-names'
-import { columnsOf, wrapped } from '@quorate/engines/output/text-layout'
-import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
+import { columnsOfFiles, explanationReport } from '@quorate/engines/output/explanation-report'
+import { columnsOf } from '@quorate/engines/output/text-layout'
+import { asTyped } from '../run/run-text.ts'
 
-/** The width of a drawing that is written to a file, which has no terminal width. */
-const columnsOfFiles = 120
+/** With its heading, the report of an exercise then has about 80 lines, which a reader can still take in. */
+const maxLines = 70
 
 /** The maximum width of a drawing. */
-export function diagramColumns(stream: NodeJS.WriteStream): number {
+function diagramColumns(stream: NodeJS.WriteStream): number {
   return stream.isTTY ? columnsOf(stream) : columnsOfFiles
 }
 
-/** A diagram as a report shows it: abridged to what explains the violation. */
+/** The explanation of a violation, with which its report begins. */
+export function explanationText(
+  explanation: Explanation,
+  { columns = columnsOf(process.stdout), ascii = false } = {},
+): string {
+  const lines = explanationReport(explanation, { columns, ascii, isStyled: true, typed: asTyped })
+  return `${lines.join('\n')}\n`
+}
+
+/** A diagram that is abridged to what explains its violation. */
 export function diagramText(diagram: MessageDiagram): string {
-  return `${abridgedLines(diagram, diagramColumns(process.stdout)).join('\n')}\n`
+  const columns = diagramColumns(process.stdout)
+  return `${textDiagram(diagram, { columns, maxLines }).join('\n')}\n`
 }
 
 /** A diagram with every step. */
 export function wholeDiagramText(diagram: MessageDiagram, ascii = false): string {
   return `${textDiagram(diagram, { columns: diagramColumns(process.stdout), ascii }).join('\n')}\n`
-}
-
-/** A replayed counterexample, for a person to read. */
-export function counterexampleText(
-  found: Counterexample,
-  { broken }: CounterexampleReplay,
-  diagram: MessageDiagram,
-  ascii = false,
-): string {
-  const { protocol, property, steps, lasso = steps.length } = found
-  const columns = diagramColumns(process.stdout)
-  const word = verdictWords.violated
-  const round = steps.length - lasso
-  const again = round === 0 ? '' : `, and then ${round} again and again`
-  const after = `after ${pluralize(lasso, 'step')}${again}`
-  const [first = '', ...more] = wrapped(
-    `${word}: ${displayNameIn(protocol, property)} ${after}: ${broken?.message}`,
-    columns,
-  )
-  const heading = [
-    `${styleText('bold', displayNameIn(protocol, protocol))}  ${worldName(found)}`,
-    styledAs('violated', word) + first.slice(word.length),
-    ...more.map((line) => `  ${line}`),
-    '',
-  ]
-  return `${heading.join('\n')}\n${wholeDiagramText(diagram, ascii)}`
 }
 
 /** The name of the explored world; for a model, its parameters. */

@@ -1,5 +1,6 @@
 import { diagramOfCounterexample, type MessageDiagram } from '@quorate/core/diagram'
-import { pluralize } from '@quorate/core/experiments'
+import { pluralize, shellWord } from '@quorate/core/experiments'
+import { explainCounterexample } from '@quorate/core/explanation/explain-counterexample'
 import {
   type Counterexample,
   type CounterexampleReplay,
@@ -13,12 +14,13 @@ import { writeDiagram } from '@quorate/engines/pictures/diagram-files'
 import { UsageError } from '@quorate/engines/usage-error'
 import { exitCodes } from '../exit-codes.ts'
 import { loadNamedProtocols } from '../user-files/named-protocols.ts'
-import { counterexampleText, worldName } from './counterexample-text.ts'
+import { explanationText, wholeDiagramText, worldName } from './counterexample-text.ts'
 import { stepMoment, stepMomentText } from './step-moment.ts'
 
 /** The flags of `quorate replay` that apply to a counterexample. */
 export interface CounterexampleFlags {
   readonly to?: string
+  readonly diagram?: string | true
   readonly svg?: string
   readonly html?: string
   readonly ascii?: boolean
@@ -44,7 +46,10 @@ export async function showCounterexample(
     throw new UsageError(`${path}: ${property} holds after its ${after}: ${otherwise(found)}`)
   }
   const diagram = diagramOfCounterexample(found, replayed, to)
+  const command = `quorate replay ${shellWord(path)}`
+  const explanation = { ...explainCounterexample(found, replayed), command }
   writeDiagram(diagram, flags, {
+    explanation: to === undefined ? explanation : undefined,
     title: diagram.title,
     lead: `In ${pluralize(found.steps.length, 'step')}: ${replayed.broken.message}.`,
     counts: 'step',
@@ -57,11 +62,12 @@ export async function showCounterexample(
     process.stdout.write(flags.json ? json(moment) : stepMomentText(moment, roles))
     return exitCodes.held
   }
-  process.stdout.write(
-    flags.json
-      ? json(documentOf(found, replayed, diagram))
-      : counterexampleText(found, replayed, diagram, flags.ascii),
-  )
+  const { ascii = false } = flags
+  if (flags.json)
+    process.stdout.write(json({ ...documentOf(found, replayed, diagram), explanation }))
+  else if (flags.diagram)
+    process.stdout.write(`${diagram.title}\n${wholeDiagramText(diagram, ascii)}`)
+  else process.stdout.write(explanationText(explanation, { ascii }))
   return exitCodes.violated
 }
 

@@ -7,9 +7,16 @@ import {
   selectRange,
   WatchedRun,
 } from '@quorate/core/diagram'
-import { formatInteger, planOf, type RecordedRun, type RunReport } from '@quorate/core/experiments'
+import {
+  type Experiment,
+  formatInteger,
+  planOf,
+  type RecordedRun,
+  type RunReport,
+} from '@quorate/core/experiments'
 import { displayedCommand } from '@quorate/engines/output/display-names'
 import { type DiagramFlags, writeDiagram } from '@quorate/engines/pictures/diagram-files'
+import { explainUnshrunk } from '@quorate/engines/run/explained-run'
 import { runToEnd, toVerdict } from '@quorate/engines/run/run-to-end'
 import { UsageError } from '@quorate/engines/usage-error'
 import { exitCodeOf, exitCodes } from '../exit-codes.ts'
@@ -67,10 +74,12 @@ export async function showRunDiagram(
       ? await drawnRange(recorded, shown)
       : await drawnCauses(recorded, shown?.of[0])
   if (typeof drawn === 'number') return drawn
-  const { diagram, report, about } = drawn
+  const { diagram, report, about, experiment } = drawn
+  const isExplained = shown === undefined && flags.html !== undefined
   const because = report.because === undefined ? '' : `: ${report.because}`
   const isKnown = about === undefined || report.verdict === 'violated'
   writeDiagram(diagram, flags, {
+    explanation: isExplained ? explainUnshrunk(experiment, report.replay) : undefined,
     title: diagram.title,
     lead: isKnown ? `${report.verdict}${because}.` : about,
     counts: 'event',
@@ -87,6 +96,7 @@ export async function showRunDiagram(
 
 interface DrawnRun {
   readonly diagram: MessageDiagram
+  readonly experiment: Experiment
   /** The report of the part that was replayed. */
   readonly report: RunReport
   /**
@@ -111,6 +121,7 @@ async function drawnRange(
   const about = `Events ${range.from} to ${range.to} of ${formatInteger(recorded.events)}.`
   return {
     diagram: diagramOfWatched(watched, selection, brokenIn(run.experiment)),
+    experiment: run.experiment,
     report: run.experiment.report(0),
     about: part.toEnd ? undefined : about,
   }
@@ -139,6 +150,7 @@ async function drawnCauses(
   if (again.interrupted) return exitCodes.interrupted
   return {
     diagram: diagramOfWatched(watched, selection, brokenIn(experiment)),
+    experiment,
     report: experiment.report(0),
     about: event === undefined || part.toEnd ? undefined : `What may have caused event ${event}.`,
   }

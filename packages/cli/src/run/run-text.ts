@@ -41,7 +41,31 @@ export function runText(
   return `${shown.map((lines) => lines.join('\n')).join('\n\n')}\n`
 }
 
-function heading(report: RunReport, { plan }: Experiment, columns: number): string[] {
+/** What follows the explanation of a violation: the run in which it was found, without the properties that held. */
+export function violatedRunText(
+  report: RunReport,
+  experiment: Experiment,
+  columns = columnsOf(process.stdout),
+): string {
+  const { plan } = experiment
+  const namesOf = (status: string) =>
+    report.properties
+      .filter((property) => outcomeOf(property).status === status)
+      .map(({ name }) => displayName(plan.protocol, name))
+  const lists = (['violated', 'held'] as const).flatMap((status) => {
+    const names = namesOf(status).join(', ')
+    return names === '' ? [] : [labelled(`  ${verdictWords[status]}`, labelWidth, names, columns)]
+  })
+  const lines = [
+    ...scenarioLines(report, experiment, columns),
+    ...lists,
+    ...figures(report, experiment, columns, false),
+  ]
+  return `${lines.join('\n')}\n`
+}
+
+/** The scenario's title, and a line with its protocol and its settings. */
+function scenarioLines(report: RunReport, { plan }: Experiment, columns: number): string[] {
   const { scenario } = report
   const shown = (identifier: string) => displayName(plan.protocol, identifier)
   const parts = [
@@ -54,7 +78,12 @@ function heading(report: RunReport, { plan }: Experiment, columns: number): stri
   const name = shown(report.protocol)
   const world = labelled(name, name.length + 2, parts.join(', '), columns)
   const title = scenario.title === undefined ? [] : wrapped(scenario.title, columns)
-  const because = becauseOf(report, shown)
+  return [...title, styleText('bold', name) + world.slice(name.length)]
+}
+
+function heading(report: RunReport, experiment: Experiment, columns: number): string[] {
+  const { plan } = experiment
+  const because = becauseOf(report, (identifier) => displayName(plan.protocol, identifier))
   const isOutside = report.verdict !== 'held' && report.outside !== undefined
   const where = isOutside ? `, outside the assumptions of ${plan.protocol.title}` : ''
   const { unexercised } = report
@@ -66,8 +95,7 @@ function heading(report: RunReport, { plan }: Experiment, columns: number): stri
   )
   const word = verdictWords[report.verdict]
   return [
-    ...title,
-    styleText('bold', name) + world.slice(name.length),
+    ...scenarioLines(report, experiment, columns),
     styledAs(report.verdict, word) + verdict.slice(word.length),
     ...more.map((line) => `  ${line}`),
   ]
@@ -124,7 +152,12 @@ function listed(numbers: readonly number[]): string {
   return numbers.length === 1 ? `${last}` : `${numbers.slice(0, -1).join(', ')} and ${last}`
 }
 
-function figures(report: RunReport, experiment: Experiment, columns: number): string[] {
+function figures(
+  report: RunReport,
+  experiment: Experiment,
+  columns: number,
+  withLatency = true,
+): string[] {
   const { metrics, chain } = report
   const row = (label: string, text: string) => labelled(`  ${label}`, labelWidth, text, columns)
   const { messagesPerDecision } = metrics
@@ -143,7 +176,7 @@ function figures(report: RunReport, experiment: Experiment, columns: number): st
     ...(report.outside ?? []).map((what, i) => row(i === 0 ? 'outside' : '', what)),
     ...requestLines(report).map((line, i) => row(i === 0 ? 'requests' : '', line)),
     ...(report.missed ?? []).map((what, i) => row(i === 0 ? 'missed' : '', what)),
-    ...latencyLines(report, experiment, row),
+    ...(withLatency ? latencyLines(report, experiment, row) : []),
     ...(chain ? [...attackerRows(chain, experiment, row), ...chainLines(chain, row)] : []),
     row('events', `${formatInteger(metrics.events)} in ${wallTime(metrics.wallSeconds)}${speed}`),
     row('trace hash', report.traceHash),

@@ -9,10 +9,12 @@ export const maxCommandLength = 480
 /**
  * How far a failing run was shrunk, and the command that runs the shrunk scenario.
  * @param path of the file that the shrunk scenario is written to; undefined if there is none
+ * @param explained the command of the shrunk run's explanation, if it has one
  */
 export function shrunkText(
   shrunk: Shrunk,
   path: string | undefined,
+  explained: string | undefined,
   columns = columnsOf(process.stdout),
 ): string {
   const { from, to, complete, tests, because, scenario } = shrunk
@@ -20,12 +22,15 @@ export function shrunkText(
   const command = path === undefined ? replayCommand(scenario) : `quorate run ${quotedPath(path)}`
   const lines = [
     row('shrunk', `${sizeText(from)} → ${sizeText(to)}`),
-    row('', because),
+    ...(explained === undefined ? [row('', because)] : []),
     ...(complete ? [] : [row('', `not yet minimal: ${formatInteger(tests)} runs were tried`)]),
-    command.length <= maxCommandLength
-      ? labelledCommand('', labelWidth, asTyped(command), columns)
-      : row('', 'its scenario is long: save it to a file with --shrunk smallest.yaml'),
   ]
+  if (command !== explained)
+    lines.push(
+      command.length <= maxCommandLength
+        ? labelledCommand('', labelWidth, asTyped(command), columns)
+        : row('', 'its scenario is long: save it to a file with --shrunk smallest.yaml'),
+    )
   return `${lines.join('\n')}\n`
 }
 
@@ -33,7 +38,7 @@ export function shrunkText(
  * The path as a shell word. It gets `./` if it has no dot or slash, since it would be mistaken for a
  * protocol.
  */
-function quotedPath(path: string): string {
+export function quotedPath(path: string): string {
   const named = /[./\\]/.test(path) ? path : `./${path}`
   return /^[\w.,:=@%+/-]+$/.test(named) ? named : `'${named.replaceAll(`'`, `'\\''`)}'`
 }

@@ -15,6 +15,7 @@ import { maxOf } from '@quorate/core/model'
 import { displayNameIn } from '@quorate/engines/output/display-names'
 import { labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
+import type { SweepResult } from '@quorate/engines/sweep/sweep'
 import {
   columnsOfSweep,
   coverageTitle,
@@ -30,6 +31,7 @@ import {
 import { placementRows } from '@quorate/engines/sweep/sweep-placements'
 import { outOfMemory } from '@quorate/engines/sweep/task'
 import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
+import { explanationText } from '../counterexample/counterexample-text.ts'
 import { drawnRanges } from '../run/drawn-text.ts'
 import { libraryCall } from '../run/library-call.ts'
 import { asTyped } from '../run/run-text.ts'
@@ -39,10 +41,11 @@ const widest = 120
 const labelWidth = 9
 
 /** A sweep for a person to read: a line for each point, then the failures. */
-export function sweepText(report: SweepReport, columns: number): string {
+export function sweepText(report: SweepResult, columns: number): string {
   const width = Math.min(columns, widest)
   const drawn = drawnRanges(report.sweep)
   const blocks = [
+    ...(report.explanation ? [explanationText(report.explanation, { columns }).trimEnd()] : []),
     [head(report), ...verdictLines(report), ...doubtLines(report, width)].join('\n'),
     ...evidenceBlocks(report),
     ...coverageBlocks(report, width),

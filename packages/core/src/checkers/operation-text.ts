@@ -16,6 +16,24 @@ export function commandText(command: KeyValueAction): string {
   }
 }
 
+/** A response in a word or two: `v5`, `absent`, `done`. */
+export function resultText(result: KeyValueOutcome): string {
+  switch (result.kind) {
+    case 'get':
+      return result.value ?? 'absent'
+    case 'put':
+    case 'append':
+      return 'done'
+    case 'delete':
+      return result.existed ? 'deleted' : 'absent'
+    case 'compareAndSwap':
+      return result.swapped ? 'swapped' : 'not swapped'
+    case 'range':
+    case 'error':
+      return answerText(result) || 'no keys'
+  }
+}
+
 /** Describes a response in words. */
 export function answerText(answer: KeyValueOutcome | undefined): string {
   switch (answer?.kind) {

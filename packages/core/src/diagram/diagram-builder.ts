@@ -44,6 +44,11 @@ export class DiagramBuilder {
     this.#moments.push({ number, ...time, marks: [], notes: [] })
   }
 
+  /** Sets further members of the current moment. */
+  annotate(members: Omit<Partial<DiagramMoment>, 'marks' | 'notes'>): void {
+    Object.assign(this.#moments.at(-1) ?? {}, members)
+  }
+
   mark(lane: number, kind: Mark['kind'], text: string): void {
     this.#moments.at(-1)?.marks.push({ lane, kind, text })
   }

@@ -22,7 +22,7 @@ export interface LaneState {
   readonly lane: number
   /** If the node is down, the fields are those before its crash. */
   readonly down: boolean
-  /** Fields that have their initial value on every node are omitted. */
+  /** Fields that have their initial value on every node of the role are omitted. */
   readonly fields: { readonly [name: string]: View }
   /** The records that it has written, but that are not yet durable. */
   readonly unsynced: readonly View[]
@@ -61,12 +61,18 @@ export interface DiagramMoment {
   readonly number: number
   /** Virtual time; absent in a counterexample. */
   readonly timeMicros?: number
+  /** In a counterexample whose clocks advance: the latest time on any clock. */
+  readonly clockMicros?: number
   readonly marks: readonly Mark[]
   readonly notes: readonly Note[]
   /** The number of moments that are omitted before this one. */
   readonly omittedBefore?: number
   /** What the step changes in its node. A restart is compared with the state before the crash. */
   readonly changes?: readonly FieldChange[]
+  /** What the step writes to its node's disk: the kinds of its records, or the names of its files. */
+  readonly writes?: readonly string[]
+  /** Set if the moment explains nothing by itself, such as a start or a handshake. */
+  readonly routine?: true
   /** In a simulated run: the step's messages that enter the network, even if no arrow shows them. */
   readonly sends?: readonly Sending[]
   /** Whether the violation names this event. */
@@ -163,7 +169,9 @@ export function linesOf(
   const leaving = diagram.arrows.filter(
     ({ sent, ended, copy }) => sent === index && ended !== index && !copy,
   )
-  const sent = sendings === 'with sendings' ? sendingLines(diagram, leaving) : []
+  const hasReplied = moment.marks.some(({ kind }) => kind === 'reply')
+  const listed = leaving.filter(({ client }) => !hasReplied || client === undefined)
+  const sent = sendings === 'with sendings' ? sendingLines(diagram, listed) : []
   return [...endings, ...marks, ...sent, ...notes]
 }
 
@@ -203,16 +211,20 @@ function whoIs({ client }: Sending, lane: Lane | undefined): Lane | undefined {
 }
 
 function receiptText(label: string, from: Lane | undefined, to: Lane | undefined): string {
-  if (from?.role === 'client') return `is asked ${label} by ${from.name}`
-  if (to?.role === 'client') return `is told ${label} by ${from?.name}`
-  return `receives ${label} from ${laneList([from])}`
+  return `${to?.role === 'client' ? 'gets the reply' : 'receives'} ${label} from ${from?.name}`
 }
 
-/** Lists lanes briefly: `0, 2`, or with roles `controller, store 2, 3`. */
+/** Lists lanes briefly: `nodes 0, 2`, or with roles `controller, stores 2, 3`. A role with an irregular plural stays as it is. */
 export function laneList(lanes: readonly (Lane | undefined)[]): string {
+  const roleOf = (lane: Lane | undefined) => {
+    const role = lane?.nodeRole ?? 'node'
+    return lane?.name === `${role} ${lane?.label}` ? role : undefined
+  }
   const names = lanes.map((lane, i) => {
-    const needsRole = lane?.nodeRole !== undefined && lane.nodeRole !== lanes[i - 1]?.nodeRole
-    return needsRole || lane?.role === 'client' ? lane.name : lane?.label
+    const role = roleOf(lane)
+    if (role !== undefined && role === roleOf(lanes[i - 1])) return lane?.label
+    const isPlural = role === roleOf(lanes[i + 1]) && /[a-gi-rt-w]$/.test(role ?? '')
+    return isPlural ? `${role}s ${lane?.label}` : lane?.name
   })
   return names.join(', ')
 }
@@ -235,9 +247,9 @@ export function sendingLines({ lanes }: MessageDiagram, arrows: readonly Sending
     const { fromLane, label } = first
     const to = [...new Set(group.map(({ toLane }) => toLane))].sort((left, right) => left - right)
     const receivers = to.map((index) => whoIs(first, lanes[index]))
-    const answers = lanes[to[0] ?? 0]?.role === 'client'
-    const what = answers
-      ? `answers ${receivers[0]?.name}: ${label}`
+    const isReply = lanes[to[0] ?? 0]?.role === 'client'
+    const what = isReply
+      ? `replies to ${receivers[0]?.name}: ${label}`
       : `sends ${label} to ${laneList(receivers)}`
     return { kind: 'sending', who: lanes[fromLane]?.name ?? '', what, detail: '' }
   })

@@ -1,8 +1,8 @@
 import type { AnyNode, AnyNodeClass } from '../model/machine.ts'
 import type { FieldObject, Type, View } from '../model/schema/type.ts'
 import type { StepRecords } from '../model-checker/counterexample/host-states.ts'
-import type { FieldChange, LaneState, Mark, MessageDiagram } from './message-diagram.ts'
-import { elementsWords } from './value-words.ts'
+import type { FieldChange, Lane, LaneState, Mark, MessageDiagram } from './message-diagram.ts'
+import { elementsWords, messageWords } from './value-words.ts'
 import { isSameView, viewChanges } from './view-changes.ts'
 
 /** Of a larger collection only the size is kept, because comparing it at every step would be too slow. */
@@ -33,6 +33,7 @@ export class NodeEffects {
   /** By the number of the step. */
   readonly #changes = new Map<number, FieldChange[]>()
   readonly #records = new Map<number, readonly View[]>()
+  readonly #writes = new Map<number, string[]>()
 
   readonly #shown: Shown
 
@@ -50,6 +51,8 @@ export class NodeEffects {
     this.#unsynced.set(id, records?.unsynced.map(this.#shown) ?? [])
     if (step !== undefined && records?.affected.length)
       this.#records.set(step, records.affected.map(this.#shown))
+    if (step !== undefined && records?.written.length)
+      this.#writes.set(step, [...new Set(records.written.map((one) => messageWords(one).label))])
     if (!node) {
       this.#down.add(id)
       return
@@ -67,13 +70,21 @@ export class NodeEffects {
       const changes = this.#changes.get(moment.number)
       const records = this.#records.get(moment.number)
       const marks = moment.marks.map((mark) => (records ? withRecords(mark, records) : mark))
-      return { ...moment, marks, ...(changes && { changes }) }
+      const writes = this.#writes.get(moment.number)
+      return { ...moment, marks, ...(changes && { changes }), ...(writes && { writes }) }
     })
-    const used = this.#usedFields()
-    const finalStates = diagram.lanes.flatMap(({ label }, lane): LaneState[] => {
+    const roles = new Set(diagram.lanes.map(({ nodeRole }) => nodeRole))
+    const usedByRole = new Map(
+      [...roles].map((role) => [
+        role,
+        this.#usedFields(diagram.lanes.filter(({ nodeRole }) => nodeRole === role)),
+      ]),
+    )
+    const finalStates = diagram.lanes.flatMap(({ label, nodeRole }, lane): LaneState[] => {
       const id = Number(label)
       const state = this.#latest.get(id)
       if (!state) return []
+      const used = usedByRole.get(nodeRole) as Set<string>
       const views = [...state].flatMap(([name, { view }]) => (used.has(name) ? [[name, view]] : []))
       const unsynced = this.#unsynced.get(id) ?? []
       const timers = this.timers.get(id)
@@ -90,9 +101,9 @@ export class NodeEffects {
     return { ...diagram, moments, finalStates }
   }
 
-  /** The fields that differ from their initial value on some node. */
-  #usedFields(): Set<string> {
-    const fields = [...this.#latest.values()].flatMap((state) => [...state])
+  /** The fields that differ from their initial value on one of these lanes. */
+  #usedFields(lanes: readonly Lane[]): Set<string> {
+    const fields = lanes.flatMap(({ label }) => [...(this.#latest.get(Number(label)) ?? [])])
     const used = fields.filter(([, { type, view }]) => !isSameView(view, type.view(type.initial())))
     return new Set(used.map(([name]) => name))
   }

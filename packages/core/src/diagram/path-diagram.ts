@@ -5,11 +5,11 @@ import type { NodeId } from '../model/identity.ts'
 import type { AnyNode } from '../model/machine.ts'
 import { nodeName } from '../model/roles.ts'
 import type { Type, View } from '../model/schema/type.ts'
-import type { EnvelopeView, Opening, ReplayedStep, Step } from '../model-checker/index.ts'
+import type { EnvelopeView, Opening, ReplayedStep } from '../model-checker/index.ts'
 import { withCommandLists } from './command-lists.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
 import type { Lane, MessageDiagram } from './message-diagram.ts'
-import { messageWords } from './value-words.ts'
+import { messageWords, valueWords } from './value-words.ts'
 
 /** A path found by the model checker, with the annotations for its diagram. */
 export interface DrawnPath {
@@ -38,6 +38,8 @@ export interface DrawnPath {
   /** Describes the current state in one sentence, which is shown whenever it changes. */
   readonly narrate?: (nodes: ReadonlyMap<NodeId, AnyNode>) => string
 }
+
+const maxResultLength = 120
 
 function openingText(opening: Opening = 'started'): string {
   if (typeof opening === 'string') return 'every node has started'
@@ -69,6 +71,7 @@ export function diagramOfPath(path: DrawnPath): MessageDiagram {
   builder.begin(0)
   for (const lane of lanes.keys()) builder.mark(lane, 'start', '')
   builder.note('narration', openingText(path.opening))
+  if (typeof (path.opening ?? 'started') === 'string') builder.annotate({ routine: true })
   let lastNarration = ''
   let lastMicros = 0
   for (const [i, replayed] of path.steps.entries()) {
@@ -76,6 +79,7 @@ export function diagramOfPath(path: DrawnPath): MessageDiagram {
     addStep(builder, replayed, copies, path)
     const { timeMicros = 0 } = replayed
     if (timeMicros > lastMicros) builder.note('narration', `the time is ${timeSpan(timeMicros)}`)
+    if (replayed.timeMicros !== undefined) builder.annotate({ clockMicros: timeMicros })
     lastMicros = timeMicros
     const now = path.narrate?.(replayed.nodes) ?? ''
     if (now !== '' && now !== lastNarration) builder.note('narration', now)
@@ -133,6 +137,7 @@ class CopyLanes {
   }
 }
 
+const listWords = (hex: string) => valueWords(withCommandLists(hex), maxResultLength)
 const wordsOf = (view: View) => messageWords(withCommandLists(view))
 
 function keyOf({ from, to, copy, message }: EnvelopeView): string {
@@ -147,9 +152,14 @@ function addStep(
 ): void {
   const { step, sent, outputs, replies, thrown } = replayed
   const lane = copies.of('node' in step ? step.node : step.to, step.copy)
-  addEvent(builder, step, lane, copies, path)
+  addEvent(builder, replayed, lane, copies, path)
   for (const output of outputs) builder.mark(lane, 'output', outputText(output, commandWords))
-  for (const reply of replies) builder.mark(lane, 'reply', replyText(reply, path))
+  for (const reply of replies)
+    builder.mark(
+      lane,
+      'reply',
+      replyText(`client ${reply.request.client}`, reply.outcome, path, listWords),
+    )
   if (thrown !== undefined) builder.mark(lane, 'violation', `throws an exception: ${thrown}`)
   for (const envelope of sent) {
     const { to, copy, message } = envelope
@@ -160,7 +170,7 @@ function addStep(
 
 function addEvent(
   builder: DiagramBuilder,
-  step: Step,
+  { step, invoked }: ReplayedStep<AnyNode>,
   lane: number,
   copies: CopyLanes,
   { roles }: DrawnPath,
@@ -192,9 +202,14 @@ function addEvent(
       return builder.mark(lane, 'timeout', `times out (${step.timer})${drawn}`)
     case 'propose': {
       const { label, detail } = wordsOf(step.command)
-      const command = detail === '' ? label : `${label}, ${detail}`
-      const by = step.request ? ` by client ${step.request.client}` : ''
-      return builder.mark(lane, 'command', `is asked${by}: ${command}${drawn}`)
+      const request = step.request ?? invoked?.request
+      const by = request ? ` from client ${request.client}` : ''
+      const fields = detail === '' ? '' : `: ${detail}`
+      return builder.mark(
+        lane,
+        'command',
+        `receives ${request ? '' : 'the request '}${label}${by}${fields}${drawn}`,
+      )
     }
     case 'mine':
       return builder.mark(lane, 'mined', `finds a block${drawn}`)

@@ -1,7 +1,7 @@
 import { ln } from '../base/exact-math.ts'
 import { maxOf } from '../model/index.ts'
 import type { Row } from './diagram-rows.ts'
-import type { MarkKind, MessageDiagram } from './message-diagram.ts'
+import type { DiagramMoment, MarkKind, MessageDiagram } from './message-diagram.ts'
 
 /** How much each kind of event says about the cause of a violation. */
 const markScores: { readonly [K in MarkKind]: number } = {
@@ -46,19 +46,19 @@ export function rankedRows(diagram: MessageDiagram, rows: readonly Row[]): Row[]
   // The last round of a stall stands for all the others.
   const isStall = isStalledRun(diagram, rows)
   const causes = isStall ? undefined : causeBonuses(rows)
-  const isMentioned = mentionTest(rows.at(-1))
+  const isMentioned = mentionTest(diagram.moments.at(-1))
   const shapes = rows.map(shapeOf)
   const onAnyNode = repeatCounts(shapes, isStall)
   const onItsNode = repeatCounts(
-    rows.map(({ lane }, position) => `${lane} ${shapes[position]}`),
+    rows.map(({ lanes }, position) => `${lanes.join()} ${shapes[position]}`),
     isStall,
   )
   const blamed = rows.at(-1)?.marks.filter(({ kind }) => kind === 'violation') ?? []
   const scoreOf = (row: Row, position: number): number =>
-    ownScore(row, isStall, diagram.lanes[row.lane ?? -1]?.note !== undefined) +
+    ownScore(row, isStall, diagram.lanes[row.lanes[0] ?? -1]?.note !== undefined) +
     (causes?.get(row) ?? 0) +
     (isMentioned(row) ? bonuses.mention : 0) +
-    (blamed.some(({ lane }) => lane === row.lane) ? bonuses.blame : 0) +
+    (blamed.some(({ lane }) => row.lanes.includes(lane)) ? bonuses.blame : 0) +
     (bonuses.recency * position) / rows.length +
     // Every request takes much the same steps, so the repeats say nothing against those of the one that failed.
     (row.request
@@ -88,7 +88,7 @@ export function isEssential({ isWitness, notes }: Row): boolean {
 function ownScore(row: Row, isStall: boolean, isByzantine: boolean): number {
   if (isEssential(row)) return scores.essential
   if (row.request === 'arrival') return scores.arrival
-  const { marks, notes, ended, sent, changes, lane } = row
+  const { marks, notes, ended, sent, changes, writes, lanes } = row
   const fault = notes.find(({ kind }) => kind === 'fault')
   // A stall comes after all faults, so it matters little when each of them ended.
   if (fault) return isStall && fault.text.startsWith('end of') ? scores.sending : scores.fault
@@ -101,8 +101,8 @@ function ownScore(row: Row, isStall: boolean, isByzantine: boolean): number {
       0,
     ),
     isClient ? scores.client : 0,
-    isStall && !isSync && !isByzantine && lane !== undefined ? scores.stalledStep : 0,
-    changes.some(({ durable }) => durable) ? scores.durableChange : 0,
+    isStall && !isSync && !isByzantine && lanes.length > 0 ? scores.stalledStep : 0,
+    writes.length > 0 || changes.some(({ durable }) => durable) ? scores.durableChange : 0,
     changes.length > 0 ? scores.change : 0,
     sent.length > 0 ? scores.sending : 0,
   )
@@ -123,7 +123,7 @@ function causeBonuses(rows: readonly Row[]): Map<Row, number> {
 }
 
 /** Tests whether a row's outputs or its client's request have a hash, key or value that the violation names. */
-function mentionTest(last: Row | undefined): (row: Row) => boolean {
+function mentionTest(last: DiagramMoment | undefined): (row: Row) => boolean {
   const violation = last?.notes.findLast(({ kind }) => kind === 'violation')?.text ?? ''
   const named = new Set(violation.match(/\b[0-9a-f]{8}\b|(?<=["'])\w+(?=["'])/g))
   return ({ marks, ended }) =>

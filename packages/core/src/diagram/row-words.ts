@@ -1,80 +1,81 @@
-import { commonDetail, type Row } from './diagram-rows.ts'
+import type { Row } from './diagram-rows.ts'
+import { commonDetail } from './merged-rows.ts'
 import {
   type Arrow,
   endingLine,
   type FieldChange,
   laneList,
   type MessageDiagram,
+  type Sending,
   sendingLines,
 } from './message-diagram.ts'
 import { truncated } from './value-words.ts'
 
 /** With more outputs or replies than this in one step, only the first and the last are written. */
 const maxMarks = 3
+/** A shorter text is repeated, since looking it up would take the reader longer. */
+const minRepeatedLength = 110
+/** Of the changes of one step. Durable fields get twice as much. */
+const maxChangesLength = 90
 
-/** How briefly rows are described. */
-export interface Wording {
-  /** Of the changes of a step. */
-  readonly maxLength: number
-  /** Whether an event and its effects share a paragraph. The steps of the request that failed are then marked. */
-  readonly isDense: boolean
+/** What happens in a row, and what follows from it. */
+export interface RowWords {
+  readonly event: string
+  /** Empty if the effects are not known. */
+  readonly effects: string
 }
 
 /**
- * Describes rows briefly: a paragraph for each row's event, one for its effects, and one for each note. A
- * row that repeats another's message or effects refers to it.
+ * Describes rows that are read together. A row that repeats another's message refers to it, and a message whose
+ * receipt has a row is not also listed where it is sent.
  */
-export function rowWords(
-  diagram: MessageDiagram,
-  rows: readonly Row[],
-  { maxLength, isDense }: Wording,
-): string[][] {
-  const numberAt = numbersOf(diagram, rows)
-  /** By text: the number of the first row that has it. */
+export function rowWords(diagram: MessageDiagram, rows: readonly Row[]): RowWords[] {
+  const rowAt = new Map(rows.flatMap((row) => row.moments.map((one) => [one, row.index] as const)))
+  const numberAt = (index: number) => diagram.moments[rowAt.get(index) ?? index]?.number ?? 0
+  const keyOf = (index: number | undefined, { label, toLane }: Sending) =>
+    `${rowAt.get(index ?? -1)} ${toLane} ${label}`
+  const received = new Set(rows.flatMap(({ ended }) => ended.map((one) => keyOf(one.sent, one))))
+  /** By message: the number of the first row that has it. */
   const written = new Map<string, number>()
-  const earlierRow = (text: string, { index }: Row): number | undefined => {
-    if (text.length < minRepeatedLength) return undefined
-    if (written.has(text)) return written.get(text)
-    written.set(text, numberAt(index))
-    return undefined
-  }
-  return rows.map((row, position) => {
-    const { event, detail, actions } = partsOf(diagram, row, rows[position - 1], numberAt)
-    const changes = changesText(row, maxLength)
-    const sameDetail = earlierRow(`${row.ended[0]?.label}: ${detail}`, row)
-    const sameChanges = earlierRow(changes, row)
-    const fields = sameDetail === undefined ? detail : `as in ${sameDetail}`
-    const effects = [
-      sameChanges === undefined ? changes : `changes as in ${sameChanges}`,
-      ...actions,
-    ]
-    const notes = row.notes.map(({ kind, text }) => (kind === 'violation' ? `× ${text}` : text))
-    const marked = isDense && row.request ? `»\u00a0${event}` : event
-    const head = detail === '' ? marked : `${marked}: ${fields}`
-    const body = effects.filter((text) => text !== '').join('; ')
-    const isObservedReceipt =
-      row.ended.length > 0 && diagram.moments[row.index]?.changes !== undefined
-    const step =
-      body === ''
-        ? [isObservedReceipt ? `${head} ⇒\u00a0no\u00a0change` : head]
-        : [head, `⇒\u00a0${body}`]
-    return [...(isDense ? [step.join(' ')] : step), ...notes].filter((text) => text !== '')
+  return rows.map((row) => {
+    const { lanes, ended, sent, index } = row
+    const [event, ...actions] = eventAndActions(diagram, row, numberAt)
+    const detail = commonDetail(ended) ?? ''
+    const message = `${ended[0]?.label}: ${detail}`
+    const earlier = message.length < minRepeatedLength ? undefined : written.get(message)
+    if (earlier === undefined) written.set(message, numberAt(index))
+    const fields = earlier === undefined ? detail : `as in ${earlier}`
+    const changes = changesText(row, maxChangesLength)
+    const isShownLater = (label: string) =>
+      sent.every((one) => one.label !== label || received.has(keyOf(index, one)))
+    const listed = sent.filter(
+      ({ label, fromLane }) => fromLane === lanes[0] && !isShownLater(label),
+    )
+    const verbs = [...actions, ...sendingLines(diagram, listed).map(({ what }) => what)].join('; ')
+    const effects = [changes, verbs && lanes.length > 1 ? `each ${verbs}` : verbs].filter(Boolean)
+    const isIgnored =
+      ended.length > 0 && sent.length === 0 && diagram.moments[index]?.changes !== undefined
+    return {
+      event: fields === '' ? event : `${event}: ${fields}`,
+      effects: effects.length === 0 && isIgnored ? 'no\u00a0change' : effects.join('; '),
+    }
   })
 }
 
-/** A shorter text is repeated, since looking it up would take the reader longer. */
-const minRepeatedLength = 70
-
 /** The fields that a step changes: `term 1 → 2, votes gains 0`. Empty if there are none. */
 export function changesText({ changes, marks, ended }: Row, maxLength: number): string {
+  const isRestart = marks.some(({ kind }) => kind === 'restart')
   const texts: string[] = []
   const skipped = new Set<string>()
   let length = 0
   for (const change of changes) {
-    const whole = changeText(change)
+    const shown = Number.isFinite(maxLength) && !isRestart ? withoutBookkeeping(change) : change
+    if (!shown) continue
+    const whole = changeText(shown)
     const text = change.before === undefined ? ended.reduce(withoutMessage, whole) : whole
-    // What a node promises is in its durable fields, so they get more room.
-    if (texts.length > 0 && length + text.length > (change.durable ? 2 : 1) * maxLength) {
+    // What a node promises is in its durable fields, and what it forgets shows when it restarts.
+    const room = (change.durable || isRestart ? 2 : 1) * maxLength
+    if (texts.length > 0 && length + text.length > room) {
       skipped.add(change.field.replace(/[.[].*/, ''))
       continue
     }
@@ -82,13 +83,27 @@ export function changesText({ changes, marks, ended }: Row, maxLength: number): 
     length += text.length + 2
   }
   if (skipped.size > 0) texts.push(`also ${truncated([...skipped].join(', '), maxLength / 3)}`)
-  const isRestart = texts.length > 0 && marks.some(({ kind }) => kind === 'restart')
-  return (isRestart ? 'compared with before the crash: ' : '') + texts.join(', ')
+  return (
+    (isRestart && texts.length > 0 ? 'compared with before the crash: ' : '') + texts.join(', ')
+  )
+}
+
+/** A value that is cleared was written when it was set, so a longer one is not repeated. */
+const maxClearedLength = 24
+
+/** A node notes whose request it serves, and forgets it after the reply. The rows already say both. */
+function withoutBookkeeping(change: FieldChange): FieldChange | undefined {
+  const { before = '', after = '' } = change
+  const isRequestId = (text: string) => /^\(client\s\d+, sequence\s\d+\)$/.test(text)
+  if ((before === 'none' && isRequestId(after)) || (isRequestId(before) && after === 'none'))
+    return undefined
+  const isCleared = after === 'none' && before.length > maxClearedLength
+  return isCleared ? { ...change, before: '…' } : change
 }
 
 /** Nodes often keep a message whole, and its fields have just been written. */
 function withoutMessage(text: string, { detail }: Arrow): string {
-  if (detail.length < minRepeatedLength / 2) return text
+  if (detail.length < minRepeatedLength / 3) return text
   return text.replace(`(${detail})`, 'this\u00a0message')
 }
 
@@ -99,47 +114,43 @@ function changeText({ field, before, after }: FieldChange): string {
     : `${field}\u00a0${before} →\u00a0${after}`
 }
 
-/** A folded moment has the number of its row. */
-function numbersOf({ moments }: MessageDiagram, rows: readonly Row[]): (index: number) => number {
-  const rowAt = new Map(rows.flatMap((row) => row.moments.map((one) => [one, row.index] as const)))
-  return (index) => moments[rowAt.get(index) ?? index]?.number ?? 0
-}
-
-function partsOf(
+/** The row's event, followed by what its node writes, outputs and replies. */
+function eventAndActions(
   diagram: MessageDiagram,
   row: Row,
-  previous: Row | undefined,
   numberAt: (index: number) => number,
-): { event: string; detail: string; actions: string[] } {
-  const marks = row.marks.filter(({ text }) => text !== '')
+): [event: string, ...actions: string[]] {
+  const { lanes, ended, writes } = row
+  const marks = row.marks.filter(({ lane, text }) => text !== '' && lane === (lanes[0] ?? lane))
   const texts = marks.map(({ text }) => text)
-  const who = diagram.lanes[row.lane ?? -1]?.name
-  const event =
-    row.ended.length > 0
-      ? endingText(diagram, row, previous, numberAt)
-      : texts.length === 0
-        ? ''
-        : `${who ?? diagram.lanes[marks[0]?.lane ?? -1]?.name} ${texts.shift()}`
+  const actors = lanes.length > 0 ? lanes : marks.slice(0, 1).map(({ lane }) => lane)
+  const isClient = diagram.lanes[lanes[0] ?? -1]?.role === 'client'
+  const who = (isClient && ended[0]?.client) || laneList(actors.map((lane) => diagram.lanes[lane]))
+  const what = ended.length > 0 ? endingText(diagram, row, numberAt) : (texts.shift() ?? '')
   if (texts.length > maxMarks) texts.splice(1, texts.length - 2, `… ${texts.length - 2} more`)
-  const sendings = row.lane === undefined ? [] : sendingLines(diagram, row.sent)
-  const actions = [...texts, ...sendings.map(({ what }) => what)]
-  return { event, detail: commonDetail(row.ended) ?? '', actions }
+  const event = `${who} ${lanes.length > 1 ? inPlural(what) : what}`.trim()
+  return [event, ...(writes.length > 0 ? [writesText(writes)] : []), ...texts]
+}
+
+export function writesText(writes: readonly string[]): string {
+  return `writes ${truncated(writes.join(', '), maxChangesLength)} to disk`
+}
+
+/** Only receipts, crashes and restarts are merged. */
+function inPlural(text: string): string {
+  return text
+    .replace(/^(receive|restart)s/, '$1')
+    .replace(/^crashes(, and loses)?/, (_, loses) => (loses ? 'crash, and lose' : 'crash'))
 }
 
 function endingText(
   diagram: MessageDiagram,
-  { ended }: Row,
-  previous: Row | undefined,
+  { ended, isLate }: Row,
   numberAt: (index: number) => number,
 ): string {
-  const [first, ...others] = ended as [Arrow, ...Arrow[]]
-  const { who, what } = endingLine(diagram, first, '')
-  const lanes = ended.map(({ fromLane }) => diagram.lanes[fromLane])
-  // The line of the first arrow already ends with the first sender.
-  const senders = laneList(lanes).slice(laneList(lanes.slice(0, 1)).length)
-  const { sent, ended: received } = first
-  const isObvious =
-    others.length > 0 || sent === undefined || sent === received || previous?.moments.includes(sent)
-  const since = isObvious ? '' : `, sent in ${numberAt(sent)}`
-  return `${who} ${what}${senders}${since}`.trimStart()
+  const [first] = ended as [Arrow]
+  const senders = [...new Set(ended.map(({ fromLane }) => fromLane))]
+  const since = isLate && first.sent !== undefined ? `, sent in ${numberAt(first.sent)}` : ''
+  if (senders.length === 1) return endingLine(diagram, first, since).what
+  return `receives ${first.label} from ${laneList(senders.map((lane) => diagram.lanes[lane]))}`
 }

@@ -1,8 +1,8 @@
 import { commandWords } from '../checkers/value-text.ts'
 import { Experiment, type Plan, type PropertyReport } from '../experiments/index.ts'
 import { mainViolation } from '../experiments/verdict/verdict.ts'
-import { outputText } from '../experiments/words/output-words.ts'
-import { answerWords, faultWords } from '../experiments/words/run-words.ts'
+import { outputText, replyText } from '../experiments/words/output-words.ts'
+import { answerWords, faultEventOf, storeResultWords } from '../experiments/words/run-words.ts'
 import { displayName } from '../model/display-name.ts'
 import { maxOf } from '../model/index.ts'
 import type { Reply } from '../model/output.ts'
@@ -12,7 +12,7 @@ import type { TraceEvent } from '../simulator/trace.ts'
 import type { World } from '../simulator/world.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
-import { rowsOf } from './diagram-rows.ts'
+import { singleRowsOf } from './diagram-rows.ts'
 import type { DiagramMoment, MessageDiagram, Sending } from './message-diagram.ts'
 import { type RequestEvents, requestEventsOf } from './request-events.ts'
 import { rankedRows } from './row-ranking.ts'
@@ -59,22 +59,34 @@ export function diagramOfRun(
   const broken = brokenIn(experiment)
   const world = recordedWorld(experiment)
   const { shown, most, maxEvents = most } = options
-  const conflicting = shown || maxEvents !== undefined ? undefined : broken?.witness?.events
-  const limit = maxEvents ?? defaultMaxEvents
-  const requests = requestEventsOf(world, conflicting && broken?.witness)
-  const selection = conflicting
-    ? candidateEvents(world, conflicting, requests)
-    : selectEvents(world, shown ?? defaultEvents(world.trace.length, broken, limit), limit)
-  const watched = new WatchedRun(experiment.plan, selection.events)
-  const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
-  if (conflicting && broken?.kind === 'liveness') noteTimers(effects, watched.experiment)
-  const diagramOf = (chosen: Selection) =>
-    withRequests(effects.addedTo(diagramOfWatched(watched, chosen, broken)), requests)
-  const diagram = diagramOf(selection)
-  if (!conflicting || diagram.moments.length <= defaultMaxEvents) return diagram
+  if (shown || maxEvents !== undefined || !broken?.witness) {
+    const limit = maxEvents ?? defaultMaxEvents
+    const events = shown ?? defaultEvents(world.trace.length, broken, limit)
+    const selection = selectEvents(world, events, limit)
+    const watched = new WatchedRun(experiment.plan, selection.events)
+    const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
+    return effects.addedTo(diagramOfWatched(watched, selection, broken))
+  }
+  const { diagram, selection, diagramOf } = drawnViolation(experiment.plan, world, broken)
+  if (diagram.moments.length <= defaultMaxEvents) return diagram
   const events = relevantEvents(diagram, world, selection.events)
   const omitted = `${events.length} of ${(events.at(-1) ?? 0) + 1} events: those that say most about the violation.`
   return diagramOf({ events, omitted })
+}
+
+/**
+ * Replays a run, and draws the events that may explain a violation.
+ * @param world the same run, with its trace and causes
+ */
+export function drawnViolation(plan: Plan, world: World, broken: PropertyReport) {
+  const requests = requestEventsOf(world, broken.witness)
+  const selection = candidateEvents(world, broken.witness?.events ?? [], requests)
+  const watched = new WatchedRun(plan, selection.events)
+  const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
+  if (broken.kind === 'liveness') noteTimers(effects, watched.experiment)
+  const diagramOf = (chosen: Selection) =>
+    withRequests(effects.addedTo(diagramOfWatched(watched, chosen, broken)), requests)
+  return { diagram: diagramOf(selection), selection, diagramOf, replayed: watched.experiment }
 }
 
 /** Marks the moments of the requests that the violation is about. */
@@ -128,7 +140,7 @@ function relevantEvents(
   { trace }: World,
   events: readonly number[],
 ): number[] {
-  const numbers = rankedRows(diagram, rowsOf(diagram)).flatMap(({ moments }) =>
+  const numbers = rankedRows(diagram, singleRowsOf(diagram)).flatMap(({ moments }) =>
     moments.map((index) => diagram.moments[index]?.number as number),
   )
   // The lanes show who is up, so starts, crashes and restarts stay.
@@ -167,10 +179,16 @@ function drawn(
   }
   const title = `${displayName(plan.protocol, plan.scenario.protocol)}, ${plan.nodes} nodes, seed ${plan.seed}`
   const diagram = drawing.builder.build(title, omitted)
+  // A reply is wrong already in the step that sends it.
+  const witnesses = (witness?.events ?? []).flatMap((event) =>
+    event <= last && world.trace.at(event).kind === 'reply'
+      ? [event, world.causes?.of(event)]
+      : [event],
+  )
   const moments = diagram.moments.map((moment) => ({
     ...moment,
     ...(moment.marks[0]?.kind !== 'start' && { sends: sendsOf(watched, lanes, moment.number) }),
-    ...(witness?.events.includes(moment.number) && { witness: true as const }),
+    ...(witnesses.includes(moment.number) && { witness: true as const }),
   }))
   return { ...diagram, moments }
 }
@@ -207,11 +225,17 @@ class RunDrawing {
     if (!goesOn) {
       this.builder.begin(event.event, event.timeMicros)
       if (event.kind === 'start') this.builder.note('narration', 'every node starts')
+      if (event.kind === 'start') this.builder.annotate({ routine: true })
     }
     this.#places.set(event.event, this.builder.now)
     this.#addEvent(event)
     for (const output of this.#watched.outputs.get(event.event) ?? []) {
       this.builder.mark(this.#lanes.node(event.node), 'output', outputText(output, commandWords))
+    }
+    for (const { request, outcome } of this.#watched.replies.get(event.event) ?? []) {
+      const client = this.#lanes.clientName(request.client)
+      const text = replyText(client, outcome, this.#plan.protocol, storeResultWords)
+      this.builder.mark(this.#lanes.node(event.node), 'reply', text)
     }
     this.#previous = event
   }
@@ -248,11 +272,18 @@ class RunDrawing {
       case 'restart':
         return builder.mark(lane, 'restart', 'restarts')
       case 'fault':
-        return builder.note(
-          'fault',
-          faultWords(String(content), rolesOfNodes(this.#plan.protocol, this.#plan.nodes)),
-        )
+        return this.#fault(event, String(content))
     }
+  }
+
+  #fault({ timeMicros }: TraceEvent, content: string): void {
+    const roles = rolesOfNodes(this.#plan.protocol, this.#plan.nodes)
+    const { injected } = this.#watched.experiment.faults
+    const { text, fault } = faultEventOf(content, timeMicros, injected, roles)
+    this.builder.note('fault', text)
+    // The nodes' own crashes and restarts follow.
+    const isCrash = fault?.action.kind === 'crash' || fault?.action.kind === 'restart'
+    if (isCrash || timeMicros === 0) this.builder.annotate({ routine: true })
   }
 
   #message({ event, kind, node, peer, payload }: TraceEvent, content: unknown): void {
@@ -290,6 +321,8 @@ class RunDrawing {
 
   #reply({ event, node, peer }: TraceEvent, { outcome, request }: Reply): void {
     const sentIn = this.#watched.experiment.world.causes?.of(event) ?? noEvent
+    // The step that sent the reply already has its words.
+    if (this.#watched.replies.has(sentIn)) this.builder.annotate({ routine: true })
     this.builder.add({
       ...answerWords(outcome, this.#watched.experiment.plan.protocol),
       fromLane: this.#lanes.node(node),

@@ -44,6 +44,9 @@ export function effectsOfRun(
     logs.set(node, after)
     const views = (records: readonly unknown[]) => records.map((record) => type.view(record))
     effects.observe(node, host.node, drawn.has(event) && kind !== 'start' ? event : undefined, {
+      written: views(
+        kind === 'restart' ? [] : recordsBetween(after, before.position, after.position),
+      ),
       affected: views(affectedRecords(kind, before, after)),
       unsynced: views(recordsBetween(after, after.durablePosition, after.position)),
     })

@@ -49,7 +49,7 @@ export class RunLanes {
       if (!shared)
         lanes.push({ name: this.clientName(number), label: `c${client}`, role: 'client' })
     }
-    if (shared) lanes.push({ name: 'the clients', label: 'c', role: 'client' })
+    if (shared) lanes.push({ name: 'clients', label: 'c', role: 'client' })
     this.lanes = lanes
   }
 

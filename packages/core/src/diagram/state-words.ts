@@ -7,7 +7,7 @@ import { isSameView } from './view-changes.ts'
 const maxStates = 7
 /** A shorter value is repeated rather than referred to. */
 const minRepeatedLength = 30
-const maxNodesLength = 40
+const maxNodesLength = 60
 
 /**
  * A paragraph for the final state of each node. Nodes in the same state share one, and fields that are
@@ -17,13 +17,9 @@ const maxNodesLength = 40
 export function stateWords(diagram: MessageDiagram, maxLength: number): string[] {
   const { finalStates = [], lanes } = diagram
   const isShared = ([name, value]: [string, View]) =>
-    finalStates.every(({ fields }) => isSameView(fields[name], value))
-  const nameOf = (states: readonly LaneState[]) => {
-    const named = states.map(({ lane }) => lanes[lane])
-    if (named[0]?.nodeRole !== undefined) return truncated(laneList(named), 2 * maxNodesLength)
-    const labels = truncated(laneList(named), maxNodesLength)
-    return `${states.length === 1 ? 'node' : 'nodes'} ${labels}`
-  }
+    finalStates.length > 1 && finalStates.every(({ fields }) => isSameView(fields[name], value))
+  const nameOf = (states: readonly LaneState[]) =>
+    truncated(laneList(states.map(({ lane }) => lanes[lane])), maxNodesLength)
   const groups = groupsOf(diagram)
   const firsts = groups.slice(0, maxStates).map(([state]) => state as LaneState)
   const fieldText = ([name, value]: [string, View], earlier: readonly LaneState[] = []) => {

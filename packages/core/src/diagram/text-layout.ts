@@ -3,7 +3,7 @@ import { maxOf } from '../model/index.ts'
 import type { Row } from './diagram-rows.ts'
 import { type DiagramMoment, type MessageDiagram, outagesOf } from './message-diagram.ts'
 import { asciiGlyphs, boxGlyphs, type Glyphs } from './text-glyphs.ts'
-import { drawArrow, drawMarks, laneRow } from './text-row.ts'
+import { drawArrow, drawMarks, evenColumns, laneRow } from './text-row.ts'
 import { wordsOf } from './words.ts'
 
 /** The width at which the text is comfortable to read. */
@@ -26,13 +26,15 @@ export interface Layout {
   readonly beside: boolean
 }
 
+type Page = Pick<Layout, 'glyphs' | 'columns'>
+
 /** Returns a function that draws a row, with its paragraphs beside it or below. */
 export function rowDrawer(
   diagram: MessageDiagram,
   layout: Layout,
 ): (row: Row, paragraphs: readonly string[]) => string[] {
   const { glyphs, laneWidth, textWidth, beside } = layout
-  const columns = { lanes: diagram.lanes.length, laneWidth }
+  const columns = evenColumns(diagram.lanes.length, laneWidth)
   const outages = diagram.lanes.map((_, lane) => outagesOf(diagram, lane))
   return ({ index, ended, marks }, paragraphs) => {
     const { number, timeMicros } = diagram.moments[index] as DiagramMoment
@@ -57,26 +59,24 @@ export function rowDrawer(
 }
 
 /** A paragraph across the whole width. */
-export function paragraph(text: string, { glyphs, columns }: Layout): string[] {
+export function paragraph(text: string, { glyphs, columns }: Page): string[] {
   return wrappedText(glyphs.words(text), columns)
 }
 
 /** A heading and its indented paragraphs; nothing if there are none. */
-export function section(heading: string, paragraphs: readonly string[], layout: Layout): string[] {
+export function section(heading: string, paragraphs: readonly string[], layout: Page): string[] {
   if (paragraphs.length === 0) return []
   return [...paragraph(heading, layout), ...paragraphs.flatMap((text) => indented(text, layout))]
 }
 
-function indented(text: string, { glyphs, columns }: Layout): string[] {
+function indented(text: string, { glyphs, columns }: Page): string[] {
   const indent = ' '.repeat(Math.min(2 * gap, columns >> 1))
   return wrappedText(glyphs.words(text), columns - indent.length).map((line) => indent + line)
 }
 
-/** @param lanesAre `narrow` gives the words all the room that they can get */
 export function layoutOf(
   diagram: MessageDiagram,
   { columns, ascii }: { readonly columns: number; readonly ascii?: boolean },
-  lanesAre: 'labelled' | 'narrow',
 ): Layout {
   const { lanes, moments, arrows } = diagram
   const numberWidth = String(moments.at(-1)?.number ?? 0).length
@@ -98,7 +98,6 @@ export function layoutOf(
     [6, narrowestText],
     [narrowestLane, narrowestText],
   ] as const) {
-    if (lanesAre === 'narrow' && laneWidth > narrowestLane) continue
     const textWidth = spare - laneWidth * lanes.length
     if (textWidth >= text) return { ...common, laneWidth, textWidth, beside: true }
   }
@@ -144,7 +143,7 @@ function rolesKey(lanes: MessageDiagram['lanes']): string {
  * Wraps text at `width` characters. It breaks between words, but not at a no-break space, and splits words
  * that are too long.
  */
-function wrappedText(text: string, width: number): string[] {
+export function wrappedText(text: string, width: number): string[] {
   const lines: string[] = []
   let line = ''
   for (const word of wordsOf(text)) {

@@ -3,13 +3,22 @@ import type { Glyphs } from './text-glyphs.ts'
 
 /** The columns of the lanes, from where lanes begin. */
 export interface LaneColumns {
-  readonly lanes: number
-  /** From lane to lane. */
+  /** By lane: its column. */
+  readonly positions: readonly number[]
+  readonly width: number
+  /** The least distance from lane to lane. */
   readonly laneWidth: number
 }
 
-function columnOf(lane: number, { laneWidth }: LaneColumns): number {
-  return lane * laneWidth + Math.floor((laneWidth - 1) / 2)
+/** Lanes at equal distances. */
+export function evenColumns(lanes: number, laneWidth: number): LaneColumns {
+  const first = Math.floor((laneWidth - 1) / 2)
+  const positions = Array.from({ length: lanes }, (_, lane) => first + lane * laneWidth)
+  return { positions, width: lanes * laneWidth, laneWidth }
+}
+
+function columnOf(lane: number, { positions }: LaneColumns): number {
+  return positions[lane] as number
 }
 
 /** A row that contains only the lanes. */
@@ -18,15 +27,19 @@ export function laneRow(
   glyphs: Glyphs,
   isDown: (lane: number) => boolean,
 ): string[] {
-  const row = new Array<string>(columns.lanes * columns.laneWidth).fill(' ')
-  for (let lane = 0; lane < columns.lanes; lane += 1) {
-    row[columnOf(lane, columns)] = isDown(lane) ? glyphs.downLane : glyphs.lane
-  }
+  const row = new Array<string>(columns.width).fill(' ')
+  for (const [lane, at] of columns.positions.entries())
+    row[at] = isDown(lane) ? glyphs.downLane : glyphs.lane
   return row
 }
 
 /** Draws a message that ends in this row, from its sender's lane to where it ends. */
-export function drawArrow(row: string[], arrow: Arrow, columns: LaneColumns, glyphs: Glyphs): void {
+export function drawArrow(
+  row: string[],
+  arrow: Pick<Arrow, 'label' | 'fromLane' | 'toLane' | 'fate' | 'copy'>,
+  columns: LaneColumns,
+  glyphs: Glyphs,
+): void {
   const from = columnOf(arrow.fromLane, columns)
   const to = columnOf(arrow.toLane, columns)
   if (from === to) {
@@ -39,7 +52,7 @@ export function drawArrow(row: string[], arrow: Arrow, columns: LaneColumns, gly
   const lost = arrow.fate === 'lost'
   const end = lost ? from + step * Math.max(2, columns.laneWidth >> 1) : to
   for (let at = from + step; at !== end; at += step) {
-    const isLane = at % columns.laneWidth === columnOf(0, columns)
+    const isLane = columns.positions.includes(at)
     row[at] = isLane ? glyphs.crossing : arrow.copy ? glyphs.copyLine : glyphs.line
   }
   row[from] = right ? glyphs.tailRight : glyphs.tailLeft
@@ -58,11 +71,12 @@ function writeLabel(row: string[], label: string, lane: number, { laneWidth }: L
 /** Draws each mark on its lane or, if that column is taken, next to it. */
 export function drawMarks(
   row: string[],
-  marks: readonly Mark[],
+  marks: readonly Pick<Mark, 'lane' | 'kind'>[],
   columns: LaneColumns,
   glyphs: Glyphs,
 ): void {
-  for (const { lane, kind } of marks) {
+  const distinct = new Map(marks.map((mark) => [`${mark.lane} ${mark.kind}`, mark]))
+  for (const { lane, kind } of distinct.values()) {
     const at = columnOf(lane, columns)
     const taken = row[at] !== glyphs.lane && row[at] !== glyphs.downLane
     if (!taken) row[at] = glyphs.marks[kind]

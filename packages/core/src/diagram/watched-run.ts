@@ -1,5 +1,5 @@
 import { Experiment, type Plan } from '../experiments/index.ts'
-import type { Output } from '../model/output.ts'
+import type { Output, Reply } from '../model/output.ts'
 import type { SentMessage } from '../simulator/causes.ts'
 
 /**
@@ -13,6 +13,8 @@ export class WatchedRun {
   readonly outputs: ReadonlyMap<number, readonly Output[]>
   /** @internal */
   readonly sent = new Map<number, SentMessage[]>()
+  /** @internal By event: the replies that a correct node sent. */
+  readonly replies = new Map<number, Reply[]>()
 
   constructor(plan: Plan, events: readonly number[]) {
     const wanted = new Set(events)
@@ -23,6 +25,17 @@ export class WatchedRun {
     this.experiment = new Experiment(plan, {
       recordTrace: true,
       recordCauses: true,
+      observers: [
+        {
+          property: 'replies are noted',
+          kind: 'safety',
+          violation: undefined,
+          replied: (_node, request, outcome, { event }) => {
+            if (wanted.has(event))
+              this.replies.set(event, [...(this.replies.get(event) ?? []), { request, outcome }])
+          },
+        },
+      ],
       onContent: (event, content) => {
         if (wanted.has(event)) contents.set(event, content)
       },

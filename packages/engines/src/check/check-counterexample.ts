@@ -2,11 +2,13 @@ import { diagramOfCounterexample, diagramOfRun, type MessageDiagram } from '@quo
 import {
   Experiment,
   planOf,
-  pluralize,
   replayCommand,
   type Scenario,
   traceFilePieces,
 } from '@quorate/core/experiments'
+import { explainCounterexample } from '@quorate/core/explanation/explain-counterexample'
+import { explainRun } from '@quorate/core/explanation/explain-run'
+import type { Explanation } from '@quorate/core/explanation/explanation'
 import type { View } from '@quorate/core/model'
 import {
   decodeCounterexample,
@@ -14,6 +16,7 @@ import {
   replayCounterexample,
 } from '@quorate/core/model-checker'
 import { displayedCommand, displayNameIn } from '../output/display-names.ts'
+import { shortCommand } from '../output/explanation-report.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { DiagramFiles, type DiagramFlags } from '../pictures/diagram-files.ts'
 import type { DiagramPage } from '../pictures/diagram-page.ts'
@@ -29,14 +32,39 @@ export type Replay =
 /** A violation that a check found. */
 export interface FoundCounterexample {
   readonly replay: Replay
-  readonly diagram: MessageDiagram
+  /** Undefined if a simulation does not repeat. */
+  readonly explanation: Explanation | undefined
+  /** Draws every step, which replays a simulation once more. */
+  readonly diagram: () => MessageDiagram
   readonly page: DiagramPage
 }
 
-/** The counterexample of a report, replayed; undefined if the report has none. */
-export function foundCounterexample(report: CheckReport): FoundCounterexample | undefined {
+/**
+ * The counterexample of a report, replayed; undefined if the report has none.
+ * @param commands those that repeat the violation: the check itself, and the replay of its file
+ */
+export function foundCounterexample(
+  report: CheckReport,
+  commands: { readonly check?: string | undefined; readonly replay?: string | undefined } = {},
+): FoundCounterexample | undefined {
   const failure = report.simulations?.failure
-  return failure && !failure.shorter ? ofSimulation(report, failure) : ofWorld(report)
+  const found = failure && !failure.shorter ? ofSimulation(report, failure) : ofWorld(report)
+  if (!found?.explanation) return found
+  const ofRun = found.replay.kind === 'run' ? replayCommand(found.replay.scenario) : undefined
+  const [first, ...others] = [commands.replay, ofRun, commands.check].filter(
+    (command) => command !== undefined,
+  )
+  const command = first === undefined ? {} : { command: shortCommand(first, ...others) }
+  const explanation = { ...found.explanation, ...command }
+  return { ...found, explanation, page: { ...found.page, explanation } }
+}
+
+/** The report with the explanation of its violation, if it has one. */
+export function withExplanation(
+  report: CheckReport,
+  found: FoundCounterexample | undefined,
+): CheckReport {
+  return found?.explanation ? { ...report, explanation: found.explanation } : report
 }
 
 function ofWorld(report: CheckReport): FoundCounterexample | undefined {
@@ -59,12 +87,14 @@ function ofWorld(report: CheckReport): FoundCounterexample | undefined {
     ...(cycle.length > 0 ? { lasso: steps.length } : {}),
   })
   const counterexample = decodeCounterexample(text)
+  const replayed = replayCounterexample(counterexample)
   return {
     replay: { kind: 'counterexample', text },
-    diagram: diagramOfCounterexample(counterexample, replayCounterexample(counterexample)),
+    explanation: explainCounterexample(counterexample, replayed),
+    diagram: () => diagramOfCounterexample(counterexample, replayed),
     page: {
       title: titleOf(subject, property),
-      lead: `In ${pluralize(steps.length, 'step')}: ${message}.`,
+      lead: `${message}.`,
       counts: 'step',
       foot: `Quorate ${version}; ${displayNameIn(subject, found.name)}; found by quorate check, ${search}.`,
     },
@@ -74,9 +104,11 @@ function ofWorld(report: CheckReport): FoundCounterexample | undefined {
 function ofSimulation({ subject }: CheckReport, failure: SimulationFailure): FoundCounterexample {
   // A replay of a scenario that expects its violation would exit with 0.
   const { expect: _, ...scenario } = (failure.shrunk ?? failure).scenario
+  const experiment = new Experiment(planOf(scenario)).complete()
   return {
     replay: { kind: 'run', scenario },
-    diagram: diagramOfRun(new Experiment(planOf(scenario)).complete()),
+    explanation: explainRun(experiment),
+    diagram: () => diagramOfRun(experiment),
     page: {
       title: titleOf(subject, failure.property),
       lead: `${failure.because}.`,
@@ -120,7 +152,7 @@ export class CounterexampleFiles {
 
   write({ replay, diagram, page }: FoundCounterexample): void {
     this.#trace?.write(replay.kind === 'run' ? traceOf(replay.scenario) : Buffer.from(replay.text))
-    this.#pictures.write(diagram, page)
+    if (this.#pictures.areWanted) this.#pictures.write(diagram(), page)
   }
 
   /** Deletes the files that were begun and not written. */

@@ -1,5 +1,6 @@
 import type { Unexercised } from '@quorate/core/checkers/specification/declared-checks'
 import { ifUnexercised } from '@quorate/core/checkers/standard-properties'
+import type { Explanation } from '@quorate/core/explanation/explanation'
 import { displayName, type Evidence, maxOf } from '@quorate/core/model'
 import { doubt, type Finding, findingOf, judge } from '@quorate/core/model/verdict'
 import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
@@ -77,6 +78,8 @@ export interface CheckReport
   readonly deepSearch?: DeepSearchReport
   /** For each file of the user's protocol, the lines that never ran in the simulations and the deep search. */
   readonly linesNeverRun?: LinesNeverRun
+  /** If the verdict is `violated`: why, as the terminal and the lab show it. */
+  readonly explanation?: Explanation
   /** If the verdict is `held`: descriptions of what the check did not cover. */
   readonly leftOut?: readonly string[]
 }

@@ -1,3 +1,4 @@
+import { shellWord } from '@quorate/core/experiments'
 import type { AnyNode, Protocol } from '@quorate/core/model'
 import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
 import { type CheckWorld, worldFrom } from '@quorate/core/model-checker'
@@ -5,11 +6,12 @@ import { protocolNamed, variantNamed } from '@quorate/core/protocols'
 import { maxSearchedNodes } from '@quorate/core/system-model/cluster-sizes'
 import { defineProtocol } from '@quorate/core/user-protocols'
 import { parseFlagValue } from '../input/flag-values.ts'
-import { tableShapes } from '../input/option-table.ts'
+import { flagWords, tableShapes } from '../input/option-table.ts'
 import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { type Job, runJob } from '../job.ts'
 import { withUsageErrors } from '../usage-error.ts'
 import { loadForThreads, loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
+import { foundCounterexample, withExplanation } from './check-counterexample.ts'
 import { type CheckOptions, checkOptions } from './check-options.ts'
 import type { CheckReport } from './check-report.ts'
 import { checkWorlds } from './check-stages.ts'
@@ -28,7 +30,10 @@ export async function check<N extends AnyNode>(
   validOptions(options, { ...tableShapes(checkOptions), ...jobOptionShapes })
   return runJob(options, async (job) => {
     const { subject, choice } = await prepareCheck(protocol, options, job.notify)
-    return checkWorlds(subject, choice, job)
+    const report = await checkWorlds(subject, choice, job)
+    const words = ['quorate', 'check', subject.name, ...flagWords(checkOptions, options)]
+    const command = typeof protocol === 'string' ? words.map(shellWord).join(' ') : undefined
+    return withExplanation(report, foundCounterexample(report, { check: command }))
   })
 }
 

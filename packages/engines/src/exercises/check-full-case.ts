@@ -32,7 +32,7 @@ export async function checkFullCase(
       situation,
       ...(property !== undefined && { property }),
       message: (message ?? because).replace(`${property}: `, ''),
-      run: { diagram: found.diagram, finalStates: [], replay: found.replay },
+      run: { diagram: found.diagram(), finalStates: [], replay: found.replay },
     }
   }
   if (verdict !== 'held') return { kind: 'inconclusive', because }

@@ -79,7 +79,7 @@ async function explored(
     const onPath = problemOf(() => {
       for (const step of path) run.takeIfPossible(step)
     })
-    const shown = { diagram: found.diagram, finalStates: [], replay: found.replay }
+    const shown = { diagram: found.diagram(), finalStates: [], replay: found.replay }
     return { kind: 'failed', situation, ...onPath, property, message, run: shown }
   }
   if (!sometimes.some(({ property, depth }) => property === reaches && depth !== undefined)) {

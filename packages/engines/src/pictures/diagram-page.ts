@@ -1,4 +1,6 @@
 import { type MessageDiagram, momentWords, svgDiagram } from '@quorate/core/diagram'
+import type { Explanation } from '@quorate/core/explanation/explanation'
+import { explanationPage } from './explanation-page.ts'
 import { page, type Section, table } from './page.ts'
 
 /** A page has two drawings, of these widths in pixels: one for a phone, one for a wide window. */
@@ -13,13 +15,16 @@ export interface DiagramPage {
   /** The unit in which moments are numbered. */
   readonly counts: 'step' | 'event'
   readonly foot: string
+  /** If given, the page begins with it instead of the title and the summary. */
+  readonly explanation?: Explanation | undefined
 }
 
 /** A page with a diagram, and every moment of it in words. */
 export function diagramPage(
   diagram: MessageDiagram,
-  { title, lead, counts, foot }: DiagramPage,
+  { title, lead, counts, foot, explanation }: DiagramPage,
 ): string {
+  if (explanation) return explanationPage(explanation, [diagramSection(diagram)], foot)
   const rows = diagram.moments.map((moment, index) => [
     String(moment.number),
     momentWords(diagram, index).join('; '),

@@ -10,12 +10,14 @@ export interface Section {
 /**
  * A page in one file, without links to others. It is made for light and dark mode, for paper and for
  * phones.
+ * @param opening markup that comes before the sections
  */
 export function page(
   title: string,
   lead: string,
   sections: readonly Section[],
   foot: string,
+  opening = '',
 ): string {
   const body = [
     element(
@@ -26,17 +28,18 @@ export function page(
     element(
       'main',
       {},
-      sections
-        .map((section) =>
-          element(
-            'section',
-            {},
-            element('h2', {}, escaped(section.title)) +
-              element('p', {}, escaped(section.text)) +
-              section.content,
-          ),
-        )
-        .join('\n'),
+      opening +
+        sections
+          .map((section) =>
+            element(
+              'section',
+              {},
+              element('h2', {}, escaped(section.title)) +
+                element('p', {}, escaped(section.text)) +
+                section.content,
+            ),
+          )
+          .join('\n'),
     ),
     element('footer', {}, escaped(foot)),
   ].join('\n')

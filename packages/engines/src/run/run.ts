@@ -3,15 +3,19 @@ import {
   type Plan,
   planOf,
   type RunReport,
+  replayCommand,
   type Scenario,
   type ShrinkOptions,
   type Shrunk,
   withDrawnSettings,
 } from '@quorate/core/experiments'
+import type { Explanation } from '@quorate/core/explanation/explanation'
 import { parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
+import { shortCommand } from '../output/explanation-report.ts'
 import { loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
+import { explainShrunk, explainUnshrunk } from './explained-run.ts'
 import { runReport, runToVerdict } from './run-to-end.ts'
 import { withNetworkFile } from './scenario-file.ts'
 import { shrinkToEnd } from './shrink-to-end.ts'
@@ -37,6 +41,8 @@ const optionShapes: OptionShapes<RunOptions> = {
 export interface RunResult extends RunReport {
   /** The minimal scenario that still shows the violation. */
   readonly shrunk?: Shrunk
+  /** Why the property is violated: in the shrunk run, if there is one. A very long run has this only if it was shrunk. */
+  readonly explanation?: Explanation
 }
 
 /**
@@ -75,6 +81,9 @@ interface RunCaller extends Pick<RunOptions, 'shrink'> {
   readonly shrinkFrom?: Scenario
   /** What the user has set, which is not shrunk. */
   readonly keep: ShrinkOptions['keep']
+  /** The commands that repeat the run and the shrunk run, if they are not those of the scenarios. */
+  readonly replay?: string
+  readonly shrunkReplay?: string | undefined
   /** Provides a job for the simulation, and another for the shrinking. */
   withJob<T>(act: (job: Job) => Promise<T>): Promise<T>
   /** Called before the shrinking, which may take long. */
@@ -94,12 +103,19 @@ export async function runPlan(
   caller.onVerdict?.(report, experiment)
   if (ended.interrupted) return { result: report, interrupted: 'simulation' }
   const { shrink = report.asExpected !== true, shrinkFrom = plan.scenario } = caller
-  if (report.verdict !== 'violated' || !shrink) return { result: report }
-  const { shrunk, interrupted } = await caller.withJob((job) =>
-    shrinkToEnd(shrinkFrom, job, { keep: caller.keep }),
-  )
+  if (report.verdict !== 'violated') return { result: report }
+  const { shrunk, interrupted } = shrink
+    ? await caller.withJob((job) => shrinkToEnd(shrinkFrom, job, { keep: caller.keep }))
+    : {}
+  const { replay = report.replay, shrunkReplay } = caller
+  const explanation = shrunk
+    ? explainShrunk(
+        shrunk.scenario,
+        shrunkReplay ?? shortCommand(replayCommand(shrunk.scenario), replay),
+      )
+    : explainUnshrunk(experiment, replay)
   return {
-    result: { ...report, ...(shrunk && { shrunk }) },
+    result: { ...report, ...(shrunk && { shrunk }), ...(explanation && { explanation }) },
     ...(interrupted && { interrupted: 'shrinking' }),
   }
 }

@@ -11,10 +11,12 @@ import {
 } from '@quorate/core/experiments'
 import { maxOf, minOf } from '@quorate/core/model'
 import { displayedCommand, displayNameIn } from '../output/display-names.ts'
+import { explanationMarkup } from '../pictures/explanation-page.ts'
 import { intervalChart } from '../pictures/interval-chart.ts'
 import { lineChart } from '../pictures/line-chart.ts'
 import { figure, figures, items, page, type Section, table } from '../pictures/page.ts'
 import { linesNeverRunText } from '../user-files/lines-never-run.ts'
+import type { SweepResult } from './sweep.ts'
 import {
   type Column,
   columnsOfSweep,
@@ -37,7 +39,7 @@ const maxPlots = 6
 const maxRows = 40
 
 /** Renders a sweep as a self-contained HTML page with plots. */
-export function sweepPage(report: SweepReport): string {
+export function sweepPage(report: SweepResult): string {
   const { sweep, doneRuns, plannedRuns, complete, hash, runsHash } = report
   const points = report.points.length
   const seeds = seedsText(sweep.seeds)
@@ -49,6 +51,7 @@ export function sweepPage(report: SweepReport): string {
     ? ''
     : ` It was interrupted: ${formatInteger(doneRuns)} of ${formatInteger(plannedRuns)} runs.`
   const sections: Section[] = [
+    ...explanationSection(report),
     {
       title: 'Every point',
       text: [intervalsText(report), ...rateSentences(report)].join(' '),
@@ -321,6 +324,12 @@ function distributionSection(report: SweepReport): Section[] {
       content: figures(plots),
     },
   ]
+}
+
+function explanationSection({ explanation }: SweepResult): Section[] {
+  if (!explanation) return []
+  const content = explanationMarkup(explanation)
+  return [{ title: 'The first failure, shrunk', text: explanation.summary, content }]
 }
 
 function failureSection({ failures, failed, points }: SweepReport): Section[] {

@@ -6,10 +6,13 @@ import {
   type SweepReport,
   sweepFrom,
 } from '@quorate/core/experiments'
+import type { Explanation } from '@quorate/core/explanation/explanation'
 import { parseFlagValue, parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
+import { shortCommand } from '../output/explanation-report.ts'
 import { buildId, currentBuild } from '../program.ts'
+import { explainShrunk } from '../run/explained-run.ts'
 import { networkNamed, withNetworkFile } from '../run/scenario-file.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
 import type { Engine } from './engine.ts'
@@ -31,6 +34,12 @@ export interface SweepOptions extends JobOptions {
   readonly redis?: string | undefined
 }
 
+/** What `quorate sweep --json` prints. */
+export interface SweepResult extends SweepReport {
+  /** Why the first of the shrunk failures violates its property. */
+  readonly explanation?: Explanation
+}
+
 export const maxSweepThreads = 1_024
 
 const optionShapes: OptionShapes<SweepOptions> = {
@@ -49,7 +58,7 @@ export async function sweep(
     Omit<Sweep, 'scenario'>
   >,
   options: SweepOptions = {},
-): Promise<SweepReport> {
+): Promise<SweepResult> {
   validOptions(options, optionShapes)
   const parsed = sweepFrom({ ...given, scenario: parseFlagValues(given.scenario) })
   const vary = Object.fromEntries(
@@ -89,7 +98,7 @@ export async function sweepAll(
   plan: SweepPlan,
   options: SweepOptions,
   job: Job,
-): Promise<SweepReport> {
+): Promise<SweepResult> {
   const path = options.results
   const file = path === undefined ? undefined : new ResultsFile(path, plan, buildId())
   const results = new SweepResults(plan, file)
@@ -108,7 +117,13 @@ export async function sweepAll(
   } finally {
     file?.close()
   }
-  return results.report()
+  return withExplanation(results.report())
+}
+
+function withExplanation(report: SweepReport): SweepResult {
+  const { shrunk, replay = '' } = report.failures.find((failure) => failure.shrunk) ?? {}
+  const explanation = shrunk && explainShrunk(shrunk.scenario, shortCommand(shrunk.replay, replay))
+  return explanation ? { ...report, explanation } : report
 }
 
 async function engineOf(

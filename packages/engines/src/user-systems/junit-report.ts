@@ -1,16 +1,19 @@
 import { element, escaped } from '@quorate/core/diagram/markup'
-import { type Finding, planRows } from './test-summary.ts'
+import { explanationReport } from '../output/explanation-report.ts'
+import type { Finding } from './test-summary.ts'
 
 /** A JUnit report with one test case per seed, and one for each assertion that must sometimes hold. */
 export function junitReport(finding: Finding, replayOf: (seed: number) => string): string {
-  const { shown, shrunk, seeds, wallSeconds } = finding
+  const { shown, explanation, seeds, wallSeconds } = finding
   const name = `quorate test ${shown.run.workload.name}`
   // Whether any seed had the evidence that some lack is a test case of its own.
   const ofSeeds = seeds
     .filter((one) => !one.lacksOnlyEvidence)
     .map(({ seed, verdict, property, detail, wallSeconds: seconds }) => {
       const steps =
-        shrunk?.report.seed === seed ? planRows(shrunk.run).map((row) => row.join('  ')) : []
+        explanation && shown.report.seed === seed
+          ? ['', ...explanationReport(explanation, { columns: Number.POSITIVE_INFINITY })]
+          : []
       return {
         title: `seed ${seed}`,
         verdict,

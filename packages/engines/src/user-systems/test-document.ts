@@ -1,3 +1,4 @@
+import type { Explanation } from '@quorate/core/explanation/explanation'
 import {
   firstViolation,
   type Json,
@@ -24,6 +25,8 @@ export interface TestResult extends TestReport {
   readonly replayable?: boolean | undefined
   /** The command that runs this seed again. */
   readonly replay: string
+  /** Why the property is violated: in the shrunk run, if there is one. */
+  readonly explanation?: Explanation | undefined
   /** The requests and faults that the violation needs. */
   readonly shrunk?:
     | {
@@ -78,6 +81,7 @@ export function testResult(finding: Finding): TestResult {
     traceHash: isVirtual ? shown.run.trace.hash : undefined,
     replayable: isVirtual && finding.isReplayable,
     replay: finding.replay,
+    explanation: finding.explanation,
     shrunk: shrunk && {
       requests: shrunk.run.plan.requests,
       faults: shrunk.run.plan.faults,

@@ -3,64 +3,49 @@ import type { TransactionReport } from '@quorate/core/transactions'
 import {
   type CheckedRun,
   diagramOfTest,
-  firstViolation,
   type HistoryEvent,
   parseTestFault,
 } from '@quorate/core/user-systems/index'
+import { HostNames } from '@quorate/core/user-systems/results/host-names'
+import { lastLines } from '@quorate/core/user-systems/results/log-excerpt'
 import { verdictWords } from '../output/verdict-style.ts'
 import { diagramSection } from '../pictures/diagram-page.ts'
+import { explanationPage } from '../pictures/explanation-page.ts'
 import { type LineChart, lineChart } from '../pictures/line-chart.ts'
-import { figure, figures, items, page, type Section, table } from '../pictures/page.ts'
+import { figure, figures, page, type Section, table } from '../pictures/page.ts'
 import { transactionsSections } from '../transactions/transactions-page.ts'
 import {
-  evidenceRows,
   type Finding,
   figureRows,
   headline,
-  lastLines,
-  modelSentences,
-  planRows,
   propertyRow,
   sizeText,
   warnings,
 } from './test-summary.ts'
 
 const maxMoments = 80
-const maxRows = 200
 const logLines = 100
 const intervals = 40
 
 /** The report on a test, as one HTML file. */
 export function testPage(finding: Finding): string {
-  const { shown, shrunk } = finding
-  const { report } = shown
-  const evidence = evidenceRows(shown)
-  const diagram = diagramOfTest(shrunk ?? shown, maxMoments)
-  const sections: (Section | false | undefined)[] = [
+  const { shown, shrunk, explanation } = finding
+  const { run, report } = shown
+  const diagram = explanation ? undefined : diagramOfTest(shown, maxMoments)
+  const rows = report.properties.map((property) => propertyRow(property, run))
+  const sections = [
+    ...anomalySections(shrunk ?? shown),
     {
-      title: 'Properties',
-      text: warnings(shown)
+      title: shrunk ? 'The run before shrinking' : 'Properties',
+      text: [
+        ...(shrunk ? [`It was shrunk from ${sizeText(shown)} to ${sizeText(shrunk)}`] : []),
+        ...warnings(shown),
+      ]
         .map((sentence) => `${sentence}.`)
         .join(' '),
-      content:
-        table('Properties', ['property', 'verdict', 'why'], report.properties.map(propertyRow)) +
-        (evidence.length > 0
-          ? table(
-              'The operations that show the violation',
-              ['time', 'operation that shows it'],
-              evidence,
-            )
-          : ''),
+      content: table('Properties', ['property', 'verdict', 'why'], rows),
     },
-    shrunk && {
-      title: 'The shrunk run',
-      text: `From ${sizeText(shown)} to ${sizeText(shrunk)}. It still fails: ${[firstViolation(shrunk.report)?.detail, ...modelSentences(shrunk)].join('. ')}.`,
-      content:
-        table('The shrunk run', ['time', 'request or fault'], planRows(shrunk.run, maxRows)) +
-        items([{ title: '', sentences: [], commands: [finding.shrunkReplay ?? finding.replay] }]),
-    },
-    ...anomalySections(shrunk ?? shown),
-    diagram.moments.length > 0 && diagramSection(diagram),
+    diagram && diagram.moments.length > 0 && diagramSection(diagram),
     {
       title: 'Measurements',
       text: '',
@@ -68,17 +53,13 @@ export function testPage(finding: Finding): string {
     },
     operationsSection(shown),
     logsSection(shown),
-  ]
+  ].filter((section) => section !== false && section !== undefined)
+  if (explanation) return explanationPage(explanation, sections, finding.replay)
   const lead =
-    firstViolation(report)?.detail ??
     report.properties.find(({ detail }) => detail)?.detail ??
     'Every property that was exercised held'
-  return page(
-    `${verdictWords[report.verdict]}: ${headline(finding)}`,
-    `${lead}.`,
-    sections.filter((section) => section !== false && section !== undefined),
-    finding.replay,
-  )
+  const title = `${verdictWords[report.verdict]}: ${headline(finding)}`
+  return page(title, `${lead}.`, sections, finding.replay)
 }
 
 /** For a workload of transactions: the isolation levels that its history satisfies, and a picture of each anomaly. */
@@ -105,13 +86,14 @@ function operationsSection(shown: CheckedRun): Section | false {
 }
 
 function logsSection({ run }: CheckedRun): Section | undefined {
+  const names = new HostNames(run)
   const logs = [...run.nodes.values()]
     .filter(({ log }) => log.trim() !== '')
     .map(({ name, log }) =>
       element(
         'details',
         {},
-        element('summary', {}, name) +
+        element('summary', {}, escaped(names.of(name))) +
           element('pre', {}, escaped(lastLines(log, logLines).join('\n'))),
       ),
     )

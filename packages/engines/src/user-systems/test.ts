@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { shellWord } from '@quorate/core/experiments'
 import { type RunListeners, workloadNamed } from '@quorate/core/user-systems/index'
+import { explainTest } from '@quorate/core/user-systems/results/explain-test'
 import { flagWords } from '../input/option-table.ts'
 import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { budgetSecondsOf } from '../input/time-budget.ts'
@@ -91,14 +92,19 @@ export async function testProgram(
     })
     const { shown, shrunk } = outcome
     if (shown === undefined) return undefined
+    const replay = replayOf(shown.report.seed)
+    const shrunkReplay = store && planCommand(given, store.path)
+    const subject = given.system ?? [bin, ...args].join(' ')
+    const explanation = explainTest(shrunk ?? shown, subject)
     const finding: Finding = {
       ...outcome,
       shown,
       wallSeconds: job.wallSeconds,
       interrupted: signal.aborted,
       realTimeReason: runner.realTimeReason,
-      replay: replayOf(shown.report.seed),
-      shrunkReplay: store && planCommand(given, store.path),
+      replay,
+      shrunkReplay,
+      explanation: explanation && { ...explanation, command: (shrunk && shrunkReplay) ?? replay },
       storePath: store?.path,
     }
     const files = () => ({

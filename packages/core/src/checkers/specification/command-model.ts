@@ -132,13 +132,9 @@ export class CompiledModel {
    * Says which reply is wrong, and what the model would have answered.
    * @param when the words for the time of the operation's call, if there are any
    */
-  violationText({ unplaced, longestOrder }: ShortestViolation<string, string>, when = ''): string {
-    const { client, command, result } = unplaced
-    const others = longestOrder.filter(
-      (one) => one.client !== client || one.call !== unplaced.call || one.command !== command,
-    )
-    const state = this.#stateAfter(this.#inPartitionOf(command, others))
-    const expected = this.#step(state, command, client)?.result
+  violationText(found: ShortestViolation<string, string>, when = ''): string {
+    const { client, command, result } = found.unplaced
+    const { others, expected } = this.#expectation(found)
     const history = others.slice(-maxNamedOperations).map((one) => this.#operationText(one))
     const after =
       history.length === 0
@@ -147,6 +143,29 @@ export class CompiledModel {
     const answer = expected === undefined ? 'makes it wait' : `gives ${this.#resultText(expected)}`
     const wrong = `${this.#codec.clientWords(client)} sent ${this.#commandText(command)}${when} and got ${this.#resultText(result as string)}, which no order of the requests explains`
     return expected === result ? wrong : `${wrong}: ${after}, the model ${answer}`
+  }
+
+  /** What the model answers in place of the wrong result, in words. Undefined if that result is only out of order. */
+  expectedText(found: ShortestViolation<string, string>): string | undefined {
+    const { expected } = this.#expectation(found)
+    if (expected === found.unplaced.result) return undefined
+    return `the model ${expected === undefined ? 'makes it wait' : `gives ${this.#resultText(expected)}`}`
+  }
+
+  /** An operation's request and result in words. */
+  wordsOf({ command, result }: CommandOperation): { request: string; result: string | undefined } {
+    const request = this.#commandText(command)
+    return { request, result: result === undefined ? undefined : this.#resultText(result) }
+  }
+
+  /** The operations before the wrong one, in an order that explains them, and the model's result after them. */
+  #expectation({ unplaced, longestOrder }: ShortestViolation<string, string>) {
+    const { client, command } = unplaced
+    const others = longestOrder.filter(
+      (one) => one.client !== client || one.call !== unplaced.call || one.command !== command,
+    )
+    const state = this.#stateAfter(this.#inPartitionOf(command, others))
+    return { others, expected: this.#step(state, command, client)?.result }
   }
 
   #operationText({ client, command, result }: CommandOperation): string {

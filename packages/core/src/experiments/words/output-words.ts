@@ -1,7 +1,7 @@
 import { toHex } from '../../base/hex.ts'
 import { plainValueWords, resultWords } from '../../checkers/specification/request-text.ts'
 import { hexText } from '../../checkers/value-text.ts'
-import type { Output, Reply } from '../../model/output.ts'
+import type { Outcome, Output } from '../../model/output.ts'
 import type { Protocol } from '../../model/protocol.ts'
 import type { ReadBytes } from './view-words.ts'
 
@@ -35,20 +35,29 @@ export function outputText(output: Output, read: ReadBytes = hexText): string {
 /** How a protocol's results are encoded. */
 export type ResultType = Pick<Protocol, 'result'>
 
-export function replyText({ request, outcome }: Reply, protocol?: ResultType): string {
-  const whose = `client ${request.client}'s request ${request.sequence}`
-  return `answers ${whose}: ${outcomeText(outcome, protocol)}`
+/**
+ * Describes a reply, as the text after the node's name: `replies to client 0: granted(token: 1)`.
+ * @param read formats a result whose type the protocol does not declare
+ */
+export function replyText(
+  client: string,
+  outcome: Outcome,
+  protocol: ResultType,
+  read: ReadBytes,
+): string {
+  const verb = outcome.kind === 'refused' ? 'refuses' : 'replies to'
+  return `${verb} ${client}: ${outcomeText(outcome, protocol, read)}`
 }
 
-/** `done`, or why not. */
-export function outcomeText(outcome: Reply['outcome'], protocol: ResultType = {}): string {
+/** The result, or why there is none. */
+export function outcomeText(outcome: Outcome, protocol: ResultType, read: ReadBytes): string {
   if (outcome.kind === 'refused') {
     return outcome.leader === undefined
       ? outcome.reason
       : `${outcome.reason}, ask node ${outcome.leader}`
   }
   if (protocol.result) return resultWords(protocol, outcome.result)
-  return outcome.result.length === 0 ? 'done' : `done, ${hexText(toHex(outcome.result))}`
+  return outcome.result.length === 0 ? 'done' : read(toHex(outcome.result))
 }
 
 /** Abbreviates a block hash to its end, since proof of work makes the beginnings look alike. */

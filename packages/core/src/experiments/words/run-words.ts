@@ -1,50 +1,60 @@
-import { answerText } from '../../checkers/operation-text.ts'
+import { fromHex } from '../../base/hex.ts'
+import { resultText } from '../../checkers/operation-text.ts'
+import { hexText } from '../../checkers/value-text.ts'
 import { decodeResult } from '../../machines/key-value-command.ts'
+import type { Micros } from '../../model/identity.ts'
 import type { Outcome } from '../../model/output.ts'
-import { nodeName } from '../../model/roles.ts'
+import type { NodeRoles } from '../../model/roles.ts'
+import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
+import { formatFault } from '../../simulator/faults/fault-spec.ts'
+import { faultText } from '../../simulator/faults/fault-table.ts'
 import { outcomeText, type ResultType } from './output-words.ts'
 import type { ViewWords } from './view-words.ts'
 
+/** Formats hex-encoded bytes as a result of the key-value store, if they are one. */
+export function storeResultWords(hex: string): string {
+  try {
+    return resultText(decodeResult(fromHex(hex)))
+  } catch {
+    return hexText(hex)
+  }
+}
+
 /** Describes a reply to a client. */
 export function answerWords(outcome: Outcome, protocol: ResultType): ViewWords {
-  if (outcome.kind === 'refused') return { label: 'no', detail: outcomeText(outcome) }
-  if (protocol.result) {
-    // An arrow has room only for the kind of a result.
-    const [, label = '', detail = ''] =
-      /^([^(]*)\(?(.*?)\)?$/s.exec(outcomeText(outcome, protocol)) ?? []
-    return { label, detail }
-  }
-  try {
-    return { label: answerText(decodeResult(outcome.result)), detail: '' }
-  } catch {
-    return { label: outcomeText(outcome), detail: '' }
-  }
+  const text = outcomeText(outcome, protocol, storeResultWords)
+  if (outcome.kind === 'refused') return { label: 'refused', detail: text }
+  if (!protocol.result) return { label: text, detail: '' }
+  // An arrow has room only for the kind of a result.
+  const [, label = '', detail = ''] = /^([^(]*)\(?(.*?)\)?$/s.exec(text) ?? []
+  return { label, detail }
+}
+
+/** An event in which a fault begins or ends. */
+export interface FaultEvent {
+  /** `isolate node 2`, `end of: isolate node 2`. */
+  readonly text: string
+  /** Undefined for the end of all faults of a chaos run. */
+  readonly fault: InjectedFault | undefined
 }
 
 /**
- * Describes the start or end of a fault: `fault: crash:1@2s+1ms`, `fault: isolate:leader@5s (node 2)`, `end
- * of crash:1`.
+ * Finds the fault that an event begins or ends.
  * @param content the text that the world records: the fault, followed by the nodes that it hit
  */
-export function faultWords(content: string, roles?: readonly string[]): string {
-  const [, end, what, time = '', nodes = ''] =
-    /^(end of )?([^@]+)(@\S+)? ?([\d,]*)$/.exec(content) ?? []
-  if (what === undefined) return `fault: ${content.trim()}`
-  const named = roles ? withNodeNames(what, roles) : what
-  if (end !== undefined) return `end of ${named}`
-  if (nodes === '' || what.split(':').includes(nodes)) return `fault: ${named}${time}`
-  const met = roles
-    ? nodes
-        .split(',')
-        .map((node) => nodeName(roles, Number(node)))
-        .join(', ')
-    : `${nodes.includes(',') ? 'nodes' : 'node'} ${nodes}`
-  return `fault: ${named}${time} (${met})`
-}
-
-/** Replaces the ids in a fault's target with names that `--fault` accepts: `cut:store-3>writer`. */
-function withNodeNames(fault: string, roles: readonly string[]): string {
-  return fault.replace(/(?<=^(?!reseed)[a-z-]+:)[\d,|>]+(?=:|$)/, (target) =>
-    target.replace(/\d+/g, (node) => nodeName(roles, Number(node)).replace(' ', '-')),
+export function faultEventOf(
+  content: string,
+  timeMicros: Micros,
+  injected: readonly InjectedFault[],
+  roles: NodeRoles,
+): FaultEvent {
+  const [, end, action, nodes] = /^(end of )?([^@]+)@\S+ ?([\d,]*)$/.exec(content) ?? []
+  const fault = injected.find(
+    (one) =>
+      one.atMicros + (end ? (one.forMicros ?? 0) : 0) === timeMicros &&
+      formatFault(one).startsWith(`${action}@`) &&
+      (end !== undefined || one.nodes.join() === nodes),
   )
+  if (!fault) return { text: action === undefined ? 'all faults end' : content.trim(), fault }
+  return { text: `${end ? 'end of: ' : ''}${faultText(fault, roles)}`, fault }
 }

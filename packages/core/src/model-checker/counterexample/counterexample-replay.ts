@@ -186,6 +186,7 @@ function continuedRun(
     outputs: outcome.outputs,
     replies: outcome.replies,
     thrown: outcome.thrown,
+    ...(outcome.invoked && { invoked: { request: outcome.invoked, command: outcome.command } }),
     nodes: liveNodes(locals),
     // States beyond the bounds have no id.
     state: -1,

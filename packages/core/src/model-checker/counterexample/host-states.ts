@@ -1,3 +1,4 @@
+import type { Micros } from '../../model/identity.ts'
 import type { Type, View } from '../../model/schema/type.ts'
 import { unarmed } from '../node/local-state.ts'
 import type { ExploreOptions } from '../setup/options.ts'
@@ -6,6 +7,8 @@ import { takeSteps } from './replay.ts'
 
 /** What a step does to the write-ahead log of its node. */
 export interface StepRecords {
+  /** The records that the step appends. */
+  readonly written: readonly View[]
   /** The record that a sync makes durable, or those that a crash loses. */
   readonly affected: readonly View[]
   /** The records that are not yet durable after the step. */
@@ -16,6 +19,8 @@ export interface StepRecords {
 interface HostStates {
   /** By step. */
   readonly records: readonly StepRecords[]
+  /** By step: how long the clock of the step's node has run. */
+  readonly clockMicros: readonly Micros[]
   /** By node: the timers that are set after the last step. Empty if the protocol has no timers. */
   readonly timers: readonly (readonly string[])[]
 }
@@ -28,19 +33,23 @@ export function hostStatesOf(options: ExploreOptions, path: readonly Step[]): Ho
     setting.nodes[node]?.stateOf(space.local(state, node))
   const unsyncedIn = (state: number, node: number): View[] =>
     (hostIn(state, node)?.unsynced ?? []).map((record) => type.view(setting.world.record(record)))
-  const records = replay.steps.map(({ step, state }, index) => {
+  const records = replay.steps.map(({ step, state, written = [] }, index) => {
     const node = 'node' in step ? step.node : step.to
     const before = unsyncedIn(replay.steps[index - 1]?.state ?? 0, node)
     const affected =
       step.kind === 'crash'
         ? before.slice(step.survivors)
         : before.slice(0, step.kind === 'sync' ? 1 : 0)
-    return { affected, unsynced: unsyncedIn(state, node) }
+    const views = written.map((record) => type.view(record))
+    return { written: views, affected, unsynced: unsyncedIn(state, node) }
   })
   const { nodes, timers: names } = setting.world
   const last = replay.steps.at(-1)?.state ?? 0
   const timers = (names.length === 0 ? [] : nodes).map((node) =>
     names.filter((_, timer) => hostIn(last, node)?.deadlines[timer] !== unarmed),
   )
-  return { records, timers }
+  const clockMicros = replay.steps.map(
+    ({ step, state }) => hostIn(state, 'node' in step ? step.node : step.to)?.clockMicros ?? 0,
+  )
+  return { records, clockMicros, timers }
 }

@@ -77,14 +77,14 @@ export function takeSteps<N extends AnyNode>(
   const signatures = new SeenSignatures(setting)
   const steps = path.map((step): ReplayedStep<N> => {
     signatures.addSent(space.inFlight(state))
-    const { next, thrown, sent, outputs, replies } =
+    const { next, ...effects } =
       step.kind === 'lie'
         ? lieTransition(setting, space, state, step, signatures)
         : transitionOf(space, state, step)
     state = next
     const nodes = nodesIn(setting.nodes, space, state)
     const time = timeIn(setting, situationOf(setting, space, state).locals)
-    return { step, sent, outputs, replies, thrown, nodes, state, ...time }
+    return { step, ...effects, nodes, state, ...time }
   })
   const nodes = nodesIn(setting.nodes, space, state)
   const applications = new Map<NodeId, Uint8Array>()

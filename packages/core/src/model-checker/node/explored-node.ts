@@ -312,13 +312,14 @@ export class ExploredNode<N extends AnyNode> {
       thrown = thrownText(error)
     }
     if (!this.#world.isTrusted) this.#checkNothingChanged(before, event)
-    const { outputs, replies, persisted, timersSet, hasReadClock: readsClock } = this.#host
+    const { outputs, replies, persisted, timersSet, written, hasReadClock: readsClock } = this.#host
     const drawn = this.#draws.drawn()
     const mayKeepPositions = thrown === undefined && persisted > 0 && !this.#world.isTrusted
     if (mayKeepPositions && this.#world.positions === 'renewed')
       this.#checkIgnoresPositions(before, event, after)
     const next = this.#states.intern(after)
-    return { next, sent: this.#departed(), outputs, replies, timersSet, drawn, readsClock, thrown }
+    const sent = this.#departed()
+    return { next, sent, outputs, replies, timersSet, written, drawn, readsClock, thrown }
   }
 
   /**

@@ -58,6 +58,8 @@ export class ModelCheckerHost implements AttackerHost<unknown, unknown, string> 
   outputs: Output[] = []
   replies: Reply[] = []
   timersSet: [timer: number, delayMicros: Micros][] = []
+  /** The ids of the records that were appended. */
+  written: number[] = []
 
   /** Whether `now` was called since this was last cleared. */
   hasReadClock = false
@@ -104,6 +106,7 @@ export class ModelCheckerHost implements AttackerHost<unknown, unknown, string> 
     this.outputs = []
     this.replies = []
     this.timersSet = []
+    this.written = []
   }
 
   get roles(): readonly string[] | undefined {
@@ -168,7 +171,9 @@ export class ModelCheckerHost implements AttackerHost<unknown, unknown, string> 
   persist(record: unknown): LogPosition {
     if (!this.#world.isTrusted)
       checkMatches(this.#world.schema.record as Type<unknown>, record, 'record')
-    this.unsynced.push(this.#world.internRecord(record))
+    const id = this.#world.internRecord(record)
+    this.unsynced.push(id)
+    this.written.push(id)
     this.persisted += 1
     return this.persisted
   }

@@ -12,6 +12,8 @@ export interface StepWay {
   readonly replies: readonly Reply[]
   /** The timers that the step set, by index. The delays are no part of the state, and only fair runs use them. */
   readonly timersSet: readonly (readonly [timer: number, delayMicros: Micros])[]
+  /** @internal The ids of the records that the step appended to the write-ahead log. */
+  readonly written?: readonly number[]
   /** The values that the step drew, if it had a choice. */
   readonly drawn: readonly number[]
   /** @internal Whether the step read the node's clock. */
@@ -53,6 +55,7 @@ export function outcomeOf(
     outputs: compact(way.outputs),
     replies: compact(way.replies),
     timersSet: compact(way.timersSet),
+    written: compact(way.written ?? empty),
     drawn: compact(way.drawn),
     readsClock: way.readsClock === true,
     thrown: way.thrown,

@@ -75,7 +75,7 @@ function specificationOf(
   })
 }
 
-function monitoredWorld(
+export function monitoredWorld(
   { nodes, clock = 'still', timing, driftPpm = [] }: CheckWorld,
   byzantine: ReadonlySet<NodeId>,
 ): MonitoredWorld {

@@ -184,8 +184,15 @@ export class StateSpace<N extends AnyNode> {
 
   /** The messages and outputs of the transition being reported to the visitor. */
   effects(): StepEffects {
-    const { sent = [], outputs = [], replies = [] } = this.#outcome() ?? {}
-    return { sent: sent.map((id) => envelopeView(this.#setting, id)), outputs, replies }
+    const outcome: Partial<StepOutcome> = this.#outcome() ?? {}
+    const { sent = [], outputs = [], replies = [], written = [], invoked, command } = outcome
+    return {
+      sent: sent.map((id) => envelopeView(this.#setting, id)),
+      outputs,
+      replies,
+      ...(written.length > 0 && { written: written.map((id) => this.#setting.world.record(id)) }),
+      ...(invoked && { invoked: { request: invoked, command } }),
+    }
   }
 
   #outcome(): StepOutcome | undefined {

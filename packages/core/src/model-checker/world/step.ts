@@ -28,6 +28,10 @@ export interface StepEffects {
   readonly sent: readonly EnvelopeView[]
   readonly outputs: readonly Output[]
   readonly replies: readonly Reply[]
+  /** @internal The records that the node appended to its write-ahead log, if any. */
+  readonly written?: readonly unknown[]
+  /** @internal The client's request that the node received, if any. */
+  readonly invoked?: { readonly request: RequestId; readonly command: unknown }
 }
 
 type StepEvent =
@@ -80,7 +84,7 @@ function describeEvent(step: Step): string {
     case 'timeout':
       return `node ${step.node}'s ${step.timer} timer fires`
     case 'propose':
-      return `node ${step.node} is asked: ${describeView(step.command)}`
+      return `node ${step.node} receives the request ${describeView(step.command)}`
     case 'mine':
       return `node ${step.node} finds a block`
     case 'sync':

@@ -1,3 +1,4 @@
+import { percentText, timeSpan } from '../../base/quantity.ts'
 import { listText } from '../../model/caption-text.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import { type NodeRoles, nodeName } from '../../model/roles.ts'
@@ -227,7 +228,8 @@ export const faultTable: {
       parse: (text) => ({ jumpMicros: parseSignedDuration(text) }),
       format: ({ jumpMicros }) => `${jumpMicros < 0 ? '' : '+'}${formatDuration(jumpMicros)}`,
     }),
-    text: (whom, { jumpMicros }) => `shift the clock of ${whom} by ${formatDuration(jumpMicros)}`,
+    text: (whom, { jumpMicros }) =>
+      `make the clock of ${whom} jump ${jumpMicros < 0 ? 'back' : 'forward'} by ${timeSpan(Math.abs(jumpMicros))}`,
     causes: 'clock error',
     begin: ({ clock }, { jumpMicros }, nowMicros) => clock.jump(nowMicros, jumpMicros),
     end: ({ clock }, { jumpMicros }, nowMicros) => clock.jump(nowMicros, -jumpMicros),
@@ -238,7 +240,8 @@ export const faultTable: {
       parse: (text) => ({ ppm: parseDrift(text) }),
       format: ({ ppm }) => `${ppm}ppm`,
     }),
-    text: (whom) => `let the clock of ${whom} drift`,
+    text: (whom, { ppm }) =>
+      `run the clock of ${whom} ${percentText(Math.abs(ppm) / 1e6, { maxDecimals: 4 })} too ${ppm < 0 ? 'slow' : 'fast'}`,
     causes: 'clock error',
     node: ({ ppm }) => ({ driftPpm: ppm }),
   },

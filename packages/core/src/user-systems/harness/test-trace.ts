@@ -28,7 +28,11 @@ export interface TraceEvent {
   readonly note?: string
   /** What the node wrote to standard error. */
   log?: string
+  /** By path: what the node did to its files. Only a run with a simulated disk has this. */
+  files?: Map<string, FileUse>
 }
+
+export type FileUse = 'written' | 'synced' | 'written and synced'
 
 /** Pictures need no more, and a long run has millions. */
 const maxKeptEvents = 200_000
@@ -75,6 +79,18 @@ export class TestTrace {
         ...event,
         ...(message && { message: new TracedMessage(message) }),
       })
+  }
+
+  /** Notes that a node has written to a file, or synced it. */
+  file(node: string, path: string, kind: 'write' | 'sync'): void {
+    const event = this.events[this.latestOf(node)]
+    if (!event) return
+    event.files ??= new Map()
+    const hasWritten = event.files.get(path)?.startsWith('written')
+    event.files.set(
+      path,
+      kind === 'write' ? 'written' : hasWritten ? 'written and synced' : 'synced',
+    )
   }
 
   log(node: string, text: string): void {

@@ -14,8 +14,10 @@ export class TracedMessage {
   readonly dest: string
   readonly sentMicros: Micros
   readonly sentIn: number
-  /** A window update, which only acknowledges data. */
-  readonly isAcknowledgement: boolean
+  /** Whether it is a segment that only opens a connection, or a window update, which only acknowledges data. */
+  readonly isHandshake: boolean
+  /** Whether it is a segment with data. */
+  readonly isData: boolean
   readonly #type: string
   readonly #words: (() => SegmentWords) | undefined
   /** Few traces are ever shown, so a small body becomes text only then. */
@@ -28,7 +30,9 @@ export class TracedMessage {
     this.sentIn = message.sentIn
     this.#type = shortened(typeOf(message))
     this.#words = message.segment?.words
-    this.isAcknowledgement = this.#words !== undefined && this.#type === 'window'
+    const segment = message.segment?.event.type
+    this.isHandshake = segment === 'accept' || segment === 'connected' || segment === 'window'
+    this.isData = segment === 'data'
     this.#fields =
       message.line.length > maxKeptLength ? this.#textOf(message.body, true) : message.body
   }

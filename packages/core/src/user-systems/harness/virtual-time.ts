@@ -90,6 +90,8 @@ class VirtualProcess implements NodeProcess {
   #waitingSyncs = 0
   /** The asynchronous file operations that no event of the trace has yet. */
   #fileCalls: string[] = []
+  /** By inode: the path with which the file was opened. */
+  readonly #paths = new Map<string, string>()
   #timer: Timer | undefined
   #isPaused = false
   #isKilled = false
@@ -240,12 +242,21 @@ class VirtualProcess implements NodeProcess {
       if (this.#isKilled) break
       disks.get(node.name)?.apply(operation)
       this.#applied += 1
+      this.#noteInTrace(operation)
       if (operation.kind === 'sync' || operation.kind === 'open') continue
       if (node.step) node.step.hasWritten = true
       nemesis.fire('write', node.name)
       if (this.#isKilled) break
     }
     return lines.slice(printed).join('')
+  }
+
+  #noteInTrace(operation: ReportedOperation): void {
+    const { kind } = operation
+    if (kind === 'open') this.#paths.set(operation.inode, operation.path)
+    const path = 'inode' in operation ? this.#paths.get(operation.inode) : undefined
+    if (path !== undefined && kind !== 'open')
+      this.#run.trace.file(this.#node.name, path || '.', kind === 'sync' ? 'sync' : 'write')
   }
 
   #setTimer(): void {

@@ -1,4 +1,5 @@
 import type { Random } from '../../base/random.ts'
+import type { OperationEvidence } from '../../explanation/explained-operations.ts'
 import type { Micros } from '../../model/index.ts'
 import type { Examined } from '../../model/verdict.ts'
 import type { Json, JsonObject } from './json.ts'
@@ -130,6 +131,17 @@ export interface Workload {
   /** Makes the client of a new process. */
   client(settings: WorkloadSettings): Client
   check(history: readonly HistoryEvent[], settings: WorkloadSettings): WorkloadResult
+  /**
+   * @internal The fewest operations that violate a property, if the workload can do better than the property's
+   * `events`. The `call` of each is the index of its invocation.
+   * @param clientOf the name of an invocation's client
+   */
+  evidenceOf?(
+    property: string,
+    history: readonly HistoryEvent[],
+    settings: WorkloadSettings,
+    clientOf: (invocation: HistoryEvent) => string,
+  ): OperationEvidence<{ readonly call: number }> | undefined
 }
 
 /** A service, such as `lin-kv`. It returns the body of its reply, without `in_reply_to`. */

@@ -1,3 +1,5 @@
+import { listText } from '../../model/caption-text.ts'
+import { type NodeRoles, nodeName } from '../../model/roles.ts'
 import { faultText } from '../../simulator/faults/fault-table.ts'
 import { shortened } from '../harness/message.ts'
 import { isOwnAction, type TestFault } from '../harness/test-fault.ts'
@@ -29,13 +31,13 @@ export function workWords({ work, fileCalls = [] }: TraceEvent): string | undefi
 }
 
 /** `partition nodes 0, 1 from 2`, or `end of: crash node 1`. */
-export function faultWords(fault: TestFault, isEnd = false): string {
+export function faultWords(fault: TestFault, isEnd = false, roles?: NodeRoles): string {
   const { action } = fault
   const nodes = faultNodes(fault)
-  const whom = `${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(', ')}`
+  const whom = listText(nodes.map((node) => nodeName(roles, node)))
   const plain = isOwnAction(action)
     ? `${ownWords[action.kind]} ${whom}`
-    : faultText({ ...fault, action, nodes })
+    : faultText({ ...fault, action, nodes }, roles)
   const text = fault.losesPower ? plain.replace(/^crash/, 'cut the power of') : plain
   return isEnd ? `end of: ${text}` : text
 }
@@ -44,7 +46,7 @@ export function faultNodes({ action }: TestFault): readonly number[] {
   return 'target' in action && action.target.kind === 'nodes' ? action.target.nodes : []
 }
 
-/** `n1 is asked to broadcast 3`, `n1 answers read: [3]`. */
+/** `n1 gets the request broadcast 3`, `n1 replies to read: [3]`. */
 export function historyWords({
   node,
   type,
@@ -55,8 +57,8 @@ export function historyWords({
 }: Pick<HistoryEvent, 'node' | 'type' | 'f' | 'value' | 'error' | 'timedOutMicros'>): string {
   const isEmpty = value === null || (type !== 'ok' && jsonText(value) === '{}')
   const text = isEmpty ? '' : shortened(jsonText(value))
-  if (type === 'invoke') return `${node} is asked: ${f} ${text}`.trimEnd()
+  if (type === 'invoke') return `${node} gets the request ${f} ${text}`.trimEnd()
   const late = timedOutMicros === undefined ? '' : ' after the timeout'
-  if (type === 'ok') return `${node} answers ${f}${late}: ${text || 'ok'}`
+  if (type === 'ok') return `${node} replies to ${f}${late}: ${text || 'ok'}`
   return `${f} ${text && `${text} `}on ${node} ${type === 'fail' ? 'fails' : 'has an unknown outcome'}: ${error}`
 }

@@ -5,6 +5,7 @@ import type { PlannedRequest, TestPlan } from '../harness/plan.ts'
 import { mayReorder, type TestSettings } from '../harness/settings.ts'
 import { earliestMicros, parseTestFault } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
+import { type Operation, operationsOf } from '../history/operations.ts'
 import { canonicalText } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
 import { firstViolation, type TestReport, testReportOf } from './report.ts'
@@ -219,8 +220,16 @@ function signatureOf(report: TestReport): string {
 }
 
 /** The events of the history that show the violation. */
-export function evidenceOf({ run, report }: CheckedRun): HistoryEvent[] {
+function evidenceOf({ run, report }: CheckedRun): HistoryEvent[] {
   return (firstViolation(report)?.events ?? []).flatMap((index) => run.clients.history[index] ?? [])
+}
+
+/** The operations that these events belong to. */
+export function operationsInEvidence(checked: CheckedRun): Operation[] {
+  const indexes = new Set(evidenceOf(checked).map(({ index }) => index))
+  return operationsOf(checked.run.clients.history).filter(
+    ({ invocation, completion }) => indexes.has(invocation.index) || indexes.has(completion.index),
+  )
 }
 
 /** Drops what comes after the violation. Requests get their actual start times, so that removing one does not move the next. */

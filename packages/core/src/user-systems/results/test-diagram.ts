@@ -1,230 +1,202 @@
+import { plainValueWords } from '../../checkers/specification/request-text.ts'
 import { DiagramBuilder } from '../../diagram/diagram-builder.ts'
 import type { Lane, MessageDiagram } from '../../diagram/message-diagram.ts'
-import { maxOf } from '../../model/index.ts'
+import { truncated } from '../../diagram/value-words.ts'
 import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
-import type { TraceEvent } from '../harness/test-trace.ts'
+import type { FileUse, TraceEvent } from '../harness/test-trace.ts'
 import type { TracedMessage } from '../harness/traced-message.ts'
-import type { HistoryEvent } from '../protocol/workload.ts'
+import { isObject, parseJson } from '../protocol/json.ts'
+import { type CausalEvents, causalEvents, isHandshake, isSetUp } from './causal-events.ts'
 import { faultWords, workWords } from './event-words.ts'
+import { HostNames } from './host-names.ts'
 import { firstViolation } from './report.ts'
-import type { CheckedRun } from './shrink.ts'
+import { type CheckedRun, operationsInEvidence } from './shrink.ts'
 
-/**
- * Draws a run. It leaves out the set-up, messages that repeat earlier ones, and final reads that show nothing.
- * Of a long run it keeps the events from the first that the violation names, and all the others that it names.
- */
-export function diagramOfTest({ run, report }: CheckedRun, maxMoments: number): MessageDiagram {
+const maxLogLength = 100
+
+/** Draws the last causes of a run's violation, or the beginning of a run without one. Set-up and handshakes are left out. */
+export function diagramOfTest(checked: CheckedRun, maxMoments: number): MessageDiagram {
+  const { run, report } = checked
   const { events } = run.trace
-  const { history, traceEvents } = run.clients
   const violation = firstViolation(report)
-  const evidence = new Set(
-    (violation?.events ?? []).flatMap((index) => withCause(events, traceEvents[index] ?? 0)),
-  )
-  // A final request may be what makes a node fail.
-  const firstFinal = run.failure ? -1 : history.findIndex((event) => isRecovery(event, run))
-  const finalFrom = traceEvents[firstFinal] ?? events.length
-  const relevant = withoutRepeats(
-    events,
-    violation?.node === undefined || history.length > 0 ? firstOfTest(events) : 0,
-    finalFrom,
-    // Without a violation only the beginning is drawn.
-    violation ? Number.POSITIVE_INFINITY : maxMoments,
-  )
-  const start = run.failure
-    ? relevant.length - maxMoments
-    : startOf(events, relevant, evidence, violation !== undefined)
-  const first = relevant.length <= maxMoments ? 0 : Math.max(0, start)
-  const context =
-    run.connections && violation ? contextOf(events, maxOf(evidence, relevant.at(-1) ?? 0)) : []
-  const chosen = [
-    ...new Set([...context, ...relevant.slice(first, first + maxMoments), ...evidence]),
-  ].filter((number) => events[number]?.kind !== 'propose' && number < events.length)
-  const shown = [
-    ...new Set(
-      chosen.flatMap((number) => [...withTimer(events, number), ...restartAfter(events, number)]),
-    ),
-  ].sort((one, other) => one - other)
-  const lanes = lanesOf(
-    shown.map((number) => events[number] as TraceEvent),
-    run,
-  )
-  const builder = drawEvents(run, shown, lanes)
-  if (violation && shown.length > 0) builder.note('violation', violation.detail ?? violation.name)
-  const omitted = `${shown.length} of ${run.trace.length} events are drawn. The set-up and messages that repeat earlier ones are left out.`
+  const isTold = (event: TraceEvent) => !isSetUp(event) && !isHandshake(event)
+  const first = events.findIndex(({ kind }) => kind === 'propose' || kind === 'fault')
+  const chosen = violation
+    ? [...causalEvents(run, operationsInEvidence(checked)).causes].sort((a, b) => a - b)
+    : [...events.keys()].slice(Math.max(0, first), Math.max(0, first) + 20 * maxMoments)
+  const told = chosen.filter((number) => isTold(events[number] as TraceEvent))
+  const shown = violation ? told.slice(-maxMoments) : told.slice(0, maxMoments)
+  const builder = drawEvents(run, shown)
+  if (violation && shown.length > 0)
+    builder.note('violation', new HostNames(run).inDetail(violation.detail ?? violation.name))
   return builder.build(
     violation ? `${violation.name}: violated` : `The beginning of the ${run.workload.name} test`,
-    omitted,
+    `${shown.length} of ${run.trace.length} events are drawn.`,
   )
 }
 
-function drawEvents(
+/**
+ * Draws events of a test. The calls between the harness and a system's clients are no messages, so each reply is
+ * drawn in the step that gives it.
+ * @param numbers in ascending order
+ * @param causal if given, all events but its causes are marked as routine
+ */
+export function drawEvents(
   run: TestRun,
-  shown: readonly number[],
-  lanes: readonly Lane[],
+  numbers: readonly number[],
+  causal?: CausalEvents,
 ): DiagramBuilder {
-  const { events } = run.trace
-  const laneOf = (name: string) =>
-    isClient(name) ? lanes.length - 1 : lanes.findIndex((lane) => lane.name === name)
-  const builder = new DiagramBuilder(lanes)
-  for (const number of shown) {
-    const event = events[number] as TraceEvent
-    const { atMicros, kind, who, message, fault, isEnd, note, log } = event
-    builder.begin(number, atMicros)
-    if (fault) builder.note('fault', faultWords(fault, isEnd))
-    if (note) builder.note('fault', note)
-    if (kind === 'timeout') builder.mark(laneOf(who), 'timeout', workWords(event) ?? 'wakes up')
-    if (kind === 'crash') builder.mark(laneOf(who), 'crash', 'is killed')
-    if (kind === 'start') builder.mark(laneOf(who), 'restart', 'starts')
-    if (log && run.connections)
-      builder.mark(laneOf(who), 'output', `logs: ${log.trim().split('\n', 1)[0]}`)
-    if (!message) continue
-    const { from, dest, type: label, fields: detail, sentIn } = message
-    const client = [from, dest].find(isClient)
-    const sent = isClient(from) ? builder.now : shown.indexOf(sentIn)
-    if (client && run.connections) markCall(builder, laneOf, message)
-    else if (run.connections && from === dest) markLocal(builder, laneOf(dest), message)
-    else {
-      const ends = { fromLane: laneOf(from), toLane: laneOf(dest), ended: builder.now }
-      const fate = kind === 'lost' ? 'lost' : 'delivered'
-      const arrow = { label, detail, ...ends, sent: sent < 0 ? undefined : sent, copy: false }
-      builder.add({ ...arrow, fate, ...(client && { client }) })
+  const drawing = new TestDrawing(run, numbers, causal)
+  for (const number of numbers) drawing.add(number)
+  return drawing.builder
+}
+
+class TestDrawing {
+  readonly builder: DiagramBuilder
+  readonly #events: readonly TraceEvent[]
+  readonly #isSystem: boolean
+  readonly #names: HostNames
+  readonly #causal: CausalEvents | undefined
+  /** The ids of the lanes. All of Maelstrom's clients share one more. */
+  readonly #ids: readonly string[]
+  /** By event: the index of its moment. */
+  readonly #places = new Map<number, number>()
+  /** By event of a system's client: the event in which the harness got its reply. */
+  readonly #replies = new Map<number, number>()
+
+  constructor(run: TestRun, numbers: readonly number[], causal: CausalEvents | undefined) {
+    this.#events = run.trace.events
+    this.#isSystem = run.connections !== undefined
+    this.#names = new HostNames(run)
+    this.#causal = causal
+    const events = numbers.map((number) => this.#events[number] as TraceEvent)
+    const ids = new Set(events.flatMap(({ who, message }) => [who, message?.from ?? '']))
+    const { nodeIds } = run.plan.settings
+    const services = [...ids].filter((id) => id !== '' && !isClient(id) && !nodeIds.includes(id))
+    this.#ids = [...nodeIds.filter((id) => ids.has(id)), ...services.sort()]
+    const lanes: Lane[] = this.#ids.map((id) => this.#names.laneOf(id))
+    if (!this.#isSystem) lanes.push({ name: 'clients', label: 'c', role: 'client' })
+    this.builder = new DiagramBuilder(lanes)
+    const drawn = new Set(numbers)
+    for (const [i, event] of events.entries()) {
+      const { message } = event
+      const isReply = this.#isSystem && message && isClient(message.dest) && !isSetUp(event)
+      if (isReply && drawn.has(message.sentIn) && !this.#replies.has(message.sentIn))
+        this.#replies.set(message.sentIn, numbers[i] as number)
     }
   }
-  return builder
-}
 
-const maxContextEvents = 6
-
-/** A system's traffic is dense, so the cause of a violation lies far back: in the last faults, the lost writes, and the log lines that followed. */
-function contextOf(events: readonly TraceEvent[], end: number): number[] {
-  const numbers = Array.from({ length: Math.min(end, events.length) }, (_, number) => number)
-  const starts = numbers.filter((number) => events[number]?.fault && !events[number].isEnd)
-  const since = numbers.slice(starts.slice(-maxContextEvents)[0] ?? end)
-  const faults = since.filter((number) => events[number]?.fault)
-  const lostWrites = since.filter((number) => events[number]?.note).slice(-maxContextEvents)
-  const logged = since.filter((number) => events[number]?.log)
-  const distinct = new Map(logged.toReversed().map((number) => [events[number]?.log, number]))
-  return [
-    ...faults,
-    ...lostWrites,
-    ...[...distinct.values()].sort((one, other) => one - other).slice(0, maxContextEvents),
-  ]
-}
-
-/** Of a system's final requests, only the last attempt is marked as final. */
-function isRecovery(
-  { isFinal, type, timeMicros }: HistoryEvent,
-  { connections, plan }: TestRun,
-): boolean {
-  return isFinal ?? (connections !== undefined && type === 'invoke' && timeMicros > plan.endMicros)
-}
-
-/** An event that no other host has sent, such as a timeout, has no arrow. */
-function markLocal(builder: DiagramBuilder, lane: number, { type, fields }: TracedMessage): void {
-  builder.mark(
-    lane,
-    'output',
-    type === 'timeout' ? `gives up on connection ${fields}` : `receives ${type} locally: ${fields}`,
-  )
-}
-
-/** In a system, a request is the call of a function on a client's host, and no message. */
-function markCall(
-  builder: DiagramBuilder,
-  laneOf: (name: string) => number,
-  message: TracedMessage,
-): void {
-  const { from, dest, type, fields } = message
-  const value = fields.replace(
-    /^(request|result) (null|\{\})?|^code \d+, text |, refused true$/g,
-    '',
-  )
-  if (type === 'init' || type === 'init_ok')
-    builder.mark(
-      laneOf(isClient(from) ? dest : from),
-      'output',
-      type === 'init' ? 'loads its program' : 'is ready',
-    )
-  else if (isClient(from)) builder.mark(laneOf(dest), 'command', `calls ${type} ${value}`.trimEnd())
-  else if (type === 'error') builder.mark(laneOf(from), 'reply', `fails with ${value}`)
-  else
-    builder.mark(
-      laneOf(from),
-      'reply',
-      `returns ${value && `${value} `}from ${type.replace(/_ok$/, '')}`,
-    )
-}
-
-/** A cluster that never recovers has its evidence in the final operations. What led to that began with the last fault. */
-function startOf(
-  events: readonly TraceEvent[],
-  relevant: readonly number[],
-  evidence: ReadonlySet<number>,
-  isViolated: boolean,
-): number {
-  const first = relevant.findIndex((number) => evidence.has(number) || evidence.has(number - 1))
-  if (first >= 0 || !isViolated) return first
-  return relevant.findLastIndex((number) => events[number]?.fault && !events[number].isEnd)
-}
-
-function firstOfTest(events: readonly TraceEvent[]): number {
-  return events.findIndex(({ kind }) => kind === 'propose' || kind === 'fault')
-}
-
-function withoutRepeats(
-  events: readonly TraceEvent[],
-  from: number,
-  to: number,
-  maxCount: number,
-): number[] {
-  const seen = new Set<string>()
-  const numbers: number[] = []
-  for (let number = Math.max(0, from); number < Math.min(to, events.length); number += 1) {
-    const { kind, message } = events[number] as TraceEvent
-    if (kind === 'timeout' || kind === 'propose' || message?.isAcknowledgement) continue
-    const isBetweenServers = message && !isClient(message.from) && !isClient(message.dest)
-    const content = isBetweenServers
-      ? [kind, message.from, message.dest, message.type, message.fields].join(' ')
-      : `${number}`
-    if (!seen.has(content)) numbers.push(number)
-    if (numbers.length >= maxCount) break
-    seen.add(content)
+  add(number: number): void {
+    const { builder } = this
+    const event = this.#events[number] as TraceEvent
+    const { atMicros, kind, who, message, fault, isEnd, note } = event
+    if (kind === 'propose' || (message && this.#replies.get(message.sentIn) === number)) return
+    builder.begin(number, atMicros)
+    this.#places.set(number, builder.now)
+    const lane = this.#laneOf(who)
+    if (fault) builder.note('fault', faultWords(fault, isEnd, this.#names.roles))
+    if (note) builder.note('fault', this.#names.within(note))
+    if (kind === 'timeout') builder.mark(lane, 'timeout', workWords(event) ?? 'times out')
+    if (kind === 'crash') builder.mark(lane, 'crash', 'crashes')
+    if (kind === 'start') builder.mark(lane, 'restart', atMicros > 0 ? 'restarts' : 'starts')
+    if (message) this.#addMessage(event, message)
+    this.#addEffects(event, lane)
+    const reply = this.#replies.get(number)
+    const replied = this.#events[reply ?? -1]?.message
+    if (replied) this.#addCall(replied)
+    this.#classify(event, reply === undefined ? [number] : [number, reply])
   }
-  return numbers
+
+  #addEffects({ kind, log, files = new Map<string, FileUse>() }: TraceEvent, lane: number): void {
+    const { builder } = this
+    const uses = [...files]
+    const writes = uses.flatMap(([path, use]) =>
+      use === 'synced' ? [] : [use === 'written' ? `${path} (not synced)` : path],
+    )
+    const synced = uses.filter(([, use]) => use === 'synced').map(([path]) => path)
+    if (writes.length > 0) builder.annotate({ writes })
+    if (kind === 'start') return
+    if (synced.length > 0) builder.mark(lane, 'durable', `syncs ${synced.join(', ')}`)
+    const lines = log?.trim().split('\n') ?? []
+    const line = lines.findLast((one) => one.includes('[quorate]')) ?? lines[0]
+    if (line) builder.mark(lane, 'output', `logs: ${truncated(line, maxLogLength)}`)
+  }
+
+  #classify(event: TraceEvent, numbers: readonly number[]): void {
+    if (!this.#causal) return
+    const { witnesses, ofEvidence, causes } = this.#causal
+    const isIn = (set: ReadonlySet<number>) => numbers.some((number) => set.has(number))
+    // The nodes' own crashes and restarts follow.
+    const isCrash = event.fault?.action.kind === 'crash'
+    const hasEffects = numbers.length > 1 || event.log !== undefined || event.files !== undefined
+    const isQuiet = (isHandshake(event) && event.kind !== 'lost' && !hasEffects) || isSetUp(event)
+    if (!isIn(causes) || isCrash || isQuiet) this.builder.annotate({ routine: true })
+    if (isIn(witnesses)) this.builder.annotate({ witness: true })
+    const isCall = event.message !== undefined && isClient(event.message.from)
+    if (isIn(ofEvidence)) this.builder.annotate({ request: isCall ? 'arrival' : 'step' })
+  }
+
+  #addMessage({ kind }: TraceEvent, message: TracedMessage): void {
+    const { builder } = this
+    const { from, dest, type: label, fields } = message
+    const client = [from, dest].find(isClient)
+    if (this.#isSystem && client) return this.#addCall(message)
+    if (this.#isSystem && from === dest) {
+      const text =
+        label === 'timeout'
+          ? `gives up on connection ${fields}`
+          : `receives ${label} locally: ${fields}`
+      return builder.mark(this.#laneOf(dest), 'output', text)
+    }
+    const origin = this.#originOf(message)
+    // A step is not said to send the handshake or the end of a connection.
+    const isOfKernel = this.#isSystem && !message.isData
+    builder.add({
+      label,
+      // The number of a connection matters only where it begins and ends.
+      detail: this.#isSystem && message.isData ? fields.replace(/^#\d+(, )?/, '') : fields,
+      fromLane: this.#laneOf(from),
+      toLane: this.#laneOf(dest),
+      sent: isClient(from) ? builder.now : isOfKernel ? undefined : this.#places.get(origin),
+      ended: builder.now,
+      fate: kind === 'lost' ? 'lost' : 'delivered',
+      copy: false,
+      ...(client && { client: this.#names.of(client) }),
+    })
+  }
+
+  /** Data that waits for a handshake was sent in the event that opened the connection. */
+  #originOf({ sentIn, from }: TracedMessage): number {
+    const accepted = this.#events[sentIn]?.message
+    const connect = accepted?.type === 'accept' ? this.#events[accepted.sentIn]?.message : undefined
+    return connect?.type === 'connect' && connect.from === from ? connect.sentIn : sentIn
+  }
+
+  /** In a system, a request is the call of a function on a client's host. */
+  #addCall({ from, dest, type, fields }: TracedMessage): void {
+    const lane = this.#laneOf(isClient(from) ? dest : from)
+    const value = fields.replace(/^(request|result) ?|^code \d+, text |, refused true$/g, '')
+    const mark = (kind: 'command' | 'reply' | 'output', text: string) =>
+      this.builder.mark(lane, kind, text)
+    if (type === 'init' || type === 'init_ok')
+      mark('output', type === 'init' ? 'loads its program' : 'is ready')
+    else if (isClient(from)) mark('command', `sends the request ${requestWords(type, value)}`)
+    else if (type === 'error') mark('reply', `fails with ${value}`)
+    else mark('reply', `gets the reply ${value || 'null'}`)
+  }
+
+  #laneOf(id: string): number {
+    return isClient(id) ? this.#ids.length : this.#ids.indexOf(id)
+  }
 }
 
-/** An event of a client, and for a reply the event in which the node sent it. */
-function withCause(events: readonly TraceEvent[], number: number): number[] {
-  const { kind, who, message } = events[number] ?? {}
-  if (kind !== 'propose') return message ? [message.sentIn, number] : []
-  const arrival = events.findIndex((event, index) => index > number && event.message?.from === who)
-  return arrival < 0 ? [] : [arrival]
-}
-
-/** An event, and before it the timer that sent its message. */
-function withTimer(events: readonly TraceEvent[], number: number): number[] {
-  const sentIn = events[number]?.message?.sentIn
-  return sentIn !== undefined && events[sentIn]?.kind === 'timeout' ? [sentIn, number] : [number]
-}
-
-/** A node that is drawn as killed must be drawn as started again. */
-function restartAfter(events: readonly TraceEvent[], number: number): number[] {
-  const { kind, who } = events[number] as TraceEvent
-  if (kind !== 'crash') return []
-  const start = events.findIndex(
-    (one, index) => index > number && one.kind === 'start' && one.who === who,
-  )
-  return start < 0 ? [] : [start]
-}
-
-function lanesOf(events: readonly TraceEvent[], { plan, workload: { system } }: TestRun): Lane[] {
-  const { nodeIds } = plan.settings
-  const names = new Set(events.flatMap(({ who, message }) => [who, message?.from ?? '']))
-  const services = [...names].filter(
-    (name) => name !== '' && !isClient(name) && !nodeIds.includes(name),
-  )
-  const servers = [...nodeIds.filter((name) => names.has(name)), ...services.sort()]
-  const lanes = servers.map((name): Lane => ({ name, label: name, role: 'node' }))
-  return system ? lanes : [...lanes, { name: 'clients', label: 'c', role: 'client' }]
+/** @param json the request's fields, which may be cut off */
+function requestWords(type: string, json: string): string {
+  try {
+    const fields = parseJson(json)
+    return plainValueWords({ ...(isObject(fields) && fields), kind: type })
+  } catch {
+    return `${type} ${json}`.trimEnd()
+  }
 }

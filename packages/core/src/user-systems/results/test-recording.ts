@@ -1,5 +1,9 @@
+import { singleRowsOf } from '../../diagram/diagram-rows.ts'
+import { rowWords } from '../../diagram/row-words.ts'
+import { capitalize } from '../../model/caption-text.ts'
 import { displayName } from '../../model/display-name.ts'
 import type { Micros } from '../../model/index.ts'
+import type { NodeRoles } from '../../model/roles.ts'
 import { beforeViolation } from '../../model/verdict.ts'
 import {
   emptyRecording,
@@ -12,16 +16,23 @@ import {
 } from '../../recording/recording.ts'
 import { isClient } from '../harness/message.ts'
 import { formatTestFault, hasNoDuration } from '../harness/test-fault.ts'
+import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
-import { faultNodes, faultWords, workWords } from './event-words.ts'
+import { faultNodes, faultWords } from './event-words.ts'
+import { explainTest } from './explain-test.ts'
+import { HostNames } from './host-names.ts'
 import { firstViolation } from './report.ts'
 import type { CheckedRun } from './shrink.ts'
+import { drawEvents } from './test-diagram.ts'
 
 /** The lab draws this many without a noticeable delay. */
 const maxSteps = 10_000
 
 /** The beginning of a run for the lab. Services are drawn as further nodes, and clients as marks. */
-export function recordingOfTest({ run, report }: CheckedRun): Recording {
+export function recordingOfTest(checked: CheckedRun): Recording {
+  const { run, report } = checked
+  const hosts = new HostNames(run)
+  const explanation = explainTest(checked, run.workload.name)
   const events = run.trace.events.slice(0, maxSteps)
   const { nodeIds } = run.plan.settings
   const names = [
@@ -30,7 +41,7 @@ export function recordingOfTest({ run, report }: CheckedRun): Recording {
       ...events.map(({ who }) => who).filter((who) => who !== '' && !isClient(who)),
     ]),
   ]
-  const { steps, messages } = stepsAndMessagesOf(events, names)
+  const { steps, messages } = stepsAndMessagesOf(events, names, titlesOf(run, events))
   const endMicros = Math.max(1, events.at(-1)?.atMicros ?? 0)
   const violation = firstViolation(report)
   const part =
@@ -40,7 +51,12 @@ export function recordingOfTest({ run, report }: CheckedRun): Recording {
   const title = `The ${run.workload.name} test.`
   return {
     ...emptyRecording,
-    protocol: { ...emptyRecording.protocol, title: `the ${run.workload.name} test` },
+    protocol: {
+      ...emptyRecording.protocol,
+      title: `the ${run.workload.name} test`,
+      ...(hosts.roles && { roles: hosts.roles }),
+    },
+    ...(explanation && { explanation }),
     isOfProgram: true,
     nodes: names.length,
     toMicros: endMicros,
@@ -60,18 +76,18 @@ export function recordingOfTest({ run, report }: CheckedRun): Recording {
             {
               atMicros: endMicros,
               title: `Violated: ${violation.name}.`,
-              reason: `${violation.detail}.`,
+              reason: explanation?.summary ?? '',
             },
           ]
         : []),
     ],
-    faults: faultsOf(events, (node) => names.indexOf(`n${node}`)),
+    faults: faultsOf(events, (node) => names.indexOf(`n${node}`), hosts.roles),
     marks: steps.flatMap(({ atMicros, node, title: text, event: step }) =>
       node !== undefined && isClient(events[step]?.message?.from ?? '')
         ? [{ atMicros, kind: 'client' as const, node, period: undefined, text, step }]
         : [],
     ),
-    verdicts: verdictsOf({ run, report }, events, endMicros),
+    verdicts: verdictsOf(checked, events, endMicros),
   }
 }
 
@@ -86,7 +102,9 @@ function verdictsOf({ run, report }: CheckedRun, events: readonly TraceEvent[], 
         property: displayName(undefined, name),
         atMicros: endMicros,
         status: verdict,
-        detail: detail ?? (examined?.count === 0 ? `not exercised: ${examined.text}` : ''),
+        detail:
+          (detail && new HostNames(run).inDetail(detail)) ??
+          (examined?.count === 0 ? `not exercised: ${examined.text}` : ''),
         events: numbers,
         moments,
       }
@@ -99,11 +117,27 @@ function verdictsOf({ run, report }: CheckedRun, events: readonly TraceEvent[], 
   )
 }
 
-function stepsAndMessagesOf(events: readonly TraceEvent[], names: readonly string[]) {
+/** By event: the words of the explanation's steps. */
+function titlesOf(run: TestRun, events: readonly TraceEvent[]): Map<number, string> {
+  const diagram = drawEvents(run, [...events.keys()]).build('')
+  return new Map(
+    singleRowsOf(diagram).map((row) => {
+      const [words] = rowWords(diagram, [row])
+      const title = words?.event || (row.notes[0]?.text ?? '')
+      return [diagram.moments[row.index]?.number as number, capitalize(title)]
+    }),
+  )
+}
+
+function stepsAndMessagesOf(
+  events: readonly TraceEvent[],
+  names: readonly string[],
+  titles: ReadonlyMap<number, string>,
+) {
   const indexOf = (name: string) => (names.includes(name) ? names.indexOf(name) : undefined)
   const messages: RecordedMessage[] = []
   const steps = events.map((event, number) => ({
-    ...stepOf(event, number),
+    ...stepOf(event, number, titles.get(number)),
     node: indexOf(event.who),
     sent: [] as number[],
   }))
@@ -132,25 +166,17 @@ function stepsAndMessagesOf(events: readonly TraceEvent[], names: readonly strin
   return inSendingOrder(steps, messages)
 }
 
-function stepOf(traced: TraceEvent, event: number) {
-  const { atMicros, kind, who, message, fault, isEnd, log, operation, note = '' } = traced
-  const work = workWords(traced)
-  const content =
-    message && `${message.type} from ${message.from}${message.fields && `: ${message.fields}`}`
-  const titles = {
-    start: `${who} starts`,
-    crash: `${who} is killed`,
-    timeout: work ? `${who} ${work}` : `A timer of ${who} expires`,
-    propose: `${who} asks: ${operation}`,
-    deliver: `${who} receives ${content}`,
-    lost: `${who} does not get ${content}`,
-    fault: fault ? faultWords(fault, isEnd) : note,
-  }
-
+/** @param title undefined for the events of a client itself, which a diagram has no row for */
+function stepOf(traced: TraceEvent, event: number, title: string | undefined) {
+  const { atMicros, message, log, operation } = traced
+  const ofClient =
+    operation === undefined
+      ? `The client gets the reply ${message?.type}`
+      : `A client sends the request ${operation}`
   return {
     event,
     atMicros,
-    title: titles[kind],
+    title: title ?? ofClient,
     causes: message ? [message.sentIn] : [],
     changes: [],
     ...(log && { log: log.trim() }),
@@ -196,6 +222,7 @@ function statesOf(name: string, events: readonly TraceEvent[]): RecordedNodeStat
 function faultsOf(
   events: readonly TraceEvent[],
   indexOf: (node: number) => number,
+  roles: NodeRoles,
 ): FaultInterval[] {
   return events.flatMap(({ atMicros, fault, isEnd }) => {
     if (!fault || isEnd) return []
@@ -206,7 +233,7 @@ function faultsOf(
     return [
       {
         spec: formatTestFault(fault),
-        text: faultWords(fault),
+        text: faultWords(fault, false, roles),
         atMicros,
         endMicros: hasNoDuration(fault) ? atMicros : end?.atMicros,
         nodes: faultNodes(fault).map(indexOf),

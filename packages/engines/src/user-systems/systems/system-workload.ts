@@ -2,9 +2,11 @@ import { basename } from 'node:path'
 import { secondsText } from '@quorate/core/base/quantity'
 import { CompiledModel } from '@quorate/core/checkers/specification/command-model'
 import { plainValueWords } from '@quorate/core/checkers/specification/request-text'
+import { linearizabilityEvidence } from '@quorate/core/explanation/explained-operations'
 import { examined } from '@quorate/core/model/verdict'
 import type { System } from '@quorate/core/system'
 import { withoutLateReplies } from '@quorate/core/user-systems/harness/late-replies'
+import { wordedOperation } from '@quorate/core/user-systems/history/operation-words'
 import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/history/operations'
 import { propertyResult } from '@quorate/core/user-systems/history/properties'
 import {
@@ -25,6 +27,8 @@ import { findsOrderByDeadlines } from './deadline-order.ts'
 
 /** A step of a user's model is slow, and this many take a few seconds. */
 const maxModelStates = 200_000
+
+const linearizable = 'replies are linearizable'
 
 /** The requests and the properties of a system. The host of a client turns each request into a call of its function. */
 export function systemWorkload(file: string, system: System, hosts: SystemHosts): Workload {
@@ -71,6 +75,10 @@ export function systemWorkload(file: string, system: System, hosts: SystemHosts)
         ...quickProperties(history, settings).properties,
       ],
     }),
+    evidenceOf: (property, history, { concurrency }, clientOf) =>
+      model && property === linearizable
+        ? fewestOperations(compiledModel(file, model, hosts), history, concurrency, clientOf)
+        : undefined,
   }
 }
 
@@ -138,19 +146,44 @@ function linearizability(
   return { ...ofAll, detail: `${suspicion}. The check gave up without that assumption. ${advice}` }
 }
 
-function linearizabilityOf(
-  compiled: CompiledModel,
-  operations: readonly Operation[],
-  clients: number,
-): PropertyResult {
-  const name = 'replies are linearizable'
-  const timed = operations.map((operation) => ({
+function timedOperation(compiled: CompiledModel, operation: Operation, clients: number) {
+  return {
     client: operation.invocation.process % clients,
     call: operation.invocation.index,
     return: isOk(operation) ? operation.completion.index : undefined,
     command: compiled.commandKey(requestOf(operation.invocation)),
     result: isOk(operation) ? canonicalText(operation.completion.value) : undefined,
+  }
+}
+
+function fewestOperations(
+  compiled: CompiledModel,
+  history: readonly HistoryEvent[],
+  clients: number,
+  clientOf: (invocation: HistoryEvent) => string,
+) {
+  const all = operationsOf(history).map((source) => ({
+    ...timedOperation(compiled, source, clients),
+    source,
   }))
+  const hasFailed = ({ source }: (typeof all)[number]) => source.completion.type === 'fail'
+  return linearizabilityEvidence({
+    operations: all.filter((one) => !hasFailed(one)),
+    refused: all.filter(hasFailed),
+    model: compiled.sequential,
+    wordsOf: (one) =>
+      wordedOperation(one.source, clientOf(one.source.invocation), compiled.wordsOf(one)),
+    expectedText: (violation) => compiled.expectedText(violation),
+  })
+}
+
+function linearizabilityOf(
+  compiled: CompiledModel,
+  operations: readonly Operation[],
+  clients: number,
+): PropertyResult {
+  const name = linearizable
+  const timed = operations.map((operation) => timedOperation(compiled, operation, clients))
   const found = compiled.verdictOn(timed, { maxStates: maxModelStates })
   const replies = examined(operations.filter(isOk).length, 'reply', 'replies')
   if (found.verdict === 'linearizable') return propertyResult(name, replies)

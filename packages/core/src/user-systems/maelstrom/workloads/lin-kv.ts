@@ -9,7 +9,9 @@ import {
   registerModel,
 } from '../../../checkers/linearizability/register-model.ts'
 import type { ShortestViolation } from '../../../checkers/linearizability/shortest-violation.ts'
+import { linearizabilityEvidence } from '../../../explanation/explained-operations.ts'
 import { maxOf } from '../../../model/index.ts'
+import { type OperationWords, wordedOperation } from '../../history/operation-words.ts'
 import { type Operation, operationsOf } from '../../history/operations.ts'
 import { propertyResult, type Violation } from '../../history/properties.ts'
 import { canonicalText, type Json, type JsonObject } from '../../protocol/json.ts'
@@ -24,6 +26,8 @@ import { anyValue, briefText, call } from './replies.ts'
 
 /** As in Jepsen: `[key, value]`, and `[key, [from, to]]` for a compare-and-set. */
 type Keyed = readonly [key: number, value: Json]
+
+const linearizable = 'every key is linearizable'
 
 export const linKv: Workload = {
   name: 'lin-kv',
@@ -41,18 +45,49 @@ export const linKv: Workload = {
   readBack: (history) => keysIn(history).map((key) => ({ f: 'read', value: [key, null] })),
   check(history) {
     const operations = operationsOf(history)
-    const relevant = operations.filter(
-      ({ completion }) => completion.type !== 'fail' || claimOf(completion),
-    )
-    const timed = relevant.map(registerOperation)
+    const timed = operations.filter(mayHaveEffect).map(registerOperation)
     const result = checkLinearizability(timed, registerModel)
     const { examined } = judgeHistory(timed, result)
     const violation = result.verdict === 'violated' ? explain(result, operations) : undefined
     const reason = result.verdict === 'inconclusive' ? result.reason : undefined
     return {
-      properties: [propertyResult('every key is linearizable', examined, violation, reason)],
+      properties: [propertyResult(linearizable, examined, violation, reason)],
     }
   },
+  evidenceOf(property, history, _settings, clientOf) {
+    if (property !== linearizable) return undefined
+    const all = operationsOf(history).map((source) => ({ ...registerOperation(source), source }))
+    return linearizabilityEvidence({
+      operations: all.filter(({ source }) => mayHaveEffect(source)),
+      refused: all.filter(({ source }) => !mayHaveEffect(source)),
+      model: registerModel,
+      wordsOf({ source }) {
+        const { invocation, completion } = source
+        // An error that says something about the key is a result.
+        const type = claimOf(completion) ? 'ok' : completion.type
+        const operation = { invocation, completion: { ...completion, type } }
+        return wordedOperation(operation, clientOf(invocation), wordsOf(completion))
+      },
+    })
+  },
+}
+
+/** A failed operation still counts if its error says what the key holds. */
+function mayHaveEffect({ completion }: Operation): boolean {
+  return completion.type !== 'fail' || claimOf(completion) !== undefined
+}
+
+function wordsOf(completion: HistoryEvent): OperationWords {
+  const { f } = completion
+  const [key, value] = completion.value as Keyed
+  const claim = claimOf(completion)
+  const result = claim && { missing: 'absent', different: 'not swapped' }[claim]
+  if (f === 'read')
+    return { request: `read key ${key}`, result: value === null ? 'absent' : briefText(value) }
+  if (f === 'write')
+    return { request: `write key ${key} = ${briefText(value)}`, result: result ?? 'done' }
+  const [from, to] = value as readonly number[]
+  return { request: `cas key ${key} from ${from} to ${to}`, result: result ?? 'swapped' }
 }
 
 function keysIn(history: readonly HistoryEvent[]): number[] {

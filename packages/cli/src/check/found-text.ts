@@ -1,0 +1,35 @@
+import { formatInteger, pluralize, sizeText } from '@quorate/core/experiments'
+import { displayName } from '@quorate/core/model'
+import type { CheckWorld } from '@quorate/core/model-checker'
+import type { CheckReport } from '@quorate/engines/check/check-report'
+import type { CheckSubject } from '@quorate/engines/check/check-subject'
+import { worldText } from '@quorate/engines/check/world-text'
+
+/** One sentence that says which search found a violation, and with what settings. */
+export function foundText({ worlds, simulations }: CheckReport, subject: CheckSubject): string {
+  const { protocol } = subject
+  const failure = simulations?.failure
+  if (failure) {
+    const { shrunk, shorter } = failure
+    const { parameters } = shorter ? (shorter.world as CheckWorld) : (shrunk ?? failure).scenario
+    const settings = Object.entries(parameters ?? {}).map((pair) => pair.join('='))
+    const how = shorter
+      ? `, and shortened by the deep search to ${pluralize(shorter.counterexample.steps.length, 'event')}`
+      : shrunk
+        ? `, and shrunk to ${sizeText(shrunk.to)}`
+        : ''
+    const using = settings.length > 0 ? `, with ${settings.join(', ')}` : ''
+    return `Found in simulation ${simulations.runs}${how}${using}.`
+  }
+  const found = worlds.find(({ counterexample }) => counterexample)
+  const { name = '', world, uniqueStates = 0, counterexample } = found ?? {}
+  const what =
+    subject.worlds.find((one) => one.name === name)?.what ??
+    (protocol && worldText(protocol, world as CheckWorld))
+  const { foundAfter, steps = [] } = counterexample ?? {}
+  const how =
+    foundAfter === undefined
+      ? `after ${pluralize(uniqueStates, 'state')}`
+      : `and shrunk from ${formatInteger(foundAfter)} events to ${steps.length}`
+  return `Found in the world ‘${displayName(protocol, name)}’${what ? ` (${what})` : ''}, ${how}.`
+}

@@ -1,0 +1,119 @@
+import { type DescribedStep, describedSteps, type StepBudget } from '../diagram/described-steps.ts'
+import type { DiagramMoment, MessageDiagram } from '../diagram/message-diagram.ts'
+import { stateWords } from '../diagram/state-words.ts'
+import type { NodeId } from '../model/index.ts'
+import type { Explanation } from './explanation.ts'
+import { waitsAtEnd } from './waits.ts'
+
+/** What an engine knows about a violation. */
+export interface Findings
+  extends Pick<Explanation, 'property' | 'faults'>,
+    Partial<Pick<Explanation, 'operations' | 'events' | 'states' | 'remarks'>> {
+  /** The name of the protocol or the system. */
+  readonly subject: string
+  /** How the property is violated, as a clause. */
+  readonly because: string
+  /** The steps that may matter. Those that show the violation are marked as witnesses. */
+  readonly diagram: MessageDiagram
+  /** The number of steps of the whole run. */
+  readonly length: number
+  /** Present for a stall: what only this engine knows about who waits. */
+  readonly waits?: readonly string[] | undefined
+}
+
+/** A report should fit one screen. But a run that is a little longer is shown whole, since any step may be the bug. */
+const budgets = {
+  run: { maxLines: 34, abridgedLines: 24, columns: 84 },
+  stall: { maxLines: 24, abridgedLines: 16, columns: 84 },
+  counterexample: { maxLines: 60, abridgedLines: 48, columns: 94 },
+} as const satisfies Record<string, StepBudget>
+
+/** A folded step is kept only if it is this close to a step that is shown. */
+const maxFoldedAround = 20
+const maxFieldLength = 80
+
+export function explanationOf(findings: Findings): Explanation {
+  const { subject, property, because, diagram, faults, length, waits } = findings
+  const { operations = [], events = [], states = [], remarks = [] } = findings
+  const isRun = diagram.moments[0]?.timeMicros !== undefined
+  const budget = budgets[isRun ? (waits ? 'stall' : 'run') : 'counterexample']
+  const all = withoutVerdict(describedSteps(diagram, budget))
+  const steps = all.filter((_, index) =>
+    all
+      .slice(Math.max(0, index - maxFoldedAround), index + maxFoldedAround + 1)
+      .some(({ isFolded }) => !isFolded),
+  )
+  const undrawn = Math.max(0, length - diagram.moments.length)
+  return withPlainSpaces({
+    property,
+    summary: `${subject} breaks the property ‘${property}’: ${because.replace(/\.$/, '')}.`,
+    operations,
+    events,
+    states,
+    faults,
+    lanes: diagram.lanes,
+    steps,
+    omittedSteps: undrawn + all.length - steps.length,
+    waits: waits ? waitsAtEnd(diagram, waits) : [],
+    finalStates: stateWords(withoutIdleTimers(diagram), maxFieldLength),
+    remarks,
+  })
+}
+
+/** The waits already say which nodes have no timer. */
+function withoutIdleTimers(diagram: MessageDiagram): MessageDiagram {
+  const finalStates = (diagram.finalStates ?? []).map(({ timers, ...state }) =>
+    timers?.length ? { ...state, timers } : state,
+  )
+  return { ...diagram, finalStates }
+}
+
+/** The summary already says what the last step's last note says. */
+function withoutVerdict(steps: readonly DescribedStep[]): DescribedStep[] {
+  const last = steps.findLastIndex(({ notes }) => notes.at(-1)?.kind === 'violation')
+  return steps
+    .map((step, index) => (index === last ? { ...step, notes: step.notes.slice(0, -1) } : step))
+    .filter(({ event, notes }) => event !== '' || notes.length > 0)
+}
+
+/** No-break spaces serve the line breaks of a diagram, and would surprise a program that reads the JSON. */
+function withPlainSpaces(explanation: Explanation): Explanation {
+  return JSON.parse(JSON.stringify(explanation).replaceAll('\u00a0', ' '))
+}
+
+/** Marks these steps as the ones that show the violation. */
+export function withWitnesses(
+  diagram: MessageDiagram,
+  steps: readonly (number | undefined)[],
+): MessageDiagram {
+  const moments = diagram.moments.map(
+    (moment): DiagramMoment =>
+      steps.includes(moment.number) ? { ...moment, witness: true } : moment,
+  )
+  return { ...diagram, moments }
+}
+
+/**
+ * Puts the changes of the fields that an invariant reads before all others, and marks the last change of each as a
+ * witness.
+ * @param fields by node
+ */
+export function withReadFields(
+  diagram: MessageDiagram,
+  fields: ReadonlyMap<NodeId, readonly string[]>,
+): MessageDiagram {
+  const rootOf = (path: string) => path.replace(/[.[].*/s, '')
+  const read = new Set([...fields.values()].flat())
+  const lastChanges = new Map<string, number>()
+  const laneOf = new Map(diagram.arrows.map(({ ended, toLane }) => [ended, toLane]))
+  const moments = diagram.moments.map((moment, index): DiagramMoment => {
+    const { changes, marks, number } = moment
+    if (!changes) return moment
+    const node = Number(diagram.lanes[laneOf.get(index) ?? marks[0]?.lane ?? -1]?.label)
+    for (const name of changes.map(({ field }) => rootOf(field)))
+      if (fields.get(node)?.includes(name)) lastChanges.set(`${node} ${name}`, number)
+    const rank = ({ field }: { readonly field: string }) => Number(!read.has(rootOf(field)))
+    return { ...moment, changes: changes.toSorted((left, right) => rank(left) - rank(right)) }
+  })
+  return withWitnesses({ ...diagram, moments }, [...lastChanges.values()])
+}

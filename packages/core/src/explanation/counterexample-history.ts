@@ -1,0 +1,155 @@
+import { toHex } from '../base/hex.ts'
+import type { Operation } from '../checkers/history.ts'
+import { sequentialModel } from '../checkers/linearizability/sequential-model.ts'
+import { meaningOf } from '../checkers/request-meaning.ts'
+import { compiledModelOf } from '../checkers/specification/command-model.ts'
+import { plainValueWords } from '../checkers/specification/request-text.ts'
+import { hexText } from '../checkers/value-text.ts'
+import type { AnyNode, CheckWorld, NodeId, Protocol, RequestId } from '../model/index.ts'
+import { DecodeError, decode } from '../model/schema/index.ts'
+import type { ReplayedStep } from '../model-checker/index.ts'
+import { requestsOf } from '../model-checker/setup/world-requests.ts'
+import { Commands } from '../model-checker/world/command-list.ts'
+import { sameRequest } from '../model-checker/world/linearizability.ts'
+import {
+  linearizabilityEvidence,
+  type OperationEvidence,
+  type WordedOperation,
+} from './explained-operations.ts'
+
+/** A request along a path. Its call and its return are the numbers of steps. */
+interface PathRequest {
+  readonly request: RequestId
+  readonly command: unknown
+  readonly call: number
+  attempts: number
+  refusals: number
+  return?: number
+  result?: Uint8Array
+  reason?: string
+}
+
+type PathOperation = Operation<string, string> & { readonly sent: PathRequest }
+
+/** The fewest operations of a counterexample that are not linearizable. */
+export function counterexampleHistory(
+  protocol: Protocol,
+  world: CheckWorld,
+  steps: readonly ReplayedStep<AnyNode>[],
+  byzantine: readonly NodeId[],
+): OperationEvidence<PathOperation> | undefined {
+  const requests = requestsAlong(steps, byzantine)
+  const listed = requestsOf(protocol, world)
+  const kindOf = ({ request }: PathRequest) =>
+    listed.find((one) => sameRequest(one.request, request))
+  if (listed.some(({ kind }) => kind === 'write' || kind === 'read'))
+    return ofCommandList(requests, (sent) => kindOf(sent) ?? meaningOf(protocol, sent.command))
+  if (!protocol.model) return undefined
+  const model = compiledModelOf(protocol)
+  return linearizabilityEvidence({
+    ...operationsOf(requests, ({ command, result }) => [
+      model.commandKey(command),
+      result && toHex(result),
+    ]),
+    model: model.sequential,
+    wordsOf: (operation) => worded(operation, model.wordsOf(operation)),
+    expectedText: (violation) => model.expectedText(violation),
+  })
+}
+
+/** Says which clients have no result at the end of a path. */
+export function waitingClients(steps: readonly ReplayedStep<AnyNode>[]): string[] {
+  const latest = new Map(requestsAlong(steps, []).map((sent) => [sent.request.client, sent]))
+  return [...latest]
+    .filter(([, { result }]) => !result)
+    .map(([client, { command, reason }]) => {
+      const refusal = reason === undefined ? '' : `, which was refused: ${reason}`
+      return `client ${client} waits for the result of ${plainValueWords(command)}${refusal}`
+    })
+}
+
+function requestsAlong(
+  steps: readonly ReplayedStep<AnyNode>[],
+  byzantine: readonly NodeId[],
+): PathRequest[] {
+  const requests: PathRequest[] = []
+  const known = (id: RequestId) => requests.find(({ request }) => sameRequest(request, id))
+  for (const [index, { step, invoked, replies }] of steps.entries()) {
+    const retried = invoked && known(invoked.request)
+    if (retried) retried.attempts += 1
+    else if (invoked) requests.push({ ...invoked, call: index + 1, attempts: 1, refusals: 0 })
+    if (byzantine.includes('node' in step ? step.node : step.to)) continue
+    for (const { request, outcome } of replies) {
+      const sent = known(request)
+      // A client takes the first result.
+      if (!sent || sent.result) continue
+      sent.return = index + 1
+      if (outcome.kind === 'done') sent.result = outcome.result
+      else [sent.refusals, sent.reason] = [sent.refusals + 1, outcome.reason]
+    }
+  }
+  return requests
+}
+
+const isRefused = ({ result, refusals, attempts }: PathRequest) => !result && refusals >= attempts
+
+function operationsOf(
+  requests: readonly PathRequest[],
+  keysOf: (sent: PathRequest) => [command: string, result: string | undefined],
+) {
+  const all = requests.map((sent): PathOperation => {
+    const [command, result] = keysOf(sent)
+    const end = result === undefined ? undefined : sent.return
+    return { client: sent.request.client, call: sent.call, return: end, command, result, sent }
+  })
+  return {
+    operations: all.filter(({ sent }) => !isRefused(sent)),
+    refused: all.filter(({ sent }) => isRefused(sent)),
+  }
+}
+
+function worded(
+  { sent, client, call }: PathOperation,
+  { request, result }: { readonly request: string; readonly result: string | undefined },
+): WordedOperation {
+  const called = { client: `client ${client}`, request, call }
+  const end = sent.return as number
+  if (isRefused(sent))
+    return { ...called, outcome: 'failed', result: `${sent.reason}`, return: end }
+  return result === undefined
+    ? { ...called, outcome: 'unknown' }
+    : { ...called, outcome: 'ok', result, return: end }
+}
+
+/** In a world with standard requests, a write appends its value to a list, and a read returns that list. */
+function ofCommandList(
+  requests: readonly PathRequest[],
+  meaning: (sent: PathRequest) => { readonly kind: string; readonly body: Uint8Array },
+): OperationEvidence<PathOperation> | undefined {
+  const standard = requests.filter((sent) => ['write', 'read'].includes(meaning(sent).kind))
+  const valueWords = (bytes: Uint8Array) => hexText(toHex(bytes))
+  const model = sequentialModel<readonly string[], string, string>({
+    initial: [],
+    step(values, command, result, impossible) {
+      if (command !== 'read') return [...values, command.slice('write '.length)]
+      return result === undefined || result === `[${values.join(', ')}]` ? values : impossible
+    },
+  })
+  const listOf = (result: Uint8Array) => {
+    try {
+      return `[${decode(Commands, result).map(valueWords).join(', ')}]`
+    } catch (error) {
+      if (error instanceof DecodeError) return valueWords(result)
+      throw error
+    }
+  }
+  return linearizabilityEvidence({
+    ...operationsOf(standard, (sent) => {
+      const { kind, body } = meaning(sent)
+      if (kind === 'write') return [`write ${valueWords(body)}`, sent.result && 'done']
+      return ['read', sent.result && listOf(sent.result)]
+    }),
+    model,
+    wordsOf: (one) => worded(one, { request: one.command, result: one.result }),
+  })
+}

@@ -1,0 +1,147 @@
+import { timeSpan } from '../base/quantity.ts'
+import { diagramOfCounterexample } from '../diagram/counterexample-diagram.ts'
+import { type MessageDiagram, momentWords } from '../diagram/message-diagram.ts'
+import { displayName } from '../model/display-name.ts'
+import type { CheckWorld, NodeId, Protocol } from '../model/index.ts'
+import type { NodeRoles } from '../model/roles.ts'
+import { worldFrom } from '../model/world-shape.ts'
+import { hostStatesOf } from '../model-checker/counterexample/host-states.ts'
+import type { Counterexample, CounterexampleReplay } from '../model-checker/index.ts'
+import { monitoredWorld } from '../model-checker/setup/world-history.ts'
+import type { FaultAction } from '../simulator/faults/fault.ts'
+import { faultText } from '../simulator/faults/fault-table.ts'
+import { rolesOfNodes } from '../system-model/role-assignment.ts'
+import { explanationOf, withReadFields, withWitnesses } from './assembly.ts'
+import { counterexampleHistory, waitingClients } from './counterexample-history.ts'
+import type { ExplainedEvent, Explanation } from './explanation.ts'
+import { invariantStates } from './invariant-states.ts'
+import { MonitorEvents, monitorOf } from './monitor-events.ts'
+import { subjectOf, withRoleNames } from './protocol-names.ts'
+
+/** Explains a counterexample of the model checker or the deep search, whose replay has violated its property. */
+export function explainCounterexample(
+  found: Counterexample,
+  replay: CounterexampleReplay,
+): Explanation {
+  const { options, steps, continuation, broken = found } = replay
+  const { protocol, nodes, twins = [], attackers = [] } = options
+  const { property } = found
+  const roles = protocol && rolesOfNodes(protocol, nodes)
+  const byzantine = [...twins, ...attackers].map(({ node }) => node)
+  const world = protocol && worldFrom(found.world)
+  const diagram = diagramOfCounterexample(found, replay)
+  const history =
+    protocol && world && property === 'linearizability'
+      ? counterexampleHistory(protocol, world, steps, byzantine)
+      : undefined
+  const monitored = protocol && world ? monitoredEvents(protocol, world, found, replay) : []
+  const invariants = options.invariants ?? protocol?.invariants ?? []
+  const invariant = invariants.find((one) => one.property === property)
+  const correct = [...(steps.at(-1)?.nodes ?? replay.opening)].filter(
+    ([id]) => !byzantine.includes(id),
+  )
+  const states = invariant && invariantStates(invariant, new Map(correct), roles)
+  const isStall = found.lasso !== undefined || continuation !== undefined
+  const hasEvidence = history !== undefined || monitored.length > 0 || states !== undefined
+  const events = hasEvidence || isStall ? monitored : lastOutputs(diagram, broken.nodes)
+  const marked = withWitnesses(diagram, [
+    ...events.map(({ step }) => step),
+    ...(history?.given ?? []).flatMap((one) => [one.call, one.return]),
+  ])
+  return explanationOf({
+    subject: subjectOf(protocol, found.protocol),
+    property: displayName(protocol, property),
+    because:
+      history?.because ??
+      (protocol ? withRoleNames(broken.message, protocol, property, roles) : broken.message),
+    operations: history?.operations ?? [],
+    events,
+    states: states?.texts ?? [],
+    faults: [
+      ...diagram.lanes.flatMap(({ name, note }) =>
+        note?.startsWith('Byzantine') ? [{ text: `${name} is ${note}` }] : [],
+      ),
+      ...(world ? clockFaults(world, roles) : []),
+      ...faultySteps(found, diagram),
+    ],
+    diagram: states ? withReadFields(marked, states.fields) : marked,
+    length: diagram.moments.length,
+    waits: isStall ? waitingClients([...steps, ...(continuation?.steps ?? [])]) : undefined,
+  })
+}
+
+/** The fewest events that make the property's monitor fail; none if it has no monitor. */
+function monitoredEvents(
+  protocol: Protocol,
+  world: CheckWorld,
+  found: Counterexample,
+  { options, steps }: CounterexampleReplay,
+): ExplainedEvent[] {
+  const monitor = monitorOf(protocol, found.property)
+  if (!monitor) return []
+  const { twins = [], attackers = [] } = world
+  const byzantine = new Set([...twins, ...attackers].map(({ node }) => node))
+  const { nodes, trueMicros } = monitoredWorld(world, byzantine)
+  const { clockMicros } = hostStatesOf(options, found.steps)
+  let event = 0
+  const events = new MonitorEvents(monitor, protocol, { nodes, byzantine }, () => event)
+  const { observer } = events
+  for (const [index, { step, invoked, outputs, replies }] of steps.entries()) {
+    const node = 'node' in step ? step.node : step.to
+    if (byzantine.has(node)) continue
+    event = index + 1
+    const moment = { event, timeMicros: trueMicros?.(node, clockMicros[index] ?? 0) ?? 0 }
+    if (step.kind === 'crash') observer.crashed(node, moment)
+    if (step.kind === 'restart') observer.restarted(node, undefined, moment)
+    if (invoked) observer.proposed(node, invoked.command, invoked.request, moment)
+    for (const output of outputs) observer.output(node, output, moment)
+    for (const { request, outcome } of replies) observer.replied(node, request, outcome, moment)
+  }
+  return events.fewest(trueMicros !== undefined)
+}
+
+/** The standard properties of logs and chains compare outputs, so the last of each blamed node are in conflict. */
+function lastOutputs(
+  { moments, lanes }: MessageDiagram,
+  nodes: readonly NodeId[],
+): ExplainedEvent[] {
+  const outputsOf = ({ marks }: (typeof moments)[number], node: NodeId) =>
+    marks.filter(({ kind, lane }) => kind === 'output' && lane === node).map(({ text }) => text)
+  const events = [...new Set(nodes)].flatMap((node) => {
+    const last = moments.findLast((moment) => outputsOf(moment, node).length > 0)
+    const text = last && `${lanes[node]?.name} ${outputsOf(last, node).join('; ')}`
+    return last && text ? [{ step: last.number, text }] : []
+  })
+  return events.length < 2 ? [] : events.sort((left, right) => left.step - right.step)
+}
+
+function clockFaults(
+  { driftPpm = [], jumpMicros = [], jumpAfterMicros = 0 }: CheckWorld,
+  roles: NodeRoles,
+): ExplainedEvent[] {
+  const textOf = (action: FaultAction, nodes: readonly NodeId[]) =>
+    faultText({ action, nodes, atMicros: 0, forMicros: undefined }, roles)
+  const groupsOf = (values: readonly number[]) =>
+    [...new Set(values)]
+      .filter((value) => value !== 0)
+      .map((value) => {
+        const nodes = values.flatMap((one, node) => (one === value ? [node] : []))
+        return { value, nodes, target: { kind: 'nodes', nodes } as const }
+      })
+  return [
+    ...groupsOf(driftPpm).map(({ value: ppm, nodes, target }) => ({
+      text: textOf({ kind: 'drift', target, ppm }, nodes),
+    })),
+    ...groupsOf(jumpMicros).map(({ value, nodes, target }) => ({
+      text: `${textOf({ kind: 'clock', target, jumpMicros: value }, nodes)}, as soon as the time has passed ${timeSpan(jumpAfterMicros)}`,
+    })),
+  ]
+}
+
+function faultySteps({ steps }: Counterexample, diagram: MessageDiagram): ExplainedEvent[] {
+  return steps.flatMap(({ kind }, index) => {
+    if (!['crash', 'lose', 'duplicate', 'lie'].includes(kind)) return []
+    const [text = ''] = momentWords(diagram, index + 1)
+    return [{ step: index + 1, text }]
+  })
+}

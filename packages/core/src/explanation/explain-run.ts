@@ -1,0 +1,187 @@
+import { timeSpan } from '../base/quantity.ts'
+import type { Operation } from '../checkers/history.ts'
+import { keyValueModel } from '../checkers/linearizability/key-value-model.ts'
+import { commandText, resultText } from '../checkers/operation-text.ts'
+import { singleRowsOf } from '../diagram/diagram-rows.ts'
+import type { MessageDiagram } from '../diagram/message-diagram.ts'
+import { rowWords } from '../diagram/row-words.ts'
+import { brokenIn, drawnViolation } from '../diagram/run-diagram.ts'
+import { advanceTo } from '../diagram/run-effects.ts'
+import { Experiment, type PropertyReport } from '../experiments/index.ts'
+import { formatStrategy } from '../experiments/scenario/format-strategy.ts'
+import { membersOf } from '../experiments/verdict/properties.ts'
+import { displayName } from '../model/display-name.ts'
+import { nodeName } from '../model/roles.ts'
+import { faultText } from '../simulator/faults/fault-table.ts'
+import type { Answers } from '../simulator/workload/answers.ts'
+import type { World } from '../simulator/world.ts'
+import { rolesOfNodes } from '../system-model/role-assignment.ts'
+import { explanationOf, withReadFields } from './assembly.ts'
+import {
+  linearizabilityEvidence,
+  type OperationEvidence,
+  type WordedOperation,
+} from './explained-operations.ts'
+import type { ExplainedEvent, Explanation } from './explanation.ts'
+import { invariantStates } from './invariant-states.ts'
+import { MonitorEvents, monitorOf } from './monitor-events.ts'
+import { subjectOf, withRoleNames } from './protocol-names.ts'
+import { timeText } from './sections.ts'
+
+/**
+ * Explains the violation of a simulated run. This repeats the run twice, because a trace does not keep the
+ * contents of messages.
+ * @returns undefined if the run has no violation, or does not repeat
+ */
+export function explainRun(experiment: Experiment): Explanation | undefined {
+  const broken = brokenIn(experiment)
+  if (!broken?.witness) return undefined
+  const { plan } = experiment
+  const original = experiment.world.trace
+  const { protocol } = plan
+  const { name, kind, witness } = broken
+  const roles = rolesOfNodes(protocol, plan.nodes)
+  const { world, monitored } = recordedAgain(experiment, name)
+  if (world.trace.length <= original.length && world.trace.hash !== original.hash) return undefined
+  const history = name === 'linearizability' ? historyEvidence(experiment, world) : undefined
+  const steps = history?.steps ?? (monitored.length > 0 ? monitored.map(stepOf) : witness.events)
+  const shown: PropertyReport = { ...broken, witness: { ...witness, events: steps } }
+  const { diagram, replayed } = drawnViolation(plan, world, shown)
+  const invariant = protocol.invariants.find(({ property }) => property === name)
+  const states = invariant && invariantStates(invariant, replayed.world.correct(), roles)
+  const hasEvidence = history !== undefined || monitored.length > 0 || states !== undefined
+  const last = diagram.moments.at(-1)?.number ?? 0
+  return explanationOf({
+    subject: subjectOf(protocol, plan.scenario.protocol),
+    property: displayName(protocol, name),
+    because: history?.because ?? withRoleNames(witness.message, protocol, name, roles),
+    operations: history?.operations ?? [],
+    events: hasEvidence ? monitored : witnessEvents(diagram, witness.events),
+    states: states?.texts ?? [],
+    faults: faultsOf(experiment, world.trace.at(last).timeMicros),
+    diagram: states ? withReadFields(diagram, states.fields) : diagram,
+    // The starts of all nodes are one step.
+    length: last + 2 - plan.nodes,
+    waits: kind === 'liveness' && witness.events.length === 0 ? waitingClient(witness) : undefined,
+  })
+}
+
+function waitingClient({ stalled }: NonNullable<PropertyReport['witness']>): string[] {
+  if (!stalled) return []
+  return [`client ${stalled.client} has waited for a result since ${timeText(stalled.sinceMicros)}`]
+}
+
+const stepOf = ({ step }: ExplainedEvent) => step as number
+
+/** Repeats a run with its trace and causes, and with the events that the property's monitor needs to fail. */
+function recordedAgain({ plan, world }: Experiment, property: string) {
+  const monitor = monitorOf(plan.protocol, property)
+  let again: Experiment | undefined
+  const events =
+    monitor &&
+    new MonitorEvents(
+      monitor,
+      plan.protocol,
+      membersOf(plan),
+      () => again?.world.trace.current ?? 0,
+    )
+  const observers = events ? [events.observer] : []
+  again = new Experiment(plan, { recordTrace: true, recordCauses: true, observers })
+  advanceTo(again, world.trace.length)
+  return { world: again.world, monitored: events?.fewest(true) ?? [] }
+}
+
+/** The events that a checker names, by their outputs and replies if they have any. */
+function witnessEvents(diagram: MessageDiagram, events: readonly number[]): ExplainedEvent[] {
+  // A single event is the last of the causes anyway.
+  if (new Set(events).size < 2) return []
+  const laneName = (lane: number) => diagram.lanes[lane]?.name
+  return singleRowsOf(diagram).flatMap((row) => {
+    const { number: step, timeMicros = 0 } = diagram.moments[row.index] ?? {}
+    if (step === undefined || !events.includes(step)) return []
+    const outputs = row.marks.filter(({ kind }) => kind === 'output' || kind === 'reply')
+    const last = outputs.at(-1)
+    const texts = outputs.slice(-maxOutputs).map(({ text }) => text)
+    const text = last
+      ? `${laneName(last.lane)} ${texts.join('; ')}`
+      : rowWords(diagram, [row])[0]?.event
+    return text ? [{ step, timeMicros, text }] : []
+  })
+}
+
+const maxOutputs = 3
+
+type TimedOperation = Operation<unknown, unknown>
+
+/** The fewest operations of the clients' history that are not linearizable, and the steps that show them. */
+function historyEvidence({ clients }: Experiment, world: World) {
+  const { keyValue, commands, listed } = clients
+  const withSteps = (evidence: OperationEvidence<TimedOperation> | undefined, answers: Answers) =>
+    evidence && { ...evidence, steps: stepsOf(evidence.given, answers, world) }
+  const model = commands?.model
+  if (commands && model) {
+    const evidence = linearizabilityEvidence({
+      operations: commands.history.history(),
+      model: model.sequential,
+      wordsOf: (operation) => timed(operation, model.wordsOf(operation)),
+      expectedText: (violation) => model.expectedText(violation),
+    })
+    return withSteps(evidence, commands.answers)
+  }
+  const ofStore = keyValue ?? listed
+  if (!ofStore) return undefined
+  const evidence = linearizabilityEvidence({
+    operations: ofStore.history.history(),
+    model: keyValueModel,
+    wordsOf: (operation) =>
+      timed(operation, {
+        request: commandText(operation.command),
+        result: operation.result && resultText(operation.result),
+      }),
+  })
+  return withSteps(evidence, ofStore.answers)
+}
+
+function timed(
+  { client, call, return: end }: TimedOperation,
+  { request, result }: { readonly request: string; readonly result: string | undefined },
+): WordedOperation {
+  const called = { client: `client ${client}`, request, call, callMicros: call }
+  if (end === undefined || result === undefined) return { ...called, outcome: 'unknown' }
+  return { ...called, outcome: 'ok', result, return: end, returnMicros: end }
+}
+
+/** For each operation, the event of its reply. For one without a reply, the event in which it first reached a node. */
+function stepsOf(operations: readonly TimedOperation[], answers: Answers, world: World): number[] {
+  const { trace, options } = world
+  const arrivalOf = ({ client, call }: TimedOperation) => {
+    for (let event = 0; event < trace.length; event += 1) {
+      const { kind, peer, timeMicros } = trace.at(event)
+      if (kind === 'propose' && peer % options.clients === client && timeMicros >= call)
+        return event
+    }
+    return []
+  }
+  return operations
+    .flatMap((one) => answers.to(one.client, one.call)?.event ?? arrivalOf(one))
+    .sort((left, right) => left - right)
+}
+
+/** The Byzantine nodes, and the faults that struck until this time. */
+function faultsOf({ plan, faults }: Experiment, untilMicros: number): ExplainedEvent[] {
+  const roles = rolesOfNodes(plan.protocol, plan.nodes)
+  const byzantine = [...plan.byzantine].map(([node, strategy]) => ({
+    text: `${nodeName(roles, node)} is Byzantine: ${displayName(plan.protocol, formatStrategy(strategy))}`,
+  }))
+  const struck = faults.injected
+    .filter(({ atMicros, action }) => atMicros <= untilMicros && action.kind !== 'reseed')
+    .map((fault) => {
+      const { forMicros, atMicros: timeMicros, action } = fault
+      const lasts = forMicros !== undefined && !('message' in action)
+      return {
+        timeMicros,
+        text: faultText(fault, roles) + (lasts ? `, for ${timeSpan(forMicros)}` : ''),
+      }
+    })
+  return [...byzantine, ...struck]
+}

@@ -1,0 +1,108 @@
+import { stepsText } from '../diagram/steps-text.ts'
+import { asciiGlyphs, boxGlyphs, type Glyphs } from '../diagram/text-glyphs.ts'
+import { wrappedText } from '../diagram/text-layout.ts'
+import { maxOf } from '../model/index.ts'
+import type { ExplainedEvent, ExplainedOperation, Explanation } from './explanation.ts'
+import {
+  foldedText,
+  headings,
+  intervalText,
+  noFaults,
+  operationText,
+  whenText,
+} from './sections.ts'
+
+/** How an explanation is drawn as text. */
+export interface ExplanationTextOptions {
+  /** The maximum line length. */
+  readonly columns: number
+  /** Use only ASCII characters. */
+  readonly ascii?: boolean
+  /** Styles a heading, for a terminal. */
+  readonly emphasize?: (heading: string) => string
+}
+
+const indent = '  '
+/** Only a run that was not shrunk has more. */
+const maxListed = 24
+const maxBarColumns = 24
+
+/** Draws the parts of an explanation that follow its summary, except for its command. */
+export function explanationLines(
+  explanation: Explanation,
+  { columns, ascii, emphasize = (heading) => heading }: ExplanationTextOptions,
+): string[] {
+  const { operations, events, states, faults, lanes, steps, waits, finalStates } = explanation
+  const glyphs = ascii ? asciiGlyphs : boxGlyphs
+  const rows = (cells: readonly (readonly string[])[]) => inColumns(cells, columns, glyphs)
+  const listed = (texts: readonly string[]) => rows(texts.map((text) => [text]))
+  const timed = (list: readonly ExplainedEvent[]) =>
+    rows(list.map((event) => [...whenText(event), event.text]))
+  const shown = steps.filter(({ isFolded }) => !isFolded)
+  const folded = foldedText(explanation)
+  const sections: [heading: string, lines: readonly string[]][] = [
+    [headings.operations, rows(operationCells(operations, glyphs))],
+    [headings.events, timed(events)],
+    [headings.states, listed(states)],
+    [headings.faults, faults.length === 0 ? [] : timed(abridged(faults))],
+    [
+      folded === '' ? headings.steps : `${headings.steps} (${folded})`,
+      shown.length === 0 ? [] : stepsText(lanes, shown, columns, glyphs),
+    ],
+    [headings.waits, listed(waits)],
+    [headings.finalStates, waits.length > 0 ? listed(finalStates) : []],
+    [headings.remarks, explanation.remarks.flatMap((remark) => listed(remark.split('\n')))],
+  ]
+  return sections.flatMap(([heading, lines]) => {
+    if (lines.length > 0) return [emphasize(heading), ...lines]
+    return heading === headings.faults ? [`${emphasize(heading)}: ${noFaults}`] : []
+  })
+}
+
+function abridged(faults: readonly ExplainedEvent[]): readonly ExplainedEvent[] {
+  if (faults.length <= maxListed) return faults
+  const earlier = { text: `${faults.length - maxListed} earlier faults, and then:` }
+  return [earlier, ...faults.slice(-maxListed)]
+}
+
+/** For each operation: its client, a bar from its call to its return, and its words. */
+function operationCells(operations: readonly ExplainedOperation[], glyphs: Glyphs): string[][] {
+  const positions =
+    1 +
+    maxOf(
+      operations.map((one) => one.return ?? one.call),
+      0,
+    )
+  const scale = Math.max(1, Math.min(3, Math.floor(maxBarColumns / positions)))
+  const hasBars = positions <= 2 * maxBarColumns
+  return operations.map((operation) => {
+    const { client, call, return: end, isWrong } = operation
+    const length = ((end ?? positions) - call) * scale - 1
+    const line = (end === undefined ? glyphs.copyLine : glyphs.line).repeat(length)
+    const bar = `${' '.repeat(call * scale)}${glyphs.tailRight}${line}${end === undefined ? '' : glyphs.tailLeft}`
+    const interval = intervalText(operation)
+    const text = `${isWrong ? '× ' : ''}${operationText(operation)}${interval && `, ${interval}`}`
+    return [client, hasBars ? bar : '', text]
+  })
+}
+
+/** Indented rows whose cells are aligned. The last cell wraps, and a column that is empty takes no room. */
+function inColumns(
+  rows: readonly (readonly string[])[],
+  columns: number,
+  glyphs: Glyphs,
+): string[] {
+  const cells = rows.map((row) => row.map((cell) => glyphs.words(cell)))
+  const widths = (cells[0] ?? [])
+    .slice(0, -1)
+    .map((_, column) => maxOf(cells.map((row) => row[column]?.length ?? 0)))
+  return cells.flatMap((row) => {
+    const padded = widths.flatMap((width, column) => {
+      const cell = row[column] ?? ''
+      return width === 0 ? [] : [/^\d/.test(cell) ? cell.padStart(width) : cell.padEnd(width)]
+    })
+    const margin = indent + padded.map((cell) => cell + indent).join('')
+    const lines = wrappedText(row.at(-1) ?? '', Math.max(columns >> 2, columns - margin.length))
+    return lines.map((line, i) => ((i === 0 ? margin : ' '.repeat(margin.length)) + line).trimEnd())
+  })
+}

@@ -1,0 +1,132 @@
+import { decisionMonitors, proposalsBy } from '../checkers/specification/decision-monitors.ts'
+import { MonitorChecker } from '../checkers/specification/monitor-checker.ts'
+import { plainValueWords } from '../checkers/specification/request-text.ts'
+import { RunningMonitor } from '../checkers/specification/running-monitor.ts'
+import { commandWords } from '../checkers/value-text.ts'
+import { outputText } from '../experiments/words/output-words.ts'
+import type { CheckerContext, Output, Protocol } from '../model/index.ts'
+import { nodeName } from '../model/roles.ts'
+import {
+  type Monitor,
+  type MonitorEvent,
+  type ObserverMethod,
+  observerMethods,
+  type RequestEvent,
+} from '../model/specification.ts'
+import { minimize } from '../shrinking/delta-debugging.ts'
+import type { ExplainedEvent } from './explanation.ts'
+
+/** A call of one of a monitor's methods. */
+interface Call {
+  readonly step: number
+  readonly method: ObserverMethod
+  readonly event: MonitorEvent & Partial<RequestEvent> & SpecificFields
+}
+
+interface SpecificFields {
+  readonly result?: unknown
+  readonly reason?: string
+  readonly output?: Output
+}
+
+/** Each test feeds the monitor with a list of calls. This bounds their total length. */
+const maxCallsFed = 2_000_000
+
+/** The monitor of a property: the protocol's own, or a standard one of a single decision. */
+export function monitorOf(protocol: Protocol, property: string): Monitor | undefined {
+  const own = protocol.monitors?.find((monitor) => monitor.property === property)
+  if (own || protocol.shape !== 'decision') return own
+  const name = property === 'decisions last' ? 'agreement' : property
+  return Object.values(decisionMonitors(proposalsBy(protocol))).find((one) => one.property === name)
+}
+
+/** Notes what a monitor sees in a run, and then finds the fewest of those events that make it fail. */
+export class MonitorEvents {
+  /** Tell it about the run, like any checker. */
+  readonly observer: MonitorChecker
+  readonly #monitor: Monitor
+  readonly #protocol: Protocol
+  readonly #calls: Call[] = []
+
+  /** @param currentStep the number of the step that is running */
+  constructor(
+    monitor: Monitor,
+    protocol: Protocol,
+    members: Pick<CheckerContext, 'nodes' | 'byzantine'>,
+    currentStep: () => number,
+  ) {
+    this.#monitor = monitor
+    this.#protocol = protocol
+    const methods = observerMethods
+      .filter((method) => monitor[method])
+      .map((method) => [
+        method,
+        (_state: unknown, event: Call['event']) =>
+          void this.#calls.push({ step: currentStep(), method, event }),
+      ])
+    const recorder = { ...monitor, initial: {}, ...Object.fromEntries(methods) }
+    this.observer = new MonitorChecker(recorder, protocol, members)
+  }
+
+  /**
+   * The fewest events after which the monitor reports the same violation, and no earlier one. The oldest events are
+   * removed first, so that a lock which was released long ago is not blamed.
+   * @param hasTime whether the events' times mean anything
+   * @returns none if the monitor does not fail on the events that were noted
+   */
+  fewest(hasTime: boolean): ExplainedEvent[] {
+    const failure = this.#failureOn(this.#calls)
+    if (!failure) return []
+    const last = this.#calls[failure.index] as Call
+    let fed = 0
+    const failsAlike = (reversed: readonly Call[]) => {
+      fed += reversed.length
+      const found = this.#failureOn([...reversed.toReversed(), last])
+      return found?.index === reversed.length && found.message === failure.message
+    }
+    const earlier = this.#calls.slice(0, failure.index).reverse()
+    let length = 0
+    while (!failsAlike(earlier.slice(0, length)) && length < earlier.length) length = 2 * length + 1
+    const { kept } = minimize(earlier.slice(0, length), failsAlike, {
+      exhausted: () => fed > maxCallsFed,
+    })
+    return [...kept.toReversed(), last].map(({ step, method, event }) => ({
+      step,
+      ...(hasTime && { timeMicros: event.nowMicros }),
+      text: callText(method, event),
+    }))
+  }
+
+  #failureOn(calls: readonly Call[]): { index: number; message: string } | undefined {
+    const running = new RunningMonitor(this.#monitor, this.#protocol)
+    const state = running.initialState()
+    try {
+      for (const [index, { method, event }] of calls.entries()) {
+        const conflict = running.notify(state, method, { ...event })
+        if (conflict) return { index, message: conflict.message }
+      }
+    } catch {
+      // A monitor may rely on an event that was removed, such as the request before a reply.
+    }
+    return undefined
+  }
+}
+
+function callText(method: ObserverMethod, event: Call['event']): string {
+  const node = nodeName(event.roles, event.node)
+  const request = () => plainValueWords(event.command)
+  switch (method) {
+    case 'requested':
+      return `client ${event.client} sends ${request()} to ${node}`
+    case 'replied':
+      return `${node} replies to client ${event.client}'s ${request()}: ${plainValueWords(event.result)}`
+    case 'refused':
+      return `${node} refuses client ${event.client}'s ${request()}: ${event.reason}`
+    case 'output':
+      return `${node} ${outputText(event.output as Output, commandWords)}`
+    case 'crashed':
+      return `${node} crashes`
+    case 'restarted':
+      return `${node} restarts`
+  }
+}

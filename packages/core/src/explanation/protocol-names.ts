@@ -1,0 +1,26 @@
+import { displayName } from '../model/display-name.ts'
+import type { Protocol } from '../model/index.ts'
+import { type NodeRoles, nodeName } from '../model/roles.ts'
+
+/**
+ * The protocol's name at the start of a summary.
+ * @param variant as a scenario names it, possibly with a planted bug
+ */
+export function subjectOf(protocol: Protocol | undefined, variant: string): string {
+  const bug = protocol?.mutants.find(({ name }) => variant.endsWith(`+${name}`))
+  const title = protocol?.title ?? variant
+  return bug ? `${title} with ${displayName(protocol, bug.name)}` : title
+}
+
+/** Quorate's own checkers know nodes only by their numbers. What a user's check says stays as it is. */
+export function withRoleNames(
+  message: string,
+  protocol: Protocol,
+  property: string,
+  roles: NodeRoles,
+): string {
+  const own = [...(protocol.monitors ?? []), ...protocol.invariants]
+  const isOwn = own.some((one) => one.property === property) || property === 'assertion'
+  if (!roles || isOwn) return message
+  return message.replace(/\bnode (\d+)\b/g, (_, node) => nodeName(roles, Number(node)))
+}

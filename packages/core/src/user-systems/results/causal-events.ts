@@ -1,0 +1,138 @@
+import { maxOf } from '../../model/index.ts'
+import { isClient } from '../harness/message.ts'
+import type { TestRun } from '../harness/test-run.ts'
+import type { TraceEvent } from '../harness/test-trace.ts'
+import type { Operation } from '../history/operations.ts'
+import { operationsOf } from '../history/operations.ts'
+
+/** The events of a test that explain its violation, by their numbers in the trace. */
+export interface CausalEvents {
+  /** Those in which the violation shows. */
+  readonly witnesses: ReadonlySet<number>
+  /** Those that serve the operations of the violation. */
+  readonly ofEvidence: ReadonlySet<number>
+  /** Those and all others that may matter: other requests, faults, and what the nodes have logged. */
+  readonly causes: ReadonlySet<number>
+  /** The last event that may matter. */
+  readonly end: number
+}
+
+/** An operation is followed through this many events. A consensus library's heartbeats would never end the chain. */
+const maxEventsPerOperation = 40
+/** A shrunk run needs all its requests. In a longer one, only those of the violation are followed. */
+const maxOtherOperations = 8
+const maxLogLines = 12
+
+/** Whether an event only opens a connection, or acknowledges data. */
+export function isHandshake({ message, work }: TraceEvent): boolean {
+  return work === 'handshake' || Boolean(message?.isHandshake)
+}
+
+/** Whether an event belongs to the start of a program. */
+export function isSetUp({ message }: TraceEvent): boolean {
+  if (!message || !(isClient(message.from) || isClient(message.dest))) return false
+  return /^(init|topology)(_ok)?$/.test(message.type)
+}
+
+/**
+ * A program's state is not known, so its messages are followed instead: forwards from each request, and backwards from
+ * each reply.
+ * @param evidence the operations that show the violation, if any
+ */
+export function causalEvents(run: TestRun, evidence: readonly Operation[]): CausalEvents {
+  const { events } = run.trace
+  const { history, traceEvents } = run.clients
+  const causeOf = causesIn(events)
+  const spanOf = ({ invocation, completion }: Operation): [from: number, to: number] => [
+    traceEvents[invocation.index] ?? 0,
+    completion.type === 'ok' || (completion.type === 'fail' && completion.code !== 0)
+      ? (traceEvents[completion.index] ?? 0)
+      : events.length - 1,
+  ]
+  const failed = run.failure && events.findLastIndex(({ who }) => who === run.failure?.node)
+  const ends = evidence.map((one) =>
+    one.completion.type === 'info' ? spanOf(one)[0] : spanOf(one)[1],
+  )
+  const isCutShort = evidence.some(({ completion }) => completion.type === 'ok')
+  const end = Math.min(events.length - 1, isCutShort ? maxOf(ends) : events.length - 1)
+  const follow = (operation: Operation) => {
+    const [from, to] = spanOf(operation)
+    const last = Math.min(to, end)
+    const chain = operation.completion.type === 'ok' ? chainTo(last, from, causeOf) : []
+    return [...effectsOf(from, last, events, causeOf), ...chain]
+  }
+  const isEvidence = ({ invocation }: Operation) =>
+    evidence.some((one) => one.invocation.index === invocation.index)
+  const others = operationsOf(history).filter((one) => !one.invocation.isFinal && !isEvidence(one))
+  const blamed = failed === undefined || failed < 0 ? [] : [failed]
+  const ofEvidence = new Set([
+    ...evidence.flatMap(follow),
+    ...blamed.flatMap((event) => chainTo(event, 0, causeOf)),
+  ])
+  const replies = evidence.flatMap((one) => (one.completion.type === 'ok' ? [spanOf(one)[1]] : []))
+  const causes = new Set([
+    ...ofEvidence,
+    ...(others.length <= maxOtherOperations ? others.flatMap(follow) : []),
+    ...faultsAndLogs(events.slice(0, end + 1)),
+  ])
+  return { witnesses: new Set([...replies, ...blamed]), ofEvidence, causes, end }
+}
+
+/** For each event, the event that sent its message or began its asynchronous work; −1 if there is none. */
+function causesIn(events: readonly TraceEvent[]): number[] {
+  const latest = new Map<string, number>()
+  return events.map(({ kind, who, message, work }, number) => {
+    const cause = message?.sentIn ?? (work ? latest.get(who) : undefined) ?? -1
+    if (kind !== 'lost') latest.set(who, number)
+    return cause
+  })
+}
+
+/** The first events that follow from an event. A message that is sent again unchanged counts once. */
+function effectsOf(
+  from: number,
+  to: number,
+  events: readonly TraceEvent[],
+  causeOf: readonly number[],
+): number[] {
+  const found = new Set([from])
+  const distinct = new Map<string, number>()
+  for (let number = from + 1; number <= to && distinct.size < maxEventsPerOperation; number += 1) {
+    if (!found.has(causeOf[number] as number)) continue
+    found.add(number)
+    const event = events[number] as TraceEvent
+    const { kind, message } = event
+    const key = message
+      ? [kind, message.from, message.dest, message.type, message.fields]
+      : [number]
+    if (!isHandshake(event) && !distinct.has(key.join())) distinct.set(key.join(), number)
+  }
+  return [...distinct.values()]
+}
+
+/** The chain of messages that ends in an event. */
+function chainTo(last: number, from: number, causeOf: readonly number[]): number[] {
+  const chain: number[] = []
+  for (let number = last; number >= from && chain.length < maxEventsPerOperation / 2; ) {
+    chain.push(number)
+    const cause = causeOf[number] ?? -1
+    number = cause < number ? cause : -1
+  }
+  return chain
+}
+
+/** The faults, crashes and restarts, and the last lines that say something new. */
+function faultsAndLogs(events: readonly TraceEvent[]): number[] {
+  const first = events.findIndex(({ kind }) => kind === 'propose' || kind === 'fault')
+  const logged = new Map<string, number>()
+  const faults: number[] = []
+  const hasCrashed = new Set<string>()
+  for (const [number, { kind, who, log }] of events.entries()) {
+    if (kind === 'crash') hasCrashed.add(who)
+    if (kind === 'fault' || kind === 'crash' || (kind === 'start' && hasCrashed.has(who)))
+      faults.push(number)
+    if (log && !logged.has(`${who} ${log}`)) logged.set(`${who} ${log}`, number)
+  }
+  const logs = [...logged.values()].filter((number) => number >= first)
+  return [...faults, ...logs.slice(-maxLogLines)]
+}

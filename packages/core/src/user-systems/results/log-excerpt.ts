@@ -1,0 +1,29 @@
+const lastLogLines = 12
+
+/** Node.js's own stack frames, and those of the adapter, would push the cause of a crash out of a short excerpt. */
+export function withoutRuntimeFrames(log: string): string {
+  return log
+    .slice(-50_000)
+    .replace(/^ +at .*(\bnode:|packages[\\/](cli[\\/]bundle|engines[\\/]src)).*\n/gm, '')
+}
+
+export function lastLines(log: string, max = lastLogLines): string[] {
+  return log.trim() === ''
+    ? []
+    : log
+        .slice(-500 * max)
+        .trimEnd()
+        .split('\n')
+        .slice(-max)
+}
+
+const maxLogColumns = 300
+
+/** The end of a node's standard error under a heading, as lines. */
+export function logExcerpt(name: string, log: string): string[] {
+  const lines = lastLines(withoutRuntimeFrames(log))
+  if (lines.length === 0) return [`${name} wrote nothing to standard error.`]
+  const shortened = (line: string) =>
+    line.length > maxLogColumns ? `${line.slice(0, maxLogColumns)}…` : line
+  return [`The end of ${name}’s standard error:`, ...lines.map((line) => `│ ${shortened(line)}`)]
+}

@@ -1,0 +1,22 @@
+import type { Explanation } from '@quorate/core/explanation/explanation'
+import { explanationHtml, explanationStyle } from '@quorate/core/explanation/explanation-html'
+import { displayedCommand } from '../output/display-names.ts'
+import { verdictWords } from '../output/verdict-style.ts'
+import { page, type Section } from './page.ts'
+
+/** A page that begins with the explanation of a violation. */
+export function explanationPage(
+  explanation: Explanation,
+  sections: readonly Section[],
+  foot: string,
+): string {
+  const title = `${verdictWords.violated}: ${explanation.property}`
+  return page(title, explanation.summary, sections, foot, explanationMarkup(explanation))
+}
+
+/** The parts of an explanation that follow its summary, with their style. */
+export function explanationMarkup(explanation: Explanation): string {
+  const { command } = explanation
+  const typed = command === undefined ? {} : { command: `npx ${displayedCommand(command)}` }
+  return `<style>${explanationStyle}</style>${explanationHtml({ ...explanation, ...typed })}`
+}
