@@ -44,7 +44,7 @@ export function checkText(
         [
           ...wrapped(foundText(report, subject), columns),
           ...(isStall && found.replay.kind === 'counterexample'
-            ? assumptionLines(report, shown, columns)
+            ? assumptionLines(report, () => found.explanation?.property ?? '', columns)
             : []),
         ],
         stallLines(report, subject, typed, columns),

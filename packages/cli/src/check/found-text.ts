@@ -27,9 +27,10 @@ export function foundText({ worlds, simulations }: CheckReport, subject: CheckSu
     subject.worlds.find((one) => one.name === name)?.what ??
     (protocol && worldText(protocol, world as CheckWorld))
   const { foundAfter, steps = [] } = counterexample ?? {}
-  const how =
-    foundAfter === undefined
-      ? `after ${pluralize(uniqueStates, 'state')}`
-      : `and shrunk from ${formatInteger(foundAfter)} events to ${steps.length}`
-  return `Found in the world ‘${displayName(protocol, name)}’${what ? ` (${what})` : ''}, ${how}.`
+  const after = foundAfter === undefined ? `, after ${pluralize(uniqueStates, 'state')}` : ''
+  const shrunk =
+    foundAfter !== undefined && foundAfter > steps.length
+      ? `, and shrunk from ${formatInteger(foundAfter)} events to ${steps.length}`
+      : ''
+  return `Found in the world ‘${displayName(protocol, name)}’${what ? ` (${what})` : ''}${after}${shrunk}.`
 }

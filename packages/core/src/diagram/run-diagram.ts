@@ -210,6 +210,8 @@ class RunDrawing {
   /** Maps a trace event to the index of its moment. */
   readonly #places = new Map<number, number>()
   readonly #delivered = new Set<string>()
+  /** The nodes that have done more than start. */
+  readonly #active = new Set<number>()
   #previous: TraceEvent | undefined
 
   constructor(plan: Plan, watched: WatchedRun, lanes: RunLanes) {
@@ -237,6 +239,7 @@ class RunDrawing {
       const text = replyText(client, outcome, this.#plan.protocol, storeResultWords)
       this.builder.mark(this.#lanes.node(event.node), 'reply', text)
     }
+    if (event.kind !== 'start' && event.kind !== 'durable') this.#active.add(event.node)
     this.#previous = event
   }
 
@@ -264,6 +267,8 @@ class RunDrawing {
       case 'timeout':
         return builder.mark(lane, 'timeout', `times out (${this.#plan.node.schema.timers[detail]})`)
       case 'durable':
+        // What a node writes as it starts belongs to the start.
+        if (!this.#active.has(node)) builder.annotate({ routine: true })
         return builder.mark(lane, 'durable', 'syncs its writes to disk')
       case 'mined':
         return builder.mark(lane, 'mined', 'finds a block')

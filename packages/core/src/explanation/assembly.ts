@@ -26,6 +26,7 @@ const budgets = {
   run: { maxLines: 34, abridgedLines: 24, columns: 84 },
   stall: { maxLines: 24, abridgedLines: 16, columns: 84 },
   counterexample: { maxLines: 60, abridgedLines: 48, columns: 94 },
+  endlessCounterexample: { maxLines: 36, abridgedLines: 22, columns: 94 },
 } as const satisfies Record<string, StepBudget>
 
 /** A folded step is kept only if it is this close to a step that is shown. */
@@ -36,7 +37,8 @@ export function explanationOf(findings: Findings): Explanation {
   const { subject, property, because, diagram, faults, length, waits } = findings
   const { operations = [], events = [], states = [], remarks = [] } = findings
   const isRun = diagram.moments[0]?.timeMicros !== undefined
-  const budget = budgets[isRun ? (waits ? 'stall' : 'run') : 'counterexample']
+  const ofRun = waits ? budgets.stall : budgets.run
+  const budget = isRun ? ofRun : waits ? budgets.endlessCounterexample : budgets.counterexample
   const all = withoutVerdict(describedSteps(diagram, budget))
   const steps = all.filter((_, index) =>
     all

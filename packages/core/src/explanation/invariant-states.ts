@@ -13,10 +13,11 @@ export interface InvariantStates {
 }
 
 const maxValueLength = 160
-const maxNodes = 6
+const maxNodes = 5
 
 /**
- * Evaluates an invariant once more, and notes which fields it reads of the nodes that it blames.
+ * Evaluates an invariant once more, and notes which fields it reads. Of a node that it does not blame, only the
+ * fields that have changed count.
  * @returns undefined if the invariant holds for these nodes
  */
 export function invariantStates(
@@ -35,22 +36,26 @@ export function invariantStates(
   })
   const broken = invariant.broken(new Map(watched))
   if (!broken) return undefined
-  const blamed = broken.nodes.length > 0 ? [...new Set(broken.nodes)] : [...nodes.keys()]
   const fields = new Map<NodeId, string[]>()
-  const texts = blamed.slice(0, maxNodes).flatMap((id) => {
+  const texts: string[] = []
+  for (const id of new Set([...broken.nodes, ...nodes.keys()])) {
     const node = nodes.get(id)
-    const types = Object.entries(node ? typesOf(node) : {}).filter(([name]) =>
-      reads.get(id)?.has(name),
+    if (!node || texts.length >= maxNodes) continue
+    const isBlamed = broken.nodes.length === 0 || broken.nodes.includes(id)
+    const values = node as unknown as FieldObject
+    const read = Object.entries(typesOf(node)).filter(
+      ([name, type]) =>
+        reads.get(id)?.has(name) && (isBlamed || !type.equal(values[name], type.initial())),
+    )
+    if (read.length === 0) continue
+    const words = read.map(
+      ([name, type]) => `${name}\u00a0${valueWords(type.view(values[name]), maxValueLength)}`,
     )
     fields.set(
       id,
-      types.map(([name]) => name),
+      read.map(([name]) => name),
     )
-    const values = types.map(([name, type]) => {
-      const view = type.view((node as unknown as FieldObject)[name])
-      return `${name}\u00a0${valueWords(view, maxValueLength)}`
-    })
-    return values.length === 0 ? [] : [`${nodeName(roles, id)}: ${values.join(', ')}`]
-  })
+    texts.push(`${nodeName(roles, id)}: ${words.join(', ')}`)
+  }
   return { fields, texts }
 }
