@@ -56,7 +56,9 @@ function violationLines(finding: Finding, explanation: Explanation, columns: num
   const others = shown.report.properties.filter(
     (one) => one.verdict === 'violated' && one !== first,
   )
-  const told = warnings(shown).filter((sentence) => !sentence.includes('half-open connection'))
+  // The explanation already has the half-open connections, and the log of a node that has failed.
+  const explained = shown.run.failure ? / logged an exception/ : / half-open connection /
+  const told = warnings(shown).filter((sentence) => !explained.test(sentence))
   const unfinished = shrunk?.isMinimal ? '' : '; not yet minimal, see --shrink-seconds'
   return [
     explanationText(explanation, { columns }),

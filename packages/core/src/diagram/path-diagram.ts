@@ -6,10 +6,11 @@ import type { AnyNode } from '../model/machine.ts'
 import { nodeName } from '../model/roles.ts'
 import type { Type, View } from '../model/schema/type.ts'
 import type { EnvelopeView, Opening, ReplayedStep } from '../model-checker/index.ts'
+import { sameRequest } from '../model-checker/world/linearizability.ts'
 import { withCommandLists } from './command-lists.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
 import type { Lane, MessageDiagram } from './message-diagram.ts'
-import { messageWords, valueWords } from './value-words.ts'
+import { asRepeated, messageWords, valueWords } from './value-words.ts'
 
 /** A path found by the model checker, with the annotations for its diagram. */
 export interface DrawnPath {
@@ -173,7 +174,7 @@ function addEvent(
   { step, invoked }: ReplayedStep<AnyNode>,
   lane: number,
   copies: CopyLanes,
-  { roles }: DrawnPath,
+  { roles, steps }: DrawnPath,
 ): void {
   const draws = step.drawn ? `, drawing ${step.drawn.join(' and ')}` : ''
   const sharesLane = step.copy === 'second' && 'node' in step && lane === step.node
@@ -201,8 +202,15 @@ function addEvent(
     case 'timeout':
       return builder.mark(lane, 'timeout', `times out (${step.timer})${drawn}`)
     case 'propose': {
-      const { label, detail } = wordsOf(step.command)
       const request = step.request ?? invoked?.request
+      const first = steps.findIndex(
+        (one) => request && one.invoked && sameRequest(one.invoked.request, request),
+      )
+      const isRepeated = first >= 0 && first + 1 < builder.now
+      const { label, detail } = asRepeated(
+        wordsOf(step.command),
+        isRepeated ? first + 1 : undefined,
+      )
       const by = request ? ` from client ${request.client}` : ''
       const fields = detail === '' ? '' : `: ${detail}`
       return builder.mark(

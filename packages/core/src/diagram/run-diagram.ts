@@ -27,7 +27,7 @@ import {
   selectRange,
   startsOrStops,
 } from './shown-events.ts'
-import { messageWords } from './value-words.ts'
+import { asRepeated, messageWords } from './value-words.ts'
 import { WatchedRun } from './watched-run.ts'
 
 /** Selects the events of a run to draw. */
@@ -310,10 +310,11 @@ class RunDrawing {
   }
 
   /** The trace does not say when a client sent a request, so the request is drawn within one moment. */
-  #request({ node, peer }: TraceEvent, content: unknown): void {
+  #request({ event, node, peer }: TraceEvent, content: unknown): void {
     const { now } = this.builder
+    const words = messageWords((this.#plan.node.schema.command as Type<unknown>).view(content))
     this.builder.add({
-      ...messageWords((this.#plan.node.schema.command as Type<unknown>).view(content)),
+      ...asRepeated(words, this.#watched.firstArrivals.get(event)),
       fromLane: this.#lanes.client(peer),
       toLane: this.#lanes.node(node),
       sent: now,

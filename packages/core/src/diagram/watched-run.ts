@@ -15,11 +15,14 @@ export class WatchedRun {
   readonly sent = new Map<number, SentMessage[]>()
   /** @internal By event: the replies that a correct node sent. */
   readonly replies = new Map<number, Reply[]>()
+  /** @internal By event in which a request arrives again: the event in which it first arrived. */
+  readonly firstArrivals = new Map<number, number>()
 
   constructor(plan: Plan, events: readonly number[]) {
     const wanted = new Set(events)
     const contents = new Map<number, unknown>()
     const outputs = new Map<number, Output[]>()
+    const latestRequests = new Map<number, [sequence: number, event: number]>()
     this.contents = contents
     this.outputs = outputs
     this.experiment = new Experiment(plan, {
@@ -27,9 +30,14 @@ export class WatchedRun {
       recordCauses: true,
       observers: [
         {
-          property: 'replies are noted',
+          property: 'requests and replies are noted',
           kind: 'safety',
           violation: undefined,
+          proposed: (_node, _command, { client, sequence }, { event }) => {
+            const [latest, first] = latestRequests.get(client) ?? []
+            if (latest !== sequence) latestRequests.set(client, [sequence, event])
+            else if (wanted.has(event)) this.firstArrivals.set(event, first as number)
+          },
           replied: (_node, request, outcome, { event }) => {
             if (wanted.has(event))
               this.replies.set(event, [...(this.replies.get(event) ?? []), { request, outcome }])

@@ -1,4 +1,5 @@
 import { type DescribedStep, describedSteps, type StepBudget } from '../diagram/described-steps.ts'
+import { type Row, singleRowsOf } from '../diagram/diagram-rows.ts'
 import type { DiagramMoment, MessageDiagram } from '../diagram/message-diagram.ts'
 import { stateWords } from '../diagram/state-words.ts'
 import type { NodeId } from '../model/index.ts'
@@ -17,6 +18,8 @@ export interface Findings
   readonly diagram: MessageDiagram
   /** The number of steps of the whole run. */
   readonly length: number
+  /** Whether the run lists its deliveries, so that it may delay or drop a message without a fault. */
+  readonly choosesDeliveries?: boolean
   /** Present for a stall: what only this engine knows about who waits. */
   readonly waits?: readonly string[] | undefined
 }
@@ -32,6 +35,8 @@ const budgets = {
 /** A folded step is kept only if it is this close to a step that is shown. */
 const maxFoldedAround = 20
 const maxFieldLength = 80
+
+const lateMessages = { text: 'some messages arrive late, or not before the end' }
 
 export function explanationOf(findings: Findings): Explanation {
   const { subject, property, because, diagram, faults, length, waits } = findings
@@ -52,7 +57,8 @@ export function explanationOf(findings: Findings): Explanation {
     operations,
     events,
     states,
-    faults,
+    faults:
+      findings.choosesDeliveries && hasLateMessage(diagram) ? [...faults, lateMessages] : faults,
     lanes: diagram.lanes,
     steps,
     omittedSteps: undrawn + all.length - steps.length,
@@ -60,6 +66,22 @@ export function explanationOf(findings: Findings): Explanation {
     finalStates: stateWords(withoutIdleTimers(diagram), maxFieldLength),
     remarks,
   })
+}
+
+function hasLateMessage(diagram: MessageDiagram): boolean {
+  const rows = singleRowsOf(diagram).slice(0, -1)
+  const count = (lengthOf: (row: Row) => number) =>
+    rows.reduce((sum, row) => sum + lengthOf(row), 0)
+  const isTimed = diagram.moments[0]?.timeMicros !== undefined
+  const replies = isTimed
+    ? count(({ marks }) => marks.filter(({ kind }) => kind === 'reply').length)
+    : 0
+  const ended = diagram.arrows.filter(
+    ({ sent, ended, copy }) => ended !== undefined && sent !== ended && !copy,
+  )
+  return (
+    rows.some(({ isLate }) => isLate) || count(({ sent }) => sent.length) + replies > ended.length
+  )
 }
 
 /** The waits already say which nodes have no timer. */

@@ -65,6 +65,7 @@ export function explainCounterexample(
       ...faultySteps(found, diagram),
     ],
     diagram: states ? withReadFields(marked, states.fields) : marked,
+    choosesDeliveries: true,
     length: diagram.moments.length,
     waits: isStall ? waitingClients([...steps, ...(continuation?.steps ?? [])]) : undefined,
   })

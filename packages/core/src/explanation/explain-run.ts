@@ -60,6 +60,7 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
     states: states?.texts ?? [],
     faults: faultsOf(experiment, world.trace.at(last).timeMicros),
     diagram: states ? withReadFields(diagram, states.fields) : diagram,
+    choosesDeliveries: plan.steps !== undefined,
     // The starts of all nodes are one step.
     length: last + 2 - plan.nodes,
     waits: kind === 'liveness' && witness.events.length === 0 ? waitingClient(witness) : undefined,

@@ -54,8 +54,17 @@ export function explanationLines(
     [headings.remarks, explanation.remarks.flatMap((remark) => listed(remark.split('\n')))],
   ]
   return sections.flatMap(([heading, lines]) => {
-    if (lines.length > 0) return [emphasize(heading), ...lines]
-    return heading === headings.faults ? [`${emphasize(heading)}: ${noFaults}`] : []
+    if (heading !== headings.faults || faults.length > 1)
+      return lines.length > 0 ? [emphasize(heading), ...lines] : []
+    // A single fault shares the line of the heading.
+    const [fault] = faults
+    const [step, time] = fault ? whenText(fault) : []
+    const when = time ? `at ${time}, ` : step ? `in step ${step}, ` : ''
+    const [first = '', ...more] = wrappedText(
+      glyphs.words(`${heading}: ${when}${fault?.text ?? noFaults}`),
+      columns - indent.length,
+    )
+    return [emphasize(heading) + first.slice(heading.length), ...more.map((line) => indent + line)]
   })
 }
 

@@ -16,7 +16,7 @@ export interface Explanation {
   readonly events: readonly ExplainedEvent[]
   /** For an invariant: the fields that it reads, with their values at the end. */
   readonly states: readonly string[]
-  /** Every fault of the run, including Byzantine nodes and wrong clocks. */
+  /** Every fault of the run, including Byzantine nodes, wrong clocks and late messages. */
   readonly faults: readonly ExplainedEvent[]
   /** The participants, to which the steps refer by index. */
   readonly lanes: readonly Lane[]

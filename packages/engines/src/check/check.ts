@@ -31,10 +31,19 @@ export async function check<N extends AnyNode>(
   return runJob(options, async (job) => {
     const { subject, choice } = await prepareCheck(protocol, options, job.notify)
     const report = await checkWorlds(subject, choice, job)
-    const words = ['quorate', 'check', subject.name, ...flagWords(checkOptions, options)]
-    const command = typeof protocol === 'string' ? words.map(shellWord).join(' ') : undefined
+    const command = typeof protocol === 'string' ? commandOf(subject.name, options) : undefined
     return withExplanation(report, foundCounterexample(report, { check: command }))
   })
+}
+
+/** The command that finds the same violation. It needs no workers, and their address may have a password. */
+function commandOf(name: string, { redis: _, parameters, ...options }: CheckOptions): string {
+  const pairs = Object.entries(parseFlagValue('parameters', parameters) ?? {})
+  const flags = flagWords(checkOptions, {
+    ...options,
+    parameters: pairs.map((pair) => pair.join('=')),
+  })
+  return ['quorate', 'check', name, ...flags].map(shellWord).join(' ')
 }
 
 /** Changes to the worlds that only the command's flags can express. */

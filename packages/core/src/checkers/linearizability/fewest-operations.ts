@@ -59,7 +59,18 @@ export function fewestOperations<Command, Result, O extends Operation<Command, R
     (some) => verdictOn([wrong, ...conflicting, ...some], returned) === 'linearizable',
     { maxTests },
   )
-  const kept = [wrong, ...conflicting, ...supporting]
+  // The result of a supporting operation may make a conflicting one needless.
+  const { kept: needed } = minimize(
+    [...supporting, ...conflicting],
+    (some) =>
+      verdictOn([wrong, ...some], returned) === 'linearizable' &&
+      verdictOn(
+        [wrong, ...others],
+        new Set([wrong, ...some.filter((one) => returned.has(one))]),
+      ) === 'violated',
+    { maxTests },
+  )
+  const kept = [wrong, ...needed]
   const completed = new Set([wrong, ...returned])
   const violation = checkLinearizability(historyOf(kept, completed), model, limits)
   if (violation.verdict !== 'violated') return undefined

@@ -140,7 +140,7 @@ export const faultTable: {
     text: (_, { groups }, _micros, roles) =>
       roles
         ? `partition ${groups.map((ids) => nodesText(ids, roles)).join(' from ')}`
-        : `partition nodes ${groups.map((ids) => ids.join(', ')).join(' from ')}`,
+        : `partition ${groups[0]?.length === 1 ? 'node' : 'nodes'} ${groups.map((ids) => ids.join(', ')).join(' from ')}`,
     causes: 'outage',
     cut: ({ network }, { groups }) => network.partition(groups),
   },

@@ -13,12 +13,15 @@ export interface CausalEvents {
   readonly ofEvidence: ReadonlySet<number>
   /** Those and all others that may matter: other requests, faults, and what the nodes have logged. */
   readonly causes: ReadonlySet<number>
+  /** The last event of a node that has failed, if one has. */
+  readonly failure: number | undefined
   /** The last event that may matter. */
   readonly end: number
 }
 
 /** An operation is followed through this many events. A consensus library's heartbeats would never end the chain. */
 const maxEventsPerOperation = 40
+const maxEventsAfterReply = 8
 /** A shrunk run needs all its requests. In a longer one, only those of the violation are followed. */
 const maxOtherOperations = 8
 const maxLogLines = 12
@@ -59,11 +62,19 @@ export function causalEvents(run: TestRun, evidence: readonly Operation[]): Caus
     const [from, to] = spanOf(operation)
     const last = Math.min(to, end)
     const chain = operation.completion.type === 'ok' ? chainTo(last, from, causeOf) : []
-    return [...effectsOf(from, last, events, causeOf), ...chain]
+    // A write may be passed on after its reply, and be lost then.
+    const isWrite = !run.workload.readOnly.includes(operation.invocation.f)
+    const effects = effectsOf(from, isWrite ? end : last, events, causeOf)
+    const afterReply = effects.filter((event) => event > last).slice(0, maxEventsAfterReply)
+    return [...effects.filter((event) => event <= last), ...afterReply, ...chain]
   }
   const isEvidence = ({ invocation }: Operation) =>
     evidence.some((one) => one.invocation.index === invocation.index)
-  const others = operationsOf(history).filter((one) => !one.invocation.isFinal && !isEvidence(one))
+  // A final request matters only if it was under way when a node failed.
+  const mayMatter = (one: Operation) =>
+    !one.invocation.isFinal ||
+    (run.failure !== undefined && one.completion.index === one.invocation.index)
+  const others = operationsOf(history).filter((one) => mayMatter(one) && !isEvidence(one))
   const blamed = failed === undefined || failed < 0 ? [] : [failed]
   const ofEvidence = new Set([
     ...evidence.flatMap(follow),
@@ -75,7 +86,13 @@ export function causalEvents(run: TestRun, evidence: readonly Operation[]): Caus
     ...(others.length <= maxOtherOperations ? others.flatMap(follow) : []),
     ...faultsAndLogs(events.slice(0, end + 1)),
   ])
-  return { witnesses: new Set([...replies, ...blamed]), ofEvidence, causes, end }
+  return {
+    witnesses: new Set([...replies, ...blamed]),
+    ofEvidence,
+    causes,
+    failure: blamed[0],
+    end,
+  }
 }
 
 /** For each event, the event that sent its message or began its asynchronous work; −1 if there is none. */

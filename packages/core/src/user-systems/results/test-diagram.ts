@@ -101,14 +101,18 @@ class TestDrawing {
     if (kind === 'crash') builder.mark(lane, 'crash', 'crashes')
     if (kind === 'start') builder.mark(lane, 'restart', atMicros > 0 ? 'restarts' : 'starts')
     if (message) this.#addMessage(event, message)
-    this.#addEffects(event, lane)
+    this.#addEffects(event, lane, number === this.#causal?.failure)
     const reply = this.#replies.get(number)
     const replied = this.#events[reply ?? -1]?.message
     if (replied) this.#addCall(replied)
     this.#classify(event, reply === undefined ? [number] : [number, reply])
   }
 
-  #addEffects({ kind, log, files = new Map<string, FileUse>() }: TraceEvent, lane: number): void {
+  #addEffects(
+    { kind, log, files = new Map<string, FileUse>() }: TraceEvent,
+    lane: number,
+    isFailure: boolean,
+  ): void {
     const { builder } = this
     const uses = [...files]
     const writes = uses.flatMap(([path, use]) =>
@@ -117,10 +121,16 @@ class TestDrawing {
     const synced = uses.filter(([, use]) => use === 'synced').map(([path]) => path)
     if (writes.length > 0) builder.annotate({ writes })
     if (kind === 'start') return
-    if (synced.length > 0) builder.mark(lane, 'durable', `syncs ${synced.join(', ')}`)
+    if (synced.length > 0)
+      builder.mark(
+        lane,
+        'durable',
+        `syncs ${synced.map((path) => (path === '.' ? 'its directory' : path)).join(', ')}`,
+      )
     const lines = log?.trim().split('\n') ?? []
     const line = lines.findLast((one) => one.includes('[quorate]')) ?? lines[0]
-    if (line) builder.mark(lane, 'output', `logs: ${truncated(line, maxLogLength)}`)
+    // The explanation has the whole end of a failed node's log.
+    if (line && !isFailure) builder.mark(lane, 'output', `logs: ${truncated(line, maxLogLength)}`)
   }
 
   #classify(event: TraceEvent, numbers: readonly number[]): void {
