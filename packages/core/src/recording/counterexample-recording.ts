@@ -1,4 +1,8 @@
-import { wordsOf } from '../experiments/words/view-words.ts'
+import { withCommandLists } from '../diagram/command-lists.ts'
+import { diagramOfCounterexample } from '../diagram/counterexample-diagram.ts'
+import type { MessageDiagram } from '../diagram/message-diagram.ts'
+import { messageWords } from '../diagram/value-words.ts'
+import { explainCounterexample } from '../explanation/explain-counterexample.ts'
 import { displayName } from '../model/display-name.ts'
 import {
   type AnyNode,
@@ -7,22 +11,21 @@ import {
   type NodeId,
   type Presentation,
 } from '../model/index.ts'
-import { type NodeRoles, nodeName } from '../model/roles.ts'
+import type { NodeRoles } from '../model/roles.ts'
 import { beforeViolation } from '../model/verdict.ts'
 import { stepsWithLoop } from '../model-checker/counterexample/counterexample-replay.ts'
 import type {
   Counterexample,
   CounterexampleReplay,
   EnvelopeView,
-  ExploreOptions,
   ReplayedStep,
-  Step,
 } from '../model-checker/index.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
-import { defaultPresentation } from './default-presentation.ts'
+import { defaultPresentation, messageText } from './default-presentation.ts'
 import { FamilyRecorder } from './family-recorder.ts'
 import { FieldChanges } from './field-changes.ts'
 import { LogChanges } from './log-changes.ts'
+import { PathFields } from './path-fields.ts'
 import { recordedProtocol } from './recorded-protocol.ts'
 import type {
   RecordedChange,
@@ -33,8 +36,8 @@ import type {
   RecordingStep,
 } from './recording.ts'
 import { emptyRecording } from './recording.ts'
-import { hueOf, outputTitle, roleChangeOf, subjectOf, timeoutTitle } from './step-titles.ts'
-import { nameInWords, viewInWords } from './view-in-words.ts'
+import { hueOf, outputTitle, roleChangeOf } from './step-titles.ts'
+import { stepWords } from './step-words.ts'
 
 /**
  * Converts a counterexample to a recording. The model checker has no notion of time, so each step takes one
@@ -46,7 +49,7 @@ export function recordCounterexample(
   replay: CounterexampleReplay,
 ): Recording {
   const { quorate } = found
-  const { options, opening, broken } = replay
+  const { options, broken } = replay
   const property = displayName(options.protocol, found.property)
   const { steps, lasso } = stepsWithLoop(found, replay)
   if (!broken) {
@@ -55,7 +58,7 @@ export function recordCounterexample(
     )
   }
   const endMicros = steps.length * microsPerSecond
-  const recorder = new PathRecorder(options, opening, endMicros)
+  const recorder = new PathRecorder(replay, diagramOfCounterexample(found, replay), endMicros)
   for (const step of steps) recorder.take(step)
   const bug = options.protocol?.mutants.find(({ name }) => found.protocol.endsWith(`+${name}`))
   const cycle = lasso === undefined ? '' : `; the steps from ${lasso + 1} on repeat for ever`
@@ -68,6 +71,7 @@ export function recordCounterexample(
     nodes: options.nodes,
     toMicros: endMicros,
     endMicros,
+    explanation: explainCounterexample(found, replay),
     verdicts: [
       { property, atMicros: 0, status: beforeViolation, detail: '', events: [], moments: [] },
       {
@@ -96,6 +100,9 @@ class PathRecorder {
   readonly #roles: NodeRoles
   readonly #byzantine: readonly NodeId[]
   readonly #endMicros: Micros
+  readonly #diagram: MessageDiagram
+  /** Undefined if the protocol has a presentation. */
+  readonly #fields: PathFields | undefined
   readonly #family: FamilyRecorder
   readonly #nodes: readonly {
     readonly nodeStates: RecordedNodeState[]
@@ -112,7 +119,8 @@ class PathRecorder {
    */
   readonly #inFlight = new Map<string, number[]>()
 
-  constructor(options: ExploreOptions, opening: Nodes, endMicros: Micros) {
+  constructor(replay: CounterexampleReplay, diagram: MessageDiagram, endMicros: Micros) {
+    const { options, opening } = replay
     const { protocol, nodes, twins = [], attackers = [] } = options
     this.#presentation = protocol
       ? (protocol.presentation ?? defaultPresentation(protocol))
@@ -120,6 +128,8 @@ class PathRecorder {
     this.#roles = protocol && rolesOfNodes(protocol, nodes)
     this.#byzantine = [...twins, ...attackers].map(({ node }) => node)
     this.#endMicros = endMicros
+    this.#diagram = diagram
+    this.#fields = protocol?.presentation ? undefined : new PathFields(replay)
     this.#nodes = Array.from({ length: nodes }, () => ({
       nodeStates: [],
       log: new LogChanges(),
@@ -135,7 +145,7 @@ class PathRecorder {
       event: 0,
       atMicros: 0,
       node: undefined,
-      title: 'Every node has started',
+      ...stepWords(diagram, 0),
       causes: [],
       changes: [],
       received: undefined,
@@ -145,7 +155,7 @@ class PathRecorder {
 
   get recorded(): Pick<
     Recording,
-    'steps' | 'messages' | 'marks' | 'captions' | 'nodeStates' | 'logs' | 'family'
+    'steps' | 'messages' | 'marks' | 'captions' | 'nodeStates' | 'logs' | 'family' | 'fields'
   > {
     return {
       steps: this.#steps,
@@ -155,10 +165,12 @@ class PathRecorder {
       nodeStates: this.#nodes.map(({ nodeStates }) => nodeStates),
       logs: this.#nodes.map(({ log }) => log.recorded),
       family: this.#family.recorded,
+      ...(this.#fields && { fields: this.#fields.recorded }),
     }
   }
 
-  take({ step, nodes, sent, outputs }: ReplayedStep<AnyNode>): void {
+  take(replayed: ReplayedStep<AnyNode>): void {
+    const { step, nodes, sent, outputs } = replayed
     const event = this.#steps.length
     const atMicros = event * microsPerSecond
     const node = 'node' in step ? step.node : step.to
@@ -169,20 +181,20 @@ class PathRecorder {
     const message = this.#messages[received ?? -1]
     const change = roleChangeOf(this.#roles, node, before, this.#summaryOf(node))
     const concluded = outputTitle(this.#roles, node, outputs)
-    const title = change?.text ?? concluded ?? titleOf(this.#roles, step)
     this.#steps.push({
       event,
       atMicros,
       node,
-      title,
+      ...stepWords(this.#diagram, event),
       causes: message ? [message.sentMicros / microsPerSecond] : [],
-      changes,
+      changes: this.#fields?.take(replayed, event) ?? changes,
       received,
       sent: (step.kind === 'duplicate' ? [step] : sent).map((one) => this.#send(one, atMicros)),
     })
     const kind = change?.mark ?? (concluded ? 'decided' : undefined)
     const period = hueOf(this.#summaryOf(node))
-    if (kind) this.#marks.push({ atMicros, kind, node, period, text: title, step: event })
+    const text = change?.text ?? concluded ?? ''
+    if (kind) this.#marks.push({ atMicros, kind, node, period, text, step: event })
   }
 
   #summaryOf(node: NodeId) {
@@ -216,11 +228,11 @@ class PathRecorder {
     this.#messages.push({
       from,
       to,
-      kind: wordsOf(message).label,
+      kind: messageWords(message).label,
       summary: {
         kind: 'heartbeat',
         period: hueOf(this.#summaryOf(from)),
-        text: viewInWords(message),
+        text: messageText(withCommandLists(message)),
       },
       sentMicros,
       // Unless a step delivers or drops it, it is still in flight at the end.
@@ -241,34 +253,5 @@ class PathRecorder {
     const message = this.#messages[index] as RecordedMessage
     this.#messages[index] = { ...message, arrivesMicros, lost: isLost ? 'loss' : undefined }
     return index
-  }
-}
-
-function envelopeText(roles: NodeRoles, { from, to, message }: EnvelopeView): string {
-  return `The ${nameInWords(wordsOf(message).label)} message from ${nodeName(roles, from)} to ${nodeName(roles, to)}`
-}
-
-function titleOf(roles: NodeRoles, step: Step): string {
-  switch (step.kind) {
-    case 'deliver':
-      return `${subjectOf(roles, step.to)} receives from ${nodeName(roles, step.from)}: ${viewInWords(step.message)}`
-    case 'lose':
-      return `${envelopeText(roles, step)} is lost`
-    case 'duplicate':
-      return `${envelopeText(roles, step)} is duplicated`
-    case 'timeout':
-      return timeoutTitle(roles, step.node, step.timer)
-    case 'propose':
-      return `A client asks ${nodeName(roles, step.node)}: ${viewInWords(step.command)}`
-    case 'mine':
-      return `${subjectOf(roles, step.node)} finds a block`
-    case 'sync':
-      return `${subjectOf(roles, step.node)} syncs its oldest write to disk`
-    case 'crash':
-      return `${subjectOf(roles, step.node)} crashes`
-    case 'restart':
-      return `${subjectOf(roles, step.node)} restarts`
-    case 'lie':
-      return `${subjectOf(roles, step.node)} lies to ${nodeName(roles, step.to)}: it ${step.change}`
   }
 }

@@ -1,7 +1,8 @@
+import { messageWords } from '../diagram/value-words.ts'
 import { withDeprecatedFields } from '../model/deprecated-members.ts'
 import type { NodeSummary, Presentation, Protocol } from '../model/index.ts'
-import type { Type } from '../model/schema/type.ts'
-import { nameInWords, viewInWords } from './view-in-words.ts'
+import type { Type, View } from '../model/schema/type.ts'
+import { nameInWords } from './name-in-words.ts'
 
 /** The presentation of a protocol that declares none: it shows each node's role, and each message in full. */
 export function defaultPresentation(protocol: Protocol): Presentation {
@@ -12,7 +13,13 @@ export function defaultPresentation(protocol: Protocol): Presentation {
       const role = protocol.roleOf(node)
       return { status: role === leader ? 'leader' : 'follower', role: nameInWords(role) }
     },
-    message: (message) => ({ kind: 'data', text: viewInWords(messages.view(message)) }),
+    message: (message) => ({ kind: 'data', text: messageText(messages.view(message)) }),
     caption: (nodes) => ({ title: protocol.narrate(nodes), reason: '' }),
   })
+}
+
+/** A message or a command that no presentation describes: `vote, term 1, granted`. */
+export function messageText(view: View): string {
+  const { label, detail } = messageWords(view)
+  return detail === '' ? label : `${label}, ${detail}`
 }

@@ -16,7 +16,8 @@ export class NodeRecorder {
   readonly #world: World
   readonly #host: SimulatedNode
   readonly #presentation: Presentation
-  readonly #fields = new FieldChanges()
+  /** Undefined if `RunFields` records the fields. */
+  readonly #fields: FieldChanges | undefined
   #last: Shown = { summary: undefined }
   /** `#last` as JSON, for comparison with the next summary. */
   #text = ''
@@ -25,6 +26,7 @@ export class NodeRecorder {
     this.#world = world
     this.#host = world.hostOf(id)
     this.#presentation = presentation
+    this.#fields = world.options.protocol.presentation && new FieldChanges()
   }
 
   get id(): NodeId {
@@ -75,12 +77,12 @@ export class NodeRecorder {
       this.#add({ atMicros, condition, ...shown, timer, byzantineStrategy })
     }
     if (!node) {
-      this.#fields.forget()
+      this.#fields?.forget()
       return []
     }
     const log = this.#presentation.log?.(node)
     if (log) this.log.observe(log, atMicros)
-    return this.#fields.since(node)
+    return this.#fields?.since(node) ?? []
   }
 
   /** The node's Byzantine strategy, if one is active. */

@@ -1,5 +1,13 @@
 import { Experiment, type Plan } from '../experiments/index.ts'
-import type { Caption, FaultState, Micros, NodeId, Output, Presentation } from '../model/index.ts'
+import type {
+  Caption,
+  FaultState,
+  Micros,
+  NodeId,
+  Output,
+  Presentation,
+  Reply,
+} from '../model/index.ts'
 import type { NodeRoles } from '../model/roles.ts'
 import { noEvent, type SentMessage } from '../simulator/causes.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
@@ -12,8 +20,10 @@ import { faultStateOf } from './fault-state.ts'
 import { MessageRecorder } from './message-recorder.ts'
 import { NodeRecorder } from './node-recorder.ts'
 import { recordedProtocol } from './recorded-protocol.ts'
-import type { RecordedMark, Recording, RecordingStep } from './recording.ts'
-import { eventTitle, hueOf, outputTitle, roleChangeOf } from './step-titles.ts'
+import type { RecordedChange, RecordedMark, Recording, RecordingStep } from './recording.ts'
+import { RunFields } from './run-fields.ts'
+import { eventTitle, hueOf, outputTitle, roleChangeOf, subjectOf } from './step-titles.ts'
+import { eventWords } from './step-words.ts'
 import { verdictsAtEnd, verdictsSoFar } from './verdicts.ts'
 
 /** The lab can decompress and draw a window of this many events without a noticeable delay. */
@@ -44,6 +54,8 @@ export class Recorder {
   readonly #messages: MessageRecorder
   readonly #faults: FaultRecorder
   readonly #family: FamilyRecorder
+  /** Undefined if the protocol has a presentation. */
+  readonly #fields: RunFields | undefined
   readonly #causes = new CauseTracker()
   #faultState: FaultState
 
@@ -73,7 +85,9 @@ export class Recorder {
     this.#roles = rolesOfNodes(plan.protocol, plan.nodes)
     this.#messages = new MessageRecorder(plan.node, this.#presentation)
     this.#family = new FamilyRecorder(plan, this.#presentation)
+    this.#fields = plan.protocol.presentation ? undefined : new RunFields(plan)
     this.experiment = new Experiment(plan, {
+      observers: this.#fields ? [this.#fields.observer] : [],
       recordTrace: true,
       recordCauses: true,
       onContent: (event, content) => {
@@ -133,6 +147,7 @@ export class Recorder {
       this.#contents.clear()
     }
     this.#isSkipping = false
+    this.#fields?.skip()
     this.#seen = world.trace.length
     this.#messages.forgetArrived(world.nowMicros)
     for (const taken of this.#taken.splice(0))
@@ -160,6 +175,7 @@ export class Recorder {
       nodeStates: this.#nodes.map(({ nodeStates }) => nodeStates),
       logs: this.#nodes.map(({ log }) => log.recorded),
       family: this.#family.recorded,
+      ...(this.#fields && { fields: this.#fields.recorded }),
       captions: this.#captions,
       faults: this.#faults.between(this.#fromMicros, nowMicros),
       marks: this.#marks,
@@ -181,6 +197,7 @@ export class Recorder {
     this.#messages.begin()
     for (const node of this.#nodes) node.begin(atMicros)
     this.#family.begin(atMicros)
+    this.#fields?.begin(this.experiment.world)
     for (const [id, node] of this.experiment.world.alive()) this.#family.observe(id, node, atMicros)
     this.#captions = []
     this.#updateCaption(atMicros)
@@ -255,23 +272,47 @@ export class Recorder {
     const received =
       kind === 'deliver' ? this.#messages.receive(peer, id, content, atMicros) : undefined
     const before = node.summary
-    const changes = isLast && kind !== 'reply' ? node.observe(atMicros) : []
+    const changes = isLast && kind !== 'reply' ? this.#observeNode(node, atMicros, index) : []
     const { node: state } = this.experiment.world.hostOf(id)
     if (state && isLast) this.#family.observe(id, state, atMicros)
     const outputs = this.#outputs.get(event) ?? []
     const change = roleChangeOf(this.#roles, id, before, node.summary)
-    const title =
-      change?.text ??
-      outputTitle(this.#roles, id, outputs) ??
-      this.#titleOf(traced, content, received)
+    const words = this.#fields
+      ? this.#diagramWords(traced, this.#fields.recordClients(traced, content, index))
+      : {
+          title:
+            change?.text ??
+            outputTitle(this.#roles, id, outputs) ??
+            this.#titleOf(traced, content, received),
+        }
     const causes = this.#stepIndexesOf(this.#causesOf(traced, change !== undefined))
-    this.#steps.push({ event, atMicros, node: id, title, causes, changes, received, sent: [] })
+    this.#steps.push({ event, atMicros, node: id, ...words, causes, changes, received, sent: [] })
     this.#causes.stepped(id, event, node.summary)
     this.#causes.wrote(id, event, node.written)
     const mark = { atMicros, node: id, period: hueOf(node.summary), step: index }
     if (change?.mark) this.#marks.push({ ...mark, kind: change.mark, text: change.text })
-    if (kind === 'propose') this.#marks.push({ ...mark, kind: 'client', text: title })
+    if (kind === 'propose') this.#marks.push({ ...mark, kind: 'client', text: words.title })
     this.#markOutputs(mark, outputs)
+  }
+
+  /** Records a node after the step with this index, and returns what the step changed. */
+  #observeNode(node: NodeRecorder, atMicros: Micros, step: number): RecordedChange[] {
+    const changes = node.observe(atMicros)
+    return this.#fields?.observe(this.experiment.world, node.id, step) ?? changes
+  }
+
+  /** Describes a step of a protocol that has no presentation, as the terminal does. */
+  #diagramWords({ event, kind, node }: TraceEvent, replies: Reply[]) {
+    // A diagram has one moment for the starts of all nodes.
+    if (kind === 'start') return { title: `${subjectOf(this.#roles, node)} starts` }
+    const watched = {
+      experiment: this.experiment,
+      contents: this.#contents,
+      outputs: this.#outputs,
+      sent: new Map(),
+      replies: new Map([[event, replies]]),
+    }
+    return eventWords(watched, event)
   }
 
   #titleOf(event: TraceEvent, content: unknown, received: number | undefined): string {

@@ -1,4 +1,5 @@
 import type { Scenario } from '../experiments/index.ts'
+import type { Explanation } from '../explanation/explanation.ts'
 import type {
   Caption,
   LogCell,
@@ -8,6 +9,7 @@ import type {
   NodeSummary,
 } from '../model/index.ts'
 import type { FamilyRecording } from './family-recording.ts'
+import type { FieldRecording } from './field-recording.ts'
 
 /**
  * A window of a run, as plain data. A viewer moves a cursor through it, so stepping and rewinding need no
@@ -37,10 +39,14 @@ export interface Recording {
   /** One list for each node; empty if the protocol has no log. */
   readonly logs: readonly (readonly RecordedLog[])[]
   readonly family: FamilyRecording
+  /** The nodes' fields, the monitors and the clients. Set only if the protocol has no presentation. */
+  readonly fields?: FieldRecording
   readonly captions: readonly (Caption & { readonly atMicros: Micros })[]
   readonly faults: readonly FaultInterval[]
   readonly marks: readonly RecordedMark[]
   readonly verdicts: readonly RecordedVerdict[]
+  /** Set for a counterexample and for a failed test. The lab explains a simulated run on demand. */
+  readonly explanation?: Explanation
   /** The hash of the whole run; empty until the run is over. */
   readonly traceHash: string
 }
@@ -70,6 +76,8 @@ export interface RecordingStep {
   readonly node: NodeId | undefined
   /** A short description: `Node 4 leads term 2`. */
   readonly title: string
+  /** Further sentences about it, such as the replies that it sends. */
+  readonly details?: readonly string[]
   /** The indexes of the steps that caused it, the most direct cause first. */
   readonly causes: readonly number[]
   readonly changes: readonly RecordedChange[]
@@ -85,7 +93,9 @@ export interface RecordingStep {
 export interface RecordedChange {
   /** Its name in the protocol's source: `nextIndex`. */
   readonly field: string
+  /** Empty if a collection only gains elements. */
   readonly before: string
+  /** Empty if a collection only loses elements. */
   readonly after: string
 }
 

@@ -10,10 +10,11 @@ import { type NodeRoles, nodeName } from '../model/roles.ts'
 import type { Type } from '../model/schema/type.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
-import { nameInWords, viewInWords } from './view-in-words.ts'
+import { messageText } from './default-presentation.ts'
+import { nameInWords } from './name-in-words.ts'
 
 /**
- * The title of an event: `Node 4 receives from node 2: votes for it in term 2`.
+ * The title of an event in the words of a protocol's presentation: `Node 4 receives from node 2: votes for it in term 2`.
  * @param content what the node received
  * @param message the summary of the received message
  */
@@ -32,11 +33,11 @@ export function eventTitle(
     case 'deliver':
       return `${subjectOf(roles, node)} receives from ${nodeName(roles, peer)}: ${message}`
     case 'timeout':
-      return timeoutTitle(roles, node, String(schema.timers[detail]))
+      return `The ${nameInWords(String(schema.timers[detail]))} timer of ${nodeName(roles, node)} expires`
     case 'durable':
       return `${subjectOf(roles, node)} syncs its writes to disk`
     case 'propose':
-      return `Client ${client} asks ${nodeName(roles, node)}: ${requestText(schema.command as unknown as Type<unknown>, content)}`
+      return `${subjectOf(roles, node)} receives ${requestText(schema.command as unknown as Type<unknown>, content)} from client ${client}`
     case 'reply':
       return `${subjectOf(roles, node)} ${answer(content as Reply, client, protocol)}`
     case 'mined':
@@ -56,16 +57,12 @@ export function subjectOf(roles: NodeRoles, node: NodeId): string {
   return capitalize(nodeName(roles, node))
 }
 
-export function timeoutTitle(roles: NodeRoles, node: NodeId, timer: string): string {
-  return `The ${nameInWords(timer)} timer of ${nodeName(roles, node)} expires`
-}
-
 /** A client's request as text: `put k2 = v5`. */
 function requestText(type: Type<unknown>, command: unknown): string {
   const body = Object.values(command as object).find((value) => value instanceof Uint8Array)
   return body
     ? commandWords(toHex(body)).replace(/^'(.*)'$/, '$1')
-    : viewInWords(type.view(command))
+    : messageText(type.view(command))
 }
 
 function answer({ outcome }: Reply, client: number, protocol: Plan['protocol']): string {

@@ -1,0 +1,24 @@
+import { type MessageDiagram, momentWords } from '../diagram/message-diagram.ts'
+import { diagramOfWatched } from '../diagram/run-diagram.ts'
+import type { WatchedRun } from '../diagram/watched-run.ts'
+import { capitalize } from '../model/caption-text.ts'
+import type { RecordingStep } from './recording.ts'
+
+type StepWords = Pick<RecordingStep, 'title' | 'details'>
+
+/** Describes a step in the words of its moment in a diagram. */
+export function stepWords(diagram: MessageDiagram, number: number): StepWords {
+  const index = diagram.moments.findIndex((moment) => moment.number === number)
+  // A recording has its own list of the messages that a step sends to nodes.
+  const arrows = diagram.arrows.filter(({ ended }) => ended === index)
+  const [title = '', ...details] = momentWords({ ...diagram, arrows }, index).map(capitalize)
+  return details.length > 0 ? { title, details } : { title }
+}
+
+/** Describes one event of a simulated run in the words of the run's diagram. */
+export function eventWords(watched: WatchedRun, event: number): StepWords {
+  const diagram = diagramOfWatched(watched, { events: [event], omitted: undefined }, undefined)
+  // The diagram has one moment, so it would say of every message that it was sent earlier.
+  const arrows = diagram.arrows.map((arrow) => ({ ...arrow, sent: 0 }))
+  return stepWords({ ...diagram, arrows }, event)
+}
