@@ -109,6 +109,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
       document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }))
     }, counterexampleFile())
     await user.sees('Both lead term 1')
+    expect(await user.read('[role=tab][aria-selected=true]')).toBe('Explanation')
     await user.page.keyboard.press('ArrowLeft')
     expect(await user.read('.verdicts .all, .clock')).toMatch(/^Violated later\nStep 9/)
 
@@ -167,11 +168,11 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.barriers()).toEqual([])
   })
 
-  test('it loads at most 60 kB of scripts before the first picture, and 250 kB with Raft and its checkers', async () => {
+  test('it loads at most 60 kB of scripts before the first picture, and 300 kB with Raft and its checkers', async () => {
     const { firstPicture, withCheckers, files } = await downloadSizes(lab.browser, lab.site.url)
     expect(files.join().match(/[\w-]+\.protocol/g)).toEqual(['raft.protocol'])
     expect(firstPicture).toBeLessThanOrEqual(60_000)
-    expect(withCheckers).toBeLessThanOrEqual(250_000)
+    expect(withCheckers).toBeLessThanOrEqual(300_000)
   })
 
   test.for([
@@ -208,6 +209,40 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.read('.block-details')).toMatch(
       /Block 2,.*difficulty\s+3\s+timestamp\s+\d+\.\d s\s/s,
     )
+  })
+
+  test('a user’s protocol shows its fields, clients and monitors, and its violation is explained', async () => {
+    const user = await open('#map')
+    const body = `const { defineProtocol, machine, text, union } = quorateLibrary('')
+    class Lock extends machine({
+      state: { holder: text }, message: union({}), record: union({}), command: union({ acquire: {} }),
+      timers: [], parameters: {},
+    }) {
+      propose(_command, request) {
+        this.holder += '<img style="x">'
+        this.host.reply(request, { kind: 'done', result: new Uint8Array() })
+      }
+      start() {} receive() {} timeout() {} apply() {}
+    }
+    export default defineProtocol({
+      name: 'lock', family: 'crash', shape: 'none', node: Lock, roles: { lock: {} }, commands: [{ kind: 'acquire' }],
+      monitors: [{ property: 'one holder', initial: { grants: 0 }, replied: (state) => ++state.grants > 1 ? 'twice' : undefined }],
+    })`
+    await user.page
+      .context()
+      .route(lab.site.siteUrl + userProtocolPath('./lock.ts'), (route) =>
+        route.fulfill({ body, contentType: 'text/javascript' }),
+      )
+    await go(user, '#protocol=./lock.ts')
+    await user.find(/^lock receives acquire from client/).press('Space')
+    expect(await user.read('.node-fields .changed')).toMatch(/^holder "" →.*<img style="x">$/s)
+    expect(await user.read('.monitor .changed')).toMatch(/^grants 0 →.*1$/s)
+    expect(await user.read('.clients .changed')).toBe('to lock acquire\nreply sent done')
+    expect(await user.read('.explanation')).toContain('<img style="x">')
+    expect(await user.barriers()).toEqual([])
+    await user.press('Events', 'tab')
+    await user.press('Explain it')
+    await user.sees('Events that contradict it')
   })
 
   test('a history that needs the search for a linearization gets its verdict', async () => {

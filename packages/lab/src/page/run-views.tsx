@@ -2,9 +2,9 @@ import type { Scenario } from '@quorate/core/experiments'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { FaultInjector } from '../state/fault-injector.ts'
-import type { Run } from '../state/run.ts'
+import { explanationTab, type Run } from '../state/run.ts'
 import { lazy } from '../ui/lazy.tsx'
-import { Tabs } from '../ui/tabs.tsx'
+import { type Tab, Tabs } from '../ui/tabs.tsx'
 import { isNarrow } from '../ui/viewport.ts'
 import { diagramTabs } from './diagram-tabs.tsx'
 import { FaultList } from './fault-list.tsx'
@@ -15,6 +15,8 @@ import { StepDetails } from './step/step-details.tsx'
 import { useShortcuts } from './use-shortcuts.ts'
 import { VerdictStrip } from './verdict-strip.tsx'
 
+const ClientsAndMonitors = lazy(() => import('./fields/clients-and-monitors.tsx'))
+const ExplanationPanel = lazy(() => import('./explanation/explanation-panel.tsx'))
 const ShrunkBeside = lazy(() => import('./shrunk-beside.tsx'))
 
 interface Props {
@@ -39,6 +41,18 @@ export function RunViews(props: Props) {
   return (
     <>
       <VerdictStrip run={run}>
+        {run.isExplainable.value && (
+          <button
+            type="button"
+            class="link"
+            onClick={() => {
+              setShrunk(undefined)
+              run.tab.value = explanationTab
+            }}
+          >
+            Explain it
+          </button>
+        )}
         {scenario && injector && (
           <button
             type="button"
@@ -65,18 +79,30 @@ export function RunViews(props: Props) {
   )
 }
 
+function explanationTabs(run: Run): Tab[] {
+  if (!run.isExplainable.value) return []
+  const legend = 'press a step to go there'
+  return [{ title: explanationTab, legend, panel: <ExplanationPanel run={run} /> }]
+}
+
 function ThreeColumns({ run, injector }: Props) {
   const { player } = run
+  const { fields } = player.recording.value
   return (
     <main class="columns">
       <div class="scene">
         <Scene player={player} injector={injector} />
       </div>
       <div class="middle">
-        <Tabs label="The run" tabs={diagramTabs(player)} />
+        <Tabs
+          label="The run"
+          tabs={[...diagramTabs(player), ...explanationTabs(run)]}
+          title={run.tab}
+        />
       </div>
       <div class="drawer">
         <StepDetails player={player} />
+        {fields && <ClientsAndMonitors player={player} fields={fields} />}
         {injector && <FaultList injector={injector} />}
       </div>
       <Simulating run={run} />
@@ -86,6 +112,7 @@ function ThreeColumns({ run, injector }: Props) {
 
 function OneColumn({ run, injector, sentence }: Props) {
   const { player } = run
+  const { fields } = player.recording.value
   const setup = injector && (
     <>
       {sentence}
@@ -96,11 +123,18 @@ function OneColumn({ run, injector, sentence }: Props) {
     <main class="column">
       <Tabs
         label="Views"
+        title={run.tab}
         tabs={[
           {
             title: player.recording.value.nodes > 0 ? 'Network' : 'Verdict',
-            panel: <Scene player={player} injector={injector} />,
+            panel: (
+              <>
+                <Scene player={player} injector={injector} />
+                {fields && <ClientsAndMonitors player={player} fields={fields} />}
+              </>
+            ),
           },
+          ...explanationTabs(run),
           ...diagramTabs(player),
           { title: 'Step', panel: <StepDetails player={player} /> },
           ...(setup ? [{ title: 'Setup', panel: setup }] : []),

@@ -8,9 +8,10 @@ import { Logs } from './logs.tsx'
 import { Moment } from './moment.tsx'
 import { Ring } from './network/ring.tsx'
 
+const NodeFields = lazy(() => import('./fields/node-fields.tsx'))
 const LegendDialog = lazy(() => import('./legend/legend-dialog.tsx'))
 
-/** The state at the cursor: the caption, the network, and the nodes' logs. */
+/** The state at the cursor: the caption, the network, and the nodes' logs or fields. */
 export function Scene({
   player,
   injector,
@@ -28,6 +29,7 @@ export function Scene({
       {recording.nodes > 0 && <Ring player={player} injector={injector} />}
       {injector && <ActionBar injector={injector} />}
       {Aside ? <Aside playback={player.playback} /> : hasLogs && <Logs player={player} />}
+      {recording.fields && <NodeFields player={player} fields={recording.fields} />}
     </>
   )
 }

@@ -74,7 +74,7 @@ export function VerdictStrip({
         </p>
       ) : broken ? (
         <>
-          <Violation player={player} verdict={broken} />
+          <Violation player={player} verdict={broken} isExplained={run.isExplainable.value} />
           {children}
         </>
       ) : (

@@ -2,16 +2,21 @@ import type { RecordedVerdict } from '@quorate/core/recording'
 import type { Player } from '../state/player.ts'
 import { VerdictMark } from '../ui/verdict-mark.tsx'
 
-/** A violated property, with links to the steps that show it. */
+/**
+ * A violated property, with links to the steps that show it.
+ * @param isExplained whether an explanation lists those steps instead
+ */
 export default function Violation({
   player,
   verdict,
+  isExplained,
 }: {
   readonly player: Player
   readonly verdict: RecordedVerdict
+  readonly isExplained: boolean
 }) {
   const { property, detail, events, moments } = verdict
-  const named = [...new Set([...events.slice(0, 1), ...events.slice(-1)])]
+  const named = isExplained ? [] : [...new Set([...events.slice(0, 1), ...events.slice(-1)])]
   return (
     <>
       <p class="what">

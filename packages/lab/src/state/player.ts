@@ -92,7 +92,9 @@ export class Player {
   /** The index of the chosen step or, if there is none, of the latest notable one. */
   readonly shownStep = computed(() => {
     if (this.chosenStep.value >= 0) return this.chosenStep.value
-    const marked = this.isTimed.value ? this.latestMark.value?.step : undefined
+    // The fields of a node change at any step, and not only at marks.
+    const followsMarks = this.isTimed.value && !this.recording.value.fields
+    const marked = followsMarks ? this.latestMark.value?.step : undefined
     return marked ?? Math.max(0, indexAt(this.recording.value.steps, this.shownMicros.value))
   })
   /** When the latest mark was, or the latest fault began or ended. */

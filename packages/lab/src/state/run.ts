@@ -1,4 +1,5 @@
-import { batch, signal } from '@preact/signals'
+import { batch, computed, signal } from '@preact/signals'
+import type { Explanation } from '@quorate/core/explanation/explanation'
 import type { Micros } from '@quorate/core/model'
 import {
   emptyRecording,
@@ -6,15 +7,21 @@ import {
   type RecordedVerdict,
   type Recording,
 } from '@quorate/core/recording'
+import { errorText } from '../error-text.ts'
 import type { Setting } from '../setting-texts.ts'
 import { hasMoment } from '../ui/recording-at.ts'
 import { type CompressedWindow, decompress } from '../worker/compressed-window.ts'
 import type { WindowRequest, WorkerMessage } from '../worker/messages.ts'
 import { Player } from './player.ts'
-import { startWorker } from './workers.ts'
+import { doTask, startWorker } from './workers.ts'
 
 /** The memory limit for the compressed windows of all runs on the page. It is enough for a million events. */
 const maxCompressedBytes = 64_000_000
+
+/** Explaining a run simulates it three times, which would take too long for a longer run. */
+const maxExplainedEvents = 200_000
+
+export const explanationTab = 'Explanation'
 
 /** A run on the page. It has a worker record the run, and gives its player the window that contains the cursor. */
 export class Run {
@@ -32,12 +39,26 @@ export class Run {
   readonly isRecorded = signal(true)
   /** The windows of a long run, in order. */
   recordedWindows: readonly CompressedWindow[] = []
+  /** The explanation of the violation, or why there is none. Undefined until `explain` has finished. */
+  readonly explained = signal<
+    { readonly explanation?: Explanation; readonly error?: string } | undefined
+  >(undefined)
+  /** Whether there is an explanation, or `explain` can get one. A saved run has no worker. */
+  readonly isExplainable = computed(() => {
+    const outcome = this.outcome.value
+    const isViolatedAndShort =
+      outcome?.verdicts.some(isViolated) && outcome.report.metrics.events <= maxExplainedEvents
+    return this.explained.value !== undefined || Boolean(isViolatedAndShort && this.worker)
+  })
+  /** The title of the chosen tab. Empty for the first tab. */
+  readonly tab = signal('')
 
   private readonly maxBytes: number
   private worker: Worker | undefined
   private number = 0
   private settings: readonly Setting[] = []
   private isDecompressing = false
+  private explaining: { readonly done: Promise<void>; readonly cancel: () => void } | undefined
   /** Whether the player still has the previous run's recording. */
   private isStale = false
   /** The cursor position that was chosen automatically. It may be chosen again until the user moves the cursor. */
@@ -56,11 +77,14 @@ export class Run {
     this.settings = settings
     this.recordedWindows = []
     this.isStale = true
+    this.explaining?.cancel()
+    this.explaining = undefined
     this.suggestedMicros = atMicros === undefined ? 0 : undefined
     batch(() => {
       this.player.pause()
       this.player.cursorMicros.value = atMicros ?? 0
       this.outcome.value = undefined
+      this.explained.value = undefined
       this.refusal.value = undefined
       this.isRecorded.value = false
       this.share.value = 0
@@ -73,7 +97,29 @@ export class Run {
     batch(() => {
       this.player.show(recording, atMicros)
       this.isReady.value = true
+      if (!recording.explanation) return
+      this.explained.value = { explanation: recording.explanation }
+      this.tab.value = explanationTab
     })
+  }
+
+  /** Has a worker explain the violation, once for each run. */
+  async explain(): Promise<void> {
+    const scenario = this.outcome.peek()?.report.scenario
+    if (!scenario || this.explained.peek() || !this.isExplainable.peek()) return
+    if (!this.explaining) {
+      const controller = new AbortController()
+      const done = doTask('explain', scenario, controller.signal).then(
+        (explanation) => {
+          this.explained.value = { explanation }
+        },
+        (error) => {
+          this.explained.value = { error: errorText(error) }
+        },
+      )
+      this.explaining = { done, cancel: () => controller.abort() }
+    }
+    await this.explaining.done
   }
 
   /** Shows nothing until the next recording arrives. */
@@ -97,6 +143,7 @@ export class Run {
   close(): void {
     this.player.pause()
     this.worker?.terminate()
+    this.explaining?.cancel()
   }
 
   private requestWindow(): void {
@@ -167,8 +214,11 @@ export class Run {
     this.outcome.value = outcome
     player.whole.value = outcome
     const violated = outcome.verdicts.find(isViolated)
-    if (violated && player.cursorMicros.peek() === this.suggestedMicros)
-      player.goToViolation(violated)
+    if (!violated || player.cursorMicros.peek() !== this.suggestedMicros) return
+    player.goToViolation(violated)
+    // The tree of blocks shows a chain's violation better.
+    const isChain = player.recording.peek().protocol.shape === 'chain'
+    if (this.tab.peek() === '' && !isChain) this.tab.value = explanationTab
   }
 
   private refuse(message: string): void {

@@ -8,6 +8,7 @@ const names = [
   't4',
   't5',
   'ink',
+  'ink-2',
   'ink-3',
   'rule',
   'lane',

@@ -1,5 +1,6 @@
+import { type Signal, useSignal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
-import { useId, useRef, useState } from 'preact/hooks'
+import { useId, useRef } from 'preact/hooks'
 import { useRoving } from './use-roving.ts'
 
 export interface Tab {
@@ -9,12 +10,24 @@ export interface Tab {
   readonly panel: ComponentChildren
 }
 
-/** Shows one of several panels: the first, until the user chooses. */
-export function Tabs({ label, tabs }: { readonly label: string; readonly tabs: readonly Tab[] }) {
+/**
+ * Shows one of several panels: the first, until the user chooses.
+ * @param title the title of the chosen tab, if the caller chooses too
+ */
+export function Tabs({
+  label,
+  tabs,
+  title,
+}: {
+  readonly label: string
+  readonly tabs: readonly Tab[]
+  readonly title?: Signal<string>
+}) {
   const id = useId()
   const list = useRef<HTMLDivElement>(null)
-  const [chosen, choose] = useState('')
-  const shown = tabs.find(({ title }) => title === chosen) ?? tabs[0]
+  const own = useSignal('')
+  const chosen = title ?? own
+  const shown = tabs.find((tab) => tab.title === chosen.value) ?? tabs[0]
   useRoving(list, '[role=tab]')
   return (
     <>
@@ -27,7 +40,9 @@ export function Tabs({ label, tabs }: { readonly label: string; readonly tabs: r
               role="tab"
               aria-selected={tab === shown}
               aria-controls={id}
-              onClick={() => choose(tab.title)}
+              onClick={() => {
+                chosen.value = tab.title
+              }}
             >
               {tab.title}
             </button>

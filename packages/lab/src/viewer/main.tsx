@@ -8,7 +8,7 @@ import '../page/styles/lab.css'
 
 /** The page inside the HTML file that Share saves. It has the lab's views, but no simulator. */
 const saved: SavedRun = JSON.parse(document.getElementById('run')?.textContent ?? '')
-const { title, atMicros, event, outcome, outline } = saved
+const { title, atMicros, event, outcome, explanation, outline } = saved
 const windows = saved.windows.map((window) => ({
   ...window,
   bytes: Uint8Array.from(atob(window.bytes), (letter) => letter.charCodeAt(0)).buffer,
@@ -19,6 +19,7 @@ const run = new Run()
 const { player } = run
 run.recordedWindows = windows
 run.outcome.value = outcome
+run.explained.value = explanation && { explanation }
 player.whole.value = outcome
 player.recordedPart.value = { outline, toMicros: windows.at(-1)?.toMicros ?? 0 }
 run.show(await decompress(first), atMicros)

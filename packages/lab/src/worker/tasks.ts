@@ -1,4 +1,5 @@
-import { type Scenario, Shrinking, sizeText } from '@quorate/core/experiments'
+import { Experiment, planOf, type Scenario, Shrinking, sizeText } from '@quorate/core/experiments'
+import { explainRun } from '@quorate/core/explanation/explain-run'
 import { exactSettings } from '../scenario-settings.ts'
 import { settingsOf, textOf } from '../setting-texts.ts'
 import { loadAnyProtocol } from './load-any-protocol.ts'
@@ -20,6 +21,13 @@ export const tasks = {
       from: sizeText(result.from),
       to: sizeText(result.to),
     }
+  },
+
+  async explain(scenario: Scenario) {
+    await loadAnyProtocol(scenario.protocol)
+    const explanation = explainRun(new Experiment(planOf(scenario)).complete())
+    if (!explanation) throw new RangeError('the run did not violate the property a second time')
+    return explanation
   },
 
   async report(address: string) {

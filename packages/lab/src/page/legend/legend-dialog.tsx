@@ -6,7 +6,8 @@ import { Dialog } from '../../ui/dialog.tsx'
 import { usePalette } from '../../ui/palette.ts'
 import { Entry } from '../logs.tsx'
 import { NodeMark } from '../network/node-mark.tsx'
-import { paintHead, paintLoss } from '../space-time/paint-tile.ts'
+import { paintHead } from '../space-time/paint-head.ts'
+import { paintLoss } from '../space-time/paint-tile.ts'
 import './legend.css'
 
 type Row = readonly [symbol: ComponentChildren, term: string, meaning: string]

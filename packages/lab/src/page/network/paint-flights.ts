@@ -2,7 +2,8 @@ import type { RecordedMessage } from '@quorate/core/recording'
 import type { Player } from '../../state/player.ts'
 import type { Palette } from '../../ui/palette.ts'
 import { toneOf } from '../../ui/period-tone.ts'
-import { paintHead, paintLoss } from '../space-time/paint-tile.ts'
+import { paintHead } from '../space-time/paint-head.ts'
+import { paintLoss } from '../space-time/paint-tile.ts'
 import {
   crossing,
   cutLines,

@@ -1,3 +1,4 @@
+import type { Explanation } from '@quorate/core/explanation/explanation'
 import type { Micros } from '@quorate/core/model'
 import type { Outcome, Outline } from '@quorate/core/recording'
 import type { CompressedWindow } from '../../worker/compressed-window.ts'
@@ -9,6 +10,7 @@ export interface SavedRun {
   /** The number of the step that was shown. */
   readonly event: number | undefined
   readonly outcome: Outcome | undefined
+  readonly explanation?: Explanation | undefined
   readonly outline: Outline
   /** Their bytes are in base 64. */
   readonly windows: readonly (Omit<CompressedWindow, 'bytes'> & { readonly bytes: string })[]

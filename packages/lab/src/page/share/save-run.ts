@@ -10,6 +10,7 @@ export async function saveRun(run: Run): Promise<void> {
   const response = await fetch('viewer.json').catch(() => undefined)
   if (!response?.ok)
     throw new Error('The lab’s server does not answer. Start it again, and then save the file.')
+  await run.explain()
   const html = runFile(await savedRun(run), await response.json())
   const link = document.createElement('a')
   link.href = URL.createObjectURL(new Blob([html], { type: 'text/html' }))
@@ -21,7 +22,7 @@ export async function saveRun(run: Run): Promise<void> {
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000)
 }
 
-async function savedRun({ player, recordedWindows, outcome }: Run): Promise<SavedRun> {
+async function savedRun({ player, recordedWindows, outcome, explained }: Run): Promise<SavedRun> {
   const recording = player.recording.peek()
   const isWhole = recording.fromMicros === 0 && recording.isOver
   const windows = isWhole ? [await compress(recording)] : recordedWindows
@@ -33,6 +34,8 @@ async function savedRun({ player, recordedWindows, outcome }: Run): Promise<Save
     atMicros: player.cursorMicros.peek(),
     event: recording.steps[player.shownStep.peek()]?.event,
     outcome: outcome.peek(),
+    // A recording that has its own explanation is saved with it.
+    explanation: recording.explanation ? undefined : explained.peek()?.explanation,
     outline: player.outline.peek(),
     windows: windows.map((window) => ({ ...window, bytes: base64Of(window.bytes) })),
   }

@@ -9,9 +9,10 @@ const minRoleLength = 3
 /** The nodes' symbols above their lanes, in their state at the cursor. */
 export function LaneHeads({ player, lanes }: { readonly player: Player; readonly lanes: Lanes }) {
   const order = player.order.value
-  const radius = Math.min(12, ((lanes.right - lanes.left) / order.length) * 0.4)
+  const room = (lanes.right - lanes.left) / (order.length + lanes.clients.length)
+  const radius = Math.min(12, room * 0.4)
   const { roles } = player.recording.value.protocol
-  const maxLength = Math.floor((lanes.right - lanes.left) / order.length / letterWidth)
+  const maxLength = Math.floor(room / letterWidth)
   return (
     <svg aria-hidden="true" class={roles ? 'lane-heads with-roles' : 'lane-heads'}>
       {order.map((node) => (
@@ -20,6 +21,24 @@ export function LaneHeads({ player, lanes }: { readonly player: Player; readonly
           {roles && maxLength >= minRoleLength && (
             <text class="lane-role" y="29">
               {shortened(roles[node] ?? '', maxLength)}
+            </text>
+          )}
+        </g>
+      ))}
+      {lanes.clients.map(({ x, label }) => (
+        <g key={label} class="mark client none" transform={`translate(${x} 16)`}>
+          <rect
+            class="body"
+            x={-radius}
+            y={-radius}
+            width={2 * radius}
+            height={2 * radius}
+            rx="4"
+          />
+          {radius >= 9 && <text dy="0.36em">{label}</text>}
+          {roles && maxLength >= minRoleLength && (
+            <text class="lane-role" y="29">
+              {shortened(label === 'c' ? 'clients' : 'client', maxLength)}
             </text>
           )}
         </g>

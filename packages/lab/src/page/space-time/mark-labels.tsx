@@ -4,7 +4,7 @@ import type { RecordedMark } from '@quorate/core/recording'
 import { useMemo } from 'preact/hooks'
 import type { Player } from '../../state/player.ts'
 import { faultEdges, indexAt } from '../../ui/recording-at.ts'
-import type { DiagramLayout } from './paint-tile.ts'
+import type { DiagramLayout } from './diagram-layout.ts'
 
 interface Label {
   readonly atMicros: Micros
@@ -76,7 +76,9 @@ const fewSteps = 80
 
 /** If two labels would overlap, the more important one is kept. */
 function labelsOf({ recording, broken, yOf, width, labelX }: DiagramLayout): readonly Label[] {
-  const steps = (recording.steps.length <= fewSteps ? recording.steps : broken).map((step) => ({
+  // A protocol without a presentation has hardly any marks to label.
+  const labelsAll = recording.steps.length <= fewSteps || recording.fields !== undefined
+  const steps = (labelsAll ? recording.steps : broken).map((step) => ({
     atMicros: step.atMicros,
     text: step.title,
     kind: broken.includes(step) ? ('violation' as const) : ('step' as const),

@@ -1,35 +1,19 @@
-import type { MessageSummary, Micros, NodeId } from '@quorate/core/model'
+import type { Micros, NodeId } from '@quorate/core/model'
 import type {
   RecordedMark,
   RecordedMessage,
   RecordedNodeState,
   Recording,
-  RecordingStep,
 } from '@quorate/core/recording'
-import type { Palette } from '../../ui/palette.ts'
 import { toneOf } from '../../ui/period-tone.ts'
 import { indexAt, lastIndexWhere } from '../../ui/recording-at.ts'
 import { causalPast } from './causal-past.ts'
-import type { Lanes } from './lanes.ts'
-
-/** The inputs for painting the space-time diagram. They do not depend on the cursor, so painted tiles can be kept. */
-export interface DiagramLayout {
-  readonly recording: Recording
-  readonly lanes: Lanes
-  readonly palette: Palette
-  /** The steps that show a violation. */
-  readonly broken: readonly RecordingStep[]
-  /** The x coordinate at which the labels begin. */
-  readonly labelX: number
-  readonly width: number
-  yOf(micros: Micros): number
-  microsAt(y: number): Micros
-  /** The virtual time that this many pixels represent, outside idle periods. */
-  microsIn(pixels: number): Micros
-}
+import type { DiagramLayout } from './diagram-layout.ts'
+import { paintClientMessage, paintClients } from './paint-clients.ts'
+import { paintHead } from './paint-head.ts'
 
 /** Shapes up to this many pixels outside a tile can extend into it. */
-const tileMargin = 20
+const tileMargin = 26
 
 /** Paints one horizontal strip of the diagram. */
 export function paintTile(
@@ -48,6 +32,7 @@ export function paintTile(
   for (let node = 0; node < layout.recording.nodes; node += 1)
     paintLane(ctx, layout, node, from, to)
   paintMessages(ctx, layout, from, to)
+  paintClients(ctx, layout, from, to)
   for (const mark of marksIn(layout.recording, from, to)) paintMark(ctx, layout, mark)
   ctx.restore()
 }
@@ -66,6 +51,8 @@ export function showsSelection(
   let first = last
   for (const index of causalPast(recording, selected))
     first = Math.min(first, (recording.messages[index] as RecordedMessage).sentMicros)
+  for (const { atMicros } of clientMessagesOf(recording, selected))
+    first = Math.min(first, atMicros)
   return broken.length > 0 || (yOf(first) < bottom + tileMargin && yOf(last) > top - tileMargin)
 }
 
@@ -76,24 +63,40 @@ export function paintSelection(
   top: number,
   selected: number,
 ): void {
-  const { recording, lanes, palette, yOf } = layout
+  const { recording, palette, yOf } = layout
   ctx.translate(0, -top)
   for (const index of causalPast(recording, selected))
     paintMessage(ctx, layout, recording.messages[index] as RecordedMessage, true, new Map())
-  for (const { node, atMicros } of layout.broken) {
-    if (node === undefined) continue
-    const [x, y] = [lanes.xOf(node), yOf(atMicros)]
+  for (const message of clientMessagesOf(recording, selected))
+    paintClientMessage(ctx, layout, message, true)
+  for (const step of layout.broken) {
+    const [x, y] = [xOfStep(layout, recording.steps.indexOf(step)), yOf(step.atMicros)]
+    if (x === undefined) continue
     ctx.fillStyle = palette.violation
     ctx.fillRect(x - 8, y - 8, 16, 16)
     paintLoss(ctx, palette.paper, x, y, new Map())
   }
-  const { node, atMicros = 0 } = recording.steps[selected] ?? {}
-  if (node === undefined) return
+  const x = xOfStep(layout, selected)
+  if (x === undefined) return
   ctx.strokeStyle = palette.ink
   ctx.lineWidth = 1.5
   ctx.beginPath()
-  ctx.arc(lanes.xOf(node), yOf(atMicros), 12.5, 0, 2 * Math.PI)
+  ctx.arc(x, yOf(recording.steps[selected]?.atMicros ?? 0), 12.5, 0, 2 * Math.PI)
   ctx.stroke()
+}
+
+/** The requests and replies that are sent or received in a step. */
+function clientMessagesOf({ fields }: Recording, index: number) {
+  const all = fields?.clientMessages ?? []
+  return all.filter(({ step, arrival }) => step === index || arrival?.step === index)
+}
+
+/** The x of the lane in which a step happens; undefined for an event of the network. */
+function xOfStep({ recording, lanes }: DiagramLayout, index: number): number | undefined {
+  const reply = clientMessagesOf(recording, index).find(({ step }) => step !== index)
+  const node = recording.steps[index]?.node
+  if (reply) return lanes.xOfClient(reply.client)
+  return node === undefined ? undefined : lanes.xOf(node)
 }
 
 function marksIn({ marks }: Recording, from: Micros, to: Micros): readonly RecordedMark[] {
@@ -111,7 +114,8 @@ function paintMarkLines(
   const { lanes, palette, labelX, yOf } = layout
   ctx.strokeStyle = palette.rule
   ctx.lineWidth = 1
-  for (const { node, atMicros } of marksIn(layout.recording, from, to)) {
+  for (const { kind, node, atMicros } of marksIn(layout.recording, from, to)) {
+    if (kind === 'client' && lanes.clients.length > 0) continue
     const y = Math.round(yOf(atMicros)) + 0.5
     ctx.beginPath()
     ctx.moveTo(node === undefined ? lanes.left : lanes.xOf(node), y)
@@ -271,47 +275,11 @@ export function paintLoss(
   ctx.stroke()
 }
 
-/** Paints an arrowhead with its tip at the origin. Its shape shows the kind of message. */
-export function paintHead(
-  ctx: CanvasRenderingContext2D,
-  kind: MessageSummary['kind'],
-  paper: string,
-) {
-  ctx.beginPath()
-  if (kind === 'response') {
-    ctx.moveTo(-5.5, -3.2)
-    ctx.lineTo(0, 0)
-    ctx.lineTo(-5.5, 3.2)
-    ctx.stroke()
-    return
-  }
-  if (kind === 'request' || kind === 'vote') {
-    ctx.moveTo(0, 0)
-    ctx.lineTo(-4.5, -3.2)
-    ctx.lineTo(-9, 0)
-    ctx.lineTo(-4.5, 3.2)
-    ctx.closePath()
-    if (kind === 'request') {
-      const ink = ctx.fillStyle
-      ctx.fillStyle = paper
-      ctx.fill()
-      ctx.fillStyle = ink
-      ctx.stroke()
-    } else ctx.fill()
-    return
-  }
-  ctx.moveTo(0, 0)
-  ctx.lineTo(-8, -3.3)
-  ctx.lineTo(-8, 3.3)
-  ctx.closePath()
-  if (kind === 'data') ctx.rect(-14, -2.4, 4.6, 4.8)
-  ctx.fill()
-}
-
 function paintMark(ctx: CanvasRenderingContext2D, layout: DiagramLayout, mark: RecordedMark) {
   const { lanes, palette, yOf } = layout
   const { node, kind, atMicros, period } = mark
-  if (node === undefined) return
+  // Where clients have lanes, a request has an arrow instead.
+  if (node === undefined || (kind === 'client' && lanes.clients.length > 0)) return
   const [x, y] = [lanes.xOf(node), yOf(atMicros)]
   const ink = palette[toneOf(period)]
   ctx.fillStyle = ink

@@ -5,10 +5,11 @@ import { usePalette } from '../../ui/palette.ts'
 import { clockText } from '../../ui/time-text.ts'
 import { useRoving } from '../../ui/use-roving.ts'
 import { useSize } from '../../ui/use-size.ts'
+import type { DiagramLayout } from './diagram-layout.ts'
 import { LaneHeads } from './lane-heads.tsx'
-import { lanesOf } from './lanes.ts'
+import { clientLabelsOf, lanesOf } from './lanes.ts'
 import { MarkLabels } from './mark-labels.tsx'
-import { type DiagramLayout, paintSelection, paintTile, showsSelection } from './paint-tile.ts'
+import { paintSelection, paintTile, showsSelection } from './paint-tile.ts'
 import { scaleOf, TimeLabels } from './time-labels.tsx'
 
 /** The height in pixels of a typical message, from send to delivery. */
@@ -55,11 +56,11 @@ function useLayout(player: Player, width: number): DiagramLayout | undefined {
   return useMemo(() => {
     if (width === 0) return undefined
     const events = verdicts.flatMap((one) => (one.status === 'violated' ? one.events : []))
+    const laneCount = recording.nodes + clientLabelsOf(recording).length
     const labelX =
       width < 440
         ? width
-        : width -
-          Math.max(width < 520 ? 142 : 196, Math.min(0.45 * width, width - 110 * recording.nodes))
+        : width - Math.max(width < 520 ? 142 : 196, Math.min(0.45 * width, width - 110 * laneCount))
     const lanes = lanesOf(recording, order, 78, labelX - 28)
     return {
       recording,

@@ -1,6 +1,6 @@
 import { hasTime } from '../../ui/recording-at.ts'
 import { clockText, roundStep } from '../../ui/time-text.ts'
-import type { DiagramLayout } from './paint-tile.ts'
+import type { DiagramLayout } from './diagram-layout.ts'
 
 const labelSpacing = 44
 

@@ -6,16 +6,30 @@ export default function RawState({ changes }: { readonly changes: readonly Recor
   return (
     <table class="changes raw">
       <tbody>
-        {changes.map(({ field, before, after }) => (
-          <tr key={field}>
+        {changes.map(({ field, before, after }, row) => (
+          <tr key={row}>
             <th scope="row">{field}</th>
             <td>
-              {before} <span aria-hidden="true">→</span>
-              <span class="unseen">to</span> <b>{after}</b>
+              <Change before={before} after={after} />
             </td>
           </tr>
         ))}
       </tbody>
     </table>
+  )
+}
+
+function Change({ before, after }: Omit<RecordedChange, 'field'>) {
+  if (before === '' || after === '')
+    return (
+      <>
+        {before === '' ? 'gains' : 'loses'} <b>{before + after}</b>
+      </>
+    )
+  return (
+    <>
+      {before} <span aria-hidden="true">→</span>
+      <span class="unseen">to</span> <b>{after}</b>
+    </>
   )
 }

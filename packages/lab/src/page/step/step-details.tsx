@@ -23,6 +23,7 @@ export function StepDetails({ player }: { readonly player: Player }) {
   const index = player.shownStep.value
   const step = recording.steps[index]
   if (!step) return null
+  const isPresented = !recording.isOfProgram && !recording.fields
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, also by keyboard
     <section class="step" aria-labelledby="step-title" tabIndex={0}>
@@ -31,14 +32,21 @@ export function StepDetails({ player }: { readonly player: Player }) {
         {hasTime(recording) && <span>{seconds(step.atMicros, 4)}</span>}
       </p>
       <h2 id="step-title">{step.title}</h2>
-      <Causes player={player} step={step} />
-      {!recording.isOfProgram && <NodeFacts recording={recording} step={step} />}
-      <Sent recording={recording} step={step} />
-      {step.log ? (
-        <ProgramLog log={step.log} />
-      ) : (
-        !recording.isOfProgram && <Disclosure step={step} />
+      {step.details?.map((detail, line) => (
+        <p key={line} class="detail">
+          {detail}
+        </p>
+      ))}
+      {recording.fields && step.changes.length > 0 && (
+        <>
+          <h3>Changed</h3>
+          <RawState changes={step.changes} />
+        </>
       )}
+      <Causes player={player} step={step} />
+      {isPresented && <NodeFacts recording={recording} step={step} />}
+      <Sent recording={recording} step={step} />
+      {step.log ? <ProgramLog log={step.log} /> : isPresented && <Disclosure step={step} />}
     </section>
   )
 }
