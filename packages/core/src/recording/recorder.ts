@@ -310,6 +310,7 @@ export class Recorder {
       contents: this.#contents,
       outputs: this.#outputs,
       sent: new Map(),
+      firstArrivals: new Map(),
       replies: new Map([[event, replies]]),
     }
     return eventWords(watched, event)
