@@ -16,6 +16,8 @@ import { type RowWords, rowWords } from './row-words.ts'
 export interface DescribedStep {
   /** The number of the step or event, as in `quorate replay`. */
   readonly number: number
+  /** The numbers of the other steps that are merged into it, if any. */
+  readonly merged?: readonly number[]
   /** Virtual time; absent if the clocks stand still. */
   readonly timeMicros?: number
   /** What happens: `store 2 receives add from writer: entry 1`. Empty if the notes say it. */
@@ -58,8 +60,12 @@ export function describedSteps(diagram: MessageDiagram, budget: StepBudget): Des
     const last = row.marks.some(({ kind }) => kind === 'restart') ? row.moments.at(-1) : row.index
     const isDown = ([from, to = Infinity]: (typeof outages)[number][number]) =>
       from <= row.index && (last ?? row.index) < to
+    const merged = row.moments
+      .filter((index) => index !== row.index)
+      .map((index) => diagram.moments[index]?.number as number)
     return {
       number,
+      ...(merged.length > 0 && { merged }),
       ...(micros !== undefined && { timeMicros: micros }),
       ...words,
       notes: row.notes.filter(({ kind }) => kind !== 'narration' || words.event === ''),

@@ -52,7 +52,9 @@ export class NodeEffects {
     if (step !== undefined && records?.affected.length)
       this.#records.set(step, records.affected.map(this.#shown))
     if (step !== undefined && records?.written.length)
-      this.#writes.set(step, [...new Set(records.written.map((one) => messageWords(one).label))])
+      this.#writes.set(step, [
+        ...new Set(records.written.map((one) => `'${messageWords(one).label}'`)),
+      ])
     if (!node) {
       this.#down.add(id)
       return

@@ -67,7 +67,7 @@ export const asciiGlyphs: Glyphs = {
       .replaceAll('…', '...')
       .replaceAll('→', '->')
       .replaceAll('⇒', '=>')
-      .replaceAll('»', '>>')
+      .replace(/[‘’]/g, "'")
       .replace(/[^\x20-\x7e\u00a0]/gu, '?'),
   marks: {
     start: '+',

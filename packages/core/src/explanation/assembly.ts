@@ -3,7 +3,7 @@ import { type Row, singleRowsOf } from '../diagram/diagram-rows.ts'
 import type { DiagramMoment, MessageDiagram } from '../diagram/message-diagram.ts'
 import { stateWords } from '../diagram/state-words.ts'
 import type { NodeId } from '../model/index.ts'
-import type { Explanation } from './explanation.ts'
+import type { ExplainedEvent, Explanation } from './explanation.ts'
 import { waitsAtEnd } from './waits.ts'
 
 /** What an engine knows about a violation. */
@@ -50,15 +50,19 @@ export function explanationOf(findings: Findings): Explanation {
       .slice(Math.max(0, index - maxFoldedAround), index + maxFoldedAround + 1)
       .some(({ isFolded }) => !isFolded),
   )
+  const isLate = findings.choosesDeliveries && hasLateMessage(diagram)
+  const atShownStep = (event: ExplainedEvent) => {
+    const shown = steps.find(({ merged }) => merged?.includes(event.step ?? -1))
+    return shown ? { ...event, step: shown.number } : event
+  }
   const undrawn = Math.max(0, length - diagram.moments.length)
   return withPlainSpaces({
     property,
     summary: `${subject} breaks the property ‘${property}’: ${because.replace(/\.$/, '')}.`,
     operations,
-    events,
+    events: events.map(atShownStep),
     states,
-    faults:
-      findings.choosesDeliveries && hasLateMessage(diagram) ? [...faults, lateMessages] : faults,
+    faults: [...faults.map(atShownStep), ...(isLate ? [lateMessages] : [])],
     lanes: diagram.lanes,
     steps,
     omittedSteps: undrawn + all.length - steps.length,

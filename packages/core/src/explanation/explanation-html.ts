@@ -13,12 +13,12 @@ export const explanationStyle = `
 .explanation ol,.explanation ul{list-style:none;margin:0;padding:0}
 .explanation .when{flex:none;color:var(--ink-3);white-space:nowrap;font-variant-numeric:tabular-nums}
 .explanation .when>span{display:inline-block;text-align:right;min-width:3.5ch;margin-right:8px}
-.explanation .when>span+span{min-width:7.5ch}
+.explanation .when>.time{min-width:7.5ch}
 .explanation .listed li{display:flex;padding:2px 0;white-space:pre-wrap}.explanation .faults li>:last-child{color:var(--fault)}
 .explanation .bars li{display:grid;grid-template-columns:10ch repeat(var(--positions),minmax(0,1fr));padding:5px 0;border-top:1px solid var(--rule);align-items:center}
 .explanation .bar{min-height:14px;border:1px solid var(--ink-3);background:var(--sheet)}
 .explanation .bar.open{border-style:dashed;border-right:0}
-.explanation .bars .words{grid-column:2/-1;padding-top:2px}.explanation .bars small{color:var(--ink-3);font-size:inherit;white-space:nowrap}
+.explanation .bars .words{grid-column:var(--from)/-1;padding-top:2px}.explanation .bars small{margin-left:8px;color:var(--ink-3);font-size:inherit;white-space:nowrap}
 .explanation .wrong .bar{border:2px solid var(--wrong);background:var(--wrong-sheet)}.explanation .wrong .words{color:var(--wrong);font-weight:650}.explanation .wrong small{font-weight:400}
 .explanation .step{display:flex;align-items:stretch}.explanation .step>.when,.explanation .step>.words{padding:3px 0}
 .explanation .step>.words{flex:1;min-width:0;padding-left:10px}.explanation .effects{color:var(--ink-2)}
@@ -37,12 +37,10 @@ export const explanationStyle = `
 .explanation .lanes .mark.violation{top:5px;width:17px;height:17px;border:2px solid var(--wrong);border-radius:50%}
 .explanation .head .lanes{height:calc(var(--longest)*.85ch + 14px)}.explanation .head .when{visibility:hidden}
 .explanation .head .lanes>*{bottom:0;white-space:nowrap;transform-origin:0 100%;transform:translateX(6px) rotate(-55deg);font-size:12px;line-height:14px;color:var(--ink-2)}
-.explanation summary{cursor:pointer;color:var(--ink-3);font-size:12px;list-style:none}.explanation summary::-webkit-details-marker{display:none}
-.explanation summary .words{text-decoration:underline dotted}.explanation summary .step>.words,.explanation summary .step>.when{padding-block:0;line-height:24px}
-.explanation summary .when{font-size:14px;visibility:hidden}
-.explanation details .step:not(summary *){opacity:.75}
+.explanation summary{cursor:pointer;color:var(--ink-2);width:fit-content}
+.explanation .causes:not(:has(details[open])) .folded{display:none}.explanation .folded .words{color:var(--ink-3)}.explanation .folded .arrow{opacity:.45}
 .explanation pre{margin:0;padding:8px 12px;background:var(--sheet);white-space:pre-wrap;font:12px/18px ui-monospace,SFMono-Regular,Menlo,Consolas,monospace}
-@container(max-width:560px){.explanation>*{--lane:14px}.explanation .step .when>span+span{display:none}.explanation .step .when>span{margin-right:4px}}
+@container(max-width:560px){.explanation>*{--lane:14px}.explanation .bars .words{grid-column:2/-1}.explanation .step .time{display:none}.explanation .step .when>span{margin-right:4px}}
 `
 
 /** With more lanes than this, the words would have no room on a phone. */
@@ -92,7 +90,7 @@ function listOf(events: readonly ExplainedEvent[], kind = ''): Html {
   const columns = [0, 1].filter((column) => events.some((event) => whenText(event)[column] !== ''))
   const when = (event: ExplainedEvent) =>
     columns.length > 0 &&
-    html`<span class="when">${columns.map((column) => html`<span>${whenText(event)[column]}</span>`)}</span>`
+    html`<span class="when">${columns.map((column) => html`<span class="${column === 1 && 'time'}">${whenText(event)[column]}</span>`)}</span>`
   return html`<ul class="listed ${kind}">${events.map(
     (event) => html`<li${stepAttribute(event.step)}>${when(event)}<span>${event.text}</span></li>`,
   )}</ul>`
@@ -103,13 +101,15 @@ function bars(operations: readonly ExplainedOperation[]): Html {
   const positions = 1 + maxOf(operations.map((one) => one.return ?? one.call))
   const rows = operations.map((operation) => {
     const { client, call, return: end, isWrong } = operation
+    // The words begin below the bar, unless they would have no room there.
+    const wordsFrom = 2 + Math.min(call, Math.floor(0.6 * positions))
     const columns = `${call + 2}/${(end ?? positions) + 2}`
-    return html`<li class="${isWrong ? 'wrong' : ''}"><span>${client}</span><span class="bar ${end === undefined ? 'open' : ''}" style="grid-column:${columns}"></span><span class="words">${isWrong && '× '}${operationText(operation)} <small>${intervalText(operation)}</small></span></li>`
+    return html`<li class="${isWrong ? 'wrong' : ''}"><span>${client}</span><span class="bar ${end === undefined ? 'open' : ''}" style="grid-column:${columns}"></span><span class="words" style="--from:${wordsFrom}">${isWrong && '× '}${operationText(operation)} <small>${intervalText(operation)}</small></span></li>`
   })
   return html`<ol class="bars" style="--positions:${positions}">${rows}</ol>`
 }
 
-/** The steps beside their lanes. Each run of folded steps is one row that opens. */
+/** The steps beside their lanes. One switch shows the folded steps between them. */
 function causes({ lanes, steps, omittedSteps }: Explanation): Html {
   const drawn = lanes.length <= maxLanes ? lanes : []
   const hasTime = steps.some(({ timeMicros }) => timeMicros !== undefined)
@@ -118,31 +118,23 @@ function causes({ lanes, steps, omittedSteps }: Explanation): Html {
     picture: Content,
     words: Content,
   ) =>
-    html`<span class="when"><span>${when.number}</span>${hasTime && html`<span>${timeText(when.timeMicros)}</span>`}</span><span class="lanes" aria-hidden="true">${picture}</span><span class="words">${words}</span>`
-  const stepRow = (step: DescribedStep) =>
-    html`<div class="step"${stepAttribute(step.number)}>${row(step, pictureOf(drawn, step), wordsOf(step))}</div>`
-  const groups: DescribedStep[][] = []
-  for (const step of steps) {
-    const last = groups.at(-1)
-    if (step.isFolded && last?.[0]?.isFolded) last.push(step)
-    else groups.push([step])
-  }
-  const rows = groups.map((group) => {
-    const [first] = group as [DescribedStep]
-    if (!first.isFolded) return stepRow(first)
-    const picture = pictureOf(drawn, { ...first, arrows: [], marks: [] })
-    const summary = row({}, picture, pluralize(group.length, 'folded step'))
-    return html`<details><summary><span class="step">${summary}</span></summary>${group.map(stepRow)}</details>`
-  })
+    html`<span class="when"><span>${when.number}</span>${hasTime && html`<span class="time">${timeText(when.timeMicros)}</span>`}</span><span class="lanes" aria-hidden="true">${picture}</span><span class="words">${words}</span>`
+  const rows = steps.map(
+    (step) =>
+      html`<div class="step ${step.isFolded && 'folded'}"${stepAttribute(step.number)}>${row(step, pictureOf(drawn, step), wordsOf(step))}</div>`,
+  )
+  const { length: folded } = steps.filter(({ isFolded }) => isFolded)
+  const omitted =
+    omittedSteps > 0 && html`<p>Not listed even here: ${pluralize(omittedSteps, 'step')}.</p>`
+  const toggle =
+    folded > 0 &&
+    html`<details><summary>Show ${pluralize(folded, 'folded step')}</summary>${omitted}</details>`
   const names = drawn.map(({ name }, lane) => html`<span style="--at:${lane}">${name}</span>`)
   const longest = maxOf(
     drawn.map(({ name }) => name.length),
     0,
   )
-  const omitted =
-    omittedSteps > 0 &&
-    html`<p>${pluralize(omittedSteps, 'further step')} of the run ${omittedSteps === 1 ? 'is' : 'are'} not listed.</p>`
-  return html`<div style="--lanes:${drawn.length};--longest:${longest}">${drawn.length > 0 && html`<div class="step head">${row({}, names, '')}</div>`}${rows}</div>${omitted}`
+  return html`<div class="causes" style="--lanes:${drawn.length};--longest:${longest}">${toggle}${drawn.length > 0 && html`<div class="step head">${row({}, names, '')}</div>`}${rows}</div>`
 }
 
 function wordsOf({ event, effects, notes }: DescribedStep): Content {
