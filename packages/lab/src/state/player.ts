@@ -92,8 +92,9 @@ export class Player {
   /** The index of the chosen step or, if there is none, of the latest notable one. */
   readonly shownStep = computed(() => {
     if (this.chosenStep.value >= 0) return this.chosenStep.value
-    // The fields of a node change at any step, and not only at marks.
-    const followsMarks = this.isTimed.value && !this.recording.value.fields
+    // Without a presentation, the notable steps have no marks.
+    const { fields, isOfProgram } = this.recording.value
+    const followsMarks = this.isTimed.value && !fields && !isOfProgram
     const marked = followsMarks ? this.latestMark.value?.step : undefined
     return marked ?? Math.max(0, indexAt(this.recording.value.steps, this.shownMicros.value))
   })

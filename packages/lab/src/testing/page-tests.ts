@@ -39,13 +39,23 @@ export function testInteractions({ open }: LabInBrowser, way: 'mouse' | 'keyboar
     expect(user.fragment).not.toContain('intervene')
   })
 
-  test('a violation links to its events, and the shrunk run opens beside it', async () => {
+  test('the explanation of a violation links to its events, and the shrunk run opens beside it', async () => {
     const user = await open(broken, way)
-    const [first = '', last = ''] = (await user.read('.verdicts')).match(/Step \d+/g) ?? []
-    await user.press(first)
-    expect(await user.read('.verdicts .all, .where')).toContain(`Violated later\n${first}\n`)
+    await user.press('Explain it')
+    const events = user.page.locator('.explanation .listed').first().locator('[data-step]')
+    const [first, last] = [events.first(), events.last()]
+    if (way === 'mouse') await first.click()
+    else {
+      await user.find('Explanation', 'tabpanel').press('Tab')
+      await user.page.keyboard.press('Enter')
+    }
+    expect(await user.read('.verdicts .all, .where')).toContain(
+      `Violated later\nStep ${await first.getAttribute('data-step')}\n`,
+    )
     await user.press('Go there')
-    expect(await user.read('.verdicts .all, .where')).toContain(`Violated\n${last}\n`)
+    expect(await user.read('.verdicts .all, .where')).toContain(
+      `Violated\nStep ${await last.getAttribute('data-step')}\n`,
+    )
     await user.press('Shrink it')
     await user.sees(/^2 nodes, 1 fault, \d\d events/)
     expect(await user.barriers()).toEqual([])

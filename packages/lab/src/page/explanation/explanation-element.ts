@@ -5,10 +5,9 @@ import { explanationHtml, explanationStyle } from '@quorate/core/explanation/exp
 const labStyle = `
 *{box-sizing:border-box}p{margin:8px 0 0;color:var(--ink-3)}
 .explanation h2{margin:16px 0 4px;font-size:12px;line-height:20px;font-weight:400;color:var(--ink-3)}
-.explanation summary .when{font-size:13px}
 @container(min-width:500px){.explanation>*{--lane:19px}}
 [data-step]{cursor:pointer}[data-step]:hover{background:var(--sheet)}
-[data-step]:has([aria-current]){background:color-mix(in srgb,var(--t1) 12%,transparent)}
+[data-step]:has([aria-current]){--ink-3:var(--ink-2);background:color-mix(in srgb,var(--t1) 7%,transparent);box-shadow:inset 2px 0 var(--t1)}
 :focus-visible{outline:2px solid var(--focus);outline-offset:-2px;border-radius:3px}
 `
 

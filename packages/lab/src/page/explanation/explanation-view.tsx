@@ -1,8 +1,10 @@
 import type { Explanation } from '@quorate/core/explanation/explanation'
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Player } from '../../state/player.ts'
 import { useRoving } from '../../ui/use-roving.ts'
 import { explanationElement, styledRootOf } from './explanation-element.ts'
+
+const visibleButtons = '[role=button]:not(.causes:not(:has(details[open])) .folded *)'
 
 /** Draws an explanation. Pressing one of its steps moves the cursor there. */
 export function ExplanationView({
@@ -14,6 +16,8 @@ export function ExplanationView({
 }) {
   const host = useRef<HTMLDivElement>(null)
   const drawn = useMemo(() => ({ current: explanationElement(explanation) }), [explanation])
+  // If the step that Tab stops at is folded away, the next render chooses another.
+  const [, setUnfolded] = useState(false)
   useLayoutEffect(() => {
     const { current: element } = drawn
     const goToRow = ({ target }: Event) => {
@@ -28,11 +32,13 @@ export function ExplanationView({
       event.stopPropagation()
       if (goToRow(event)) event.preventDefault()
     }
+    const details = element.querySelector('details')
+    if (details) details.ontoggle = () => setUnfolded(details.open)
     const parent = host.current as HTMLElement
     const root = parent.shadowRoot ?? styledRootOf(parent)
     root.replaceChildren(element)
   }, [player, explanation, drawn])
-  useRoving(drawn, '[role=button]:not(details:not([open]) *)')
+  useRoving(drawn, visibleButtons)
   const event = player.recording.value.steps[player.shownStep.value]?.event
   useLayoutEffect(() => {
     for (const words of drawn.current.querySelectorAll('[role=button]'))

@@ -24,7 +24,8 @@ export function FieldList({
             <span class="name">{field.name}</span>{' '}
             {before !== undefined && (
               <>
-                {before.length <= maxComparedLength && before} <span aria-hidden="true">→</span>
+                {before.length <= maxComparedLength ? before : '…'}{' '}
+                <span aria-hidden="true">→</span>
                 <span class="unseen">changes to</span>{' '}
               </>
             )}

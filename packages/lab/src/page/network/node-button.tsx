@@ -103,7 +103,10 @@ function NodeLabel({
   const { summary, condition, byzantineStrategy } = at ?? {}
   const period = summary?.period
   const periodText = ` ${period?.name} ${period?.number}`
-  const role = (condition === 'up' ? summary?.role : condition) ?? ''
+  const { isOfProgram, protocol } = player.recording.value
+  // A program has no summary of its own, so its declared role says more.
+  const declared = isOfProgram && protocol.roles?.[node]
+  const role = (condition === 'up' ? (declared ?? summary?.role) : condition) ?? ''
   return (
     <span class={`words ${besideOf(point)}`}>
       <span class={summary?.status === 'leader' ? 'role leads' : 'role'}>
@@ -112,9 +115,9 @@ function NodeLabel({
       {period && condition !== 'down' && (
         <span class={`period ${toneOf(period)}`}>{periodText} </span>
       )}
-      {summary?.value &&
-        player.recording.value.protocol.shape !== 'log' &&
-        !summary.role.includes(summary.value) && <span> {summary.value}</span>}
+      {summary?.value && protocol.shape !== 'log' && !summary.role.includes(summary.value) && (
+        <span> {summary.value}</span>
+      )}
       {byzantineStrategy && <span class="strategy"> {byzantineStrategy}</span>}
       {condition === 'up' && <Pips player={player} node={node} at={at} />}
     </span>
