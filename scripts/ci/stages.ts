@@ -43,7 +43,7 @@ export const allCode = [
 ]
 
 const simulations = [
-  ...core('experiments', 'protocols', 'user-chains', 'diagram'),
+  ...core('experiments', 'protocols', 'user-chains', 'diagram', 'explanation'),
   'packages/core/src/reproduction/nakamoto/double-spend-formulas.',
 ]
 const everyCommand = [

@@ -10,7 +10,7 @@ const core: typeof import('@quorate/core') = await import(bundled('index.js').hr
 
 /** A result as JSON, without the fields that depend on the clock or on how it was asked for. */
 function comparable(json: string): unknown {
-  const varying = /^(wallSeconds|seconds|statesPerSecond|eventsPerSecond|replay|store)$/
+  const varying = /^(wallSeconds|seconds|statesPerSecond|eventsPerSecond|replay|command|store)$/
   return JSON.parse(json, (key, value) => (varying.test(key) ? undefined : value))
 }
 
@@ -78,8 +78,10 @@ describe('assertHeld', () => {
 
   test('gives the shrunk scenario of a run, and the failing seeds of a sweep', async () => {
     const [ran, swept] = [await run(failing), await sweep({ scenario: failing, seeds: '10-10' })]
-    expect(() => assertHeld(ran)).toThrow(/violated: .*shrunk to .*: quorate run/s)
-    expect(() => assertHeld(swept)).toThrow(/1 failed.*seed 10: .*\n {2}replay: quorate run/s)
+    expect(() => assertHeld(ran)).toThrow(/^× violated: .*\nCauses.*\nRepeat it: quorate run/s)
+    expect(() => assertHeld(swept)).toThrow(
+      /^× violated: .*\nCauses.*1 failed.*seed 10: .*\n {2}replay: quorate run/s,
+    )
   })
 
   test('gives the shrunk requests of a test, and a command that repeats it', async () => {
@@ -89,7 +91,9 @@ describe('assertHeld', () => {
       nodeCount: 1,
       seed: 4,
     })
-    expect(() => assertHeld(result)).toThrow(/seed 4: violated.*client 0: echo/s)
+    expect(() => assertHeld(result)).toThrow(
+      /^× violated: .*client 1 +├──┤ +echo .*Repeat it: .*--seed 4/s,
+    )
     const again = await quorate(
       'test',
       '--store',

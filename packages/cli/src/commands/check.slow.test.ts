@@ -147,18 +147,22 @@ describe('quorate check', () => {
     const bug = ['check', 'raft+two-votes-in-a-term', '--timeouts', 'election=2']
     const { exitCode, stdout } = await quorate(...bug)
     expect(exitCode).toBe(1)
-    expect(stdout.split('\n').slice(0, 2)).toEqual([
+    expect(stdout.split('\n').slice(0, 5)).toEqual([
       '× violated: Raft with two-votes-in-a-term breaks the property ‘election safety’: both lead term 1.',
-      '  The run below shows it in 10 events.',
+      '',
+      'States that contradict it',
+      '  node 0: currentTerm 1, role leader',
+      '  node 1: currentTerm 1, role leader',
     ])
-    expect(stdout).toContain('How election safety breaks in 10 events')
-    expect(stdout).toContain('× found in the world ‘as asked’')
+    expect(stdout).toContain(`\nRepeat it: quorate ${bug.join(' ')}\n`)
+    expect(stdout).toContain('Found in the world ‘as asked’')
     const document = await quorateJson(...bug)
     expect(document.worlds[0].counterexample).toMatchObject({
       property: 'election safety',
       nodes: [0, 1],
     })
     expect(document.worlds[0].counterexample.steps).toHaveLength(10)
+    expect(stdout).toContain(`× violated: ${document.explanation.summary}\n`)
     expect(document.properties).toContainEqual(
       expect.objectContaining({ name: 'election safety', held: false, steps: 10 }),
     )
@@ -255,16 +259,15 @@ describe('quorate check', () => {
     const file = join(temporaryFolder(), 'lasso.json')
     const { exitCode, stdout } = await quorate('check', 'raft+never-steps-back', '--trace', file)
     expect(exitCode).toBe(1)
-    const [answer = '', run = ''] = stdout.split('\n')
+    const [answer = ''] = stdout.split('\n')
     expect(answer).toContain('‘progress’: within the bounds the same 2 events can repeat forever')
-    expect(run).toContain('in 16 events and an endless cycle')
-    expect(stdout).toContain('in 16 events, and then 2 again and again')
+    expect(stdout).toMatch(/\nWho waits for what\n.*\nAt the end\n/s)
     expect(stdout).toContain('progress assumes: an event that is enabled infinitely often')
     const replayed = await quorate('replay', file)
     expect(replayed.exitCode).toBe(1)
-    expect(replayed.stdout).toContain('progress after 16 steps, and then 2 again and again')
+    expect(stdout.startsWith(replayed.stdout)).toBe(true)
     expect(replayed.stdout).toMatch(
-      /\n17 .*appendEntries.*\n(?: .*\n)*?.*the steps from here on repeat/,
+      /\n +17 .*appendEntries.*\n(?: .*\n)*?.*the steps from here on repeat/,
     )
     // Steps that do not lead back to the same state are refused.
     const found = JSON.parse(readFileSync(file, 'utf8'))
@@ -290,9 +293,9 @@ describe('quorate check', () => {
     await quorate(...bug, '--trace', trace, '--svg', svg, '--html', html)
     const replayed = await quorate('replay', trace)
     expect(replayed.exitCode).toBe(1)
-    expect(replayed.stdout).toContain('election safety after 10 steps: both lead term 1')
+    expect(replayed.stdout).toContain('‘election safety’: both lead term 1')
     expect(readFileSync(svg, 'utf8')).toMatch(/^<svg/)
-    expect(readFileSync(html, 'utf8')).toContain('how election safety breaks')
+    expect(readFileSync(html, 'utf8')).toContain('<h1>× violated: election safety</h1>')
   })
 
   test('Ctrl-C stops it with partial results', async () => {

@@ -26,7 +26,7 @@ for (const { language, isInstalled } of languages) {
       expect(real.stdout).toMatch(/held: echo, .* in real time/)
 
       const partitioned = await quorateIn(folder, ...flawed, '--no-shrink')
-      expect(partitioned.stdout).toMatch(/^× violated: g-set.*× no element is lost/s)
+      expect(partitioned.stdout).toMatch(/^× violated: .* ‘no element is lost’/)
       const connected = await quorateIn(folder, ...flawed.slice(0, flawed.indexOf('--nemesis')))
       expect(connected.stdout).toMatch(/held: g-set/)
     },

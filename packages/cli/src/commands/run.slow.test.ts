@@ -136,8 +136,8 @@ describe('quorate run', () => {
     const { exitCode, stdout } = await quorate('run', path)
     expect(exitCode).toBe(1)
     const broken = found.properties.find(({ witness }) => witness)
-    expect(stdout).toContain(`\n× violated: ${broken?.name}\n`)
-    expect(stdout).toContain(`  × safety     ${broken?.name}: ${broken?.witness?.message} [node`)
+    expect(stdout).toMatch(new RegExp(`^× violated: .* ‘${broken?.name}’: node`))
+    expect(stdout).toContain(`\n  × violated   ${broken?.name}\n`)
     expect(stdout).toContain(`trace hash   ${found.traceHash}`)
   })
 
@@ -324,17 +324,14 @@ describe('a failing run', () => {
   test('is shrunk, and the printed command shows the same violation', async () => {
     const { exitCode, stdout } = await quorate(...violated)
     expect(exitCode).toBe(1)
-    const [, how = '', because = '', command = ''] =
-      /\n {2}shrunk {7}(.*)\n {15}(.*)\n {15}quorate run '(.*)'\n\n/.exec(stdout) ?? []
+    const [, how = '', command = ''] =
+      /\n {2}shrunk {7}(.*)\n {15}quorate run '(.*)'\n$/.exec(stdout) ?? []
     expect(how).toMatch(/^5 nodes, .* events → 2 nodes, 1 fault, \d\d events$/)
-    expect(because).toMatch(/^vote durability: /)
-    // The shrunk run's events are drawn.
-    const story = stdout.slice(stdout.indexOf(command) + command.length)
-    expect(story).toMatch(/^'\n\n +node 0 +node 1\n/)
-    expect(story).toContain('requestVote')
-    expect(story).toMatch(/node \d restarts\n.*votedFor \d → none.*\n.*\n.*× vote durability: /)
+    // The explanation is of the shrunk run, which has two nodes.
+    expect(stdout).toMatch(/^× violated: .* ‘vote durability’: .*\n +node\n +0 +1\n.*requestVote/s)
+    expect(stdout).toMatch(/node \d restarts ⇒ .*votedFor \d → none/)
     const again = await quorate('run', command)
-    expect(again.stdout).toContain('× violated: vote durability')
+    expect(again.stdout.split('\nRepeat it')[0]).toBe(stdout.split('\nRepeat it')[0])
     // The shrunk scenario expects this verdict, so it is not shrunk again.
     expect(again.exitCode).toBe(0)
     expect(again.stdout).not.toContain('shrunk')

@@ -71,7 +71,7 @@ test('a failure is found by a sweep, shrunk, stored, and run again from its seed
   const plan = JSON.parse(readFileSync(join(folder, 'store/latest/shrunk.json'), 'utf8'))
   const fromPlan = await testIn(folder, '--bin node.js --plan store/latest/shrunk.json')
   expect(fromPlan.stdout).toContain(result.shrunk.traceHash)
-  expect(fromPlan.stdout).toMatch(/gossip from n\d to n\d is lost/)
+  expect(fromPlan.stdout).toMatch(/gossip from node \d to node \d is lost/)
   const fromSeed = await testIn(folder, `${flags} --seed ${result.seed} --no-shrink`)
   expect(JSON.parse(fromSeed.stdout).traceHash).toBe(result.traceHash)
 
@@ -132,18 +132,18 @@ test('replay is not promised if a second run of the seed differs', async () => {
 
 describe.for(['virtual', 'real'])('in %s time, one message names a node that', (time) => {
   test.for([
-    ['hangs', '', 'n0 has printed no message since a request at 0.'],
-    ['exits', 'process.exit(3)', 'n0 exited with code 3'],
-    ['prints a log line', "console.log('hello')", 'n0 printed a line that is not JSON: hello'],
-    ['replies with the wrong type', "reply({ type: 'echo' })", 'n0 sent a malformed reply'],
+    ['hangs', '', 'node 0 has printed no message since a request at 0.'],
+    ['exits', 'process.exit(3)', 'node 0 exited with code 3'],
+    ['prints a log line', "console.log('hello')", 'node 0 printed a line that is not JSON: hello'],
+    ['replies with the wrong type', "reply({ type: 'echo' })", 'node 0 sent a malformed reply'],
     // A flood is a rate, which in real time depends on the machine.
     ...(time === 'virtual'
-      ? [['floods', 'for (let i = 0; i < 2e5; i++) send(self, {})', 'n0 flooded']]
+      ? [['floods', 'for (let i = 0; i < 2e5; i++) send(self, {})', 'node 0 flooded']]
       : []),
     [
       'forgets in_reply_to',
       "send(src, { type: 'echo_ok' })",
-      'on n0, ended with timeout: the node sent {"type":"echo_ok"}, but a reply needs "in_reply_to":1',
+      'ended with timeout: the node sent {"type":"echo_ok"}, but a reply needs "in_reply_to":1',
     ],
   ])('%s', async ([, handler = '', message = '']) => {
     const folder = folderWith({ 'node.js': nodeWith(`if (src !== self) { ${handler} }`) })
@@ -163,7 +163,7 @@ test('a node that does not answer init is told what it may have forgotten', asyn
     'unfinished.js': "process.stdin.on('data', () => process.stdout.write('{}'))",
   })
   expect((await testIn(folder, `${echo} --bin silent.js`)).stdout).toContain(
-    'n0 did not answer init within 10 s. Does it read',
+    'node 0 did not answer init within 10 s. Does it read',
   )
   expect((await testIn(folder, `${echo} --bin unfinished.js`)).stdout).toContain(
     'It printed {} without a line break',

@@ -29,15 +29,23 @@ function written(content: string | Buffer = found, file = 'found.json'): string 
 }
 
 describe('quorate replay of a counterexample', () => {
-  test('replays and draws its steps, and reports the violation', async () => {
-    const { exitCode, stdout, stderr } = await quorate('replay', written())
+  test('explains the violation, and names the command that repeats it', async () => {
+    const path = written()
+    const { exitCode, stdout } = await quorate('replay', path)
+    expect(exitCode).toBe(1)
+    expect(stdout).toMatch(/^× violated: .* ‘election safety’: both lead term 1\.\n/)
+    expect(stdout).toMatch(/node 2 receives requestVote from node 1.*votedFor 0 → 1/s)
+    expect(stdout.endsWith(`\nRepeat it: quorate replay ${path}\n`)).toBe(true)
+  })
+
+  test('draws every step with --diagram', async () => {
+    const { exitCode, stdout, stderr } = await quorate('replay', written(), '--diagram')
     expect([exitCode, stderr]).toEqual([1, ''])
     const lines = stdout.split('\n')
-    expect(lines[0]).toBe('raft+two-votes-in-a-term  two candidates')
-    expect(lines[1]).toBe('× violated: election safety after 10 steps: both lead term 1')
+    expect(lines[0]).toBe('raft+two-votes-in-a-term: election safety, violated')
     expect(lines.filter((line) => /^ *\d+ {2}/.test(line))).toHaveLength(11)
     expect(stdout).toMatch(/\n 1 +◇ +│ +│ +node 0 times out \(election\)\n/)
-    expect(stdout).toMatch(/ node 0 sends requestPreVote to 1, 2\n/)
+    expect(stdout).toMatch(/ node 0 sends requestPreVote to nodes 1, 2\n/)
     expect(stdout).toMatch(/ Servers 0 and 1 compete for votes\.\n/)
     expect(stdout).toMatch(/\n10 .*⊠.*◄─+┤ .*\n( .*\n)+.* × election safety: both lead term 1\n/)
     for (const line of lines) expect(line.length).toBeLessThanOrEqual(120)
@@ -80,7 +88,7 @@ describe('quorate replay of a counterexample', () => {
     const page = readFileSync(html, 'utf8')
     expect(page).toMatch(/^<!doctype html>/)
     expect(page.match(/<svg /g)).toHaveLength(2)
-    expect(page.match(/<th scope="row"/g)).toHaveLength(11)
+    expect(page.match(/ data-step=/g)).toHaveLength(10)
     expect(page).not.toMatch(/<script|src=|href=/)
   })
 
@@ -88,7 +96,7 @@ describe('quorate replay of a counterexample', () => {
     const { stdout } = await quorate('replay', written(), '--ascii')
     const drawing = stdout.split('\n').slice(2).join('\n')
     expect(drawing).toMatch(/^[\x20-\x7e\n]*$/)
-    expect(drawing).toMatch(/\n 2 +\|-+> +\| +node 1 receives requestPreVote from 0: /)
+    expect(drawing).toMatch(/\n +2 +\|-+> +\| +node 1 receives requestPreVote from node 0: /)
   })
 
   test('is refused if it does not show its violation, and nothing is written', async () => {

@@ -45,5 +45,5 @@ test('the finished lock is the example, and holds', async () => {
 
 test('the goal fails if start sets no timer', async () => {
   const file = finished.replace(fix, fix.replace(/.*setTimer.*\n/, ''))
-  expect((await runOn(file, lastCheck)).stdout).toMatch(/^× violated.*× the lock becomes free/s)
+  expect((await runOn(file, lastCheck)).stdout).toMatch(/^× violated: .* ‘the lock becomes free’/)
 })

@@ -1,5 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import {
+  hasOrder,
+  parsedValue,
+  printedOperations,
+  type WordModel,
+} from '@quorate/engines/output/testing/printed-evidence'
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
@@ -17,7 +23,7 @@ const [newCommand = '', testCommand = ''] = blocksOf('sh')
 const [report = ''] = blocksOf('text')
 const [flaw = '', fix = ''] = blocksOf('ts').slice(4)
 /** The earlier seeds hold, and would only take time. */
-const failingSeed = ['--seed', /seeds 1 to (\d+)/.exec(report)?.[1] ?? '', '--test-count', '1']
+const failingSeed = ['--seed', /seed (\d+) found it/.exec(page)?.[1] ?? '', '--test-count', '1']
 
 async function starter() {
   const folder = temporaryFolder()
@@ -32,10 +38,23 @@ test('the page shows the starter’s file, whose test finds and shrinks the flaw
   const system = readFileSync(pathOf('store.system.ts'), 'utf8')
   for (const block of blocksOf('ts').slice(0, 4)) expect(system).toContain(block)
   const { exitCode, stdout } = await run(testCommand, ...failingSeed)
-  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('× replies are linearizable')])
+  expect(exitCode).toBe(1)
   // The page wraps a long line.
   const unwrapped = (text: string) => text.replace(/\s+/g, ' ')
-  expect(unwrapped(stdout)).toContain(unwrapped(report.slice(report.indexOf('shrunk'))))
+  expect(unwrapped(stdout)).toContain(unwrapped(report))
+})
+
+test('the printed operations alone are not linearizable, but are without the marked read', () => {
+  const register: WordModel<unknown> = {
+    initial: null,
+    step(value, words) {
+      const request = parsedValue(words) as { kind: string; value?: number }
+      return request.kind === 'put' ? [request.value, null] : [value, value]
+    },
+  }
+  const operations = printedOperations(report)
+  const others = operations.filter(({ isMarked }) => !isMarked)
+  expect([hasOrder(operations, register), hasOrder(others, register)]).toEqual([false, true])
 })
 
 test('that seed holds after the fix', async () => {

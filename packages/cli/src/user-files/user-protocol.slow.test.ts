@@ -16,11 +16,10 @@ describe('the tutorial for protocol authors', () => {
     expect(readFileSync(join(folder, 'first-come.ts'), 'utf8')).toBe(start)
 
     const { exitCode, stdout } = await quorateIn(folder, 'check', './first-come.ts')
-    // The run's world also allows a lost message, which the answer must not name.
-    expect(stdout).toMatch(
-      /^× violated: first-come breaks the property ‘agreement’: .*\n {2}The run below shows it in 5 events, with 1 crash\.\n\nHow agreement breaks in 5 events\n/,
-    )
-    expect(stdout).toContain('× agreement                         broken after 5 events')
+    expect(stdout).toMatch(/^× violated: first-come breaks the property ‘agreement’: /)
+    // The run's world also allows a lost message, which the faults must not include.
+    expect(stdout).toContain('\nFaults: in step 2, node 0 crashes\nCauses')
+    expect(page).toContain(stdout.slice(0, stdout.indexOf('Repeat it')))
     expect(exitCode).toBe(1)
     // Nothing is overwritten.
     expect(await quorateIn(folder, 'new', 'first-come')).toMatchObject({

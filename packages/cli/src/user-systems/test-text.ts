@@ -62,7 +62,7 @@ function violationLines(finding: Finding, explanation: Explanation, columns: num
   const unfinished = shrunk?.isMinimal ? '' : '; not yet minimal, see --shrink-seconds'
   return [
     explanationText(explanation, { columns }),
-    `Found in ${headline(finding)}`,
+    `Found in ${headline(finding)}${isVirtual && isReplayable !== false ? `, trace hash ${shown.run.trace.hash}` : ''}`,
     ...propertyLines(shown, others, columns),
     ...told.map((sentence) => labelled('  !', 4, sentence, columns)),
     ...(seeds.length > 1 ? [row('seeds', seedsText(finding), columns)] : []),

@@ -48,16 +48,16 @@ describe('the diagram of a path', () => {
   test('describes events, messages and the violation in text', () => {
     expect(momentWords(diagram, 1)).toEqual([
       'node 0 times out (stand)',
-      'node 0 sends ask to 1, 2',
+      'node 0 sends ask to nodes 1, 2',
     ])
     expect(momentWords(diagram, 2)).toEqual(['ask from node 0 to node 2 is duplicated'])
     expect(momentWords(diagram, 3)).toEqual(['ask from node 0 to node 2 is lost, sent in 1'])
     expect(momentWords(diagram, 6)).toEqual([
-      'node 1 receives ask from 0, sent in 1',
-      'node 1 sends grant to 0',
+      'node 1 receives ask from node 0, sent in 1',
+      'node 1 sends grant to node 0',
     ])
     expect(momentWords(diagram, 10)).toEqual([
-      'node 2 receives grant from 0',
+      'node 2 receives grant from node 0',
       'node 2 decides 02',
       '× election safety: nodes 0 and 2 are both elected',
     ])
@@ -72,7 +72,7 @@ describe('the diagram of a path', () => {
     for (const { sent, ended } of delivered) expect(sent).toBeLessThan(ended ?? 0)
     expect(raft.moments.at(-1)?.notes.at(-1)?.text).toMatch(/^election safety: /)
     expect(momentWords(raft, 2)[0]?.replaceAll('\u00a0', ' ')).toBe(
-      'node 1 receives requestPreVote from 0: term 0, lastLogIndex 0, lastLogTerm 0',
+      'node 1 receives requestPreVote from node 0: term 0, lastLogIndex 0, lastLogTerm 0',
     )
   })
 

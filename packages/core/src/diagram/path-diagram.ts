@@ -138,7 +138,9 @@ class CopyLanes {
   }
 }
 
-const listWords = (hex: string) => valueWords(withCommandLists(hex), maxResultLength)
+/** A read of the model checker's state machine returns a list, which may be empty. */
+const listWords = (hex: string) =>
+  hex === '00' ? '[]' : valueWords(withCommandLists(hex), maxResultLength)
 const wordsOf = (view: View) => messageWords(withCommandLists(view))
 
 function keyOf({ from, to, copy, message }: EnvelopeView): string {

@@ -21,6 +21,8 @@ const scores = {
   /** A request that the violation is about reaches a node. */
   arrival: 20,
   fault: 10,
+  /** In a stall, the last changes are those that led to the state in which the nodes are stuck. */
+  stalledChange: 9,
   /** In a stall, every message between nodes counts, since the cause is often one that is ignored. */
   stalledStep: 7,
   client: 6,
@@ -41,6 +43,8 @@ const bonuses = {
   recency: 2,
 } as const
 
+const maxNeededRequests = 6
+
 /** The rows of a diagram, from the one that says most about the violation to the one that says least. */
 export function rankedRows(diagram: MessageDiagram, rows: readonly Row[]): Row[] {
   // The last round of a stall stands for all the others.
@@ -54,7 +58,13 @@ export function rankedRows(diagram: MessageDiagram, rows: readonly Row[]): Row[]
     isStall,
   )
   const blamed = rows.at(-1)?.marks.filter(({ kind }) => kind === 'violation') ?? []
+  // A shrunk run needs each of its few requests.
+  const requests = rows.filter(({ ended }) =>
+    ended.some(({ client, sent, ended: at }) => client && sent === at),
+  )
+  const needed = new Set(requests.length <= maxNeededRequests ? requests : [])
   const scoreOf = (row: Row, position: number): number =>
+    (needed.has(row) ? scores.arrival : 0) +
     ownScore(row, isStall, diagram.lanes[row.lanes[0] ?? -1]?.note !== undefined) +
     (causes?.get(row) ?? 0) +
     (isMentioned(row) ? bonuses.mention : 0) +
@@ -103,7 +113,7 @@ function ownScore(row: Row, isStall: boolean, isByzantine: boolean): number {
     isClient ? scores.client : 0,
     isStall && !isSync && !isByzantine && lanes.length > 0 ? scores.stalledStep : 0,
     writes.length > 0 || changes.some(({ durable }) => durable) ? scores.durableChange : 0,
-    changes.length > 0 ? scores.change : 0,
+    changes.length > 0 ? (isStall ? scores.stalledChange : scores.change) : 0,
     sent.length > 0 ? scores.sending : 0,
   )
 }

@@ -18,6 +18,9 @@ const minRepeatedLength = 110
 /** Of the changes of one step. Durable fields get twice as much. */
 const maxChangesLength = 90
 
+/** Changes that are only a little longer are not cut, since any of them may be the bug. */
+const maxWholeChangesLength = 150
+
 /** What happens in a row, and what follows from it. */
 export interface RowWords {
   readonly event: string
@@ -45,7 +48,8 @@ export function rowWords(diagram: MessageDiagram, rows: readonly Row[]): RowWord
     const earlier = message.length < minRepeatedLength ? undefined : written.get(message)
     if (earlier === undefined) written.set(message, numberAt(index))
     const fields = earlier === undefined ? detail : `as in ${earlier}`
-    const changes = changesText(row, maxChangesLength)
+    const all = changesText(row, 2 * maxChangesLength)
+    const changes = all.length <= maxWholeChangesLength ? all : changesText(row, maxChangesLength)
     const isShownLater = (label: string) =>
       sent.every((one) => one.label !== label || received.has(keyOf(index, one)))
     const listed = sent.filter(

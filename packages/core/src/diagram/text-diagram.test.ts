@@ -15,20 +15,20 @@ describe('a diagram as text', () => {
       0     1     2
  0    ┬     ┬     ┬     every node has started
  1    ◇     │     │     node 0 times out (stand)
-      │     │     │     node 0 sends ask to 1, 2
+      │     │     │     node 0 sends ask to nodes 1, 2
  2    │     │     │     ask from node 0 to node 2 is duplicated
  3    ├──×  │     │     ask from node 0 to node 2 is lost, sent in 1
  4    │     ╳     │     node 1 crashes
  5    │     ○     │     node 1 restarts
- 6    ├─────►     │     node 1 receives ask from 0, sent in 1
-      │     │     │     node 1 sends grant to 0
- 7   ●◄─────┤     │     node 0 receives grant from 1
+ 6    ├─────►     │     node 1 receives ask from node 0, sent in 1
+      │     │     │     node 1 sends grant to node 0
+ 7   ●◄─────┤     │     node 0 receives grant from node 1
       │     │     │     node 0 decides 00
  8    │     │     ◇     node 2 times out (stand)
-      │     │     │     node 2 sends ask to 0, 1
- 9    ◄─────┼─────┤     node 0 receives ask from 2
-      │     │     │     node 0 sends grant to 2
-10   ⊠├─────┼─────►●⊠   node 2 receives grant from 0
+      │     │     │     node 2 sends ask to nodes 0, 1
+ 9    ◄─────┼─────┤     node 0 receives ask from node 2
+      │     │     │     node 0 sends grant to node 2
+10   ⊠├─────┼─────►●⊠   node 2 receives grant from node 0
       │     │     │     node 2 decides 02
       │     │     │     × election safety: nodes 0 and 2 are both elected
 Still on the way:
@@ -40,7 +40,7 @@ Still on the way:
   test('can be drawn with ASCII alone', () => {
     const lines = textDiagram(electionPath(), { columns: 60, ascii: true })
     expect(lines.join('\n')).toMatch(/^[\x20-\x7e\n]*$/)
-    expect(lines).toContain('10    !-----+----->*!   node 2 receives grant from 0')
+    expect(lines).toContain('10    !-----+----->*!   node 2 receives grant from node 0')
     expect(lines).toContain('      |     |     |     x election safety: nodes 0 and 2 are')
   })
 

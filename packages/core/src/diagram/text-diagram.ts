@@ -52,12 +52,14 @@ export function textDiagram(diagram: MessageDiagram, options: TextDiagramOptions
 
 /** The columns that the numbers, times and lanes of an abridged diagram take, roughly. */
 const marginColumns = 36
+/** The heads of the lanes, the notes of steps, and the last line. */
+const otherLines = 8
 const abridgedFieldLength = 80
 
 function abridgedText(diagram: MessageDiagram, layout: Layout, maxLines: number): string[] {
   const { columns, glyphs } = layout
   const states = section('At the end:', stateWords(diagram, abridgedFieldLength), layout)
-  const lines = Math.max(maxLines / 2, maxLines - states.length - 3)
+  const lines = Math.max(maxLines / 2, maxLines - states.length - otherLines)
   const textColumns = Math.max(marginColumns, columns - marginColumns)
   const budget = { maxLines: lines, abridgedLines: Math.floor(lines), columns: textColumns }
   const steps = describedSteps(diagram, budget)

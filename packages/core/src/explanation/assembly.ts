@@ -16,6 +16,8 @@ export interface Findings
   readonly because: string
   /** The steps that may matter. Those that show the violation are marked as witnesses. */
   readonly diagram: MessageDiagram
+  /** The assumptions of the protocol that the run breaks. */
+  readonly outside?: readonly string[]
   /** The number of steps of the whole run. */
   readonly length: number
   /** Whether the run lists its deliveries, so that it may delay or drop a message without a fault. */
@@ -27,30 +29,31 @@ export interface Findings
 /** A report should fit one screen. But a run that is a little longer is shown whole, since any step may be the bug. */
 const budgets = {
   run: { maxLines: 34, abridgedLines: 24, columns: 84 },
-  stall: { maxLines: 24, abridgedLines: 16, columns: 84 },
+  stall: { maxLines: 24, abridgedLines: 20, columns: 84 },
   counterexample: { maxLines: 60, abridgedLines: 48, columns: 94 },
-  endlessCounterexample: { maxLines: 36, abridgedLines: 22, columns: 94 },
+  endlessCounterexample: { maxLines: 44, abridgedLines: 28, columns: 94 },
 } as const satisfies Record<string, StepBudget>
 
 /** A folded step is kept only if it is this close to a step that is shown. */
 const maxFoldedAround = 20
 const maxFieldLength = 80
 
-const lateMessages = { text: 'some messages arrive late, or not before the end' }
-
 export function explanationOf(findings: Findings): Explanation {
-  const { subject, property, because, diagram, faults, length, waits } = findings
-  const { operations = [], events = [], states = [], remarks = [] } = findings
+  const { subject, property, because, faults, length, waits } = findings
+  const { operations = [], states = [], remarks = [], outside = [] } = findings
+  const { diagram, events } = withoutStillClocks(findings)
   const isRun = diagram.moments[0]?.timeMicros !== undefined
   const ofRun = waits ? budgets.stall : budgets.run
   const budget = isRun ? ofRun : waits ? budgets.endlessCounterexample : budgets.counterexample
-  const all = withoutVerdict(describedSteps(diagram, budget))
+  // A counterexample begins after the start, which is no step of it.
+  const all = withoutVerdict(describedSteps(diagram, budget)).filter(
+    ({ number, isFolded }) => isRun || number > 0 || !isFolded,
+  )
   const steps = all.filter((_, index) =>
     all
       .slice(Math.max(0, index - maxFoldedAround), index + maxFoldedAround + 1)
       .some(({ isFolded }) => !isFolded),
   )
-  const isLate = findings.choosesDeliveries && hasLateMessage(diagram)
   const atShownStep = (event: ExplainedEvent) => {
     const shown = steps.find(({ merged }) => merged?.includes(event.step ?? -1))
     return shown ? { ...event, step: shown.number } : event
@@ -58,18 +61,32 @@ export function explanationOf(findings: Findings): Explanation {
   const undrawn = Math.max(0, length - diagram.moments.length)
   return withPlainSpaces({
     property,
-    summary: `${subject} breaks the property ‘${property}’: ${because.replace(/\.$/, '')}.`,
+    summary: `${subject} breaks the property ‘${property}’${outside.length > 0 ? ', outside its assumptions' : ''}: ${because}${/[.?!]$/.test(because) ? '' : '.'}`,
     operations,
     events: events.map(atShownStep),
     states,
-    faults: [...faults.map(atShownStep), ...(isLate ? [lateMessages] : [])],
+    faults: faults.map(atShownStep),
+    hasLateMessages: Boolean(findings.choosesDeliveries) && hasLateMessage(diagram),
     lanes: diagram.lanes,
     steps,
     omittedSteps: undrawn + all.length - steps.length,
     waits: waits ? waitsAtEnd(diagram, waits) : [],
     finalStates: stateWords(withoutIdleTimers(diagram), maxFieldLength),
-    remarks,
+    remarks: [...outside.map((what) => `Outside the assumptions: ${what}.`), ...remarks],
   })
+}
+
+/** A world may have clocks that its counterexample never advances. */
+function withoutStillClocks({ diagram, events = [] }: Findings) {
+  if (
+    diagram.moments.some(({ timeMicros, clockMicros }) => timeMicros !== undefined || clockMicros)
+  )
+    return { diagram, events }
+  const moments = diagram.moments.map(({ clockMicros: _, ...moment }) => moment)
+  return {
+    diagram: { ...diagram, moments },
+    events: events.map(({ timeMicros: _, ...event }) => event),
+  }
 }
 
 function hasLateMessage(diagram: MessageDiagram): boolean {

@@ -6,7 +6,7 @@ import { compiledModelOf } from '../checkers/specification/command-model.ts'
 import { plainValueWords } from '../checkers/specification/request-text.ts'
 import { hexText } from '../checkers/value-text.ts'
 import type { AnyNode, CheckWorld, NodeId, Protocol, RequestId } from '../model/index.ts'
-import { DecodeError, decode } from '../model/schema/index.ts'
+import { DecodeError, decode, equalBytes } from '../model/schema/index.ts'
 import type { ReplayedStep } from '../model-checker/index.ts'
 import { requestsOf } from '../model-checker/setup/world-requests.ts'
 import { Commands } from '../model-checker/world/command-list.ts'
@@ -131,7 +131,10 @@ function ofCommandList(
   const model = sequentialModel<readonly string[], string, string>({
     initial: [],
     step(values, command, result, impossible) {
-      if (command !== 'read') return [...values, command.slice('write '.length)]
+      if (command !== 'read')
+        return (result ?? 'done') === 'done'
+          ? [...values, command.slice('write '.length)]
+          : impossible
       return result === undefined || result === `[${values.join(', ')}]` ? values : impossible
     },
   })
@@ -143,13 +146,26 @@ function ofCommandList(
       throw error
     }
   }
+  // A write returns its own value. A session may answer a late retry with the result of the client's next write.
+  const writeResult = ({ request }: PathRequest, result: Uint8Array) =>
+    standard.some(
+      (one) =>
+        one.request.client === request.client &&
+        one.request.sequence >= request.sequence &&
+        equalBytes(meaning(one).body, result),
+    )
+      ? 'done'
+      : valueWords(result)
   return linearizabilityEvidence({
     ...operationsOf(standard, (sent) => {
       const { kind, body } = meaning(sent)
-      if (kind === 'write') return [`write ${valueWords(body)}`, sent.result && 'done']
+      if (kind === 'write')
+        return [`write ${valueWords(body)}`, sent.result && writeResult(sent, sent.result)]
       return ['read', sent.result && listOf(sent.result)]
     }),
     model,
     wordsOf: (one) => worded(one, { request: one.command, result: one.result }),
+    expectedText: ({ unplaced }) =>
+      unplaced.command === 'read' ? undefined : 'a write returns its own value',
   })
 }

@@ -44,7 +44,9 @@ export function explainCounterexample(
   const isStall = found.lasso !== undefined || continuation !== undefined
   const hasEvidence = history !== undefined || monitored.length > 0 || states !== undefined
   const events = hasEvidence || isStall ? monitored : lastOutputs(diagram, broken.nodes)
-  const marked = withWitnesses(diagram, [
+  // The search has seen the cycle, and says more about it than a replay can.
+  const { message } = found.lasso === undefined ? broken : found
+  const marked = withWitnesses(withFoldedContinuation(diagram, found.steps.length), [
     ...events.map(({ step }) => step),
     ...(history?.given ?? []).flatMap((one) => [one.call, one.return]),
   ])
@@ -52,8 +54,7 @@ export function explainCounterexample(
     subject: subjectOf(protocol, found.protocol),
     property: displayName(protocol, property),
     because:
-      history?.because ??
-      (protocol ? withRoleNames(broken.message, protocol, property, roles) : broken.message),
+      history?.because ?? (protocol ? withRoleNames(message, protocol, property, roles) : message),
     operations: history?.operations ?? [],
     events,
     states: states?.texts ?? [],
@@ -69,6 +70,17 @@ export function explainCounterexample(
     length: diagram.moments.length,
     waits: isStall ? waitingClients([...steps, ...(continuation?.steps ?? [])]) : undefined,
   })
+}
+
+const maxContinuationSteps = 12
+
+/** A stall is caused by the counterexample's own steps. A long fair run after them only shows that it lasts. */
+function withFoldedContinuation(diagram: MessageDiagram, ownSteps: number): MessageDiagram {
+  if (diagram.moments.length - 1 - ownSteps <= maxContinuationSteps) return diagram
+  const moments = diagram.moments.map((moment) =>
+    moment.number > ownSteps ? { ...moment, routine: true as const } : moment,
+  )
+  return { ...diagram, moments }
 }
 
 /** The fewest events that make the property's monitor fail; none if it has no monitor. */
@@ -101,19 +113,32 @@ function monitoredEvents(
   return events.fewest(trueMicros !== undefined)
 }
 
-/** The standard properties of logs and chains compare outputs, so the last of each blamed node are in conflict. */
+/**
+ * The standard properties of logs and chains compare outputs. In conflict are the last output of each blamed node, and
+ * the first other output for the same place in the log or the chain.
+ */
 function lastOutputs(
   { moments, lanes }: MessageDiagram,
   nodes: readonly NodeId[],
 ): ExplainedEvent[] {
-  const outputsOf = ({ marks }: (typeof moments)[number], node: NodeId) =>
-    marks.filter(({ kind, lane }) => kind === 'output' && lane === node).map(({ text }) => text)
-  const events = [...new Set(nodes)].flatMap((node) => {
-    const last = moments.findLast((moment) => outputsOf(moment, node).length > 0)
-    const text = last && `${lanes[node]?.name} ${outputsOf(last, node).join('; ')}`
-    return last && text ? [{ step: last.number, text }] : []
+  const outputs = moments.flatMap(({ number: step, marks }) =>
+    marks.filter(({ kind }) => kind === 'output').map(({ lane, text }) => ({ step, lane, text })),
+  )
+  const placeOf = (text: string) =>
+    /^commits entry \d+|(?<=^finalises .*)height \d+/.exec(text)?.[0]
+  const ofLastStep = outputs.filter(({ step }) => step === moments.at(-1)?.number)
+  const pairs = ofLastStep.flatMap((last) => {
+    const place = placeOf(last.text)
+    const other = outputs.find(({ text }) => place && placeOf(text) === place && text !== last.text)
+    return other && other.step < last.step ? [[other, last]] : []
   })
-  return events.length < 2 ? [] : events.sort((left, right) => left.step - right.step)
+  const blamed = [...new Set(nodes)].flatMap(
+    (node) => outputs.findLast(({ lane }) => lane === node) ?? [],
+  )
+  const conflicting = pairs[0] ?? (blamed.length < 2 ? [] : blamed)
+  return conflicting
+    .map(({ step, lane, text }) => ({ step, text: `${lanes[lane]?.name} ${text}` }))
+    .sort((left, right) => left.step - right.step)
 }
 
 function clockFaults(

@@ -9,6 +9,7 @@ import { brokenIn, drawnViolation } from '../diagram/run-diagram.ts'
 import { advanceTo } from '../diagram/run-effects.ts'
 import { Experiment, type PropertyReport } from '../experiments/index.ts'
 import { formatStrategy } from '../experiments/scenario/format-strategy.ts'
+import { brokenAssumptionsOf } from '../experiments/verdict/broken-assumptions.ts'
 import { membersOf } from '../experiments/verdict/properties.ts'
 import { displayName } from '../model/display-name.ts'
 import { nodeName } from '../model/roles.ts'
@@ -60,6 +61,7 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
     states: states?.texts ?? [],
     faults: faultsOf(experiment, world.trace.at(last).timeMicros),
     diagram: states ? withReadFields(diagram, states.fields) : diagram,
+    outside: brokenAssumptionsOf(plan, experiment.faults.injected),
     choosesDeliveries: plan.steps !== undefined,
     // The starts of all nodes are one step.
     length: last + 2 - plan.nodes,

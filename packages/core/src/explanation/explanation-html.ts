@@ -4,7 +4,14 @@ import { type Content, type Html, html } from '../diagram/html.ts'
 import type { Lane } from '../diagram/message-diagram.ts'
 import { maxOf } from '../model/index.ts'
 import type { ExplainedEvent, ExplainedOperation, Explanation } from './explanation.ts'
-import { headings, intervalText, noFaults, operationText, timeText, whenText } from './sections.ts'
+import {
+  headings,
+  intervalText,
+  noFaultsText,
+  operationText,
+  timeText,
+  whenText,
+} from './sections.ts'
 
 /** The style of `explanationHtml`. It takes its colours from the page's variables. */
 export const explanationStyle = `
@@ -72,7 +79,9 @@ export function explanationHtml(explanation: Explanation): string {
     section(headings.events, events.length > 0, () => listOf(events)),
     list(headings.states, states),
     section(headings.faults, true, () =>
-      faults.length === 0 ? listOf([{ text: noFaults }]) : listOf(faults, 'faults'),
+      faults.length === 0
+        ? listOf([{ text: noFaultsText(explanation) }])
+        : listOf(faults, 'faults'),
     ),
     section(headings.steps, steps.length > 0, () => causes(explanation)),
     list(headings.waits, waits),

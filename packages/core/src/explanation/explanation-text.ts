@@ -7,7 +7,7 @@ import {
   foldedText,
   headings,
   intervalText,
-  noFaults,
+  noFaultsText,
   operationText,
   whenText,
 } from './sections.ts'
@@ -61,7 +61,7 @@ export function explanationLines(
     const [step, time] = fault ? whenText(fault) : []
     const when = time ? `at ${time}, ` : step ? `in step ${step}, ` : ''
     const [first = '', ...more] = wrappedText(
-      glyphs.words(`${heading}: ${when}${fault?.text ?? noFaults}`),
+      glyphs.words(`${heading}: ${when}${fault?.text ?? noFaultsText(explanation)}`),
       columns - indent.length,
     )
     return [emphasize(heading) + first.slice(heading.length), ...more.map((line) => indent + line)]

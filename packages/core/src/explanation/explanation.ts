@@ -16,8 +16,10 @@ export interface Explanation {
   readonly events: readonly ExplainedEvent[]
   /** For an invariant: the fields that it reads, with their values at the end. */
   readonly states: readonly string[]
-  /** Every fault of the run, including Byzantine nodes, wrong clocks and late messages. */
+  /** Every fault of the run, including Byzantine nodes and wrong clocks. */
   readonly faults: readonly ExplainedEvent[]
+  /** Whether the run delays or withholds a message without a fault. A counterexample or a list of steps can. */
+  readonly hasLateMessages: boolean
   /** The participants, to which the steps refer by index. */
   readonly lanes: readonly Lane[]
   /** The causes of the violation, and the folded steps between them. */

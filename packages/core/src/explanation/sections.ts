@@ -14,7 +14,9 @@ export const headings = {
   command: 'Repeat it',
 } as const satisfies Partial<Record<keyof Explanation, string>>
 
-export const noFaults = 'none'
+export function noFaultsText({ hasLateMessages }: Explanation): string {
+  return hasLateMessages ? 'none, but some messages arrive late or never' : 'none'
+}
 
 export function timeText(micros: number | undefined): string {
   return micros === undefined ? '' : secondsText(micros, { decimals: 3 })

@@ -2,6 +2,7 @@ import { maxOf } from '../../model/index.ts'
 import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
+import type { TracedMessage } from '../harness/traced-message.ts'
 import type { Operation } from '../history/operations.ts'
 import { operationsOf } from '../history/operations.ts'
 
@@ -25,6 +26,7 @@ const maxEventsAfterReply = 8
 /** A shrunk run needs all its requests. In a longer one, only those of the violation are followed. */
 const maxOtherOperations = 8
 const maxLogLines = 12
+const maxSparseMessages = 16
 
 /** Whether an event only opens a connection, or acknowledges data. */
 export function isHandshake({ message, work }: TraceEvent): boolean {
@@ -70,10 +72,11 @@ export function causalEvents(run: TestRun, evidence: readonly Operation[]): Caus
   }
   const isEvidence = ({ invocation }: Operation) =>
     evidence.some((one) => one.invocation.index === invocation.index)
-  // A final request matters only if it was under way when a node failed.
-  const mayMatter = (one: Operation) =>
-    !one.invocation.isFinal ||
-    (run.failure !== undefined && one.completion.index === one.invocation.index)
+  // A request after the plan's matters only if it was under way when a node failed.
+  const planned = new Set(run.plan.requests.map((one) => run.clients.invokedMicros.get(one)))
+  const mayMatter = ({ invocation, completion }: Operation) =>
+    planned.has(invocation.timeMicros) ||
+    (run.failure !== undefined && completion.index === invocation.index)
   const others = operationsOf(history).filter((one) => mayMatter(one) && !isEvidence(one))
   const blamed = failed === undefined || failed < 0 ? [] : [failed]
   const ofEvidence = new Set([
@@ -85,6 +88,7 @@ export function causalEvents(run: TestRun, evidence: readonly Operation[]): Caus
     ...ofEvidence,
     ...(others.length <= maxOtherOperations ? others.flatMap(follow) : []),
     ...faultsAndLogs(events.slice(0, end + 1)),
+    ...sparseTraffic(events.slice(0, end + 1), run.plan.endMicros),
   ])
   return {
     witnesses: new Set([...replies, ...blamed]),
@@ -119,10 +123,8 @@ function effectsOf(
     found.add(number)
     const event = events[number] as TraceEvent
     const { kind, message } = event
-    const key = message
-      ? [kind, message.from, message.dest, message.type, message.fields]
-      : [number]
-    if (!isHandshake(event) && !distinct.has(key.join())) distinct.set(key.join(), number)
+    const key = message ? keyOf(kind, message) : `${number}`
+    if (!isHandshake(event) && !distinct.has(key)) distinct.set(key, number)
   }
   return [...distinct.values()]
 }
@@ -136,6 +138,23 @@ function chainTo(last: number, from: number, causeOf: readonly number[]): number
     number = cause < number ? cause : -1
   }
   return chain
+}
+
+/** If the nodes have told each other only a few different things while there were requests, each of those may matter. */
+function sparseTraffic(events: readonly TraceEvent[], endMicros: number): number[] {
+  const distinct = new Map<string, number>()
+  for (const [number, event] of events.entries()) {
+    const { kind, message, atMicros } = event
+    if (atMicros > endMicros) break
+    if (!message || isHandshake(event) || isClient(message.from) || isClient(message.dest)) continue
+    if (!distinct.has(keyOf(kind, message))) distinct.set(keyOf(kind, message), number)
+    if (distinct.size > maxSparseMessages) return []
+  }
+  return [...distinct.values()]
+}
+
+function keyOf(kind: TraceEvent['kind'], { from, dest, type, fields }: TracedMessage): string {
+  return [kind, from, dest, type, fields].join()
 }
 
 /** The faults, crashes and restarts, and the last lines that say something new. */

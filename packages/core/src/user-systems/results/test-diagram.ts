@@ -14,6 +14,8 @@ import { firstViolation } from './report.ts'
 import { type CheckedRun, operationsInEvidence } from './shrink.ts'
 
 const maxLogLength = 100
+/** The operations of an explanation have the replies that matter in full. */
+const maxReplyLength = 60
 
 /** Draws the last causes of a run's violation, or the beginning of a run without one. Set-up and handshakes are left out. */
 export function diagramOfTest(checked: CheckedRun, maxMoments: number): MessageDiagram {
@@ -193,7 +195,11 @@ class TestDrawing {
       mark('output', type === 'init' ? 'loads its program' : 'is ready')
     else if (isClient(from)) mark('command', `sends the request ${requestWords(type, value)}`)
     else if (type === 'error') mark('reply', `fails with ${value}`)
-    else mark('reply', `gets the reply ${value || 'null'}`)
+    else
+      mark(
+        'reply',
+        `gets the reply ${value.length > maxReplyLength ? `${value.slice(0, maxReplyLength)}…` : value || 'null'}`,
+      )
   }
 
   #laneOf(id: string): number {

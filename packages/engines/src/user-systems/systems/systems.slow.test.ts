@@ -64,7 +64,7 @@ describe('a power loss', () => {
     expect((await run(counter(), { fault })).verdict).toBe('held')
   })
 
-  test('has its lost writes in the diagram, even long before the violation', async () => {
+  test('has its lost writes among the faults of the report, even long before the violation', async () => {
     const members = `model: undefined, properties: { 'fails at the end': () => ({ message: 'no', operations: [] }) }`
     const { lostWrites, store } = await run(counter({ sync: '', members }), {
       fault: [...fault, 'pause:0@5s+100ms'],
@@ -72,9 +72,9 @@ describe('a power loss', () => {
       store: temporaryFolder(),
     })
     const page = readFileSync(join(store!, 'report.html'), 'utf8')
-    const pictures = page.match(/<svg.*?<\/svg>/gs)?.join('')
+    const faults = /<h2>Faults<\/h2>.*?<\/ul>/s.exec(page)?.[0]
     expect(lostWrites).not.toEqual([])
-    for (const { node, what } of lostWrites) expect(pictures).toContain(`${node}’s disk: ${what}`)
+    for (const { what } of lostWrites) expect(faults).toContain(`server’s disk: ${what}`)
   })
 
   test('shows a missing sync, which is shrunk to a plan that fails again', async () => {

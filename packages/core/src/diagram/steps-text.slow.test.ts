@@ -39,32 +39,26 @@ describe('a run in which a node forgets its vote', () => {
   const text = prose(abridged(diagram))
 
   test('shows the fields that each step changes, and what the restart has lost', () => {
-    expect(text).toContain('not transfer ⇒ currentTerm 0 → 1, votedFor none → 0; sends')
+    expect(text).toContain(
+      "not transfer ⇒ currentTerm 0 → 1, votedFor none → 0; writes 'vote' to disk",
+    )
     expect(text).toContain('restarts ⇒ compared with before the crash: votedFor 0 → none')
   })
 
   test('folds a routine sync, and names the record of one that has an effect', () => {
     expect(text).toContain('node 0 syncs to disk: vote (term 1, votedFor 0)')
     expect(text).not.toContain('node 1 syncs')
-    expect(text).not.toContain('left out')
     expect(prose(textDiagram(diagram, { columns: 120 }))).toContain('node 1 syncs to disk')
   })
 
   test('names a message that is sent but never delivered', () => {
-    expect(text).toContain('sends appendEntries to 1')
+    expect(text).toContain('sends appendEntries to node 1')
   })
 
   test('ends with the state of each node', () => {
     expect(text).toMatch(
       /At the end: nodes 0, 1: currentTerm 1, .* node 1: votedFor none, log \[\]/,
     )
-  })
-
-  test('explains the symbols that it uses, and no others', () => {
-    expect(abridged(diagram).at(-1)).toMatch(
-      /^Legend: ┬.start, ◇.timeout, ▪.sync, ╳.crash, ○.restart, /,
-    )
-    expect(text).not.toContain('duplicate')
   })
 
   test('escapes control characters in values', () => {
@@ -141,13 +135,13 @@ describe('a long run', () => {
     expect(lines.length).toBeLessThanOrEqual(80)
     expect(lines.filter((line) => line.length > 120)).toEqual([])
     expect(prose(lines)).toMatch(
-      /fault: cut:1>0.*receives appendEntriesRejected.*× progress.*At the end.*nextIndex.*timers: .*heartbeat/,
+      /cut the link from node 1 to node 0.*receives appendEntriesRejected.*× progress.*At the end.*nextIndex.*timers: .*heartbeat/,
     )
-    expect(lines.at(-1)).toMatch(/^\d{5} of \d{5} events are left out/)
+    expect(lines.at(-1)).toMatch(/^Left out: [\d,]+ other steps/)
     const [, client, command] =
       /× progress: .*?; (client \d) .*?request \d+.*? \((\w+ \w+)/.exec(prose(lines)) ?? []
     expect(prose(lines)).toMatch(
-      new RegExp(`» node \\d is asked \\w+ by ${client}[^»]*?'${command}`),
+      new RegExp(`node \\d receives \\w+ from ${client}[^:]*: body '${command}`),
     )
   })
 
@@ -160,9 +154,11 @@ describe('a long run', () => {
     const [, client, key] =
       /× linearizability: .*?(client \d+) asked at \S+ to get (\w+)/.exec(text) ?? []
     expect(text).toMatch(
-      new RegExp(`is asked read by ${client}( \\(id \\d+\\))?: body 'get ${key}'`),
+      new RegExp(`receives read from ${client}( \\(id \\d+\\))?: body 'get ${key}'`),
     )
-    expect(text).toMatch(new RegExp(`${client}( \\(id \\d+\\))? is told`))
+    expect(text).toMatch(
+      new RegExp(`${client}( \\(id \\d+\\))? gets the reply|replies to ${client}`),
+    )
   })
 
   test('with a stale read names and draws the operation that it contradicts', () => {
@@ -170,13 +166,15 @@ describe('a long run', () => {
     const [, client, command] =
       /before that, (client \d+) asked at \S+ to (.*?) and node/.exec(text) ?? []
     expect(text).toMatch(
-      new RegExp(`» node \\d is asked \\w+ by ${client}[^»]*?: body '${command}'`),
+      new RegExp(`node \\d receives \\w+ from ${client}[^:]*: body '${command}'`),
     )
-    expect(text).toMatch(new RegExp(`${client}( \\(id \\d+\\))? is told`))
+    expect(text).toMatch(
+      new RegExp(`${client}( \\(id \\d+\\))? gets the reply|replies to ${client}`),
+    )
   })
 })
 
 test('the votes that a node collects share a row', () => {
   const diagram = diagramOf({ protocol: 'pbft', nodes: 4, clients: 1, until: 1 })
-  expect(prose(abridged(diagram, 500))).toMatch(/receives commit from \d, \d: view 0/)
+  expect(prose(abridged(diagram, 500))).toMatch(/receives commit from nodes \d, \d: view 0/)
 })
