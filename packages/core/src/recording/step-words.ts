@@ -9,8 +9,10 @@ type StepWords = Pick<RecordingStep, 'title' | 'details'>
 /** Describes a step in the words of its moment in a diagram. */
 export function stepWords(diagram: MessageDiagram, number: number): StepWords {
   const index = diagram.moments.findIndex((moment) => moment.number === number)
-  // A recording has its own list of the messages that a step sends to nodes.
-  const arrows = diagram.arrows.filter(({ ended }) => ended === index)
+  // A recording has its own list of the messages that a step sends, and knows when a received message was sent.
+  const arrows = diagram.arrows.flatMap((arrow) =>
+    arrow.ended === index ? { ...arrow, sent: index } : [],
+  )
   const [title = '', ...details] = momentWords({ ...diagram, arrows }, index).map(capitalize)
   return details.length > 0 ? { title, details } : { title }
 }
@@ -18,7 +20,5 @@ export function stepWords(diagram: MessageDiagram, number: number): StepWords {
 /** Describes one event of a simulated run in the words of the run's diagram. */
 export function eventWords(watched: WatchedRun, event: number): StepWords {
   const diagram = diagramOfWatched(watched, { events: [event], omitted: undefined }, undefined)
-  // The diagram has one moment, so it would say of every message that it was sent earlier.
-  const arrows = diagram.arrows.map((arrow) => ({ ...arrow, sent: 0 }))
-  return stepWords({ ...diagram, arrows }, event)
+  return stepWords(diagram, event)
 }

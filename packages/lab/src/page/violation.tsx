@@ -19,7 +19,7 @@ export default function Violation({
   const named = isExplained ? [] : [...new Set([...events.slice(0, 1), ...events.slice(-1)])]
   return (
     <>
-      <p class="what">
+      <p class={isExplained ? 'what explained' : 'what'}>
         <VerdictMark status="violated" />
         <span title={detail}>
           <b>Property “{property}”:</b> {detail}
