@@ -26,8 +26,8 @@ const cases = [...declared, ...builtIn].flatMap(({ name, protocol }) =>
 test.for(cases)(
   'the report on %s has its evidence',
   async ([, variant, protocol], { annotate, skip }) => {
-    const report = await check(variant, { threads: 1, steps: 1_000_000 })
-    if (report.verdict !== 'violated') skip('a short check does not find this bug')
+    const report = await check(variant, { threads: 1 })
+    if (report.verdict !== 'violated') skip('check does not find this bug')
     expect(report.explanation).toBeDefined()
     await annotate(judgeExplanation(report, protocol))
   },

@@ -8,8 +8,8 @@ import { judgeExplanation } from './explanation-judge.ts'
 
 test.for([
   ['roles/leased-cache.ts', 'leases-forgotten-at-restart', 'operations'],
-  ['roles/kafka-partition.ts', 'truncates-to-high-watermark', 'events'],
-  ['specifications/election.ts', 'vote-sent-before-fsync', 'events'],
+  ['specifications/or-set.ts', 'version-vector-overwritten', 'events'],
+  ['specifications/election.ts', 'old-heartbeat-accepted', 'events'],
   ['everyday-mistakes.ts', 'second-write-dropped', 'operations'],
 ] as const)('the report on %s+%s has %s that fail alone', async ([path, bug, evidence]) => {
   const file = join(import.meta.dirname, path)
@@ -25,6 +25,7 @@ test.for([true, false])(
       { shrink },
     )
     expect(judgeExplanation(result, {})).toBe('operations')
-    expect(result.explanation?.operations.length).toBeLessThanOrEqual(3)
+    // The whole run has dozens of operations.
+    expect(result.explanation?.operations.length).toBeLessThanOrEqual(shrink ? 2 : 4)
   },
 )

@@ -96,7 +96,7 @@ function sharedStepOf(row: Row): string | undefined {
     : marks[0]?.kind === 'crash' || marks[0]?.kind === 'restart'
   if (!isShared || hasRemark(row)) return undefined
   return JSON.stringify([
-    arrow && [arrow.sent, arrow.label, arrow.detail, arrow.copy, isLate],
+    arrow && [arrow.sent, arrow.fromLane, arrow.label, arrow.detail, arrow.copy, isLate],
     marks.map(({ kind, text }) => [kind, text]),
     changes,
     writes,

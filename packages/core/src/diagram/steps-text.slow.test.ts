@@ -175,6 +175,14 @@ describe('a long run', () => {
 })
 
 test('the votes that a node collects share a row', () => {
+  const diagram = diagramOf({ protocol: 'paxos', nodes: 5, clients: 1 })
+  expect(prose(abridged(diagram, 500))).toMatch(/receives promise from nodes \d, \d/)
+})
+
+test('the receipts of one broadcast share a row', () => {
   const diagram = diagramOf({ protocol: 'pbft', nodes: 4, clients: 1, until: 1 })
-  expect(prose(abridged(diagram, 500))).toMatch(/receives commit from nodes \d, \d: view 0/)
+  const text = prose(abridged(diagram, 500))
+  expect(text).toMatch(/nodes \d, \d receive status from node \d/)
+  // All nodes start in one moment, but their messages are different broadcasts.
+  expect(text).not.toMatch(/receive \w+ from nodes/)
 })

@@ -37,7 +37,11 @@ export function messageWords(view: View): ViewWords {
 
 /** @param first the step in which the same request first reached a node, if this is not that step */
 export function asRepeated(words: ViewWords, first: number | undefined): ViewWords {
-  return first === undefined ? words : { ...words, detail: `the same request as in ${first}` }
+  if (first === undefined) return words
+  return {
+    ...words,
+    detail: `${words.detail}${words.detail && '; '}the same request as in ${first}`,
+  }
 }
 
 /** A value without its signatures. If it is too long, the middle of lists goes first, and then nested fields. */

@@ -23,7 +23,7 @@ interface PrintedOperation {
 function rowsUnder(heading: string, report: string): string[] {
   const section = new RegExp(`^${heading}\\n((?: .*\\n)+)`, 'm').exec(report)?.[1] ?? ''
   return section
-    .replace(/\n {9,}(?![ \d├])/g, ' ')
+    .replace(/\n(?! +(?:\d+ {2}|client \d+ +├)) +/g, ' ')
     .split('\n')
     .filter(Boolean)
 }
