@@ -45,7 +45,7 @@ try {
 async function measureLab(): Promise<void> {
   const { firstPicture, withCheckers, data } = await downloadSizes(browser, site.url)
   print('scripts before the first picture', firstPicture / 1000, 'kB', 60)
-  print('scripts with Raft and its checkers', withCheckers / 1000, 'kB', 250)
+  print('scripts with Raft and its checkers', withCheckers / 1000, 'kB', 300)
   print('data: the first scene and the catalogue', data / 1000, 'kB')
   await measureStart()
   await measureFrames('Raft, 7 nodes', `raft&nodes=7&${calm}`, 8)

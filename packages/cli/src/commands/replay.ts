@@ -16,7 +16,6 @@ import { explainUnshrunk } from '@quorate/engines/run/explained-run'
 import { toVerdict } from '@quorate/engines/run/run-to-end'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
-import { explanationText } from '../counterexample/counterexample-text.ts'
 import { showCounterexample } from '../counterexample/replay-counterexample.ts'
 import {
   shownEvents,
@@ -35,6 +34,7 @@ import {
   pastText,
 } from '../run/causality.ts'
 import { writeEvents, writeEventsAsJson } from '../run/event-text.ts'
+import { explanationText } from '../run/explanation-text.ts'
 import { momentOf, momentText } from '../run/moment.ts'
 import { partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
 import { runText, violatedRunText } from '../run/run-text.ts'

@@ -1,10 +1,8 @@
 import { type MessageDiagram, textDiagram } from '@quorate/core/diagram'
-import type { Explanation } from '@quorate/core/explanation/explanation'
 import type { Counterexample } from '@quorate/core/model-checker'
 import { displayNameIn } from '@quorate/engines/output/display-names'
-import { columnsOfFiles, explanationReport } from '@quorate/engines/output/explanation-report'
+import { columnsOfFiles } from '@quorate/engines/output/explanation-report'
 import { columnsOf } from '@quorate/engines/output/text-layout'
-import { asTyped } from '../run/run-text.ts'
 
 /** With its heading, the report of an exercise then has about 80 lines, which a reader can still take in. */
 const maxLines = 70
@@ -12,15 +10,6 @@ const maxLines = 70
 /** The maximum width of a drawing. */
 function diagramColumns(stream: NodeJS.WriteStream): number {
   return stream.isTTY ? columnsOf(stream) : columnsOfFiles
-}
-
-/** The explanation of a violation, with which its report begins. */
-export function explanationText(
-  explanation: Explanation,
-  { columns = columnsOf(process.stdout), ascii = false } = {},
-): string {
-  const lines = explanationReport(explanation, { columns, ascii, isStyled: true, typed: asTyped })
-  return `${lines.join('\n')}\n`
 }
 
 /** A diagram that is abridged to what explains its violation. */

@@ -13,8 +13,9 @@ import { displayNameIn } from '@quorate/engines/output/display-names'
 import { writeDiagram } from '@quorate/engines/pictures/diagram-files'
 import { UsageError } from '@quorate/engines/usage-error'
 import { exitCodes } from '../exit-codes.ts'
+import { explanationText } from '../run/explanation-text.ts'
 import { loadNamedProtocols } from '../user-files/named-protocols.ts'
-import { explanationText, wholeDiagramText, worldName } from './counterexample-text.ts'
+import { wholeDiagramText, worldName } from './counterexample-text.ts'
 import { stepMoment, stepMomentText } from './step-moment.ts'
 
 /** The flags of `quorate replay` that apply to a counterexample. */

@@ -16,7 +16,7 @@ import {
   sizeText,
   warnings,
 } from '@quorate/engines/user-systems/test-summary'
-import { explanationText } from '../counterexample/counterexample-text.ts'
+import { explanationText } from '../run/explanation-text.ts'
 import { asTyped } from '../run/run-text.ts'
 
 const labelWidth = 18

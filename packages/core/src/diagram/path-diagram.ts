@@ -1,9 +1,11 @@
 import { timeSpan } from '../base/quantity.ts'
 import { commandWords } from '../checkers/value-text.ts'
 import { outputText, replyText } from '../experiments/words/output-words.ts'
+import { listText } from '../model/caption-text.ts'
+import type { OpeningEvent } from '../model/check-world.ts'
 import type { NodeId } from '../model/identity.ts'
 import type { AnyNode } from '../model/machine.ts'
-import { nodeName } from '../model/roles.ts'
+import { type NodeRoles, nodeName } from '../model/roles.ts'
 import type { Type, View } from '../model/schema/type.ts'
 import type { EnvelopeView, Opening, ReplayedStep } from '../model-checker/index.ts'
 import { sameRequest } from '../model-checker/world/linearizability.ts'
@@ -42,10 +44,25 @@ export interface DrawnPath {
 
 const maxResultLength = 120
 
-function openingText(opening: Opening = 'started'): string {
+function openingText({ opening = 'started', roles }: DrawnPath): string {
   if (typeof opening === 'string') return 'every node has started'
   const count = opening.length === 1 ? '1 event' : `${opening.length} events`
-  return `every node has started, and then came an opening of ${count}`
+  const events = opening.map((event) => openingEventText(event, roles))
+  return `every node has started, and then came an opening of ${count}: ${events.join('; ')}`
+}
+
+function openingEventText(event: OpeningEvent, roles: NodeRoles): string {
+  const name = (node: NodeId) => nodeName(roles, node)
+  if ('timeout' in event) return `${name(event.node)} times out (${event.timeout})`
+  if ('put' in event)
+    return `command ${event.put} is sent${event.node === undefined ? '' : ` to ${name(event.node)}`}`
+  if ('crash' in event) return `${name(event.crash)} crashes`
+  if ('restart' in event) return `${name(event.restart)} restarts`
+  if ('mine' in event) return `${name(event.mine)} finds a block`
+  if ('deliver' in event) return `${name(event.deliver[1])} hears from ${name(event.deliver[0])}`
+  if ('lose' in event) return 'all messages are lost'
+  if (event.settle === 'all') return 'all messages arrive'
+  return `only the messages among ${listText(event.settle.map(name))} arrive`
 }
 
 function byzantineNote({ twins, attackers }: DrawnPath, node: NodeId): string | undefined {
@@ -71,7 +88,7 @@ export function diagramOfPath(path: DrawnPath): MessageDiagram {
   const copies = new CopyLanes(path.nodes, twinsWithoutSides)
   builder.begin(0)
   for (const lane of lanes.keys()) builder.mark(lane, 'start', '')
-  builder.note('narration', openingText(path.opening))
+  builder.note('narration', openingText(path))
   if (typeof (path.opening ?? 'started') === 'string') builder.annotate({ routine: true })
   let lastNarration = ''
   let lastMicros = 0

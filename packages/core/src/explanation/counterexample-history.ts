@@ -5,9 +5,9 @@ import { meaningOf } from '../checkers/request-meaning.ts'
 import { compiledModelOf } from '../checkers/specification/command-model.ts'
 import { plainValueWords } from '../checkers/specification/request-text.ts'
 import { hexText } from '../checkers/value-text.ts'
-import type { AnyNode, CheckWorld, NodeId, Protocol, RequestId } from '../model/index.ts'
+import type { CheckWorld, Protocol, RequestId } from '../model/index.ts'
 import { DecodeError, decode, equalBytes } from '../model/schema/index.ts'
-import type { ReplayedStep } from '../model-checker/index.ts'
+import type { ObservedStep } from '../model-checker/counterexample/observed-steps.ts'
 import { requestsOf } from '../model-checker/setup/world-requests.ts'
 import { Commands } from '../model-checker/world/command-list.ts'
 import { sameRequest } from '../model-checker/world/linearizability.ts'
@@ -17,7 +17,9 @@ import {
   type WordedOperation,
 } from './explained-operations.ts'
 
-/** A request along a path. Its call and its return are the numbers of steps. */
+type Steps = readonly Pick<ObservedStep, 'invoked' | 'replies'>[]
+
+/** A request along a path. Its call and its return are indexes of steps. */
 interface PathRequest {
   readonly request: RequestId
   readonly command: unknown
@@ -35,10 +37,9 @@ type PathOperation = Operation<string, string> & { readonly sent: PathRequest }
 export function counterexampleHistory(
   protocol: Protocol,
   world: CheckWorld,
-  steps: readonly ReplayedStep<AnyNode>[],
-  byzantine: readonly NodeId[],
+  steps: Steps,
 ): OperationEvidence<PathOperation> | undefined {
-  const requests = requestsAlong(steps, byzantine)
+  const requests = requestsAlong(steps)
   const listed = requestsOf(protocol, world)
   const kindOf = ({ request }: PathRequest) =>
     listed.find((one) => sameRequest(one.request, request))
@@ -58,8 +59,8 @@ export function counterexampleHistory(
 }
 
 /** Says which clients have no result at the end of a path. */
-export function waitingClients(steps: readonly ReplayedStep<AnyNode>[]): string[] {
-  const latest = new Map(requestsAlong(steps, []).map((sent) => [sent.request.client, sent]))
+export function waitingClients(steps: Steps): string[] {
+  const latest = new Map(requestsAlong(steps).map((sent) => [sent.request.client, sent]))
   return [...latest]
     .filter(([, { result }]) => !result)
     .map(([client, { command, reason }]) => {
@@ -68,22 +69,18 @@ export function waitingClients(steps: readonly ReplayedStep<AnyNode>[]): string[
     })
 }
 
-function requestsAlong(
-  steps: readonly ReplayedStep<AnyNode>[],
-  byzantine: readonly NodeId[],
-): PathRequest[] {
+function requestsAlong(steps: Steps): PathRequest[] {
   const requests: PathRequest[] = []
   const known = (id: RequestId) => requests.find(({ request }) => sameRequest(request, id))
-  for (const [index, { step, invoked, replies }] of steps.entries()) {
+  for (const [index, { invoked, replies }] of steps.entries()) {
     const retried = invoked && known(invoked.request)
     if (retried) retried.attempts += 1
-    else if (invoked) requests.push({ ...invoked, call: index + 1, attempts: 1, refusals: 0 })
-    if (byzantine.includes('node' in step ? step.node : step.to)) continue
+    else if (invoked) requests.push({ ...invoked, call: index, attempts: 1, refusals: 0 })
     for (const { request, outcome } of replies) {
       const sent = known(request)
       // A client takes the first result.
       if (!sent || sent.result) continue
-      sent.return = index + 1
+      sent.return = index
       if (outcome.kind === 'done') sent.result = outcome.result
       else [sent.refusals, sent.reason] = [sent.refusals + 1, outcome.reason]
     }

@@ -5,7 +5,7 @@ import { displayName } from '../model/display-name.ts'
 import type { CheckWorld, NodeId, Protocol } from '../model/index.ts'
 import type { NodeRoles } from '../model/roles.ts'
 import { worldFrom } from '../model/world-shape.ts'
-import { hostStatesOf } from '../model-checker/counterexample/host-states.ts'
+import { type ObservedStep, observedSteps } from '../model-checker/counterexample/observed-steps.ts'
 import type { Counterexample, CounterexampleReplay } from '../model-checker/index.ts'
 import { monitoredWorld } from '../model-checker/setup/world-history.ts'
 import type { FaultAction } from '../simulator/faults/fault.ts'
@@ -30,11 +30,12 @@ export function explainCounterexample(
   const byzantine = [...twins, ...attackers].map(({ node }) => node)
   const world = protocol && worldFrom(found.world)
   const diagram = diagramOfCounterexample(found, replay)
+  const observed = observedSteps(options, found.steps)
   const history =
     protocol && world && property === 'linearizability'
-      ? counterexampleHistory(protocol, world, steps, byzantine)
+      ? counterexampleHistory(protocol, world, observed)
       : undefined
-  const monitored = protocol && world ? monitoredEvents(protocol, world, found, replay) : []
+  const monitored = protocol && world ? monitoredEvents(protocol, world, property, observed) : []
   const invariants = options.invariants ?? protocol?.invariants ?? []
   const invariant = invariants.find((one) => one.property === property)
   const correct = [...(steps.at(-1)?.nodes ?? replay.opening)].filter(
@@ -48,7 +49,9 @@ export function explainCounterexample(
   const { message } = found.lasso === undefined ? broken : found
   const marked = withWitnesses(withFoldedContinuation(diagram, found.steps.length), [
     ...events.map(({ step }) => step),
-    ...(history?.given ?? []).flatMap((one) => [one.call, one.return]),
+    ...(history?.given ?? []).flatMap((one) =>
+      [one.call, one.return ?? -1].map((index) => observed[index]?.number),
+    ),
   ])
   return explanationOf({
     subject: subjectOf(protocol, found.protocol),
@@ -68,7 +71,7 @@ export function explainCounterexample(
     diagram: states ? withReadFields(marked, states.fields) : marked,
     choosesDeliveries: true,
     length: diagram.moments.length,
-    waits: isStall ? waitingClients([...steps, ...(continuation?.steps ?? [])]) : undefined,
+    waits: isStall ? waitingClients([...observed, ...(continuation?.steps ?? [])]) : undefined,
   })
 }
 
@@ -87,25 +90,32 @@ function withFoldedContinuation(diagram: MessageDiagram, ownSteps: number): Mess
 function monitoredEvents(
   protocol: Protocol,
   world: CheckWorld,
-  found: Counterexample,
-  { options, steps }: CounterexampleReplay,
+  property: string,
+  steps: readonly ObservedStep[],
 ): ExplainedEvent[] {
-  const monitor = monitorOf(protocol, found.property)
+  const monitor = monitorOf(protocol, property)
   if (!monitor) return []
   const { twins = [], attackers = [] } = world
   const byzantine = new Set([...twins, ...attackers].map(({ node }) => node))
   const { nodes, trueMicros } = monitoredWorld(world, byzantine)
-  const { clockMicros } = hostStatesOf(options, found.steps)
   let event = 0
   const events = new MonitorEvents(monitor, protocol, { nodes, byzantine }, () => event)
   const { observer } = events
-  for (const [index, { step, invoked, outputs, replies }] of steps.entries()) {
-    const node = 'node' in step ? step.node : step.to
+  for (const {
+    number,
+    node,
+    invoked,
+    outputs,
+    replies,
+    isCrash,
+    isRestart,
+    clockMicros,
+  } of steps) {
     if (byzantine.has(node)) continue
-    event = index + 1
-    const moment = { event, timeMicros: trueMicros?.(node, clockMicros[index] ?? 0) ?? 0 }
-    if (step.kind === 'crash') observer.crashed(node, moment)
-    if (step.kind === 'restart') observer.restarted(node, undefined, moment)
+    event = number
+    const moment = { event, timeMicros: trueMicros?.(node, clockMicros) ?? 0 }
+    if (isCrash) observer.crashed(node, moment)
+    if (isRestart) observer.restarted(node, undefined, moment)
     if (invoked) observer.proposed(node, invoked.command, invoked.request, moment)
     for (const output of outputs) observer.output(node, output, moment)
     for (const { request, outcome } of replies) observer.replied(node, request, outcome, moment)
@@ -115,7 +125,7 @@ function monitoredEvents(
 
 /**
  * The standard properties of logs and chains compare outputs. In conflict are the last output of each blamed node, and
- * the first other output for the same place in the log or the chain.
+ * the first other output for the same slot in the log or the chain.
  */
 function lastOutputs(
   { moments, lanes }: MessageDiagram,
@@ -124,12 +134,11 @@ function lastOutputs(
   const outputs = moments.flatMap(({ number: step, marks }) =>
     marks.filter(({ kind }) => kind === 'output').map(({ lane, text }) => ({ step, lane, text })),
   )
-  const placeOf = (text: string) =>
-    /^commits entry \d+|(?<=^finalises .*)height \d+/.exec(text)?.[0]
+  const slotOf = (text: string) => /^commits entry \d+|(?<=^finalises .*)height \d+/.exec(text)?.[0]
   const ofLastStep = outputs.filter(({ step }) => step === moments.at(-1)?.number)
   const pairs = ofLastStep.flatMap((last) => {
-    const place = placeOf(last.text)
-    const other = outputs.find(({ text }) => place && placeOf(text) === place && text !== last.text)
+    const slot = slotOf(last.text)
+    const other = outputs.find(({ text }) => slot && slotOf(text) === slot && text !== last.text)
     return other && other.step < last.step ? [[other, last]] : []
   })
   const blamed = [...new Set(nodes)].flatMap(

@@ -48,17 +48,31 @@ export function recordCounterexample(
   found: Counterexample,
   replay: CounterexampleReplay,
 ): Recording {
-  const { quorate } = found
+  const { options, broken } = replay
+  if (!broken) {
+    const property = displayName(options.protocol, found.property)
+    throw new RangeError(
+      `${property} holds at the end: another version found it (${found.quorate}), or it was changed`,
+    )
+  }
+  const recording = recordPath(found, { ...replay, broken }, diagramOfCounterexample(found, replay))
+  return { ...recording, explanation: explainCounterexample(found, replay) }
+}
+
+/**
+ * Converts the steps of a replay to a recording, without running any of them again.
+ * @param diagram has the words of the steps
+ */
+export function recordPath(
+  found: Counterexample,
+  replay: CounterexampleReplay & { readonly broken: object },
+  diagram: MessageDiagram,
+): Recording {
   const { options, broken } = replay
   const property = displayName(options.protocol, found.property)
   const { steps, lasso } = stepsWithLoop(found, replay)
-  if (!broken) {
-    throw new RangeError(
-      `${property} holds at the end: another version found it (${quorate}), or it was changed`,
-    )
-  }
   const endMicros = steps.length * microsPerSecond
-  const recorder = new PathRecorder(replay, diagramOfCounterexample(found, replay), endMicros)
+  const recorder = new PathRecorder(replay, diagram, endMicros)
   for (const step of steps) recorder.take(step)
   const bug = options.protocol?.mutants.find(({ name }) => found.protocol.endsWith(`+${name}`))
   const cycle = lasso === undefined ? '' : `; the steps from ${lasso + 1} on repeat for ever`
@@ -71,7 +85,6 @@ export function recordCounterexample(
     nodes: options.nodes,
     toMicros: endMicros,
     endMicros,
-    explanation: explainCounterexample(found, replay),
     verdicts: [
       { property, atMicros: 0, status: beforeViolation, detail: '', events: [], moments: [] },
       {

@@ -117,7 +117,7 @@ export const declarationTable: Record<Member, Row> = {
   paper: [fields<'paper'>({ authors: text, title: text, year: { type: ['integer', 'string'] } }), 'where the protocol was published'],
   axes: [{ ...object, properties: axes, additionalProperties: false }, "the protocol's place on [the map](choosing.md#the-map), which `compare` and `list` print"],
   displayNames: [record(text), "words to replace when a report shows the name of a property, world, planted bug or attack: `{ 'old words': 'new words' }`. Reports show the new name, `--json` keeps the old name, and flags accept both", 'names are shown as given'],
-  presentation: [object, 'how [the lab](reference/quorate.presentation.md#presentation) draws nodes, logs and messages, and which caption it shows. The field `picture` replaces the standard drawing with one of four special drawings: `views`, `dag`, `population` or `slots`', "the lab shows each node's role, and each message in full"],
+  presentation: [object, 'how [the lab](reference/quorate.presentation.md#presentation) draws nodes, logs and messages, and which caption it shows. The field `picture` replaces the standard drawing with one of four special drawings: `views`, `dag`, `population` or `slots`', "the lab shows each node's fields, each message in full, the clients and the monitors"],
   narrate: [callback, 'a function that describes the state of the live nodes in one sentence, for diagrams', "the title of the caption from `presentation`, or else the number of nodes that are up"],
 }
 

@@ -3,7 +3,7 @@ import { withCommandLists } from '@quorate/core/diagram/command-lists'
 import { NodeEffects } from '@quorate/core/diagram/node-effects'
 import type { AnyNode, NodeId } from '@quorate/core/model'
 import type { Counterexample, ReplayedStep } from '@quorate/core/model-checker'
-import { recordCounterexample } from '@quorate/core/recording'
+import { recordPath } from '@quorate/core/recording/counterexample-recording'
 import { version } from '../version.ts'
 import type { CaseFailure, Problem } from './case-result.ts'
 import type { MonitoredRun } from './monitored-run.ts'
@@ -31,13 +31,14 @@ export function failureOfRun(run: MonitoredRun, situation: string, problem: Prob
     nodes: broken.nodes,
     text: problem.brokenRule ? `this step breaks ${property}` : 'the run ends here',
   }
-  const diagram = diagramOfPath({ title: situation, nodes: options.nodes, steps, violation })
-  const record = () => recordCounterexample(found, { options, opening: started, steps, broken })
+  const path = diagramOfPath({ title: situation, nodes: options.nodes, steps, violation })
+  const diagram = withChanges(path, started, steps)
+  const record = () => recordPath(found, { options, opening: started, steps, broken }, diagram)
   return {
     situation,
     ...problem,
     run: {
-      diagram: withChanges(diagram, started, steps),
+      diagram,
       finalStates: cluster.setting.world.nodes.map((id) => stateText(run, id)),
       replay: { kind: 'recording', record },
     },

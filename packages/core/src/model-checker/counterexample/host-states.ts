@@ -1,4 +1,3 @@
-import type { Micros } from '../../model/identity.ts'
 import type { Type, View } from '../../model/schema/type.ts'
 import { unarmed } from '../node/local-state.ts'
 import type { ExploreOptions } from '../setup/options.ts'
@@ -19,8 +18,6 @@ export interface StepRecords {
 interface HostStates {
   /** By step. */
   readonly records: readonly StepRecords[]
-  /** By step: how long the clock of the step's node has run. */
-  readonly clockMicros: readonly Micros[]
   /** By node: the timers that are set after the last step. Empty if the protocol has no timers. */
   readonly timers: readonly (readonly string[])[]
 }
@@ -48,8 +45,5 @@ export function hostStatesOf(options: ExploreOptions, path: readonly Step[]): Ho
   const timers = (names.length === 0 ? [] : nodes).map((node) =>
     names.filter((_, timer) => hostIn(last, node)?.deadlines[timer] !== unarmed),
   )
-  const clockMicros = replay.steps.map(
-    ({ step, state }) => hostIn(state, 'node' in step ? step.node : step.to)?.clockMicros ?? 0,
-  )
-  return { records, clockMicros, timers }
+  return { records, timers }
 }

@@ -33,14 +33,20 @@ export interface InitialState {
   readonly deciders: readonly NodeId[]
 }
 
+/** Called for each start, and for each step of the opening. */
+type OnStep = (slot: number, node: NodeId, outcome: StepOutcome) => void
+
 interface Thrown {
   readonly thrown: string
   readonly node: NodeId
 }
 
 /** Builds the initial state, or returns what a node threw on the way. Random draws in an opening return their first value. */
-export function initialStateOf<N extends AnyNode>(setting: Setting<N>): InitialState | Thrown {
-  return new Beginning(setting).take()
+export function initialStateOf<N extends AnyNode>(
+  setting: Setting<N>,
+  onStep?: OnStep,
+): InitialState | Thrown {
+  return new Beginning(setting, onStep).take()
 }
 
 class Beginning<N extends AnyNode> {
@@ -50,8 +56,10 @@ class Beginning<N extends AnyNode> {
   #history = 0
   #put = 0
   readonly #deciders: NodeId[] = []
+  readonly #onStep: OnStep | undefined
 
-  constructor(setting: Setting<N>) {
+  constructor(setting: Setting<N>, onStep: OnStep | undefined) {
+    this.#onStep = onStep
     this.#setting = setting
   }
 
@@ -198,6 +206,7 @@ class Beginning<N extends AnyNode> {
   ): Thrown | undefined {
     if (outcome.thrown !== undefined) return { thrown: outcome.thrown, node }
     const { nodes, histories, globalClock } = this.#setting
+    this.#onStep?.(slot, node, outcome)
     const before = this.#locals[slot]
     this.#locals[slot] = outcome.next
     if (before !== undefined) globalClock?.advance(nodes, this.#locals, 0, slot, before)

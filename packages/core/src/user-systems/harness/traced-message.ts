@@ -14,7 +14,9 @@ export class TracedMessage {
   readonly dest: string
   readonly sentMicros: Micros
   readonly sentIn: number
-  /** Whether it is a segment that only opens a connection, or a window update, which only acknowledges data. */
+  /** A window update, which only acknowledges data. */
+  readonly isAcknowledgement: boolean
+  /** Whether it is a segment that only opens a connection. */
   readonly isHandshake: boolean
   /** Whether it is a segment with data. */
   readonly isData: boolean
@@ -31,7 +33,8 @@ export class TracedMessage {
     this.#type = shortened(typeOf(message))
     this.#words = message.segment?.words
     const segment = message.segment?.event.type
-    this.isHandshake = segment === 'accept' || segment === 'connected' || segment === 'window'
+    this.isHandshake = segment === 'accept' || segment === 'connected'
+    this.isAcknowledgement = segment === 'window'
     this.isData = segment === 'data'
     this.#fields =
       message.line.length > maxKeptLength ? this.#textOf(message.body, true) : message.body

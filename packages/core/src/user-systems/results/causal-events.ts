@@ -30,7 +30,7 @@ const maxSparseMessages = 16
 
 /** Whether an event only opens a connection, or acknowledges data. */
 export function isHandshake({ message, work }: TraceEvent): boolean {
-  return work === 'handshake' || Boolean(message?.isHandshake)
+  return work === 'handshake' || Boolean(message?.isHandshake || message?.isAcknowledgement)
 }
 
 /** Whether an event belongs to the start of a program. */

@@ -40,7 +40,7 @@ export function explainTest(
   const { run, report } = checked
   const violation = firstViolation(report)
   if (!violation) return undefined
-  const { name, detail = 'it does not hold', node } = violation
+  const { name, detail = 'it does not hold' } = violation
   const names = new HostNames(run)
   const { history } = run.clients
   const clientOf = (invocation: HistoryEvent) => names.of(senderOf(run, invocation))
@@ -57,7 +57,8 @@ export function explainTest(
   const worded = (one: Operation) =>
     wordedOperation(one, clientOf(one.invocation), plainWords(one, isSystem))
   const waits = found || run.failure ? [] : waitsIn(run, evidence, clientOf)
-  const log = run.nodes.get(report.silentNodes[0]?.node ?? node ?? '')
+  const blamed = report.silentNodes[0]?.node ?? report.properties.find((one) => one.node)?.node
+  const log = run.nodes.get(blamed ?? '')
   const shrunk = 'needs' in checked ? checked : undefined
   return explanationOf({
     subject,

@@ -120,13 +120,23 @@ function verdictsOf({ run, report }: CheckedRun, events: readonly TraceEvent[], 
 /** By event: the words of the explanation's steps. */
 function titlesOf(run: TestRun, events: readonly TraceEvent[]): Map<number, string> {
   const diagram = drawEvents(run, [...events.keys()]).build('')
-  return new Map(
-    singleRowsOf(diagram).map((row) => {
-      const [words] = rowWords(diagram, [row])
-      const title = words?.event || (row.notes[0]?.text ?? '')
-      return [diagram.moments[row.index]?.number as number, capitalize(title)]
-    }),
-  )
+  const titles = new Map<number, string>()
+  const replies = new Map<number, string>()
+  for (const row of singleRowsOf(diagram)) {
+    const [words] = rowWords(diagram, [row])
+    const reply = row.marks.findLast(({ kind }) => kind === 'reply')
+    const number = diagram.moments[row.index]?.number as number
+    titles.set(number, capitalize(words?.event || (row.notes[0]?.text ?? '')))
+    if (reply) replies.set(number, capitalize(`${diagram.lanes[reply.lane]?.name} ${reply.text}`))
+  }
+  // A diagram has no rows for the harness's own side of a request, so that takes the words of the node's side.
+  for (const [number, { kind, message }] of events.entries()) {
+    if (!message || kind !== 'deliver') continue
+    const isRequest = isClient(message.from) && events[message.sentIn]?.kind === 'propose'
+    if (isRequest) titles.set(message.sentIn, titles.get(number) ?? '')
+    else if (!titles.has(number)) titles.set(number, replies.get(message.sentIn) ?? '')
+  }
+  return titles
 }
 
 function stepsAndMessagesOf(
@@ -137,7 +147,7 @@ function stepsAndMessagesOf(
   const indexOf = (name: string) => (names.includes(name) ? names.indexOf(name) : undefined)
   const messages: RecordedMessage[] = []
   const steps = events.map((event, number) => ({
-    ...stepOf(event, number, titles.get(number)),
+    ...stepOf(event, number, titles.get(number) ?? `A client sends the request ${event.operation}`),
     node: indexOf(event.who),
     sent: [] as number[],
   }))
@@ -166,17 +176,11 @@ function stepsAndMessagesOf(
   return inSendingOrder(steps, messages)
 }
 
-/** @param title undefined for the events of a client itself, which a diagram has no row for */
-function stepOf(traced: TraceEvent, event: number, title: string | undefined) {
-  const { atMicros, message, log, operation } = traced
-  const ofClient =
-    operation === undefined
-      ? `The client gets the reply ${message?.type}`
-      : `A client sends the request ${operation}`
+function stepOf({ atMicros, message, log }: TraceEvent, event: number, title: string) {
   return {
     event,
     atMicros,
-    title: title ?? ofClient,
+    title,
     causes: message ? [message.sentIn] : [],
     changes: [],
     ...(log && { log: log.trim() }),

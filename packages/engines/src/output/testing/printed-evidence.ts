@@ -34,7 +34,7 @@ export function printedOperations(report: string): PrintedOperation[] {
     const [, client, bar = '', mark, request = '', rest = ''] =
       /^ +client (\d+) +(├[─╌]*┤?) +(× )?(.*?) → (.*)$/.exec(row) ?? []
     if (client === undefined) throw new Error(`not an operation: ${row}`)
-    if (/^failed \(/.test(rest)) return []
+    if (rest.startsWith('failed (')) return []
     const call = row.indexOf(bar)
     const isOpen = !bar.endsWith('┤')
     const result = isOpen ? undefined : rest.replace(/, [\d.,]+ s to [\d.,]+ s$/, '')
@@ -64,7 +64,11 @@ export function hasOrder<State>(
 function sameValue(value: unknown, words: string): boolean {
   const sorted = (one: unknown) =>
     JSON.stringify(one, (_, part) =>
-      part?.constructor === Object ? Object.fromEntries(Object.entries(part).sort()) : part,
+      part?.constructor === Object
+        ? Object.fromEntries(
+            Object.entries(part).sort(([left], [right]) => (left < right ? -1 : 1)),
+          )
+        : part,
     )
   return value === words || sorted(value) === sorted(parsedValue(words))
 }
@@ -160,7 +164,7 @@ function callOf(
   if (from && verb === 'refuses')
     return ['refused', from, { ...request(whose, what), reason: answer }]
   if (from) return ['replied', from, { ...request(whose, what), result: parsedValue(answer) }]
-  const [, node, name, value] = /^(.*?) outputs (\S+) ?(.*)$/.exec(text) ?? []
+  const [, node, name, value] = /^(.*?) outputs (.*?)(?: ([{[\d'].*))?$/.exec(text) ?? []
   if (node)
     return ['output', node, { output: { kind: 'custom', name, value: parsedValue(`${value}`) } }]
   const [, who, change] = /^(.*) (crashes|restarts)$/.exec(text) ?? []
