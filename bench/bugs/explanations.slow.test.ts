@@ -17,6 +17,23 @@ test.for([
   expect(judgeExplanation(await check(`${file}+${bug}`, { threads: 1 }), protocol)).toBe(evidence)
 })
 
+const explanationOf = async (subject: string) =>
+  (await check(join(import.meta.dirname, subject), { threads: 1 })).explanation
+
+test('a message that arrives twice is among the faults', async () => {
+  const explanation = await explanationOf('roles/leased-cache.ts+old-ack-counted')
+  expect(explanation?.faults.map(({ text }) => text).join()).toMatch(
+    /invalidated .*(again|duplicate)/,
+  )
+})
+
+test('a goal that is never reached shows the fields that it reads, and where they last changed', async () => {
+  const explanation = await explanationOf('roles/kafka-partition.ts+truncates-to-high-watermark')
+  expect(explanation?.states).toContain('broker 1: log [], highWatermark 1')
+  const shown = explanation?.steps.filter(({ isFolded }) => !isFolded)
+  expect(shown?.filter(({ effects }) => effects.includes('log loses'))).toHaveLength(3)
+})
+
 test.for([true, false])(
   'a stale read of Raft has operations that fail alone (shrunk: %s)',
   async (shrink) => {

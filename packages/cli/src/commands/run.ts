@@ -95,33 +95,44 @@ async function run(
   try {
     const replay = rerunCommand(subject, flags, plan.scenario)
     let experiment: Experiment | undefined
+    let verdict: RunResult | undefined
+    const print = (result: RunResult) => {
+      const { shrunk, explanation } = result
+      const report = { ...result, replay }
+      const isViolated = result.verdict === 'violated'
+      const library = isViolated && isName(subject) ? libraryText(libraryCall(given, true)) : ''
+      process.stdout.write(
+        flags.json
+          ? `${JSON.stringify(report, null, 2)}\n`
+          : reportText(report, experiment as Experiment) +
+              drawnText(given, scenario) +
+              library +
+              (shrunk ? shrunkText(shrunk, flags.shrunk, explanation?.command) : ''),
+      )
+    }
+    // A loop that only the shrinking runs into does not change the verdict.
+    const printedVerdict = () => {
+      if (verdict) print(verdict)
+      return verdict && exitCodeOf(verdict)
+    }
     const { result, interrupted } = await runPlan(plan, {
       shrink: wantsShrinking(flags),
       shrinkFrom: scenario,
       keep: given,
       recordTrace: file !== undefined,
-      withJob: (act) => withWatchdog(scenario.protocol, discardFiles, () => untilInterrupted(act)),
+      withJob: (act) =>
+        withWatchdog(scenario.protocol, discardFiles, () => untilInterrupted(act), printedVerdict),
       replay,
       shrunkReplay:
         flags.shrunk === undefined ? undefined : `quorate run ${quotedPath(flags.shrunk)}`,
-      onVerdict(_report, ended) {
+      onVerdict(report, ended) {
+        verdict = report
         experiment = ended
         file?.write(traceFilePieces(scenario, ended.world.trace, ended.isOver))
       },
     })
     const { shrunk } = result
-    const report = { ...result, replay }
-    if (flags.json) process.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
-    else {
-      const isViolated = result.verdict === 'violated'
-      const library = isViolated && isName(subject) ? libraryText(libraryCall(given, true)) : ''
-      process.stdout.write(
-        reportText(report, experiment as Experiment) +
-          drawnText(given, scenario) +
-          library +
-          (shrunk ? shrunkText(shrunk, flags.shrunk, result.explanation?.command) : ''),
-      )
-    }
+    print(result)
     if (!flags.json && result.asExpected === false)
       process.stderr.write(`quorate: ${unexpected(scenario)}\n`)
     if (shrunk && flags.shrunk !== undefined)

@@ -230,3 +230,13 @@ test.for([
     [expect.stringContaining(why)],
   ])
 })
+
+test('a report numbers Maelstrom’s nodes as their ids do, also if those begin with n1', async () => {
+  const folder = folderWith({
+    'node.js': nodeWith(`if (self === 'n5') throw new Error('of n5'); reply({ echo: body.echo })`),
+  })
+  const { stdout } = await testIn(folder, '-w echo --bin node.js --time-limit 5 --no-shrink --json')
+  const { summary, lanes } = JSON.parse(stdout).explanation
+  expect(summary).toContain('node 5 exited with code 1, after Error: of n5')
+  expect(lanes).toContainEqual({ name: 'node 5', label: '5', role: 'node' })
+})

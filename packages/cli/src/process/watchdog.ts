@@ -5,12 +5,14 @@ import { printNotice } from './terminal-job.ts'
 
 /**
  * An endless loop in a user's protocol would otherwise block the command, and Ctrl-C too.
- * @param cleanUp runs before such a loop ends the process
+ * @param cleanUp runs before such a loop ends the process.
+ * @param verdictCode gives the exit code if there already is a verdict
  */
 export function withWatchdog<T>(
   protocol: string,
   cleanUp: () => void,
   work: () => Promise<T>,
+  verdictCode?: () => number | undefined,
 ): Promise<T> {
   const file = protocolFile(protocol)
   if (file === undefined) return work()
@@ -18,6 +20,6 @@ export function withWatchdog<T>(
     cleanUp()
     printNotice(`quorate: a method of ${file} ${symptom}: ${advice}`)
     // The command's timers and threads are still there, and nothing will end them.
-    process.exit(exitCodes.wrongUse)
+    process.exit(verdictCode?.() ?? exitCodes.wrongUse)
   })
 }

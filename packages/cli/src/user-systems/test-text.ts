@@ -100,7 +100,7 @@ function logLines({ run, report }: CheckedRun, columns: number): string[] {
   const [silent] = report.silentNodes
   const node = run.nodes.get(silent?.node ?? report.properties.find((one) => one.node)?.node ?? '')
   if (!node) return []
-  return logExcerpt(new HostNames(run).of(node.name), node.log).map((line) =>
-    labelled('', 4, line, columns),
+  return logExcerpt(new HostNames(run).of(node.name), node.log, run.connections !== undefined).map(
+    (line) => labelled('', 4, line, columns),
   )
 }

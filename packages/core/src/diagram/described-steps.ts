@@ -106,10 +106,19 @@ function fittingRows(diagram: MessageDiagram, rows: Row[], budget: StepBudget): 
   const ranked = rankedRows(diagram, rows)
   const best = (count: number) => {
     const kept = new Set(ranked.slice(0, count))
-    return rows.filter((row) => kept.has(row) || row === rows.at(-1))
+    // A reader who sees one loss of a broadcast assumes that its other messages have arrived.
+    const losses = new Set([...kept].map(sendingOfLoss))
+    const isSibling = (row: Row) =>
+      sendingOfLoss(row) !== undefined && losses.has(sendingOfLoss(row))
+    return rows.filter((row) => kept.has(row) || isSibling(row) || row === rows.at(-1))
   }
   const minCount = Math.min(maxEssentialRows, ranked.filter(isEssential).length + 1)
   let count = Math.min(rows.length, budget.abridgedLines)
   while (count > minCount && linesOf(best(count)) > budget.abridgedLines) count -= 1
   return best(count)
+}
+
+/** The moment that sent a row's lost message. */
+function sendingOfLoss({ ended: [arrow] }: Row): number | undefined {
+  return arrow?.fate === 'lost' ? arrow.sent : undefined
 }

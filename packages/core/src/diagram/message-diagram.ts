@@ -197,12 +197,19 @@ export function endingLine(diagram: MessageDiagram, arrow: Arrow, since: string)
     const what = `${label} from ${from?.name} to ${to?.name} is lost${since}`
     return { kind: 'loss', who: '', what, detail }
   }
+  const isWhole = isTypedReply(diagram, arrow)
   return {
     kind: 'receipt',
     who: to?.name ?? '',
-    what: receiptText(label, from, to) + again + since,
-    detail,
+    what: receiptText(isWhole ? `${label}(${detail})` : label, from, to) + again + since,
+    detail: isWhole ? '' : detail,
   }
+}
+
+/** Whether an arrow brings a client a result with named fields, which is written as in `granted(token: 1)`. */
+export function isTypedReply({ lanes }: MessageDiagram, arrow: Arrow | undefined): boolean {
+  if (arrow?.fate !== 'delivered' || lanes[arrow.toLane]?.role !== 'client') return false
+  return arrow.label !== 'refused' && /^\w+:\s/.test(arrow.detail)
 }
 
 /** The lane, renamed after the arrow's client if several clients share it. */
@@ -232,7 +239,7 @@ export function laneList(lanes: readonly (Lane | undefined)[]): string {
 /** When it was sent, unless that was in the moment before. */
 function sentText({ moments }: MessageDiagram, sent: number | undefined, index: number): string {
   if (sent === undefined) return ', sent earlier'
-  return sent >= index - 1 ? '' : `, sent in ${moments[sent]?.number}`
+  return sent >= index - 1 ? '' : `, sent in step ${moments[sent]?.number}`
 }
 
 /** One line for each kind of message among those that are sent in a moment. */
@@ -268,7 +275,7 @@ export function inFlightLines({ arrows, lanes, moments }: MessageDiagram): strin
   }
   return [...groups.values()].map((group) => {
     const { label, fromLane, sent } = group[0] as Arrow
-    const since = sent === undefined ? '' : `, sent in ${moments[sent]?.number}`
+    const since = sent === undefined ? '' : `, sent in step ${moments[sent]?.number}`
     const to = group.map(({ toLane }) => lanes[toLane]?.name).join(', ')
     return `${label} from ${lanes[fromLane]?.name} to ${to}${since}`
   })

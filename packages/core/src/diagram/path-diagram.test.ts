@@ -51,9 +51,9 @@ describe('the diagram of a path', () => {
       'node 0 sends ask to nodes 1, 2',
     ])
     expect(momentWords(diagram, 2)).toEqual(['ask from node 0 to node 2 is duplicated'])
-    expect(momentWords(diagram, 3)).toEqual(['ask from node 0 to node 2 is lost, sent in 1'])
+    expect(momentWords(diagram, 3)).toEqual(['ask from node 0 to node 2 is lost, sent in step 1'])
     expect(momentWords(diagram, 6)).toEqual([
-      'node 1 receives ask from node 0, sent in 1',
+      'node 1 receives ask from node 0, sent in step 1',
       'node 1 sends grant to node 0',
     ])
     expect(momentWords(diagram, 10)).toEqual([

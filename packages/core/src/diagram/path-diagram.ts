@@ -51,7 +51,7 @@ function openingText({ opening = 'started', roles }: DrawnPath): string {
   return `every node has started, and then came an opening of ${count}: ${events.join('; ')}`
 }
 
-function openingEventText(event: OpeningEvent, roles: NodeRoles): string {
+export function openingEventText(event: OpeningEvent, roles: NodeRoles): string {
   const name = (node: NodeId) => nodeName(roles, node)
   if ('timeout' in event) return `${name(event.node)} times out (${event.timeout})`
   if ('put' in event)
@@ -178,7 +178,7 @@ function addStep(
     builder.mark(
       lane,
       'reply',
-      replyText(`client ${reply.request.client}`, reply.outcome, path, listWords),
+      replyText(`client ${reply.request.client}`, reply.outcome, path, listWords, path.roles),
     )
   if (thrown !== undefined) builder.mark(lane, 'violation', `throws an exception: ${thrown}`)
   for (const envelope of sent) {

@@ -4,6 +4,7 @@ import {
   type Arrow,
   endingLine,
   type FieldChange,
+  isTypedReply,
   laneList,
   type MessageDiagram,
   type Sending,
@@ -43,11 +44,11 @@ export function rowWords(diagram: MessageDiagram, rows: readonly Row[]): RowWord
   return rows.map((row) => {
     const { lanes, ended, sent, index } = row
     const [event, ...actions] = eventAndActions(diagram, row, numberAt)
-    const detail = commonDetail(ended) ?? ''
+    const detail = isTypedReply(diagram, ended[0]) ? '' : (commonDetail(ended) ?? '')
     const message = `${ended[0]?.label}: ${detail}`
     const earlier = message.length < minRepeatedLength ? undefined : written.get(message)
     if (earlier === undefined) written.set(message, numberAt(index))
-    const fields = earlier === undefined ? detail : `as in ${earlier}`
+    const fields = earlier === undefined ? detail : `as in step ${earlier}`
     const all = changesText(row, 2 * maxChangesLength)
     const changes = all.length <= maxWholeChangesLength ? all : changesText(row, maxChangesLength)
     const isShownLater = (label: string) =>
@@ -58,7 +59,9 @@ export function rowWords(diagram: MessageDiagram, rows: readonly Row[]): RowWord
     const verbs = [...actions, ...sendingLines(diagram, listed).map(({ what }) => what)].join('; ')
     const effects = [changes, verbs && lanes.length > 1 ? `each ${verbs}` : verbs].filter(Boolean)
     const isIgnored =
-      ended.length > 0 && sent.length === 0 && diagram.moments[index]?.changes !== undefined
+      ended[0]?.fate === 'delivered' &&
+      sent.length === 0 &&
+      diagram.moments[index]?.changes !== undefined
     return {
       event: fields === '' ? event : `${event}: ${fields}`,
       effects: effects.length === 0 && isIgnored ? 'no\u00a0change' : effects.join('; '),
@@ -154,7 +157,7 @@ function endingText(
 ): string {
   const [first] = ended as [Arrow]
   const senders = [...new Set(ended.map(({ fromLane }) => fromLane))]
-  const since = isLate && first.sent !== undefined ? `, sent in ${numberAt(first.sent)}` : ''
+  const since = isLate && first.sent !== undefined ? `, sent in step ${numberAt(first.sent)}` : ''
   if (senders.length === 1) return endingLine(diagram, first, since).what
   return `receives ${first.label} from ${laneList(senders.map((lane) => diagram.lanes[lane]))}`
 }

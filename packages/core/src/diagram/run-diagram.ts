@@ -6,6 +6,7 @@ import { answerWords, faultEventOf, storeResultWords } from '../experiments/word
 import { displayName } from '../model/display-name.ts'
 import { maxOf } from '../model/index.ts'
 import type { Reply } from '../model/output.ts'
+import type { NodeRoles } from '../model/roles.ts'
 import type { Type } from '../model/schema/type.ts'
 import { noEvent } from '../simulator/causes.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
@@ -207,6 +208,7 @@ class RunDrawing {
   readonly #plan: Plan
   readonly #watched: WatchedRun
   readonly #lanes: RunLanes
+  readonly #roles: NodeRoles
   /** Maps a trace event to the index of its moment. */
   readonly #places = new Map<number, number>()
   readonly #delivered = new Set<string>()
@@ -218,6 +220,7 @@ class RunDrawing {
     this.#plan = plan
     this.#watched = watched
     this.#lanes = lanes
+    this.#roles = rolesOfNodes(plan.protocol, plan.nodes)
     this.builder = new DiagramBuilder(lanes.lanes)
   }
 
@@ -236,7 +239,7 @@ class RunDrawing {
     }
     for (const { request, outcome } of this.#watched.replies.get(event.event) ?? []) {
       const client = this.#lanes.clientName(request.client)
-      const text = replyText(client, outcome, this.#plan.protocol, storeResultWords)
+      const text = replyText(client, outcome, this.#plan.protocol, storeResultWords, this.#roles)
       this.builder.mark(this.#lanes.node(event.node), 'reply', text)
     }
     if (event.kind !== 'start' && event.kind !== 'durable') this.#active.add(event.node)
@@ -282,9 +285,8 @@ class RunDrawing {
   }
 
   #fault({ timeMicros }: TraceEvent, content: string): void {
-    const roles = rolesOfNodes(this.#plan.protocol, this.#plan.nodes)
     const { injected } = this.#watched.experiment.faults
-    const { text, fault } = faultEventOf(content, timeMicros, injected, roles)
+    const { text, fault } = faultEventOf(content, timeMicros, injected, this.#roles)
     this.builder.note('fault', text)
     // The nodes' own crashes and restarts follow.
     const isCrash = fault?.action.kind === 'crash' || fault?.action.kind === 'restart'
@@ -330,7 +332,7 @@ class RunDrawing {
     // The step that sent the reply already has its words.
     if (this.#watched.replies.has(sentIn)) this.builder.annotate({ routine: true })
     this.builder.add({
-      ...answerWords(outcome, this.#watched.experiment.plan.protocol),
+      ...answerWords(outcome, this.#watched.experiment.plan.protocol, this.#roles),
       fromLane: this.#lanes.node(node),
       toLane: this.#lanes.client(peer),
       sent: this.#places.get(sentIn),

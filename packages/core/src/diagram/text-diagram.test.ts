@@ -17,10 +17,10 @@ describe('a diagram as text', () => {
  1    ◇     │     │     node 0 times out (stand)
       │     │     │     node 0 sends ask to nodes 1, 2
  2    │     │     │     ask from node 0 to node 2 is duplicated
- 3    ├──×  │     │     ask from node 0 to node 2 is lost, sent in 1
+ 3    ├──×  │     │     ask from node 0 to node 2 is lost, sent in step 1
  4    │     ╳     │     node 1 crashes
  5    │     ○     │     node 1 restarts
- 6    ├─────►     │     node 1 receives ask from node 0, sent in 1
+ 6    ├─────►     │     node 1 receives ask from node 0, sent in step 1
       │     │     │     node 1 sends grant to node 0
  7   ●◄─────┤     │     node 0 receives grant from node 1
       │     │     │     node 0 decides 00
@@ -32,8 +32,8 @@ describe('a diagram as text', () => {
       │     │     │     node 2 decides 02
       │     │     │     × election safety: nodes 0 and 2 are both elected
 Still on the way:
-    ask from node 0 to node 2, sent in 1
-    ask from node 2 to node 1, sent in 8`.slice(1),
+    ask from node 0 to node 2, sent in step 1
+    ask from node 2 to node 1, sent in step 8`.slice(1),
     )
   })
 

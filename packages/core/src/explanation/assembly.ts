@@ -131,16 +131,16 @@ export function withWitnesses(
   diagram: MessageDiagram,
   steps: readonly (number | undefined)[],
 ): MessageDiagram {
-  const moments = diagram.moments.map(
-    (moment): DiagramMoment =>
-      steps.includes(moment.number) ? { ...moment, witness: true } : moment,
-  )
+  const moments = diagram.moments.map((moment): DiagramMoment => {
+    const { routine: _, ...shown } = moment
+    return steps.includes(moment.number) ? { ...shown, witness: true } : moment
+  })
   return { ...diagram, moments }
 }
 
 /**
- * Puts the changes of the fields that an invariant reads before all others, and marks the last change of each as a
- * witness.
+ * Puts the changes of the fields that an invariant or a goal reads before all others, and marks the last change of each
+ * as a witness. The final states leave these fields out, since they are listed as evidence.
  * @param fields by node
  */
 export function withReadFields(
@@ -160,5 +160,10 @@ export function withReadFields(
     const rank = ({ field }: { readonly field: string }) => Number(!read.has(rootOf(field)))
     return { ...moment, changes: changes.toSorted((left, right) => rank(left) - rank(right)) }
   })
-  return withWitnesses({ ...diagram, moments }, [...lastChanges.values()])
+  const finalStates = (diagram.finalStates ?? []).map((state) => {
+    const listed = fields.get(Number(diagram.lanes[state.lane]?.label)) ?? []
+    const others = Object.entries(state.fields).filter(([name]) => !listed.includes(name))
+    return { ...state, fields: Object.fromEntries(others) }
+  })
+  return withWitnesses({ ...diagram, moments, finalStates }, [...lastChanges.values()])
 }

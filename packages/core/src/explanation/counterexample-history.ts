@@ -54,6 +54,7 @@ export function counterexampleHistory(
     ]),
     model: model.sequential,
     wordsOf: (operation) => worded(operation, model.wordsOf(operation)),
+    expectedResult: (violation) => model.expectedResult(violation),
     expectedText: (violation) => model.expectedText(violation),
   })
 }

@@ -1,12 +1,13 @@
 import { timeSpan } from '../base/quantity.ts'
 import { diagramOfCounterexample } from '../diagram/counterexample-diagram.ts'
 import { type MessageDiagram, momentWords } from '../diagram/message-diagram.ts'
+import { openingEventText } from '../diagram/path-diagram.ts'
 import { displayName } from '../model/display-name.ts'
 import type { CheckWorld, NodeId, Protocol } from '../model/index.ts'
 import type { NodeRoles } from '../model/roles.ts'
 import { worldFrom } from '../model/world-shape.ts'
 import { type ObservedStep, observedSteps } from '../model-checker/counterexample/observed-steps.ts'
-import type { Counterexample, CounterexampleReplay } from '../model-checker/index.ts'
+import type { Counterexample, CounterexampleReplay, Opening } from '../model-checker/index.ts'
 import { monitoredWorld } from '../model-checker/setup/world-history.ts'
 import type { FaultAction } from '../simulator/faults/fault.ts'
 import { faultText } from '../simulator/faults/fault-table.ts'
@@ -14,7 +15,7 @@ import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { explanationOf, withReadFields, withWitnesses } from './assembly.ts'
 import { counterexampleHistory, waitingClients } from './counterexample-history.ts'
 import type { ExplainedEvent, Explanation } from './explanation.ts'
-import { invariantStates } from './invariant-states.ts'
+import { goalStates, invariantStates, withBlamed } from './invariant-states.ts'
 import { MonitorEvents, monitorOf } from './monitor-events.ts'
 import { subjectOf, withRoleNames } from './protocol-names.ts'
 
@@ -38,11 +39,12 @@ export function explainCounterexample(
   const monitored = protocol && world ? monitoredEvents(protocol, world, property, observed) : []
   const invariants = options.invariants ?? protocol?.invariants ?? []
   const invariant = invariants.find((one) => one.property === property)
-  const correct = [...(steps.at(-1)?.nodes ?? replay.opening)].filter(
-    ([id]) => !byzantine.includes(id),
-  )
-  const states = invariant && invariantStates(invariant, new Map(correct), roles)
+  const last = (continuation?.steps.at(-1) ?? steps.at(-1))?.nodes ?? replay.opening
+  const correct = new Map([...last].filter(([id]) => !byzantine.includes(id)))
   const isStall = found.lasso !== undefined || continuation !== undefined
+  const states = isStall
+    ? protocol && goalStates(protocol, property, correct, roles)
+    : invariant && invariantStates(invariant, correct, roles)
   const hasEvidence = history !== undefined || monitored.length > 0 || states !== undefined
   const events = hasEvidence || isStall ? monitored : lastOutputs(diagram, broken.nodes)
   // The search has seen the cycle, and says more about it than a replay can.
@@ -57,7 +59,8 @@ export function explainCounterexample(
     subject: subjectOf(protocol, found.protocol),
     property: displayName(protocol, property),
     because:
-      history?.because ?? (protocol ? withRoleNames(message, protocol, property, roles) : message),
+      history?.because ??
+      withBlamed(protocol ? withRoleNames(message, protocol, property, roles) : message, states),
     operations: history?.operations ?? [],
     events,
     states: states?.texts ?? [],
@@ -66,6 +69,7 @@ export function explainCounterexample(
         note?.startsWith('Byzantine') ? [{ text: `${name} is ${note}` }] : [],
       ),
       ...(world ? clockFaults(world, roles) : []),
+      ...openingFaults(options.opening, roles),
       ...faultySteps(found, diagram),
     ],
     diagram: states ? withReadFields(marked, states.fields) : marked,
@@ -171,6 +175,14 @@ function clockFaults(
       text: `${textOf({ kind: 'clock', target, jumpMicros: value }, nodes)}, as soon as the time has passed ${timeSpan(jumpAfterMicros)}`,
     })),
   ]
+}
+
+/** The crashes and losses with which a world begins, each kind once. */
+function openingFaults(opening: Opening | undefined, roles: NodeRoles): ExplainedEvent[] {
+  const faults = (typeof opening === 'object' ? opening : [])
+    .filter((event) => 'crash' in event || 'lose' in event)
+    .map((event) => openingEventText(event, roles))
+  return faults.length === 0 ? [] : [{ step: 0, text: [...new Set(faults)].join('; ') }]
 }
 
 function faultySteps({ steps }: Counterexample, diagram: MessageDiagram): ExplainedEvent[] {

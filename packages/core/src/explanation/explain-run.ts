@@ -24,10 +24,13 @@ import {
   type WordedOperation,
 } from './explained-operations.ts'
 import type { ExplainedEvent, Explanation } from './explanation.ts'
-import { invariantStates } from './invariant-states.ts'
+import { goalStates, invariantStates, withBlamed } from './invariant-states.ts'
 import { MonitorEvents, monitorOf } from './monitor-events.ts'
 import { subjectOf, withRoleNames } from './protocol-names.ts'
 import { timeText } from './sections.ts'
+
+const notShrunk =
+  'This run is not shrunk, so the violation may need only a few of its faults and steps.'
 
 /**
  * Explains the violation of a simulated run. This repeats the run twice, because a trace does not keep the
@@ -49,24 +52,38 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
   const shown: PropertyReport = { ...broken, witness: { ...witness, events: steps } }
   const { diagram, replayed } = drawnViolation(plan, world, shown)
   const invariant = protocol.invariants.find(({ property }) => property === name)
-  const states = invariant && invariantStates(invariant, replayed.world.correct(), roles)
+  const correct = replayed.world.correct()
+  const states = invariant
+    ? invariantStates(invariant, correct, roles)
+    : goalStates(protocol, name, correct, roles)
   const hasEvidence = history !== undefined || monitored.length > 0 || states !== undefined
   const last = diagram.moments.at(-1)?.number ?? 0
   return explanationOf({
     subject: subjectOf(protocol, plan.scenario.protocol),
     property: displayName(protocol, name),
-    because: history?.because ?? withRoleNames(witness.message, protocol, name, roles),
+    because:
+      history?.because ??
+      withBlamed(withRoleNames(withoutWait(witness), protocol, name, roles), states),
     operations: history?.operations ?? [],
     events: hasEvidence ? monitored : witnessEvents(diagram, witness.events),
     states: states?.texts ?? [],
-    faults: faultsOf(experiment, world.trace.at(last).timeMicros),
+    faults: [
+      ...faultsOf(experiment, world.trace.at(last).timeMicros),
+      ...(plan.steps ? duplicatesIn(diagram) : []),
+    ].sort((left, right) => (left.timeMicros ?? -1) - (right.timeMicros ?? -1)),
     diagram: states ? withReadFields(diagram, states.fields) : diagram,
     outside: brokenAssumptionsOf(plan, experiment.faults.injected),
+    remarks: plan.chaos ? [notShrunk] : [],
     choosesDeliveries: plan.steps !== undefined,
     // The starts of all nodes are one step.
     length: last + 2 - plan.nodes,
     waits: kind === 'liveness' && witness.events.length === 0 ? waitingClient(witness) : undefined,
   })
+}
+
+/** The explanation says in its own part which client waits. */
+function withoutWait({ message, stalled }: NonNullable<PropertyReport['witness']>): string {
+  return stalled ? (message.split(`; client ${stalled.client} `)[0] as string) : message
 }
 
 function waitingClient({ stalled }: NonNullable<PropertyReport['witness']>): string[] {
@@ -120,13 +137,14 @@ type TimedOperation = Operation<unknown, unknown>
 function historyEvidence({ clients }: Experiment, world: World) {
   const { keyValue, commands, listed } = clients
   const withSteps = (evidence: OperationEvidence<TimedOperation> | undefined, answers: Answers) =>
-    evidence && { ...evidence, steps: stepsOf(evidence.given, answers, world) }
+    evidence && { ...evidence, steps: withRoomForCauses(stepsOf(evidence.given, answers, world)) }
   const model = commands?.model
   if (commands && model) {
     const evidence = linearizabilityEvidence({
       operations: commands.history.history(),
       model: model.sequential,
       wordsOf: (operation) => timed(operation, model.wordsOf(operation)),
+      expectedResult: (violation) => model.expectedResult(violation),
       expectedText: (violation) => model.expectedText(violation),
     })
     return withSteps(evidence, commands.answers)
@@ -143,6 +161,13 @@ function historyEvidence({ clients }: Experiment, world: World) {
       }),
   })
   return withSteps(evidence, ofStore.answers)
+}
+
+const maxShownOperations = 6
+
+/** The replies to a long list of operations would fill the diagram, so only the last two are sure to be shown. */
+function withRoomForCauses(steps: number[]): number[] {
+  return steps.length > maxShownOperations ? steps.slice(-2) : steps
 }
 
 function timed(
@@ -168,6 +193,17 @@ function stepsOf(operations: readonly TimedOperation[], answers: Answers, world:
   return operations
     .flatMap((one) => answers.to(one.client, one.call)?.event ?? arrivalOf(one))
     .sort((left, right) => left - right)
+}
+
+/** A list of steps needs no fault to deliver a message twice. */
+function duplicatesIn(diagram: MessageDiagram): ExplainedEvent[] {
+  return diagram.arrows.flatMap(({ copy, ended, label, fromLane, toLane }) => {
+    const moment = diagram.moments[ended ?? -1]
+    if (!copy || !moment) return []
+    const [from, to] = [fromLane, toLane].map((lane) => diagram.lanes[lane]?.name)
+    const text = `${to} receives ${label} from ${from} again`
+    return { step: moment.number, timeMicros: moment.timeMicros ?? 0, text }
+  })
 }
 
 /** The Byzantine nodes, and the faults that struck until this time. */

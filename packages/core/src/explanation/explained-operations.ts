@@ -2,6 +2,7 @@ import type { Operation } from '../checkers/history.ts'
 import {
   type Contradiction,
   fewestOperations,
+  unlessModelThrows,
 } from '../checkers/linearizability/fewest-operations.ts'
 import { decideLinearizability } from '../checkers/linearizability/linearizability.ts'
 import type { SequentialModel } from '../checkers/linearizability/model.ts'
@@ -18,6 +19,8 @@ export interface ExplainedHistory<Command, Result, O extends Operation<Command, 
   readonly refused?: readonly O[]
   readonly model: SequentialModel<Command, Result>
   wordsOf(operation: O): WordedOperation
+  /** The result that the model would have given, if there is one. */
+  expectedResult?(violation: ShortestViolation<Command, Result>): Result | undefined
   /** What the model would have answered, such as `the model gives 14`. */
   expectedText?(violation: ShortestViolation<Command, Result>): string | undefined
 }
@@ -38,7 +41,7 @@ const maxRefusedTried = 50
 export function linearizabilityEvidence<Command, Result, O extends Operation<Command, Result>>(
   history: ExplainedHistory<Command, Result, O>,
 ): OperationEvidence<O> | undefined {
-  const found = fewestOperations(history.operations, history.model)
+  const found = fewestOperations(history.operations, history.model, history.expectedResult)
   if (!found) return undefined
   const source = refusedSource(history, found)
   const given = [...found.operations.map((one) => one.given), ...(source ? [source] : [])]
@@ -50,7 +53,9 @@ export function linearizabilityEvidence<Command, Result, O extends Operation<Com
   })
   const wrong = given.indexOf(found.wrong)
   const { client, request, result } = worded[wrong] as WordedOperation
-  const expected = history.expectedText?.(found.violation as ShortestViolation<Command, Result>)
+  const expected = unlessModelThrows(() =>
+    history.expectedText?.(found.violation as ShortestViolation<Command, Result>),
+  )
   const reason = source
     ? `, although the ${worded.at(-1)?.request} of ${worded.at(-1)?.client} was refused`
     : given.length === 1
@@ -72,7 +77,10 @@ function refusedSource<Command, Result, O extends Operation<Command, Result>>(
     .slice(-maxRefusedTried)
     .findLast((one) => {
       const history = [...kept, pending(one)].sort((left, right) => left.call - right.call)
-      return decideLinearizability(history, model, { maxStates: 20_000 }).verdict === 'linearizable'
+      const found = unlessModelThrows(() =>
+        decideLinearizability(history, model, { maxStates: 20_000 }),
+      )
+      return found?.verdict === 'linearizable'
     })
 }
 

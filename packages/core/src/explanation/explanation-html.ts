@@ -137,7 +137,7 @@ function causes({ lanes, steps, omittedSteps }: Explanation): Html {
     omittedSteps > 0 && html`<p>Not listed even here: ${pluralize(omittedSteps, 'step')}.</p>`
   const toggle =
     folded > 0 &&
-    html`<details><summary>Show ${pluralize(folded, 'folded step')}</summary>${omitted}</details>`
+    html`<details><summary>Show ${omittedSteps > 0 && `${folded} of `}${pluralize(folded + omittedSteps, 'folded step')}</summary>${omitted}</details>`
   const names = drawn.map(({ name }, lane) => html`<span style="--at:${lane}">${name}</span>`)
   const longest = maxOf(
     drawn.map(({ name }) => name.length),

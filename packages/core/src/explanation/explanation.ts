@@ -14,7 +14,7 @@ export interface Explanation {
   readonly operations: readonly ExplainedOperation[]
   /** The fewest events that contradict the property. If it has a monitor, they alone make the monitor fail. */
   readonly events: readonly ExplainedEvent[]
-  /** For an invariant: the fields that it reads, with their values at the end. */
+  /** For an invariant or a goal: the fields that it reads, with their values at the end. */
   readonly states: readonly string[]
   /** Every fault of the run, including Byzantine nodes and wrong clocks. */
   readonly faults: readonly ExplainedEvent[]

@@ -1,8 +1,11 @@
+import { goalNamed } from '../checkers/specification/goals.ts'
 import { valueWords } from '../diagram/value-words.ts'
-import type { AnyNode, Invariant, NodeId } from '../model/index.ts'
+import { listText } from '../model/caption-text.ts'
+import type { AnyNode, Invariant, NodeId, Protocol } from '../model/index.ts'
 import type { AnyNodeClass } from '../model/machine.ts'
 import { type NodeRoles, nodeName } from '../model/roles.ts'
 import type { FieldObject } from '../model/schema/type.ts'
+import { observerMethods } from '../model/specification.ts'
 
 /** The parts of the nodes' states that break an invariant. */
 export interface InvariantStates {
@@ -10,10 +13,31 @@ export interface InvariantStates {
   readonly fields: ReadonlyMap<NodeId, readonly string[]>
   /** A line for each node. */
   readonly texts: readonly string[]
+  /** The names of the nodes that it blames. */
+  readonly blamed: readonly string[]
 }
 
 const maxValueLength = 160
 const maxNodes = 5
+
+/**
+ * The fields that a goal reads, in a state that has not reached it.
+ * @returns undefined if there is no such goal, or if it also depends on a state of its own
+ */
+export function goalStates(
+  protocol: Protocol,
+  property: string,
+  nodes: ReadonlyMap<NodeId, AnyNode>,
+  roles: NodeRoles,
+): InvariantStates | undefined {
+  const goal = goalNamed(protocol, property)
+  if (!goal || observerMethods.some((name) => goal[name])) return undefined
+  const broken = () =>
+    goal.eventually({ nodes, roles, state: goal.initial ?? {} })
+      ? undefined
+      : { nodes: [], message: '' }
+  return invariantStates({ property, broken }, nodes, roles)
+}
 
 /**
  * Evaluates an invariant once more, and notes which fields it reads. Of a node that it does not blame, only the
@@ -25,16 +49,19 @@ export function invariantStates(
   nodes: ReadonlyMap<NodeId, AnyNode>,
   roles: NodeRoles,
 ): InvariantStates | undefined {
-  const typesOf = (node: AnyNode) => (node.constructor as unknown as AnyNodeClass).state.fields
-  const reads = new Map([...nodes.keys()].map((id) => [id, new Set<string | symbol>()]))
-  const watched = [...nodes].map(([id, node]) => {
-    const get = (target: AnyNode, name: string | symbol, receiver: unknown) => {
-      reads.get(id)?.add(name)
-      return Reflect.get(target, name, receiver)
-    }
-    return [id, new Proxy(node, { get })] as const
-  })
-  const broken = invariant.broken(new Map(watched))
+  const reads = new Map([...nodes.keys()].map((id) => [id, new Set<string>()]))
+  const restores = [...nodes].flatMap(([id, node]) =>
+    watchFields(node, (name) => reads.get(id)?.add(name)),
+  )
+  let broken: ReturnType<Invariant['broken']>
+  try {
+    broken = invariant.broken(nodes)
+  } catch {
+    // The violation stands without its states, also if a check cannot bear to be watched.
+    return undefined
+  } finally {
+    for (const restore of restores) restore()
+  }
   if (!broken) return undefined
   const fields = new Map<NodeId, string[]>()
   const texts: string[] = []
@@ -57,5 +84,36 @@ export function invariantStates(
     )
     texts.push(`${nodeName(roles, id)}: ${words.join(', ')}`)
   }
-  return { fields, texts }
+  return { fields, texts, blamed: broken.nodes.map((id) => nodeName(roles, id)) }
+}
+
+/** Adds the nodes that an invariant blames to its message, unless the message seems to name them. */
+export function withBlamed(message: string, states: InvariantStates | undefined): string {
+  const { blamed = [] } = states ?? {}
+  const isNamed = /\d/.test(message) || blamed.some((name) => message.includes(name))
+  return isNamed || blamed.length === 0 || blamed.length > maxNodes
+    ? message
+    : `on ${listText(blamed)}, ${message}`
+}
+
+function typesOf(node: AnyNode) {
+  return (node.constructor as unknown as AnyNodeClass).state.fields
+}
+
+/**
+ * Reports each read of a node's fields. A proxy would not do, because a method that uses a private member throws on it.
+ * @returns the functions that end the watching
+ */
+function watchFields(node: AnyNode, onRead: (name: string) => void): (() => void)[] {
+  return Object.keys(typesOf(node)).map((name) => {
+    const own = Object.getOwnPropertyDescriptor(node, name)
+    const value: unknown = Reflect.get(node, name)
+    const get = () => {
+      onRead(name)
+      return value
+    }
+    Reflect.defineProperty(node, name, { get, configurable: true, enumerable: true })
+    return () =>
+      own ? Reflect.defineProperty(node, name, own) : Reflect.deleteProperty(node, name)
+  })
 }

@@ -29,6 +29,7 @@ interface SpecificFields {
   readonly output?: Output
 }
 
+const maxContextCalls = 15
 /** Each test feeds the monitor with a list of calls. This bounds their total length. */
 const maxCallsFed = 2_000_000
 
@@ -85,16 +86,19 @@ export class MonitorEvents {
       return found?.index === reversed.length && found.message === failure.message
     }
     const earlier = this.#calls.slice(0, failure.index).reverse()
+    // If the event before the last is rejected alone too, then the monitor merely misses their predecessors: a ticket
+    // that follows no other is wrong for any number.
+    const missesContext = earlier.length > 0 && failsAlike([]) && !failsAlike(earlier.slice(0, 1))
+    const isEvidence = (reversed: readonly Call[]) =>
+      (reversed.length > 0 || !missesContext) && failsAlike(reversed)
     let length = 0
-    while (!failsAlike(earlier.slice(0, length)) && length < earlier.length) length = 2 * length + 1
-    const { kept } = minimize(earlier.slice(0, length), failsAlike, {
+    while (!isEvidence(earlier.slice(0, length)) && length < earlier.length) length = 2 * length + 1
+    if (missesContext && length <= maxContextCalls)
+      return described([...earlier.slice(0, length).reverse(), last], hasTime)
+    const { kept } = minimize(earlier.slice(0, length), isEvidence, {
       exhausted: () => fed > maxCallsFed,
     })
-    return [...kept.toReversed(), last].map(({ step, method, event }) => ({
-      step,
-      ...(hasTime && { timeMicros: event.nowMicros }),
-      text: callText(method, event),
-    }))
+    return described([...kept.toReversed(), last], hasTime)
   }
 
   #failureOn(calls: readonly Call[]): { index: number; message: string } | undefined {
@@ -110,6 +114,14 @@ export class MonitorEvents {
     }
     return undefined
   }
+}
+
+function described(calls: readonly Call[], hasTime: boolean): ExplainedEvent[] {
+  return calls.map(({ step, method, event }) => ({
+    step,
+    ...(hasTime && { timeMicros: event.nowMicros }),
+    text: callText(method, event),
+  }))
 }
 
 function callText(method: ObserverMethod, event: Call['event']): string {

@@ -21,10 +21,12 @@ export function waitsAtEnd(diagram: MessageDiagram, known: readonly string[]): s
     `${namesOf(group)} ${group.length === 1 ? one : many}`
   const waits = [
     ...known,
-    ...repeatedSendings(diagram).map(
-      ({ lane, labels, receivers }) =>
-        `${lanes[lane]?.name} keeps sending ${listText(labels)} to ${namesOf(receivers)}`,
-    ),
+    ...repeatedSendings(diagram)
+      .filter(({ lane }) => !down.includes(lane))
+      .map(
+        ({ lane, labels, receivers }) =>
+          `${lanes[lane]?.name} keeps sending ${listText(labels)} to ${namesOf(receivers)}`,
+      ),
     ...(down.length > 0 ? [`${verb(down, 'is', 'are')} down`] : []),
     ...(idle.length > 0
       ? [
@@ -32,7 +34,7 @@ export function waitsAtEnd(diagram: MessageDiagram, known: readonly string[]): s
         ]
       : []),
   ]
-  return waits.length > 0 ? waits : ['no node is down, and no timer sends anything again']
+  return waits.length > 0 ? waits : ['no node is down, and no timer keeps sending anything']
 }
 
 const maxSenders = 4

@@ -63,6 +63,8 @@ export interface RecordedProtocol {
   readonly attacks: readonly string[]
   /** Each node's role, if the protocol declares roles with counts. */
   readonly roles?: readonly string[]
+  /** What each node's symbol shows, if that is not its index. */
+  readonly labels?: readonly string[]
   /** The numbers of nodes that those roles allow. */
   readonly sizes?: readonly number[]
 }

@@ -71,9 +71,11 @@ export async function shorterRun(
   return shortest
 }
 
-/** The model checker does not count the starts of the nodes, nor the messages that stay in flight. */
+/** The model checker does not count the starts of the nodes, the replies, or the messages that stay in flight. */
 function comparableEvents({ steps, nodes }: Plan, { to }: Shrunk): number {
-  return steps ? steps.length + to.faults : to.events - nodes
+  return steps
+    ? steps.filter(({ kind }) => kind !== 'answer').length + to.faults
+    : to.events - nodes
 }
 
 function outlineOf(plan: Plan, shrunk: Shrunk, isLiveness: boolean): FailureOutline {

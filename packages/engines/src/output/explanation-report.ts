@@ -10,7 +10,7 @@ import { styledAs, verdictWords } from './verdict-style.ts'
 export const columnsOfFiles = 120
 
 /** A command that is longer than this is not the one to show, if another repeats the same run. */
-export const maxShortCommandLength = 200
+const maxShortCommandLength = 200
 
 /** How a report is printed. */
 interface ReportStyle {

@@ -1,14 +1,29 @@
 import { Experiment, planOf, type Scenario } from '@quorate/core/experiments'
 import { explainRun } from '@quorate/core/explanation/explain-run'
 import type { Explanation } from '@quorate/core/explanation/explanation'
+import { shortCommand } from '../output/explanation-report.ts'
 
 /** An explanation repeats its run twice, so a longer run gets one only after it has been shrunk. */
 const maxUnshrunkEvents = 200_000
 
-/** Explains the violation of a shrunk scenario. */
-export function explainShrunk(scenario: Scenario, command: string): Explanation | undefined {
+/**
+ * Explains the violation of a shrunk scenario.
+ * @param ofShrunk the command that runs it
+ * @param ofWhole the command of the whole run, which serves if the other is long
+ */
+export function explainShrunk(
+  scenario: Scenario,
+  ofShrunk: string,
+  ofWhole: string,
+): Explanation | undefined {
   const explanation = explainRun(new Experiment(planOf(scenario)).complete())
-  return explanation && { ...explanation, command }
+  if (!explanation) return undefined
+  const command = shortCommand(ofShrunk, ofWhole)
+  const remarks =
+    command === ofShrunk
+      ? []
+      : ['This is the shrunk run. The command below repeats the whole run, and shrinks it again.']
+  return { ...explanation, remarks: [...explanation.remarks, ...remarks], command }
 }
 
 /** Explains the violation of a run that was not shrunk, unless the run is very long. */

@@ -13,7 +13,6 @@ import type { Explanation } from '@quorate/core/explanation/explanation'
 import { parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
-import { shortCommand } from '../output/explanation-report.ts'
 import { loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
 import { explainShrunk, explainUnshrunk } from './explained-run.ts'
 import { runReport, runToVerdict } from './run-to-end.ts'
@@ -70,7 +69,10 @@ export async function run(
       keep: given,
       withJob: (act) => act(job),
     })
-    return result
+    if (typeof protocol === 'string' || !result.explanation) return result
+    // No command can name a protocol that was given as an object.
+    const { command: _, ...explanation } = result.explanation
+    return { ...result, explanation }
   })
 }
 
@@ -109,10 +111,7 @@ export async function runPlan(
     : {}
   const { replay = report.replay, shrunkReplay } = caller
   const explanation = shrunk
-    ? explainShrunk(
-        shrunk.scenario,
-        shrunkReplay ?? shortCommand(replayCommand(shrunk.scenario), replay),
-      )
+    ? explainShrunk(shrunk.scenario, shrunkReplay ?? replayCommand(shrunk.scenario), replay)
     : explainUnshrunk(experiment, replay)
   return {
     result: { ...report, ...(shrunk && { shrunk }), ...(explanation && { explanation }) },

@@ -10,7 +10,6 @@ import type { Explanation } from '@quorate/core/explanation/explanation'
 import { parseFlagValue, parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
-import { shortCommand } from '../output/explanation-report.ts'
 import { buildId, currentBuild } from '../program.ts'
 import { explainShrunk } from '../run/explained-run.ts'
 import { networkNamed, withNetworkFile } from '../run/scenario-file.ts'
@@ -122,7 +121,7 @@ export async function sweepAll(
 
 function withExplanation(report: SweepReport): SweepResult {
   const { shrunk, replay = '' } = report.failures.find((failure) => failure.shrunk) ?? {}
-  const explanation = shrunk && explainShrunk(shrunk.scenario, shortCommand(shrunk.replay, replay))
+  const explanation = shrunk && explainShrunk(shrunk.scenario, shrunk.replay, replay)
   return explanation ? { ...report, explanation } : report
 }
 

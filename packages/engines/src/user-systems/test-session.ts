@@ -1,6 +1,6 @@
 import { secondsText } from '@quorate/core/base/quantity'
 import { pluralize, wallTime } from '@quorate/core/experiments'
-import { addAll } from '@quorate/core/model'
+import { addAll, displayName } from '@quorate/core/model'
 import { examined } from '@quorate/core/model/verdict'
 import { propertyResult } from '@quorate/core/user-systems/history/properties'
 import {
@@ -79,7 +79,7 @@ function announcer(job: Job): (result: SeedResult | undefined) => void {
   return (result) => {
     if (isAnnounced || result?.verdict !== 'violated') return
     isAnnounced = true
-    job.notify(`Seed ${result.seed} violates '${result.property}'.`)
+    job.notify(`Seed ${result.seed} violates '${displayName(undefined, result.property)}'.`)
   }
 }
 

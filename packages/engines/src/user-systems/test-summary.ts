@@ -52,7 +52,7 @@ export function propertyRow(
   return [
     displayName(undefined, name),
     words,
-    (detail && new HostNames(run).inDetail(detail)) ?? examined?.text ?? '',
+    (detail && new HostNames(run).inDetail(detail, name)) ?? examined?.text ?? '',
   ]
 }
 

@@ -88,6 +88,7 @@ export function workloadOf(file: string, given: UserWorkload): Workload {
     name: basename(file, extname(file)),
     summary: `the workload of ${file}`,
     readOnly: [],
+    userProperties: Object.keys(given.properties),
     generator(_settings, random) {
       const next = guarded('requests', () => given.requests(random))
       if (typeof next !== 'function')

@@ -145,7 +145,12 @@ export class CompiledModel {
     return expected === result ? wrong : `${wrong}: ${after}, the model ${answer}`
   }
 
-  /** What the model answers in place of the wrong result, in words. Undefined if that result is only out of order. */
+  /** What the model answers in place of the wrong result. Undefined if it makes the command wait. */
+  expectedResult(found: ShortestViolation<string, string>): string | undefined {
+    return this.#expectation(found).expected
+  }
+
+  /** The same in words. Undefined if that result is only out of order. */
   expectedText(found: ShortestViolation<string, string>): string | undefined {
     const { expected } = this.#expectation(found)
     if (expected === found.unplaced.result) return undefined

@@ -32,16 +32,36 @@ export class FewerSteps {
     return this.search.best().plan.steps ?? []
   }
 
+  /**
+   * A reply to a protocol's own command goes only with its request. Otherwise the history would have unknown outcomes
+   * that the bug does not need.
+   */
+  private isKept({ kind }: Step): boolean {
+    return kind === 'answer' && this.search.best().plan.workload === 'commands'
+  }
+
+  /** The steps that may have caused the violation, and those that are kept anyway. */
+  private pastAmong(recorded: readonly RecordedStep[]): Step[] {
+    const past = pastOfViolation(this.search.best())
+    return inOrder(
+      recorded
+        .filter(
+          ({ step, event }) => !past || event === undefined || past.has(event) || this.isKept(step),
+        )
+        .map(({ step }) => step),
+    )
+  }
+
   /** Converts the run to an explicit list of its steps. */
   *listed(): Reductions {
     const { search } = this
     if (!(yield { scenario: search.best().scenario, recordSendings: true })) return
     const all = recordedSteps(search.best().experiment)
     const recorded = all.filter(({ step }) => !isToItself(step))
-    const past = stepsIn(recorded, pastOfViolation(search.best()))
-    const lists = [past, stepsIn(recorded, undefined)]
+    const past = this.pastAmong(recorded)
+    const lists = [past, stepsOf(recorded)]
     // Unless it is listed, a node's message to itself overtakes the messages that waited while the node was busy.
-    if (all.length > recorded.length) lists.push(stepsIn(all, undefined))
+    if (all.length > recorded.length) lists.push(stepsOf(all))
     // The steps give each message's arrival time, so message faults are no longer needed.
     const { plan } = search.best()
     const faults = plan.faults.filter(
@@ -71,7 +91,7 @@ export class FewerSteps {
   *inPieces(): Reductions {
     yield* this.keepPast()
     for (const sort of categoriesOf(this.list)) {
-      const left = this.list.filter((step) => !sort(step))
+      const left = this.list.filter((step) => !sort(step) || this.isKept(step))
       if (left.length < this.list.length && (yield this.with(left))) yield* this.keepPast()
     }
     const asks = this.list.filter(({ kind }) => kind === 'ask')
@@ -103,7 +123,8 @@ export class FewerSteps {
   private *withoutPiece(start: number, end: number): Generator<Candidate, number, boolean> {
     const { list } = this
     const sinceMicros = happensMicros(list[start] as Step)
-    if (!(yield this.with([...list.slice(0, start), ...list.slice(end)]))) return start
+    const left = list.filter((step, i) => i < start || i >= end || this.isKept(step))
+    if (left.length === list.length || !(yield this.with(left))) return start
     yield* this.keepPast()
     const before = this.list.findIndex((step) => happensMicros(step) >= sinceMicros)
     return Math.min(start, before < 0 ? this.list.length : before)
@@ -120,14 +141,14 @@ export class FewerSteps {
     const recorded = recordedSteps(experiment).filter(
       ({ step }) => !isToItself(step) || (listed.size > 0 && listed.has(formatStep(step))),
     )
-    const past = stepsIn(recorded, pastOfViolation(this.search.best()))
+    const past = this.pastAmong(recorded)
     const { length } = this.list
     const others = recorded.length - past.length
     if (others > this.neededOutsidePast && past.length < length) {
       if (yield this.with(past)) return
       this.neededOutsidePast = others
     }
-    if (recorded.length < length) yield this.with(stepsIn(recorded, undefined))
+    if (recorded.length < length) yield this.with(stepsOf(recorded))
   }
 
   private with(steps: readonly Step[]): Candidate {
@@ -147,19 +168,8 @@ function pastOfViolation({ experiment, property }: FailingRun): ReadonlySet<numb
   return new Set(events.flatMap((event) => [...order.past(event).events, event]))
 }
 
-/**
- * The steps whose events are among these, and those without an event; all steps if `events` is
- * undefined.
- */
-function stepsIn(
-  recorded: readonly RecordedStep[],
-  events: ReadonlySet<number> | undefined,
-): Step[] {
-  return inOrder(
-    recorded
-      .filter(({ event }) => !events || event === undefined || events.has(event))
-      .map(({ step }) => step),
-  )
+function stepsOf(recorded: readonly RecordedStep[]): Step[] {
+  return inOrder(recorded.map(({ step }) => step))
 }
 
 /** Hundreds of candidates have nearly the same steps. */

@@ -129,7 +129,8 @@ export class StallDetector {
     const progress = this.#progress
     const clients = this.#clients.progressing as ProgressingClients
     const { unanswered } = clients
-    const symptom = (count: number) => `${count} of ${this.#plan.clients} clients had no answer`
+    const symptom = (count: number) =>
+      `${this.#plan.clients === 1 ? 'the only client' : `${count} of ${this.#plan.clients} clients`} had no answer`
     const unserved = this.#unservedAmong(clients)
     const stall =
       unserved > 0 && !isComplete

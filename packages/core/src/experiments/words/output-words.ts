@@ -3,6 +3,7 @@ import { plainValueWords, resultWords } from '../../checkers/specification/reque
 import { hexText } from '../../checkers/value-text.ts'
 import type { Outcome, Output } from '../../model/output.ts'
 import type { Protocol } from '../../model/protocol.ts'
+import { type NodeRoles, nodeName } from '../../model/roles.ts'
 import type { ReadBytes } from './view-words.ts'
 
 /** Describes a node's output, as the text after the node's name: `decides 02`. */
@@ -44,17 +45,23 @@ export function replyText(
   outcome: Outcome,
   protocol: ResultType,
   read: ReadBytes,
+  roles?: NodeRoles,
 ): string {
   const verb = outcome.kind === 'refused' ? 'refuses' : 'replies to'
-  return `${verb} ${client}: ${outcomeText(outcome, protocol, read)}`
+  return `${verb} ${client}: ${outcomeText(outcome, protocol, read, roles)}`
 }
 
 /** The result, or why there is none. */
-export function outcomeText(outcome: Outcome, protocol: ResultType, read: ReadBytes): string {
+export function outcomeText(
+  outcome: Outcome,
+  protocol: ResultType,
+  read: ReadBytes,
+  roles?: NodeRoles,
+): string {
   if (outcome.kind === 'refused') {
     return outcome.leader === undefined
       ? outcome.reason
-      : `${outcome.reason}, ask node ${outcome.leader}`
+      : `${outcome.reason}, ask ${nodeName(roles, outcome.leader)}`
   }
   if (protocol.result) return resultWords(protocol, outcome.result)
   return outcome.result.length === 0 ? 'done' : read(toHex(outcome.result))

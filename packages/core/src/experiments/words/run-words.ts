@@ -21,8 +21,8 @@ export function storeResultWords(hex: string): string {
 }
 
 /** Describes a reply to a client. */
-export function answerWords(outcome: Outcome, protocol: ResultType): ViewWords {
-  const text = outcomeText(outcome, protocol, storeResultWords)
+export function answerWords(outcome: Outcome, protocol: ResultType, roles?: NodeRoles): ViewWords {
+  const text = outcomeText(outcome, protocol, storeResultWords, roles)
   if (outcome.kind === 'refused') return { label: 'refused', detail: text }
   if (!protocol.result) return { label: text, detail: '' }
   // An arrow has room only for the kind of a result.

@@ -188,7 +188,7 @@ describe('nodes that are not interchangeable are rejected, with the step that sh
     [
       'ballots of Paxos, which hold the number of who makes them',
       { protocol: paxos, nodes: 3, commands: proposers } as unknown as ExploreOptions,
-      /"node . is asked: propose .* differ in/,
+      /"node . receives the request propose .* differ in/,
     ],
     [
       'bytes that hold a number',

@@ -139,7 +139,9 @@ export const faultTable: {
     format: ({ sides, groups }) => (sides?.map(formatSide) ?? groups).join('|'),
     text: (_, { groups }, _micros, roles) =>
       roles
-        ? `partition ${groups.map((ids) => nodesText(ids, roles)).join(' from ')}`
+        ? groups.length > 2
+          ? `partition into ${groups.length} groups: ${groups.map((ids) => nodesText(ids, roles)).join(' | ')}`
+          : `partition ${groups.map((ids) => nodesText(ids, roles)).join(' from ')}`
         : `partition ${groups[0]?.length === 1 ? 'node' : 'nodes'} ${groups.map((ids) => ids.join(', ')).join(' from ')}`,
     causes: 'outage',
     cut: ({ network }, { groups }) => network.partition(groups),

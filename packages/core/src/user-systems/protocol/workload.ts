@@ -142,6 +142,8 @@ export interface Workload {
     settings: WorkloadSettings,
     clientOf: (invocation: HistoryEvent) => string,
   ): OperationEvidence<{ readonly call: number }> | undefined
+  /** The names of the properties whose details are a user's own text. */
+  readonly userProperties?: readonly string[]
 }
 
 /** A service, such as `lin-kv`. It returns the body of its reply, without `in_reply_to`. */

@@ -43,32 +43,29 @@ export function isSetUp({ message }: TraceEvent): boolean {
  * A program's state is not known, so its messages are followed instead: forwards from each request, and backwards from
  * each reply.
  * @param evidence the operations that show the violation, if any
+ * @param isSufficient whether they are known to fail alone, so that nothing after them matters
  */
-export function causalEvents(run: TestRun, evidence: readonly Operation[]): CausalEvents {
+export function causalEvents(
+  run: TestRun,
+  evidence: readonly Operation[],
+  isSufficient = false,
+): CausalEvents {
   const { events } = run.trace
-  const { history, traceEvents } = run.clients
+  const { history } = run.clients
   const causeOf = causesIn(events)
-  const spanOf = ({ invocation, completion }: Operation): [from: number, to: number] => [
-    traceEvents[invocation.index] ?? 0,
-    completion.type === 'ok' || (completion.type === 'fail' && completion.code !== 0)
-      ? (traceEvents[completion.index] ?? 0)
-      : events.length - 1,
-  ]
   const failed = run.failure && events.findLastIndex(({ who }) => who === run.failure?.node)
-  const ends = evidence.map((one) =>
-    one.completion.type === 'info' ? spanOf(one)[0] : spanOf(one)[1],
-  )
-  const isCutShort = evidence.some(({ completion }) => completion.type === 'ok')
-  const end = Math.min(events.length - 1, isCutShort ? maxOf(ends) : events.length - 1)
+  const { end, lastFinal } = endOf(run, evidence, isSufficient)
   const follow = (operation: Operation) => {
-    const [from, to] = spanOf(operation)
+    const [from, to] = spanOf(run, operation)
     const last = Math.min(to, end)
     const chain = operation.completion.type === 'ok' ? chainTo(last, from, causeOf) : []
     // A write may be passed on after its reply, and be lost then.
     const isWrite = !run.workload.readOnly.includes(operation.invocation.f)
     const effects = effectsOf(from, isWrite ? end : last, events, causeOf)
     const afterReply = effects.filter((event) => event > last).slice(0, maxEventsAfterReply)
-    return [...effects.filter((event) => event <= last), ...afterReply, ...chain]
+    // Why a system's client retries is not in the chain, which ends at the timer of its last attempt.
+    const errors = run.connections ? lastErrorOf(operation.invocation.node, from, last, events) : []
+    return [...effects.filter((event) => event <= last), ...afterReply, ...chain, ...errors]
   }
   const isEvidence = ({ invocation }: Operation) =>
     evidence.some((one) => one.invocation.index === invocation.index)
@@ -83,10 +80,13 @@ export function causalEvents(run: TestRun, evidence: readonly Operation[]): Caus
     ...evidence.flatMap(follow),
     ...blamed.flatMap((event) => chainTo(event, 0, causeOf)),
   ])
-  const replies = evidence.flatMap((one) => (one.completion.type === 'ok' ? [spanOf(one)[1]] : []))
+  const replies = evidence.flatMap((one) =>
+    one.completion.type === 'ok' ? [spanOf(run, one)[1]] : [],
+  )
   const causes = new Set([
     ...ofEvidence,
     ...(others.length <= maxOtherOperations ? others.flatMap(follow) : []),
+    ...(lastFinal ? follow(lastFinal) : []),
     ...faultsAndLogs(events.slice(0, end + 1)),
     ...sparseTraffic(events.slice(0, end + 1), run.plan.endMicros),
   ])
@@ -96,6 +96,44 @@ export function causalEvents(run: TestRun, evidence: readonly Operation[]): Caus
     causes,
     failure: blamed[0],
     end,
+  }
+}
+
+/** The events from an operation's call to its end. One with an unknown outcome lasts until the end of the run. */
+function spanOf(
+  { clients: { traceEvents }, trace }: TestRun,
+  { invocation, completion }: Operation,
+): [from: number, to: number] {
+  const hasEnded = completion.type === 'ok' || (completion.type === 'fail' && completion.code !== 0)
+  return [
+    traceEvents[invocation.index] ?? 0,
+    hasEnded ? (traceEvents[completion.index] ?? 0) : trace.events.length - 1,
+  ]
+}
+
+/**
+ * The last event that may matter. A property may name only a lost write. The fault that loses it then comes later, and
+ * so does the final request that misses it.
+ */
+function endOf(
+  run: TestRun,
+  evidence: readonly Operation[],
+  isSufficient: boolean,
+): { readonly end: number; readonly lastFinal?: Operation | undefined } {
+  const { events } = run.trace
+  const last = events.length - 1
+  if (!evidence.some(({ completion }) => completion.type === 'ok')) return { end: last }
+  const ends = evidence.map((one) => spanOf(run, one)[one.completion.type === 'info' ? 0 : 1])
+  if (isSufficient) return { end: Math.min(last, maxOf(ends)) }
+  const lastFinal = evidence.some(({ invocation }) => invocation.isFinal)
+    ? undefined
+    : operationsOf(run.clients.history).findLast(
+        ({ invocation, completion }) => invocation.isFinal && completion.type === 'ok',
+      )
+  const lastFault = events.findLastIndex(({ kind }) => kind === 'fault')
+  return {
+    end: Math.min(last, maxOf([...ends, lastFault, lastFinal ? spanOf(run, lastFinal)[1] : 0])),
+    lastFinal,
   }
 }
 
@@ -127,6 +165,21 @@ function effectsOf(
     if (!isHandshake(event) && !distinct.has(key)) distinct.set(key, number)
   }
   return [...distinct.values()]
+}
+
+/** The last reset, refusal or end of a connection that a host gets within a range of events, if any. */
+function lastErrorOf(
+  host: string,
+  from: number,
+  to: number,
+  events: readonly TraceEvent[],
+): number[] {
+  const numbers = events.slice(from, to + 1).flatMap((event, i) => {
+    const { kind, who, message } = event
+    const isReceipt = kind === 'deliver' && who === host && message && !isClient(message.from)
+    return isReceipt && !message.isData && !isHandshake(event) ? [from + i] : []
+  })
+  return numbers.slice(-1)
 }
 
 /** The chain of messages that ends in an event. */

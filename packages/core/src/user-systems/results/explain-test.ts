@@ -1,4 +1,4 @@
-import { secondsText } from '../../base/quantity.ts'
+import { timeSpan } from '../../base/quantity.ts'
 import { explanationOf } from '../../explanation/assembly.ts'
 import { positioned } from '../../explanation/explained-operations.ts'
 import type { ExplainedEvent, Explanation } from '../../explanation/explanation.ts'
@@ -6,13 +6,14 @@ import { displayName } from '../../model/display-name.ts'
 import { type DelayKind, parseDelayName } from '../harness/delays.ts'
 import type { TestFault } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
+import type { TraceEvent } from '../harness/test-trace.ts'
 import { plainWords, wordedOperation } from '../history/operation-words.ts'
 import { type Operation, operationsOf } from '../history/operations.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
 import { type CausalEvents, causalEvents } from './causal-events.ts'
 import { faultWords } from './event-words.ts'
 import { HostNames } from './host-names.ts'
-import { logExcerpt } from './log-excerpt.ts'
+import { errorIn, logExcerpt } from './log-excerpt.ts'
 import { firstViolation } from './report.ts'
 import {
   type CheckedRun,
@@ -50,7 +51,7 @@ export function explainTest(
         found.given.some(({ call }) => call === invocation.index),
       )
     : operationsInEvidence(checked).slice(-maxOperations)
-  const causal = causalEvents(run, evidence)
+  const causal = causalEvents(run, evidence, found !== undefined)
   const builder = drawEvents(run, drawnEvents(causal), causal)
   builder.note('violation', detail)
   const isSystem = run.connections !== undefined
@@ -59,11 +60,12 @@ export function explainTest(
   const waits = found || run.failure ? [] : waitsIn(run, evidence, clientOf)
   const blamed = report.silentNodes[0]?.node ?? report.properties.find((one) => one.node)?.node
   const log = run.nodes.get(blamed ?? '')
+  const error = log && /^\S+ exited with code \d+$/.test(detail) ? errorIn(log.log) : undefined
   const shrunk = 'needs' in checked ? checked : undefined
   return explanationOf({
     subject,
     property: displayName(undefined, name),
-    because: found?.because ?? names.inDetail(detail),
+    because: found?.because ?? names.inDetail(detail, name) + (error ? `, after ${error}` : ''),
     operations: found?.operations ?? positioned(evidence.map(worded), -1),
     faults: [...faultsOf(run, names, causal.end), ...(shrunk ? delaysOf(shrunk, names) : [])],
     diagram: builder.build(name),
@@ -71,7 +73,7 @@ export function explainTest(
     waits: waits.length > 0 ? waits.map((text) => names.within(text)) : undefined,
     remarks: [
       ...(shrunk ? modelSentences(shrunk) : []),
-      ...(log ? [logExcerpt(names.of(log.name), log.log).join('\n')] : []),
+      ...(log ? [logExcerpt(names.of(log.name), log.log, isSystem).join('\n')] : []),
     ],
   })
 }
@@ -106,16 +108,12 @@ function waitsIn(
 }
 
 /** The faults that struck, and the writes that they lost, up to an event. */
-function faultsOf(
-  { nemesis, plan, trace }: TestRun,
-  names: HostNames,
-  end: number,
-): ExplainedEvent[] {
+function faultsOf({ nemesis, trace }: TestRun, names: HostNames, end: number): ExplainedEvent[] {
   const endMicros =
     trace.length > trace.events.length ? Infinity : (trace.events[end]?.atMicros ?? 0)
   const struck = nemesis.struck.map((fault) => ({
     timeMicros: fault.atMicros,
-    text: faultWords(fault, false, names.roles) + durationClause(fault, plan.endMicros),
+    text: faultWords(fault, false, names.roles) + durationClause(fault, trace.events),
   }))
   const lost = nemesis.lostWrites.map(({ atMicros, node, what }) => ({
     timeMicros: atMicros,
@@ -126,11 +124,13 @@ function faultsOf(
     .sort((left, right) => left.timeMicros - right.timeMicros)
 }
 
-/** The test ends all faults soon after `endMicros`, so a longer duration is not the one that the steps show. */
-function durationClause({ action, atMicros, forMicros }: TestFault, endMicros: number): string {
+/** The test ends all faults after the last request, so a fault may be shorter than planned. */
+function durationClause(fault: TestFault, events: readonly TraceEvent[]): string {
+  const { action, atMicros, forMicros } = fault
   if (forMicros === undefined || 'message' in action) return ''
-  if (atMicros + forMicros > endMicros) return ', until after the last request'
-  return forMicros < 1_000 ? ', for an instant' : `, for ${secondsText(forMicros, { decimals: 3 })}`
+  const end = events.find((event) => event.isEnd && event.fault === fault)
+  const micros = end ? end.atMicros - atMicros : forMicros
+  return micros < 1_000 ? ', for an instant' : `, for ${timeSpan(micros)}`
 }
 
 const delayWords: { readonly [kind in DelayKind]: string } = {

@@ -19,11 +19,24 @@ export function lastLines(log: string, max = lastLogLines): string[] {
 
 const maxLogColumns = 300
 
-/** The end of a node's standard error under a heading, as lines. */
-export function logExcerpt(name: string, log: string): string[] {
+/**
+ * The end of a node's log under a heading, as lines.
+ * @param isSystem whether the log also has the standard output, on which Maelstrom's nodes send their messages
+ */
+export function logExcerpt(name: string, log: string, isSystem: boolean): string[] {
   const lines = lastLines(withoutRuntimeFrames(log))
-  if (lines.length === 0) return [`${name} wrote nothing to standard error.`]
+  if (lines.length === 0) return [`${name} wrote nothing${isSystem ? '' : ' to standard error'}.`]
   const shortened = (line: string) =>
     line.length > maxLogColumns ? `${line.slice(0, maxLogColumns)}…` : line
-  return [`The end of ${name}’s standard error:`, ...lines.map((line) => `│ ${shortened(line)}`)]
+  return [
+    `The end of ${name}’s ${isSystem ? 'output' : 'standard error'}:`,
+    ...lines.map((line) => `│ ${shortened(line)}`),
+  ]
+}
+
+/** The uncaught error at the end of a log, as Node.js, Python and Go print it. */
+export function errorIn(log: string): string | undefined {
+  return lastLines(withoutRuntimeFrames(log))
+    .findLast((line) => /^([\w.]*(Error|Exception)|panic)\b.*: /.test(line))
+    ?.slice(0, maxLogColumns)
 }

@@ -3,7 +3,7 @@ import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import { type Delays, delayKinds, parseDelayName } from '../harness/delays.ts'
 import type { PlannedRequest, TestPlan } from '../harness/plan.ts'
 import { mayReorder, type TestSettings } from '../harness/settings.ts'
-import { earliestMicros, parseTestFault } from '../harness/test-fault.ts'
+import { earliestMicros, formatTestFault, parseTestFault } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { type Operation, operationsOf } from '../history/operations.ts'
 import { canonicalText } from '../protocol/json.ts'
@@ -105,6 +105,7 @@ class Shrinker {
       await this.#dropEarlyRequests()
       await this.#minimize(this.#plan.requests, (requests) => ({ requests }))
     }
+    await this.#spareNodes()
     await this.#minimizeDelays()
     await this.#try({ endMicros: earlyEndOf(this.#plan) })
     await this.#tryGentlerModels(schedulesPerModel)
@@ -124,6 +125,27 @@ class Shrinker {
         })
       if (stillFails || (schedules === schedulesPerModel && !this.isOutOfTime))
         this.needs[model] = !stillFails
+    }
+  }
+
+  /** A crash of three servers suggests another bug than a crash of one. */
+  async #spareNodes(): Promise<void> {
+    for (const [index, spec] of this.#plan.faults.entries()) {
+      const fault = parseTestFault(spec, this.#plan.settings.nodeIds)
+      const { action } = fault
+      if (!('target' in action) || action.target.kind !== 'nodes') continue
+      const search = new DeltaDebugger(action.target.nodes)
+      while (!search.over && !this.isOutOfTime) {
+        const target = { kind: 'nodes', nodes: search.candidate } as const
+        const smaller = () => formatTestFault({ ...fault, action: { ...action, target } })
+        search.answer(
+          target.nodes.length > 0 &&
+            (await this.#fails({
+              ...this.#plan,
+              faults: this.#plan.faults.with(index, smaller()),
+            })),
+        )
+      }
     }
   }
 

@@ -31,7 +31,10 @@ export function diagramOfTest(checked: CheckedRun, maxMoments: number): MessageD
   const shown = violation ? told.slice(-maxMoments) : told.slice(0, maxMoments)
   const builder = drawEvents(run, shown)
   if (violation && shown.length > 0)
-    builder.note('violation', new HostNames(run).inDetail(violation.detail ?? violation.name))
+    builder.note(
+      'violation',
+      new HostNames(run).inDetail(violation.detail ?? violation.name, violation.name),
+    )
   return builder.build(
     violation ? `${violation.name}: violated` : `The beginning of the ${run.workload.name} test`,
     `${shown.length} of ${run.trace.length} events are drawn.`,
@@ -58,6 +61,8 @@ class TestDrawing {
   readonly builder: DiagramBuilder
   readonly #events: readonly TraceEvent[]
   readonly #isSystem: boolean
+  /** What ends a failed node's last step. */
+  readonly #failure: string
   readonly #names: HostNames
   readonly #causal: CausalEvents | undefined
   /** The ids of the lanes. All of Maelstrom's clients share one more. */
@@ -70,6 +75,7 @@ class TestDrawing {
   constructor(run: TestRun, numbers: readonly number[], causal: CausalEvents | undefined) {
     this.#events = run.trace.events
     this.#isSystem = run.connections !== undefined
+    this.#failure = /^\S+ exited/.test(run.failure?.text ?? '') ? 'exits' : ''
     this.#names = new HostNames(run)
     this.#causal = causal
     const events = numbers.map((number) => this.#events[number] as TraceEvent)
@@ -99,7 +105,8 @@ class TestDrawing {
     const lane = this.#laneOf(who)
     if (fault) builder.note('fault', faultWords(fault, isEnd, this.#names.roles))
     if (note) builder.note('fault', this.#names.within(note))
-    if (kind === 'timeout') builder.mark(lane, 'timeout', workWords(event) ?? 'times out')
+    if (kind === 'timeout')
+      builder.mark(lane, 'timeout', workWords(event) ?? 'runs an expired timer')
     if (kind === 'crash') builder.mark(lane, 'crash', 'crashes')
     if (kind === 'start') builder.mark(lane, 'restart', atMicros > 0 ? 'restarts' : 'starts')
     if (message) this.#addMessage(event, message)
@@ -122,17 +129,15 @@ class TestDrawing {
     )
     const synced = uses.filter(([, use]) => use === 'synced').map(([path]) => path)
     if (writes.length > 0) builder.annotate({ writes })
-    if (kind === 'start') return
-    if (synced.length > 0)
+    if (synced.length > 0 && kind !== 'start')
       builder.mark(
         lane,
         'durable',
         `syncs ${synced.map((path) => (path === '.' ? 'its directory' : path)).join(', ')}`,
       )
-    const lines = log?.trim().split('\n') ?? []
-    const line = lines.findLast((one) => one.includes('[quorate]')) ?? lines[0]
     // The explanation has the whole end of a failed node's log.
-    if (line && !isFailure) builder.mark(lane, 'output', `logs: ${truncated(line, maxLogLength)}`)
+    if (isFailure) builder.mark(lane, 'violation', this.#failure)
+    else if (log?.trim()) builder.mark(lane, 'output', `logs: ${logWords(log)}`)
   }
 
   #classify(event: TraceEvent, numbers: readonly number[]): void {
@@ -157,8 +162,8 @@ class TestDrawing {
     if (this.#isSystem && from === dest) {
       const text =
         label === 'timeout'
-          ? `gives up on connection ${fields}`
-          : `receives ${label} locally: ${fields}`
+          ? `gives up on ${connectionWords(fields)}`
+          : `receives ${label} locally: ${connectionWords(fields)}`
       return builder.mark(this.#laneOf(dest), 'output', text)
     }
     const origin = this.#originOf(message)
@@ -167,7 +172,11 @@ class TestDrawing {
     builder.add({
       label,
       // The number of a connection matters only where it begins and ends.
-      detail: this.#isSystem && message.isData ? fields.replace(/^#\d+(, )?/, '') : fields,
+      detail: isOfKernel
+        ? connectionWords(fields)
+        : this.#isSystem
+          ? fields.replace(/^#\d+(, )?/, '')
+          : fields,
       fromLane: this.#laneOf(from),
       toLane: this.#laneOf(dest),
       sent: isClient(from) ? builder.now : isOfKernel ? undefined : this.#places.get(origin),
@@ -205,6 +214,17 @@ class TestDrawing {
   #laneOf(id: string): number {
     return isClient(id) ? this.#ids.length : this.#ids.indexOf(id)
   }
+}
+
+function connectionWords(fields: string): string {
+  return fields.replace(/^#(?=\d)/, 'connection ')
+}
+
+/** The lines that one step logs. A line of Quorate's own says more than the program's. */
+function logWords(log: string): string {
+  const lines = log.trim().split(/\s*\n\s*/)
+  const own = lines.findLast((line) => line.includes('[quorate]'))
+  return truncated(own ?? lines.join(' | '), maxLogLength)
 }
 
 /** @param json the request's fields, which may be cut off */

@@ -54,7 +54,7 @@ export function recordingOfTest(checked: CheckedRun): Recording {
     protocol: {
       ...emptyRecording.protocol,
       title: `the ${run.workload.name} test`,
-      ...(hosts.roles && { roles: hosts.roles }),
+      ...namesInLab(names, hosts),
     },
     ...(explanation && { explanation }),
     isOfProgram: true,
@@ -91,6 +91,14 @@ export function recordingOfTest(checked: CheckedRun): Recording {
   }
 }
 
+/** The lab numbers its nodes from 0, but Maelstrom's may begin with `n1`, and its services have names. */
+function namesInLab(ids: readonly string[], hosts: HostNames) {
+  if (hosts.roles) return { roles: hosts.roles }
+  if (ids.every((id, node) => id === `n${node}`)) return {}
+  const labels = ids.map((id) => (/^n\d+$/.test(id) ? id.slice(1) : id.charAt(0)))
+  return { roles: ids.map((id) => hosts.of(id)), labels }
+}
+
 function verdictsOf({ run, report }: CheckedRun, events: readonly TraceEvent[], endMicros: Micros) {
   return report.properties.flatMap(
     ({ name, verdict, detail, examined, events: evidence = [] }): RecordedVerdict[] => {
@@ -103,7 +111,7 @@ function verdictsOf({ run, report }: CheckedRun, events: readonly TraceEvent[], 
         atMicros: endMicros,
         status: verdict,
         detail:
-          (detail && new HostNames(run).inDetail(detail)) ??
+          (detail && new HostNames(run).inDetail(detail, name)) ??
           (examined?.count === 0 ? `not exercised: ${examined.text}` : ''),
         events: numbers,
         moments,

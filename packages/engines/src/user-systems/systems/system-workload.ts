@@ -173,6 +173,7 @@ function fewestOperations(
     model: compiled.sequential,
     wordsOf: (one) =>
       wordedOperation(one.source, clientOf(one.source.invocation), compiled.wordsOf(one)),
+    expectedResult: (violation) => compiled.expectedResult(violation),
     expectedText: (violation) => compiled.expectedText(violation),
   })
 }

@@ -246,3 +246,29 @@ test.for([
     message: expect.stringContaining(message),
   })
 })
+
+describe('the explanation of a user’s property', () => {
+  const members = `model: undefined, converges: false, properties: { 'no add is lost': (operations) => {
+    const add = operations.find(({ request, outcome }) => request.type === 'add' && outcome === 'ok')
+    if (add && operations.at(-1).reply === 0) return { message: 'the note n1 is lost', operations: [add] }
+  } }`
+
+  test('keeps its words, and has the fault that follows the operations which it names', async () => {
+    const { explanation } = await run(counter({ members }), { fault: ['disk-loss:0@2.99s+1s'] })
+    expect(explanation?.summary).toMatch(/: the note n1 is lost\.$/)
+    expect(explanation?.faults.map(({ timeMicros }) => timeMicros)).toEqual([2_990_000])
+    const shown = explanation?.steps.filter(({ isFolded }) => !isFolded)
+    expect(shown?.at(-1)?.effects).toContain('gets the reply 0')
+  })
+})
+
+test('the explanation of an exit names the error, and shows what a restart logged', async () => {
+  const handle = `if (fs.existsSync('crashed')) throw new RangeError('a second life')`
+  const system = counter({ handle })
+  const start = `if (fs.existsSync('count')) { console.log('recovered'); fs.writeFileSync('crashed', '') }`
+  writeFileSync(system, readFileSync(system, 'utf8').replace('const file =', `${start}; $&`))
+  const { explanation } = await run(system, { fault: ['crash:0@1s+100ms'] })
+  expect(explanation?.summary).toContain('exited with code 1, after RangeError: a second life')
+  const effects = explanation?.steps.flatMap((step) => (step.isFolded ? [] : step.effects))
+  expect(effects).toEqual(expect.arrayContaining(['logs: recovered', 'exits']))
+})

@@ -26,6 +26,7 @@ export function NodeButton({
   const selection = player.selection.value
   const isSelected = selection?.kind === 'node' && selection.node === node
   const half = nodeRadius + 7
+  const name = player.recording.value.protocol.labels?.[node] ?? String(node)
   return (
     <button
       type="button"
@@ -39,10 +40,10 @@ export function NodeButton({
     >
       <svg aria-hidden="true">
         {nodeRadius >= 15 && <TimeLeft player={player} at={at} radius={nodeRadius + 5} />}
-        <NodeMark name={String(node)} at={at} radius={nodeRadius} />
+        <NodeMark name={name} at={at} radius={nodeRadius} />
         {isSelected && <circle class="selected" r={nodeRadius + 9} />}
       </svg>
-      <span class="unseen">{node} </span>
+      <span class="unseen">{name} </span>
       {player.order.value.length <= maxLabelledNodes ? (
         <NodeLabel player={player} node={node} at={at} point={point} />
       ) : (

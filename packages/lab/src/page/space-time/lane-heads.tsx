@@ -60,5 +60,6 @@ function Head({
   readonly node: number
   readonly radius: number
 }) {
-  return <NodeMark name={String(node)} at={player.nodeStates.value[node]?.value} radius={radius} />
+  const name = player.recording.value.protocol.labels?.[node] ?? String(node)
+  return <NodeMark name={name} at={player.nodeStates.value[node]?.value} radius={radius} />
 }

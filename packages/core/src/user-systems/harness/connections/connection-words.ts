@@ -13,6 +13,8 @@ export interface SegmentWords {
 /** Only this much of a segment's base64 is read. It covers the headers of an ordinary request. */
 const maxHeadCharacters = 1_600
 const maxTextLength = 80
+/** The two ends of a UUID tell it from others, also if it begins with a time. */
+const uuid = /\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/gi
 
 const errorLabels = { ECONNREFUSED: 'refusal', ECONNRESET: 'reset', ETIMEDOUT: 'timeout' }
 const frameNames: { readonly [opcode: number]: string } = {
@@ -122,9 +124,12 @@ function plainWords(head: string, length: number): SegmentWords {
 
 /** The beginning of some bytes on one line, or undefined if they are no text. A part may end within a character, so only ASCII is decoded. */
 function textOf(bytes: string): string | undefined {
-  const text = bytes.replace(/[\t\n\r]+/g, ' ').replace(/^ +| +$/g, '')
+  const text = bytes
+    .replace(/[\t\n\r]+/g, ' ')
+    .replace(/^ +| +$/g, '')
+    .replace(uuid, '$1…$2')
   const head = text.slice(0, maxTextLength)
-  if (!/^[ -~\x80-\xff]*$/.test(head)) return undefined
+  if (!/^[ -~\x80-\xff…]*$/.test(head)) return undefined
   const escaped = head.replace(/[\x80-\xff]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16)}`)
   const isCut = text.length > maxTextLength || escaped.length > maxTextLength
   return isCut ? `${escaped.slice(0, maxTextLength)}…` : escaped
