@@ -144,3 +144,28 @@ test.each(['check', 'run'])('%s names a method that never returns', async (comma
   const message = /did not return.*stopped in entriesBetween \(log\.ts:\d+\), called from/
   expect([exitCode, stderr]).toEqual([2, expect.stringMatching(message)])
 })
+
+test('run keeps a violation if a method never returns while the run is shrunk', async () => {
+  const folder = temporaryFolder()
+  const source = `import { defineProtocol, machine, union } from 'quorate'
+    let starts = 0
+    export class Once extends machine({
+      state: {}, message: union({}), record: union({}), command: union({ ask: {} }), timers: [], parameters: {},
+    }) {
+      start() { starts += 1; while (starts > 1) {} }
+      propose() { throw new Error('a bug') }
+      receive() {} timeout() {} apply() {}
+    }
+    export default defineProtocol({ name: 'once', family: 'crash', shape: 'none', node: Once })`
+  writeFileSync(join(folder, 'once.ts'), source)
+  const { exitCode, stdout, stderr } = await quorateIn(
+    folder,
+    'run',
+    './once.ts',
+    '--nodes',
+    '1',
+    '--json',
+  )
+  expect(stderr).toContain('did not return')
+  expect([exitCode, JSON.parse(stdout).verdict]).toEqual([1, 'violated'])
+})
