@@ -148,7 +148,10 @@ class TestDrawing {
     const isCrash = event.fault?.action.kind === 'crash'
     const hasEffects = numbers.length > 1 || event.log !== undefined || event.files !== undefined
     const isQuiet = (isHandshake(event) && event.kind !== 'lost' && !hasEffects) || isSetUp(event)
-    if (!isIn(causes) || isCrash || isQuiet) this.builder.annotate({ routine: true })
+    // A crash closes every connection of its host.
+    const isSentByCrash = this.#events[event.message?.sentIn ?? -1]?.kind === 'crash'
+    const isImplied = isSentByCrash && !hasEffects && !isIn(ofEvidence)
+    if (!isIn(causes) || isCrash || isQuiet || isImplied) this.builder.annotate({ routine: true })
     if (isIn(witnesses)) this.builder.annotate({ witness: true })
     const isCall = event.message !== undefined && isClient(event.message.from)
     if (isIn(ofEvidence)) this.builder.annotate({ request: isCall ? 'arrival' : 'step' })
