@@ -23,7 +23,7 @@ export interface ExplanationTextOptions {
 }
 
 const indent = '  '
-/** Only a run that was not shrunk has more. */
+/** A longer list of faults or events is cut to its end. */
 const maxListed = 24
 const maxBarColumns = 24
 
@@ -42,9 +42,9 @@ export function explanationLines(
   const folded = foldedText(explanation)
   const sections: [heading: string, lines: readonly string[]][] = [
     [headings.operations, rows(operationCells(operations, glyphs))],
-    [headings.events, timed(events)],
+    [headings.events, timed(abridged(events, 'events'))],
     [headings.states, listed(states)],
-    [headings.faults, faults.length === 0 ? [] : timed(abridged(faults))],
+    [headings.faults, faults.length === 0 ? [] : timed(abridged(faults, 'faults'))],
     [
       folded === '' ? headings.steps : `${headings.steps} (${folded})`,
       shown.length === 0 ? [] : stepsText(lanes, shown, columns, glyphs),
@@ -68,10 +68,10 @@ export function explanationLines(
   })
 }
 
-function abridged(faults: readonly ExplainedEvent[]): readonly ExplainedEvent[] {
-  if (faults.length <= maxListed) return faults
-  const earlier = { text: `${faults.length - maxListed} earlier faults, and then:` }
-  return [earlier, ...faults.slice(-maxListed)]
+function abridged(list: readonly ExplainedEvent[], noun: string): readonly ExplainedEvent[] {
+  if (list.length <= maxListed) return list
+  const earlier = { text: `${list.length - maxListed} earlier ${noun}, and then:` }
+  return [earlier, ...list.slice(-maxListed)]
 }
 
 /** For each operation: its client, a bar from its call to its return, and its words. */

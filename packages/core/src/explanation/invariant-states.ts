@@ -11,7 +11,7 @@ import { observerMethods } from '../model/specification.ts'
 export interface InvariantStates {
   /** By node: the fields that the invariant reads. */
   readonly fields: ReadonlyMap<NodeId, readonly string[]>
-  /** A line for each node. */
+  /** A line for each node, or in a large cluster for each group of nodes with the same values. */
   readonly texts: readonly string[]
   /** The names of the nodes that it blames. */
   readonly blamed: readonly string[]
@@ -19,6 +19,7 @@ export interface InvariantStates {
 
 const maxValueLength = 160
 const maxNodes = 5
+const maxGroups = 12
 
 /**
  * The fields that a goal reads, in a state that has not reached it.
@@ -64,10 +65,10 @@ export function invariantStates(
   }
   if (!broken) return undefined
   const fields = new Map<NodeId, string[]>()
-  const texts: string[] = []
+  const lines: [name: string, values: string][] = []
   for (const id of new Set([...broken.nodes, ...nodes.keys()])) {
     const node = nodes.get(id)
-    if (!node || texts.length >= maxNodes) continue
+    if (!node) continue
     const isBlamed = broken.nodes.length === 0 || broken.nodes.includes(id)
     const values = node as unknown as FieldObject
     const read = Object.entries(typesOf(node)).filter(
@@ -82,9 +83,9 @@ export function invariantStates(
       id,
       read.map(([name]) => name),
     )
-    texts.push(`${nodeName(roles, id)}: ${words.join(', ')}`)
+    lines.push([nodeName(roles, id), words.join(', ')])
   }
-  return { fields, texts, blamed: broken.nodes.map((id) => nodeName(roles, id)) }
+  return { fields, texts: textsOf(lines), blamed: broken.nodes.map((id) => nodeName(roles, id)) }
 }
 
 /** Adds the nodes that an invariant blames to its message, unless the message seems to name them. */
@@ -94,6 +95,18 @@ export function withBlamed(message: string, states: InvariantStates | undefined)
   return isNamed || blamed.length === 0 || blamed.length > maxNodes
     ? message
     : `on ${listText(blamed)}, ${message}`
+}
+
+function textsOf(lines: readonly (readonly [name: string, values: string])[]): string[] {
+  if (lines.length <= maxNodes) return lines.map((line) => line.join(': '))
+  const groups = new Map<string, string[]>()
+  for (const [name, values] of lines) groups.set(values, [...(groups.get(values) ?? []), name])
+  const texts = [...groups].map(([values, names]) => {
+    const more = names.length - maxNodes
+    return `${listText(more > 0 ? [...names.slice(0, maxNodes), `${more} more`] : names)}: ${values}`
+  })
+  const more = texts.length - maxGroups
+  return more > 0 ? [...texts.slice(0, maxGroups), `and ${more} other states`] : texts
 }
 
 function typesOf(node: AnyNode) {

@@ -29,7 +29,7 @@ interface SpecificFields {
   readonly output?: Output
 }
 
-const maxContextCalls = 15
+const maxContextCalls = 1_023
 /** Each test feeds the monitor with a list of calls. This bounds their total length. */
 const maxCallsFed = 2_000_000
 

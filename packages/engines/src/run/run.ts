@@ -86,7 +86,7 @@ interface RunCaller extends Pick<RunOptions, 'shrink'> {
   /** The commands that repeat the run and the shrunk run, if they are not those of the scenarios. */
   readonly replay?: string
   readonly shrunkReplay?: string | undefined
-  /** Provides a job for the simulation, and another for the shrinking. */
+  /** Provides a job for the simulation, and another for the shrinking and the explanation. */
   withJob<T>(act: (job: Job) => Promise<T>): Promise<T>
   /** Called before the shrinking, which may take long. */
   onVerdict?(report: RunReport, experiment: Experiment): void
@@ -106,13 +106,15 @@ export async function runPlan(
   if (ended.interrupted) return { result: report, interrupted: 'simulation' }
   const { shrink = report.asExpected !== true, shrinkFrom = plan.scenario } = caller
   if (report.verdict !== 'violated') return { result: report }
-  const { shrunk, interrupted } = shrink
-    ? await caller.withJob((job) => shrinkToEnd(shrinkFrom, job, { keep: caller.keep }))
-    : {}
-  const { replay = report.replay, shrunkReplay } = caller
-  const explanation = shrunk
-    ? explainShrunk(shrunk.scenario, shrunkReplay ?? replayCommand(shrunk.scenario), replay)
-    : explainUnshrunk(experiment, replay)
+  const { replay = report.replay, shrunkReplay, keep } = caller
+  // The explanation calls the user's code too, so it belongs to the job.
+  const { shrunk, interrupted, explanation } = await caller.withJob(async (job) => {
+    const { shrunk, interrupted } = shrink ? await shrinkToEnd(shrinkFrom, job, { keep }) : {}
+    const explanation = shrunk
+      ? explainShrunk(shrunk.scenario, shrunkReplay ?? replayCommand(shrunk.scenario), replay)
+      : explainUnshrunk(experiment, replay)
+    return { shrunk, interrupted, explanation }
+  })
   return {
     result: { ...report, ...(shrunk && { shrunk }), ...(explanation && { explanation }) },
     ...(interrupted && { interrupted: 'shrinking' }),

@@ -79,7 +79,7 @@ function announcer(job: Job): (result: SeedResult | undefined) => void {
   return (result) => {
     if (isAnnounced || result?.verdict !== 'violated') return
     isAnnounced = true
-    job.notify(`Seed ${result.seed} violates '${displayName(undefined, result.property)}'.`)
+    job.notify(`Seed ${result.seed} violates '${displayName(undefined, result.property ?? '')}'.`)
   }
 }
 

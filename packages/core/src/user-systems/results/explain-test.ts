@@ -60,7 +60,9 @@ export function explainTest(
   const waits = found || run.failure ? [] : waitsIn(run, evidence, clientOf)
   const blamed = report.silentNodes[0]?.node ?? report.properties.find((one) => one.node)?.node
   const log = run.nodes.get(blamed ?? '')
-  const error = log && /^\S+ exited with code \d+$/.test(detail) ? errorIn(log.log) : undefined
+  const hasJustLogged = run.trace.events[causal.failure ?? -1]?.log !== undefined
+  const error =
+    log && hasJustLogged && /^\S+ exited with code \d+$/.test(detail) ? errorIn(log.log) : undefined
   const shrunk = 'needs' in checked ? checked : undefined
   return explanationOf({
     subject,

@@ -34,9 +34,12 @@ export function logExcerpt(name: string, log: string, isSystem: boolean): string
   ]
 }
 
-/** The uncaught error at the end of a log, as Node.js, Python and Go print it. */
+/** The uncaught error with which a log ends, as Node.js and Python print it. Only its stack may follow it. */
 export function errorIn(log: string): string | undefined {
-  return lastLines(withoutRuntimeFrames(log))
-    .findLast((line) => /^([\w.]*(Error|Exception)|panic)\b.*: /.test(line))
-    ?.slice(0, maxLogColumns)
+  const last = lastLines(withoutRuntimeFrames(log)).findLast(
+    (line) => !/^(\s|}$|Node\.js v|$)/.test(line),
+  )
+  return last && /^[\w.]*(Error|Exception)\b.*: /.test(last)
+    ? last.slice(0, maxLogColumns)
+    : undefined
 }

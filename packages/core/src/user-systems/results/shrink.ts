@@ -1,13 +1,20 @@
+import { unlessModelThrows } from '../../checkers/linearizability/fewest-operations.ts'
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import { type Delays, delayKinds, parseDelayName } from '../harness/delays.ts'
 import type { PlannedRequest, TestPlan } from '../harness/plan.ts'
 import { mayReorder, type TestSettings } from '../harness/settings.ts'
-import { earliestMicros, formatTestFault, parseTestFault } from '../harness/test-fault.ts'
+import {
+  earliestMicros,
+  formatTestFault,
+  parseTestFault,
+  type TestFault,
+} from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { type Operation, operationsOf } from '../history/operations.ts'
 import { canonicalText } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
+import { faultNodes } from './event-words.ts'
 import { firstViolation, type TestReport, testReportOf } from './report.ts'
 import { followsProtocol, keepsRunning } from './run-properties.ts'
 import { withHalvedOutage } from './shorter-outage.ts'
@@ -134,16 +141,25 @@ class Shrinker {
       const fault = parseTestFault(spec, this.#plan.settings.nodeIds)
       const { action } = fault
       if (!('target' in action) || action.target.kind !== 'nodes') continue
-      const search = new DeltaDebugger(action.target.nodes)
+      const { nodes } = action.target
+      // With other targets, a trigger may fire at another time.
+      const struck =
+        fault.chain &&
+        this.best.run.nemesis.struck.find(
+          (one) => one.action.kind === action.kind && faultNodes(one).join() === nodes.join(),
+        )
+      const failsWith = (timed: TestFault, some: readonly number[]) => {
+        const target = { kind: 'nodes', nodes: some } as const
+        const smaller = formatTestFault({ ...timed, action: { ...action, target } })
+        return this.#fails({ ...this.#plan, faults: this.#plan.faults.with(index, smaller) })
+      }
+      const search = new DeltaDebugger(nodes)
       while (!search.over && !this.isOutOfTime) {
-        const target = { kind: 'nodes', nodes: search.candidate } as const
-        const smaller = () => formatTestFault({ ...fault, action: { ...action, target } })
+        const { candidate } = search
         search.answer(
-          target.nodes.length > 0 &&
-            (await this.#fails({
-              ...this.#plan,
-              faults: this.#plan.faults.with(index, smaller()),
-            })),
+          candidate.length > 0 &&
+            ((await failsWith(fault, candidate)) ||
+              (struck !== undefined && (await failsWith(struck, candidate)))),
         )
       }
     }
@@ -226,8 +242,8 @@ class Shrinker {
     if (!run) return false
     this.runs += 1
     if (run === 'abandoned') return false
-    const report = testReportOf(run)
-    if (signatureOf(report) !== this.#signature) return false
+    const report = unlessModelThrows(() => testReportOf(run))
+    if (!report || signatureOf(report) !== this.#signature) return false
     this.best = { run, report }
     return true
   }

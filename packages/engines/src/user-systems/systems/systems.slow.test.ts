@@ -262,6 +262,15 @@ describe('the explanation of a user’s property', () => {
   })
 })
 
+test('a model that throws on a shrunk history leaves the verdict', async () => {
+  const members = `requests() { let n = 0; return () => ({ type: n++ === 0 ? 'read' : 'add' }) },
+    model: { initial: null, step: (opened, { type }) =>
+      type === 'read' ? [opened ?? { count: 0 }, opened?.count ?? 0] : [{ count: opened.count + 2 }, opened.count + 2] }`
+  const { verdict, explanation } = await run(counter({ members }), { rate: 1, shrink: true })
+  expect(verdict).toBe('violated')
+  expect(explanation?.operations.map(({ request }) => request)).toEqual(['read', 'add'])
+})
+
 test('the explanation of an exit names the error, and shows what a restart logged', async () => {
   const handle = `if (fs.existsSync('crashed')) throw new RangeError('a second life')`
   const system = counter({ handle })
