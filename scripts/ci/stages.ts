@@ -228,7 +228,14 @@ export const stages: { readonly [name: string]: Stage } = {
       ...cli('comparison', 'reproduction'),
       ...commands('compare', 'reproduce'),
     ],
-    uses: [...everyCommand, 'bench/bugs/', 'README.md', 'docs/book/trade-offs.md'],
+    uses: [
+      ...designCommands,
+      'packages/lab/src/index.',
+      'bench/bugs/',
+      'README.md',
+      'docs/book/trade-offs.md',
+      'docs/comparing.md',
+    ],
   },
   'user-systems': {
     description: "tests of users' systems and programs",

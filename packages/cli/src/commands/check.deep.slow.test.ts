@@ -61,7 +61,7 @@ test('a condition that is never reached makes the verdict inconclusive', async (
 
 test('a node that decides twice violates integrity, also in a world given by flags', async () => {
   const { exitCode, stdout } = await checkAnnouncer(3, '--nodes', '3', '--param', 'repeats=1')
-  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('integrity: node 0 decided')])
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('‘integrity’: node 0 decided')])
 })
 
 test('a finding does not depend on the number of threads, and replays with a lane for each copy of the twin', async () => {
@@ -74,7 +74,7 @@ test('a finding does not depend on the number of threads, and replays with a lan
   }
   expect(await found('2')).toBe(await found('1'))
   const { exitCode, stdout } = await quorateIn(folder, 'replay', '1.json')
-  expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/node 3 +node 0'/)])
+  expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/ 3 +0'\n/)])
 })
 
 test.each([

@@ -15,7 +15,10 @@ test.each([
 ])('%s is found before any long trial, and reported in few lines', async (mistake, property) => {
   const words = ['check', `${mistakes}+${mistake}`, '--steps', '2000000', '--threads', '1']
   const { exitCode, stdout } = await quorateIn(repository, ...words)
-  expect([exitCode, stdout]).toEqual([1, expect.stringContaining(`How ${property} breaks`)])
+  expect([exitCode, stdout]).toEqual([
+    1,
+    expect.stringContaining(`breaks the property ‘${property}’`),
+  ])
   expect(stdout.split('\n').length).toBeLessThan(90)
 })
 

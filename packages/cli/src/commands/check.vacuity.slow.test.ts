@@ -73,7 +73,7 @@ test('a liveness counterexample shows its loop beyond the bounds', async () => {
     '--liveness --timeouts 0 --param answers=3 --param period=2',
   )
   expect(exitCode).toBe(1)
-  expect(stdout).toMatch(/has no bounds.*repeat for ever.*times out \(tick\)/s)
+  expect(stdout).toMatch(/repeat for ever.*times out \(tick\)/s)
 })
 
 test('a fair run that hits its step limit is inconclusive', async () => {
@@ -118,7 +118,11 @@ export default defineProtocol({ name: 'voter', family: 'byzantine', shape: 'deci
 
 test.each([
   ['n - f', 0, /^✓ held/],
-  ['f + 1', 1, /‘agreement’.*\n.*with 1 Byzantine node\.\n.*‘4 nodes, node 0 equivocates’/s],
+  [
+    'f + 1',
+    1,
+    /‘agreement’.*\nFaults: node 0 is Byzantine: twins\n.*‘4 nodes, node 0 equivocates’/s,
+  ],
   ['2 * f + 1', 1, /‘agreement’.*‘5 nodes, node 0 equivocates’/s],
 ])('the default worlds have a Byzantine node: a quorum of %s', async (quorum, code, verdict) => {
   const folder = temporaryFolder()

@@ -76,7 +76,7 @@ test.each([
   const { violation }: IncentivesReport = JSON.parse(stdout)
   expect([exitCode, violation]).toMatchObject([1, expected])
   const shown = await runPrinted(folder, `${violation?.command} --no-shrink`)
-  expect(shown.stdout).toContain(`× violated: ${violation?.property}`)
+  expect(shown.stdout).toMatch(new RegExp(`^× violated: (.* ‘)?${violation?.property}`, 'm'))
 })
 
 test.each([
@@ -128,7 +128,7 @@ describe('the example chains', () => {
       '--threads=1',
     )
     expect(exitCode).toBe(1)
-    expect(stdout).toContain(`× ${property}`)
+    expect(stdout).toContain(`breaks the property ‘${property}’`)
   })
 
   test('compare invents no finality for them', async () => {

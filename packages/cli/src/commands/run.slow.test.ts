@@ -331,7 +331,7 @@ describe('a failing run', () => {
     expect(stdout).toMatch(/^× violated: .* ‘vote durability’: .*\n +node\n +0 +1\n.*requestVote/s)
     expect(stdout).toMatch(/node \d restarts ⇒ .*votedFor \d → none/)
     const again = await quorate('run', command)
-    expect(again.stdout.split('\nRepeat it')[0]).toBe(stdout.split('\nRepeat it')[0])
+    expect(again.stdout.split('\nRepeat it')[0]).toBe(stdout.split(/\n(Remarks|Repeat it)/)[0])
     // The shrunk scenario expects this verdict, so it is not shrunk again.
     expect(again.exitCode).toBe(0)
     expect(again.stdout).not.toContain('shrunk')
@@ -350,7 +350,7 @@ describe('a failing run', () => {
   })
 
   test('is not shrunk if shrinking is disabled', async () => {
-    expect((await quorate(...violated, '--no-shrink')).stdout).not.toContain('shrunk')
+    expect((await quorate(...violated, '--no-shrink')).stdout).not.toMatch(/^ +shrunk /m)
     expect(await quorateJson(...violated, '--no-shrink')).not.toHaveProperty('shrunk')
     const both = await quorate(...violated, '--no-shrink', '--shrunk', 'x.yaml')
     expect(refusal(both)).toContain('--shrunk and --no-shrink cannot be used together')

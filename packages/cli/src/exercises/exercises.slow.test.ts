@@ -59,7 +59,7 @@ test('an endless loop fails the stage, with its method and the run up to it', as
   const folder = solvedExercise('raft', [['this.votes.add(from)', 'while (true) {}']])
   const { stdout, exitCode } = await quorateIn(folder, 'check', '.')
   expect(stdout).toMatch(/did not return.*onRequestVoteReply\s+\(node\.ts:\d+\)/s)
-  expect(stdout).toMatch(/node 0: candidate.*node 0 receives requestVoteReply from 1/s)
+  expect(stdout).toMatch(/node 0: candidate.*node 0 receives requestVoteReply from node 1/s)
   expect(exitCode).toBe(1)
 })
 

@@ -81,11 +81,19 @@ export function explainCounterexample(
 
 const maxContinuationSteps = 12
 
-/** A stall is caused by the counterexample's own steps. A long fair run after them only shows that it lasts. */
+/**
+ * A stall is caused by the counterexample's own steps. A long fair run after them only shows that it lasts, so only a
+ * short cycle at its end stays.
+ */
 function withFoldedContinuation(diagram: MessageDiagram, ownSteps: number): MessageDiagram {
-  if (diagram.moments.length - 1 - ownSteps <= maxContinuationSteps) return diagram
-  const moments = diagram.moments.map((moment) =>
-    moment.number > ownSteps ? { ...moment, routine: true as const } : moment,
+  const { length } = diagram.moments
+  if (length - 1 - ownSteps <= maxContinuationSteps) return diagram
+  const cycle = diagram.moments.findIndex(({ notes }) =>
+    notes.some(({ kind }) => kind === 'violation'),
+  )
+  const end = cycle >= 0 && length - 1 - cycle <= maxContinuationSteps ? cycle : length
+  const moments = diagram.moments.map((moment, index) =>
+    moment.number > ownSteps && index < end ? { ...moment, routine: true as const } : moment,
   )
   return { ...diagram, moments }
 }

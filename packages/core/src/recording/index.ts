@@ -1,7 +1,6 @@
 export { recordCounterexample } from './counterexample-recording.ts'
 export type * from './family-recording.ts'
 export { faultStateOf } from './fault-state.ts'
-export type * from './field-recording.ts'
 export type { Outcome } from './first-pass.ts'
 export { type CheckedHistory, recordHistory } from './history-recording.ts'
 export { type LeaderInterval, type Outline, outlineOf } from './outline.ts'

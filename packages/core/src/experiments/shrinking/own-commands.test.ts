@@ -35,7 +35,8 @@ describe('a run with a protocol’s own commands', () => {
     expect(violates(scenario, property)).toBe(true)
     for (const field of [setting, 'faults'] as const) {
       const list = scenario[field] ?? []
-      for (const index of list.keys())
+      // A reply goes only with its request.
+      for (const index of [...list.keys()].filter((i) => !list[i]?.startsWith('answer')))
         expect(violates({ ...scenario, [field]: list.toSpliced(index, 1) }, property)).toBe(false)
     }
   })

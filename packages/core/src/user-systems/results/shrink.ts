@@ -112,7 +112,7 @@ class Shrinker {
       await this.#dropEarlyRequests()
       await this.#minimize(this.#plan.requests, (requests) => ({ requests }))
     }
-    await this.#spareNodes()
+    for (const index of this.#plan.faults.keys()) await this.#spareNodes(index)
     await this.#minimizeDelays()
     await this.#try({ endMicros: earlyEndOf(this.#plan) })
     await this.#tryGentlerModels(schedulesPerModel)
@@ -136,33 +136,25 @@ class Shrinker {
   }
 
   /** A crash of three servers suggests another bug than a crash of one. */
-  async #spareNodes(): Promise<void> {
-    for (const [index, spec] of this.#plan.faults.entries()) {
-      const fault = parseTestFault(spec, this.#plan.settings.nodeIds)
-      const { action } = fault
-      if (!('target' in action) || action.target.kind !== 'nodes') continue
-      const { nodes } = action.target
-      // With other targets, a trigger may fire at another time.
-      const struck =
-        fault.chain &&
-        this.best.run.nemesis.struck.find(
-          (one) => one.action.kind === action.kind && faultNodes(one).join() === nodes.join(),
-        )
-      const failsWith = (timed: TestFault, some: readonly number[]) => {
-        const target = { kind: 'nodes', nodes: some } as const
-        const smaller = formatTestFault({ ...timed, action: { ...action, target } })
-        return this.#fails({ ...this.#plan, faults: this.#plan.faults.with(index, smaller) })
-      }
-      const search = new DeltaDebugger(nodes)
-      while (!search.over && !this.isOutOfTime) {
-        const { candidate } = search
-        search.answer(
-          candidate.length > 0 &&
-            ((await failsWith(fault, candidate)) ||
-              (struck !== undefined && (await failsWith(struck, candidate)))),
-        )
-      }
+  async #spareNodes(index: number): Promise<void> {
+    const fault = parseTestFault(this.#plan.faults[index] as string, this.#plan.settings.nodeIds)
+    const { action } = fault
+    const nodes = faultNodes(fault)
+    if (!('target' in action) || nodes.length < 2) return
+    const failsWith = (timed: TestFault, some: readonly number[]) => {
+      const target = { kind: 'nodes', nodes: some } as const
+      const smaller = formatTestFault({ ...timed, action: { ...action, target } })
+      return this.#fails({ ...this.#plan, faults: this.#plan.faults.with(index, smaller) })
     }
+    // With other targets, a trigger may fire at another time.
+    const struck = this.best.run.nemesis.struck.find(
+      (one) => one.action.kind === action.kind && faultNodes(one).join() === nodes.join(),
+    )
+    for (const timed of fault.chain && struck ? [fault, struck] : [fault])
+      for (const node of nodes) if (await failsWith(timed, [node])) return
+    const search = new DeltaDebugger(nodes)
+    while (!search.over && !this.isOutOfTime)
+      search.answer(search.candidate.length > 1 && (await failsWith(fault, search.candidate)))
   }
 
   /** This comes early, because it makes every later attempt cheaper. */

@@ -147,7 +147,9 @@ class TestDrawing {
     // The nodes' own crashes and restarts follow.
     const isCrash = event.fault?.action.kind === 'crash'
     const hasEffects = numbers.length > 1 || event.log !== undefined || event.files !== undefined
-    const isQuiet = (isHandshake(event) && event.kind !== 'lost' && !hasEffects) || isSetUp(event)
+    const isQuiet =
+      (isHandshake(event) && event.kind !== 'lost' && !hasEffects) ||
+      (isSetUp(event) && event.log === undefined)
     // A crash closes every connection of its host.
     const isSentByCrash = this.#events[event.message?.sentIn ?? -1]?.kind === 'crash'
     const isImplied = isSentByCrash && !hasEffects && !isIn(ofEvidence)

@@ -1,4 +1,8 @@
-import type { ClientMessage, FieldRecording, RecordedField } from '@quorate/core/recording'
+import type {
+  ClientMessage,
+  FieldRecording,
+  RecordedField,
+} from '@quorate/core/recording/field-recording'
 import { expect, test } from 'vitest'
 import { clientsAt, usedFields, valueAt } from './fields-at.ts'
 

@@ -1,5 +1,5 @@
 import type { Micros } from '@quorate/core/model'
-import type { ClientMessage } from '@quorate/core/recording'
+import type { ClientMessage } from '@quorate/core/recording/field-recording'
 import type { DiagramLayout } from './diagram-layout.ts'
 import { paintHead } from './paint-head.ts'
 

@@ -214,8 +214,8 @@ describe('nothing reaches the real network', () => {
       fetchByName: 'ENOTFOUND',
       outsideAddress: 'ENETUNREACH',
     })
-    expect(report).toMatch(/n1 looked up a\.invalid, which is not a host/)
-    expect(report).toMatch(/n1 tried to reach 192\.0\.2\.1:80, which is not/)
+    expect(report).toMatch(/client looked up a\.invalid, which is not a host/)
+    expect(report).toMatch(/client tried to reach 192\.0\.2\.1:80, which is not/)
     expect(contacts).toEqual([])
   })
 
