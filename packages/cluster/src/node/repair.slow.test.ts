@@ -80,6 +80,8 @@ describe.each(['raft', 'multi-paxos'] as const)('a running node of %s', (protoco
     for (const index of [0, 1]) await nodes.stop(index)
     for (const index of [0, 1])
       await nodes.start(index, `--param snapshot${protocol === 'raft' ? 'Entries' : 'Slots'}=1000`)
+    // A node that is still catching up could replace its damaged snapshot without reading it.
+    await nodes.agree()
     for (const index of [0, 1]) harms['a flipped bit'](fileOf(nodes.directory(index), 'snapshot-'))
     await nodes.start(2)
     await nodes.agree()

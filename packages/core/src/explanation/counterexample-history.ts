@@ -39,7 +39,18 @@ export function counterexampleHistory(
   world: CheckWorld,
   steps: Steps,
 ): OperationEvidence<PathOperation> | undefined {
-  const requests = requestsAlong(steps)
+  // A retry may get another result than the first attempt, and the client sees that one if the first reply is lost.
+  return (
+    evidenceIn(protocol, world, requestsAlong(steps)) ??
+    evidenceIn(protocol, world, requestsAlong(steps, 'last'))
+  )
+}
+
+function evidenceIn(
+  protocol: Protocol,
+  world: CheckWorld,
+  requests: readonly PathRequest[],
+): OperationEvidence<PathOperation> | undefined {
   const listed = requestsOf(protocol, world)
   const kindOf = ({ request }: PathRequest) =>
     listed.find((one) => sameRequest(one.request, request))
@@ -70,7 +81,8 @@ export function waitingClients(steps: Steps): string[] {
     })
 }
 
-function requestsAlong(steps: Steps): PathRequest[] {
+/** @param taken which of a request's results its client gets */
+function requestsAlong(steps: Steps, taken: 'first' | 'last' = 'first'): PathRequest[] {
   const requests: PathRequest[] = []
   const known = (id: RequestId) => requests.find(({ request }) => sameRequest(request, id))
   for (const [index, { invoked, replies }] of steps.entries()) {
@@ -79,8 +91,7 @@ function requestsAlong(steps: Steps): PathRequest[] {
     else if (invoked) requests.push({ ...invoked, call: index, attempts: 1, refusals: 0 })
     for (const { request, outcome } of replies) {
       const sent = known(request)
-      // A client takes the first result.
-      if (!sent || sent.result) continue
+      if (!sent || (sent.result && (taken === 'first' || outcome.kind !== 'done'))) continue
       sent.return = index
       if (outcome.kind === 'done') sent.result = outcome.result
       else [sent.refusals, sent.reason] = [sent.refusals + 1, outcome.reason]
