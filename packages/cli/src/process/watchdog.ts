@@ -5,8 +5,8 @@ import { printNotice } from './terminal-job.ts'
 
 /**
  * An endless loop in a user's protocol would otherwise block the command, and Ctrl-C too.
- * @param cleanUp runs before such a loop ends the process.
- * @param verdictCode gives the exit code if there already is a verdict
+ * @param cleanUp runs before such a loop ends the process
+ * @param verdictCode reports a verdict that is already known, and returns its exit code
  */
 export function withWatchdog<T>(
   protocol: string,

@@ -21,7 +21,7 @@ const scores = {
   /** A request that the violation is about reaches a node. */
   arrival: 20,
   /** A restart after which a node has other durable fields than before its crash. */
-  forgetting: 14,
+  changingRestart: 14,
   fault: 10,
   /** In a stall, the last changes are those that led to the state in which the nodes are stuck. */
   stalledChange: 9,
@@ -105,7 +105,7 @@ function ownScore(row: Row, isStall: boolean, isByzantine: boolean): number {
   // A stall comes after all faults, so it matters little when each of them ended.
   if (fault) return isStall && fault.text.startsWith('end of') ? scores.sending : scores.fault
   if (marks[0]?.kind === 'restart' && changes.some(({ durable }) => durable))
-    return scores.forgetting
+    return scores.changingRestart
   const isClient = ended.some(({ client }) => client !== undefined)
   const isSync = marks.some(({ kind }) => kind === 'durable')
   if (isClient && isStall && !row.request) return scores.change

@@ -3,7 +3,7 @@ import type { Operation } from '../checkers/history.ts'
 import { keyValueModel } from '../checkers/linearizability/key-value-model.ts'
 import { commandText, resultText } from '../checkers/operation-text.ts'
 import { singleRowsOf } from '../diagram/diagram-rows.ts'
-import type { MessageDiagram } from '../diagram/message-diagram.ts'
+import { endingLine, type MessageDiagram } from '../diagram/message-diagram.ts'
 import { rowWords } from '../diagram/row-words.ts'
 import { brokenIn, drawnViolation } from '../diagram/run-diagram.ts'
 import { advanceTo } from '../diagram/run-effects.ts'
@@ -195,13 +195,13 @@ function stepsOf(operations: readonly TimedOperation[], answers: Answers, world:
     .sort((left, right) => left - right)
 }
 
-/** A list of steps needs no fault to deliver a message twice. */
+/** A list of steps can deliver a message twice without an injected fault. */
 function duplicatesIn(diagram: MessageDiagram): ExplainedEvent[] {
-  return diagram.arrows.flatMap(({ copy, ended, label, fromLane, toLane }) => {
-    const moment = diagram.moments[ended ?? -1]
-    if (!copy || !moment) return []
-    const [from, to] = [fromLane, toLane].map((lane) => diagram.lanes[lane]?.name)
-    const text = `${to} receives ${label} from ${from} again`
+  return diagram.arrows.flatMap((arrow) => {
+    const moment = diagram.moments[arrow.ended ?? -1]
+    if (!arrow.copy || !moment) return []
+    const { who, what } = endingLine(diagram, arrow, '')
+    const text = `${who} ${what}`
     return { step: moment.number, timeMicros: moment.timeMicros ?? 0, text }
   })
 }

@@ -58,7 +58,7 @@ export function invariantStates(
   try {
     broken = invariant.broken(nodes)
   } catch {
-    // The violation stands without its states, also if a check cannot bear to be watched.
+    // The violation is already known, so it is reported without the states.
     return undefined
   } finally {
     for (const restore of restores) restore()

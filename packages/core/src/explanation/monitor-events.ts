@@ -29,6 +29,7 @@ interface SpecificFields {
   readonly output?: Output
 }
 
+/** A longer list of the events that a monitor needs as context is minimized too. */
 const maxContextCalls = 1_023
 /** Each test feeds the monitor with a list of calls. This bounds their total length. */
 const maxCallsFed = 2_000_000
@@ -86,8 +87,8 @@ export class MonitorEvents {
       return found?.index === reversed.length && found.message === failure.message
     }
     const earlier = this.#calls.slice(0, failure.index).reverse()
-    // If the event before the last is rejected alone too, then the monitor merely misses their predecessors: a ticket
-    // that follows no other is wrong for any number.
+    // The monitor may reject an event merely because the earlier events are missing. A monitor of consecutive tickets
+    // rejects ticket 5 alone, but also ticket 3 alone. The evidence then needs the tickets before them.
     const missesContext = earlier.length > 0 && failsAlike([]) && !failsAlike(earlier.slice(0, 1))
     const isEvidence = (reversed: readonly Call[]) =>
       (reversed.length > 0 || !missesContext) && failsAlike(reversed)

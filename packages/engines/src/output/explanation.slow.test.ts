@@ -120,13 +120,13 @@ test('an invariant may use private members, and its sentence names the node', as
   const broken = (nodes: ReadonlyMap<number, Account>) =>
     nodes.get(0)?.isOverLimit() ? { nodes: [0], message: 'it is over the limit' } : undefined
   const invariants = [{ property: 'within the limit', broken }]
-  const { summary, states, command } = await explanationOf(
+  const { summary, states, command, remarks } = await explanationOf(
     account('limited', threeDeposits, { invariants }),
   )
   expect(summary).toContain('on node 0, it is over the limit')
   expect(states).toEqual(['node 0: balance 2'])
   // No command can name a protocol that is an object.
-  expect(command).toBeUndefined()
+  expect([command, remarks]).toEqual([undefined, []])
 })
 
 test('a monitor’s events include those without which the last would fail for another reason', async () => {

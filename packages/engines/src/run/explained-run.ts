@@ -6,6 +6,9 @@ import { shortCommand } from '../output/explanation-report.ts'
 /** An explanation repeats its run twice, so a longer run gets one only after it has been shrunk. */
 const maxUnshrunkEvents = 200_000
 
+const ofOtherCommand =
+  'This is the shrunk run. The command below repeats the whole run, and shrinks it again.'
+
 /**
  * Explains the violation of a shrunk scenario.
  * @param ofShrunk the command that runs it
@@ -19,10 +22,7 @@ export function explainShrunk(
   const explanation = explainRun(new Experiment(planOf(scenario)).complete())
   if (!explanation) return undefined
   const command = shortCommand(ofShrunk, ofWhole)
-  const remarks =
-    command === ofShrunk
-      ? []
-      : ['This is the shrunk run. The command below repeats the whole run, and shrinks it again.']
+  const remarks = command === ofShrunk ? [] : [ofOtherCommand]
   return { ...explanation, remarks: [...explanation.remarks, ...remarks], command }
 }
 
@@ -31,4 +31,9 @@ export function explainUnshrunk(experiment: Experiment, command: string): Explan
   if (experiment.world.trace.length > maxUnshrunkEvents) return undefined
   const explanation = explainRun(experiment)
   return explanation && { ...explanation, command }
+}
+
+/** An explanation without its command, and without the remark about that command. */
+export function withoutCommand({ command: _, ...explanation }: Explanation): Explanation {
+  return { ...explanation, remarks: explanation.remarks.filter((one) => one !== ofOtherCommand) }
 }

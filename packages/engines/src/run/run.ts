@@ -14,7 +14,7 @@ import { parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
 import { loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
-import { explainShrunk, explainUnshrunk } from './explained-run.ts'
+import { explainShrunk, explainUnshrunk, withoutCommand } from './explained-run.ts'
 import { runReport, runToVerdict } from './run-to-end.ts'
 import { withNetworkFile } from './scenario-file.ts'
 import { shrinkToEnd } from './shrink-to-end.ts'
@@ -71,8 +71,7 @@ export async function run(
     })
     if (typeof protocol === 'string' || !result.explanation) return result
     // No command can name a protocol that was given as an object.
-    const { command: _, ...explanation } = result.explanation
-    return { ...result, explanation }
+    return { ...result, explanation: withoutCommand(result.explanation) }
   })
 }
 

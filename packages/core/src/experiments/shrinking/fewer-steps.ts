@@ -33,7 +33,7 @@ export class FewerSteps {
   }
 
   /**
-   * A reply to a protocol's own command goes only with its request. Otherwise the history would have unknown outcomes
+   * A reply to a protocol's own command is removed only with its request. Otherwise the history would have unknown outcomes
    * that the bug does not need.
    */
   private isKept({ kind }: Step): boolean {

@@ -63,7 +63,7 @@ export function causalEvents(
     const isWrite = !run.workload.readOnly.includes(operation.invocation.f)
     const effects = effectsOf(from, isWrite ? end : last, events, causeOf)
     const afterReply = effects.filter((event) => event > last).slice(0, maxEventsAfterReply)
-    // Why a system's client retries is not in the chain, which ends at the timer of its last attempt.
+    // The chain goes back only to the timer of a client's last retry, so it lacks the error that caused the retry.
     const errors = run.connections ? lastErrorOf(operation.invocation.node, from, last, events) : []
     return [...effects.filter((event) => event <= last), ...afterReply, ...chain, ...errors]
   }

@@ -61,7 +61,7 @@ class TestDrawing {
   readonly builder: DiagramBuilder
   readonly #events: readonly TraceEvent[]
   readonly #isSystem: boolean
-  /** What ends a failed node's last step. */
+  /** The last words of a failed node's last step: `exits`, or none. */
   readonly #failure: string
   readonly #names: HostNames
   readonly #causal: CausalEvents | undefined
