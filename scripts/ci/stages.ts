@@ -245,6 +245,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...cli('user-systems'),
       ...commands('test'),
       ...docsTests('server-tutorial', 'tutorial-page'),
+      'tests/typescript-projects/',
     ],
     uses: [
       ...testCommand,
