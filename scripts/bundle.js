@@ -75,21 +75,34 @@ async function bundle() {
     },
     logLevel: 'warn',
   })
-  // The loader of users' files requires it, in hooks that cannot wait for an import.
-  const sucrase = await build({
-    input: createRequire(join(engines, 'package.json')).resolve('sucrase'),
-    platform: 'node',
-    output: { file: join(target, 'sucrase.cjs'), format: 'cjs', comments: { jsdoc: false } },
-    logLevel: 'warn',
-  })
+  const compiler = await bundleCompiler(build)
   copyDataFiles()
   const { sourcesHash } = await import(pathToFileURL(join(target, 'program.js')).href)
   writeFileSync(join(target, 'code-hash'), sourcesHash(pathToFileURL(`${core}/`)))
   if (forTests) return
   declareTypes()
-  const chunks = [...output, ...sucrase.output, ...(await buildLab())]
+  const chunks = [...output, ...compiler, ...(await buildLab())]
   const modules = chunks.flatMap((chunk) => chunk.moduleIds ?? assetSources(chunk))
   writeFileSync(join(root, 'THIRD-PARTY-NOTICES'), thirdPartyNotices(modules))
+}
+
+/** TypeScript is a file of its own, which is loaded only when there is something to compile. Returns its chunks. */
+async function bundleCompiler(build) {
+  const input = createRequire(join(engines, 'package.json')).resolve('typescript')
+  const folder = join(target, 'typescript')
+  const { output } = await build({
+    input,
+    platform: 'node',
+    // TypeScript tries to load these to debug itself.
+    external: ['source-map-support'],
+    output: { file: join(folder, 'typescript.cjs'), format: 'cjs', minify: true },
+    logLevel: 'warn',
+  })
+  // The metadata of decorators depends on ECMAScript's own types.
+  for (const name of readdirSync(dirname(input)))
+    if (/^lib\.(es|decorators).*\.d\.ts$/.test(name))
+      copyFileSync(join(dirname(input), name), join(folder, name))
+  return output
 }
 
 /** The files that modules look for beside themselves: the templates of `quorate new`, the job queue, and the adapters for Python and Rust. */

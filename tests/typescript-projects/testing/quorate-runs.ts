@@ -39,10 +39,10 @@ export class QuorateRuns {
     return alone.logOf(0)
   }
 
+  /** A program that fails while it starts has no verdict and no stored log, so its log comes from standard error. */
   async crash(program: string): Promise<string> {
-    const run = await this.#runScripts([program])
-    outputOf('quorate test', run, 1)
-    return run.logOf(0)
+    const output = outputOf('quorate test', await this.#runScripts([program], '--log-stderr'), 2)
+    return output.replace(/^quorate: .*/m, '').replace(/^n0.*?: /gm, '')
   }
 
   /** What the command itself prints, and what the system's server prints. */
@@ -51,7 +51,7 @@ export class QuorateRuns {
     return { command: outputOf('quorate test', run), server: run.logOf(0) }
   }
 
-  #runScripts(scripts: readonly string[]): Promise<Run> {
+  #runScripts(scripts: readonly string[], ...flags: string[]): Promise<Run> {
     const system = `const scripts = ${JSON.stringify(scripts)}
 export default {
   roles: { server: { count: scripts.length, command: ({ index }) => [scripts[index]] } },
@@ -62,12 +62,12 @@ export default {
 }
 `
     writeFileSync(join(this.#folder, 'scripts.system.mjs'), system)
-    return this.#run('scripts.system.mjs')
+    return this.#run('scripts.system.mjs', ...flags)
   }
 
-  async #run(system: string): Promise<Run> {
+  async #run(system: string, ...flags: string[]): Promise<Run> {
     const store = mkdtempSync(join(this.#parent, 'store-'))
-    const args = [launcher, 'test', system, ...options, '--store', store]
+    const args = [launcher, 'test', system, ...options, ...flags, '--store', store]
     const exit = await runNode(nodeUnderTest, args, this.#folder)
     const logs = join(store, 'latest/node-logs')
     return { ...exit, logOf: (host) => readFileSync(join(logs, `n${host}.log`), 'utf8') }

@@ -1,11 +1,13 @@
-import { existsSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readText } from '@quorate/engines/input/text-file'
 import { UsageError } from '@quorate/engines/usage-error'
-import { compile } from '@quorate/engines/user-files/compile'
-import { completeSpecifier } from '@quorate/engines/user-files/complete-specifier'
+import { type CompiledFile, codeOf } from '@quorate/engines/user-files/build'
+import { buildOf } from '@quorate/engines/user-files/cached-build'
+import { isSourceCode } from '@quorate/engines/user-files/file-kinds'
 import { libraryName } from '@quorate/engines/user-files/library-name'
+import { completeImport } from '@quorate/engines/user-files/module-hooks'
 import { libraryParts, userProtocolPath } from '@quorate/lab'
 import { init, parse } from 'es-module-lexer'
 import { printNotice } from '../process/terminal-job.ts'
@@ -23,10 +25,18 @@ export function serveUserProtocol(files: ServedFiles, file: string): void {
   })
 }
 
-/** The module with its types stripped or, if that fails, a module that throws the reason. */
+/** The compiled module or, if that fails, a module that throws the reason. */
 function servedModule(files: ServedFiles, file: string): string {
   try {
-    return withServedImports(files, file, compile(file, readText(file)).code)
+    const text = readText(file)
+    if (!isSourceCode(file)) return text
+    const entry = realpathSync(file)
+    const build = buildOf({ entry, keepsUnusedImports: true, format: 'module' })
+    const compiled = build.files[entry] as CompiledFile
+    const complete = (specifier: string) =>
+      completeImport(compiled, specifier, pathToFileURL(entry).href)
+    const serve = (specifier: string) => servedImport(files, file, specifier, complete(specifier))
+    return withServedImports(file, codeOf(compiled) ?? text, serve)
   } catch (error) {
     const reason = error instanceof UsageError ? error.message : `${file}: ${String(error)}`
     printNotice(`The lab cannot load a protocol: ${reason}`)
@@ -35,12 +45,16 @@ function servedModule(files: ServedFiles, file: string): string {
 }
 
 /** Rewrites each import specifier to the path at which it is served. */
-function withServedImports(files: ServedFiles, file: string, program: string): string {
+function withServedImports(
+  file: string,
+  program: string,
+  serve: (specifier: string) => string,
+): string {
   let served = ''
   let end = 0
   for (const { n: specifier, s: from, e: to, a: attributes, d: call } of parse(program, file)[0]) {
     if (specifier === undefined) continue
-    const path = `/${servedImport(files, file, specifier)}`
+    const path = `/${serve(specifier)}`
     // The lexer's range includes the quotes in `import('it')`, but not in `import 'it'`.
     served += program.slice(end, from) + (/^['"`]/.test(program[from] ?? '') ? `'${path}'` : path)
     end = to
@@ -51,7 +65,13 @@ function withServedImports(files: ServedFiles, file: string, program: string): s
   return served + program.slice(end)
 }
 
-function servedImport(files: ServedFiles, file: string, specifier: string): string {
+/** @param completed the specifier with its extension, and without an alias */
+function servedImport(
+  files: ServedFiles,
+  file: string,
+  specifier: string,
+  completed: string,
+): string {
   const library = libraryName(specifier)
   if (library !== undefined) {
     const part = libraryParts.find(
@@ -59,7 +79,6 @@ function servedImport(files: ServedFiles, file: string, specifier: string): stri
     )
     if (part !== undefined) return serveLibrary(files, part, library)
   }
-  const completed = completeSpecifier(specifier, pathToFileURL(file).href)
   if (!/^\.\.?\//.test(completed)) {
     const parts = libraryParts.map((part) => `quorate${part}`).join(', ')
     throw new UsageError(

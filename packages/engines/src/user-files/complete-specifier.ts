@@ -7,15 +7,28 @@ import { fileURLToPath } from 'node:url'
  * `./log.js` may mean `./log.ts`. A file in a package, such as `lodash/uniq`, gets its extension too.
  * @param parent the URL of the importing file
  */
-export function completeSpecifier(specifier: string, parent: string): string {
+export function completeSpecifier(specifier: string, parent: string, exists = isFile): string {
   if (!parent.startsWith('file:')) return specifier
-  if (!/^\.\.?(\/|$)/.test(specifier)) return completePackagePath(specifier, parent)
+  if (!isRelative(specifier)) return completePackagePath(specifier, parent)
   const folder = specifier.replace(/\/?$/, '/')
   const files = /(^|\/)\.{0,2}$/.test(specifier)
     ? []
     : [specifier, specifier.replace(/\.([cm]?)js$/, '.$1ts'), `${specifier}.ts`, `${specifier}.js`]
   const candidates = [...files, `${folder}index.ts`, `${folder}index.js`]
-  return candidates.find((candidate) => isFile(new URL(candidate, parent))) ?? specifier
+  return candidates.find((candidate) => exists(pathOf(candidate, parent))) ?? specifier
+}
+
+export function isRelative(specifier: string): boolean {
+  return /^\.\.?(\/|$)/.test(specifier)
+}
+
+/** The path that a relative specifier names. It is empty if the specifier is no valid URL. */
+export function pathOf(specifier: string, parent: string): string {
+  try {
+    return fileURLToPath(new URL(specifier, parent))
+  } catch {
+    return ''
+  }
 }
 
 function completePackagePath(specifier: string, parent: string): string {
@@ -34,9 +47,9 @@ function completePackagePath(specifier: string, parent: string): string {
   return (path && candidates.find((candidate) => resolved(candidate) === path)) || specifier
 }
 
-function isFile(url: URL): boolean {
+function isFile(path: string): boolean {
   try {
-    return statSync(fileURLToPath(url)).isFile()
+    return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false
   } catch {
     return false
   }

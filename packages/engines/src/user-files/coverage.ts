@@ -4,10 +4,13 @@ import { fileURLToPath } from 'node:url'
 import { maxOf } from '@quorate/core/model'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
 import { userProtocolNamed } from '@quorate/core/user-protocols/registry'
+import type { CompiledFile } from './build.ts'
 import { withoutComments } from './code-text.ts'
+import { isInstalled } from './file-kinds.ts'
+import { compiledCode, jobFiles } from './job-files.ts'
 import type { LinesNeverRun } from './lines-never-run.ts'
 import { coveredQuery } from './module-copies.ts'
-import { compiledCode, requiredCode, specificationFunctionsOf } from './specification-code.ts'
+import { requiredCode, specificationFunctionsOf } from './specification-code.ts'
 import { exportsOf, loadedFiles } from './user-protocol.ts'
 
 /** A line with code, and the offsets of its words in the text that V8 compiled. */
@@ -17,7 +20,8 @@ interface CodeLine {
 }
 
 interface CoveredFile {
-  readonly url: string
+  readonly path: string
+  readonly scriptId: string
   /** Without the lines that ran while the file was loaded. */
   readonly lines: readonly CodeLine[]
 }
@@ -39,32 +43,54 @@ export async function startCoverage(): Promise<TakeCoverage> {
   session.connect()
   session.post('Profiler.enable')
   session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true })
-  for (const file of loadedFiles()) registerProtocolFile(file, await exportsOf(file, coveredQuery))
+  for (const file of loadedFiles())
+    registerProtocolFile(file, await exportsOf(file, { query: coveredQuery }))
   const take = () => {
     let scripts: Profiler.ScriptCoverage[] = []
     // A session in the same thread answers before `post` returns. Taking the counts resets them.
     session.post('Profiler.takePreciseCoverage', (error, answer) => {
       if (!error) scripts = answer.result
     })
-    return scripts.filter(({ url }) => url.endsWith(coveredQuery))
+    return scripts
   }
-  const files = take().map(
-    (script): CoveredFile => ({
-      url: script.url,
-      lines: notRunIn(script, codeLinesOf(fileURLToPath(script.url))),
+  const files = [...newCopiesIn(take())].map(
+    ([path, script]): CoveredFile => ({
+      path,
+      scriptId: script.scriptId,
+      lines: notRunIn(script, codeLinesOf(path)),
     }),
   )
   return () => {
     const scripts = take()
     return Object.fromEntries(
-      files.map(({ url, lines }) => {
-        const script = scripts.find((one) => one.url === url)
+      files.map(({ path, scriptId, lines }) => {
+        const script = scripts.find((one) => one.scriptId === scriptId)
         // Workers on other machines have the files under the same relative paths.
-        const name = relative('.', fileURLToPath(url)).replaceAll('\\', '/')
+        const name = relative('.', path).replaceAll('\\', '/')
         return [name, notRunIn(script, lines).map(({ number }) => number)]
       }),
     )
   }
+}
+
+/** By path. Compiled CommonJS has no query in its URL, so its new copy is the one that V8 compiled last. */
+function newCopiesIn(
+  scripts: readonly Profiler.ScriptCoverage[],
+): Map<string, Profiler.ScriptCoverage> {
+  const ofFiles = scripts.filter(({ url }) => url.startsWith('file:'))
+  const oldestFirst = ofFiles.toSorted((a, b) => Number(a.scriptId) - Number(b.scriptId))
+  const entries = oldestFirst.map((script) => [fileURLToPath(script.url), script] as const)
+  return new Map(
+    entries.filter(([path, { url }]) =>
+      isCompiledCommonJs(jobFiles.find(path))
+        ? !url.includes('?') && !isInstalled(path)
+        : url.endsWith(coveredQuery),
+    ),
+  )
+}
+
+function isCompiledCommonJs(file: CompiledFile | undefined): boolean {
+  return file?.code !== undefined && file.format === 'commonjs'
 }
 
 /** The lines of which no word ran. V8 leaves out a script in which nothing ran. */

@@ -1,14 +1,7 @@
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/temporary-folder.ts'
+import { folderWith } from '../testing/folder-with.ts'
 import { importFile } from './import-file.ts'
-
-function folderWith(files: Record<string, string>): string {
-  const folder = temporaryFolder()
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
-  return folder
-}
 
 test.for(['commonjs', 'module'])('both formats load in a project of type %s', async (type) => {
   const folder = folderWith({
@@ -23,7 +16,7 @@ test.for(['commonjs', 'module'])('both formats load in a project of type %s', as
 
 test.for([
   ['b.ts', 'export {}\nlet a\nlet a', "Identifier 'a' has already been declared, at b.ts:3"],
-  ['b.ts', 'export const url = import.meta.url\n@sealed class A {}', ', at b.ts:2'],
+  ['b.ts', 'export const url = import.meta.url\nclass A { #a; #a }', ', at b.ts:2'],
   ['b.js', 'export {}\nlet a = (;', ', at b.js:2'],
 ] as const)('a syntax error in an import names its line: %s %j', async ([name, text, message]) => {
   const folder = folderWith({ 'a.ts': "import './b'", [name]: text })

@@ -1,26 +1,37 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { existsSync, readFileSync, realpathSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { existsSync, realpathSync } from 'node:fs'
 import module, { createRequire } from 'node:module'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { isModuleNamespaceObject } from 'node:util/types'
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
-import { isSourceCode, locatedError } from './compile.ts'
+import { useSourceMapsOf } from './build.ts'
+import { buildOf, type CachedBuild } from './cached-build.ts'
+import { changedInput } from './compiler/inputs.ts'
+import { isInstalled, isSourceCode } from './file-kinds.ts'
+import { beginCopy, jobFiles, queryOfCommonJs } from './job-files.ts'
 import { isLibraryFile, libraryName } from './library-name.ts'
 import { fileHash, type Import } from './module-copies.ts'
-import { addModuleHooks } from './module-hooks.ts'
+import { addModuleHooks, hasSynchronousHooks } from './module-hooks.ts'
+import { needsCompiler } from './needs-compiler.ts'
+import { locatedError } from './syntax-error.ts'
 
 export type Exports = { readonly [name: string]: unknown }
 
 /** One version of a user's file and of all that it imports. */
 export interface LoadedFile {
-  readonly url: string
   readonly exports: Exports
+  /** What the user should know about how it was compiled. */
+  readonly warnings: readonly string[]
   /** The relative paths and the hashes of the files, which are the same on every machine. */
   readonly version: string
+  /** Loads the user's own files once more, as a further copy with this query. */
+  copy(query: string): Promise<Exports>
 }
 
 interface Sources {
+  readonly build: CachedBuild | undefined
   readonly query: string
   /** By real path. */
   readonly hashes: Map<string, string>
@@ -53,13 +64,16 @@ export function hasLoadedUserCode(): boolean {
   return copies > 0
 }
 
-/** Loads the current version of a file. Loads take turns, because they share the cache of CommonJS. */
-export function loadFile(realPath: string): Promise<LoadedFile> {
+/**
+ * Loads the current version of a file. Loads take turns, because they share the cache of CommonJS.
+ * @param keepsUnusedImports see `BuildRequest`
+ */
+export function loadFile(realPath: string, keepsUnusedImports = true): Promise<LoadedFile> {
   const inner = turns.getStore()
   const turn = inner && inner.path !== realPath && loading.has(inner.query) ? inner : outermost
   const loaded = turn.queue.then(async () => {
     const known = latest.get(realPath)
-    const file = known && !changedIn(known) ? known : await loadCopy(realPath)
+    const file = known && !changedIn(known) ? known : await loadCopy(realPath, keepsUnusedImports)
     const changed = file !== known && changedIn(file)
     if (changed) throw new Error(`${changed} changed after Node.js read it: restart the program`)
     latest.set(realPath, file)
@@ -69,17 +83,19 @@ export function loadFile(realPath: string): Promise<LoadedFile> {
   return loaded
 }
 
-function changedIn({ hashes, fixed }: Sources): string | undefined {
+function changedIn({ build, hashes, fixed }: Sources): string | undefined {
   const edited = [...hashes.keys()].find((path) => fileHash(path) !== hashes.get(path))
-  return edited ?? [...fixed].find((path) => cachedForGood.get(path)?.())
+  const replaced = [...fixed].find((path) => cachedForGood.get(path)?.())
+  return edited ?? replaced ?? changedInput(build?.inputs ?? [])
 }
 
-async function loadCopy(path: string): Promise<LoadedFile & Sources> {
+async function loadCopy(path: string, keepsUnusedImports: boolean): Promise<LoadedFile & Sources> {
   if (copies++ === 0) addHooks()
   userFiles.add(path)
   const hashes = new Map([[path, fileHash(path)]])
   const query = `quorate=${copies}`
-  const sources: Sources = { query, hashes, fixed: new Set(), requiredEsModules: [] }
+  const build = compileCopy(query, path, keepsUnusedImports)
+  const sources: Sources = { build, query, hashes, fixed: new Set(), requiredEsModules: [] }
   const url = `${pathToFileURL(path).href}?${query}`
   const cached = { ...commonJsCache }
   loading.set(query, sources)
@@ -92,30 +108,48 @@ async function loadCopy(path: string): Promise<LoadedFile & Sources> {
   // CommonJS ignores the query, so a module that was in its cache may be out of date.
   const stale = [...hashes.keys()].filter((one) => cached[one] && !one.endsWith('.node'))
   for (const one of stale.length > 0 ? hashes.keys() : []) forget(one)
-  if (stale.length > 0) return loadCopy(path)
+  if (stale.length > 0) return loadCopy(path, keepsUnusedImports)
   // No hook sees what a required ES module imports, so a copy of it is loaded to find out.
   for (const required of new Set(sources.requiredEsModules)) {
-    for (const [one, hash] of (await loadCopy(required)).hashes) {
+    for (const [one, hash] of (await loadCopy(required, keepsUnusedImports)).hashes) {
       hashes.set(one, hash)
       dependOn(sources, one, fileHash, `the module ${one}`)
     }
   }
-  const lines = [...hashes].map(([one, hash]) => `${relative(path, one)} ${hash}`)
-  const version = lines
-    .map((line) => line.replaceAll('\\', '/'))
-    .sort()
-    .join('\n')
   const exports = await imported.catch((error) => {
     throw withLocation(error, [...hashes.keys()])
   })
-  return { ...sources, url, exports, version }
+  const copy = (further: string) => {
+    for (const one of hashes.keys()) if (!isInstalled(one)) forget(one)
+    return import(url + further)
+  }
+  const version = versionOf(path, sources)
+  return { ...sources, exports, version, warnings: build?.warnings ?? [], copy }
+}
+
+function compileCopy(query: string, entry: string, keepsUnusedImports: boolean) {
+  const build = needsCompiler(entry) ? buildOf({ entry, keepsUnusedImports }) : undefined
+  if (build) useSourceMapsOf(build)
+  beginCopy({ query, build })
+  if (!hasSynchronousHooks()) imports.port1.postMessage({ query, build })
+  return build
+}
+
+/** The compiled code counts too, since it depends on `tsconfig.json`, and on files that are never imported. */
+function versionOf(path: string, { hashes, build }: Sources): string {
+  const lines = [...hashes].map(([one, hash]) => {
+    const code = build?.files[one]?.code
+    const compiled = code === undefined ? '' : createHash('sha256').update(code).digest('hex')
+    return `${relative(path, one).replaceAll('\\', '/')} ${hash}${compiled}`
+  })
+  return lines.sort().join('\n')
 }
 
 /** Adds the file and the line to a syntax error that lacks them. */
 function withLocation(error: unknown, paths: readonly string[]): unknown {
-  if (!(error instanceof SyntaxError)) return error
-  for (const path of paths.filter((one) => isSourceCode(one) && !one.includes('node_modules'))) {
-    const located = locatedError(path, readFileSync(path, 'utf8'), error.message)
+  if (!(error instanceof SyntaxError) || /^.*:\d+(\n|$)/.test(error.stack ?? '')) return error
+  for (const path of paths.filter((one) => isSourceCode(one) && !isInstalled(one))) {
+    const located = locatedError(path, error.message)
     if (located) return located
   }
   return error
@@ -164,7 +198,8 @@ function dependOn(
 
 function addHooks(): void {
   recordRequires()
-  addModuleHooks({ kind: 'job', imports: imports.port2 }, (path) => {
+  const scope = { kind: 'job', port: imports.port2 } as const
+  addModuleHooks({ scope, files: jobFiles, queryOfCommonJs }, (path) => {
     receiveImports()
     return userFiles.has(path)
   })

@@ -1,22 +1,49 @@
 import { basename } from 'node:path'
+import { isNativeError } from 'node:util/types'
 import { thrownText } from '@quorate/core/model'
 
 /** What to do about errors whose own message does not say. */
 const advice: readonly (readonly [RegExp, string])[] = [
-  [/module '\..*' does not provide an export/, "To pass on a type, write 'export type'"],
-  [/Cannot find package '[@~]\//, 'The paths of tsconfig.json are not read: use a relative path'],
+  [
+    /Named export .* not found|does not provide an export/,
+    "Check the name. Import a type with 'import type', and a CommonJS package by its default export",
+  ],
+  [
+    /Cannot find (package|module) '[@~#]\//,
+    "Check the alias against 'paths' in the nearest tsconfig.json",
+  ],
+  [
+    /Cannot find module '[^']*node_modules/,
+    'If the package is part of your workspace, build it first',
+  ],
+  [/Cannot find module '([./]|\w:)/, 'Check the path'],
+  [/Cannot find (package|module) '|^ModuleNotFoundError/, 'Install the package in your project'],
+  [
+    /\b(require|module|exports|__dirname|__filename) is not defined/,
+    'The file is an ES module: use import.meta or createRequire, or name it .cts',
+  ],
+  [
+    /ERR_REQUIRE_ASYNC_MODULE|require\(\) cannot be used on an ESM graph/,
+    'Load that module with import(), or set "type": "module" in package.json',
+  ],
+  [/^(Compile|Syntax|Indentation)Error/, 'Correct the syntax'],
 ]
+
+export function adviceFor(reason: string): string | undefined {
+  return advice.find(([pattern]) => pattern.test(reason))?.[1]
+}
 
 /** Why a user's file could not be loaded, with the location and the way forward if they are known. */
 export function loadErrorText(error: unknown): string {
-  if (!(error instanceof Error)) return thrownText(error)
+  // A test runner's sandbox has an `Error` of its own.
+  if (!(error instanceof Error || isNativeError(error))) return thrownText(error)
   // A file with a syntax error never runs, so Node.js names the location ahead of the stack.
   const [, location] = /^(\S+:\d+)\n/.exec(error.stack ?? '') ?? []
   const reason =
-    error instanceof SyntaxError && location !== undefined
+    error.name === 'SyntaxError' && location !== undefined
       ? `${error.message.trimEnd()}, at ${basename(location.replace(/\?.*:/, ':'))}`
-      : thrownText(error)
-  const [, wayForward] = advice.find(([pattern]) => pattern.test(reason)) ?? []
+      : thrownText(error).replace(/\nRequire stack:(\n- .*?(?=, at |$))+/m, '')
+  const wayForward = adviceFor(reason)
   const text = `${error.name}: ${reason}${wayForward ? `. ${wayForward}` : ''}`
   return text.replace(/\?quorate=\d+/g, '').replace(/\s*\n\s*/g, ' ')
 }

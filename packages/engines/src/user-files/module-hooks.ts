@@ -1,6 +1,6 @@
 /**
- * The loader of users' files: the hooks that make Node.js resolve and compile them in the same way on every version.
- * A job uses it for its protocol, workload or model, and a node of `quorate test` for its whole program.
+ * The loader of users' files: the hooks that make Node.js find them, and run their compiled code, in the same way on
+ * every version. A job uses it for its protocol, workload or model, and a node of `quorate test` for its whole program.
  */
 import { readFileSync } from 'node:fs'
 import module, {
@@ -9,21 +9,28 @@ import module, {
   type ResolveFnOutput,
   type ResolveHookContext,
 } from 'node:module'
-import { extname } from 'node:path'
+import { dirname, isAbsolute, relative, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { MessagePort } from 'node:worker_threads'
-import { compile, compileToCommonJs, needsCompiling } from './compile.ts'
-import { completeSpecifier } from './complete-specifier.ts'
+import { type CompiledFile, type CompiledFiles, codeOf } from './build.ts'
+import { completeSpecifier, isRelative } from './complete-specifier.ts'
+import { formatBySyntax, hasFormatBySyntax, isTypeScript } from './file-kinds.ts'
 import { isCheckout, isLibraryFile, libraryName } from './library-name.ts'
 import { copyOf, copyQuery } from './module-copies.ts'
+import type { ProgramScope } from './program-files.ts'
 
 /**
- * Which files the hooks apply to. A job leaves the other modules of its process alone, and reports each import of
- * its copies to the port.
+ * Which files the hooks apply to. A job leaves the other modules of its process alone. It reports each import of its
+ * copies to the port, and hooks in a thread receive the builds there.
  */
-export type Scope =
-  | { readonly kind: 'job'; readonly imports: MessagePort }
-  | { readonly kind: 'program' }
+export type Scope = { readonly kind: 'job'; readonly port: MessagePort } | ProgramScope
+
+export interface Loader {
+  readonly scope: Scope
+  readonly files: CompiledFiles
+  /** For a job: the query of the copy that a compiled CommonJS file belongs to. */
+  queryOfCommonJs?(path: string): string | undefined
+}
 
 /** How to resolve an import: what to ask of Node.js, and what to make of its answer. */
 interface Resolution {
@@ -32,13 +39,17 @@ interface Resolution {
   finish(resolved: ResolveFnOutput): ResolveFnOutput
 }
 
+/** The URL of a program's script, once it has been resolved. */
+let mainUrl: string | undefined
+
 /** @param isUserFile whether the hooks for `require` apply to the file at this path */
-export function addModuleHooks(scope: Scope, isUserFile: (path: string) => boolean): void {
-  hookRequire(scope, isUserFile)
+export function addModuleHooks(loader: Loader, isUserFile: (path: string) => boolean): void {
+  const { scope } = loader
+  hookRequire(loader, isUserFile)
   if (!hasSynchronousHooks()) {
-    const transferList = scope.kind === 'job' ? [scope.imports] : []
-    const hooks = `./hooks-thread${extname(import.meta.url)}`
-    module.register(hooks, import.meta.url, { data: scope, transferList })
+    const transferList = scope.kind === 'job' ? [scope.port] : []
+    const hooks = new URL(`hooks-thread.${isCheckout ? 'ts' : 'js'}`, import.meta.url)
+    module.register(hooks, { data: scope, transferList })
     return
   }
   // Unlike the hooks in a thread, these also see `require`, which is left to `hookRequire`.
@@ -51,12 +62,12 @@ export function addModuleHooks(scope: Scope, isUserFile: (path: string) => boole
         const url = libraryIn(scope, specifier) ?? specifier
         return url.startsWith('file:') ? { url, shortCircuit: true } : next(specifier, context)
       }
-      const asked = resolution(scope, specifier, context)
+      const asked = resolution(loader, specifier, context)
       return asked.finish(next(asked.specifier, asked.context))
     },
     load(url, context, next) {
-      const loaded = isRequire(context) ? undefined : load(scope, url)
-      if (loaded?.format === 'module') return loaded
+      const loaded = isRequire(context) ? undefined : load(loader, url)
+      if (loaded?.source !== undefined) return loaded
       return next(url, loaded ? { ...context, format: loaded.format } : context)
     },
   })
@@ -66,7 +77,7 @@ export function addModuleHooks(scope: Scope, isUserFile: (path: string) => boole
  * Node.js 20 lacks `registerHooks`. In the versions before these, a `load` hook breaks every CommonJS module that is
  * imported: its `require` has no `cache` or `extensions`. The hooks in a thread are deprecated from Node.js 26 on.
  */
-function hasSynchronousHooks(): boolean {
+export function hasSynchronousHooks(): boolean {
   const [major = 0, minor = 0, patch = 0] = process.versions.node.split('.').map(Number)
   const isAtLeast = (firstMinor: number, firstPatch: number) =>
     minor > firstMinor || (minor === firstMinor && patch >= firstPatch)
@@ -76,34 +87,93 @@ function hasSynchronousHooks(): boolean {
 }
 
 export function resolution(
-  scope: Scope,
+  loader: Loader,
   specifier: string,
   context: ResolveHookContext,
 ): Resolution {
+  const { scope } = loader
   const unchanged: Resolution = { specifier, context, finish: (resolved) => resolved }
   const library = libraryIn(scope, specifier)
   if (library !== undefined)
     return { ...unchanged, specifier: library, context: { ...context, parentURL: import.meta.url } }
-  const parent = context.parentURL
-  if (parent === undefined || !isInScope(scope, parent)) return unchanged
-  const completed = completeSpecifier(specifier, parent)
+  if (context.parentURL === undefined) return { ...unchanged, finish: rememberMain }
+  const parent = importerOf(loader, context.parentURL)
+  if (!isInScope(scope, parent)) return unchanged
+  const completed = completeImport(loader.files.find(fileURLToPath(parent)), specifier, parent)
   const finish = (resolved: ResolveFnOutput) => {
     // TypeScript projects import JSON without the attribute that Node.js requires.
     const isJson = /\.json(\?|$)/.test(resolved.url)
     const typed = isJson ? { ...resolved, importAttributes: { type: 'json' } } : resolved
     if (scope.kind === 'program') return typed
-    return copyOf(typed, completed, parent, (found) => scope.imports.postMessage(found))
+    return copyOf(typed, completed, parent, (found) => scope.port.postMessage(found))
   }
-  return { specifier: completed, context, finish }
+  return { specifier: completed, context: { ...context, parentURL: parent }, finish }
 }
 
-/** Undefined for a file that Node.js loads by itself. CommonJS gets no source, so that it goes through `hookRequire`. */
-export function load(scope: Scope, url: string): LoadFnOutput | undefined {
+function rememberMain(resolved: ResolveFnOutput): ResolveFnOutput {
+  mainUrl = resolved.url
+  return resolved
+}
+
+function importerOf({ scope, queryOfCommonJs }: Loader, parent: string): string {
+  // Node.js resolves `--import` from the working directory, which for a node is an empty folder.
+  if (scope.kind === 'program') return parent.endsWith('/') ? scope.project : parent
+  if (!parent.startsWith('file:') || parent.includes('?')) return parent
+  const query = queryOfCommonJs?.(fileURLToPath(parent))
+  return query ? `${parent}?${query}` : parent
+}
+
+/** The specifier by which Node.js finds the file that TypeScript means. */
+export function completeImport(
+  importer: CompiledFile | undefined,
+  specifier: string,
+  parent: string,
+): string {
+  const mapped = mappedImport(importer, specifier)
+  if (mapped === undefined) return completeSpecifier(specifier, parent)
+  const path = relative(dirname(fileURLToPath(parent)), mapped)
+  if (isAbsolute(path)) return pathToFileURL(mapped).href
+  return `./${path.replaceAll(sep, '/').replace(/[%#?]/g, encodeURIComponent)}`
+}
+
+function mappedImport(importer: CompiledFile | undefined, specifier: string): string | undefined {
+  const imports = importer?.imports ?? {}
+  return Object.hasOwn(imports, specifier) ? imports[specifier] : undefined
+}
+
+/**
+ * Undefined for a file that Node.js loads by itself. A result without `shortCircuit` only tells the next loader the
+ * format. A program's CommonJS script gets no source, so that it goes through `hookRequire` as the main module.
+ */
+export function load({ scope, files }: Loader, url: string): LoadFnOutput | undefined {
   if (!isInScope(scope, url)) return undefined
   const path = fileURLToPath(url)
-  if (!needsCompiling(path)) return undefined
-  const { format, code } = compile(path, readFileSync(path, 'utf8'))
-  return { format, ...(format === 'module' && { source: code }), shortCircuit: true }
+  const file = fileAt(files, path)
+  const code = file && codeOf(file)
+  if (file === undefined || code === undefined) return file && { format: file.format }
+  if (file.format === 'commonjs' && url === mainUrl)
+    return { format: 'commonjs', shortCircuit: true }
+  const source = file.format === 'module' ? code : esModuleFor(path, file)
+  return { format: 'module', source, shortCircuit: true }
+}
+
+/** Undefined for a file that Node.js loads by itself. */
+function fileAt(files: CompiledFiles, path: string): CompiledFile | undefined {
+  if (isTypeScript(path)) return files.get(path)
+  if (!hasFormatBySyntax(path)) return undefined
+  return files.find(path) ?? { format: formatBySyntax(readFileSync(path, 'utf8')), imports: {} }
+}
+
+/** An ES module with the exports of a compiled CommonJS file. Node.js would look for their names in the source. */
+function esModuleFor(path: string, { exportNames = [], defaultIsExports }: CompiledFile): string {
+  const hasDefault = defaultIsExports ? 'false' : "all?.__esModule && 'default' in all"
+  const names = exportNames.map((name) => JSON.stringify(name))
+  return [
+    "import { createRequire } from 'node:module'",
+    `const all = createRequire(import.meta.url)(${JSON.stringify(path)})`,
+    `export default ${hasDefault} ? all.default : all`,
+    ...names.map((name, i) => `const value${i} = all?.[${name}]; export { value${i} as ${name} }`),
+  ].join('\n')
 }
 
 /** A tested program keeps the library that it has installed. Only a system's file needs none, and a checkout has none. */
@@ -117,43 +187,67 @@ function isInScope(scope: Scope, url: string): boolean {
   return scope.kind === 'job' ? copyQuery(url) !== undefined : !isLibraryFile(new URL(url))
 }
 
-type CommonJsModule = NodeJS.Module & { _compile(code: string, path: string): void }
+type CommonJsModule = NodeJS.Module & {
+  _compile(code: string, path: string, format: CompiledFile['format']): void
+}
 
-function hookRequire(scope: Scope, isUserFile: (path: string) => boolean): void {
-  module.prototype.require = new Proxy(Reflect.get(module.prototype, 'require'), {
-    apply(original, caller: NodeJS.Module, [specifier]: [string]) {
-      const isUsers = typeof caller?.filename === 'string' && isUserFile(caller.filename)
-      return original.call(caller, isUsers ? required(scope, specifier, caller) : specifier)
+function hookRequire(loader: Loader, isUserFile: (path: string) => boolean): void {
+  // `require` and `require.resolve` both call this function.
+  const resolveFilename = Reflect.get(module, '_resolveFilename')
+  Reflect.set(
+    module,
+    '_resolveFilename',
+    (specifier: string, caller?: NodeJS.Module, ...rest: unknown[]) => {
+      const resolve = (name: string): string => resolveFilename.call(module, name, caller, ...rest)
+      const path = caller?.filename
+      return path && isUserFile(path)
+        ? required(loader, specifier, path, resolve)
+        : resolve(specifier)
     },
-  })
+  )
   // The handler of `.js` also gets every extension that has no handler of its own.
   const { extensions } = createRequire(import.meta.url)
-  for (const extension of ['.js', '.ts', '.cts', '.mts']) {
+  for (const extension of ['.js', '.ts', '.cts', '.mts', '.tsx']) {
     const original = extensions[extension]
     if (original === undefined) continue
     extensions[extension] = (loaded, path) => {
-      const isOurs = isUserFile(path) && needsCompiling(path)
-      const code = isOurs ? compileToCommonJs(path, readFileSync(path, 'utf8')) : undefined
-      if (code === undefined) return original(loaded, path)
-      return (loaded as CommonJsModule)._compile(code, path)
+      const file = isUserFile(path) ? requiredFile(loader, path) : undefined
+      if (file === undefined) return original(loaded, path)
+      const code = codeOf(file) ?? readFileSync(path, 'utf8')
+      return (loaded as CommonJsModule)._compile(code, path, file.format)
     }
   }
 }
 
+function requiredFile({ scope, files }: Loader, path: string): CompiledFile | undefined {
+  const file = fileAt(files, path)
+  // The imports of a required ES module bypass the hooks in a thread, and get no query of a job's copy.
+  const canRequireEsModule = scope.kind === 'program' && hasSynchronousHooks()
+  return file?.format !== 'module' || canRequireEsModule ? file : files.get(path, 'commonjs')
+}
+
 /** What Node.js can resolve keeps its meaning, such as a folder with a package.json. */
-export function required(
-  scope: Scope,
+function required(
+  { scope, files }: Loader,
   specifier: string,
-  { filename }: { filename: string },
+  importer: string,
+  resolve: (specifier: string) => string,
 ): string {
   const library = libraryIn(scope, specifier)
-  if (library !== undefined) return library.startsWith('file:') ? fileURLToPath(library) : library
-  const completed = completeSpecifier(specifier, pathToFileURL(filename).href)
-  if (completed === specifier) return specifier
+  if (library?.startsWith('file:')) return fileURLToPath(library)
+  if (library !== undefined) return createRequire(import.meta.url).resolve(library)
   try {
-    createRequire(filename).resolve(specifier)
-    return specifier
-  } catch {
-    return completed
+    return resolve(mappedImport(files.find(importer), specifier) ?? specifier)
+  } catch (error) {
+    if (!isRelative(specifier) && !isAbsolute(specifier)) throw error
+    return resolve(completePath(specifier, importer))
   }
+}
+
+/** A program that computes a path may leave out the extension of an absolute one too. */
+function completePath(path: string, importer: string): string {
+  const folder = dirname(importer)
+  const specifier = isAbsolute(path) ? `./${relative(folder, path).replaceAll(sep, '/')}` : path
+  const completed = completeSpecifier(specifier, pathToFileURL(importer).href)
+  return completed === specifier ? path : completed
 }

@@ -1,8 +1,6 @@
 /** Finds the code of a specification that has to run if a check is to mean anything. */
-import { readFileSync } from 'node:fs'
 import type { Protocol } from '@quorate/core/model'
 import { blanked, withoutStrings } from './code-text.ts'
-import { compile } from './compile.ts'
 
 /** A function of an invariant, a monitor, a goal or a model. */
 interface SpecificationFunction {
@@ -32,11 +30,6 @@ export function specificationFunctionsOf({
         .map((member) => ({ owner, property: one.property, source: String(member) })),
     ),
   )
-}
-
-/** A user's file as V8 has compiled it, so that it contains the source of each of its functions. */
-export function compiledCode(path: string): string {
-  return compile(path, readFileSync(path, 'utf8')).code
 }
 
 /**
@@ -126,7 +119,7 @@ function statementEnd(code: string, start: number): number {
     else if (code[at] === ';') return at
     else if (code[at] === '\n') {
       const isContinued =
-        /[?:&|+,=>]$/.test(code.slice(start, at).trimEnd()) || /^\s*[?:&|+.]/.test(code.slice(at))
+        /[?:&|+,=>.]$/.test(code.slice(start, at).trimEnd()) || /^\s*[?:&|+.]/.test(code.slice(at))
       if (!isContinued) return at
     }
   }

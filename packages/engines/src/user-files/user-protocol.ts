@@ -27,7 +27,7 @@ export async function loadProtocols(names: readonly string[], notify?: Notify): 
       jobCode().protocols.add(name)
       // The line in the user's file can be far down the stack when a check of the schema fails.
       Error.stackTraceLimit = Math.max(Error.stackTraceLimit, 50)
-      const exported = await exportsOf(name)
+      const exported = await exportsOf(name, { notify })
       withUsageErrors(() => registerProtocolFile(name, exported))
     }
     pinProtocol(name, notify)
@@ -62,19 +62,28 @@ export function loadInheritedProtocols(): Promise<void> {
   return loadProtocols(loadedFiles())
 }
 
+interface LoadOptions {
+  /** Appended to the file's URL, to load another copy of it. */
+  readonly query?: string
+  /** False for a file that only Quorate runs, whose imports of types must not start what they name. */
+  readonly keepsUnusedImports?: boolean
+  readonly notify?: Notify | undefined
+}
+
 /**
  * Loads a file for the current job.
- * @param query appended to the file's URL, to load another copy of it
  * @throws UsageError if the file cannot be loaded, or if the job began with another version of it
  */
-export async function exportsOf(file: string, query = ''): Promise<Exports> {
+export async function exportsOf(file: string, options: LoadOptions = {}): Promise<Exports> {
+  const { query, keepsUnusedImports, notify } = options
   const { files } = jobCode()
   const first = files.get(file)
   if (!first && !existsSync(file)) throw new UsageError(`there is no file ${file}`)
   const realPath = first?.realPath ?? realpathSync(file)
   try {
-    const copy = query && (await import((await loadFile(realPath)).url + query))
-    const { exports, version } = await loadFile(realPath)
+    const copy = query && (await (await loadFile(realPath, keepsUnusedImports)).copy(query))
+    const { exports, version, warnings } = await loadFile(realPath, keepsUnusedImports)
+    for (const warning of first ? [] : warnings) notify?.(warning)
     if (!first) files.set(file, { realPath, version })
     if (!first || first.version === version) return copy || exports
   } catch (error) {

@@ -9,9 +9,12 @@ import {
   type TestRun,
 } from '@quorate/core/user-systems/index'
 import { UsageError } from '../usage-error.ts'
+import { ProgramBuilds } from '../user-files/program-builds.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
+import { setupErrorOf } from './setup-error.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
+import { asNodeCommand } from './virtual/launch/node-options.ts'
 import {
   lockstepProgramOf,
   type PreparedProgram,
@@ -42,6 +45,8 @@ export class ProgramRunner {
     readonly args: readonly string[]
     readonly directory: string
   }
+  /** For real time. An adapter has its own. */
+  readonly #builds = new ProgramBuilds()
   #virtual: PreparedProgram | undefined
   #native: NativeCommand | undefined
 
@@ -71,15 +76,41 @@ export class ProgramRunner {
       typeof program === 'string'
         ? await lockstepProgramOf(this.#command, signal)
         : systemProgramOf(program, this.#command.directory)
-    if ('unsupported' in adapter) this.#fallBack(adapter.unsupported)
-    else this.#virtual = adapter
+    if ('unsupported' in adapter) return this.#fallBack(adapter.unsupported)
+    this.#virtual = adapter
+    for (const warning of adapter.warnings ?? []) this.#options.notify(warning)
   }
 
   /**
    * Runs a plan, again in real time if the program escapes its adapter.
    * @param planOf may depend on `isVirtual`
+   * @throws UsageError if the program cannot be loaded, or never gets through its start
    */
   async run(
+    planOf: () => TestPlan,
+    listeners: RunListeners,
+    onProgress: (run: TestRun) => void,
+  ): Promise<TestRun> {
+    const run = await this.#runInEitherTime(planOf, listeners, onProgress)
+    const error = setupErrorOf(run, this.#command.directory)
+    if (error && (error.isCertain || !(await this.#startsWithOtherSeed(run.plan))))
+      throw new UsageError(error.message)
+    return run
+  }
+
+  /** If it does, then the failure is a race in the program's start, and so a violation. */
+  async #startsWithOtherSeed({ delays: _delays, ...plan }: TestPlan): Promise<boolean> {
+    const other = { ...plan, seed: plan.seed + 1, requests: [], faults: [], endMicros: 0 }
+    const { hasBegun } = await this.runVirtually(
+      other,
+      {},
+      () => {},
+      (run) => run.hasBegun,
+    )
+    return hasBegun
+  }
+
+  async #runInEitherTime(
     planOf: () => TestPlan,
     listeners: RunListeners,
     onProgress: (run: TestRun) => void,
@@ -107,8 +138,7 @@ export class ProgramRunner {
       throw new UsageError(
         `fault '${pause}' needs SIGSTOP in real time, which Windows lacks: leave it out, or use WSL`,
       )
-    this.#native ??= await nativeCommandOf(this.#command, signal)
-    return await runInRealTime(plan, this.#native, {
+    return await runInRealTime(plan, await this.#nativeCommand(), {
       ...listeners,
       directory: this.#emptyDirectory(),
       usesSockets: this.realTimeReason?.includes('opened a socket') ?? false,
@@ -135,7 +165,15 @@ export class ProgramRunner {
 
   close(): void {
     this.#virtual?.close()
+    this.#builds.close()
     rmSync(this.#command.directory, removal)
+  }
+
+  async #nativeCommand(): Promise<NativeCommand> {
+    if (this.#native) return this.#native
+    this.#native = await nativeCommandOf(this.#command, this.#options.signal, this.#builds)
+    for (const warning of this.#builds.warnings) this.#options.notify(warning)
+    return this.#native
   }
 
   #proceeding(onProgress: (run: TestRun) => void, mustEnd?: (run: TestRun) => boolean) {
@@ -170,6 +208,8 @@ export class ProgramRunner {
 function programPath(bin: string): string {
   const folders = bin.includes('/') ? [] : (process.env.PATH ?? '').split(delimiter)
   const path = [resolve(bin), ...folders.map((folder) => resolve(folder, bin))].find(existsSync)
+  // Quorate runs TypeScript in place of these, so they need not be installed.
+  if (path === undefined && asNodeCommand([bin])[0] !== bin) return bin
   if (path === undefined || bin === '')
     throw new UsageError(`--bin is '${bin}': there is no such file. Has the program been built?`)
   return path

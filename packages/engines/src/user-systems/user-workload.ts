@@ -22,7 +22,7 @@ import type {
   Workload,
 } from '@quorate/core/user-systems/protocol/workload'
 import { oneLine, UsageError } from '../usage-error.ts'
-import { isSourceCode } from '../user-files/compile.ts'
+import { isSourceCode } from '../user-files/file-kinds.ts'
 import { exportsOf } from '../user-files/user-protocol.ts'
 
 export type { WorkloadOperation, WorkloadRequest, WorkloadViolation }

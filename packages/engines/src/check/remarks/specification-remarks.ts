@@ -7,8 +7,9 @@ import type { Monitor, Protocol, Type } from '@quorate/core/model'
 import { listText } from '@quorate/core/model/caption-text'
 import { observerMethods } from '@quorate/core/model/specification'
 import { withoutStrings } from '../../user-files/code-text.ts'
+import { compiledCode } from '../../user-files/job-files.ts'
 import { type LinesNeverRun, linesNeverRunText } from '../../user-files/lines-never-run.ts'
-import { compiledCode, specificationFunctionsOf } from '../../user-files/specification-code.ts'
+import { specificationFunctionsOf } from '../../user-files/specification-code.ts'
 import type { PropertyBehaviour } from './specification-probe.ts'
 
 /** A sign that a property of the user's own specification is mistaken, so that it holds for the wrong reason. */

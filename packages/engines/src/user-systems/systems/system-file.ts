@@ -7,10 +7,11 @@ import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
 import { nemeses } from '@quorate/core/user-systems/index'
 import { readText } from '../../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../../usage-error.ts'
-import { isSourceCode } from '../../user-files/compile.ts'
+import { isSourceCode } from '../../user-files/file-kinds.ts'
 import { exportsOf } from '../../user-files/user-protocol.ts'
 import { guardOf } from '../user-workload.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
+import { asNodeCommand, nodeOptionWithValue } from '../virtual/launch/node-options.ts'
 import type { HostSettings } from '../virtual/lockstep/adapter.ts'
 import { importWithoutWrites } from './guarded-import.ts'
 import { systemWorkload } from './system-workload.ts'
@@ -73,8 +74,13 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
   // Importing a server by mistake would start it for real.
   if (!isSourceCode(file) || !/\bdefault\b|module\.exports/.test(readText(file)))
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
-  const load = () => exportsOf(file, environmentQuery(resolve(file)))
-  const system = (await importWithoutWrites(file, load)).default as System | undefined
+  const query = environmentQuery(resolve(file))
+  const load = () => exportsOf(file, { query, keepsUnusedImports: false })
+  const { default: exported } = await importWithoutWrites(file, load)
+  // If the user has compiled the file to CommonJS, Node.js makes all its exports the default.
+  const system: System | undefined = Object(exported).__esModule
+    ? Object(exported).default
+    : exported
   if (typeof system !== 'object' || system === null)
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   withUsageErrors(() => checkSystem(file, system))
@@ -175,36 +181,45 @@ function launchOf(file: string, role: Role, context: HostContext): ScriptLaunch 
     const variables = Object.entries(role.env?.(context) ?? {})
     return Object.fromEntries(variables.map(([name, value]) => [name, wordOf(value, name)]))
   })
-  const launch = { kind: 'javascript', interpreter: process.execPath, env } as const
+  const folder = dirname(resolve(file))
+  const launch = { kind: 'javascript', interpreter: process.execPath, folder, env } as const
   const { command } = role
   if (!command) return { ...launch, options: [], script: resolve(file), args: [] }
   return guarded(`command of ${context.role}`, () => {
     const given = command.call(role, context)
     if (!Array.isArray(given))
       throw new Error("it must return a list, such as ['./server.js', port]")
-    const words = given.map((word, index) => wordOf(word, `item ${index}`))
-    const at = words.findIndex((word) => !word.startsWith('-'))
-    // These take effect before the adapter, which could then not keep the program off the real network.
-    const early = words.slice(0, at).find((word) => /^(-r|--require|--inspect)/.test(word))
-    if (early)
-      throw new Error(
-        `${early} is not supported: use --import=FILE, or import the file in the script`,
-      )
+    const words = argumentsOfNode(
+      given.map((word, index) => wordOf(word, `item ${index}`)),
+      folder,
+    )
+    const isValue = (index: number) => nodeOptionWithValue.test(words[index - 1] ?? '')
+    const at = words.findIndex((word, index) => !word.startsWith('-') && !isValue(index))
+    // It takes effect before the adapter, which could then not keep the program off the real network.
+    const inspect = words.slice(0, at).find((word) => word.startsWith('--inspect'))
+    if (inspect) throw new Error(`${inspect} is not supported, since it opens a real socket`)
     const name = words[at] ?? ''
-    const script = resolve(dirname(file), name)
+    const script = resolve(folder, name)
     if (!existsSync(script) || !statSync(script).isFile()) {
-      throw new Error(`there is no script '${name}': ${hintFor(name, at > 0)}`)
+      throw new Error(`there is no script '${name}': ${hintFor(name)}`)
     }
     return { ...launch, options: words.slice(0, at), script, args: words.slice(at + 1) }
   })
 }
 
-function hintFor(script: string, followsOptions: boolean): string {
-  if (followsOptions)
-    return 'write an option of Node.js and its value as one word, as in --conditions=test'
-  if (/^(node|npm|npx|tsx)( |$)/.test(script))
-    return "give only the script and its arguments, as in ['./server.js', port]"
-  return "its path is relative to the system's file"
+/** A command may begin with `node`, `tsx` or `ts-node`, unless that is the name of the user's script. */
+function argumentsOfNode(words: readonly string[], folder: string): readonly string[] {
+  const [first = ''] = words
+  const isScript = statSync(resolve(folder, first), { throwIfNoEntry: false })?.isFile()
+  if (isScript && !first.includes('node_modules')) return words
+  const [program, ...rest] = asNodeCommand(words)
+  return program === 'node' || program === process.execPath ? rest : words
+}
+
+function hintFor(script: string): string {
+  if (/^(node|npm|npx|pnpm|yarn|nest|tsx|watch)( |$)/.test(script))
+    return "give the script and each of its arguments as an item, as in ['./server.ts', port]"
+  return "its path is relative to the system's file, and an option of Node.js before it is written as --name=value"
 }
 
 function wordOf(value: unknown, name: string): string {

@@ -1,8 +1,9 @@
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { UsageError } from '../../usage-error.ts'
+import type { ProgramBuilds } from '../../user-files/program-builds.ts'
 import { buildGo, goSourceAt } from './go/go-build.ts'
-import { loaderOptions } from './javascript/loader-options.ts'
+import { nodeCommandOf } from './javascript/node-command.ts'
 import {
   isExecutable,
   launchOf,
@@ -26,12 +27,13 @@ export interface NativeCommand {
 export async function nativeCommandOf(
   command: NodeCommand,
   signal: AbortSignal,
+  builds: ProgramBuilds,
 ): Promise<NativeCommand> {
   const { bin, args } = command
   const launch = launchOf(command)
   switch (launch.kind) {
     case 'javascript':
-      return javaScriptCommand(launch)
+      return javaScriptCommand(launch, builds)
     case 'python':
       return scriptCommand(launch)
     case 'go-source': {
@@ -53,12 +55,11 @@ function scriptCommand({ interpreter, options, script, args, env }: ScriptLaunch
 }
 
 /** A Node.js that the user chose by its path may be too old for our loader, so it runs the program as it is. */
-function javaScriptCommand(launch: ScriptLaunch): NativeCommand {
+function javaScriptCommand(launch: ScriptLaunch, builds: ProgramBuilds): NativeCommand {
   const { interpreter } = launch
   const isThisNode = existsSync(interpreter) && realpathSync(interpreter) === process.execPath
   if (isAbsolute(interpreter) && !isThisNode) return scriptCommand(launch)
-  const options = [...loaderOptions(launch), ...launch.options]
-  return scriptCommand({ ...launch, interpreter: process.execPath, options })
+  return nodeCommandOf(launch, { builds })
 }
 
 function otherCommand({ bin, args }: NodeCommand): NativeCommand {

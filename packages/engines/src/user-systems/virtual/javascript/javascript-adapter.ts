@@ -1,4 +1,5 @@
 import { extname } from 'node:path'
+import { ProgramBuilds } from '../../../user-files/program-builds.ts'
 import { ProcessGroups } from '../../process-groups.ts'
 import type { HostLaunch } from '../../systems/system-file.ts'
 import type { ScriptLaunch } from '../launch/launch.ts'
@@ -7,7 +8,7 @@ import { LinkedProcess } from '../lockstep/linked-process.ts'
 import { remoteProgram } from '../lockstep/remote-node.ts'
 import { encodeWholeStep } from '../lockstep/wire-format.ts'
 import type { NativeCommand } from '../native-command.ts'
-import { loaderOptions } from './loader-options.ts'
+import { nodeCommandOf } from './node-command.ts'
 
 const preload = new URL(`./javascript-preload${extname(import.meta.url)}`, import.meta.url)
 
@@ -25,12 +26,26 @@ export function javaScriptAdapter(
       unsupported: `Virtual time needs Node.js 20.19, or 22.3 or later, and this is ${version}.`,
     }
   }
-  const common = 'script' in launches ? programOf(launches) : undefined
+  const builds = new ProgramBuilds()
+  try {
+    return adapterOf(launches, settings, builds)
+  } catch (error) {
+    builds.close()
+    throw error
+  }
+}
+
+function adapterOf(
+  launches: ScriptLaunch | ReadonlyMap<string, HostLaunch>,
+  settings: AdapterSettings,
+  builds: ProgramBuilds,
+): Adapter {
+  const common = 'script' in launches ? programOf(builds, launches) : undefined
   const hosts = 'script' in launches ? [] : [...launches]
   const programs = new Map(
-    hosts.map(([name, host]) => [name, programOf(host.launch, host.settings)]),
+    hosts.map(([name, host]) => [name, programOf(builds, host.launch, host.settings)]),
   )
-  // This comes after `loaderOptions`, which may throw: groups that are never closed keep the process alive.
+  // This comes after `programOf`, which may throw: groups that are never closed keep the process alive.
   const groups = new ProcessGroups()
 
   // Once a node has been stopped, more runs are likely, so each start boots a spare for the next run.
@@ -46,9 +61,14 @@ export function javaScriptAdapter(
     hasCheckedFileHooks ||= checksFileHooks
     const threadPoolSize = launch.env.UV_THREADPOOL_SIZE ?? process.env.UV_THREADPOOL_SIZE
     const whole = { ...node, checksFileHooks, host, threadPoolSize }
-    return started.start(whole, receive, 'bypassed process.stdout', encodeWholeStep)
+    const link = started.start(whole, receive, 'bypassed process.stdout', encodeWholeStep)
+    return { ...link, isCompiling: () => builds.isCompiling }
   }, settings)
-  return { program, close: () => groups.close() }
+  const close = () => {
+    groups.close()
+    builds.close()
+  }
+  return { program, warnings: builds.warnings, close }
 }
 
 interface Program {
@@ -58,23 +78,15 @@ interface Program {
   readonly spares: LinkedProcess[]
 }
 
-function programOf(launch: ScriptLaunch, host?: HostSettings): Program {
-  const loader = loaderOptions(launch, host?.isClient || host?.hasStart)
-  const args = [
-    ...loader,
-    '--import',
-    preload.href,
-    ...launch.options,
-    launch.script,
-    ...launch.args,
-  ]
+function programOf(builds: ProgramBuilds, launch: ScriptLaunch, host?: HostSettings): Program {
+  const system = host?.isClient || host?.hasStart ? host.file : undefined
+  const command = nodeCommandOf(launch, { builds, adapter: preload.href, system })
   const env = {
     // A node reaches no real server, and loading the user's certificates can double the start-up time.
     NODE_EXTRA_CA_CERTS: undefined,
-    ...launch.env,
+    ...command.env,
     // With one real thread, work finishes in the order in which it began. The simulated pool decides the rest.
     UV_THREADPOOL_SIZE: '1',
   }
-  const command = { executable: process.execPath, args, env }
-  return { command, spares: [], launch, host }
+  return { command: { ...command, env }, spares: [], launch, host }
 }

@@ -111,8 +111,9 @@ export class SystemHost {
       })
     }
     if (hasStart || isClient) {
-      const exported = await import(pathToFileURL(file).href)
-      const { default: system } = exported as { default: System }
+      const { default: exported } = await import(pathToFileURL(file).href)
+      // If the file has been compiled to CommonJS, Node.js makes all its exports the default.
+      const system: System = exported.__esModule ? exported.default : exported
       await system.roles[context.role]?.start?.(context)
       if (isClient) this.#client = await system.client(context)
       if (isClient && Object(this.#client) !== this.#client)

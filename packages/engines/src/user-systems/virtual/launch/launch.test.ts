@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { ProgramBuilds } from '../../../user-files/program-builds.ts'
 import { nativeCommandOf } from '../native-command.ts'
 import { commandFor, neverAborted } from '../testing/scripted-node.ts'
 import { launchOf } from './launch.ts'
@@ -13,6 +14,11 @@ test.each([
     { interpreter: '/opt/venv/bin/python3.12', options: ['-u'] },
   ],
   ['a', '#!/usr/bin/env -S A=b=c node -r x\n', { options: ['-r', 'x'], env: { A: 'b=c' } }],
+  [
+    'a',
+    '#!/usr/bin/env -S npx tsx --no-cache\n',
+    { kind: 'javascript', options: ['--import=tsx'] },
+  ],
   ['a.js', '#!/usr/bin/env bun\n', { kind: 'other' }],
   ['a.py', '#!/usr/bin/python3 -I\n', { kind: 'other' }],
   ['a.go', '', { kind: 'go-source' }],
@@ -41,10 +47,13 @@ test.each([
 })
 
 test('in real time, a script that is not executable gets its interpreter', async () => {
+  const builds = new ProgramBuilds()
   const command = commandFor('a', '#!/bin/sh -e\n', ['x'])
-  expect(await nativeCommandOf(command, neverAborted)).toEqual({
+  expect(await nativeCommandOf(command, neverAborted, builds)).toEqual({
     executable: '/bin/sh',
     args: ['-e', command.bin, 'x'],
   })
-  await expect(nativeCommandOf(commandFor('a', ''), neverAborted)).rejects.toThrow('chmod +x')
+  await expect(nativeCommandOf(commandFor('a', ''), neverAborted, builds)).rejects.toThrow(
+    'chmod +x',
+  )
 })

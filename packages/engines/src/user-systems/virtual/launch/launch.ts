@@ -9,6 +9,9 @@ import {
   statSync,
 } from 'node:fs'
 import { basename, delimiter, extname, join, resolve } from 'node:path'
+import { UsageError } from '../../../usage-error.ts'
+import { isSourceCode } from '../../../user-files/file-kinds.ts'
+import { asNodeCommand, nodeOptionWithValue } from './node-options.ts'
 
 /** The user's `--bin`, as an absolute path, with its arguments and the parent of the nodes' working directories. */
 export interface NodeCommand {
@@ -28,13 +31,15 @@ export interface ScriptLaunch {
   readonly options: readonly string[]
   readonly script: string
   readonly args: readonly string[]
+  /** The folder from which the files in the options are resolved. */
+  readonly folder: string
   /** Variables that a shebang sets with `env`. */
   readonly env: Readonly<Record<string, string>>
 }
 
 /** The options of each interpreter that take the next word as their value. */
 const optionsWithValue = {
-  javascript: /^(-r|-C|--(require|import|conditions|env-file|loader|experimental-loader))$/,
+  javascript: nodeOptionWithValue,
   python: /^(-W|-X|--check-hash-based-pycs)$/,
 }
 /** Options that give the program as text, or that make Python ignore `PYTHONHASHSEED`. */
@@ -45,19 +50,22 @@ const unsupportedOptions = {
 
 /** Tells the language from the name of the interpreter, the shebang or the extension, in that order. */
 export function launchOf({ bin, args }: NodeCommand): Launch {
-  if (statSync(bin).isDirectory()) return { kind: hasGoFiles(bin) ? 'go-source' : 'other' }
+  if (statSync(bin, { throwIfNoEntry: false })?.isDirectory())
+    return { kind: hasGoFiles(bin) ? 'go-source' : 'other' }
   const extension = extname(bin)
   if (extension === '.go') return { kind: 'go-source' }
   // The user's own program may also be called `node`, but then no script follows it.
   const asInterpreter = scriptLaunch([bin, ...args], {})
   if (asInterpreter.kind !== 'other') return asInterpreter
+  if (!existsSync(bin))
+    throw new UsageError(`--bin ${bin} needs a script that exists, as in --bin ${bin} -- node.ts`)
   const head = headOf(bin)
   if (head.startsWith('\0asm')) return { kind: 'wasi' }
   if (head.startsWith('#!')) {
     const { words, env } = parseShebang(head)
     return scriptLaunch([...words, bin, ...args], env)
   }
-  if (/^\.[cm]?[jt]s$/.test(extension)) return scriptLaunch([process.execPath, bin, ...args], {})
+  if (isSourceCode(bin)) return scriptLaunch([process.execPath, bin, ...args], {})
   if (extension === '.py') return scriptLaunch(['python3', bin, ...args], {})
   return { kind: 'other' }
 }
@@ -101,7 +109,8 @@ function onWindows(kind: ScriptLaunch['kind'], named: string): string {
   return paths.find(existsSync) ?? 'python'
 }
 
-function scriptLaunch([named = '', ...words]: string[], env: ScriptLaunch['env']): Launch {
+function scriptLaunch(command: string[], env: ScriptLaunch['env']): Launch {
+  const [named = '', ...words] = asNodeCommand(command)
   const kind = named === process.execPath ? 'javascript' : languageOf(named)
   if (kind === undefined) return { kind: 'other' }
   const interpreter = process.platform === 'win32' ? onWindows(kind, named) : named
@@ -113,10 +122,11 @@ function scriptLaunch([named = '', ...words]: string[], env: ScriptLaunch['env']
   const [name, ...args] = words.slice(index)
   if (name === undefined) return { kind: 'other' }
   const options = words.slice(0, index)
-  if (options.at(-1) === '-m') return { kind, interpreter, options, script: name, args, env }
+  const launch = { kind, interpreter, options, args, folder: process.cwd(), env }
+  if (options.at(-1) === '-m') return { ...launch, script: name }
   if (!existsSync(name)) return { kind: 'other' }
   // Nodes run in a directory of their own, but the user named the script from the current one.
-  return { kind, interpreter, options, script: resolve(name), args, env }
+  return { ...launch, script: resolve(name) }
 }
 
 function parseShebang(head: string): { words: string[]; env: ScriptLaunch['env'] } {

@@ -5,6 +5,8 @@ import type { WorkDelays } from '@quorate/core/user-systems/protocol/lockstep'
 /** A program that is ready to start nodes in virtual time. */
 export interface Adapter {
   readonly program: LockstepProgram
+  /** What the user should know about how it was compiled. */
+  readonly warnings?: readonly string[]
   /** Ends all its nodes, processes and threads. */
   close(): void
 }

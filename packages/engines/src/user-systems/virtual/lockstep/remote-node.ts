@@ -17,6 +17,8 @@ export interface AdapterLink {
   flush?(): void
   /** Called each second of a step: what the program is doing, if that is outside the adapter's control. */
   escapeInStep?(): string | undefined
+  /** Whether the program is waiting for our compiler, which must not count against its step. */
+  isCompiling?(): boolean
   /** Ends the program. It is called once. */
   close(isInStep: boolean): void
 }
@@ -99,7 +101,7 @@ class RemoteNode implements LockstepNode {
   }
 
   #tick(): void {
-    if (this.#resolve === undefined) return
+    if (this.#resolve === undefined || this.#link.isCompiling?.()) return
     const escaped = this.#secondsInStep > 0 ? this.#link.escapeInStep?.() : undefined
     if (escaped !== undefined) return this.#end({ escape: escaped }, true)
     if (this.#secondsInStep++ * 1000 < this.#stepTimeoutMs) return

@@ -4,9 +4,16 @@ import { join } from 'node:path'
 
 const maxUnusedMs = 24 * 60 * 60 * 1000
 
+type Language = 'go' | 'rust' | 'typescript'
+
 /** The folder for what was compiled. It outlives a test, so that the next one need not compile again. */
-export function cacheFolder(language: 'go' | 'rust'): string {
-  const folder = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'quorate', language)
+export function cacheFolderPath(language: Language): string {
+  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'quorate', language)
+}
+
+/** Creates that folder, and removes the files in it that are old. */
+export function cacheFolder(language: Language): string {
+  const folder = cacheFolderPath(language)
   mkdirSync(folder, { recursive: true })
   for (const name of readdirSync(folder)) {
     // Each use touches the file, as `go build` does with a program that is up to date.

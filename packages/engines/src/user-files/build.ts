@@ -1,0 +1,64 @@
+/** A build is the JavaScript for one of the user's files, and for all the TypeScript that it imports. */
+
+export type ModuleFormat = 'module' | 'commonjs'
+
+export interface BuildRequest {
+  /** The real path of the file at which the program begins. */
+  readonly entry: string
+  /** Whether Node.js could run the program by itself, and would then run the imports that `tsc` drops. */
+  readonly keepsUnusedImports: boolean
+  /** Whether `package.json` alone decides the module format, as it does for tsx. */
+  readonly followsManifest?: boolean
+  /** The path of a file to use instead of the nearest `tsconfig.json`. */
+  readonly tsconfig?: string | undefined
+  /** The format of every file that can have it. */
+  readonly format?: ModuleFormat | undefined
+}
+
+export interface Build {
+  /** By real path. */
+  readonly files: { readonly [path: string]: CompiledFile }
+  readonly warnings: readonly string[]
+}
+
+export interface CompiledFile {
+  readonly format: ModuleFormat
+  /** Each statement is on the same line as in the source. Absent for JavaScript that runs as it is. */
+  readonly code?: string
+  /** Whether the compiler had to move some code to another line, so that `code` ends with a source map. */
+  readonly hasSourceMap?: boolean
+  /** Why the file cannot be compiled. */
+  readonly error?: string
+  /** By specifier: the paths of the imports that `tsconfig.json` decides. */
+  readonly imports: { readonly [specifier: string]: string }
+  /** For CommonJS: the names that an ES module can import. */
+  readonly exportNames?: readonly string[]
+  /** For CommonJS: whether the default import is all of `module.exports`, even if that has a member `default`. */
+  readonly defaultIsExports?: boolean
+}
+
+/** The files that a loader knows. */
+export interface CompiledFiles {
+  /** Undefined for a file that is in no build. */
+  find(path: string): CompiledFile | undefined
+  /**
+   * Compiles a file that is in no build, because the program computes its name.
+   * @param format asks for another build of the file, in this format if it can have it
+   */
+  get(path: string, format?: ModuleFormat): CompiledFile
+}
+
+/** Makes the stacks of errors name the right lines in the files that a build could not keep on their lines. */
+export function useSourceMapsOf({ files }: Build): void {
+  if (Object.values(files).some((file) => file.hasSourceMap)) process.setSourceMapsEnabled(true)
+}
+
+/** The log of a node is searched for this name, since such an error must not count as a violation. */
+const compileErrorName = 'CompileError'
+
+/** @throws SyntaxError if the file did not compile */
+export function codeOf({ code, error }: CompiledFile): string | undefined {
+  if (error === undefined) return code
+  // The loader's own stack would only hide the message in a node's log.
+  throw Object.assign(new SyntaxError(error), { stack: `${compileErrorName}: ${error}` })
+}

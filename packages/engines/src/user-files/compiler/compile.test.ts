@@ -1,0 +1,159 @@
+import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { type Files, folderWith } from '../../testing/folder-with.ts'
+import type { BuildRequest } from '../build.ts'
+import { compile } from './compile.ts'
+import { changedInput, Inputs } from './inputs.ts'
+
+/** Compiles the first file. */
+function built(files: Files, request: Partial<BuildRequest> = {}) {
+  const folder = realpathSync(folderWith(files))
+  const entry = join(folder, Object.keys(files)[0] ?? '')
+  const inputs = new Inputs()
+  const build = compile({ entry, keepsUnusedImports: true, ...request }, inputs)
+  const formats = Object.entries(build.files).map(([path, { format }]) => [
+    relative(folder, path),
+    format,
+  ])
+  return {
+    ...build,
+    folder,
+    inputs,
+    first: build.files[entry]!,
+    formats: Object.fromEntries(formats),
+  }
+}
+
+const tsconfig = (compilerOptions: object) => ({
+  'tsconfig.json': JSON.stringify({ compilerOptions }),
+})
+const commonJs = tsconfig({ module: 'commonjs' })
+const modulePackage = { 'package.json': '{ "type": "module" }' }
+
+describe('the module format', () => {
+  test.for<[string, string, Files, string]>([
+    ['an export', 'export const a: number = 1', {}, 'module'],
+    ['a script', 'const a: number = require("b")', {}, 'commonjs'],
+    ['a script in a package of modules', 'module.exports = 1', modulePackage, 'commonjs'],
+    [
+      'an import beside require.main',
+      'import "fs"; if (require.main === module) {}',
+      {},
+      'commonjs',
+    ],
+    [
+      'a require of its own',
+      'import { createRequire as make } from "module"; const require = make(""); require("a")',
+      {},
+      'module',
+    ],
+    ['a member called module', 'export const a = { module: 1 }.module', {}, 'module'],
+    ['an export in a project of CommonJS', 'export const a = 1', commonJs, 'commonjs'],
+    ['top-level await in such a project', 'export const a = await (1)', commonJs, 'module'],
+    ['import.meta in such a project', 'export const a = import.meta.url', commonJs, 'module'],
+    [
+      'the project of npm init and tsc --init',
+      'export const a = 1',
+      tsconfig({ module: 'nodenext', verbatimModuleSyntax: true }),
+      'module',
+    ],
+  ])('of %s', ([, text, more, format]) => {
+    expect(built({ 'a.ts': text, ...more }).first.format).toBe(format)
+  })
+
+  test('is the same for all files if one of them cannot be CommonJS', () => {
+    const files = {
+      'a.ts': 'import "./b"; import "./c"',
+      'b.ts': 'await 1; export {}',
+      'c.ts': 'export const c = 1',
+    }
+    expect(built({ ...files, ...commonJs }).formats).toEqual({
+      'a.ts': 'module',
+      'b.ts': 'module',
+      'c.ts': 'module',
+    })
+  })
+
+  test('stays that of an ES module for a package that refuses require', () => {
+    const onlyImport = {
+      'node_modules/p/package.json': '{ "exports": { "import": "./p.mjs" } }',
+      'node_modules/p/p.mjs': '',
+    }
+    expect(built({ 'a.ts': 'import "p"', ...onlyImport, ...commonJs }).first.format).toBe('module')
+  })
+
+  test('follows package.json alone for tsx', () => {
+    const files = { 'a.ts': 'export const a = 1', ...tsconfig({ module: 'esnext' }) }
+    expect(built(files, { followsManifest: true }).first.format).toBe('commonjs')
+  })
+})
+
+describe('an import of only types', () => {
+  const types = { 'b.ts': 'export interface B {}\nexport const value = 1' }
+
+  test.for<[string, Files, boolean]>([
+    ['import { type B } from "./b.ts"', {}, true],
+    ['import { value } from "./b.ts"', commonJs, true],
+    ['export { type B } from "./b.ts"', {}, true],
+    ['import { type B } from "./b"', tsconfig({ verbatimModuleSyntax: true }), true],
+    ['import type { B } from "./b.ts"', {}, false],
+    // Node.js cannot run these, and `tsc` drops them.
+    ['import { B } from "./b.ts"', {}, false],
+    ['import { type B } from "./b"', {}, false],
+    ['import { type B } from "./b.js"', {}, false],
+    ['import { type B } from "./b.ts"', tsconfig({ rewriteRelativeImportExtensions: true }), false],
+  ])('%s with %j runs its module: %s', ([text, more, isKept]) => {
+    expect(built({ 'a.ts': text, ...types, ...more }).first.code?.includes('./b')).toBe(isKept)
+  })
+
+  test('never runs the module for a system, which often takes its types from a server', () => {
+    const files = { 'a.ts': 'import { type B } from "./b.ts"', ...types }
+    expect(built(files, { keepsUnusedImports: false }).first.code).not.toContain('./b')
+  })
+})
+
+test('a syntax error names the file and the line', () => {
+  expect(built({ 'a.ts': '\nconst const a = 1' }).first.error).toMatch(/, at a\.ts:2$/)
+})
+
+test.for([
+  ['{ "extends": "@tsconfig/absent" }', "File '@tsconfig/absent' not found"],
+  ['{ "compilerOptions": ', 'expected'],
+])('the tsconfig.json %s gets a warning', ([text = '', cause]) => {
+  const { warnings, first } = built({ 'a.ts': 'export const a = 1', 'tsconfig.json': text })
+  expect(warnings).toEqual([expect.stringContaining(cause as string)])
+  expect(first.code).toContain('a = 1')
+})
+
+test('an option of a later TypeScript gets no warning', () => {
+  expect(built({ 'a.ts': '', ...tsconfig({ target: 'es2040', later: true }) }).warnings).toEqual([])
+})
+
+test('the source is preferred to an outdated output beside it', () => {
+  const { first, folder } = built({
+    'a.ts': 'import "./b.js"',
+    'b.ts': '',
+    'b.js': '',
+    ...commonJs,
+  })
+  expect(first.imports).toEqual({ './b.js': join(folder, 'b.ts') })
+})
+
+test.for([
+  ['an imported file', 'b.ts', 'export const enum B { One = 2 }'],
+  ['the base of tsconfig.json', 'base.json', '{ "compilerOptions": { "target": "es5" } }'],
+  ['a new package.json', 'package.json', '{ "type": "module" }'],
+  ['a new declaration file', 'globals.d.ts', 'declare const enum C { One }'],
+])('a build is outdated by %s', ([, name = '', text = '']) => {
+  const { folder, inputs } = built({
+    'a.ts': 'import { B } from "./b"; export default B.One',
+    'b.ts': 'export const enum B { One = 1 }',
+    'tsconfig.json': '{ "extends": "./base.json" }',
+    'base.json': '{}',
+  })
+  writeFileSync(join(folder, 'notes.txt'), readFileSync(join(folder, 'a.ts')))
+  expect(changedInput(inputs.recorded)).toBeUndefined()
+  writeFileSync(join(folder, name), text)
+  expect(changedInput(inputs.recorded)).toContain(folder)
+})

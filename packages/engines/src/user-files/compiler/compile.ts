@@ -1,0 +1,53 @@
+/** Compiles a user's program with TypeScript, and with the options of the user's project. */
+import { dirname } from 'node:path'
+import type { Build, BuildRequest, CompiledFile } from '../build.ts'
+import { compilerFor } from './choose-compiler.ts'
+import { emitterOf } from './emit.ts'
+import { exportNamesOf } from './export-names.ts'
+import type { Inputs } from './inputs.ts'
+import { type Formats, formatsOf, isNodeKind, moduleKindOf } from './module-formats.ts'
+import { Projects } from './projects.ts'
+import { type Compilation, type Source, sourcesOf } from './sources.ts'
+
+export function compile(request: BuildRequest, inputs: Inputs): Build {
+  const tsconfig = request.tsconfig ?? inputs.findUp(dirname(request.entry), 'tsconfig.json')
+  const ts = compilerFor(tsconfig, inputs)
+  const compilation = { ts, inputs, request, projects: new Projects(ts, inputs) }
+  const sources = sourcesOf(compilation)
+  const formats = formatsOf(compilation, sources)
+  const emit = emitterOf(compilation, sources, formats)
+  const compiled = [...sources.values()].filter((one) => one.isCompiled)
+  const emitted = new Map(compiled.map((one) => [one, emit(one)]))
+  const codes = new Map([...emitted].map(([{ path }, { code }]) => [path, code]))
+  const imported = importedByNode(compilation, sources, formats)
+  const files = [...sources.values()].map((source): [string, CompiledFile] => {
+    const { path, targets } = source
+    const mapped = [...targets].filter(([, { isMapped }]) => isMapped)
+    const imports = Object.fromEntries(
+      mapped.map(([specifier, target]) => [specifier, target.path]),
+    )
+    const file = { format: formats.of(source), ...emitted.get(source), imports }
+    if (file.format === 'module' || !codes.has(path)) return [path, file]
+    const exportNames = exportNamesOf(compilation, sources, codes, path)
+    return [path, { ...file, exportNames, defaultIsExports: imported.has(path) }]
+  })
+  return { files: Object.fromEntries(files), warnings: compilation.projects.warnings }
+}
+
+/** The files that are imported, and not required, by code of which `tsc` knows that it gets Node.js's view of CommonJS. */
+function importedByNode(
+  { ts, inputs }: Compilation,
+  sources: ReadonlyMap<string, Source>,
+  formats: Formats,
+): Set<string> {
+  const importsOf = (source: Source) => {
+    const { project, specifiers, dynamicSpecifiers } = source
+    if (!formats.areOfTsconfig || !project.tsconfig || !source.isCompiled) return []
+    if (formats.of(source) === 'module') return specifiers
+    return isNodeKind(ts, moduleKindOf(ts, project)) ? dynamicSpecifiers : []
+  }
+  const targets = [...sources.values()].flatMap((source) =>
+    [...importsOf(source)].flatMap((specifier) => source.targets.get(specifier) ?? []),
+  )
+  return new Set(targets.map(({ path }) => inputs.realpath(path)))
+}

@@ -1,0 +1,100 @@
+/**
+ * Decides which files of a program are ES modules, and which are CommonJS.
+ *
+ * The formats are those that the project's own tools would give, if all of the program's files can have them. A
+ * program that would fail with them, for example for its top-level `await`, gets the formats that its syntax suggests.
+ */
+import type { ModuleFormat } from '../build.ts'
+import { formatBySyntax } from '../file-kinds.ts'
+import type { Compiler } from './choose-compiler.ts'
+import type { Project } from './projects.ts'
+import type { Compilation, Source } from './sources.ts'
+
+/** Gives the format of a `.ts` file that has `import` or `export`. */
+type Rule = (source: Source) => ModuleFormat
+
+export interface Formats {
+  readonly of: Rule
+  /** Whether they are the formats that `tsc` emits. */
+  readonly areOfTsconfig: boolean
+}
+
+export function formatsOf(compilation: Compilation, sources: ReadonlyMap<string, Source>): Formats {
+  const { ts, request } = compilation
+  const byManifest: Rule = (source) => (source.isInModulePackage ? 'module' : 'commonjs')
+  const bySyntax: Rule = () => 'module'
+  const byTsconfig: Rule = (source) =>
+    emitsOnlyEsModules(ts, source.project) ? 'module' : byManifest(source)
+  const rules = request.followsManifest ? [byManifest] : [byTsconfig, byManifest]
+  const { format: asked } = request
+  const rule = asked ? () => asked : rules.find((one) => suitsAll(compilation, sources, one))
+  const formats = new Map(
+    [...sources.values()].map((one) => [one, formatOf(compilation, one, rule ?? bySyntax)]),
+  )
+  return {
+    of: (source) => formats.get(source) as ModuleFormat,
+    areOfTsconfig: rule === byTsconfig,
+  }
+}
+
+export function moduleKindOf(ts: Compiler, { options }: Project): number {
+  const isEs5 = targetOf(ts, options) < ts.ScriptTarget.ES2015
+  return options.module ?? (isEs5 ? ts.ModuleKind.CommonJS : ts.ModuleKind.ESNext)
+}
+
+export function isNodeKind(ts: Compiler, kind: number): boolean {
+  return kind >= ts.ModuleKind.Node16 && kind <= ts.ModuleKind.NodeNext
+}
+
+/** The project's `target`, with the default that `tsc` gives it. */
+export function targetOf(ts: Compiler, { target, module = 0 }: Project['options']): number {
+  const isOld = ts.versionMajorMinor.startsWith('5.') && !isNodeKind(ts, module)
+  return target ?? (isOld ? ts.ScriptTarget.ES5 : ts.ScriptTarget.ESNext)
+}
+
+/** With `verbatimModuleSyntax`, `tsc` refuses to turn `import` and `export` into CommonJS. */
+function emitsOnlyEsModules(ts: Compiler, project: Project): boolean {
+  if (project.tsconfig === undefined || project.options.verbatimModuleSyntax) return true
+  const kind = moduleKindOf(ts, project)
+  return kind >= ts.ModuleKind.ES2015 && !isNodeKind(ts, kind)
+}
+
+/** The only format in which a file can run, if there is just one. */
+function neededFormat(source: Source): ModuleFormat | undefined {
+  if (source.hasTopLevelAwait || source.hasImportMeta) return 'module'
+  const isModuleAnyway = source.isInModulePackage && source.declarations === 'values'
+  return source.usesCommonJs && !isModuleAnyway ? 'commonjs' : undefined
+}
+
+function formatOf({ inputs, request }: Compilation, source: Source, rule: Rule): ModuleFormat {
+  const { path, declarations, isInModulePackage } = source
+  const needed = neededFormat(source)
+  if (request.format) return needed ?? request.format
+  if (/\.m[jt]s$/i.test(path)) return 'module'
+  if (!source.isCompiled) return formatBySyntax(inputs.readFile(path) ?? '')
+  if (needed) return needed
+  if (/\.cts$/i.test(path)) return 'commonjs'
+  if (declarations === 'none') return isInModulePackage ? 'module' : 'commonjs'
+  return rule(source)
+}
+
+function suitsAll(
+  compilation: Compilation,
+  sources: ReadonlyMap<string, Source>,
+  rule: Rule,
+): boolean {
+  const all = [...sources.values()]
+  const hasAwait = all.some((source) => source.hasTopLevelAwait)
+  const canBeRequired = (path: string) => {
+    const source = sources.get(compilation.inputs.realpath(path))
+    return !source || !hasAwait || formatOf(compilation, source, rule) === 'commonjs'
+  }
+  return all.every((source) => {
+    const hasFixedFormat = !source.isCompiled || /\.[cm]ts$/i.test(source.path)
+    if (hasFixedFormat || source.declarations === 'none') return true
+    const format = rule(source)
+    if (format !== (neededFormat(source) ?? format)) return false
+    const targets = format === 'commonjs' ? [...source.targets.values()] : []
+    return targets.every(({ path, isOnlyForImport }) => !isOnlyForImport && canBeRequired(path))
+  })
+}

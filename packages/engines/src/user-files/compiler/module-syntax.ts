@@ -1,0 +1,113 @@
+/** Reads from a file's syntax what it imports, and which module formats it can have. */
+import type { Identifier, Node, SourceFile } from 'typescript'
+import type { Compiler } from './choose-compiler.ts'
+
+export interface ModuleSyntax {
+  /** Without those of `import type` and `export type`. */
+  readonly specifiers: ReadonlySet<string>
+  /** Those of them that are in a call of `import()`. */
+  readonly dynamicSpecifiers: ReadonlySet<string>
+  /** Whether it has `import` or `export` declarations, and whether any of them is about a value. */
+  readonly declarations: 'none' | 'types' | 'values'
+  readonly hasTopLevelAwait: boolean
+  readonly hasImportMeta: boolean
+  /** Whether it uses a variable such as `require` or `__dirname`, or has `export =` or `import x = require()`. */
+  readonly usesCommonJs: boolean
+}
+
+const commonJsVariables = ['require', 'module', 'exports', '__dirname', '__filename']
+
+export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
+  const specifiers = new Set<string>()
+  const dynamicSpecifiers = new Set<string>()
+  const uses = { used: new Set<string>(), excused: new Set<string>() }
+  const found = { hasTopLevelAwait: false, hasImportMeta: false, usesCommonJs: false }
+  const visit = (node: Node, parent: Node, isTopLevel: boolean): void => {
+    if (isOnlyTypes(ts, node)) return
+    const specifier = specifierOf(ts, node)
+    if (specifier && ts.isStringLiteralLike(specifier)) {
+      specifiers.add(specifier.text)
+      if (isImportCall(ts, node)) dynamicSpecifiers.add(specifier.text)
+    }
+    found.hasTopLevelAwait ||= isTopLevel && awaits(ts, node)
+    found.hasImportMeta ||= ts.isMetaProperty(node) && node.name.text === 'meta'
+    found.usesCommonJs ||= isCommonJsDeclaration(ts, node)
+    const use = ts.isIdentifier(node) && commonJsUse(ts, node, parent)
+    if (use) uses[use].add(node.text)
+    ts.forEachChild(node, (child) => visit(child, node, isTopLevel && !ts.isFunctionLike(node)))
+  }
+  for (const statement of file.statements) visit(statement, file, true)
+  const declared = file.statements.filter((one) => isModuleDeclaration(ts, one))
+  const hasValues = declared.some((one) => !isOnlyTypes(ts, one))
+  return {
+    ...found,
+    specifiers,
+    dynamicSpecifiers,
+    declarations: declared.length === 0 ? 'none' : hasValues ? 'values' : 'types',
+    usesCommonJs: found.usesCommonJs || [...uses.used].some((name) => !uses.excused.has(name)),
+  }
+}
+
+function hasModifier(ts: Compiler, node: Node, kind: Node['kind']): boolean {
+  return ts.canHaveModifiers(node) && (node.modifiers?.some((one) => one.kind === kind) ?? false)
+}
+
+export function isOnlyTypes(ts: Compiler, node: Node): boolean {
+  if (ts.isImportDeclaration(node)) return node.importClause?.isTypeOnly ?? false
+  if (ts.isExportDeclaration(node) || ts.isImportEqualsDeclaration(node)) return node.isTypeOnly
+  return (
+    (ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node)) ||
+    ts.isInterfaceDeclaration(node) ||
+    ts.isTypeAliasDeclaration(node) ||
+    hasModifier(ts, node, ts.SyntaxKind.DeclareKeyword)
+  )
+}
+
+function isModuleDeclaration(ts: Compiler, node: Node): boolean {
+  if (ts.isExportAssignment(node)) return !node.isExportEquals
+  return (
+    ts.isImportDeclaration(node) ||
+    ts.isExportDeclaration(node) ||
+    hasModifier(ts, node, ts.SyntaxKind.ExportKeyword)
+  )
+}
+
+function isCommonJsDeclaration(ts: Compiler, node: Node): boolean {
+  return (
+    ts.isExternalModuleReference(node) || (ts.isExportAssignment(node) && !!node.isExportEquals)
+  )
+}
+
+function specifierOf(ts: Compiler, node: Node): Node | undefined {
+  if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) return node.moduleSpecifier
+  if (ts.isExternalModuleReference(node)) return node.expression
+  if (!ts.isCallExpression(node)) return undefined
+  const callee = node.expression
+  const isRequire = ts.isIdentifier(callee) && callee.text === 'require'
+  return isRequire || isImportCall(ts, node) ? node.arguments[0] : undefined
+}
+
+function isImportCall(ts: Compiler, node: Node): boolean {
+  return ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword
+}
+
+function awaits(ts: Compiler, node: Node): boolean {
+  if (ts.isForOfStatement(node)) return node.awaitModifier !== undefined
+  if (!ts.isVariableDeclarationList(node)) return ts.isAwaitExpression(node)
+  return (node.flags & ts.NodeFlags.BlockScoped) === ts.NodeFlags.AwaitUsing
+}
+
+/** A name is excused in a file that declares it somewhere, or that tests it with `typeof`. */
+function commonJsUse(ts: Compiler, name: Identifier, parent: Node): 'used' | 'excused' | undefined {
+  if (!commonJsVariables.includes(name.text)) return undefined
+  if (ts.isTypeOfExpression(parent)) return 'excused'
+  if (Reflect.get(parent, 'propertyName') === name) return undefined
+  if (Reflect.get(parent, 'name') !== name || ts.isShorthandPropertyAssignment(parent))
+    return 'used'
+  const isMember =
+    ts.isPropertyAccessExpression(parent) ||
+    ts.isObjectLiteralElement(parent) ||
+    ts.isClassElement(parent) ||
+    ts.isEnumMember(parent)
+  return isMember ? undefined : 'excused'
+}

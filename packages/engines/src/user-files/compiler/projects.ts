@@ -1,0 +1,103 @@
+/** Finds and reads the `tsconfig.json` of each file. */
+import { dirname, join, relative, resolve } from 'node:path'
+import type { CompilerOptions, ParsedCommandLine } from 'typescript'
+import type { Compiler } from './choose-compiler.ts'
+import type { Inputs } from './inputs.ts'
+
+export interface Project {
+  /** Absent for the files that have no `tsconfig.json`. */
+  readonly tsconfig?: string
+  readonly options: CompilerOptions
+  /** The paths of the `tsconfig.json` files that it refers to. */
+  readonly references: readonly string[]
+}
+
+/** "Cannot read file" and "File not found", for the file that `extends` names, and "Circularity detected". */
+const missingBaseCodes = [5083, 6053, 18000]
+
+export class Projects {
+  readonly warnings: string[] = []
+  readonly none: Project = { options: {}, references: [] }
+  readonly #ts: Compiler
+  readonly #inputs: Inputs
+  readonly #byPath = new Map<string, Project>()
+  readonly #files = new Map<Project, readonly string[]>()
+
+  constructor(ts: Compiler, inputs: Inputs) {
+    this.#ts = ts
+    this.#inputs = inputs
+  }
+
+  /**
+   * The nearest project, or the one among its references that includes the file. As for ts-node, a file need not be
+   * included: a system's file seldom is, and it imports the project's code.
+   */
+  of(path: string): Project | undefined {
+    const tsconfig = this.#inputs.findUp(dirname(path), 'tsconfig.json')
+    if (tsconfig === undefined) return undefined
+    const nearest = this.at(tsconfig)
+    if (nearest.references.length === 0) return nearest
+    const candidates = new Set([nearest])
+    for (const project of candidates) {
+      if (this.filesOf(project).includes(path)) return project
+      for (const reference of project.references) candidates.add(this.at(reference))
+    }
+    return nearest
+  }
+
+  at(tsconfig: string): Project {
+    const project = this.#byPath.get(tsconfig) ?? this.#read(tsconfig)
+    this.#byPath.set(tsconfig, project)
+    return project
+  }
+
+  /** The files that a project includes. Finding them takes long in a large project, so it is done only when asked. */
+  filesOf(project: Project): readonly string[] {
+    const { tsconfig } = project
+    if (tsconfig === undefined) return []
+    const known = this.#files.get(project)
+    if (known) return known
+    const parsed = this.#parse(tsconfig, this.#ts.sys.readDirectory)
+    const files = parsed?.fileNames.map((name) => resolve(name)) ?? []
+    for (const path of [tsconfig, ...files]) this.#inputs.declarationsIn(dirname(path))
+    this.#files.set(project, files)
+    return files
+  }
+
+  #read(tsconfig: string): Project {
+    const ts = this.#ts
+    const parsed = this.#parse(tsconfig, () => [])
+    // Other errors are about single options, which may come from a later version of TypeScript.
+    const error =
+      (parsed && ts.getConfigFileParsingDiagnostics(parsed).find(({ code }) => code < 2000)) ??
+      parsed?.errors.find(({ code }) => missingBaseCodes.includes(code))
+    if (error || !parsed) {
+      const why = ts.flattenDiagnosticMessageText(error?.messageText, ' ') || 'It is not a file.'
+      this.warnings.push(
+        `${relative('.', tsconfig)} could not be read in full, so some of its options may not apply: ${why}`,
+      )
+    }
+    const references = (parsed?.projectReferences ?? []).map(({ path }) =>
+      resolve(path.endsWith('.json') ? path : join(path, 'tsconfig.json')),
+    )
+    return {
+      tsconfig,
+      options: parsed?.options ?? {},
+      references: references.filter(this.#inputs.fileExists),
+    }
+  }
+
+  #parse(
+    tsconfig: string,
+    readDirectory: Compiler['sys']['readDirectory'],
+  ): ParsedCommandLine | undefined {
+    const { readFile, fileExists, directoryExists, realpath } = this.#inputs
+    const host = { readFile, fileExists, directoryExists, realpath, readDirectory }
+    return this.#ts.getParsedCommandLineOfConfigFile(tsconfig, undefined, {
+      ...host,
+      useCaseSensitiveFileNames: this.#ts.sys.useCaseSensitiveFileNames,
+      getCurrentDirectory: () => dirname(tsconfig),
+      onUnRecoverableConfigFileDiagnostic: () => undefined,
+    })
+  }
+}

@@ -1,0 +1,152 @@
+/** Finds the files of a program by following its imports. */
+import { createRequire, isBuiltin } from 'node:module'
+import { dirname, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import type { CompilerOptions, ResolvedModuleFull } from 'typescript'
+import type { BuildRequest } from '../build.ts'
+import { completeSpecifier, isRelative, pathOf } from '../complete-specifier.ts'
+import { isInstalled, isSourceCode, isTypeScript } from '../file-kinds.ts'
+import { isLibraryFile, libraryName } from '../library-name.ts'
+import type { Compiler } from './choose-compiler.ts'
+import type { Inputs } from './inputs.ts'
+import { type ModuleSyntax, moduleSyntaxOf } from './module-syntax.ts'
+import type { Project, Projects } from './projects.ts'
+
+/** What the steps of one build share. */
+export interface Compilation {
+  readonly ts: Compiler
+  readonly inputs: Inputs
+  readonly projects: Projects
+  readonly request: BuildRequest
+}
+
+export interface Source extends ModuleSyntax {
+  readonly path: string
+  readonly project: Project
+  /** False for JavaScript that runs as it is. */
+  readonly isCompiled: boolean
+  /** Whether the nearest `package.json` has `"type": "module"`. */
+  readonly isInModulePackage: boolean
+  /** By specifier. */
+  readonly targets: ReadonlyMap<string, Target>
+}
+
+/** The file that an import leads to. */
+export interface Target {
+  readonly path: string
+  /** Whether only TypeScript's rules lead to it, so that the loader has to be told. */
+  readonly isMapped?: boolean
+  /** Whether it is in a package that refuses `require`. */
+  readonly isOnlyForImport?: boolean
+}
+
+/** The entry and all that it imports, by real path. The JavaScript of installed packages is left out. */
+export function sourcesOf(compilation: Compilation): ReadonlyMap<string, Source> {
+  const { projects, request, inputs } = compilation
+  const given = request.tsconfig === undefined ? undefined : projects.at(request.tsconfig)
+  const projectOf = (path: string, importer: Project) =>
+    isInstalled(path) ? projects.none : (given ?? projects.of(path) ?? importer)
+  const first = sourceAt(compilation, request.entry, projectOf(request.entry, projects.none))
+  const sources = new Map([[first.path, first]])
+  for (const source of sources.values()) {
+    for (const target of source.targets.values()) {
+      const path = inputs.realpath(target.path)
+      const isOwn = isTypeScript(path) || (isSourceCode(path) && !isInstalled(path))
+      if (!isOwn || sources.has(path) || isLibraryFile(pathToFileURL(path))) continue
+      sources.set(path, sourceAt(compilation, path, projectOf(path, source.project), first.project))
+    }
+  }
+  return sources
+}
+
+/** @param entryProject its `paths` also apply to a file of another project, as they do when `tsc` compiles the entry */
+function sourceAt(
+  compilation: Compilation,
+  path: string,
+  project: Project,
+  entryProject = project,
+): Source {
+  const { ts, inputs, request } = compilation
+  const file = ts.createSourceFile(path, inputs.readFile(path) ?? '', {
+    languageVersion: ts.ScriptTarget.Latest,
+    // `await (x)` at the top level is a call in a script.
+    setExternalModuleIndicator: (parsed) => Reflect.set(parsed, 'externalModuleIndicator', true),
+  })
+  const syntax = moduleSyntaxOf(ts, file)
+  const targets = new Map<string, Target>()
+  for (const specifier of syntax.specifiers) {
+    if (isBuiltin(specifier) || libraryName(specifier)) continue
+    const target =
+      targetOf(compilation, specifier, path, project) ??
+      targetOf(compilation, specifier, path, entryProject)
+    if (target) targets.set(specifier, target)
+  }
+  const manifest = inputs.manifestAt(inputs.findUp(dirname(path), 'package.json'))
+  const mayCompileJavaScript = project.options.allowJs || request.format === 'commonjs'
+  const isCompiled =
+    isTypeScript(path) ||
+    Boolean(mayCompileJavaScript && path.endsWith('.js') && syntax.declarations !== 'none')
+  return {
+    ...syntax,
+    path,
+    project,
+    isCompiled,
+    targets,
+    isInModulePackage: manifest.type === 'module',
+  }
+}
+
+function targetOf(
+  compilation: Compilation,
+  specifier: string,
+  importer: string,
+  project: Project,
+): Target | undefined {
+  // `tsc` takes `./log.js` for `log.ts` even if both exist, since the JavaScript may be its own outdated output.
+  const prefersSource = project.tsconfig !== undefined && isTypeScript(importer)
+  const beside = isRelative(specifier) ? fileBeside(compilation, specifier, importer) : undefined
+  if (beside && !prefersSource) return beside
+  const options = { ...project.options, noDtsResolution: true, allowJs: true }
+  const resolved = resolveAsTypeScript(compilation, specifier, importer, options)
+  const path = resolved && resolve(resolved.resolvedFileName)
+  if (isRelative(specifier)) return path && isTypeScript(path) ? { path, isMapped: true } : beside
+  const isAlias = path && !resolved.isExternalLibraryImport
+  if (isAlias && isTypeScript(path)) return { path, isMapped: true }
+  try {
+    const required = createRequire(importer).resolve(specifier)
+    // Node.js knows best which of a package's files is meant, unless `paths` replaces the package.
+    if (!isAlias || !isInstalled(required) || isInstalled(path)) return { path: required }
+  } catch (error) {
+    const isOnlyForImport = Object(error).code === 'ERR_PACKAGE_PATH_NOT_EXPORTED'
+    if (path && isOnlyForImport) return { path, isOnlyForImport }
+  }
+  return path ? { path, isMapped: Boolean(isAlias) || isTypeScript(path) } : undefined
+}
+
+function fileBeside(
+  { inputs }: Compilation,
+  specifier: string,
+  importer: string,
+): Target | undefined {
+  const parent = pathToFileURL(importer).href
+  const completed = completeSpecifier(specifier, parent, inputs.fileExists)
+  const path = pathOf(completed, parent)
+  return inputs.fileExists(path) ? { path } : undefined
+}
+
+/** Resolves with the rules for bundlers, which accept whatever the other values of `moduleResolution` do. */
+export function resolveAsTypeScript(
+  { ts, inputs }: Compilation,
+  specifier: string,
+  importer: string,
+  options: CompilerOptions,
+): ResolvedModuleFull | undefined {
+  const lenient = {
+    ...options,
+    module: ts.ModuleKind.ESNext,
+    moduleResolution: ts.ModuleResolutionKind.Bundler,
+    customConditions: [...(options.customConditions ?? []), 'node'],
+    resolveJsonModule: true,
+  }
+  return ts.resolveModuleName(specifier, importer, lenient, inputs).resolvedModule
+}

@@ -1,0 +1,91 @@
+/** Tells a program that cannot be loaded or started from one that fails its test. Only the second gets a verdict. */
+import type { NodeUnderTest, TestRun } from '@quorate/core/user-systems/index'
+import {
+  errorIn,
+  lastLines,
+  withoutRuntimeFrames,
+} from '@quorate/core/user-systems/results/log-excerpt'
+import { adviceFor } from '../user-files/load-error.ts'
+
+/** Errors that no fault can cause, whenever they occur. */
+const loadErrors = [
+  /^CompileError: /,
+  /Cannot find (package|module) '/,
+  /\[ERR_(PACKAGE_(PATH_NOT_EXPORTED|IMPORT_NOT_DEFINED)|UNKNOWN_(FILE_EXTENSION|BUILTIN_MODULE)|REQUIRE_(ESM|ASYNC_MODULE)|UNSUPPORTED_DIR_IMPORT)\]/,
+  /^SyntaxError: (The requested module|Named export|Cannot use import statement)/,
+  /^ReferenceError: (require|module|exports|__dirname|__filename) is not defined/,
+  /^(ModuleNotFoundError|ImportError|IndentationError): /,
+  /: error while loading shared libraries: /,
+]
+
+/** In real time, these show that a program failed while it was loaded, since it gets its first message at once. */
+const failureWhileLoading =
+  /^ +at .*\b(ModuleJob\.run|Module\._compile|compileSourceTextModule|wrapSafe)\b|^SyntaxError: |: bad option: /m
+
+export interface SetupError {
+  readonly message: string
+  /** False if the program may have a bug that only some seeds show. */
+  readonly isCertain: boolean
+}
+
+/** @param directory the parent of the nodes' working directories */
+export function setupErrorOf(run: TestRun, directory: string): SetupError | undefined {
+  const { failure } = run
+  const node = failure && run.nodes.get(failure.node)
+  const what = failure?.text.slice(failure.node.length + 1) ?? ''
+  if (!node || !/^(exited|could not start|could not be started)/.test(what)) return undefined
+  const error = causeIn(node.log)
+  // A file in a node's own directory may be missing because of a fault.
+  const isLoadError = loadErrors.some((one) => one.test(error)) && !error.includes(`'${directory}`)
+  if (!isLoadError && !failedToStart(run, node, what)) return undefined
+  const advice = adviceFor(error) ?? startAdvice(run, what)
+  const cause = what.startsWith('could not') && !isLoadError ? '' : causeText(node.log, error)
+  const summary = isLoadError
+    ? 'could not load its program'
+    : what.replace(/^exited.*/, '$& while it was starting')
+  return {
+    message: `${node.name} ${summary}${cause}`.replace(/\.?$/, `. ${advice}`),
+    isCertain: isLoadError || run.realTime !== undefined,
+  }
+}
+
+/** Whether the node failed before the test had done anything to it. */
+function failedToStart(run: TestRun, node: NodeUnderTest, what: string): boolean {
+  if (run.hasBegun || node.peerMessages > 0) return false
+  if (run.connections) return true
+  if (run.realTime) return /code 12[67]$/.test(what) || failureWhileLoading.test(node.log)
+  return node.step === undefined
+}
+
+/** The error with which a log ends, or else its last line. */
+function causeIn(log: string): string {
+  const lines = lastLines(withoutRuntimeFrames(log), 40)
+  const isError = (line: string) => /^[\w.]*(Error|Exception)\b.*: /.test(line)
+  // Node.js lists the files that required a missing module after the error.
+  const endsWithError = /^Require stack:|^Node\.js v/m.test(lines.join('\n'))
+  const last = lines.findLast((line) => !/^(\s|}$|$)/.test(line))
+  return errorIn(log) ?? (endsWithError ? lines.findLast(isError) : undefined) ?? last ?? ''
+}
+
+function causeText(log: string, error: string): string {
+  if (error === '') return ', and printed nothing'
+  const rest = withoutRuntimeFrames(log)
+  const frames = rest.slice(rest.lastIndexOf(error)).split('\n')
+  const frame = frames.find(
+    (line) => /^ +at .*:\d+:\d+/.test(line) && !line.includes('node_modules'),
+  )
+  // Node.js prints the location of a syntax error above the error.
+  const [, location] =
+    /([^\\/ (]+:\d+)(?::\d+\)?(?: \{)?)?$/m.exec(frame ?? /^\S+:\d+$/m.exec(rest)?.[0] ?? '') ?? []
+  const hasLocation = location === undefined || /, at \S+:\d+$|imported from/.test(error)
+  return `: ${error.replace(/^CompileError: /, '')}${hasLocation ? '' : `, at ${location}`}`
+}
+
+function startAdvice({ connections }: TestRun, what: string): string {
+  if (what === 'exited with code 0') {
+    return connections
+      ? 'A server has to keep running: check that the script starts it'
+      : 'A node has to keep reading its standard input'
+  }
+  return 'Check that it starts by itself in an empty working directory. --log-stderr shows all that it prints'
+}

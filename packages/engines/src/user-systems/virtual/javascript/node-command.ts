@@ -1,0 +1,139 @@
+/** Compiles a user's Node.js program, and makes the command that runs it from a node's own working directory. */
+import { existsSync, realpathSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { UsageError } from '../../../usage-error.ts'
+import type { BuildRequest } from '../../../user-files/build.ts'
+import { completeSpecifier, isRelative } from '../../../user-files/complete-specifier.ts'
+import { isCheckout, programPreload } from '../../../user-files/library-name.ts'
+import { filesNamedBy, needsCompiler } from '../../../user-files/needs-compiler.ts'
+import type { ProgramBuilds } from '../../../user-files/program-builds.ts'
+import type { ProgramScope } from '../../../user-files/program-files.ts'
+import type { ScriptLaunch } from '../launch/launch.ts'
+import {
+  isPreload,
+  type NodeOption,
+  nodeOptionsOf,
+  typeScriptLoaderOf,
+} from '../launch/node-options.ts'
+import type { NativeCommand } from '../native-command.ts'
+
+export interface CommandSettings {
+  readonly builds: ProgramBuilds
+  /** The URL of the adapter, which must run before any of the user's code. */
+  readonly adapter?: string
+  /** The path of a system's file, if the process imports it. */
+  readonly system?: string | undefined
+}
+
+/** Our loader replaces these, and older versions of Node.js refuse them. */
+const replacedOptions = /^--(tsconfig|(no-)?(experimental-)?(strip|transform)-types)$/
+
+/** @throws UsageError if the program's TypeScript does not compile */
+export function nodeCommandOf(launch: ScriptLaunch, settings: CommandSettings): NativeCommand {
+  const inherited = splitNodeOptions(launch.env.NODE_OPTIONS ?? process.env.NODE_OPTIONS)
+  const given = [...inherited.preloads, ...nodeOptionsOf(launch.options)]
+  const own = given.filter((one) => !typeScriptLoaderOf(one) && !replacedOptions.test(one.name))
+  const project = pathToFileURL(join(launch.folder, sep)).href
+  const loader = loaderOptions(launch, settings, {
+    request: requestOf(given, launch.folder),
+    preloads: own.filter(isPreload),
+    project,
+  })
+  const adapter = settings.adapter === undefined ? [] : ['--import', settings.adapter]
+  const options = own.map((option) => wordOf(option, project))
+  return {
+    executable: process.execPath,
+    args: [...loader, ...adapter, ...options, launch.script, ...launch.args],
+    env: { ...launch.env, ...(inherited.preloads.length > 0 && { NODE_OPTIONS: inherited.rest }) },
+  }
+}
+
+/** Takes out of `NODE_OPTIONS` what a node could not load. An absolute path stays, since Yarn's loader has to run first. */
+function splitNodeOptions(text = ''): { preloads: NodeOption[]; rest: string } {
+  const words = (text.match(/(?:[^\s"]|"(?:\\.|[^"\\])*")+/g) ?? []).map((word) =>
+    word.replace(/"((?:\\.|[^"\\])*)"/g, (_, quoted: string) => quoted.replace(/\\(.)/g, '$1')),
+  )
+  const options = nodeOptionsOf(words)
+  const isFromProject = ({ value = '' }: NodeOption) => !isAbsolute(value) && !URL.canParse(value)
+  const preloads = options.filter(
+    (one) => isPreload(one) && (isFromProject(one) || typeScriptLoaderOf(one)),
+  )
+  const quoted = (one: NodeOption) => `"${plainWordOf(one).replace(/["\\]/g, '\\$&')}"`
+  const others = options.filter((one) => !preloads.includes(one))
+  return { preloads, rest: others.map(quoted).join(' ') }
+}
+
+function requestOf(options: readonly NodeOption[], folder: string): ProgramScope['request'] {
+  const loaders = options.flatMap((one) => typeScriptLoaderOf(one) ?? [])
+  const named = options.findLast(({ name }) => name === '--tsconfig')?.value
+  const tsconfig = named === undefined ? undefined : resolve(folder, named)
+  if (tsconfig !== undefined && !existsSync(tsconfig))
+    throw new UsageError(`--tsconfig is '${named}': there is no such file in ${folder}`)
+  const followsManifest = loaders.includes('tsx')
+  return { keepsUnusedImports: loaders.length === 0, followsManifest, tsconfig }
+}
+
+interface Loading extends Pick<ProgramScope, 'request' | 'project'> {
+  readonly preloads: readonly NodeOption[]
+}
+
+/** There are none if the program needs no loader: ours adds 10 ms to each start of a node, and 60 ms on Node.js 20. */
+function loaderOptions(
+  { script }: ScriptLaunch,
+  { builds, system }: CommandSettings,
+  { request, preloads, project }: Loading,
+): string[] {
+  const isPlain = filesNamedBy(script).every((path) => /\.[cm]js$/.test(path))
+  const asksForLoader = preloads.length > 0 || !request.keepsUnusedImports
+  if (isPlain && system === undefined && !asksForLoader) return []
+  const preloaded = preloads.flatMap(({ value = '' }) => pathOf(value, project) ?? [])
+  const entries = [...(script === system ? [] : [script]), ...preloaded]
+  const requests: BuildRequest[] = [
+    ...entries.map((path) => ({ ...request, entry: realpathSync(path) })),
+    ...(system === undefined ? [] : [{ entry: realpathSync(system), keepsUnusedImports: false }]),
+  ]
+  const names = requests.filter(({ entry }) => needsCompiler(entry)).map((one) => add(builds, one))
+  const scope = { kind: 'program', folder: builds.folder, builds: names, request, project } as const
+  const query = new URLSearchParams({ scope: JSON.stringify(scope satisfies ProgramScope) })
+  const sources = isCheckout ? ['--conditions=quorate-source'] : []
+  return [...sources, '--import', `${programPreload}?${query}`]
+}
+
+function add(builds: ProgramBuilds, request: BuildRequest): string {
+  const { name, build } = builds.add(request)
+  const error = Object.values(build.files).find((file) => file.error)?.error
+  if (error === undefined) return name
+  throw new UsageError(`${relative('.', request.entry)} could not be compiled: ${error}`)
+}
+
+/** The file of a preload, as far as it can be found without Node.js's loader of ES modules. */
+function pathOf(specifier: string, project: string): string | undefined {
+  try {
+    const named = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier
+    const completed = isRelative(named) ? completeSpecifier(named, project) : named
+    const path = createRequire(project).resolve(completed)
+    return isAbsolute(path) ? path : undefined
+  } catch {
+    return undefined
+  }
+}
+
+function wordOf(option: NodeOption, project: string): string {
+  const { name, value = '' } = option
+  if (name.startsWith('--env-file')) return `${name}=${resolve(fileURLToPath(project), value)}`
+  // Node.js loads a loader before ours, which resolves the other preloads.
+  const loader = name === '--loader' && pathOf(value, project)
+  if (loader) return `${name}=${pathToFileURL(loader)}`
+  if (name === '--import' && isAbsolute(value)) return `${name}=${pathToFileURL(value)}`
+  if (name !== '--require') return plainWordOf(option)
+  // Node.js would run `--require` before the adapter, and so with the real clock and network.
+  const [from, specifier] = [project, value].map((text) => JSON.stringify(text))
+  const code = `import { createRequire } from 'node:module'; createRequire(${from})(${specifier})`
+  return `--import=data:text/javascript,${encodeURIComponent(code)}`
+}
+
+function plainWordOf({ name, value }: NodeOption): string {
+  return value === undefined ? name : `${name}=${value}`
+}

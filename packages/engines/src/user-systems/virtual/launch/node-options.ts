@@ -1,0 +1,62 @@
+/** The options of Node.js that name a module or a file, and the programs that stand in for Node.js. */
+import { basename } from 'node:path'
+
+export interface NodeOption {
+  /** The long name, such as `--require`. */
+  readonly name: string
+  readonly value?: string
+}
+
+const longNames: { readonly [name: string]: string } = {
+  '-r': '--require',
+  '-C': '--conditions',
+  '-P': '--tsconfig',
+  '--project': '--tsconfig',
+  '--experimental-loader': '--loader',
+}
+
+/** The options that take the next word as their value. `--tsconfig` and its other names are those of tsx and ts-node. */
+export const nodeOptionWithValue =
+  /^(-[rCP]|--(require|import|conditions|env-file(-if-exists)?|(experimental-)?loader|tsconfig|project))$/
+
+/** Packages that only make Node.js run TypeScript, which Quorate does in their place. */
+const typeScriptLoader =
+  /(?:^|node_modules[\\/])(tsx|ts-node|tsconfig-paths|esbuild-register|@swc-node[\\/]register|@esbuild-kit[\\/]\w+-loader)(?:$|[\\/])/
+
+export function nodeOptionsOf(words: readonly string[]): NodeOption[] {
+  const options: NodeOption[] = []
+  for (let index = 0; index < words.length; index++) {
+    const word = words[index] as string
+    const [name = '', joined] = word.split(/=(.*)/s, 2)
+    const value = nodeOptionWithValue.test(word) ? words[++index] : joined
+    options.push({ name: longNames[name] ?? name, ...(value !== undefined && { value }) })
+  }
+  return options
+}
+
+export function isPreload({ name }: NodeOption): boolean {
+  return ['--import', '--require', '--loader'].includes(name)
+}
+
+/** The name of the package, if this option loads one that runs TypeScript. */
+export function typeScriptLoaderOf(option: NodeOption): string | undefined {
+  return isPreload(option) ? typeScriptLoader.exec(option.value ?? '')?.[1] : undefined
+}
+
+/**
+ * Rewrites a command that begins with tsx or ts-node, also after `npx`, as a command of Node.js with that loader.
+ * Other commands stay as they are.
+ */
+export function asNodeCommand(words: readonly string[]): readonly string[] {
+  const nameOf = (word = '') => basename(word).replace(/\.(cmd|exe)$/i, '')
+  const [runner, ...rest] = nameOf(words[0]) === 'npx' ? words.slice(1) : words
+  const [, loader] = /^(tsx|ts-node)(-esm|-script|-transpile-only)?$/.exec(nameOf(runner)) ?? []
+  if (loader === undefined) return words
+  let end = 0
+  while (rest[end]?.startsWith('-')) end += nodeOptionWithValue.test(rest[end] as string) ? 2 : 1
+  // These only say how fast to compile.
+  const isOwnOption = (word: string) =>
+    /^(-T|--(transpile-only|no-cache|esm|swc|files))$/.test(word)
+  const options = rest.slice(0, end).filter((word) => !isOwnOption(word))
+  return [process.execPath, `--import=${loader}`, ...options, ...rest.slice(end)]
+}
