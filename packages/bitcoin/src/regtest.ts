@@ -247,7 +247,7 @@ export class Regtest {
    * @param time the new time, or undefined to go back to the system clock
    */
   setTime(time: Date | number | undefined): void {
-    this.node.clock.set(time instanceof Date ? Math.floor(time.getTime() / 1_000) : time)
+    this.node.clock.set(typeof time === 'object' ? Math.floor(time.getTime() / 1_000) : time)
   }
 
   /**

@@ -1,3 +1,4 @@
+import { isMap, isSet } from '../base/realms.ts'
 import type { AnyNode, AnyNodeClass } from '../model/machine.ts'
 import type { FieldObject, Type, View } from '../model/schema/type.ts'
 import type { StepRecords } from '../model-checker/counterexample/host-states.ts'
@@ -126,7 +127,7 @@ function fieldOf(
   before: Field | undefined,
   shown: Shown,
 ): Field {
-  const isKeyed = value instanceof Map || value instanceof Set
+  const isKeyed = isMap(value) || isSet(value)
   const size = isKeyed ? value.size : Array.isArray(value) ? value.length : 0
   if (size > maxElements) return { type, view: { size } }
   try {

@@ -1,4 +1,5 @@
 import { toHex } from '../base/hex.ts'
+import { isMap, isSet } from '../base/realms.ts'
 
 /**
  * A text that two values of plain data share only if a function cannot tell them apart. Unlike `plainKey`, it has the
@@ -13,12 +14,12 @@ export function exactKey(value: unknown): string {
     if (number !== undefined) return parts.push(`@${number}`)
     numbers.set(object, numbers.size)
     if (object instanceof Uint8Array) return parts.push(`x${toHex(object)}`)
-    if (Array.isArray(object) || object instanceof Set) {
+    if (Array.isArray(object) || isSet(object)) {
       parts.push(Array.isArray(object) ? '[' : 'set[')
       for (const element of object) write(element)
     } else {
-      parts.push(object instanceof Map ? 'map[' : 'object[')
-      for (const [key, content] of object instanceof Map ? object : Object.entries(object)) {
+      parts.push(isMap(object) ? 'map[' : 'object[')
+      for (const [key, content] of isMap(object) ? object : Object.entries(object)) {
         write(key)
         write(content)
       }

@@ -1,3 +1,4 @@
+import { isMap, isSet } from '../base/realms.ts'
 import type { Micros, NodeId, RequestId } from './identity.ts'
 import type { Outcome, Output } from './output.ts'
 import { requestId } from './request-id.ts'
@@ -65,11 +66,7 @@ export function checkOutput(output: Output): void {
 function checkCustomOutput({ value, ...named }: Extract<Output, { kind: 'custom' }>): void {
   checkMatches(outputType, named, 'output(event): event')
   JSON.stringify(value, (_, part) => {
-    if (
-      !['bigint', 'function'].includes(typeof part) &&
-      !(part instanceof Set || part instanceof Map)
-    )
-      return part
+    if (!['bigint', 'function'].includes(typeof part) && !(isSet(part) || isMap(part))) return part
     throw new RangeError(
       'output(event): event.value may hold only numbers, strings, booleans, bytes, arrays and objects',
     )

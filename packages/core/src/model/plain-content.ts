@@ -1,4 +1,5 @@
 import { toHex } from '../base/hex.ts'
+import { isMap, isSet } from '../base/realms.ts'
 import { Writer } from './schema/writer.ts'
 
 const kinds = {
@@ -60,10 +61,10 @@ function writeObject(writer: Writer, value: object): void {
     writer.byte(kinds.list)
     writer.natural(value.length)
     for (const element of value) writePlain(writer, element)
-  } else if (value instanceof Set) {
+  } else if (isSet(value)) {
     writer.byte(kinds.set)
     writeSorted(writer, [...value])
-  } else if (value instanceof Map) {
+  } else if (isMap(value)) {
     writer.byte(kinds.map)
     writeSorted(writer, [...value])
   } else {
@@ -143,8 +144,8 @@ function copyWith<T>(value: T, onOther: (what: string) => void, keepsAliases = t
     if (Array.isArray(object)) return object.map(copy)
     // The `slice` of a Buffer does not copy.
     if (object instanceof Uint8Array) return Uint8Array.prototype.slice.call(object)
-    if (object instanceof Set) return new Set([...object].map(copy))
-    if (object instanceof Map) {
+    if (isSet(object)) return new Set([...object].map(copy))
+    if (isMap(object)) {
       const map = new Map()
       for (const [key, content] of object) map.set(copy(key), copy(content))
       return map

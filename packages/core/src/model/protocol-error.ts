@@ -1,3 +1,4 @@
+import { isError } from '../base/realms.ts'
 import { describeValue } from './schema/mismatch.ts'
 import { sourceLocationOf } from './source-location.ts'
 
@@ -11,7 +12,7 @@ export class ProtocolError extends Error {
 
 /** The message of an exception, followed by its file and line if a user's code caused it. */
 export function thrownText(error: unknown): string {
-  if (!(error instanceof Error)) return typeof error === 'string' ? error : describeValue(error)
+  if (!isError(error)) return typeof error === 'string' ? error : describeValue(error)
   const hint = error.message.endsWith('object is not extensible')
     ? ' (every field of a node must be declared in its state)'
     : ''
@@ -21,7 +22,7 @@ export function thrownText(error: unknown): string {
 
 /** A one-line message for an exception that a user's protocol caused; undefined for any other exception. */
 export function protocolErrorText(error: unknown): string | undefined {
-  if (!(error instanceof Error)) return undefined
+  if (!isError(error)) return undefined
   // Compares names, since an error that comes from another thread has lost its class.
   if (error.name === 'ProtocolError') return error.message
   const isCaused = error.name === 'ForgottenPart' || sourceLocationOf(error) !== undefined

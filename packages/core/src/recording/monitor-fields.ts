@@ -1,4 +1,5 @@
 import { toHex } from '../base/hex.ts'
+import { isMap, isPlainObject, isSet } from '../base/realms.ts'
 import { isFields, valueWords } from '../diagram/value-words.ts'
 import type { Monitor } from '../model/index.ts'
 import type { View } from '../model/schema/type.ts'
@@ -17,7 +18,7 @@ export class MonitorFields {
 
   constructor({ property, initial }: Pick<Monitor, 'property' | 'initial'>) {
     this.#property = property
-    const isRecord = Object.getPrototypeOf(initial ?? {}) === Object.prototype
+    const isRecord = isPlainObject(initial)
     const names = isRecord ? Object.keys(initial ?? {}) : []
     this.#fields = (names.length > 0 ? names : ['']).map((name) => ({
       name,
@@ -52,13 +53,13 @@ function plainView(value: unknown, depth: number): View {
   if (value instanceof Uint8Array) return toHex(value)
   if (depth === 0) return '…'
   const inner = (part: unknown) => plainView(part, depth - 1)
-  if (Array.isArray(value) || value instanceof Set) {
+  if (Array.isArray(value) || isSet(value)) {
     const size = Array.isArray(value) ? value.length : value.size
     return size > maxElements ? sizeText(size) : [...value].map(inner)
   }
-  const size = value instanceof Map ? value.size : Object.keys(value).length
+  const size = isMap(value) ? value.size : Object.keys(value).length
   if (size > maxElements) return sizeText(size)
-  const entries = value instanceof Map ? [...value] : Object.entries(value)
+  const entries = isMap(value) ? [...value] : Object.entries(value)
   return Object.fromEntries(entries.map(([key, part]) => [keyText(inner(key)), inner(part)]))
 }
 

@@ -1,3 +1,4 @@
+import { isMap, isSet } from '../base/realms.ts'
 import type { AnyNode, AnyNodeClass } from '../model/index.ts'
 import type { FieldObject, Type, View } from '../model/schema/type.ts'
 import { FieldHistory, maxElements } from './field-history.ts'
@@ -43,7 +44,7 @@ export class NodeFields {
   #viewOf(field: Field, node: AnyNode): View {
     const { name, type, latest } = field
     const value = (node as unknown as FieldObject)[name]
-    const isKeyed = value instanceof Map || value instanceof Set
+    const isKeyed = isMap(value) || isSet(value)
     const size = isKeyed ? value.size : Array.isArray(value) ? value.length : 0
     if (size > maxElements) return sizeText(size)
     try {

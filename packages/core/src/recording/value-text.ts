@@ -1,4 +1,5 @@
 import { toHex } from '../base/hex.ts'
+import { isMap, isSet } from '../base/realms.ts'
 import { hexText } from '../checkers/value-text.ts'
 import { viewText } from '../experiments/words/view-words.ts'
 import type { Type } from '../model/schema/type.ts'
@@ -17,8 +18,8 @@ export function valueText(type: Type<unknown>, value: unknown): string {
   if (typeof value === 'number' || typeof value === 'bigint') return String(value)
   if (value instanceof Uint8Array) return bytesText(value)
   if (Array.isArray(value)) return listText(value.length, value)
-  if (value instanceof Set) return listText(value.size, value)
-  if (value instanceof Map) return sizeText(value.size)
+  if (isSet(value)) return listText(value.size, value)
+  if (isMap(value)) return sizeText(value.size)
   const size = type.size(value)
   return size > maxBytes ? `${size} bytes` : shortened(viewText(type.view(value)))
 }
@@ -33,7 +34,7 @@ function listText(size: number, values: Iterable<unknown>): string {
   if (size === 0 || size > maxElements) return sizeText(size)
   const elements = [...values]
   if (!elements.every((element) => typeof element === 'number')) return sizeText(size)
-  return (values instanceof Set ? elements.sort((a, b) => a - b) : elements).join(' ')
+  return (isSet(values) ? elements.sort((a, b) => a - b) : elements).join(' ')
 }
 
 /** A collection's size, if that is all that `valueText` would show of it. */
@@ -42,9 +43,7 @@ export function shownSizeOf(value: unknown): number | undefined {
     const { length } = value
     return length === 0 || length > maxElements || typeof value[0] !== 'number' ? length : undefined
   }
-  return value instanceof Map || (value instanceof Set && value.size > maxElements)
-    ? value.size
-    : undefined
+  return isMap(value) || (isSet(value) && value.size > maxElements) ? value.size : undefined
 }
 
 export function sizeText(size: number): string {

@@ -1,5 +1,7 @@
 /** Validates a protocol's commands, model, monitors and goals, and wraps their callbacks. */
+
 import { didYouMean } from '../base/nearest-name.ts'
+import { isPlainObject } from '../base/realms.ts'
 import { standardRowsOf } from '../checkers/standard-properties.ts'
 import type { CommandModel, LivenessGoal, Monitor, Protocol, Type } from '../model/index.ts'
 import { copyPlain } from '../model/plain-content.ts'
@@ -166,7 +168,7 @@ function withGuardedMethods(
  * reports anything. A state that starts empty, or that is a collection, may have any field.
  */
 function strictState(initial: unknown): (state: object) => object {
-  const isRecord = Object.getPrototypeOf(initial ?? {}) === Object.prototype
+  const isRecord = isPlainObject(initial)
   const fields = isRecord ? Object.keys(initial ?? {}) : []
   if (fields.length === 0) return (state) => state
   const checkField = (state: object, field: string | symbol) => {

@@ -1,3 +1,4 @@
+import { isPromise } from '../../base/realms.ts'
 import { ProtocolError } from '../../model/protocol-error.ts'
 import type { History, Operation } from '../history.ts'
 import {
@@ -227,7 +228,7 @@ class DataStates<State, Command, Result> extends BuiltInSpecification implements
       if (namesItsCause(error)) throw error
       throw new ModelError(`${what()} throws ${String(error)}`)
     }
-    if (next instanceof Promise) {
+    if (isPromise(next)) {
       throw new ModelError(
         `${what()} returns a promise: it must return the next state itself, not be async`,
       )

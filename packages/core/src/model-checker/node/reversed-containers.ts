@@ -1,3 +1,5 @@
+import { isMap, isPlainObject, isSet } from '../../base/realms.ts'
+
 /**
  * Reverses the insertion order of every set and map in the fields, in place. States that differ only in that
  * order are treated as equal, so a protocol must not depend on it. If it does, a search with reversed
@@ -11,8 +13,8 @@ export function reverseContainers(fields: { [name: string]: unknown }): void {
 }
 
 function reversedValue(value: unknown): unknown {
-  if (value instanceof Set) return new Set([...value].reverse())
-  if (value instanceof Map) {
+  if (isSet(value)) return new Set([...value].reverse())
+  if (isMap(value)) {
     return new Map([...value].reverse().map(([key, content]) => [key, reversedValue(content)]))
   }
   if (Array.isArray(value)) {
@@ -27,9 +29,6 @@ function reversedValue(value: unknown): unknown {
 /** Structs are the only plain objects with containers inside: messages and shared values hold lists alone. */
 function isStruct(value: unknown): value is { [name: string]: unknown } {
   return (
-    typeof value === 'object' &&
-    value !== null &&
-    Object.getPrototypeOf(value) === Object.prototype &&
-    !Object.isFrozen(value)
+    typeof value === 'object' && value !== null && isPlainObject(value) && !Object.isFrozen(value)
   )
 }

@@ -1,3 +1,4 @@
+import { isMap, isSet } from '../../base/realms.ts'
 import type { FieldOperations } from './fields.ts'
 import { checkMatches } from './mismatch.ts'
 import { Reader } from './reader.ts'
@@ -63,8 +64,8 @@ function firstForgotten(value: unknown, copy: unknown): string | undefined {
   if (typeof value !== 'object' || value === null) return value === copy ? undefined : ''
   if (typeof copy !== 'object' || copy === null) return ''
   if (value instanceof Uint8Array) return undefined
-  if (value instanceof Set) return forgottenBeside(value)
-  if (value instanceof Map) {
+  if (isSet(value)) return forgottenBeside(value)
+  if (isMap(value)) {
     return forgottenInMap(value, copy as Map<unknown, unknown>) ?? forgottenBeside(value)
   }
   if (Array.isArray(value) && Object.values(value).length === value.length) {

@@ -1,3 +1,5 @@
+import { isPlainObject } from '@quorate/core/base/realms'
+
 /** The fields that a monitor or a goal has read from events, by their paths, such as `output.value.term`. */
 export class FieldReads {
   /** By path: whether the field existed in any of the reads. */
@@ -38,7 +40,7 @@ export class FieldReads {
       const prototype = new Proxy(Object.create(Uint8Array.prototype), handler)
       return Object.setPrototypeOf(Uint8Array.from(value), prototype)
     }
-    const isPlain = Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype
+    const isPlain = Array.isArray(value) || isPlainObject(value)
     return isPlain ? new Proxy(value, handler) : value
   }
 
