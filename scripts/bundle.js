@@ -23,6 +23,7 @@ import {
 import { createRequire } from 'node:module'
 import { basename, dirname, join, relative } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { writeCommonJsEntryPoints } from './commonjs-entry-points.js'
 import { entryPointsOf } from './entry-points.js'
 import { thirdPartyNotices } from './third-party-notices.js'
 
@@ -81,6 +82,7 @@ async function bundle() {
   writeFileSync(join(target, 'code-hash'), sourcesHash(pathToFileURL(`${core}/`)))
   if (forTests) return
   declareTypes()
+  writeCommonJsEntryPoints(root, target)
   const chunks = [...output, ...compiler, ...(await buildLab())]
   const modules = chunks.flatMap((chunk) => chunk.moduleIds ?? assetSources(chunk))
   writeFileSync(join(root, 'THIRD-PARTY-NOTICES'), thirdPartyNotices(modules))
