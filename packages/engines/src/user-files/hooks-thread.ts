@@ -1,27 +1,21 @@
 /** The loader's hooks in the form that older versions of Node.js need. They run in a thread of their own. */
 import type { InitializeHook, LoadHook, ResolveHook } from 'node:module'
 import { receiveMessageOnPort } from 'node:worker_threads'
+import { beginCopy, jobFiles, queryOfCommonJs } from './job-files.ts'
 import { type Loader, load as loadUserFile, resolution, type Scope } from './module-hooks.ts'
+import { programFiles } from './program-files.ts'
 
 let loader: Loader
-let receiveCopies = (): void => {}
 
-export const initialize: InitializeHook<Scope> = async (scope) => {
-  if (scope.kind === 'program') {
-    const { programFiles } = await import('./program-files.ts')
-    loader = { scope, files: programFiles(scope) }
-    return
-  }
-  const { beginCopy, jobFiles, queryOfCommonJs } = await import('./job-files.ts')
-  loader = { scope, files: jobFiles, queryOfCommonJs }
-  receiveCopies = () => {
-    const take = () => receiveMessageOnPort(scope.port)
-    for (let next = take(); next; next = take()) beginCopy(next.message)
-  }
+export const initialize: InitializeHook<Scope> = (scope) => {
+  loader =
+    scope.kind === 'job'
+      ? { scope, files: jobFiles, queryOfCommonJs }
+      : { scope, files: programFiles(scope) }
 }
 
 export const resolve: ResolveHook = async (specifier, context, next) => {
-  receiveCopies()
+  if (loader.scope.kind === 'job') receiveCopies(loader.scope)
   const asked = resolution(loader, specifier, context)
   return asked.finish(await next(asked.specifier, asked.context))
 }
@@ -30,4 +24,9 @@ export const load: LoadHook = async (url, context, next) => {
   const loaded = loadUserFile(loader, url)
   if (loaded?.shortCircuit) return loaded
   return await next(url, { ...context, ...loaded })
+}
+
+function receiveCopies({ port }: Scope & { kind: 'job' }): void {
+  for (let next = receiveMessageOnPort(port); next; next = receiveMessageOnPort(port))
+    beginCopy(next.message)
 }

@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { isNativeError } from 'node:util/types'
+import { isError } from '@quorate/core/base/realms'
 import { thrownText } from '@quorate/core/model'
 
 /** What to do about errors whose own message does not say. */
@@ -26,6 +26,10 @@ const advice: readonly (readonly [RegExp, string])[] = [
     /ERR_REQUIRE_ASYNC_MODULE|require\(\) cannot be used on an ESM graph/,
     'Load that module with import(), or set "type": "module" in package.json',
   ],
+  [
+    /is not supported in Jest/,
+    'Load Quorate with require, or with createRequire(import.meta.url) in an ES module',
+  ],
   [/^(Compile|Syntax|Indentation)Error/, 'Correct the syntax'],
 ]
 
@@ -35,8 +39,7 @@ export function adviceFor(reason: string): string | undefined {
 
 /** Why a user's file could not be loaded, with the location and the way forward if they are known. */
 export function loadErrorText(error: unknown): string {
-  // A test runner's sandbox has an `Error` of its own.
-  if (!(error instanceof Error || isNativeError(error))) return thrownText(error)
+  if (!isError(error)) return thrownText(error)
   // A file with a syntax error never runs, so Node.js names the location ahead of the stack.
   const [, location] = /^(\S+:\d+)\n/.exec(error.stack ?? '') ?? []
   const reason =
