@@ -3,8 +3,9 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, test } from 'vitest'
 import { packBeforeAll } from './testing/pack.ts'
-import { projectWith, root } from './testing/project.ts'
+import { installBeforeAll, projectWith, root } from './testing/project.ts'
 import { runStarters } from './testing/starters.ts'
+import { testWithRunners } from './testing/test-runners.ts'
 import { usePackage } from './testing/use-package.ts'
 import { expectVersion, hasVersions, nodeOf, npm12Folder } from './testing/versions.ts'
 
@@ -40,5 +41,14 @@ describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 1
 
   test('the package is a command and a library on the oldest Node.js', async () => {
     await usePackage(await projectWith([packed()], { node: nodeOf('20.19') }))
+  })
+
+  describe('in a test suite on Node.js 26', () => {
+    testWithRunners(installBeforeAll(packed, { node: process.execPath }))
+  })
+
+  // Our version of Vitest needs Node.js 22.
+  describe('in a test suite on the oldest Node.js', () => {
+    testWithRunners(installBeforeAll(packed, { node: nodeOf('20.19') }), ['node:test', 'Jest'])
   })
 })

@@ -5,6 +5,7 @@ import { entryPointsOf } from './entry-points.js'
 import { packBeforeAll } from './testing/pack.ts'
 import { installBeforeAll, projectWith, root } from './testing/project.ts'
 import { runStarters } from './testing/starters.ts'
+import { testWithRunners } from './testing/test-runners.ts'
 import { usePackage } from './testing/use-package.ts'
 import { expectVersion, hasVersions, nodeOf } from './testing/versions.ts'
 import { hasWindowsNode, useUnderWine } from './testing/wine.ts'
@@ -39,6 +40,8 @@ describe.runIf(hasVersions)(
   },
 )
 
+describe('in a test suite', { timeout: 300_000 }, () => testWithRunners(newProject))
+
 test.for(['README.md', 'docs/install.md'])('%s installs the file that npm packs', (page) => {
   const named = readFileSync(join(root, page), 'utf8').match(/quorate-[\d.]+tgz/g)
   expect(new Set(named)).toEqual(new Set([basename(packed())]))
@@ -68,6 +71,11 @@ test.runIf(hasWindowsNode)(
     ])
   },
 )
+
+test('Jest can require every entry point except that of the cluster', () => {
+  const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  expect(Object.keys(exports).filter((path) => !exports[path].node?.require)).toEqual(['./cluster'])
+})
 
 test('the package exports every entry point of the core', () => {
   const pathsOf = (folder: string) => entryPointsOf(join(root, folder)).map(({ path }) => path)

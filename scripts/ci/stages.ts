@@ -376,6 +376,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...coreEntryPoints,
       'packages/cli/bin/',
       'packages/cli/src/library/',
+      'packages/core/src/base/realms.',
       'packages/cli/src/commands.',
       ...cli('lab'),
       ...engines('process', 'user-files', 'user-systems/virtual/javascript'),

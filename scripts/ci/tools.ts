@@ -12,6 +12,7 @@ const patterns = {
   fish: /needs fish/,
   go: /\bgo\b/,
   h2spec: /h2spec/,
+  jest: /needs Jest/,
   'kube-apiserver': /kube-apiserver/,
   'node-versions': /Node\.js 20 to 24/,
   openssl: /needs openssl/,
