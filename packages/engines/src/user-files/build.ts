@@ -31,6 +31,8 @@ export interface CompiledFile {
   readonly error?: string
   /** By specifier: the paths of the imports that `tsconfig.json` decides. */
   readonly imports: { readonly [specifier: string]: string }
+  /** For an ES module: whether it imports only installed packages, and so runs without our loader. */
+  readonly importsOnlyPackages?: boolean
   /** For CommonJS: the names that an ES module can import. */
   readonly exportNames?: readonly string[]
   /** For CommonJS: whether the default import is all of `module.exports`, even if that has a member `default`. */
@@ -43,9 +45,9 @@ export interface CompiledFiles {
   find(path: string): CompiledFile | undefined
   /**
    * Compiles a file that is in no build, because the program computes its name.
-   * @param format asks for another build of the file, in this format if it can have it
+   * @param format asks for another build, in which the file is CommonJS if it can be
    */
-  get(path: string, format?: ModuleFormat): CompiledFile
+  get(path: string, format?: 'commonjs'): CompiledFile
 }
 
 /** Makes the stacks of errors name the right lines in the files that a build could not keep on their lines. */

@@ -222,7 +222,8 @@ function hookRequire(loader: Loader, isUserFile: (path: string) => boolean): voi
 function requiredFile({ scope, files }: Loader, path: string): CompiledFile | undefined {
   const file = fileAt(files, path)
   // The imports of a required ES module bypass the hooks in a thread, and get no query of a job's copy.
-  const canRequireEsModule = scope.kind === 'program' && hasSynchronousHooks()
+  const canRequireEsModule =
+    scope.kind === 'program' && (hasSynchronousHooks() || file?.importsOnlyPackages)
   return file?.format !== 'module' || canRequireEsModule ? file : files.get(path, 'commonjs')
 }
 

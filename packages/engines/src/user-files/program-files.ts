@@ -36,20 +36,26 @@ export function programFiles(scope: ProgramScope, onBuild?: (build: Build) => vo
     return build
   }
   const builds = scope.builds.map(read)
-  const find = (path: string) => builds.find(({ files }) => files[path])?.files[path]
+  const inAskedFormat: Build[] = []
+  const find = (path: string) => findIn(builds, path)
   return {
     find,
     get(path, format) {
-      const known = format === undefined && find(path)
+      const known = format === undefined ? find(path) : findIn(inAskedFormat, path)
       if (known) return known
       const request = { ...scope.request, entry: path, format }
       const name = buildName(request)
       if (!existsSync(join(scope.folder, name))) compileElsewhere(request, scope.folder)
       const build = read(name)
       builds.push(build)
+      if (format !== undefined) inAskedFormat.push(build)
       return build.files[path] as CompiledFile
     },
   }
+}
+
+function findIn(builds: readonly Build[], path: string): CompiledFile | undefined {
+  return builds.find(({ files }) => files[path])?.files[path]
 }
 
 function compileElsewhere(request: BuildRequest, folder: string): void {

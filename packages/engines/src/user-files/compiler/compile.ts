@@ -1,6 +1,8 @@
 /** Compiles a user's program with TypeScript, and with the options of the user's project. */
+import { isBuiltin } from 'node:module'
 import { dirname } from 'node:path'
 import type { Build, BuildRequest, CompiledFile } from '../build.ts'
+import { isInstalled, isTypeScript } from '../file-kinds.ts'
 import { compilerFor } from './choose-compiler.ts'
 import { emitterOf } from './emit.ts'
 import { exportNamesOf } from './export-names.ts'
@@ -27,11 +29,21 @@ export function compile(request: BuildRequest, inputs: Inputs): Build {
       mapped.map(([specifier, target]) => [specifier, target.path]),
     )
     const file = { format: formats.of(source), ...emitted.get(source), imports }
-    if (file.format === 'module' || !codes.has(path)) return [path, file]
+    if (file.format === 'module')
+      return [path, { ...file, importsOnlyPackages: importsOnlyPackages(source) }]
+    if (!codes.has(path)) return [path, file]
     const exportNames = exportNamesOf(compilation, sources, codes, path)
     return [path, { ...file, exportNames, defaultIsExports: imported.has(path) }]
   })
   return { files: Object.fromEntries(files), warnings: compilation.projects.warnings }
+}
+
+function importsOnlyPackages({ specifiers, targets }: Source): boolean {
+  return [...specifiers].every((specifier) => {
+    const { path = '', isMapped } = targets.get(specifier) ?? {}
+    const isPackage = /^(@[^/]+\/)?[^/]+$/.test(specifier) && isInstalled(path)
+    return isBuiltin(specifier) || (isPackage && !isMapped && !isTypeScript(path))
+  })
 }
 
 /** The files that are imported, and not required, by code of which `tsc` knows that it gets Node.js's view of CommonJS. */

@@ -1,4 +1,4 @@
-import type { HarnessLink } from './harness-link.ts'
+import { callSite, type HarnessLink } from './harness-link.ts'
 import { whenLoaded } from './module-loading.ts'
 import { define, wrapFunction } from './wrapping.ts'
 
@@ -14,7 +14,7 @@ export function reportEscapes(link: HarnessLink): void {
     forbid(link, 'started a child process', childProcess.ChildProcess.prototype, ['spawn'])
     forbid(link, 'started a child process', childProcess, ['spawnSync', 'execSync', 'execFileSync'])
   })
-  forbid(link, 'started a worker thread', workerThreads, ['Worker'])
+  refuseWorkers(link)
   forbid(link, 'started a worker thread', globalThis, ['Worker'])
   forbid(link, 'called process.execve', process, ['execve'])
   forbid(link, 'sent a signal', process, ['_debugProcess'])
@@ -41,6 +41,20 @@ function forbid(link: HarnessLink, action: string, owner: object, names: readonl
     return link.escape(action)
   }
   for (const name of names) if (name in owner) define(owner, name, report)
+}
+
+/**
+ * A new NestJS project has a worker that only sends telemetry to a service on the internet. No host can reach that
+ * service, so a worker that does nothing takes its place.
+ */
+function refuseWorkers(link: HarnessLink): void {
+  const { EventEmitter } = process.getBuiltinModule('node:events')
+  function Worker(): object {
+    if (!/^ in @nestjs[\\/]observe[\\/]/.test(callSite())) link.escape('started a worker thread')
+    link.warn('ran without the worker thread of @nestjs/observe, which only sends telemetry')
+    return Object.assign(new EventEmitter(), { terminate: () => Promise.resolve(0) })
+  }
+  define(workerThreads, 'Worker', Worker)
 }
 
 /** Lock files ask with the signal 0 whether a process exists. A node is the only process on its machine. */

@@ -120,7 +120,7 @@ export class HarnessLink {
 }
 
 /** Where the program called the adapter, since it is often a package that does so: ` in thread-stream/index.js:53`. */
-function callSite(): string {
+export function callSite(): string {
   const ownFolder = new URL('.', import.meta.url).pathname
   const frames = (new Error('the call site').stack ?? '').split('\n').slice(1)
   const frame = frames.find(
