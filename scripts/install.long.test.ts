@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { describe, test } from 'vitest'
 import { packBeforeAll } from './testing/pack.ts'
 import { installBeforeAll, projectWith, root } from './testing/project.ts'
+import { testNestStarter, testPnpmWorkspace } from './testing/real-projects.ts'
 import { runStarters } from './testing/starters.ts'
 import { testWithRunners } from './testing/test-runners.ts'
 import { usePackage } from './testing/use-package.ts'
@@ -41,6 +42,18 @@ describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 1
 
   test('the package is a command and a library on the oldest Node.js', async () => {
     await usePackage(await projectWith([packed()], { node: nodeOf('20.19') }))
+  })
+
+  test.for([
+    ['11', []],
+    ['12', ['--type', 'esm']],
+    ['12', ['--type', 'cjs']],
+  ] as const)('the starter of NestJS %s %j runs from its source', async ([version, flags]) => {
+    await testNestStarter(await projectWith([packed()], { node: nodeOf('24') }), version, flags)
+  })
+
+  test('a pnpm workspace with path aliases runs from its source', async () => {
+    await testPnpmWorkspace(await projectWith([], { node: nodeOf('24') }), packed())
   })
 
   describe('in a test suite on Node.js 26', () => {

@@ -21,6 +21,7 @@ const patterns = {
   python3: /^(needs|without|if) python/,
   'redis-server': /redis-server/,
   rustc: /rustc/,
+  tsx: /needs tsx/,
   'windows-node': /node\.exe/,
   wine: /Wine/,
   zsh: /needs zsh/,

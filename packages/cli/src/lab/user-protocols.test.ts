@@ -21,7 +21,7 @@ export default [Kind, a, b]`,
   serveUserProtocol(files, join(folder, 'mine.ts'))
   const [protocol] = files.values()
   const served = typeof protocol === 'function' ? await protocol() : protocol
-  expect(String(served).split('\n')).toEqual([
+  expect(String(served).split(/; *\n?/, 4)).toEqual([
     expect.stringMatching(/^import \{ Kind \} from '\/.*index\.ts'$/),
     expect.stringMatching(/^import a from "\/.*a\.json" with \{ type: 'json' \}$/),
     expect.stringMatching(/^import b from '\/.*a\.json' with \{ type: 'json' \}$/),

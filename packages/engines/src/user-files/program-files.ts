@@ -4,9 +4,9 @@
  */
 import type { Build, BuildRequest, CompiledFile, CompiledFiles } from './build.ts'
 import { isCheckout } from './library-name.ts'
+import { realSpawnSync } from './real-spawn.ts'
 
-// The adapter replaces these functions later, and forbids the program to start a process.
-const { spawnSync } = process.getBuiltinModule('node:child_process')
+// Importing these modules would add a fifth to the start-up time.
 const { existsSync, readFileSync } = process.getBuiltinModule('node:fs')
 const { createHash } = process.getBuiltinModule('node:crypto')
 const { join } = process.getBuiltinModule('node:path')
@@ -61,7 +61,7 @@ function findIn(builds: readonly Build[], path: string): CompiledFile | undefine
 function compileElsewhere(request: BuildRequest, folder: string): void {
   const worker = new URL(`compile-worker.${isCheckout ? 'ts' : 'js'}`, import.meta.url)
   const args = [fileURLToPath(worker), folder, JSON.stringify(request)]
-  const { status, stderr, error } = spawnSync(process.execPath, args, { env: environment })
+  const { status, stderr, error } = realSpawnSync()(process.execPath, args, { env: environment })
   if (status !== 0) throw new Error(`${request.entry} could not be compiled: ${error ?? stderr}`)
 }
 

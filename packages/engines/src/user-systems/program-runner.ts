@@ -34,6 +34,8 @@ export interface RunnerOptions {
 
 /** How often a run in virtual time lets signals be handled. */
 const sliceMs = 50
+/** With how many other seeds a program that has failed to start is tried. */
+const otherStarts = 3
 
 /** Runs plans with one program: in virtual time if an adapter can control it, and otherwise in real time. */
 export class ProgramRunner {
@@ -49,6 +51,8 @@ export class ProgramRunner {
   readonly #builds = new ProgramBuilds()
   #virtual: PreparedProgram | undefined
   #native: NativeCommand | undefined
+  /** Whether all nodes have become ready in any run. */
+  #hasStarted = false
 
   /** @throws UsageError if there is no such program */
   constructor(options: RunnerOptions) {
@@ -92,6 +96,7 @@ export class ProgramRunner {
     onProgress: (run: TestRun) => void,
   ): Promise<TestRun> {
     const run = await this.#runInEitherTime(planOf, listeners, onProgress)
+    this.#hasStarted ||= run.hasBegun
     const error = setupErrorOf(run, this.#command.directory)
     if (error && (error.isCertain || !(await this.#startsWithOtherSeed(run.plan))))
       throw new UsageError(error.message)
@@ -100,14 +105,12 @@ export class ProgramRunner {
 
   /** If it does, then the failure is a race in the program's start, and so a violation. */
   async #startsWithOtherSeed({ delays: _delays, ...plan }: TestPlan): Promise<boolean> {
-    const other = { ...plan, seed: plan.seed + 1, requests: [], faults: [], endMicros: 0 }
-    const { hasBegun } = await this.runVirtually(
-      other,
-      {},
-      () => {},
-      (run) => run.hasBegun,
-    )
-    return hasBegun
+    const hasBegun = (run: TestRun) => run.hasBegun
+    for (let offset = 1; offset <= otherStarts && !this.#hasStarted; offset++) {
+      const other = { ...plan, seed: plan.seed + offset, requests: [], faults: [], endMicros: 0 }
+      this.#hasStarted = hasBegun(await this.runVirtually(other, {}, () => {}, hasBegun))
+    }
+    return this.#hasStarted
   }
 
   async #runInEitherTime(

@@ -59,26 +59,35 @@ function failedToStart(run: TestRun, node: NodeUnderTest, what: string): boolean
 
 /** The error with which a log ends, or else its last line. */
 function causeIn(log: string): string {
-  const lines = lastLines(withoutRuntimeFrames(log), 40)
+  // Node.js puts an error without a stack in brackets.
+  const lines = lastLines(withoutRuntimeFrames(log), 40).map((line) =>
+    line.replace(/^\[(\w*Error: .*)\]$/, '$1'),
+  )
+  const text = lines.join('\n')
   const isError = (line: string) => /^[\w.]*(Error|Exception)\b.*: /.test(line)
-  // Node.js lists the files that required a missing module after the error.
-  const endsWithError = /^Require stack:|^Node\.js v/m.test(lines.join('\n'))
+  // After an uncaught error, Node.js prints the rest of its message, its members, and its own version.
+  const isUncaught = /^Require stack:|^Node\.js v/m.test(text)
   const last = lines.findLast((line) => !/^(\s|}$|$)/.test(line))
-  return errorIn(log) ?? (endsWithError ? lines.findLast(isError) : undefined) ?? last ?? ''
+  return errorIn(text) ?? (isUncaught ? lines.findLast(isError) : undefined) ?? last ?? ''
 }
 
 function causeText(log: string, error: string): string {
   if (error === '') return ', and printed nothing'
-  const rest = withoutRuntimeFrames(log)
-  const frames = rest.slice(rest.lastIndexOf(error)).split('\n')
-  const frame = frames.find(
-    (line) => /^ +at .*:\d+:\d+/.test(line) && !line.includes('node_modules'),
-  )
-  // Node.js prints the location of a syntax error above the error.
-  const [, location] =
-    /([^\\/ (]+:\d+)(?::\d+\)?(?: \{)?)?$/m.exec(frame ?? /^\S+:\d+$/m.exec(rest)?.[0] ?? '') ?? []
-  const hasLocation = location === undefined || /, at \S+:\d+$|imported from/.test(error)
-  return `: ${error.replace(/^CompileError: /, '')}${hasLocation ? '' : `, at ${location}`}`
+  const hasLocation = /, at \S+:\d+$|imported from/.test(error)
+  const location = hasLocation ? undefined : locationOf(error, withoutRuntimeFrames(log))
+  return `: ${error.replace(/^CompileError: /, '')}${location ? `, at ${location}` : ''}`
+}
+
+/** The name of the user's file in which an error arose, with the line if the log has it. */
+function locationOf(error: string, log: string): string | undefined {
+  const after = log.slice(log.lastIndexOf(error))
+  const paths = [
+    ...after.matchAll(/^ +at (?:.*? \()?(.+:\d+):\d+/gm),
+    ...after.matchAll(/^Require stack:\n- (.+)/gm),
+    // Node.js prints the location of a syntax error above the error.
+    ...log.matchAll(/^((?:file:|\/|\w:).+:\d+)$/gm),
+  ].map(([, path = '']) => path)
+  return paths.find((path) => !path.includes('node_modules'))?.replace(/.*[\\/]/, '')
 }
 
 function startAdvice({ connections }: TestRun, what: string): string {

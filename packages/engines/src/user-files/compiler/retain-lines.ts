@@ -106,12 +106,15 @@ class Output {
   readonly segments: SourceMapSegment[][] = []
   #column = 0
 
-  /** Joins lines, but keeps the last of their line breaks, as far as more lines are needed. */
+  /** Joins lines, but keeps their first line breaks, as far as more lines are needed. */
   write(lines: readonly string[], missingLines: number): void {
-    const inLiterals = lines.join('').split(lineBreak).length - 1
-    for (const [index, line] of lines.entries()) {
-      const keepsBreak = lines.length - index <= missingLines - inLiterals
-      this.#append(index === 0 ? line : `${keepsBreak ? '\n' : ' '}${line}`)
+    let missing = missingLines - (lines.join('').split(lineBreak).length - 1)
+    this.#append(lines[0] ?? '')
+    for (const [index, line] of lines.slice(1).entries()) {
+      const laterBreaks = lines.length - index - 2
+      const breaks = missing > 0 ? Math.max(1, missing - laterBreaks) : 0
+      this.#append(`${'\n'.repeat(breaks) || ' '}${line}`)
+      missing -= breaks
     }
   }
 

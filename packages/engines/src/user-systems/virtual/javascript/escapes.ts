@@ -1,3 +1,4 @@
+import { realSpawnSync } from '../../../user-files/real-spawn.ts'
 import { callSite, type HarnessLink } from './harness-link.ts'
 import { whenLoaded } from './module-loading.ts'
 import { define, wrapFunction } from './wrapping.ts'
@@ -11,6 +12,7 @@ const noSuchProcess = process.platform === 'win32' ? -4040 : -3
 export function reportEscapes(link: HarnessLink): void {
   whenLoaded('child_process', () => {
     const childProcess = process.getBuiltinModule('node:child_process')
+    realSpawnSync()
     forbid(link, 'started a child process', childProcess.ChildProcess.prototype, ['spawn'])
     forbid(link, 'started a child process', childProcess, ['spawnSync', 'execSync', 'execFileSync'])
   })

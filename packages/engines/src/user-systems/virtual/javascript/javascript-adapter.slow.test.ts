@@ -148,7 +148,9 @@ test.each([
   ],
 ])('a node says so if its file hooks do not work: %s', async (change, missed) => {
   const { bin } = commandFor('other-version.cjs', change)
-  const program = await programOf(commandFor('node.js', `#!/usr/bin/env -S node --require=${bin}`))
+  const program = await programOf(
+    commandFor('node.js', `#!/usr/bin/env -S NODE_OPTIONS=--require=${bin} node`),
+  )
   expect((await transcriptOf(program, {}, 1, { name: 'n0', reportsFiles: true })).escape).toBe(
     `runs on Node.js ${process.versions.node}, where Quorate's private hooks miss the ${missed} calls of node:fs`,
   )

@@ -1,0 +1,212 @@
+// How `quorate test` loads a Node.js program. tests/typescript-projects compares the language itself with `tsc`.
+
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { type Files, folderWith } from '@quorate/engines/testing/folder-with'
+import { describe, expect, test } from 'vitest'
+import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+
+const echoNode = {
+  'package.json': '{ "type": "module" }',
+  'tsconfig.json': '{ "compilerOptions": { "target": "es2022" } }',
+  'serve.ts': `import { createInterface } from 'node:readline'
+    export const handlers: Record<string, (body: any) => object> = { init: () => ({}) }
+    export const serve = () => createInterface({ input: process.stdin }).on('line', (line) => {
+      const { src, dest, body } = JSON.parse(line)
+      const reply = { ...handlers[body.type](body), type: body.type + '_ok', in_reply_to: body.msg_id }
+      console.log(JSON.stringify({ src: dest, dest: src, body: reply }))
+    })`,
+  'echo.ts': `import { handlers } from './serve.ts'
+    export interface Echo { echo: string }
+    handlers.echo = ({ echo }: Echo) => ({ echo })`,
+}
+const serve = "import { handlers, serve } from './serve.ts'\n"
+
+function testNode(files: Files, ...bin: string[]) {
+  const flags = '-w echo --node-count 1 --time-limit 1 --bin'.split(' ')
+  return quorateIn(folderWith({ ...echoNode, ...files }), 'test', ...flags, ...bin)
+}
+
+describe('a node that held with release 0.5', () => {
+  test('needs the side effects of an import of a type', async () => {
+    const main = `import { type Echo } from './echo.ts'\n${serve}export type Request = Echo\nserve()`
+    expect(await testNode({ 'main.ts': main }, 'main.ts')).toMatchObject({ exitCode: 0 })
+  })
+
+  test('has a namespace, and the flag of Node.js for it', async () => {
+    const main = `${serve}namespace Echo { export const answer = ({ echo }: any) => ({ echo }) }
+      handlers.echo = Echo.answer; serve()`
+    const bin = ['node', '--', '--experimental-transform-types', 'main.ts']
+    expect(await testNode({ 'main.ts': main }, ...bin)).toMatchObject({ exitCode: 0 })
+  })
+})
+
+test.for([
+  'tsx -- main.ts',
+  'node -- --import tsx main.ts',
+  'node -- -r ./echo main.ts',
+  'main.ts --real-time',
+])('--bin %s runs a node with a decorator', async (bin) => {
+  const main = `${serve}const handler = (method: any, { name }: any) => void (handlers[name] = method)
+      class Node { @handler echo({ echo }: any) { return { echo } } }
+      serve()`
+  const { exitCode, stdout } = await testNode({ 'main.ts': main }, ...bin.split(' '))
+  expect(stdout).toContain(bin.includes('real') ? 'in real time' : 'in virtual time')
+  expect(exitCode).toBe(0)
+})
+
+const server = `import { createServer } from 'node:http'
+  createServer((_, response) => response.end(String(Reflect.get(globalThis, 'answer')))).listen(Number(process.argv[2]))`
+
+/** The system is in a folder of its own, so that its folder is not the working directory. */
+function systemWith(command: readonly string[], files: Files, more = ''): string {
+  const system = `export default {
+    roles: { server: { command: ({ port }) => [...${JSON.stringify(command)}, port] } },
+    clients: 1,
+    client: ({ server }) => ({ get: async () => (await fetch('http://127.0.0.1:' + server.port)).text() }),
+    requests: () => () => ({ type: 'get' }),
+    model: { step: (state) => [state, '42'] },
+    ${more}
+  }`
+  const all = Object.entries({ 'a.system.mjs': system, 'server.ts': server, ...files })
+  return folderWith(Object.fromEntries(all.map(([path, text]) => [`app/${path}`, text])))
+}
+
+const oneRun = 'test app/a.system.mjs --test-count 1 --time-limit 2 --no-shrink'.split(' ')
+const withoutFaults = [...oneRun, '--fault', 'loss:0%@0s']
+
+/** Only a preload that runs after the adapter sees the year of virtual time. */
+const setAnswer = 'globalThis.answer = new Date().getFullYear() - 1988'
+
+test.for<[string, Files]>([
+  ['--import ./setup.ts server.ts', { 'setup.ts': `${setAnswer} as number` }],
+  ['node --require=./setup server.ts', { 'setup.js': setAnswer }],
+  ['tsx -r setup/config server.ts', { 'node_modules/setup/config.js': setAnswer }],
+  [
+    '--import=setup server.ts',
+    {
+      'node_modules/setup/package.json': '{ "exports": { "import": "./setup.mjs" } }',
+      'node_modules/setup/setup.mjs': setAnswer,
+    },
+  ],
+  [
+    '--env-file=.env --import=./setup.mjs server.ts',
+    { '.env': 'ANSWER=42', 'setup.mjs': 'globalThis.answer = process.env.ANSWER' },
+  ],
+  [
+    'npx tsx --tsconfig other.json --import=./setup.ts server.ts',
+    {
+      'other.json': '{ "compilerOptions": { "paths": { "answer": ["./answer.ts"] } } }',
+      'answer.ts': setAnswer,
+      'setup.ts': "import 'answer'",
+    },
+  ],
+])('the command %s finds its files from the folder of the system', async ([command, files]) => {
+  const result = await quorateIn(systemWith(command.split(' '), files), ...withoutFaults)
+  expect(result).toMatchObject({ exitCode: 0 })
+})
+
+test('each file is compiled once, outside the hosts, even if a host computes its name', async () => {
+  const folder = systemWith(['main.ts'], {
+    'main.ts': `import { createRequire } from 'node:module'
+      await import('./plugins/' + 'answer')
+      await import('./server')
+      const loaded = Object.keys(createRequire(import.meta.url).cache)
+      console.log('has the compiler:', loaded.some((path) => path.includes('typescript')))`,
+    'plugins/answer.ts':
+      'enum Answer { Right = 42 }\nObject.assign(globalThis, { answer: Answer.Right })',
+  })
+  const cache = temporaryFolder()
+  const restarts = ['--fault', 'kill:0@0.5s+0.1s', '--fault', 'kill:0@1s+0.1s', '--json']
+  const run = () => start([...oneRun, ...restarts], { XDG_CACHE_HOME: cache }, folder).result
+  const [first, second] = [await run(), await run()].map(({ stdout }) => JSON.parse(stdout))
+  expect(first.verdict).toBe('held')
+  expect(first.traceHash).toMatch(/^[\da-f]+$/)
+  expect(second.traceHash).toBe(first.traceHash)
+  const log = readFileSync(join(folder, 'store/latest/node-logs/n0.log'), 'utf8')
+  expect(log.match(/has the compiler: \w+/g)).toEqual(Array(3).fill('has the compiler: false'))
+  expect(readdirSync(join(cache, 'quorate/typescript'))).toHaveLength(2)
+})
+
+test('a home folder that cannot be written only costs time', async () => {
+  const folder = systemWith(['main.ts'], { 'main.ts': `${setAnswer}; import('./server')` })
+  const env = { XDG_CACHE_HOME: join(folder, 'app/main.ts') }
+  expect(await start(withoutFaults, env, folder).result).toMatchObject({ exitCode: 0 })
+})
+
+describe('a program that cannot be loaded gets exit code 2, the cause and the remedy', () => {
+  test.for<[string, RegExp]>([
+    ["import 'absent'", /Cannot find package 'absent'.*\. Install the package/],
+    ["require('./absent')", /Cannot find module '\.\/absent', at main\.ts(:1)?\. Check the path/],
+    ["import '@/absent'", /'@\/absent'.*\. Check the alias/],
+    ["import { absent } from 'node:fs'; absent()", /export named 'absent'.*\. Check the name/],
+    ['let a = (;', /could not be compiled: Expression expected, at main\.ts:1/],
+    [
+      'export {}\nlet a; let a',
+      /'a' has already been declared, at main\.ts:2\. Correct the syntax/,
+    ],
+    [
+      "\nthrow new Error('PORT is not set')",
+      /PORT is not set, at main\.ts:2\. Check that it starts/,
+    ],
+    ['', /exited with code 0 while it was starting.* has to keep running/],
+    [
+      "import './server'; setTimeout(() => import('abs' + 'ent'), 1_000)",
+      /Cannot find package 'absent'/,
+    ],
+    [
+      "import './server'; setTimeout(() => import('./bro' + 'ken'), 1_000)",
+      /expected, at broken\.ts:1/,
+    ],
+  ])('a server: %s', async ([main, message]) => {
+    const files = {
+      'main.ts': main,
+      'broken.ts': 'let a = (;',
+      'server.ts': `${server}\n${setAnswer}`,
+    }
+    const result = await quorateIn(systemWith(['main.ts'], files), ...withoutFaults)
+    expect(result).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringMatching(message) })
+    expect(result.stderr).toMatch(/^quorate: .*\n$/)
+  })
+
+  test('a client', async () => {
+    const files = { 'main.ts': "import './server'" }
+    const folder = systemWith(['main.ts'], files, "client: () => import('absent')")
+    expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(/n1 could not load its program: .*'absent'/),
+    })
+  })
+
+  test.for<[string, string, RegExp]>([
+    ['main.ts', "import 'absent'", /Cannot find package 'absent'/],
+    ['main.ts --real-time', "import 'absent'", /Cannot find package 'absent'/],
+    ['main.ts --real-time', "throw new Error('no key')", /no key, at main\.ts:1/],
+    ['main.py', 'import absent', /No module named 'absent'.*\. Install the package/],
+    ['main.py --real-time', 'def f(:', /SyntaxError/],
+  ])('--bin %s: %s', async ([bin, text, message]) => {
+    const words = bin.split(' ')
+    expect(await testNode({ [words[0] as string]: text }, ...words)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(message),
+    })
+  })
+})
+
+describe('a failure that the test has caused stays a violation', () => {
+  test('a server that cannot load its own data after a restart', async () => {
+    const main = `import './server'; import fs from 'node:fs'; ${setAnswer}
+      if (fs.existsSync('started')) require(process.cwd() + '/state.json')
+      fs.writeFileSync('started', '')`
+    const folder = systemWith(['main.ts'], { 'main.ts': main })
+    const result = await quorateIn(folder, ...oneRun, '--fault', 'kill:0@0.5s+0.1s')
+    expect(result).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('state.json') })
+  })
+
+  test('a server whose start fails only for some seeds', async () => {
+    const main = `import './server'; ${setAnswer}; if (Math.random() < 0.2) throw new Error('a race')`
+    const folder = systemWith(['main.ts'], { 'main.ts': main })
+    const result = await quorateIn(folder, ...withoutFaults, '--test-count', '20')
+    expect(result).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('a race') })
+  })
+})

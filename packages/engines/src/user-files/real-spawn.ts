@@ -1,0 +1,12 @@
+/** The adapter forbids a node's program to start a process, but the loader in that node may have to start the compiler. */
+import type { spawnSync } from 'node:child_process'
+
+let real: typeof spawnSync | undefined
+
+/** The adapter calls this before it replaces the function. */
+export function realSpawnSync(): typeof spawnSync {
+  // The module is loaded late, since it loads `node:net`, which would keep the real timers.
+  const childProcess = process.getBuiltinModule('node:child_process')
+  real ??= childProcess.spawnSync
+  return real
+}
