@@ -35,6 +35,7 @@ const examples: { readonly [field in SettingField]: Partial<Scenario> } = {
   properties: { properties: ['election safety', 'progress'] },
   variedRequests: { variedRequests: true },
   chaos: { chaos: true },
+  randomFaults: { chaos: true, randomFaults: 'crash,partition' },
   chaosDuplicates: { chaos: true, chaosDuplicates: true },
   byzantine: { protocol: 'pbft', nodes: 7, byzantine: ['3=silent', '1=corrupting:10%'] },
   allowExcessFaults: { allowExcessFaults: true },

@@ -118,6 +118,12 @@ export const settings = {
     name: 'chaos',
     what: 'inject random faults, then heal them and check liveness',
   },
+  randomFaults: {
+    kind: 'text',
+    name: 'faults',
+    value: '<kinds>',
+    what: 'kinds of random fault to which chaos is limited, such as crash,partition',
+  },
   chaosDuplicates: {
     kind: 'switch',
     name: 'chaos-duplicates',

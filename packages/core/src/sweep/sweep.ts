@@ -12,6 +12,7 @@ import {
   scenarioFrom,
   scenarioSchema,
 } from '../experiments/scenario/scenario.ts'
+import { seedRangeIn } from '../settings/seed-range.ts'
 import { settingTexts } from '../settings/setting-text.ts'
 
 /** A parameter sweep as plain data: a base scenario, the fields to vary, and the seeds for each combination. */
@@ -156,12 +157,10 @@ const sweepShape: JsonShape = {
 }
 
 function seedsOf(text: string): [number, number] {
-  const match = /^(\d+)(?:-(\d+))?$/.exec(text)
-  const first = Number(match?.[1])
-  const last = Number(match?.[2] ?? match?.[1])
-  if (!match || !Number.isSafeInteger(last) || first > last)
+  const range = seedRangeIn(text)
+  if (!range)
     throw new ScenarioError(`seeds are '${text}': write the first and the last, such as 1-1000`)
-  return [first, last]
+  return range
 }
 
 function pointsOf({ scenario, vary }: Sweep): SweepPoint[] {

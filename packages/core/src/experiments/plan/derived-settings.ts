@@ -1,5 +1,4 @@
 import { blockIntervalOf } from '../../model/block-interval.ts'
-import { channelFaultsOf } from '../../model/channels.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import { maxOf, microsPerSecond } from '../../model/index.ts'
 import { staggeredWorkloads } from '../../settings/store-bugs.ts'
@@ -10,6 +9,7 @@ import { nodesThat, toleratedAmong } from '../../system-model/node-faults.ts'
 import { formatStrategy } from '../scenario/format-strategy.ts'
 import { type Disruption, defaultProgressBoundMicros } from '../verdict/progress.ts'
 import type { Plan } from './plan.ts'
+import { chaosAssumptionsOf, chosenFaultKinds } from './random-faults.ts'
 
 /** The share of a chaos run in which faults are injected. The rest is healed, and must make progress. */
 export const faultyShare = 0.6
@@ -86,13 +86,10 @@ export function chaosOf(plan: Plan, world: World): Fault[] {
     untilMicros,
     paceMicros: untilMicros / 20,
     leader: plan.protocol.leader,
-    assumes: plan.scenario.chaosDuplicates
-      ? { ...protocol, channels: { ...channelFaultsOf(protocol), duplicate: true } }
-      : protocol,
-    restarting: nodesThat('recover', protocol, nodes),
+    ...chaosAssumptionsOf(plan),
+    kinds: chosenFaultKinds(plan.scenario),
     stoppingAmong: stopping.size > 0 ? stoppingAmong : undefined,
     longestOutageMicros: plan.protocol.longestOutageMicros?.(plan.parameters),
-    maxClockJumpMicros: plan.protocol.clocks.largestJumpMicros,
   })
 }
 

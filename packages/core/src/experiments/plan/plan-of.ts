@@ -38,6 +38,7 @@ import { hasReads } from './plan.ts'
 import { networkOf } from './plan-network.ts'
 import { scriptOf } from './plan-script.ts'
 import { checkPropertyNames } from './property-names.ts'
+import { checkRandomFaults } from './random-faults.ts'
 import { clientsNeeded } from './rate-clients.ts'
 
 /** A scenario that has the declaration of a user's protocol instead of a name. */
@@ -121,9 +122,15 @@ export function planOf(wanted: Scenario | UserScenario): Plan {
     membershipChanges: within('membershipChanges: ', () => membershipChangesOf(scenario, protocol)),
     steps: undefined,
   }
-  if (scenario.steps) return planWithSteps(plan, scenario.steps)
+  within('', () => checkRandomFaults(plan))
+  return withListedEvents(plan)
+}
+
+function withListedEvents(plan: Plan): Plan {
+  const { steps, commands } = plan.scenario
+  if (steps) return planWithSteps(plan, steps)
   checkPropertyNames(plan)
-  return scenario.commands?.length ? planWithCommands(plan, scenario.commands) : plan
+  return commands?.length ? planWithCommands(plan, commands) : plan
 }
 
 function planWithCommands(plan: Plan, specs: readonly string[]): Plan {

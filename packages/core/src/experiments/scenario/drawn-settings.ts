@@ -17,6 +17,7 @@ import type { Plan } from '../plan/plan.ts'
 import { hasReads } from '../plan/plan.ts'
 import { networkOf } from '../plan/plan-network.ts'
 import { planOf } from '../plan/plan-of.ts'
+import { chosenFaultKinds } from '../plan/random-faults.ts'
 import { burstingClientOf } from '../store/bursting-client.mutants.ts'
 import { memberChecksOf } from '../store/emptied-members.mutants.ts'
 import { withExtremes } from './extreme-settings.ts'
@@ -101,7 +102,7 @@ function drawnScenario(
 export function withDrawnSettings(given: Scenario): Scenario {
   if (!given.chaos) return given
   try {
-    const drawn = drawnFor(given)
+    const drawn = withChosenFaults(drawnFor(given), given)
     const parameters = { ...drawn.parameters, ...given.parameters }
     const scenario = { ...drawn, ...given, parameters }
     const plan = planOf(scenario)
@@ -112,6 +113,14 @@ export function withDrawnSettings(given: Scenario): Scenario {
     if (error instanceof ScenarioError || error instanceof RangeError) return given
     throw error
   }
+}
+
+/** Besides the faults of chaos, a seed draws faults that are written out, such as those that wait for triggers. */
+function withChosenFaults(drawn: Partial<Scenario>, given: Scenario): Partial<Scenario> {
+  const kinds = chosenFaultKinds(given)
+  if (kinds === undefined || drawn.faults === undefined) return drawn
+  const faults = drawn.faults.filter((spec) => kinds.includes(spec.split(/[:@]/)[0] as string))
+  return { ...drawn, faults }
 }
 
 /** Removes the network faults that last to the end of the run, since progress could not be checked with them. */

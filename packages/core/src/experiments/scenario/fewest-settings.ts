@@ -23,11 +23,11 @@ const decisive = ['nodes', 'network'] as const
 
 /** Removes from a chaos scenario the settings that its seed would draw anyway. */
 function withoutDrawn(scenario: Scenario, given: readonly (typeof decisive)[number][]): Scenario {
-  const { protocol, seed = 1, regions } = scenario
+  const { protocol, seed = 1, regions, randomFaults } = scenario
   // Regions are never drawn, and they belong to their network.
   const fields = regions === undefined ? given : ([...given, 'network', 'regions'] as const)
   const fixed = Object.fromEntries(fields.map((field) => [field, scenario[field]]))
-  const least = { ...fixed, protocol, seed, chaos: true }
+  const least = { ...fixed, protocol, seed, chaos: true, ...(randomFaults && { randomFaults }) }
   const drawn = withDrawnSettings(least)
   const parameters = differing(scenario.parameters ?? {}, drawn.parameters ?? {})
   return { ...differing(scenario, drawn), ...least, parameters }

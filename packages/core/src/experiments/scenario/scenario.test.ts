@@ -32,6 +32,7 @@ const right: { readonly [name in keyof Scenario]-?: fc.Arbitrary<unknown> } = {
   properties: fc.array(fc.string()),
   variedRequests: fc.boolean(),
   chaos: fc.boolean(),
+  randomFaults: fc.string(),
   chaosDuplicates: fc.boolean(),
   byzantine: fc.array(fc.string()),
   allowExcessFaults: fc.boolean(),

@@ -51,6 +51,11 @@ export interface Scenario {
   readonly commands?: readonly string[]
   /** Injects random faults drawn from the seed, then heals them and checks liveness. */
   readonly chaos?: boolean
+  /**
+   * The only kinds of fault that chaos draws, separated by commas, such as `crash,partition`. It needs `chaos`. Its flag
+   * is `--faults`.
+   */
+  readonly randomFaults?: string
   /** Lets chaos duplicate messages even if the protocol's channels do not. Traces from before version 0.7 need it. */
   readonly chaosDuplicates?: boolean
   /**

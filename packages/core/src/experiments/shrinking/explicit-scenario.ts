@@ -46,7 +46,7 @@ export function explicitFaultsOf({ plan, faults }: Experiment): Fault[] {
 
 /**
  * The scenario without its empty settings. An empty one stays if the planted bug has a value for
- * it, which would apply otherwise.
+ * it, which would apply otherwise. Without chaos, its kinds of fault are removed too.
  */
 export function withoutEmptySettings(scenario: Scenario, { mutant }: Plan): Scenario {
   const defaults = (mutant?.scenario ?? {}) as Partial<Scenario>
@@ -54,7 +54,8 @@ export function withoutEmptySettings(scenario: Scenario, { mutant }: Plan): Scen
     value === undefined ||
     value === false ||
     (typeof value === 'object' && value !== null && Object.keys(value).length === 0)
-  const said = Object.entries(scenario).filter(
+  const { randomFaults: _, ...withoutKinds } = scenario
+  const said = Object.entries(scenario.chaos ? scenario : withoutKinds).filter(
     // An empty list of steps stays: it means that nothing happens.
     ([name, value]) =>
       !isEmpty(value) || name === 'steps' || (Object.hasOwn(defaults, name) && value !== undefined),

@@ -25,6 +25,8 @@ export interface ChaosLimits {
   readonly stoppingAmong: ((nodes: readonly NodeId[]) => readonly NodeId[]) | undefined
   /** The largest jump of a clock that the protocol assumes; 0: clocks do not jump. */
   readonly maxClockJumpMicros: Micros
+  /** The only kinds of fault to draw (default: all that the other limits allow). */
+  readonly kinds?: readonly string[] | undefined
 }
 
 /** The limits of a run, with the share of its faults that target the leader. */
@@ -73,12 +75,16 @@ const generators: { readonly [kind: string]: FaultGenerator } = {
  * all runs alike, while a random one reaches the corner cases in which one kind dominates.
  */
 export function drawChaos(random: Random, limits: ChaosLimits): Fault[] {
-  const last = permanentCrashes(random, limits)
-  const kinds = kindsWithin(limits)
+  // A crash of all nodes, or of a majority, is of the kind `crash`.
+  const isWanted = (kind: string) =>
+    limits.kinds?.includes(kind.replace(/^crash-.*/, 'crash')) ?? true
+  const last = isWanted('crash') ? permanentCrashes(random, limits) : []
+  const kinds = kindsWithin(limits).filter(isWanted)
   if (kinds.length === 0) return last
   const mayChurn =
     limits.leader !== undefined && kinds.includes('crash') && kinds.includes('isolate')
-  const style = mayChurn && random.bernoulli(0.25) ? leaderChurn(random) : swarm(random, kinds)
+  const style =
+    mayChurn && random.bernoulli(0.25) ? leaderChurn(random, isWanted) : swarm(random, kinds)
   const paceMicros = limits.paceMicros * style.pace
   const aim = { ...limits, leaderShare: style.leaderShare }
   const faults: Fault[] = []
@@ -97,7 +103,11 @@ export function drawChaos(random: Random, limits: ChaosLimits): Fault[] {
 }
 
 /** The fault kinds that keep a run within the protocol's assumptions. */
-function kindsWithin({ assumes, restarting, maxClockJumpMicros }: ChaosLimits): string[] {
+export function kindsWithin({
+  assumes,
+  restarting,
+  maxClockJumpMicros,
+}: Pick<ChaosLimits, 'assumes' | 'restarting' | 'maxClockJumpMicros'>): string[] {
   const { lose, duplicate, reorder } = channelFaultsOf(assumes)
   // In a synchronous protocol, a late node counts as failed. (A chain makes a different timing assumption.)
   const mayBeLate = assumes.synchrony !== 'synchronous' || assumes.shape === 'chain'
@@ -183,8 +193,10 @@ function swarm(random: Random, kinds: readonly string[]): Style {
  * Every leader fails right after its election, so that one term's unfinished work meets the next (Raft's
  * figure 8).
  */
-function leaderChurn(random: Random): Style {
-  const kinds = random.pick([['crash'], ['isolate'], ['crash', 'isolate', 'pause']])
+function leaderChurn(random: Random, isWanted: (kind: string) => boolean): Style {
+  const kinds = random
+    .pick([['crash'], ['isolate'], ['crash', 'isolate', 'pause']])
+    .filter(isWanted)
   return {
     kinds,
     weights: kinds.map(() => 1),

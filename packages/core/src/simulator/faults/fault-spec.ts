@@ -2,6 +2,7 @@ import { didYouMean } from '../../base/nearest-name.ts'
 import type { NodeRoles } from '../../model/roles.ts'
 import { formatTiming, parseTiming, triggersIn } from '../triggers/timing.ts'
 import type { Fault, FaultAction } from './fault.ts'
+import { injectorsOf, randomFaultNames } from './fault-names.ts'
 import { definitionOf, faultTable, isMomentary } from './fault-table.ts'
 import type { NodeRegions } from './region-targets.ts'
 import { formatDuration, parseDuration } from './units.ts'
@@ -31,17 +32,13 @@ export function parseFault(
 ): Fault {
   try {
     const match = /^([a-z-]+)(?::(.*))?@([^@+]+)(?:\+([^@]+))?$/.exec(spec)
-    const kind = (match?.[1] ?? spec.split(/[:@]/)[0] ?? '') as FaultAction['kind']
+    const name = match?.[1] ?? spec.split(/[:@]/)[0] ?? ''
+    const kind = (randomFaultNames[name]?.simulator ?? name) as FaultAction['kind']
     const definition = Object.hasOwn(faultTable, kind) ? definitionOf({ kind }) : undefined
     const form = definition?.form ?? `${faultTable.crash.form} or ${faultTable.partition.form}`
     const expected = `expected a value like ${form}`
     if (!match) throw new RangeError(expected)
-    if (!definition) {
-      const kinds = Object.keys(faultTable)
-      throw new RangeError(
-        `unknown kind '${kind}': the kinds are ${kinds.join(', ')}${didYouMean(kind, kinds)}`,
-      )
-    }
+    if (!definition) throw new RangeError(whyUnknown(kind))
     const [, , what = '', at = '', duration] = match
     const { nodeRoles, leaderRole, regions, hasMembership = false, triggers = [] } = run
     const timing = parseTiming(at, definition.onMessage ? [] : triggers)
@@ -73,6 +70,19 @@ export function parseFault(
       `fault '${spec}': ${error instanceof Error ? error.message : String(error)}`,
     )
   }
+}
+
+/** The kinds that a test of a program injects at a given time, and the simulator does not. */
+const kindsOfPrograms = ['snapshot', 'transfer', 'remove', 'disk-stall']
+
+function whyUnknown(kind: string): string {
+  if (kindsOfPrograms.includes(kind))
+    return `${kind} applies only to programs (quorate test), not to simulated protocols`
+  const injectors = injectorsOf(kind)
+  if (injectors !== undefined)
+    return `${kind} is only drawn at random, by --faults, for ${injectors}`
+  const kinds = Object.keys(faultTable)
+  return `unknown kind '${kind}': the kinds are ${kinds.join(', ')}${didYouMean(kind, kinds)}`
 }
 
 /** The inverse of `parseFault`. */

@@ -4,6 +4,7 @@ const microsPerUnit: { readonly [unit: string]: number } = {
   us: 1,
   ms: microsPerMillisecond,
   s: microsPerSecond,
+  m: 60 * microsPerSecond,
   min: 60 * microsPerSecond,
   h: 3600 * microsPerSecond,
   d: 86_400 * microsPerSecond,
@@ -14,11 +15,11 @@ const maxFactor = 1_000_000
 export const maxDurationMicros = 36_525 * 86_400 * microsPerSecond
 
 /**
- * Parses a duration: `250ms`, `5s`, `1.5min`, `10min`, `2h`, `1d`. The unit is required.
+ * Parses a duration: `250ms`, `5s`, `1.5min`, `10m`, `2h`, `1d`. The unit is required.
  * @throws RangeError with a one-line message that says how to fix the input
  */
 export function parseDuration(text: string): Micros {
-  const match = /^(\d+(?:\.\d+)?)(us|ms|s|min|h|d)$/.exec(text)
+  const match = /^(\d+(?:\.\d+)?)(us|ms|s|m|min|h|d)$/.exec(text)
   if (!match) {
     throw new RangeError(
       `'${text}' is not a time: write a number and a unit, such as 250ms, 5s or 10min`,

@@ -70,9 +70,10 @@ export function parseTestFault(spec: string, nodeIds: readonly string[]): TestFa
   const numbers = nodeIds.map(numberOf)
   const [written = ''] = spec.split(/[:@]/)
   const own = Object.hasOwn(writtenLike, written) ? (written as OwnKind) : undefined
-  const plain = (own ? spec.replace(own, writtenLike[own]) : spec)
-    .replace(/^(kill|power-loss):/, 'crash:')
-    .replace(/(?<=[:,|>])n(?=\d+[,|>:@])/g, '')
+  const plain = (own ? spec.replace(own, writtenLike[own]) : spec).replace(
+    /(?<=[:,|>])n(?=\d+[,|>:@])/g,
+    '',
+  )
   const triggers = [
     ...stepTriggers,
     ...operatorKinds,
@@ -88,7 +89,7 @@ export function parseTestFault(spec: string, nodeIds: readonly string[]): TestFa
     )
   if (numbers[0] !== 0 && /^[a-z-]+:([^@]*[,|>])?0[,|>:@]/.test(plain))
     throw new RangeError(
-      `fault '${spec}': there is no node n0; without --node-count, the nodes are ${nodeIds.join(', ')}`,
+      `fault '${spec}': there is no node n0; without --nodes, the nodes are ${nodeIds.join(', ')}`,
     )
   if (own && 'target' in action) return { ...fault, action: { kind: own, target: action.target } }
   return spec.startsWith('power-loss:') ? { ...fault, losesPower: true } : fault

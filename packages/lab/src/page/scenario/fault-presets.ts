@@ -10,7 +10,7 @@ export interface FaultPreset {
 }
 
 /** The settings that specify faults. */
-const faultSettings = ['fault', 'chaos', 'intervene', 'byzantine', 'allow-excess-faults']
+const faultSettings = ['fault', 'chaos', 'faults', 'intervene', 'byzantine', 'allow-excess-faults']
 
 /** The presets for a protocol. Each is timed to hit while the protocol is active. */
 export function faultPresetsFor(
