@@ -36,7 +36,7 @@ export async function runStarters(project: Project): Promise<void> {
     stdout: expect.stringContaining('Passed 0 of 9 stages'),
   })
   await quorate('new my-node --node js')
-  await expectHeld('test -w echo --bin my-node.mjs --node-count 1')
+  await expectHeld('test -w echo --bin my-node.mjs --nodes 1')
 
   const write = (path: string, text: string) => {
     mkdirSync(dirname(join(project.folder, path)), { recursive: true })
@@ -50,7 +50,7 @@ export async function runStarters(project: Project): Promise<void> {
   const runTypeScript = async () => {
     // A sweep loads the file in a thread too.
     await expectHeld('sweep ./protocol.ts --runs 1 --threads 1')
-    await expectHeld('test -w echo --bin node.ts --node-count 1')
+    await expectHeld('test -w echo --bin node.ts --nodes 1')
   }
   await runTypeScript()
   write('package.json', '{ "type": "module" }')

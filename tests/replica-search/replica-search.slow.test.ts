@@ -27,7 +27,7 @@ const namesWith = (verdict: string, { properties }: TestResult) =>
   properties.filter((one) => one.verdict === verdict).map(({ name }) => name)
 
 test('replicas keep their promises through upgrades and restores', async () => {
-  const flags = ['--seed=31', '--test-count=3', '--time-limit=12', '--threads=1']
+  const flags = ['--seed=31', '--runs=3', '--for=12s', '--threads=1']
   const result = await testSystem([...searchFlags, ...flags])
   expect(namesWith('violated', result)).toEqual([])
   expect(namesWith('held', result)).toEqual(
@@ -49,7 +49,7 @@ test('a release that computes another result is stopped', async () => {
     { type: 'pay', host: 1, id: 2 },
     { type: 'read', host: 0 },
   ])
-  const result = await testSystem(['--plan', plan, '--test-count=1'], {
+  const result = await testSystem(['--plan', plan, '--runs=1'], {
     snapshotEntriesChoices: [1_000],
   })
   expect(namesWith('violated', result)).toEqual([])
@@ -106,7 +106,7 @@ const scenarios: Scenario[] = [
 describe.for(scenarios)('$name', ({ bug, requests, property, safeguard }) => {
   // No snapshot is due within a scenario, so a restart replays the whole log.
   const runWith = (planted: PlantedBug) =>
-    testSystem(['--plan', writeScenarioPlan(requests), '--test-count=1'], {
+    testSystem(['--plan', writeScenarioPlan(requests), '--runs=1'], {
       bug: planted,
       snapshotEntriesChoices: [1_000],
     })

@@ -85,7 +85,8 @@ export const commands: { readonly [name: string]: CommandEntry } = {
   },
   test: {
     group: test,
-    description: 'test your own program, in any language, with Maelstrom’s workloads',
+    description:
+      'test ordinary Node.js servers, or nodes in any language with Maelstrom’s workloads',
     load: async () => (await import('./commands/test.ts')).addTest,
   },
   new: {

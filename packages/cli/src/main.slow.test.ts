@@ -23,6 +23,23 @@ describe('quorate', () => {
     }
   })
 
+  test('begins the help of a command with many flags with examples and the main flags', async () => {
+    const flagCount = (text: string) => text.match(/^ {2}(-\w, )?--/gm)?.length ?? 0
+    // These take the flags of other programs, and describe them in their own way.
+    const names = Object.keys(commands).filter((name) => !['node', 'etcd'].includes(name))
+    for (const name of names) {
+      const { stdout } = await quorate(name, '--help')
+      if (flagCount(stdout) <= 16) continue
+      expect(stdout.match(/^\S.*:$/gm)?.slice(0, 3), name).toEqual([
+        'Examples:',
+        'Arguments:',
+        'Main options:',
+      ])
+      expect(stdout, `${name} has a flag without a heading`).not.toContain('\nOptions:')
+      expect(Math.max(...stdout.split('\n\n').map(flagCount)), name).toBeLessThanOrEqual(10)
+    }
+  })
+
   test('groups its commands by task', async () => {
     const { stdout } = await quorate('--help')
     expect(stdout).toMatch(/\nUse a running store:\n {2}get +read a key\n/)

@@ -5,19 +5,14 @@ import { openFlag } from '../lab/found.ts'
 import { engineFlags } from '../sweep/engine-flags.ts'
 import { worldFlags } from './world-flags.ts'
 
-// The help shows these options of the function among the flags that only the command has.
-const { world, liveness, redis: _redis, symmetry, reduction, ...otherOptions } = checkOptions
-
-/** The flags of `quorate check`, in the order of its help. */
+/** The flags of `quorate check`: the options of the function, and those that only the command has. */
 export const checkFlags = {
   model: {
     type: text,
     flag: '--model <name>',
     help: 'check a reference model with a published state count, such as paxos-register',
   },
-  world,
   worlds: { type: onOrOff, flag: '--worlds', help: 'list the default worlds of the protocol' },
-  liveness,
   stage: {
     type: wholeNumber(1, 1_000),
     flag: '--stage <n>',
@@ -27,10 +22,8 @@ export const checkFlags = {
   svg: { type: text, flag: '--svg <file>', help: 'draw the counterexample as an SVG diagram' },
   html: { type: text, flag: '--html <file>', help: 'write the counterexample as an HTML page' },
   ...worldFlags,
-  ...otherOptions,
+  ...checkOptions,
   ...engineFlags,
-  symmetry,
-  reduction,
   open: { type: onOrOff, flag: openFlag[0], help: openFlag[1] },
   json: { type: onOrOff, flag: '--json', help: 'print the result as JSON' },
 }

@@ -5,7 +5,7 @@ import { secondsText } from '@quorate/core/base/quantity'
 import { shellWord } from '@quorate/core/experiments'
 import { channelFaultsOf } from '@quorate/core/model/channels'
 import type { Variant } from '@quorate/core/protocols'
-import { didYouMean } from '@quorate/core/settings'
+import { randomFaultKinds } from '@quorate/core/simulator/faults/fault-names'
 import { hasNodesThat } from '@quorate/core/system-model/node-faults'
 import { chaosReport } from '@quorate/engines/chaos/chaos-report'
 import { type ChaosOptions, runChaos } from '@quorate/engines/chaos/chaos-run'
@@ -20,7 +20,7 @@ import { jsonOf } from '@quorate/engines/linearizable/linearizable-document'
 import { columnsOf } from '@quorate/engines/output/text-layout'
 import { loadClusterProtocol } from '@quorate/engines/service/cluster-protocol'
 import { requireEmptyFolder } from '@quorate/engines/service/empty-folder'
-import { UsageError } from '@quorate/engines/usage-error'
+import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { chaosText } from '../chaos/chaos-text.ts'
 import { exitCodes } from '../exit-codes.ts'
@@ -39,9 +39,10 @@ import { durationMs } from '../service/duration-flag.ts'
 
 interface ChaosFlags {
   readonly nodes?: number
+  readonly clients: number
   readonly for?: number
   readonly rounds?: number
-  readonly faults?: readonly FaultKind[]
+  readonly faults?: string
   readonly seed: number
   readonly data?: string
   readonly param?: readonly string[]
@@ -50,6 +51,9 @@ interface ChaosFlags {
 
 /** A longer history could be too large for the checker. */
 const maxMinutes = 30
+
+/** The checker's work grows exponentially with the number of concurrent operations. */
+const maxClients = 16
 
 /** Frequent snapshots, so that faults hit them and nodes that fell behind need them. */
 const frequentSnapshots = { snapshotEntries: 200, trailingEntries: 50, snapshotSlots: 200 }
@@ -67,6 +71,12 @@ export function addChaos(program: Command): void {
     )
     .option(...nodesFlag)
     .option(
+      '--clients <n>',
+      'number of busy clients that use all nodes. Each node also has two clients of its own',
+      integerFlag('clients', 1, maxClients),
+      3,
+    )
+    .option(
       '--for <time>',
       `duration, up to ${maxMinutes}min (default: 60s)`,
       durationMs('for', maxMinutes),
@@ -78,8 +88,7 @@ export function addChaos(program: Command): void {
     )
     .option(
       '--faults <kinds>',
-      `faults to inject: ${faultKinds.join(', ')} (default: all)`,
-      kindsIn,
+      `kinds of random fault, separated by commas: ${faultKinds.join(', ')} (default: all)`,
     )
     .option('--seed <n>', 'random seed for faults and requests', integerFlag('seed'), 1)
     .option(
@@ -115,6 +124,7 @@ async function chaosOptions(
   flags: ChaosFlags,
   signal: AbortSignal,
 ): Promise<ChaosOptions> {
+  const kinds = flags.faults === undefined ? undefined : kindsIn(flags.faults)
   const loaded = await loadClusterProtocol(name, printNotice)
   const { protocol, file, reference } = loaded
   requireLog(name, protocol)
@@ -132,7 +142,7 @@ async function chaosOptions(
   const nodes = flags.nodes ?? defaultNodes(loaded)
   const nodeFlags = parameterFlags(loaded, nodes, [...parametersOf(loaded), ...(flags.param ?? [])])
   await checkNeeds(loaded, checkNodeFlags(protocol, nodes, nodeFlags))
-  for (const kind of flags.faults ?? []) {
+  for (const kind of kinds ?? []) {
     const requirement = unmetRequirement(kind, protocol, nodes)
     if (requirement) throw new UsageError(`--faults ${kind} is for ${requirement}`)
   }
@@ -147,7 +157,8 @@ async function chaosOptions(
     flags: nodeFlags,
     historyPath: join(directory, 'history.jsonl'),
     seed: flags.seed,
-    kinds: flags.faults ?? faultKindsOf(protocol, nodes),
+    clients: flags.clients,
+    kinds: kinds ?? faultKindsOf(protocol, nodes),
     durationMs: flags.for ?? (flags.rounds === undefined ? 1 : maxMinutes) * 60_000,
     rounds: flags.rounds ?? Number.POSITIVE_INFINITY,
     signal,
@@ -189,12 +200,12 @@ function parametersOf({ protocol, mutant }: Variant): string[] {
     .map(([name, value]) => `${name}=${value}`)
 }
 
-function kindsIn(text: string): FaultKind[] {
-  return text.split(',').map((word) => {
-    const kind = faultKinds.find((known) => known === word.trim().toLowerCase())
+/** @returns undefined for `all` */
+function kindsIn(list: string): FaultKind[] | undefined {
+  const names = list.split(',').map((name) => name.trim().toLowerCase())
+  return withUsageErrors(() => randomFaultKinds(names, 'cluster', '--faults'))?.map((name) => {
+    const kind = faultKinds.find((known) => known === name)
     if (kind !== undefined) return kind
-    throw new UsageError(
-      `--faults has '${word}': the kinds are ${faultKinds.join(', ')}${didYouMean(word, faultKinds)}`,
-    )
+    throw new UsageError(`--faults has '${name}': it needs signals that Windows does not have`)
   })
 }

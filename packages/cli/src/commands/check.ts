@@ -24,6 +24,7 @@ import { checkText } from '../check/check-text.ts'
 import { checkNodes, newWorldFlags, numbersOf, worldWith } from '../check/world-flags.ts'
 import { checkExercise } from '../exercises/check-exercise.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { layOutHelp } from '../input/help-layout.ts'
 import { addFlags, givenFlagNames, givenOptions } from '../input/table-flags.ts'
 import { foundViolation, showFound } from '../lab/found.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
@@ -58,21 +59,52 @@ flags that apply to an exercise are --stage and --open.
 
 Exit codes: 0 held, 1 violated, 2 usage error or bad input, 3 inconclusive (a
 limit was reached, or the search was not exhaustive), 130 interrupted by Ctrl-C
-(partial results are still printed).
+(partial results are still printed).`
 
-Examples:
-  quorate check raft
-  quorate check ./my-protocol.ts --budget 1h
-  quorate check raft --budget 1h --engine bullmq --redis redis://10.0.0.5
-  quorate check raft --worlds
-  quorate check raft --timeouts election=2 --crashes 1 --at-most currentTerm=1
-  quorate check raft --timeouts election=1 --write a@0 --read 0
-  quorate check raft --timeouts election=1 --command '{kind: transfer, to: 1}@0'
-  quorate check raft+two-votes-in-a-term --trace bug.json
-  quorate check paxos --propose a@0 --propose b@1 --liveness
-  quorate check paxos --world 'two proposers' --search depth-first --threads 2
-  quorate check --model paxos-register --param clients=2
-  quorate check ./my-raft --stage 2 --open`
+const helpLayout = {
+  examples: `\
+quorate check raft
+quorate check ./my-protocol.ts --budget 1h
+quorate check raft --budget 1h --engine bullmq --redis redis://10.0.0.5
+quorate check raft --worlds
+quorate check raft --timeouts election=2 --crashes 1 --at-most currentTerm=1
+quorate check raft --timeouts election=1 --write a@0 --read 0
+quorate check raft --timeouts election=1 --command '{kind: transfer, to: 1}@0'
+quorate check raft+two-votes-in-a-term --trace bug.json
+quorate check paxos --propose a@0 --propose b@1 --liveness
+quorate check paxos --world 'two proposers' --search depth-first --threads 2
+quorate check --model paxos-register --param clients=2
+quorate check ./my-raft --stage 2 --open`,
+  main: ['--nodes', '--param', '--budget', '--property', '--trace', '--html', '--open'],
+  groups: {
+    'What to check:': ['--worlds', '--world', '--liveness', '--stage', '--model'],
+    'The requests of a world:': ['--write', '--propose', '--read', '--command'],
+    'The faults and bounds of a world:': [
+      '--timeouts',
+      '--crashes',
+      '--losses',
+      '--duplications',
+      '--blocks',
+      '--at-most',
+      '--twin',
+      '--disk',
+      '--ignored',
+      '--draws',
+    ],
+    'The search and its limits:': [
+      '--search',
+      '--seed',
+      '--steps',
+      '--depth',
+      '--states',
+      '--memory',
+      '--symmetry',
+      '--reduction',
+    ],
+    'Threads and workers:': ['--threads', '--engine', '--redis'],
+    'Output:': ['--svg', '--json'],
+  },
+}
 
 export function addCheck(program: Command): void {
   const command = program
@@ -81,7 +113,7 @@ export function addCheck(program: Command): void {
       '[protocol]',
       'a protocol name or file (optionally with +PLANTED-BUG), or the folder of an exercise',
     )
-  addFlags(command, checkFlags)
+  layOutHelp(addFlags(command, checkFlags), helpLayout)
     .addHelpText('after', help)
     .action(async (name: string | undefined) => {
       const flags = givenOptions(command, checkFlags)

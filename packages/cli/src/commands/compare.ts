@@ -15,6 +15,7 @@ import {
 import { briefText, detailedText } from '../comparison/comparison-text.ts'
 import { overviewText } from '../comparison/overview-text.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { layOutHelp } from '../input/help-layout.ts'
 import { addFlags, givenOptions } from '../input/table-flags.ts'
 import { csvOption } from '../output/csv-flag.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
@@ -30,26 +31,43 @@ interface Output {
   readonly json?: boolean
 }
 
-const examples = `
+const help = `
 Without arguments or flags, the command shows an overview of four protocols.
 
 A scenario file may give every setting above, except --clients, --risk and
 --attacker. Flags override the file.
 
 You may name a real system, such as etcd, cockroachdb or consul, instead of the
-protocol that it uses.
+protocol that it uses.`
 
-Examples:
-  quorate compare
-  quorate compare raft --place 5 --clients-in Frankfurt=2,Dallas,Tokyo
-  quorate compare raft pbft --rate 2000 --cores 8 --details
-  quorate compare raft pbft --network round-trips.csv \\
-    --regions Frankfurt=2,Washington=2,Tokyo=1 --leader Frankfurt
-  quorate compare raft simplex mysticeti --request-size 4kB --bandwidth 100Mbit
-  quorate compare raft multi-paxos --network lan --reads 90% --disk 2ms
-  quorate compare pbft hotstuff --param maxBatch=256 --html page.html
-  quorate compare raft pbft deployment.yaml --csv > protocols.csv
-  quorate compare nakamoto praos --risk 0.01% --attacker 30% --json`
+const helpLayout = {
+  examples: `\
+quorate compare
+quorate compare raft --place 5 --clients-in Frankfurt=2,Dallas,Tokyo
+quorate compare raft pbft --rate 2000 --cores 8 --details
+quorate compare raft pbft --network round-trips.csv \\
+  --regions Frankfurt=2,Washington=2,Tokyo=1 --leader Frankfurt
+quorate compare raft simplex mysticeti --request-size 4kB --bandwidth 100Mbit
+quorate compare raft multi-paxos --network lan --reads 90% --disk 2ms
+quorate compare pbft hotstuff --param maxBatch=256 --html page.html
+quorate compare raft pbft deployment.yaml --csv > protocols.csv
+quorate compare nakamoto praos --risk 0.01% --attacker 30% --json`,
+  main: ['--nodes', '--network', '--regions', '--place', '--rate', '--details', '--html'],
+  groups: {
+    'Placement:': [
+      '--clients-in',
+      '--leader',
+      '--candidates',
+      '--zones',
+      '--witnesses',
+      '--non-voters',
+    ],
+    'Clients and requests:': ['--clients', '--request-size', '--reads', '--read-from'],
+    'The nodes and the simulation:': ['--cores', '--bandwidth', '--disk', '--param', '--seed'],
+    'Chains:': ['--risk', '--attacker'],
+    'Output:': ['--csv', '--json'],
+  },
+}
 
 export function addCompare(program: Command): void {
   const command = program
@@ -63,7 +81,8 @@ export function addCompare(program: Command): void {
     .option('--html <file>', 'also write an HTML report with plots')
     .addOption(csvOption())
     .option('--json', 'print the result as JSON')
-    .addHelpText('after', examples)
+  layOutHelp(command, helpLayout)
+    .addHelpText('after', help)
     .action(async (words: string[], output: Output) => {
       const isBare = words.length === 0 && Object.keys(command.opts()).length === 0
       const flags = givenOptions(command, comparisonOptions)

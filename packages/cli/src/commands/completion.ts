@@ -4,6 +4,7 @@ import { UsageError } from '@quorate/engines/usage-error'
 import { Command } from 'commander'
 import { type Completion, type Shell, scripts } from '../completion/completion-scripts.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { AliasOption } from '../input/alias-option.ts'
 
 /** Adds every command, with its flags, to a program. */
 type AddAll = (program: Command) => Promise<void>
@@ -37,9 +38,11 @@ async function completion(addAll: AddAll): Promise<Completion> {
     commands: program.commands.map((command) => ({
       name: command.name(),
       what: command.description(),
-      flags: command.options.flatMap(({ long, description, required }) =>
-        long ? [{ name: long, what: description, takesValue: required }] : [],
-      ),
+      flags: command.options
+        .filter((option) => !(option instanceof AliasOption))
+        .flatMap(({ long, description, required }) =>
+          long ? [{ name: long, what: description, takesValue: required }] : [],
+        ),
     })),
     protocols: catalogue.flatMap((protocol) => [
       protocol.name,

@@ -132,7 +132,7 @@ test.each([
   ['run raft nodes=5', '(Did you mean --nodes?)'],
   ['run raft --chaos=true', '(--chaos takes no value)'],
   ['run raft --chaos true', '(--chaos takes no value)'],
-  ['test -w echo --bin x --nodes n1', '(Did you mean --node-count?)'],
+  ['run raft --node-count 3', '(Did you mean --nodes?)'],
   ['test -w echo', 'see quorate test --help'],
   ['del', 'see quorate delete --help'],
   ['compare raft,pbft', 'separate several protocols with spaces'],

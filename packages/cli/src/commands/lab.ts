@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { UsageError } from '@quorate/engines/usage-error'
 import { type Command, Option } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
+import { layOutHelp } from '../input/help-layout.ts'
 import { appFiles } from '../lab/app-files.ts'
 import { exportSite } from '../lab/export-site.ts'
 import { subjectAddress } from '../lab/lab-address.ts'
@@ -9,6 +10,7 @@ import type { ServedFiles } from '../lab/lab-server.ts'
 import { repositoryUrlOf, siteUrlOf, withAddresses } from '../lab/published-addresses.ts'
 import { showLab } from '../lab/show-lab.ts'
 import { addScenarioFlags, givenWords, integerFlag, type RunFlags } from '../run/run-flags.ts'
+import { scenarioGroups } from '../run/scenario-groups.ts'
 
 interface LabFlags extends RunFlags {
   readonly port?: number
@@ -17,6 +19,21 @@ interface LabFlags extends RunFlags {
   readonly export?: string
   readonly siteUrl?: string
   readonly repositoryUrl?: string
+}
+
+const helpLayout = {
+  examples: `\
+quorate lab
+quorate lab raft --nodes 7 --chaos --seed 4
+quorate lab ./my-protocol.ts
+quorate lab run.trace
+quorate lab --port 8080 --no-open
+quorate lab --export public`,
+  main: ['--port', '--no-open', '--nodes', '--seed', '--network', '--chaos', '--faults', '--fault'],
+  groups: {
+    'Exporting the site:': ['--export', '--site-url', '--repository-url'],
+    ...scenarioGroups,
+  },
 }
 
 export function addLab(program: Command): void {
@@ -46,22 +63,13 @@ export function addLab(program: Command): void {
       '--repository-url <url>',
       'the URL of the repository, for the export’s links and installation instructions',
     )
-    .optionsGroup('Scenario, as for quorate run:')
-  addScenarioFlags(command)
+  layOutHelp(addScenarioFlags(command), helpLayout)
     .addHelpText(
       'after',
       `
 The site is served only to this machine, until you press Ctrl-C. An export works
 in any folder of a web server. The export's introduction.html also works on its
-own, opened from disk.
-
-Examples:
-  quorate lab
-  quorate lab raft --nodes 7 --chaos --seed 4
-  quorate lab ./my-protocol.ts
-  quorate lab run.trace
-  quorate lab --port 8080 --no-open
-  quorate lab --export public`,
+own, opened from disk.`,
     )
     .action(async (subject: string | undefined, flags: LabFlags) => {
       process.exitCode = await lab(subject, flags)

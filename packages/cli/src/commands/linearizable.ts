@@ -7,6 +7,12 @@ import {
 } from '@quorate/core/checkers'
 import { shellWord } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
+import {
+  numberOf,
+  secondsAsTime,
+  timeMicros,
+  timeWithin,
+} from '@quorate/engines/input/time-options'
 import { type CheckOptions, checkHistoryFile } from '@quorate/engines/linearizable/check-history'
 import { existingModel } from '@quorate/engines/linearizable/custom-model'
 import type { HistoryReport } from '@quorate/engines/linearizable/history-report'
@@ -21,6 +27,7 @@ import { columnsOf } from '@quorate/engines/output/text-layout'
 import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
+import { addFlags, givenOptions } from '../input/table-flags.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { linearizableText, overviewLine } from '../linearizable/linearizable-text.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
@@ -34,14 +41,30 @@ interface LinearizableFlags {
   readonly ignoreField?: readonly string[]
   readonly limitStates?: number
   readonly limitMemory?: number
-  readonly limitSeconds: number
+  readonly budget: string
   readonly html?: string
   readonly open?: boolean
   readonly json?: boolean
 }
 
+const budgetFlags = {
+  budget: {
+    type: timeWithin('1us', '36525d'),
+    flag: '--budget <time>',
+    help: 'max time per file',
+    default: '5min',
+  },
+  limitSeconds: {
+    type: numberOf('s', 0.000001),
+    flag: '--limit-seconds <n>',
+    aliasOf: 'budget',
+    convert: secondsAsTime,
+    help: 'a bare number is seconds',
+  },
+}
+
 export function addLinearizable(program: Command): void {
-  program
+  const command = program
     .command('linearizable')
     .argument('<files...>', 'history files, or - for standard input')
     .option('--model <model>', 'register, kv, or a module with a custom model (default: detected)')
@@ -66,17 +89,13 @@ export function addLinearizable(program: Command): void {
       'accept this unknown field in the history, and ignore it (repeatable)',
       (name: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
     )
-    .option(
-      '--limit-states <n>',
-      'max states to search in each partition of a history',
-      limit('states'),
-    )
+    .option('--limit-states <n>', 'max states to search in each partition of a history', stateLimit)
     .option(
       '--limit-memory <size>',
       'max memory, such as 512MB or 4GB (default: 1 GB for the search, plus the history)',
       bytes,
     )
-    .option('--limit-seconds <n>', 'max seconds per file', limit('seconds'), 300)
+  addFlags(command, budgetFlags)
     .option('--html <file>', 'also draw the history on an HTML page (one file only)')
     .option(...openFlag)
     .option('--json', 'print the result as JSON')
@@ -103,7 +122,10 @@ Examples:
   quorate linearizable logs/*.log --json`,
     )
     .action(async (files: string[], flags: LinearizableFlags) => {
-      process.exitCode = await linearizable(files, flags)
+      process.exitCode = await linearizable(files, {
+        ...flags,
+        ...givenOptions(command, budgetFlags),
+      })
     })
 }
 
@@ -152,7 +174,7 @@ function checkOptions(flags: LinearizableFlags): CheckOptions {
     ignoredFields: flags.ignoreField ?? [],
     maxStates: flags.limitStates ?? Number.POSITIVE_INFINITY,
     maxBytes: flags.limitMemory,
-    maxSeconds: flags.limitSeconds,
+    maxSeconds: timeMicros(flags.budget, '--budget') / 1e6,
   }
 }
 
@@ -267,12 +289,10 @@ function datum(text: string): Datum {
   }
 }
 
-function limit(what: string): (text: string) => number {
-  return (text) => {
-    const value = Number(text)
-    if (/^\d+(\.\d+)?$/.test(text) && value > 0 && Number.isFinite(value)) return value
-    throw new UsageError(`--limit-${what} is '${text}': it must be a number above 0`)
-  }
+function stateLimit(text: string): number {
+  const value = Number(text)
+  if (/^\d+(\.\d+)?$/.test(text) && value > 0 && Number.isFinite(value)) return value
+  throw new UsageError(`--limit-states is '${text}': it must be a number above 0`)
 }
 
 const unitBytes: Readonly<Record<string, number>> = { KB: 2 ** 10, MB: 2 ** 20, GB: 2 ** 30 }

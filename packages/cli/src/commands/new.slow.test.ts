@@ -22,12 +22,12 @@ for (const { language, isInstalled } of languages) {
 
       const virtual = await quorateIn(folder, ...words)
       expect(virtual.stdout).toMatch(/held: echo, .* in virtual time/)
-      const real = await quorateIn(folder, ...words, '--real-time', '--time-limit', '1')
+      const real = await quorateIn(folder, ...words, '--real-time', '--for', '1s')
       expect(real.stdout).toMatch(/held: echo, .* in real time/)
 
       const partitioned = await quorateIn(folder, ...flawed, '--no-shrink')
       expect(partitioned.stdout).toMatch(/^× violated: .* ‘no element is lost’/)
-      const connected = await quorateIn(folder, ...flawed.slice(0, flawed.indexOf('--nemesis')))
+      const connected = await quorateIn(folder, ...flawed.slice(0, flawed.indexOf('--faults')))
       expect(connected.stdout).toMatch(/held: g-set/)
     },
   )

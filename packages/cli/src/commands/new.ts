@@ -180,11 +180,11 @@ function writeNode(name: string, language: Language): void {
   writeNewFile(path, readFileSync(template, 'utf8'))
   process.stdout.write(`Created ${path}. To test it:
 
-  npx quorate test -w echo --bin ${path} --node-count 1 --time-limit 10
+  npx quorate test -w echo --bin ${path} --nodes 1 --for 10s
 
 It also replicates a set, with a flaw. To find it:
 
-  npx quorate test -w g-set --bin ${path} --node-count 3 --time-limit 10 --nemesis partition
+  npx quorate test -w g-set --bin ${path} --nodes 3 --for 10s --faults partition
 `)
 }
 

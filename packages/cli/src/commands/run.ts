@@ -1,11 +1,14 @@
 import { type Experiment, planOf, type Scenario, traceFilePieces } from '@quorate/core/experiments'
+import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
 import { displayNameIn } from '@quorate/engines/output/display-names'
 import { OutputFile } from '@quorate/engines/output/output-file'
+import { labelled } from '@quorate/engines/output/text-layout'
 import { type RunResult, runPlan } from '@quorate/engines/run/run'
 import { scenarioBytes } from '@quorate/engines/run/scenario-file'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { exitCodeOf, exitCodes } from '../exit-codes.ts'
+import { layOutHelp } from '../input/help-layout.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { withWatchdog } from '../process/watchdog.ts'
@@ -21,8 +24,39 @@ import {
   type RunFlags,
 } from '../run/run-flags.ts'
 import { libraryText, runText, violatedRunText } from '../run/run-text.ts'
+import { scenarioGroups } from '../run/scenario-groups.ts'
 import { quotedPath, shrunkText } from '../run/shrunk-text.ts'
 import { addFlpFlags, type FlpFlags, flp, refuseFlpFlags } from './flp.ts'
+
+const kindLines = labelled('', 2, randomFaultsOf('simulator').join(', '), 80)
+
+const helpLayout = {
+  examples: `\
+quorate run raft --nodes 5 --network wan --chaos --seed 7
+quorate run raft --faults crash,partition --for 1m
+quorate run raft --fault crash:leader@5s+3s --fault 'partition:0,1|2,3@9s+5s'
+quorate run nakamoto --nodes 300 --network bitcoin --until 1000
+quorate run raft+joint-consensus-skipped --chaos --seed 4 --trace run.trace
+quorate run raft+vote-not-persisted --chaos --seed 2 --shrunk smallest.yaml
+quorate run scenario.yaml --seed 9 --json
+quorate run flp --protocol paxos --steps 200`,
+  main: [
+    '--nodes',
+    '--clients',
+    '--for',
+    '--seed',
+    '--network',
+    '--chaos',
+    '--faults',
+    '--fault',
+    '--open',
+  ],
+  groups: {
+    ...scenarioGroups,
+    'Output:': ['--trace', '--shrunk', '--no-shrink', '--json'],
+    'The FLP demonstration:': ['--protocol', '--steps'],
+  },
+}
 
 export function addRun(program: Command): void {
   const command = program
@@ -37,6 +71,7 @@ export function addRun(program: Command): void {
     .option('--no-shrink', 'do not shrink a failing run')
     .option(...openFlag)
     .option('--json', 'print the result as JSON')
+  layOutHelp(command, helpLayout)
     .addHelpText(
       'after',
       `
@@ -45,7 +80,9 @@ Faults are written KIND:TARGET@WHEN+DURATION (see quorate list faults):
   clock:1:+2s@5s  slow:leader:10x@5s+5s  disk-lies:all@0s  heal@20s
 
 With --chaos, the seed chooses the faults. It also chooses any settings that you
-do not give as flags. A scenario file keeps its own settings.
+do not give as flags. A scenario file keeps its own settings. --faults does the
+same with only the kinds of fault that you list. The kinds are:
+${kindLines}
 
 A failing run is shrunk: nodes, faults, commands and deliveries are removed for
 as long as the run still fails. If the scenario expects the violation, the run
@@ -54,16 +91,7 @@ is shrunk only if you give --shrunk.
 Exit codes: 0 held, 1 violated, 2 usage error or bad input, 3 inconclusive,
 130 interrupted by Ctrl-C (partial results are still printed).
 If the scenario expects a verdict, the exit code is 0 if the run gives that
-verdict, and 1 otherwise.
-
-Examples:
-  quorate run raft --nodes 5 --network wan --chaos --seed 7
-  quorate run raft --fault crash:leader@5s+3s --fault 'partition:0,1|2,3@9s+5s'
-  quorate run nakamoto --nodes 300 --network bitcoin --until 1000
-  quorate run raft+joint-consensus-skipped --chaos --seed 4 --trace run.trace
-  quorate run raft+vote-not-persisted --chaos --seed 2 --shrunk smallest.yaml
-  quorate run scenario.yaml --seed 9 --json
-  quorate run flp --protocol paxos --steps 200`,
+verdict, and 1 otherwise.`,
     )
     .action(async (subject: string, flags: RunFlags & ShrinkFlags & FlpFlags) => {
       if (subject === 'flp') {

@@ -6,11 +6,13 @@ import { sweepCsv } from '@quorate/engines/sweep/sweep-csv'
 import { sweepPage } from '@quorate/engines/sweep/sweep-page'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
+import { layOutHelp } from '../input/help-layout.ts'
 import { addFlags } from '../input/table-flags.ts'
 import { type Found, showFound } from '../lab/found.ts'
 import { csvOption } from '../output/csv-flag.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { addScenarioFlags, collect, integerFlag } from '../run/run-flags.ts'
+import { scenarioGroups } from '../run/scenario-groups.ts'
 import { checkEngine, type EngineFlags, engineFlags } from '../sweep/engine-flags.ts'
 import { type SweepFlags, sweepOf } from '../sweep/sweep-flags.ts'
 import { sweepText } from '../sweep/sweep-text.ts'
@@ -20,6 +22,32 @@ interface Flags extends SweepFlags, EngineFlags {
   readonly html?: string
   readonly csv?: boolean
   readonly open?: boolean
+}
+
+const helpLayout = {
+  examples: `\
+quorate sweep raft --chaos --runs 1000
+quorate sweep raft --vary nodes=3,5,7 --vary network=lan,wan --seeds 1-200
+quorate sweep pbft+quorum-of-2f --chaos --runs 200 --html sweep.html
+quorate sweep scenario.yaml --vary chaos=true,false --json
+quorate sweep pbft --vary nodes=4,7,10 --runs 20 --csv > nodes.csv
+quorate sweep raft --runs 10000 --engine bullmq --redis redis://10.0.0.5`,
+  main: [
+    '--runs',
+    '--seeds',
+    '--vary',
+    '--nodes',
+    '--for',
+    '--chaos',
+    '--faults',
+    '--html',
+    '--open',
+  ],
+  groups: {
+    ...scenarioGroups,
+    'Threads and workers:': ['--threads', '--engine', '--redis'],
+    'Output:': ['--results', '--json', '--csv'],
+  },
 }
 
 export function addSweep(program: Command): void {
@@ -55,7 +83,7 @@ export function addSweep(program: Command): void {
   addScenarioFlags(command)
   // `sweepOf` refuses --seed, and names the flags to use instead.
   command.options.find(({ long }) => long === '--seed')?.hideHelp()
-  command
+  layOutHelp(command, helpLayout)
     .addHelpText(
       'after',
       `
@@ -64,7 +92,8 @@ kill -9 or a power failure, run the same command again to resume the sweep. If
 the code has changed, the sweep starts over.
 
 With --chaos, each seed chooses the faults, and any settings that you do not
-give as flags.
+give as flags. --faults does the same with only the kinds of fault that you
+list. quorate run --help names the kinds.
 
 Separate the values of --vary with commas. If a value contains a comma, use
 semicolons instead:
@@ -77,15 +106,7 @@ Exit codes:
   3    some run was inconclusive, no run reached a decision, or one of the
        protocol's "sometimes" conditions was never reached
   70   internal error in some run
-  130  interrupted by Ctrl-C (partial results are still printed)
-
-Examples:
-  quorate sweep raft --chaos --runs 1000
-  quorate sweep raft --vary nodes=3,5,7 --vary network=lan,wan --seeds 1-200
-  quorate sweep pbft+quorum-of-2f --chaos --runs 200 --html sweep.html
-  quorate sweep scenario.yaml --vary chaos=true,false --json
-  quorate sweep pbft --vary nodes=4,7,10 --runs 20 --csv > nodes.csv
-  quorate sweep raft --runs 10000 --engine bullmq --redis redis://10.0.0.5`,
+  130  interrupted by Ctrl-C (partial results are still printed)`,
     )
     .action(async (subject: string, flags: Flags) => {
       process.exitCode = await sweep(subject, flags)

@@ -47,7 +47,9 @@ test('a failure is found by a sweep, shrunk, stored, and run again from its seed
     shrunk: { requests: [{ f: 'broadcast' }], minimal: true },
   })
   expect(result.shrunk.faults).toHaveLength(1)
-  expect(result.replay).toBe(`quorate test ${flags} --seed ${result.seed}`)
+  expect(result.replay).toBe(
+    `quorate test -w broadcast --bin node.js --nodes 2 --for 2s --faults partition --json --seed ${result.seed}`,
+  )
 
   const latest = join(folder, 'store/latest')
   expect(readdirSync(latest)).toEqual([

@@ -4,6 +4,7 @@ import { UsageError } from '@quorate/engines/usage-error'
 import { planCommand, testProgram } from '@quorate/engines/user-systems/test'
 import { testJson } from '@quorate/engines/user-systems/test-document'
 import {
+  defaultsWithBudget,
   isSearch,
   optionsReplacedByPlan,
   optionsReplacedBySystem,
@@ -13,7 +14,8 @@ import {
 } from '@quorate/engines/user-systems/test-options'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
-import { addFlags, givenFlagNames, givenOptions } from '../input/table-flags.ts'
+import { layOutHelp } from '../input/help-layout.ts'
+import { addFlags, givenFlagNames, givenOptions, primaryWords } from '../input/table-flags.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
@@ -31,6 +33,59 @@ interface Output {
 /** The command stores each run, whereas the function stores nothing unless it is asked to. */
 const defaultStore = 'store'
 
+const helpLayout = {
+  examples: `\
+quorate test ./register.system.ts
+quorate test ./register.system.ts --fault isolate:n0@5s+30s
+quorate test ./register.system.ts --budget 10m --shard 2/8
+quorate test -w echo --bin echo.py --nodes 1 --for 10s
+quorate test -w broadcast --bin node.js --for 20s --faults partition
+quorate test -w lin-kv --bin ./raft --fault loss:5%@0s --runs 20
+quorate test --bin ./raft --nodes 3 --budget 10m --junit junit.xml
+quorate test --bin node.js --plan store/latest/shrunk.json --open`,
+  main: [
+    '--bin',
+    '--workload',
+    '--nodes',
+    '--clients',
+    '--for',
+    '--faults',
+    '--runs',
+    '--budget',
+    '--open',
+  ],
+  groups: {
+    'Requests:': [
+      '--rate',
+      '--topology',
+      '--consistency-models',
+      '--key-count',
+      '--max-txn-length',
+      '--max-writes-per-key',
+    ],
+    'The network, the disk and faults:': [
+      '--fault',
+      '--fault-interval',
+      '--latency',
+      '--latency-dist',
+      '--ordered-links',
+      '--file-system',
+    ],
+    'Pass marks:': ['--availability', '--max-msgs-per-op', '--max-median-latency', '--max-latency'],
+    'Seeds and replay:': [
+      '--seed',
+      '--seeds',
+      '--shard',
+      '--threads',
+      '--real-time',
+      '--plan',
+      '--no-shrink',
+      '--shrink-seconds',
+    ],
+    'Output:': ['--store', '--junit', '--json', '--log-stderr', '--log-net-send', '--log-net-recv'],
+  },
+}
+
 export function addTest(program: Command): void {
   const command = program
     .command('test')
@@ -44,31 +99,29 @@ export function addTest(program: Command): void {
     .option('--log-net-recv', 'print each message when it arrives')
     .option(...openFlag)
     .option('--json', 'print the result as JSON')
+  layOutHelp(command, helpLayout)
     .addHelpText(
       'after',
       `
 A system is a cluster of ordinary Node.js programs that use their own sockets.
 One file describes the system, and quorate new NAME --system writes an example.
 Unless you give --fault or --plan, the test of a system searches 30 seeds, with
---time-limit 20 and --rate 10.
+--for 20s and --rate 10.
 
 With --bin, a node reads messages from standard input and writes them to
 standard output, as one JSON object per line. This is Maelstrom's protocol.
+
+With --budget, each seed has its own latency and mix of faults. Every fifth seed
+also has a long outage, whose length is added to the default of --for. The
+defaults are then --for ${defaultsWithBudget.for}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds}, and all kinds of
+fault except disk-loss, clock and reset. The echo workload gets no faults by
+default.
 
 Systems run in virtual time, and so do nodes in JavaScript, Python, Go and Rust.
 In virtual time, the same seed gives the same run, a power loss discards
 unsynced writes, and a failing run is shrunk. Other nodes run in real time.
 
-Exit codes: 0 held, 1 violated, 2 usage error, 3 inconclusive.
-
-Examples:
-  quorate test ./register.system.ts
-  quorate test ./register.system.ts --fault isolate:n0@5s+30s
-  quorate test -w echo --bin echo.py --node-count 1 --time-limit 10
-  quorate test -w broadcast --bin node.js --time-limit 20 --nemesis partition
-  quorate test -w lin-kv --bin ./raft --fault loss:5%@0s --test-count 20
-  quorate test --bin ./raft --node-count 3 --budget 10m --junit junit.xml
-  quorate test --bin node.js --plan store/latest/shrunk.json --open`,
+Exit codes: 0 held, 1 violated, 2 usage error, 3 inconclusive.`,
     )
     .action(async (args: string[], output: Output) => {
       const flags = givenOptions(command, testOptions)
@@ -106,11 +159,11 @@ function checkFlags(given: TestOptions): void {
 async function test(options: TestOptions, output: Output): Promise<number> {
   const replayOf = (seed: number, ...more: string[]) =>
     commandWith(
-      (flag) => ['--seed', '--test-count', '--junit'].includes(flag),
-      ['--seed', String(seed), ...(isSearch(options) ? ['--test-count', '1'] : []), ...more],
+      (flag) => ['--seed', '--seeds', '--runs', '--shard', '--junit'].includes(flag),
+      ['--seed', String(seed), ...(isSearch(options) ? ['--runs', '1'] : []), ...more],
     )
   const listeners = listenersOf(output)
-  const isLogged = withDefaults(options).testCount > 1 && options.plan === undefined
+  const isLogged = withDefaults(options).runs > 1 && options.plan === undefined
   const tested = await untilInterrupted((job) =>
     testProgram(
       options,
@@ -157,12 +210,10 @@ function listenersOf(output: Output): RunListeners {
 function commandWith(isRemoved: (flag: string) => boolean, added: readonly string[]): string {
   const words = process.argv.slice(2)
   const end = words.includes('--') ? words.indexOf('--') : words.length
-  const kept = words
-    .slice(0, end)
-    .filter(
-      (word, i) =>
-        !isRemoved(word.split('=')[0] ?? '') &&
-        !(isRemoved(words[i - 1] ?? '') && !word.startsWith('-')),
-    )
+  const kept = primaryWords(testOptions, words.slice(0, end)).filter(
+    (word, i, all) =>
+      !isRemoved(word.split('=')[0] ?? '') &&
+      !(isRemoved(all[i - 1] ?? '') && !word.startsWith('-')),
+  )
   return ['quorate', ...kept, ...added, ...words.slice(end)].map(shellWord).join(' ')
 }

@@ -23,7 +23,7 @@ const [newCommand = '', testCommand = ''] = blocksOf('sh')
 const [report = ''] = blocksOf('text')
 const [flaw = '', fix = ''] = blocksOf('ts').slice(4)
 /** The earlier seeds hold, and would only take time. */
-const failingSeed = ['--seed', /seed (\d+) found it/.exec(page)?.[1] ?? '', '--test-count', '1']
+const failingSeed = ['--seed', /seed (\d+) found it/.exec(page)?.[1] ?? '', '--runs', '1']
 
 async function starter() {
   const folder = temporaryFolder()

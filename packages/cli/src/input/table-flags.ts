@@ -3,9 +3,11 @@ import {
   type OptionEntry,
   type OptionTable,
   type ValueOf,
+  withoutAliases,
 } from '@quorate/engines/input/option-table'
 import { withUsageErrors } from '@quorate/engines/usage-error'
 import { type Command, Option } from 'commander'
+import { AliasOption } from './alias-option.ts'
 
 /** The options that the flags of a table can give. */
 export type GivenOptions<Table> = { readonly [Name in keyof Table]?: ValueOf<Table[Name]> } & {
@@ -17,15 +19,17 @@ export type GivenOptions<Table> = { readonly [Name in keyof Table]?: ValueOf<Tab
 /** Adds the flags of a table to a command. */
 export function addFlags(command: Command, table: OptionTable): Command {
   for (const entry of Object.values(table)) {
-    if (entry.heading !== undefined) command.optionsGroup(entry.heading)
-    if (entry.flag !== undefined) command.addOption(commanderOption(entry.flag, entry))
+    if (entry.flag !== undefined) command.addOption(commanderOption(entry.flag, entry, table))
   }
   return command
 }
 
-function commanderOption(flag: string, entry: OptionEntry): Option {
+function commanderOption(flag: string, entry: OptionEntry, table: OptionTable): Option {
   const { choices, parse } = entry.type
-  const option = new Option(flag, entry.help).makeOptionMandatory(entry.required ?? false)
+  const option =
+    entry.aliasOf === undefined
+      ? new Option(flag, entry.help).makeOptionMandatory(entry.required ?? false)
+      : new AliasOption(flag, flagOf(table, entry.aliasOf), entry.help)
   if (choices) option.choices(choices)
   if (parse)
     option.argParser((text, earlier) => withUsageErrors(() => parse(text, flagName(flag), earlier)))
@@ -36,7 +40,8 @@ function commanderOption(flag: string, entry: OptionEntry): Option {
 
 /**
  * The options that the user gave as flags, by their keys in the table. Defaults are left to the job, because some
- * depend on other options.
+ * depend on other options. An alias gives the option that it stands for.
+ * @throws UsageError if a flag and its alias have different values
  */
 export function givenOptions<Table extends OptionTable>(
   command: Command,
@@ -48,7 +53,31 @@ export function givenOptions<Table extends OptionTable>(
     const isGiven = command.getOptionValueSource(attribute) === 'cli'
     return isGiven ? [[name, command.getOptionValue(attribute)]] : []
   })
-  return Object.fromEntries(given)
+  return withUsageErrors(() =>
+    withoutAliases(table, Object.fromEntries(given), (key) => flagOf(table, key)),
+  )
+}
+
+function flagOf(table: OptionTable, key: string): string {
+  return flagName(table[key]?.flag ?? key)
+}
+
+/** The words of a valid command line, in which each alias and its value are replaced by the primary flag's. */
+export function primaryWords(table: OptionTable, words: readonly string[]): string[] {
+  const rest = [...words]
+  const primary: string[] = []
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [flag = '', attached] = word.split(/=(.*)/s)
+    const entry = Object.values(table).find((one) => flagName(one.flag ?? '') === flag)
+    if (entry?.aliasOf === undefined) {
+      primary.push(word)
+      continue
+    }
+    const text = attached ?? rest.shift() ?? ''
+    const value = entry.convert ? entry.convert(entry.type.parse?.(text, flag)) : text
+    primary.push(flagOf(table, entry.aliasOf), String(value))
+  }
+  return primary
 }
 
 /** The names of the flags that gave these options. */

@@ -2,13 +2,44 @@ import type { Command } from 'commander'
 
 /** Flags of other programs, and ours that do the same. */
 const synonyms: ReadonlyMap<string, readonly string[]> = new Map([
-  ['duration', ['for', 'time-limit', 'seconds']],
-  ['time', ['for', 'time-limit']],
-  ['n', ['nodes', 'node-count']],
-  ['nodes', ['node-count']],
+  ['duration', ['for', 'budget']],
+  ['time', ['for', 'budget']],
+  ['time-limit', ['for', 'budget']],
+  ['for', ['budget']],
+  ['n', ['nodes']],
   ['node-count', ['nodes']],
+  ['concurrency', ['clients']],
+  ['test-count', ['runs']],
+  ['nemesis', ['faults']],
+  ['chaos', ['faults']],
   ['fsync', ['disk']],
 ])
+
+const oneSeed = 'a run has one --seed, and quorate sweep runs many'
+const ownSimulations = 'a check chooses its own simulations, and quorate sweep lets you choose'
+const ownRuns = 'a comparison chooses its own runs and faults, and quorate sweep lets you choose'
+const realTime = 'a seed does not repeat a run in real time, so make one run longer with --for'
+const ownAttacks = 'the search chooses its own miners, runs and attacks'
+
+/** Why a command lacks a flag that similar commands have. */
+const reasons: { readonly [command: string]: { readonly [flag: string]: string } } = {
+  run: { '--runs': oneSeed, '--seeds': oneSeed },
+  check: {
+    '--clients': ownSimulations,
+    '--runs': ownSimulations,
+    '--seeds': ownSimulations,
+    '--faults':
+      'a check tries every fault that the protocol tolerates, and flags such as --crashes bound the faults of one world',
+  },
+  compare: { '--for': ownRuns, '--runs': ownRuns, '--seeds': ownRuns, '--faults': ownRuns },
+  chaos: { '--runs': realTime, '--seeds': realTime },
+  incentives: Object.fromEntries(
+    ['--nodes', '--clients', '--for', '--runs', '--seeds', '--faults'].map((flag) => [
+      flag,
+      ownAttacks,
+    ]),
+  ),
+}
 
 /**
  * A hint for a command line that the parser refused, such as ` (Did you mean --nodes?)`; empty if no word
@@ -31,6 +62,8 @@ export function typingHint(command: Command, words: readonly string[]): string {
     }
     const isValue = command.options.some(({ long, required }) => required && long === words[i - 1])
     if (isKnown(word) || isValue || (dashes === '' && value === undefined)) continue
+    const reason = reasons[command.name()]?.[`--${name}`]
+    if (reason !== undefined) return ` (${reason})`
     const meant = option ?? synonyms.get(name)?.map(optionNamed).find(Boolean)
     if (meant && (meant !== option || dashes !== '--')) return ` (Did you mean ${meant.long}?)`
   }

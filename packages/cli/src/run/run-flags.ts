@@ -14,6 +14,8 @@ import {
   settings,
   wholeNumberIn,
 } from '@quorate/core/settings'
+import { allFaults } from '@quorate/core/simulator/faults/fault-names'
+import { timeMicros } from '@quorate/engines/input/time-options'
 import {
   looksLikeFile,
   networkNamed,
@@ -75,9 +77,16 @@ export function addScenarioFlags(command: Command): Command {
     if (isRepeatable(field)) command.option(flag, `${what} (repeatable)`, collect)
     else if (kind === 'whole' || kind === 'decimal')
       command.option(flag, what, (text) => read(field, text, name) as number)
+    else if (value === '<time>')
+      command.option(flag, what, (text) => checkedTime(field, text, name))
     else command.option(flag, what)
   }
   return command
+}
+
+function checkedTime(field: SettingField, text: string, name: string): string {
+  withUsageErrors(() => timeMicros(read(field, text, name) as string, `--${name}`))
+  return text
 }
 
 /** The scenario to run: the given settings, and those that the seed draws. */
@@ -107,7 +116,11 @@ export function withFlags(scenario: Scenario, flags: RunFlags): Scenario {
     const value = flagValue(flags, name)
     return value === undefined ? [] : [[field, settingOf(field, name, value, base[field])]]
   })
-  return scenarioFrom({ ...base, ...Object.fromEntries(given) })
+  const changed = scenarioFrom({ ...base, ...Object.fromEntries(given) })
+  if (flags.faults === undefined) return changed
+  // --faults switches chaos on, and `--faults all` gives the same scenario as --chaos.
+  const { randomFaults, ...unlimited } = changed
+  return { ...(randomFaults === allFaults ? unlimited : changed), chaos: true }
 }
 
 /** The flags of a scenario as they were given, as words of a shell. */

@@ -62,7 +62,9 @@ function variationOf(text: string, scenario: Scenario): [string, unknown[]] {
     throw new UsageError(
       `--vary '${text}': expected a value like nodes=3,5,7 or param.heartbeatMs=20,50`,
     )
-  const field = (fieldNamed(name) ?? name).replace(/^param\./, 'parameters.')
+  // `faults` is the key of one setting and the flag of another. The key came first.
+  const key = Object.hasOwn(settings, name) ? name : (fieldNamed(name) ?? name)
+  const field = key.replace(/^param\./, 'parameters.')
   const parameters = protocolNamed(scenario.protocol.split('+')[0] ?? '')?.node.schema.parameters
   if (!Object.hasOwn(settings, field) && Object.hasOwn(parameters ?? {}, name))
     throw new UsageError(
@@ -70,7 +72,9 @@ function variationOf(text: string, scenario: Scenario): [string, unknown[]] {
     )
   // Faults, shares and regions contain commas, so their values are separated by semicolons.
   const parts = values.split(
-    values.includes(';') || ['hashPower', 'stakes', 'regions'].includes(field) ? ';' : ',',
+    values.includes(';') || ['hashPower', 'stakes', 'regions', 'randomFaults'].includes(field)
+      ? ';'
+      : ',',
   )
   return [field, parts.map((part) => valueIn(field, part.trim(), name, scenario))]
 }

@@ -15,6 +15,8 @@ export interface ChaosOptions extends ChaosClusterOptions {
   readonly historyPath: string
   readonly seed: number
   readonly kinds: readonly FaultKind[]
+  /** The number of busy clients that use all nodes. */
+  readonly clients: number
   /** No fault begins after this time, or after this many rounds. */
   readonly durationMs: number
   readonly rounds: number
@@ -131,7 +133,7 @@ class ChaosRun {
             ),
           ),
       ),
-      ...[0, 1, 2].map((client) =>
+      ...Array.from({ length: this.#options.clients }, (_, client) =>
         workload.contend(
           cluster.client(requestMs),
           random.split(`client ${client}`),

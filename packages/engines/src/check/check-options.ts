@@ -8,6 +8,7 @@ import {
   text,
   wholeNumber,
 } from '../input/option-types.ts'
+import { timeBudget } from '../input/time-budget.ts'
 import type { JobOptions } from '../job.ts'
 import { redisOption } from '../queue/redis-option.ts'
 import type { SearchOptions } from './search-choice.ts'
@@ -88,7 +89,7 @@ export const checkOptions = {
     help: 'number of steps of the deep search. 0 skips both the deep search and the simulations (default: about a minute of work for one core)',
   },
   budget: {
-    type: text,
+    type: timeBudget,
     flag: '--budget <time>',
     help: 'continue the deep search for this long, such as 1h',
   },

@@ -165,7 +165,7 @@ export const comparisonOptions = {
   },
   disk: {
     type: likeSetting<string>('disk', text.shape),
-    flag: '--disk <time>',
+    flag: '--disk <time|none>',
     help: 'duration of one fsync, such as 2ms, or none (default: 0.2ms)',
     inScenario: true,
   },

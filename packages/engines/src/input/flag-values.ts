@@ -1,6 +1,7 @@
 import type { Scenario } from '@quorate/core/experiments'
 import { type SettingField, settingFrom, settings } from '@quorate/core/settings'
-import { withUsageErrors } from '../usage-error.ts'
+import { allFaults, randomFaultNames } from '@quorate/core/simulator/faults/fault-names'
+import { UsageError, withUsageErrors } from '../usage-error.ts'
 
 /** Settings that may also be written as their flags take them: `reads: '90%'`, `parameters: 'heartbeatMs=20'`. */
 export type WithFlagValues<Settings> = {
@@ -27,7 +28,25 @@ export function parseFlagValues<Given extends { readonly protocol: unknown }>(
 ): Omit<Scenario, 'protocol'> & Pick<Given, 'protocol'> {
   if (typeof given !== 'object' || given === null) return given
   const entries = Object.entries(given).map(([name, value]) => [name, parseFlagValue(name, value)])
-  return Object.fromEntries(entries)
+  return withRandomFaults(Object.fromEntries(entries))
+}
+
+/** Among a scenario's `faults`, a program may name kinds of random fault, as `--faults` does. A kind has no target or time. */
+function withRandomFaults(given: Scenario): Scenario {
+  const { faults, ...others } = given
+  if (!Array.isArray(faults)) return given
+  const isKind = (fault: string) => fault === allFaults || Object.hasOwn(randomFaultNames, fault)
+  const kinds = faults.filter(isKind)
+  if (kinds.length === 0) return given
+  if (given.randomFaults !== undefined)
+    throw new UsageError('faults and randomFaults both name kinds of fault: give only one of them')
+  const timed = faults.filter((fault) => !isKind(fault))
+  return {
+    chaos: true,
+    ...others,
+    ...(timed.length > 0 && { faults: timed }),
+    randomFaults: kinds.join(),
+  }
 }
 
 /** Like `parseFlagValues`, for one setting. */

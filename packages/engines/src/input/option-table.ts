@@ -6,15 +6,18 @@ export interface OptionEntry<Value = unknown> {
   readonly type: OptionType<Value>
   /** The flag as the help shows it: `-w, --workload <name>`. Without one, the command takes the value as an argument. */
   readonly flag?: string
+  /** For an alias, this only says how its value differs. */
   readonly help?: string
   /** The help shows it if it is a number or a text. */
   readonly default?: Value
   readonly required?: true
-  /** Starts a section of the help, which also has the entries that follow. */
-  readonly heading?: string
+  /** The key of the option for which this is another name: that of Maelstrom, or of an earlier release. */
+  readonly aliasOf?: string
+  /** Converts the value of an alias, if it is not written like that of its option. */
+  convert?(value: Value): unknown
 }
 
-/** Options by their keys, in the order of the help. */
+/** Options by their keys. */
 export interface OptionTable {
   readonly [name: string]: OptionEntry
 }
@@ -51,6 +54,35 @@ export function tableDefaults<Table extends OptionTable>(table: Table): Defaults
     entry.default === undefined ? [] : [[name, entry.default]],
   )
   return Object.fromEntries(defaults)
+}
+
+/**
+ * Replaces each alias by the option that it stands for.
+ * @param nameOf how an error message names the option with this key
+ * @throws RangeError if an option and its alias have different values
+ */
+export function withoutAliases<Options extends object>(
+  table: OptionTable,
+  given: Options,
+  nameOf = (key: string) => key,
+): Options {
+  const options = new Map<string, unknown>()
+  for (const [key, written] of Object.entries(given)) {
+    if (written === undefined) continue
+    const { aliasOf, convert } = table[key] ?? {}
+    const value = convert ? convert(written) : written
+    const other = aliasOf === undefined ? undefined : given[aliasOf as keyof Options]
+    if (aliasOf === undefined || other === undefined) {
+      options.set(aliasOf ?? key, value)
+      continue
+    }
+    const meaningOf = table[aliasOf]?.type.meaning ?? String
+    if (meaningOf(value, nameOf(key)) !== meaningOf(other, nameOf(aliasOf)))
+      throw new RangeError(
+        `${nameOf(key)} is another name for ${nameOf(aliasOf)}, but they have different values, ${String(written)} and ${String(other as unknown)}: give only one of them`,
+      )
+  }
+  return Object.fromEntries(options) as Options
 }
 
 /** The long name in a flag's declaration: `--workload`. */

@@ -14,6 +14,12 @@ export interface OptionType<Value> {
   parse?(text: string, flag: string, earlier?: Value): Value
   /** The arguments that give this value, one for each use of the flag (default: the value as a text). */
   format?(value: Value): readonly string[]
+  /**
+   * What is compared if an option and its alias are both given, since `1m` and `60s` are the same (default: the value
+   * as a text).
+   * @throws RangeError for an invalid value
+   */
+  meaning?(value: Value, name: string): string | number
   /** The only arguments that the flag takes. Its help lists them. */
   readonly choices?: readonly string[]
 }

@@ -1,10 +1,20 @@
 import { parseDuration } from '@quorate/core/simulator/faults/units'
 import { UsageError } from '../usage-error.ts'
+import { type OptionType, text } from './option-types.ts'
+
+/** The wall-clock time that a search may take. */
+export const timeBudget: OptionType<string> = {
+  shape: text.shape,
+  parse(budget) {
+    budgetSecondsOf(budget)
+    return budget
+  },
+}
 
 /** @throws UsageError unless it is a duration of at least a second */
 export function budgetSecondsOf(budget: string): number {
   try {
-    const micros = parseDuration(budget.replace(/(?<=\d)m$/, 'min'))
+    const micros = parseDuration(budget)
     if (micros >= 1_000_000) return micros / 1_000_000
   } catch {
     // Reported below, with examples that suit a budget.

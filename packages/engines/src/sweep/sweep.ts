@@ -13,6 +13,7 @@ import { type Job, type JobOptions, runJob } from '../job.ts'
 import { buildId, currentBuild } from '../program.ts'
 import { explainShrunk } from '../run/explained-run.ts'
 import { networkNamed, withNetworkFile } from '../run/scenario-file.ts'
+import { UsageError } from '../usage-error.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
 import type { Engine } from './engine.ts'
 import { ResultsFile } from './results-file.ts'
@@ -53,13 +54,15 @@ const optionShapes: OptionShapes<SweepOptions> = {
  * file name. If the sweep is aborted, the report has the runs that were done.
  */
 export async function sweep(
-  given: { readonly scenario: WithFlagValues<Sweep['scenario']> } & Partial<
-    Omit<Sweep, 'scenario'>
-  >,
+  given: {
+    readonly scenario: WithFlagValues<Sweep['scenario']>
+    /** The number of seeds. It is the same as `seeds: '1-n'`. */
+    readonly runs?: number
+  } & Partial<Omit<Sweep, 'scenario'>>,
   options: SweepOptions = {},
 ): Promise<SweepResult> {
   validOptions(options, optionShapes)
-  const parsed = sweepFrom({ ...given, scenario: parseFlagValues(given.scenario) })
+  const parsed = sweepFrom({ ...withSeeds(given), scenario: parseFlagValues(given.scenario) })
   const vary = Object.fromEntries(
     Object.entries(parsed.vary).map(([field, values]) => [
       field,
@@ -75,6 +78,14 @@ export async function sweep(
     )
     return sweepAll(new SweepPlan(valid), options, job)
   })
+}
+
+/** @throws UsageError for an invalid number of runs, or one beside a range of seeds */
+function withSeeds({ runs, ...rest }: { readonly runs?: number; readonly seeds?: string }): object {
+  if (runs === undefined) return rest
+  validOptions({ runs }, { runs: { type: 'integer', minimum: 1 } })
+  if (rest.seeds !== undefined) throw new UsageError('give either seeds or runs, not both')
+  return { ...rest, seeds: `1-${runs}` }
 }
 
 /**

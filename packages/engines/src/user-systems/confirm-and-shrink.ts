@@ -48,7 +48,7 @@ async function runAgain(
   })
   if (!isCut) return again
   job.notify(
-    `A second run of seed ${seed} took over ${wallTime(seconds)}, so it is not shrunk. Lower --rate or --time-limit, or raise --shrink-seconds.`,
+    `A second run of seed ${seed} took over ${wallTime(seconds)}, so it is not shrunk. Lower --rate or --for, or raise --shrink-seconds.`,
   )
   return 'too slow'
 }

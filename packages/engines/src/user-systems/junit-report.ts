@@ -4,8 +4,10 @@ import type { Finding } from './test-summary.ts'
 
 /** A JUnit report with one test case per seed, and one for each assertion that must sometimes hold. */
 export function junitReport(finding: Finding, replayOf: (seed: number) => string): string {
-  const { shown, explanation, seeds, wallSeconds } = finding
-  const name = `quorate test ${shown.run.workload.name}`
+  const { shown, explanation, seeds, wallSeconds, shard } = finding
+  // Every shard has a test case for each assertion, and CI tells those cases apart by this name.
+  const part = shard ? `, shard ${shard.index}/${shard.count}` : ''
+  const name = `quorate test ${shown.run.workload.name}${part}`
   // Whether any seed had the evidence that some lack is a test case of its own.
   const ofSeeds = seeds
     .filter((one) => !one.lacksOnlyEvidence)

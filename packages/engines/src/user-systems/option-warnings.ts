@@ -20,7 +20,7 @@ export function optionWarnings(given: TestOptions, { settings, endMicros }: Test
   for (const spec of faults)
     if (earliestMicros(parseGivenFault(spec, nodeIds)) > endMicros)
       warnings.push(
-        `the fault '${spec}' starts after the time limit of ${timeSpan(endMicros)}, so it may never strike: start it earlier, or raise --time-limit`,
+        `the fault '${spec}' starts after the time limit of ${timeSpan(endMicros)}, so it may never strike: start it earlier, or raise --for`,
       )
   return warnings
 }

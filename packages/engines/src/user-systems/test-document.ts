@@ -53,6 +53,8 @@ export interface TestResult extends TestReport {
     readonly property?: string | undefined
     readonly traceHash?: string | undefined
   }[]
+  /** The share of the seeds that this test tried. Its `index` counts from 1. */
+  readonly shard?: { readonly index: number; readonly count: number } | undefined
   readonly settings: TestSettings
   /** The directory with the history, the logs and the HTML report. */
   readonly store?: string | undefined
@@ -100,6 +102,7 @@ export function testResult(finding: Finding): TestResult {
       property: one.verdict === 'violated' ? one.property : undefined,
       traceHash: isVirtual ? one.traceHash : undefined,
     })),
+    shard: finding.shard,
     settings: shown.run.plan.settings,
     store: finding.storePath,
     wallSeconds: finding.wallSeconds,

@@ -1,3 +1,4 @@
+import { seedRangeIn } from '@quorate/core/settings/seed-range'
 import { fileSystems } from '@quorate/core/user-systems/harness/settings'
 import {
   latencyDistributions,
@@ -10,26 +11,28 @@ import {
   type TableOf,
   tableDefaults,
   tableShapes,
+  withoutAliases,
 } from '../input/option-table.ts'
 import {
   commaSeparated,
   decimal,
-  joinWithCommas,
   type OptionType,
   oneOf,
   onOrOff,
   parseDecimal,
   parsedByJob,
   repeatedText,
-  splitAtCommas,
   stricterAsFlag,
   text,
   wholeNumber,
 } from '../input/option-types.ts'
 import { validOptions } from '../input/options.ts'
-import { UsageError } from '../usage-error.ts'
+import { timeBudget } from '../input/time-budget.ts'
+import { numberOf, secondsAsTime, timeMicros, timeWithin } from '../input/time-options.ts'
+import { UsageError, withUsageErrors } from '../usage-error.ts'
+import { faultList, nemesesNamed, nemesisList } from './fault-list.ts'
 
-/** The flags of `quorate test`, in camel case. Times are in seconds, and latencies in milliseconds. */
+/** The flags of `quorate test`, in camel case. Latencies are in milliseconds. */
 export interface TestOptions {
   /**
    * A file that describes a system of Node.js programs. It replaces `bin` and `workload`. The test of a system is a
@@ -46,11 +49,11 @@ export interface TestOptions {
    */
   readonly workload?: string
   /** The number of nodes (default: 5). */
-  readonly nodeCount?: number
+  readonly nodes?: number
   /** The number of clients. `2n` means two clients per node. */
-  readonly concurrency?: string | number
-  /** How long clients send requests (default: 60, or 30 with a budget). */
-  readonly timeLimit?: number
+  readonly clients?: string | number
+  /** How long clients send requests (default: `60s`, or `30s` with a budget). */
+  readonly for?: string
   /** The total number of requests per second from all clients (default: 5, or 30 with a budget). */
   readonly rate?: number
   /** The mean latency between nodes (default: 0). */
@@ -64,10 +67,10 @@ export interface TestOptions {
    * does. The default is `posix`, except on Windows, where it is `ext4`.
    */
   readonly fileSystem?: NonNullable<TestSettings['fileSystem']>
-  /** The kinds of random fault. */
-  readonly nemesis?: TestSettings['nemeses']
-  /** The mean time between a nemesis's actions (default: 10). */
-  readonly nemesisInterval?: number
+  /** The kinds of random fault, such as `['partition', 'kill']`. `['all']` stands for the kinds that a search draws. */
+  readonly faults?: readonly string[]
+  /** The mean time from one start or end of a random fault to the next (default: `10s`). */
+  readonly faultInterval?: string
   /** Faults as in `quorate run`, such as `loss:5%@0s`. */
   readonly fault?: readonly string[]
   /** The topology of the broadcast workload (default: `grid`). */
@@ -100,10 +103,17 @@ export interface TestOptions {
    * The number of seeds (default: 1). With a budget, there is no limit by default. With `plan`, a test in virtual time
    * tries up to 20 seeds by default.
    */
-  readonly testCount?: number
+  readonly runs?: number
+  /** The first and the last seed, such as `101-200`. It replaces `seed` and `runs`. */
+  readonly seeds?: string | number
+  /**
+   * Tries only a share of the seeds. `2/8` is the second of eight shards. No two shards try the same seed, and together
+   * they try all the seeds. A shard that would have no seed is refused.
+   */
+  readonly shard?: string
   /**
    * Searches on all cores until a seed fails, for at most this long, such as `10m`. Each seed draws its own latency,
-   * unless `latency` is given. Each seed also draws its own mix of the faults in `nemesis`. With a budget, `nemesis`
+   * unless `latency` is given. Each seed also draws its own mix of the kinds in `faults`. With a budget, `faults`
    * defaults to all kinds of fault except `disk-loss`, `clock` and `reset`. For the `echo` workload, it defaults to no faults.
    */
   readonly budget?: string
@@ -120,22 +130,34 @@ export interface TestOptions {
   readonly plan?: string
   /** Whether to shrink a failing run (default: true). */
   readonly shrink?: boolean
-  /** The max time for shrinking (default: 60, or 180 with a budget). */
+  /** The max time for shrinking, in seconds (default: 60, or 180 with a budget). */
   readonly shrinkSeconds?: number
   /** The directory for the history, the logs and the HTML report (default: no files are written). */
   readonly store?: string
+  /** Maelstrom's name for `nodes`. */
+  readonly nodeCount?: number
+  /** Maelstrom's name for `clients`. */
+  readonly concurrency?: string | number
+  /** Maelstrom's name for `for`, in seconds. */
+  readonly timeLimit?: number
+  /** Maelstrom's name for `runs`. */
+  readonly testCount?: number
+  /** Maelstrom's name for `faults`. */
+  readonly nemesis?: TestSettings['nemeses']
+  /** Maelstrom's name for `faultInterval`, in seconds. */
+  readonly nemesisInterval?: number
 }
 
 /** A search needs many short runs, with requests in flight when a fault strikes. */
-const defaultsWithBudget = {
-  timeLimit: 30,
+export const defaultsWithBudget = {
+  for: '30s',
   rate: 30,
   shrinkSeconds: 180,
-  testCount: Number.POSITIVE_INFINITY,
+  runs: Number.POSITIVE_INFINITY,
 } as const
 
 /** A request to a system costs more, since it crosses real HTTP parsers. Without a budget, its search has this many seeds. */
-const defaultsOfSystem = { timeLimit: 20, rate: 10, shrinkSeconds: 120 } as const
+const defaultsOfSystem = { for: '20s', rate: 10, shrinkSeconds: 120 } as const
 const seedsOfSystem = 30
 
 /** Any edit of a program can change its timing, so a stored plan holds only if it does under this many seeds. */
@@ -147,7 +169,9 @@ export const maxNodes = 1_000
 interface PlanRole {
   /** The setting of the plan that gets the option's value. */
   readonly setting?: keyof TestSettings
-  /** What a stored plan may have as that setting, if earlier releases accepted more there than as an option. */
+  /** Converts the value, if the setting has another form. The flag is for error messages. */
+  toSetting?(value: never, flag: string): unknown
+  /** What a stored plan may have as that setting, if that differs from the option's values. */
   readonly storedType?: OptionType<unknown>
   /** Whether the option goes with a stored plan, because it does not describe the requests and faults. */
   readonly besidePlan?: true
@@ -155,26 +179,17 @@ interface PlanRole {
 
 export type TestEntry = OptionEntry & PlanRole
 
-const seconds = stricterAsFlag(decimal(), decimal(0.001, 1e6))
+const duration = timeWithin('1ms', '1000000s')
+const seconds = stricterAsFlag(decimal(), numberOf('s', 0.001, 1e6))
+const secondsIn = (time: string, flag: string) => timeMicros(time, flag) / 1e6
+const inSeconds = { type: seconds, convert: secondsAsTime, help: 'a bare number is seconds' }
+
+const nodeCount = wholeNumber(1, maxNodes)
+const clientCount = parsedByJob({ type: ['string', 'integer'] })
 
 const shareOrTotal: OptionType<number> = {
   ...decimal(0, 1),
   parse: (argument, flag) => (argument === 'total' ? 1 : parseDecimal(argument, flag, 0, 1)),
-}
-
-const nemesisList: OptionType<TestSettings['nemeses']> = {
-  shape: { type: 'array', items: { enum: nemeses } },
-  parse(list, flag, earlier = []) {
-    const named = splitAtCommas(list).map((name) => {
-      const nemesis = nemeses.find((known) => known === name)
-      if (nemesis) return nemesis
-      throw new RangeError(
-        `${flag} has '${name}': it takes ${nemeses.join(', ')}; --fault has more kinds`,
-      )
-    })
-    return [...new Set([...earlier, ...named])]
-  },
-  format: joinWithCommas,
 }
 
 /** The options of a test. Its flags, its validation, a plan's settings and the replay command follow from this table. */
@@ -194,22 +209,24 @@ export const testOptions = {
     default: 'lin-kv',
     setting: 'workload',
   },
-  nodeCount: {
-    type: wholeNumber(1, maxNodes),
-    flag: '--node-count <n>',
+  nodes: {
+    type: nodeCount,
+    flag: '--nodes <n>',
     help: 'number of nodes, which are named n0, n1 and so on (default: five nodes, named n1 to n5)',
   },
-  concurrency: {
-    type: parsedByJob({ type: ['string', 'integer'] }),
-    flag: '--concurrency <n>',
+  clients: {
+    type: clientCount,
+    flag: '--clients <n>',
     help: 'number of clients, where 2n means two per node (default: 1n, or 2n for lin-kv)',
   },
-  timeLimit: {
-    type: seconds,
-    flag: '--time-limit <seconds>',
+  for: {
+    type: duration,
+    flag: '--for <time>',
     help: 'how long clients send requests',
-    default: 60,
+    default: '60s',
     setting: 'timeLimitSeconds',
+    toSetting: secondsIn,
+    storedType: decimal(),
   },
   rate: {
     type: stricterAsFlag(decimal(), decimal(0, 1e6)),
@@ -257,8 +274,7 @@ export const testOptions = {
     storedType: wholeNumber(),
   },
   latency: {
-    heading: 'The network and its faults:',
-    type: stricterAsFlag(decimal(), decimal(0, 1e6)),
+    type: stricterAsFlag(decimal(), numberOf('ms', 0, 1e6)),
     flag: '--latency <ms>',
     help: 'mean latency between nodes',
     default: 0,
@@ -285,20 +301,23 @@ export const testOptions = {
     setting: 'fileSystem',
     besidePlan: true,
   },
-  nemesis: {
-    type: nemesisList,
-    flag: '--nemesis <faults>',
-    help: `kinds of random fault, separated by commas: ${nemeses.join(', ')}`,
+  faults: {
+    type: faultList,
+    flag: '--faults <kinds>',
+    help: `kinds of random fault, separated by commas: ${nemeses.join(', ')}. With all, the test draws the kinds that a search draws`,
     default: [],
     setting: 'nemeses',
+    toSetting: (names: readonly string[], flag: string) => nemesesNamed(names, flag) ?? [],
     storedType: repeatedText,
   },
-  nemesisInterval: {
-    type: seconds,
-    flag: '--nemesis-interval <seconds>',
-    help: 'mean time between a nemesis’s actions',
-    default: 10,
+  faultInterval: {
+    type: duration,
+    flag: '--fault-interval <time>',
+    help: 'mean time from one start or end of a random fault to the next',
+    default: '10s',
     setting: 'nemesisIntervalSeconds',
+    toSetting: secondsIn,
+    storedType: decimal(),
   },
   fault: {
     type: repeatedText,
@@ -308,7 +327,6 @@ export const testOptions = {
     setting: 'faults',
   },
   availability: {
-    heading: 'Pass marks:',
     type: stricterAsFlag(decimal(), shareOrTotal),
     flag: '--availability <share>',
     help: 'the share of operations that must succeed, or "total" for all of them',
@@ -321,36 +339,46 @@ export const testOptions = {
     setting: 'maxMessagesPerOperation',
   },
   maxMedianLatency: {
-    type: decimal(),
+    type: numberOf('ms'),
     flag: '--max-median-latency <ms>',
     help: 'upper limit on the median stable latency. The stable latency of a value is the time until every read includes the value',
     setting: 'maxMedianLatencyMs',
   },
   maxLatency: {
-    type: decimal(),
+    type: numberOf('ms'),
     flag: '--max-latency <ms>',
     help: 'max stable latency of any value',
     setting: 'maxLatencyMs',
   },
   seed: {
-    heading: 'Seeds and replay:',
     type: wholeNumber(),
     flag: '--seed <s>',
     help: 'random seed',
     default: 1,
     besidePlan: true,
   },
-  testCount: {
+  runs: {
     type: wholeNumber(1),
-    flag: '--test-count <n>',
+    flag: '--runs <n>',
     help: 'run this many seeds, from --seed on',
     default: 1,
     besidePlan: true,
   },
-  budget: {
+  seeds: {
+    type: parsedByJob({ type: ['string', 'integer'] }),
+    flag: '--seeds <first-last>',
+    help: 'seeds to run, such as 101-200, in place of --seed and --runs',
+    besidePlan: true,
+  },
+  shard: {
     type: text,
+    flag: '--shard <index/count>',
+    help: 'try only this share of the seeds, such as 2/8 on the second of eight machines',
+  },
+  budget: {
+    type: timeBudget,
     flag: '--budget <time>',
-    help: `search on all cores until a seed fails, for at most this long, such as 10m. Each seed has its own latency and mix of faults. Every fifth seed also has a long outage, and the length of that outage is added to the default time limit. With a budget, the defaults are --time-limit ${defaultsWithBudget.timeLimit}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds}, and all nemeses except disk-loss, clock and reset. The echo workload gets no nemeses by default`,
+    help: 'search on all cores until a seed fails, for at most this long, such as 10m',
   },
   threads: {
     type: wholeNumber(1, 1_024),
@@ -378,14 +406,13 @@ export const testOptions = {
     besidePlan: true,
   },
   shrinkSeconds: {
-    type: decimal(),
+    type: numberOf('s'),
     flag: '--shrink-seconds <n>',
     help: 'max time for shrinking',
     default: 60,
     besidePlan: true,
   },
   store: {
-    heading: 'Output:',
     type: text,
     flag: '--store <directory>',
     help: 'where each run leaves its history, logs and report',
@@ -397,6 +424,12 @@ export const testOptions = {
     help: 'write a JUnit report, with one test case per seed',
     besidePlan: true,
   },
+  nodeCount: { type: nodeCount, flag: '--node-count <n>', aliasOf: 'nodes' },
+  concurrency: { type: clientCount, flag: '--concurrency <n>', aliasOf: 'clients' },
+  timeLimit: { ...inSeconds, flag: '--time-limit <seconds>', aliasOf: 'for' },
+  testCount: { type: wholeNumber(1), flag: '--test-count <n>', aliasOf: 'runs', besidePlan: true },
+  nemesis: { type: nemesisList, flag: '--nemesis <kinds>', aliasOf: 'faults' },
+  nemesisInterval: { ...inSeconds, flag: '--nemesis-interval <seconds>', aliasOf: 'faultInterval' },
 } as const satisfies TableOf<TestOptions, PlanRole>
 
 /** Whether each seed has its own latency and mix of faults. A system is searched unless the faults are given. */
@@ -404,13 +437,30 @@ export function isSearch({ budget, system, fault, plan }: TestOptions): boolean 
   return budget !== undefined || (system !== undefined && !fault?.length && plan === undefined)
 }
 
-export function withDefaults(given: TestOptions) {
-  const ofPlan = given.plan !== undefined && { testCount: schedulesPerPlan }
+/**
+ * The options by their primary names. A range of seeds becomes the first seed and the number of runs.
+ * @throws UsageError for options that contradict each other
+ */
+export function primaryOptions(written: TestOptions): TestOptions {
+  const { seeds, ...given } = withUsageErrors(() => withoutAliases(testOptions, written))
+  if (seeds === undefined) return given
+  const other = (['seed', 'runs'] as const).find((name) => given[name] !== undefined)
+  if (other) throw new UsageError(`give either --seeds or --${other}, not both`)
+  const range = seedRangeIn(String(seeds))
+  if (!range)
+    throw new UsageError(`--seeds is '${seeds}': write the first and the last, such as 1-1000`)
+  const [first, last] = range
+  return { ...given, seed: first, runs: last - first + 1 }
+}
+
+export function withDefaults(written: TestOptions) {
+  const given = primaryOptions(written)
+  const ofPlan = given.plan !== undefined && { runs: schedulesPerPlan }
   return {
     ...tableDefaults(testOptions),
     ...(given.budget !== undefined && defaultsWithBudget),
     ...(given.system !== undefined && { ...defaultsOfSystem, workload: given.system }),
-    ...(given.budget === undefined && isSearch(given) && { testCount: seedsOfSystem }),
+    ...(given.budget === undefined && isSearch(given) && { runs: seedsOfSystem }),
     // A program cannot sync a directory on Windows, so POSIX's rules would let every new file be lost.
     ...(process.platform === 'win32' && { fileSystem: 'ext4' as const }),
     ...ofPlan,
@@ -431,6 +481,7 @@ export function validTestOptions(given: TestOptions): TestOptions {
 const notForSystems = [
   'bin',
   'workload',
+  'nodes',
   'nodeCount',
   'topology',
   'consistencyModels',

@@ -187,7 +187,7 @@ function dropped(
   { droppedInRealTime: kinds }: SessionOptions,
 ): TestProperty[] {
   if (runner.isVirtual || kinds.length === 0) return []
-  const detail = `${kinds.join(' and ')} were left out, since the test ran in real time. If you can do without them, give --real-time or --nemesis`
+  const detail = `${kinds.join(' and ')} were left out, since the test ran in real time. If you can do without them, give --real-time or --faults`
   return [
     { name: 'every kind of fault is tried', verdict: 'inconclusive', detail, needsOneSeed: true },
   ]

@@ -1,6 +1,6 @@
 import type { JsonShape } from '@quorate/core/base/json-shape'
 import { type TestSettings, workloadNamed } from '@quorate/core/user-systems/index'
-import type { ValueOf } from '../input/option-table.ts'
+import { flagName, type ValueOf } from '../input/option-table.ts'
 import { text, wholeNumber } from '../input/option-types.ts'
 import { UsageError } from '../usage-error.ts'
 import { type TestEntry, type TestOptions, testOptions, withDefaults } from './test-options.ts'
@@ -13,7 +13,9 @@ type Table = typeof testOptions
 type CopiedSettings = {
   readonly [Name in keyof Table as Table[Name] extends { setting: infer Setting extends string }
     ? Setting
-    : never]: ValueOf<Table[Name]>
+    : never]: Table[Name] extends { toSetting: (...args: never) => infer Setting }
+    ? Setting
+    : ValueOf<Table[Name]>
 }
 
 const copiedOptions = Object.entries<TestEntry>(testOptions).flatMap(([name, entry]) =>
@@ -39,7 +41,7 @@ export const storedSettingsShape: JsonShape = {
 /** A plan has no value for an option that was added after it was stored. */
 export function withDefaultSettings(stored: TestSettings): TestSettings {
   const defaults = copiedOptions.flatMap((entry) =>
-    entry.default === undefined ? [] : [[entry.setting, entry.default]],
+    entry.default === undefined ? [] : [[entry.setting, settingOf(entry, entry.default)]],
   )
   return { ...Object.fromEntries(defaults), ...stored }
 }
@@ -47,15 +49,12 @@ export function withDefaultSettings(stored: TestSettings): TestSettings {
 /** @throws RangeError for an unknown workload */
 export function settingsOf(given: TestOptions): TestSettings {
   const options = withDefaults(given)
-  const { workload, nodeCount } = options
+  const { workload, nodes } = options
   const { system, clientsPerNode = 1 } = workloadNamed(workload)
   const nodeIds = system
     ? [...system.roles.keys()]
-    : Array.from(
-        { length: nodeCount ?? 5 },
-        (_, node) => `n${nodeCount === undefined ? node + 1 : node}`,
-      )
-  const clients = options.concurrency ?? `${clientsPerNode}n`
+    : Array.from({ length: nodes ?? 5 }, (_, node) => `n${nodes === undefined ? node + 1 : node}`)
+  const clients = options.clients ?? `${clientsPerNode}n`
   return {
     ...(copySettings(options, copiedOptions) as CopiedSettings),
     nodeIds,
@@ -73,8 +72,14 @@ export function settingsBesidePlan(given: TestOptions): Partial<TestSettings> {
 
 /** An option that is off has no setting, so it does not turn off what a stored plan has turned on. */
 function copySettings(options: TestOptions, entries: typeof copiedOptions): object {
-  const settings = entries.map(({ name, setting }) => [setting, options[name]])
-  return Object.fromEntries(settings.filter(([, value]) => value !== undefined && value !== false))
+  const given = entries.filter(({ name }) => options[name] !== undefined && options[name] !== false)
+  return Object.fromEntries(
+    given.map((entry) => [entry.setting, settingOf(entry, options[entry.name])]),
+  )
+}
+
+function settingOf({ toSetting, flag = '' }: TestEntry, value: unknown): unknown {
+  return toSetting ? toSetting(value as never, flagName(flag)) : value
 }
 
 function concurrencyOf(written: string, nodes: number): number {
@@ -82,6 +87,6 @@ function concurrencyOf(written: string, nodes: number): number {
   const clients = Number(count) * (perNode ? nodes : 1)
   if (clients >= 1 && clients <= maxClients) return clients
   throw new UsageError(
-    `--concurrency is '${written}': it must be 1 to ${maxClients} clients, written as 4, or as 2n for two per node`,
+    `--clients is '${written}': it must be 1 to ${maxClients} clients, written as 4, or as 2n for two per node`,
   )
 }

@@ -4,6 +4,7 @@ import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { type HistoryEvent, jsonText, type TestRun } from '@quorate/core/user-systems/index'
 import { plainReason } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
+import type { Shard } from './shard.ts'
 
 /** The folder of one test, `STORE/WORKLOAD/TIME`, as in Maelstrom. It appears whole or not at all. */
 export class TestStore {
@@ -13,11 +14,13 @@ export class TestStore {
   readonly #notify: (sentence: string) => void
 
   /** @throws UsageError if it cannot be written, so that a test fails before its work */
-  constructor(store: string, workload: string, notify: (sentence: string) => void) {
+  constructor(store: string, workload: string, notify: (sentence: string) => void, shard?: Shard) {
     this.#notify = notify
     this.#store = store
     this.#parent = join(store, workload)
-    this.path = join(this.#parent, new Date().toISOString().replace(/[-:]/g, ''))
+    const time = new Date().toISOString().replace(/[-:]/g, '')
+    // Shards may start in the same millisecond, and CI may merge their stores.
+    this.path = join(this.#parent, shard ? `${time}-shard-${shard.index}-of-${shard.count}` : time)
     this.#checked(() => rmSync(this.#temporary(), { recursive: true }))
   }
 

@@ -13,6 +13,7 @@ import type {
 } from '@quorate/core/user-systems/index'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { verdictWords } from '../output/verdict-style.ts'
+import type { Shard } from './shard.ts'
 import type { TestOutcome } from './test-session.ts'
 
 /** An outcome with at least one finished run, and what the command knows about it. */
@@ -28,16 +29,22 @@ export interface Finding extends TestOutcome {
   readonly explanation: Explanation | undefined
   /** Undefined if nothing is stored. */
   readonly storePath: string | undefined
+  readonly shard?: Shard | undefined
 }
 
 const maxListed = 12
 
 const count = (value: number) => value.toLocaleString('en', { useGrouping: true })
 
-export function headline({ shown: { run }, isVirtual, seeds }: Finding): string {
+export function headline({ shown: { run }, isVirtual, seeds, shard }: Finding): string {
   const { workload, nodeIds } = run.plan.settings
-  const range =
-    seeds.length > 1 ? `seeds ${seeds[0]?.seed} to ${seeds.at(-1)?.seed}` : `seed ${run.plan.seed}`
+  // A shard skips the seeds of the other shards.
+  const some = shard ? `${seeds.length} of the ` : ''
+  const tried =
+    seeds.length > 1
+      ? `${some}seeds ${seeds[0]?.seed} to ${seeds.at(-1)?.seed}`
+      : `seed ${run.plan.seed}`
+  const range = shard ? `shard ${shard.index}/${shard.count}, ${tried}` : tried
   return `${workload}, ${pluralize(nodeIds.length, run.connections ? 'host' : 'node')}, ${range}, in ${isVirtual ? 'virtual' : 'real'} time`
 }
 

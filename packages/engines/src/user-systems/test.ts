@@ -11,11 +11,13 @@ import { junitReport } from './junit-report.ts'
 import { optionWarnings } from './option-warnings.ts'
 import { planText } from './plan-file.ts'
 import { ProgramRunner } from './program-runner.ts'
+import { runsOfShard, shardIn } from './shard.ts'
 import { loadSystem } from './systems/system-file.ts'
 import { type TestResult, testJson, testResult } from './test-document.ts'
 import {
   isSearch,
   optionsReplacedByPlan,
+  primaryOptions,
   type TestOptions,
   testOptions,
   validTestOptions,
@@ -57,12 +59,13 @@ export interface TestCaller {
  * @returns undefined if the job was aborted before a run had ended
  */
 export async function testProgram(
-  given: TestOptions,
+  written: TestOptions,
   { replayOf, listeners = {} }: TestCaller,
   job: Job,
 ): Promise<{ readonly finding: Finding; store(): void } | undefined> {
+  const given = primaryOptions(written)
   const options = withDefaults(given)
-  const { bin = '', args = [], realTime: isRealTime = false, testCount: runs } = options
+  const { bin = '', args = [], realTime: isRealTime = false } = options
   const { signal, notify } = job
   const seconds =
     given.budget === undefined ? Number.POSITIVE_INFINITY : budgetSecondsOf(given.budget)
@@ -70,6 +73,8 @@ export async function testProgram(
   const system = given.system === undefined ? undefined : await loadSystem(given.system)
   const planOf = await plansOf(given, system)
   // Bad settings are refused before anything starts.
+  const shard = given.shard === undefined ? undefined : shardIn(given.shard)
+  const runs = shard ? runsOfShard(shard, options.runs) : options.runs
   const firstPlan = planOf(0, true)
   for (const warning of optionWarnings(given, firstPlan)) notify(warning)
   const workload = workloadNamed(firstPlan.settings.workload).name
@@ -77,7 +82,7 @@ export async function testProgram(
   const runner = new ProgramRunner({ program: system ?? bin, args, isRealTime, signal, notify })
   try {
     const store =
-      given.store === undefined ? undefined : new TestStore(given.store, workload, notify)
+      given.store === undefined ? undefined : new TestStore(given.store, workload, notify, shard)
     await runner.prepare()
     const maxShrinkSeconds = options.shrink ? options.shrinkSeconds : 0
     const outcome = await runTests(runner, {
@@ -106,6 +111,7 @@ export async function testProgram(
       shrunkReplay,
       explanation: explanation && { ...explanation, command: (shrunk && shrunkReplay) ?? replay },
       storePath: store?.path,
+      shard,
     }
     const files = () => ({
       'results.json': testJson(finding),
@@ -132,11 +138,11 @@ export function planCommand(options: TestOptions, storePath: string, ...flags: s
 
 /** The command that has these options as its flags, for one seed. */
 function commandOf(options: TestOptions, seed: number): string {
-  const { bin: _bin, testCount: _count, shrink: _shrink, junit: _junit, ...rest } = options
-  const ofSeed = { ...rest, seed, ...(isSearch(rest) && { testCount: 1 }) }
-  const replaced: readonly string[] = optionsReplacedByPlan(options)
-  const effective = Object.entries(ofSeed).filter(([name]) => !replaced.includes(name))
-  return command(flagWords(testOptions, Object.fromEntries(effective)), options)
+  const given = primaryOptions(options)
+  const leftOut = ['bin', 'runs', 'shard', 'shrink', 'junit', ...optionsReplacedByPlan(given)]
+  const kept = Object.entries(given).filter(([name]) => !leftOut.includes(name))
+  const ofSeed = { ...Object.fromEntries(kept), seed, ...(isSearch(given) && { runs: 1 }) }
+  return command(flagWords(testOptions, ofSeed), options)
 }
 
 function command(flags: readonly string[], { system, bin = '', args = [] }: TestOptions): string {

@@ -54,7 +54,7 @@ func handle(message Message) {
 		reply(message, Body{"type": "echo_ok", "echo": message.Body["echo"]})
 
 	// An example to replace with your own handlers: the g-set workload, a replicated
-	// set that only grows. It has a flaw, which --nemesis partition finds.
+	// set that only grows. It has a flaw, which --faults partition finds.
 	case "add":
 		element := message.Body["element"]
 		elements = append(elements, element)

@@ -31,7 +31,7 @@ const handlers = {
   },
 
   // An example to replace with your own handlers: the g-set workload, a replicated set that only
-  // grows. It has a flaw, which --nemesis partition finds.
+  // grows. It has a flaw, which --faults partition finds.
   add(request) {
     const { element } = request.body
     elements.add(element)

@@ -59,7 +59,7 @@ def echo(request):
 
 
 # An example to replace with your own handlers: the g-set workload, a replicated
-# set that only grows. It has a flaw, which --nemesis partition finds.
+# set that only grows. It has a flaw, which --faults partition finds.
 elements = set()
 
 

@@ -37,7 +37,7 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
   const { rate, timeLimitSeconds, concurrency } = settings
   if (rate * timeLimitSeconds > maxRequests)
     throw new RangeError(
-      `--rate times --time-limit is over ${maxRequests / 1e6} million requests: lower one of them`,
+      `--rate times --for is over ${maxRequests / 1e6} million requests: lower one of them`,
     )
   const random = new Random(seed)
   const workload = workloadNamed(settings.workload)

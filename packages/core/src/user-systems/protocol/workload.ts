@@ -97,7 +97,7 @@ export interface Workload {
   readonly name: string
   readonly summary: string
   readonly system?: SystemHosts
-  /** Clients per node if `--concurrency` is not given (default: 1). */
+  /** Clients per node if `--clients` is not given (default: 1). */
   readonly clientsPerNode?: number
   /** The functions that change nothing. If one gets no reply, it completes as `fail`. */
   readonly readOnly: readonly string[]

@@ -47,7 +47,7 @@ function electionCoverage({ plan: { settings }, nemesis, facts }: TestRun): Test
   const undecided =
     facts.terms > 1
       ? undefined
-      : 'no node reported that it leads a second term, so the faults may have been shorter than the nodes’ timeouts. Run more seeds, or give a longer fault, such as --fault isolate:leader@5s+300s --time-limit 320'
+      : 'no node reported that it leads a second term, so the faults may have been shorter than the nodes’ timeouts. Run more seeds, or give a longer fault, such as --fault isolate:leader@5s+300s --for 320s'
   const elections = examined(facts.terms - 1, 'election')
   const result = propertyResult('faults lead to a new election', elections, undefined, undecided)
   return [{ ...result, needsOneSeed: true }]

@@ -198,7 +198,7 @@ export function reportOfFaultsAlone(run: TestRun): TestReport {
 /** Only the workload's properties are evidence: a node that merely acknowledges requests has all the others. */
 function missingEvidence({ properties }: WorkloadResult): TestProperty[] {
   const detail =
-    'no reply put a property of the workload to the test; check that the nodes store what they acknowledge, or raise --time-limit or --rate'
+    'no reply put a property of the workload to the test; check that the nodes store what they acknowledge, or raise --for or --rate'
   const { verdict, because } = judge(properties.map(propertyFinding), detail)
   return because === detail ? [{ name: workloadIsExercised, verdict, detail }] : []
 }
@@ -221,7 +221,7 @@ function eachFunctionSucceeds(
 ): TestProperty {
   const name = eachKindSucceeds
   if (byFunction.size === 0)
-    return { name, verdict: 'inconclusive', detail: 'no operation was invoked; raise --time-limit' }
+    return { name, verdict: 'inconclusive', detail: 'no operation was invoked; raise --for' }
   for (const [f, events] of byFunction) {
     const { ok, invoked } = countsOf(events)
     const last = events.at(-1)
@@ -231,11 +231,11 @@ function eachFunctionSucceeds(
       last.code === errorCodes['not-supported'] || last.code === errorCodes['malformed-request']
     const { length: answered } = events.filter(isAnswerAboutState)
     if (answered > 0 && !isRejected) {
-      const unlucky = `${detail}. ${answered} failed because of what the key held, which may be chance: raise --time-limit or --rate`
+      const unlucky = `${detail}. ${answered} failed because of what the key held, which may be chance: raise --for or --rate`
       return { name, verdict: 'inconclusive', detail: unlucky, needsOneSeed: true }
     }
     if (hasFaults && !isRejected) {
-      const starved = `${detail}. The faults may have left no time for it: raise --time-limit or --nemesis-interval`
+      const starved = `${detail}. The faults may have left no time for it: raise --for or --fault-interval`
       return { name, verdict: 'inconclusive', detail: starved, needsOneSeed: true }
     }
     return {

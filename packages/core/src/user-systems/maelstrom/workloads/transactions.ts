@@ -90,7 +90,7 @@ function isolation(report: TransactionReport, history: readonly HistoryEvent[]):
     )
   const checked = examined(reads.length, 'non-empty read')
   if (!anomaly || !example) {
-    const reason = report.reason?.replace(/limit of steps$/, '$&; lower --time-limit or --rate')
+    const reason = report.reason?.replace(/limit of steps$/, '$&; lower --for or --rate')
     return propertyResult(name, checked, undefined, reason)
   }
   const hint = anomaly.type === 'garbage-read' ? ' (a key without writes must read as null)' : ''
