@@ -29,8 +29,7 @@ function write({ folder }: Project, files: { readonly [path: string]: string }):
   }
 }
 
-const testWithRestart =
-  'quorate test app.system.ts --test-count 1 --time-limit 2 --fault kill:0@0.5s+0.2s'
+const testWithRestart = 'quorate test app.system.ts --runs 1 --for 2s --fault kill:0@0.5s+0.2s'
 
 /** @param cli the major version of NestJS's command */
 export async function testNestStarter(

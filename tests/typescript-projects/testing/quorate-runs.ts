@@ -11,7 +11,7 @@ interface Run extends Exit {
 }
 
 /** One short run. A fault that does nothing turns off the random faults. */
-const options = '--fault loss:0%@0s --test-count 1 --time-limit 1 --no-shrink'.split(' ')
+const options = '--fault loss:0%@0s --runs 1 --for 1s --no-shrink'.split(' ')
 
 /** Runs a project's programs from their sources, with the command `quorate test`. */
 export class QuorateRuns {

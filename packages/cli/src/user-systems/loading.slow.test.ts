@@ -23,7 +23,7 @@ const echoNode = {
 const serve = "import { handlers, serve } from './serve.ts'\n"
 
 function testNode(files: Files, ...bin: string[]) {
-  const flags = '-w echo --node-count 1 --time-limit 1 --bin'.split(' ')
+  const flags = '-w echo --nodes 1 --for 1s --bin'.split(' ')
   return quorateIn(folderWith({ ...echoNode, ...files }), 'test', ...flags, ...bin)
 }
 
@@ -72,7 +72,7 @@ function systemWith(command: readonly string[], files: Files, more = ''): string
   return folderWith(Object.fromEntries(all.map(([path, text]) => [`app/${path}`, text])))
 }
 
-const oneRun = 'test app/a.system.mjs --test-count 1 --time-limit 2 --no-shrink'.split(' ')
+const oneRun = 'test app/a.system.mjs --runs 1 --for 2s --no-shrink'.split(' ')
 const withoutFaults = [...oneRun, '--fault', 'loss:0%@0s']
 
 /** Only a preload that runs after the adapter sees the year of virtual time. */
@@ -206,7 +206,7 @@ describe('a failure that the test has caused stays a violation', () => {
   test('a server whose start fails only for some seeds', async () => {
     const main = `import './server'; ${setAnswer}; if (Math.random() < 0.2) throw new Error('a race')`
     const folder = systemWith(['main.ts'], { 'main.ts': main })
-    const result = await quorateIn(folder, ...withoutFaults, '--test-count', '20')
+    const result = await quorateIn(folder, ...withoutFaults, '--runs', '20')
     expect(result).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('a race') })
   })
 })

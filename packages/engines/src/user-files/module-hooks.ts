@@ -41,6 +41,7 @@ interface Resolution {
 
 /** The URL of a program's script, once it has been resolved. */
 let mainUrl: string | undefined
+let requiredCopies = 0
 
 /** @param isUserFile whether the hooks for `require` apply to the file at this path */
 export function addModuleHooks(loader: Loader, isUserFile: (path: string) => boolean): void {
@@ -213,7 +214,9 @@ function hookRequire(loader: Loader, isUserFile: (path: string) => boolean): voi
     extensions[extension] = (loaded, path) => {
       const file = isUserFile(path) ? requiredFile(loader, path) : undefined
       if (file === undefined) return original(loaded, path)
-      const code = codeOf(file) ?? readFileSync(path, 'utf8')
+      // V8 reuses the script of the same text, which has no counters if it was compiled before coverage began.
+      const copy = loader.scope.kind === 'job' ? `\n// copy ${++requiredCopies}` : ''
+      const code = (codeOf(file) ?? readFileSync(path, 'utf8')) + copy
       return (loaded as CommonJsModule)._compile(code, path, file.format)
     }
   }
