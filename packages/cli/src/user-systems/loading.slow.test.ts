@@ -108,11 +108,9 @@ test.for<[string, Files]>([
 
 test('each file is compiled once, outside the hosts, even if a host computes its name', async () => {
   const folder = systemWith(['main.ts'], {
-    'main.ts': `import { createRequire } from 'node:module'
-      await import('./plugins/' + 'answer')
-      await import('./server')
-      const loaded = Object.keys(createRequire(import.meta.url).cache)
-      console.log('has the compiler:', loaded.some((path) => path.includes('typescript')))`,
+    'main.ts': `await import('./plugins/' + 'answer')
+      console.log('has started the compiler:', (process as any).moduleLoadList.includes('NativeModule child_process'))
+      await import('./server')`,
     'plugins/answer.ts':
       'enum Answer { Right = 42 }\nObject.assign(globalThis, { answer: Answer.Right })',
   })
@@ -124,8 +122,9 @@ test('each file is compiled once, outside the hosts, even if a host computes its
   expect(first.traceHash).toMatch(/^[\da-f]+$/)
   expect(second.traceHash).toBe(first.traceHash)
   const log = readFileSync(join(folder, 'store/latest/node-logs/n0.log'), 'utf8')
-  expect(log.match(/has the compiler: \w+/g)).toEqual(Array(3).fill('has the compiler: false'))
-  expect(readdirSync(join(cache, 'quorate/typescript'))).toHaveLength(2)
+  expect(log.match(/(?<=has started the compiler: )\w+/g)).toEqual(['true', 'false', 'false'])
+  const cached = readdirSync(join(cache, 'quorate/typescript'))
+  expect(cached.filter((name) => name.endsWith('.json'))).toHaveLength(2)
 })
 
 test('a home folder that cannot be written only costs time', async () => {

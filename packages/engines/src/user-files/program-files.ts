@@ -62,7 +62,8 @@ function compileElsewhere(request: BuildRequest, folder: string): void {
   const worker = new URL(`compile-worker.${isCheckout ? 'ts' : 'js'}`, import.meta.url)
   const args = [fileURLToPath(worker), folder, JSON.stringify(request)]
   const { status, stderr, error } = realSpawnSync()(process.execPath, args, { env: environment })
-  if (status !== 0) throw new Error(`${request.entry} could not be compiled: ${error ?? stderr}`)
+  if (status !== 0)
+    throw new Error(`${request.entry} could not be compiled: ${String(error ?? stderr)}`)
 }
 
 /** Taken before the program can change it. The user's preloads are not meant for the compiler. */

@@ -12,15 +12,16 @@ import { UsageError } from '../usage-error.ts'
 import { ProgramBuilds } from '../user-files/program-builds.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
-import { setupErrorOf } from './setup-error.ts'
+import { hasBegun, setupErrorOf } from './setup-error.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
+import type { NativeCommand } from './virtual/launch/launch.ts'
 import { asNodeCommand } from './virtual/launch/node-options.ts'
 import {
   lockstepProgramOf,
   type PreparedProgram,
   systemProgramOf,
 } from './virtual/lockstep-program.ts'
-import { type NativeCommand, nativeCommandOf } from './virtual/native-command.ts'
+import { nativeCommandOf } from './virtual/native-command.ts'
 
 export interface RunnerOptions {
   /** The program that is one node, or a system. */
@@ -96,7 +97,7 @@ export class ProgramRunner {
     onProgress: (run: TestRun) => void,
   ): Promise<TestRun> {
     const run = await this.#runInEitherTime(planOf, listeners, onProgress)
-    this.#hasStarted ||= run.hasBegun
+    this.#hasStarted ||= hasBegun(run)
     const error = setupErrorOf(run, this.#command.directory)
     if (error && (error.isCertain || !(await this.#startsWithOtherSeed(run.plan))))
       throw new UsageError(error.message)
@@ -105,7 +106,6 @@ export class ProgramRunner {
 
   /** If it does, then the failure is a race in the program's start, and so a violation. */
   async #startsWithOtherSeed({ delays: _delays, ...plan }: TestPlan): Promise<boolean> {
-    const hasBegun = (run: TestRun) => run.hasBegun
     for (let offset = 1; offset <= otherStarts && !this.#hasStarted; offset++) {
       const other = { ...plan, seed: plan.seed + offset, requests: [], faults: [], endMicros: 0 }
       this.#hasStarted = hasBegun(await this.runVirtually(other, {}, () => {}, hasBegun))

@@ -12,7 +12,7 @@ import { deferred } from '../process/deferred.ts'
 import { UsageError } from '../usage-error.ts'
 import { emptyDirectory, NodeDirectory } from './node-directory.ts'
 import { ProcessGroups } from './process-groups.ts'
-import type { NativeCommand } from './virtual/native-command.ts'
+import type { NativeCommand } from './virtual/launch/launch.ts'
 
 export interface RealTimeOptions extends RunListeners {
   /** The parent of the nodes' working directories. */

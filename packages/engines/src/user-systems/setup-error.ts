@@ -49,9 +49,14 @@ export function setupErrorOf(run: TestRun, directory: string): SetupError | unde
   }
 }
 
+/** The time of a test counts from when all its nodes are ready. */
+export function hasBegun(run: TestRun): boolean {
+  return run.timeline.testMicros > 0
+}
+
 /** Whether the node failed before the test had done anything to it. */
 function failedToStart(run: TestRun, node: NodeUnderTest, what: string): boolean {
-  if (run.hasBegun || node.peerMessages > 0) return false
+  if (hasBegun(run) || node.starts > 1 || node.peerMessages > 0) return false
   if (run.connections) return true
   if (run.realTime) return /code 12[67]$/.test(what) || failureWhileLoading.test(node.log)
   return node.step === undefined

@@ -216,11 +216,6 @@ export class TestRun {
     this.facts.replicas.forget(node)
   }
 
-  /** Whether all nodes have become ready, so that requests and faults have begun. */
-  get hasBegun(): boolean {
-    return this.#readyNodes >= this.nodes.size
-  }
-
   /** The hosts of a system's clients follow once the servers are ready. */
   start(): void {
     for (const name of hostsOf(this.plan.settings).servers) this.nodes.get(name)?.setCondition('up')

@@ -3,17 +3,18 @@ import { isBuiltin } from 'node:module'
 import { dirname } from 'node:path'
 import type { Build, BuildRequest, CompiledFile } from '../build.ts'
 import { isInstalled, isTypeScript } from '../file-kinds.ts'
-import { compilerFor } from './choose-compiler.ts'
+import { compilerPath } from './choose-compiler.ts'
 import { emitterOf } from './emit.ts'
 import { exportNamesOf } from './export-names.ts'
 import type { Inputs } from './inputs.ts'
+import { loadCompiler } from './load-compiler.ts'
 import { type Formats, formatsOf, isNodeKind, moduleKindOf } from './module-formats.ts'
 import { Projects } from './projects.ts'
 import { type Compilation, type Source, sourcesOf } from './sources.ts'
 
 export function compile(request: BuildRequest, inputs: Inputs): Build {
   const tsconfig = request.tsconfig ?? inputs.findUp(dirname(request.entry), 'tsconfig.json')
-  const ts = compilerFor(tsconfig, inputs)
+  const { ts, saveCodeCache } = loadCompiler(compilerPath(tsconfig, inputs))
   const compilation = { ts, inputs, request, projects: new Projects(ts, inputs) }
   const sources = sourcesOf(compilation)
   const formats = formatsOf(compilation, sources)
@@ -35,6 +36,7 @@ export function compile(request: BuildRequest, inputs: Inputs): Build {
     const exportNames = exportNamesOf(compilation, sources, codes, path)
     return [path, { ...file, exportNames, defaultIsExports: imported.has(path) }]
   })
+  saveCodeCache()
   return { files: Object.fromEntries(files), warnings: compilation.projects.warnings }
 }
 

@@ -9,7 +9,7 @@ import type {
 } from 'typescript'
 import { isRelative } from '../complete-specifier.ts'
 import { isTypeScript } from '../file-kinds.ts'
-import type { Compiler } from './choose-compiler.ts'
+import type { Compiler } from './load-compiler.ts'
 import { isOnlyTypes } from './module-syntax.ts'
 import type { Compilation, Source } from './sources.ts'
 

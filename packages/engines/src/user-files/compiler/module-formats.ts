@@ -6,7 +6,7 @@
  */
 import type { ModuleFormat } from '../build.ts'
 import { formatBySyntax } from '../file-kinds.ts'
-import type { Compiler } from './choose-compiler.ts'
+import type { Compiler } from './load-compiler.ts'
 import type { Project } from './projects.ts'
 import type { Compilation, Source } from './sources.ts'
 

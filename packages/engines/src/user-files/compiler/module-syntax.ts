@@ -1,6 +1,6 @@
 /** Reads from a file's syntax what it imports, and which module formats it can have. */
 import type { Identifier, Node, SourceFile } from 'typescript'
-import type { Compiler } from './choose-compiler.ts'
+import type { Compiler } from './load-compiler.ts'
 
 export interface ModuleSyntax {
   /** Without those of `import type` and `export type`. */

@@ -1,8 +1,8 @@
 /** Finds and reads the `tsconfig.json` of each file. */
 import { dirname, join, relative, resolve } from 'node:path'
 import type { CompilerOptions, ParsedCommandLine } from 'typescript'
-import type { Compiler } from './choose-compiler.ts'
 import type { Inputs } from './inputs.ts'
+import type { Compiler } from './load-compiler.ts'
 
 export interface Project {
   /** Absent for the files that have no `tsconfig.json`. */

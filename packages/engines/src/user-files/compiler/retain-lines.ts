@@ -6,7 +6,7 @@
  */
 import { decode, encode, type SourceMapSegment } from '@jridgewell/sourcemap-codec'
 import type { Node, SourceFile } from 'typescript'
-import type { Compiler } from './choose-compiler.ts'
+import type { Compiler } from './load-compiler.ts'
 
 /** An offset in the output, and the position in the source that it comes from. Lines and columns count from 0. */
 interface Mapping {
@@ -37,7 +37,7 @@ export function retainLines(ts: Compiler, code: string, encodedMappings: string)
     )
     // Mappings also mark where a statement ends.
     .filter(({ offset }) => /\S/.test(code[offset] ?? '') && !isInLiteral[offset])
-  const inOrder = longestInOrder(mappings)
+  const inOrder = mappingsInOrder(mappings)
   const output = new Output()
   let isMoved = false
   let end = 0
@@ -80,7 +80,7 @@ function linesBetween(code: string, start: number, end: number, isInLiteral: Uin
 }
 
 /** The longest subsequence whose lines never decrease. The others belong to code that the compiler has moved. */
-function longestInOrder(mappings: readonly Mapping[]): Set<Mapping> {
+function mappingsInOrder(mappings: readonly Mapping[]): Set<Mapping> {
   const lastOfLength: Mapping[] = []
   const previous = new Map<Mapping, Mapping | undefined>()
   for (const mapping of mappings) {
@@ -93,9 +93,9 @@ function longestInOrder(mappings: readonly Mapping[]): Set<Mapping> {
     previous.set(mapping, lastOfLength[low - 1])
     lastOfLength[low] = mapping
   }
-  const longest = new Set<Mapping>()
-  for (let one = lastOfLength.at(-1); one; one = previous.get(one)) longest.add(one)
-  return longest
+  const inOrder = new Set<Mapping>()
+  for (let one = lastOfLength.at(-1); one; one = previous.get(one)) inOrder.add(one)
+  return inOrder
 }
 
 class Output {

@@ -7,18 +7,11 @@ import { nodeCommandOf } from './javascript/node-command.ts'
 import {
   isExecutable,
   launchOf,
+  type NativeCommand,
   type NodeCommand,
   type ScriptLaunch,
   shebangOf,
 } from './launch/launch.ts'
-
-export interface NativeCommand {
-  /** A path, or a name to look up on the `PATH`. */
-  readonly executable: string
-  readonly args: readonly string[]
-  /** Variables in addition to those of this process. */
-  readonly env?: Readonly<Record<string, string | undefined>>
-}
 
 /**
  * How to start a node in real time. A script gets its interpreter, and Go source is compiled.

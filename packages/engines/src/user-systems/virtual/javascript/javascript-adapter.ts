@@ -2,12 +2,11 @@ import { extname } from 'node:path'
 import { ProgramBuilds } from '../../../user-files/program-builds.ts'
 import { ProcessGroups } from '../../process-groups.ts'
 import type { HostLaunch } from '../../systems/system-file.ts'
-import type { ScriptLaunch } from '../launch/launch.ts'
+import type { NativeCommand, ScriptLaunch } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, HostSettings, Unsupported } from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'
 import { remoteProgram } from '../lockstep/remote-node.ts'
 import { encodeWholeStep } from '../lockstep/wire-format.ts'
-import type { NativeCommand } from '../native-command.ts'
 import { nodeCommandOf } from './node-command.ts'
 
 const preload = new URL(`./javascript-preload${extname(import.meta.url)}`, import.meta.url)

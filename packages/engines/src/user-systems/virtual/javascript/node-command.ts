@@ -10,14 +10,13 @@ import { isCheckout, programPreload } from '../../../user-files/library-name.ts'
 import { filesNamedBy, needsCompiler } from '../../../user-files/needs-compiler.ts'
 import type { ProgramBuilds } from '../../../user-files/program-builds.ts'
 import type { ProgramScope } from '../../../user-files/program-files.ts'
-import type { ScriptLaunch } from '../launch/launch.ts'
+import type { NativeCommand, ScriptLaunch } from '../launch/launch.ts'
 import {
   isPreload,
   type NodeOption,
   nodeOptionsOf,
   typeScriptLoaderOf,
 } from '../launch/node-options.ts'
-import type { NativeCommand } from '../native-command.ts'
 
 export interface CommandSettings {
   readonly builds: ProgramBuilds
@@ -98,7 +97,7 @@ function loaderOptions(
   const scope = { kind: 'program', folder: builds.folder, builds: names, request, project } as const
   const query = new URLSearchParams({ scope: JSON.stringify(scope satisfies ProgramScope) })
   const sources = isCheckout ? ['--conditions=quorate-source'] : []
-  return [...sources, '--import', `${programPreload}?${query}`]
+  return [...sources, '--import', `${programPreload}?${query.toString()}`]
 }
 
 function add(builds: ProgramBuilds, request: BuildRequest): string {
@@ -125,8 +124,8 @@ function wordOf(option: NodeOption, project: string): string {
   if (name.startsWith('--env-file')) return `${name}=${resolve(fileURLToPath(project), value)}`
   // Node.js loads a loader before ours, which resolves the other preloads.
   const loader = name === '--loader' && pathOf(value, project)
-  if (loader) return `${name}=${pathToFileURL(loader)}`
-  if (name === '--import' && isAbsolute(value)) return `${name}=${pathToFileURL(value)}`
+  if (loader) return `${name}=${pathToFileURL(loader).href}`
+  if (name === '--import' && isAbsolute(value)) return `${name}=${pathToFileURL(value).href}`
   if (name !== '--require') return plainWordOf(option)
   // Node.js would run `--require` before the adapter, and so with the real clock and network.
   const [from, specifier] = [project, value].map((text) => JSON.stringify(text))

@@ -20,6 +20,15 @@ export interface NodeCommand {
   readonly directory: string
 }
 
+/** A process to start. */
+export interface NativeCommand {
+  /** A path, or a name to look up on the `PATH`. */
+  readonly executable: string
+  readonly args: readonly string[]
+  /** Variables in addition to those of this process. */
+  readonly env?: Readonly<Record<string, string | undefined>>
+}
+
 /** What a command starts. */
 export type Launch = ScriptLaunch | { readonly kind: 'go-source' | 'wasi' | 'other' }
 

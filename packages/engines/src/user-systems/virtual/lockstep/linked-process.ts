@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process'
 import type { Duplex } from 'node:stream'
 import type { ProcessGroups } from '../../process-groups.ts'
-import type { NativeCommand } from '../native-command.ts'
+import type { NativeCommand } from '../launch/launch.ts'
 import type { NodeSettings } from './adapter.ts'
 import type { AdapterLink } from './remote-node.ts'
 import type { StepReport } from './step-report.ts'
