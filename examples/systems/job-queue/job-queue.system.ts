@@ -15,7 +15,7 @@ export default defineSystem({
       ],
     },
   },
-  nemeses: ['partition', 'kill', 'pause', 'power-loss', 'reset', 'disk-slow', 'clock'],
+  faults: ['partition', 'kill', 'pause', 'power-loss', 'reset', 'disk-slow', 'clock'],
 
   client({ server }) {
     async function call(path: string, options?: RequestInit) {

@@ -32,6 +32,11 @@ test('--faults all is --chaos', async () => {
   })
 })
 
+test('a repeated --faults adds its kinds', async () => {
+  const { replay } = await resultOf('run raft --faults crash --faults partition --for 2s')
+  expect(replay).toContain('--faults crash,partition')
+})
+
 test('a run with some kinds of fault is shrunk, and repeated by its commands and by the library', async () => {
   const protocol = 'raft+two-votes-in-a-term'
   const swept = await resultOf(`sweep ${protocol} --faults partition,kill --runs 20`)
@@ -76,14 +81,14 @@ describe('the shards of a search', () => {
     for (const index of [1, 2]) {
       const folder = temporaryFolder()
       const part = await resultOf(
-        `${search} --shard ${index}/2 --threads 2 --junit junit.xml`,
+        `${search} --shard ${index}/2 --threads 2 --junit reports/junit.xml`,
         folder,
       )
       expect(part).toMatchObject({
         shard: { index, count: 2 },
         store: expect.stringMatching(`-shard-${index}-of-2$`),
       })
-      expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toContain(
+      expect(readFileSync(join(folder, 'reports/junit.xml'), 'utf8')).toContain(
         `<testsuite name="quorate test unique-ids, shard ${index}/2"`,
       )
       runs.push(...part.runs)

@@ -25,7 +25,7 @@ import type { Command } from 'commander'
 import { chaosText } from '../chaos/chaos-text.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
-import { collect, integerFlag } from '../run/run-flags.ts'
+import { collect, integerFlag, joinLists } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
 import {
   checkNeeds,
@@ -89,6 +89,7 @@ export function addChaos(program: Command): void {
     .option(
       '--faults <kinds>',
       `kinds of random fault, separated by commas: ${faultKinds.join(', ')} (default: all)`,
+      joinLists,
     )
     .option('--seed <n>', 'random seed for faults and requests', integerFlag('seed'), 1)
     .option(

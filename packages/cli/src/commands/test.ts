@@ -121,7 +121,8 @@ Systems run in virtual time, and so do nodes in JavaScript, Python, Go and Rust.
 In virtual time, the same seed gives the same run, a power loss discards
 unsynced writes, and a failing run is shrunk. Other nodes run in real time.
 
-Exit codes: 0 held, 1 violated, 2 usage error, 3 inconclusive.`,
+Exit codes: 0 held, 1 violated, 2 usage error or a program that does not start,
+3 inconclusive.`,
     )
     .action(async (args: string[], output: Output) => {
       const flags = givenOptions(command, testOptions)

@@ -31,7 +31,7 @@ function servedModule(files: ServedFiles, file: string): string {
     const text = readText(file)
     if (!isSourceCode(file)) return text
     const entry = realpathSync(file)
-    const build = buildOf({ entry, keepsUnusedImports: true, format: 'module' })
+    const build = buildOf({ entry, unusedImports: 'node', format: 'module' })
     const compiled = build.files[entry] as CompiledFile
     const complete = (specifier: string) =>
       completeImport(compiled, specifier, pathToFileURL(entry).href)

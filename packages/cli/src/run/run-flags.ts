@@ -79,6 +79,7 @@ export function addScenarioFlags(command: Command): Command {
       command.option(flag, what, (text) => read(field, text, name) as number)
     else if (value === '<time>')
       command.option(flag, what, (text) => checkedTime(field, text, name))
+    else if (field === 'randomFaults') command.option(flag, what, joinLists)
     else command.option(flag, what)
   }
   return command
@@ -203,4 +204,9 @@ export function integerFlag(flag: string, min = 0, max?: number): (text: string)
 /** Collects the values of a flag that may be repeated, for commander. */
 export function collect(text: string, earlier: string[] = []): string[] {
   return [...earlier, text]
+}
+
+/** Joins the values of a repeated flag that takes a list with commas. */
+export function joinLists(list: string, earlier?: string): string {
+  return earlier === undefined ? list : `${earlier},${list}`
 }

@@ -80,6 +80,10 @@ const setAnswer = 'globalThis.answer = new Date().getFullYear() - 1988'
 
 test.for<[string, Files]>([
   ['--import ./setup.ts server.ts', { 'setup.ts': `${setAnswer} as number` }],
+  [
+    '--import=./second.mjs -r ./first.cjs server.ts',
+    { 'first.cjs': 'globalThis.answer = 6', 'second.mjs': 'globalThis.answer *= 7' },
+  ],
   ['node --require=./setup server.ts', { 'setup.js': setAnswer }],
   ['tsx -r setup/config server.ts', { 'node_modules/setup/config.js': setAnswer }],
   [
@@ -127,6 +131,39 @@ test('each file is compiled once, outside the hosts, even if a host computes its
   expect(cached.filter((name) => name.endsWith('.json'))).toHaveLength(2)
 })
 
+test('default imports and import() of a URL work in a project without esModuleInterop', async () => {
+  const folder = systemWith(['main.ts'], {
+    'tsconfig.json': '{ "compilerOptions": { "module": "commonjs", "esModuleInterop": false } }',
+    'main.ts': `import url from 'node:url'
+      import * as assert from 'node:assert'
+      assert(true)
+      ${setAnswer}
+      import(url.pathToFileURL(__dirname + '/server.ts').href)`,
+  })
+  expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({ exitCode: 0 })
+})
+
+test('a workload takes its types from the node without starting it', async () => {
+  const files = {
+    'main.ts': `import './echo.ts'\n${serve}export type Reply = object
+      if (!process.cwd().includes('quorate-test-')) throw new Error('the workload has run the node')
+      serve()`,
+    'w.ts': `import { type Reply } from './main.ts'
+      export default { requests: () => () => ({ type: 'echo', echo: 1 }), properties: { none: () => undefined } }`,
+  }
+  expect(await testNode(files, 'main.ts', '-w', './w.ts')).toMatchObject({ exitCode: 0 })
+})
+
+test('a test says that dotenv does not find the .env of the project', async () => {
+  const folder = systemWith(['main.ts'], {
+    'package.json': '{ "dependencies": { "dotenv": "*" } }',
+    '.env': 'A=1',
+    'main.ts': `import './server'; ${setAnswer}`,
+  })
+  const { stderr } = await quorateIn(folder, ...withoutFaults)
+  expect(stderr).toMatch(/^app\/\.env is not read.* put --env-file=\.env before the script/)
+})
+
 test('a home folder that cannot be written only costs time', async () => {
   const folder = systemWith(['main.ts'], { 'main.ts': `${setAnswer}; import('./server')` })
   const env = { XDG_CACHE_HOME: join(folder, 'app/main.ts') }
@@ -135,8 +172,9 @@ test('a home folder that cannot be written only costs time', async () => {
 
 describe('a program that cannot be loaded gets exit code 2, the cause and the remedy', () => {
   test.for<[string, RegExp]>([
-    ["import 'absent'", /Cannot find package 'absent'.*\. Install the package/],
+    ["import 'absent'", /Cannot find package 'absent'.*\. Check the name, and install/],
     ["require('./absent')", /Cannot find module '\.\/absent', at main\.ts(:1)?\. Check the path/],
+    ["import '~/absent'", /Cannot find module '.*app\/src\/absent'.*\. Check the path/],
     ["import '@/absent'", /'@\/absent'.*\. Check the alias/],
     ["import { absent } from 'node:fs'; absent()", /export named 'absent'.*\. Check the name/],
     ['let a = (;', /could not be compiled: Expression expected, at main\.ts:1/],
@@ -160,6 +198,7 @@ describe('a program that cannot be loaded gets exit code 2, the cause and the re
   ])('a server: %s', async ([main, message]) => {
     const files = {
       'main.ts': main,
+      'tsconfig.json': '{ "compilerOptions": { "paths": { "~/*": ["./src/*"] } } }',
       'broken.ts': 'let a = (;',
       'server.ts': `${server}\n${setAnswer}`,
     }
@@ -181,7 +220,14 @@ describe('a program that cannot be loaded gets exit code 2, the cause and the re
     ['main.ts', "import 'absent'", /Cannot find package 'absent'/],
     ['main.ts --real-time', "import 'absent'", /Cannot find package 'absent'/],
     ['main.ts --real-time', "throw new Error('no key')", /no key, at main\.ts:1/],
-    ['main.py', 'import absent', /No module named 'absent'.*\. Install the package/],
+    [
+      'main.ts',
+      "import fs from 'node:fs'; await fs.promises.readFile('config')",
+      /ENOENT.*'config'/,
+    ],
+    ['main.py --real-time', 'import os; os.environ["ABSENT"]', /KeyError: 'ABSENT', at main\.py:1/],
+    ['main.sh', '#!/bin/sh\necho no key >&2; exit 3', /code 3 while it was starting: no key/],
+    ['main.py', 'import absent', /No module named 'absent'.*\. Check the name, and install/],
     ['main.py --real-time', 'def f(:', /SyntaxError/],
   ])('--bin %s: %s', async ([bin, text, message]) => {
     const words = bin.split(' ')
@@ -201,6 +247,24 @@ describe('a failure that the test has caused stays a violation', () => {
     const result = await quorateIn(folder, ...oneRun, '--fault', 'kill:0@0.5s+0.1s')
     expect(result).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('state.json') })
   })
+
+  test('a server that has logged a missing optional package', async () => {
+    const main = `import './server'; import fs from 'node:fs'; ${setAnswer}
+      try { require('metrics') } catch (error) { console.warn(error) }
+      if (fs.existsSync('lock')) process.exit(1)
+      fs.writeFileSync('lock', '')`
+    const folder = systemWith(['main.ts'], { 'main.ts': main })
+    const result = await quorateIn(folder, ...oneRun, '--fault', 'kill:0@0.5s+0.1s')
+    expect(result).toMatchObject({ exitCode: 1 })
+  })
+
+  test.for(['main.ts', 'main.ts --real-time'])(
+    '--bin %s that throws in its handler of init',
+    async (bin) => {
+      const main = `${serve}handlers.init = () => (null as any).x; serve()`
+      expect(await testNode({ 'main.ts': main }, ...bin.split(' '))).toMatchObject({ exitCode: 1 })
+    },
+  )
 
   test('a server whose start fails only for some seeds', async () => {
     const main = `import './server'; ${setAnswer}; if (Math.random() < 0.2) throw new Error('a race')`

@@ -2,11 +2,19 @@
 
 export type ModuleFormat = 'module' | 'commonjs'
 
+/**
+ * Whether an import still runs its module if all its names are types, or are unused.
+ *
+ * - `tsc`: only with `verbatimModuleSyntax`.
+ * - `node`: also in a program that Node.js can run by itself.
+ * - `drop`: never. A file that describes a test often takes its types from a server, and must not start that server.
+ */
+export type UnusedImports = 'tsc' | 'node' | 'drop'
+
 export interface BuildRequest {
   /** The real path of the file at which the program begins. */
   readonly entry: string
-  /** Whether Node.js could run the program by itself, and would then run the imports that `tsc` drops. */
-  readonly keepsUnusedImports: boolean
+  readonly unusedImports: UnusedImports
   /** Whether `package.json` alone decides the module format, as it does for tsx. */
   readonly followsManifest?: boolean
   /** The path of a file to use instead of the nearest `tsconfig.json`. */

@@ -6,7 +6,7 @@ import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { isModuleNamespaceObject } from 'node:util/types'
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
-import { useSourceMapsOf } from './build.ts'
+import { type UnusedImports, useSourceMapsOf } from './build.ts'
 import { buildOf, type CachedBuild } from './cached-build.ts'
 import { changedInput } from './compiler/inputs.ts'
 import { isInstalled, isSourceCode } from './file-kinds.ts'
@@ -56,7 +56,7 @@ const loading = new Map<string, Sources>()
 
 /** The exports of a file of the user's, in JavaScript or TypeScript, which may import `quorate`. */
 export async function importFile(path: string): Promise<Exports> {
-  return (await loadFile(realpathSync(path))).exports
+  return (await loadFile(realpathSync(path), 'drop')).exports
 }
 
 /** Whether this thread has begun to load a user's file, even one that failed to load. */
@@ -64,16 +64,16 @@ export function hasLoadedUserCode(): boolean {
   return copies > 0
 }
 
-/**
- * Loads the current version of a file. Loads take turns, because they share the cache of CommonJS.
- * @param keepsUnusedImports see `BuildRequest`
- */
-export function loadFile(realPath: string, keepsUnusedImports = true): Promise<LoadedFile> {
+/** Loads the current version of a file. Loads take turns, because they share the cache of CommonJS. */
+export function loadFile(
+  realPath: string,
+  unusedImports: UnusedImports = 'node',
+): Promise<LoadedFile> {
   const inner = turns.getStore()
   const turn = inner && inner.path !== realPath && loading.has(inner.query) ? inner : outermost
   const loaded = turn.queue.then(async () => {
     const known = latest.get(realPath)
-    const file = known && !changedIn(known) ? known : await loadCopy(realPath, keepsUnusedImports)
+    const file = known && !changedIn(known) ? known : await loadCopy(realPath, unusedImports)
     const changed = file !== known && changedIn(file)
     if (changed) throw new Error(`${changed} changed after Node.js read it: restart the program`)
     latest.set(realPath, file)
@@ -89,12 +89,12 @@ function changedIn({ build, hashes, fixed }: Sources): string | undefined {
   return edited ?? replaced ?? changedInput(build?.inputs ?? [])
 }
 
-async function loadCopy(path: string, keepsUnusedImports: boolean): Promise<LoadedFile & Sources> {
+async function loadCopy(path: string, unusedImports: UnusedImports): Promise<LoadedFile & Sources> {
   if (copies++ === 0) addHooks()
   userFiles.add(path)
   const hashes = new Map([[path, fileHash(path)]])
   const query = `quorate=${copies}`
-  const build = compileCopy(query, path, keepsUnusedImports)
+  const build = compileCopy(query, path, unusedImports)
   const sources: Sources = { build, query, hashes, fixed: new Set(), requiredEsModules: [] }
   const url = `${pathToFileURL(path).href}?${query}`
   const cached = { ...commonJsCache }
@@ -108,10 +108,10 @@ async function loadCopy(path: string, keepsUnusedImports: boolean): Promise<Load
   // CommonJS ignores the query, so a module that was in its cache may be out of date.
   const stale = [...hashes.keys()].filter((one) => cached[one] && !one.endsWith('.node'))
   for (const one of stale.length > 0 ? hashes.keys() : []) forget(one)
-  if (stale.length > 0) return loadCopy(path, keepsUnusedImports)
+  if (stale.length > 0) return loadCopy(path, unusedImports)
   // No hook sees what a required ES module imports, so a copy of it is loaded to find out.
   for (const required of new Set(sources.requiredEsModules)) {
-    for (const [one, hash] of (await loadCopy(required, keepsUnusedImports)).hashes) {
+    for (const [one, hash] of (await loadCopy(required, unusedImports)).hashes) {
       hashes.set(one, hash)
       dependOn(sources, one, fileHash, `the module ${one}`)
     }
@@ -127,8 +127,8 @@ async function loadCopy(path: string, keepsUnusedImports: boolean): Promise<Load
   return { ...sources, exports, version, warnings: build?.warnings ?? [], copy }
 }
 
-function compileCopy(query: string, entry: string, keepsUnusedImports: boolean) {
-  const build = needsCompiler(entry) ? buildOf({ entry, keepsUnusedImports }) : undefined
+function compileCopy(query: string, entry: string, unusedImports: UnusedImports) {
+  const build = needsCompiler(entry) ? buildOf({ entry, unusedImports }) : undefined
   if (build) useSourceMapsOf(build)
   beginCopy({ query, build })
   if (!hasSynchronousHooks()) imports.port1.postMessage({ query, build })

@@ -35,7 +35,7 @@ export const jobFiles: CompiledFiles = {
   get(path, format) {
     const known = format === undefined && find(path)
     if (known) return known
-    const build = buildOf({ entry: path, keepsUnusedImports: true, format })
+    const build = buildOf({ entry: path, unusedImports: 'node', format })
     const copy = { query: latestQuery, build }
     for (const one of Object.keys(build.files)) if (!builds.has(one)) builds.set(one, copy)
     return build.files[path] as CompiledFile

@@ -17,7 +17,10 @@ const advice: readonly (readonly [RegExp, string])[] = [
     'If the package is part of your workspace, build it first',
   ],
   [/Cannot find module '([./]|\w:)/, 'Check the path'],
-  [/Cannot find (package|module) '|^ModuleNotFoundError/, 'Install the package in your project'],
+  [
+    /Cannot find (package|module) '|^ModuleNotFoundError/,
+    'Check the name, and install the package in your project',
+  ],
   [
     /\b(require|module|exports|__dirname|__filename) is not defined/,
     'The file is an ES module: use import.meta or createRequire, or name it .cts',

@@ -240,6 +240,8 @@ function required(
   const library = libraryIn(scope, specifier)
   if (library?.startsWith('file:')) return fileURLToPath(library)
   if (library !== undefined) return createRequire(import.meta.url).resolve(library)
+  // `"module": "commonjs"` turns `import(url)` into `require(url)`.
+  if (specifier.startsWith('file:')) return resolve(fileURLToPath(specifier))
   try {
     return resolve(mappedImport(files.find(importer), specifier) ?? specifier)
   } catch (error) {

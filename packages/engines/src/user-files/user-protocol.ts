@@ -6,6 +6,7 @@ import { userProtocols } from '@quorate/core/user-protocols/registry'
 import { declarationWarnings } from '@quorate/core/user-protocols/unknown-keys'
 import { jobCode } from '../job-code.ts'
 import { oneLine, UsageError, withUsageErrors } from '../usage-error.ts'
+import type { UnusedImports } from './build.ts'
 import { type Exports, loadFile } from './import-file.ts'
 import { loadErrorText } from './load-error.ts'
 
@@ -65,8 +66,7 @@ export function loadInheritedProtocols(): Promise<void> {
 interface LoadOptions {
   /** Appended to the file's URL, to load another copy of it. */
   readonly query?: string
-  /** False for a file that only Quorate runs, whose imports of types must not start what they name. */
-  readonly keepsUnusedImports?: boolean
+  readonly unusedImports?: UnusedImports
   readonly notify?: Notify | undefined
 }
 
@@ -75,14 +75,14 @@ interface LoadOptions {
  * @throws UsageError if the file cannot be loaded, or if the job began with another version of it
  */
 export async function exportsOf(file: string, options: LoadOptions = {}): Promise<Exports> {
-  const { query, keepsUnusedImports, notify } = options
+  const { query, unusedImports, notify } = options
   const { files } = jobCode()
   const first = files.get(file)
   if (!first && !existsSync(file)) throw new UsageError(`there is no file ${file}`)
   const realPath = first?.realPath ?? realpathSync(file)
   try {
-    const copy = query && (await (await loadFile(realPath, keepsUnusedImports)).copy(query))
-    const { exports, version, warnings } = await loadFile(realPath, keepsUnusedImports)
+    const copy = query && (await (await loadFile(realPath, unusedImports)).copy(query))
+    const { exports, version, warnings } = await loadFile(realPath, unusedImports)
     for (const warning of first ? [] : warnings) notify?.(warning)
     if (!first) files.set(file, { realPath, version })
     if (!first || first.version === version) return copy || exports

@@ -10,11 +10,13 @@ import {
 } from '@quorate/core/user-systems/index'
 import { UsageError } from '../usage-error.ts'
 import { ProgramBuilds } from '../user-files/program-builds.ts'
+import { envFileWarning } from './env-file-warning.ts'
+import { exitsWithoutInput } from './exits-without-input.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
 import { hasBegun, setupErrorOf } from './setup-error.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
-import type { NativeCommand } from './virtual/launch/launch.ts'
+import { launchOf, type NativeCommand, type ScriptLaunch } from './virtual/launch/launch.ts'
 import { asNodeCommand } from './virtual/launch/node-options.ts'
 import {
   lockstepProgramOf,
@@ -75,15 +77,17 @@ export class ProgramRunner {
   }
 
   async prepare(): Promise<void> {
+    const { program, signal, notify } = this.#options
+    for (const warning of new Set(this.#scripts().flatMap((one) => envFileWarning(one) ?? [])))
+      notify(warning)
     if (this.#options.isRealTime) return
-    const { program, signal } = this.#options
     const adapter =
       typeof program === 'string'
         ? await lockstepProgramOf(this.#command, signal)
         : systemProgramOf(program, this.#command.directory)
     if ('unsupported' in adapter) return this.#fallBack(adapter.unsupported)
     this.#virtual = adapter
-    for (const warning of adapter.warnings ?? []) this.#options.notify(warning)
+    for (const warning of adapter.warnings ?? []) notify(warning)
   }
 
   /**
@@ -99,18 +103,33 @@ export class ProgramRunner {
     const run = await this.#runInEitherTime(planOf, listeners, onProgress)
     this.#hasStarted ||= hasBegun(run)
     const error = setupErrorOf(run, this.#command.directory)
-    if (error && (error.isCertain || !(await this.#startsWithOtherSeed(run.plan))))
+    if (error && (error.isCertain || (await this.#failsAtEveryStart(run))))
       throw new UsageError(error.message)
     return run
   }
 
-  /** If it does, then the failure is a race in the program's start, and so a violation. */
-  async #startsWithOtherSeed({ delays: _delays, ...plan }: TestPlan): Promise<boolean> {
-    for (let offset = 1; offset <= otherStarts && !this.#hasStarted; offset++) {
-      const other = { ...plan, seed: plan.seed + offset, requests: [], faults: [], endMicros: 0 }
-      this.#hasStarted = hasBegun(await this.runVirtually(other, {}, () => {}, hasBegun))
+  /** Otherwise the failure is a race in the program's start, or a bug in its handler of `init`, and so a violation. */
+  async #failsAtEveryStart({ realTime, timeline, plan }: TestRun): Promise<boolean> {
+    if (this.#hasStarted) return false
+    if (realTime) {
+      const withinMs = 1_000 + timeline.nowMicros / 1_000
+      return exitsWithoutInput(await this.#nativeCommand(), this.#emptyDirectory(), withinMs)
     }
-    return this.#hasStarted
+    // Without delays, a node's asynchronous start ends before its first message arrives.
+    const { delays: _delays, ...withoutDelays } = plan
+    for (let offset = 1; offset <= otherStarts; offset++) {
+      const other = {
+        ...withoutDelays,
+        seed: plan.seed + offset,
+        requests: [],
+        faults: [],
+        endMicros: 0,
+      }
+      const run = await this.runVirtually(other, {}, () => {}, hasBegun)
+      const hadMessage = run.nodes.get(run.failure?.node ?? '')?.step !== undefined
+      if (!run.failure || hasBegun(run) || (hadMessage && !run.connections)) return false
+    }
+    return true
   }
 
   async #runInEitherTime(
@@ -170,6 +189,17 @@ export class ProgramRunner {
     this.#virtual?.close()
     this.#builds.close()
     rmSync(this.#command.directory, removal)
+  }
+
+  /** The scripts of the user's that Node.js runs. */
+  #scripts(): ScriptLaunch[] {
+    const { program } = this.#options
+    if (typeof program !== 'string')
+      return [...program.hosts.values()].flatMap(({ launch, settings }) =>
+        settings.hasScript ? launch : [],
+      )
+    const launch = launchOf(this.#command)
+    return launch.kind === 'javascript' ? [launch] : []
   }
 
   async #nativeCommand(): Promise<NativeCommand> {

@@ -1,11 +1,7 @@
 /** Tells a program that cannot be loaded or started from one that fails its test. Only the second gets a verdict. */
-import type { NodeUnderTest, TestRun } from '@quorate/core/user-systems/index'
-import {
-  errorIn,
-  lastLines,
-  withoutRuntimeFrames,
-} from '@quorate/core/user-systems/results/log-excerpt'
+import type { TestRun } from '@quorate/core/user-systems/index'
 import { adviceFor } from '../user-files/load-error.ts'
+import { type LastError, lastErrorOf } from './last-error.ts'
 
 /** Errors that no fault can cause, whenever they occur. */
 const loadErrors = [
@@ -18,13 +14,9 @@ const loadErrors = [
   /: error while loading shared libraries: /,
 ]
 
-/** In real time, these show that a program failed while it was loaded, since it gets its first message at once. */
-const failureWhileLoading =
-  /^ +at .*\b(ModuleJob\.run|Module\._compile|compileSourceTextModule|wrapSafe)\b|^SyntaxError: |: bad option: /m
-
 export interface SetupError {
   readonly message: string
-  /** False if the program may have a bug that only some seeds show. */
+  /** False for a failure at the start, which is a violation if a seed or the first message has caused it. */
   readonly isCertain: boolean
 }
 
@@ -34,19 +26,18 @@ export function setupErrorOf(run: TestRun, directory: string): SetupError | unde
   const node = failure && run.nodes.get(failure.node)
   const what = failure?.text.slice(failure.node.length + 1) ?? ''
   if (!node || !/^(exited|could not start|could not be started)/.test(what)) return undefined
-  const error = causeIn(node.log)
+  const error = lastErrorOf(node.log)
   // A file in a node's own directory may be missing because of a fault.
-  const isLoadError = loadErrors.some((one) => one.test(error)) && !error.includes(`'${directory}`)
-  if (!isLoadError && !failedToStart(run, node, what)) return undefined
-  const advice = adviceFor(error) ?? startAdvice(run, what)
-  const cause = what.startsWith('could not') && !isLoadError ? '' : causeText(node.log, error)
+  const isLoadError =
+    loadErrors.some((one) => one.test(error.text)) && !error.text.includes(`'${directory}`)
+  const isCertain = isLoadError && hasEndedProcess(run, error)
+  const isAtStart = !hasBegun(run) && node.starts === 1 && node.peerMessages === 0
+  if (!isCertain && !isAtStart) return undefined
   const summary = isLoadError
-    ? 'could not load its program'
-    : what.replace(/^exited.*/, '$& while it was starting')
-  return {
-    message: `${node.name} ${summary}${cause}`.replace(/\.?$/, `. ${advice}`),
-    isCertain: isLoadError || run.realTime !== undefined,
-  }
+    ? `could not load its program${causeText(error)}`
+    : what.replace(/^exited.*/, (exit) => `${exit} while it was starting${causeText(error)}`)
+  const advice = adviceFor(error.text) ?? startAdvice(run, what)
+  return { message: `${node.name} ${summary.replace(/\.$/, '')}. ${advice}`, isCertain }
 }
 
 /** The time of a test counts from when all its nodes are ready. */
@@ -54,45 +45,19 @@ export function hasBegun(run: TestRun): boolean {
   return run.timeline.testMicros > 0
 }
 
-/** Whether the node failed before the test had done anything to it. */
-function failedToStart(run: TestRun, node: NodeUnderTest, what: string): boolean {
-  if (hasBegun(run) || node.starts > 1 || node.peerMessages > 0) return false
-  if (run.connections) return true
-  if (run.realTime) return /code 12[67]$/.test(what) || failureWhileLoading.test(node.log)
-  return node.step === undefined
+/** A program may only log an error, such as that of an optional package, and fail later for another reason. */
+function hasEndedProcess(run: TestRun, { text, isUncaught }: LastError): boolean {
+  if (/Cannot find (package|module)|\[ERR_|^(Compile|Syntax|Reference)Error/.test(text))
+    return isUncaught
+  // Other runtimes do not mark an uncaught error. But if it has occurred before, a node has survived it.
+  const logs = [...run.nodes.values()].map(({ log }) => log).join('')
+  return logs.split(text).length === 2
 }
 
-/** The error with which a log ends, or else its last line. */
-function causeIn(log: string): string {
-  // Node.js puts an error without a stack in brackets.
-  const lines = lastLines(withoutRuntimeFrames(log), 40).map((line) =>
-    line.replace(/^\[(\w*Error: .*)\]$/, '$1'),
-  )
-  const text = lines.join('\n')
-  const isError = (line: string) => /^[\w.]*(Error|Exception)\b.*: /.test(line)
-  // After an uncaught error, Node.js prints the rest of its message, its members, and its own version.
-  const isUncaught = /^Require stack:|^Node\.js v/m.test(text)
-  const last = lines.findLast((line) => !/^(\s|}$|$)/.test(line))
-  return errorIn(text) ?? (isUncaught ? lines.findLast(isError) : undefined) ?? last ?? ''
-}
-
-function causeText(log: string, error: string): string {
-  if (error === '') return ', and printed nothing'
-  const hasLocation = /, at \S+:\d+$|imported from/.test(error)
-  const location = hasLocation ? undefined : locationOf(error, withoutRuntimeFrames(log))
-  return `: ${error.replace(/^CompileError: /, '')}${location ? `, at ${location}` : ''}`
-}
-
-/** The name of the user's file in which an error arose, with the line if the log has it. */
-function locationOf(error: string, log: string): string | undefined {
-  const after = log.slice(log.lastIndexOf(error))
-  const paths = [
-    ...after.matchAll(/^ +at (?:.*? \()?(.+:\d+):\d+/gm),
-    ...after.matchAll(/^Require stack:\n- (.+)/gm),
-    // Node.js prints the location of a syntax error above the error.
-    ...log.matchAll(/^((?:file:|\/|\w:).+:\d+)$/gm),
-  ].map(([, path = '']) => path)
-  return paths.find((path) => !path.includes('node_modules'))?.replace(/.*[\\/]/, '')
+function causeText({ text, location }: LastError): string {
+  if (text === '') return ', and printed nothing'
+  const hasLocation = location === undefined || /, at \S+:\d+$|imported from/.test(text)
+  return `: ${text.replace(/^CompileError: /, '')}${hasLocation ? '' : `, at ${location}`}`
 }
 
 function startAdvice({ connections }: TestRun, what: string): string {

@@ -360,7 +360,7 @@ export const testOptions = {
   runs: {
     type: wholeNumber(1),
     flag: '--runs <n>',
-    help: 'run this many seeds, from --seed on',
+    help: 'run this many seeds, from --seed on. A system searches 30 seeds',
     default: 1,
     besidePlan: true,
   },
@@ -408,7 +408,7 @@ export const testOptions = {
   shrinkSeconds: {
     type: numberOf('s'),
     flag: '--shrink-seconds <n>',
-    help: 'max time for shrinking',
+    help: 'max time for shrinking. A system gets twice the default',
     default: 60,
     besidePlan: true,
   },

@@ -1,4 +1,5 @@
-import { join } from 'node:path'
+import { mkdirSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { shellWord } from '@quorate/core/experiments'
 import { type RunListeners, workloadNamed } from '@quorate/core/user-systems/index'
 import { explainTest } from '@quorate/core/user-systems/results/explain-test'
@@ -78,7 +79,7 @@ export async function testProgram(
   const firstPlan = planOf(0, true)
   for (const warning of optionWarnings(given, firstPlan)) notify(warning)
   const workload = workloadNamed(firstPlan.settings.workload).name
-  const junit = given.junit === undefined ? undefined : new OutputFile(given.junit)
+  const junit = given.junit === undefined ? undefined : junitFile(given.junit)
   const runner = new ProgramRunner({ program: system ?? bin, args, isRealTime, signal, notify })
   try {
     const store =
@@ -129,6 +130,16 @@ export async function testProgram(
   } finally {
     runner.close()
   }
+}
+
+/** A fresh checkout in CI seldom has the folder for reports, so it is created, as test runners do. */
+function junitFile(path: string): OutputFile {
+  try {
+    mkdirSync(dirname(path), { recursive: true })
+  } catch {
+    // `OutputFile` says why it cannot write there.
+  }
+  return new OutputFile(path)
 }
 
 /** The command that runs the shrunk plan of a stored test. */

@@ -53,7 +53,9 @@ export interface UserWorkload {
  */
 export async function loadWorkload(file: string): Promise<void> {
   if (!isSourceCode(file)) return
-  const given = Object((await exportsOf(file)).default) as Partial<UserWorkload>
+  const given = Object(
+    (await exportsOf(file, { unusedImports: 'drop' })).default,
+  ) as Partial<UserWorkload>
   if ('roles' in given)
     throw new UsageError(
       `${file} describes a system, which needs no --bin: run quorate test ${file}`,

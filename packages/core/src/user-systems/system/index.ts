@@ -129,6 +129,8 @@ export interface System<Client extends SystemClient = SystemClient, State = Unch
     ) => WorkloadViolation<WorkloadOperation<unknown, unknown>> | undefined
   }
   /** The faults that the system must tolerate (default: `partition`, `kill`, `pause`, `power-loss` and `reset`). */
+  readonly faults?: TestSettings['nemeses']
+  /** Another name for `faults`. */
   readonly nemeses?: TestSettings['nemeses']
   /**
    * How long a client waits for a reply before it goes on (default: 5,000). A later reply still completes its

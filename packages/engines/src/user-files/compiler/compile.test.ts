@@ -11,7 +11,7 @@ function built(files: Files, request: Partial<BuildRequest> = {}) {
   const folder = realpathSync(folderWith(files))
   const entry = join(folder, Object.keys(files)[0] ?? '')
   const inputs = new Inputs()
-  const build = compile({ entry, keepsUnusedImports: true, ...request }, inputs)
+  const build = compile({ entry, unusedImports: 'node', ...request }, inputs)
   const formats = Object.entries(build.files).map(([path, { format }]) => [
     relative(folder, path),
     format,
@@ -50,6 +50,18 @@ describe('the module format', () => {
     ],
     ['a member called module', 'export const a = { module: 1 }.module', {}, 'module'],
     ['an export in a project of CommonJS', 'export const a = 1', commonJs, 'commonjs'],
+    [
+      'a project that tsc only checks',
+      'export const a = 1',
+      tsconfig({ module: 'nodenext', noEmit: true }),
+      'module',
+    ],
+    [
+      'such a project with tsx',
+      'export const a = 1',
+      { ...tsconfig({ module: 'nodenext', noEmit: true }), 'node_modules/tsx/package.json': '{}' },
+      'commonjs',
+    ],
     ['top-level await in such a project', 'export const a = await (1)', commonJs, 'module'],
     ['import.meta in such a project', 'export const a = import.meta.url', commonJs, 'module'],
     [
@@ -83,6 +95,11 @@ describe('the module format', () => {
     expect(built({ 'a.ts': 'import "p"', ...onlyImport, ...commonJs }).first.format).toBe('module')
   })
 
+  test('stays that of an ES module for a variable that JavaScript imports', () => {
+    const files = { 'a.mjs': 'import { b } from "./b.ts"', 'b.ts': 'export let b = 1', ...commonJs }
+    expect(built(files).formats['b.ts']).toBe('module')
+  })
+
   test('follows package.json alone for tsx', () => {
     const files = { 'a.ts': 'export const a = 1', ...tsconfig({ module: 'esnext' }) }
     expect(built(files, { followsManifest: true }).first.format).toBe('commonjs')
@@ -100,6 +117,8 @@ describe('an import of only types', () => {
     ['import type { B } from "./b.ts"', {}, false],
     // Node.js cannot run these, and `tsc` drops them.
     ['import { B } from "./b.ts"', {}, false],
+    ['import { value } from "./b.ts"; enum E {}', {}, false],
+    ['import { value } from "./b.ts"; import "./c"', { 'c.ts': '' }, false],
     ['import { type B } from "./b"', {}, false],
     ['import { type B } from "./b.js"', {}, false],
     ['import { type B } from "./b.ts"', tsconfig({ rewriteRelativeImportExtensions: true }), false],
@@ -108,8 +127,12 @@ describe('an import of only types', () => {
   })
 
   test('never runs the module for a system, which often takes its types from a server', () => {
-    const files = { 'a.ts': 'import { type B } from "./b.ts"', ...types }
-    expect(built(files, { keepsUnusedImports: false }).first.code).not.toContain('./b')
+    const files = {
+      'a.ts': 'import { type B } from "./b.ts"',
+      ...types,
+      ...tsconfig({ verbatimModuleSyntax: true }),
+    }
+    expect(built(files, { unusedImports: 'drop' }).first.code).not.toContain('./b')
   })
 })
 
@@ -128,6 +151,11 @@ test.for([
 
 test('an option of a later TypeScript gets no warning', () => {
   expect(built({ 'a.ts': '', ...tsconfig({ target: 'es2040', later: true }) }).warnings).toEqual([])
+})
+
+test.for(['debug.js', 'debug.ts'])('baseUrl does not replace a package by %s', (name) => {
+  const files = { 'a.ts': 'import "debug"', [name]: '', 'node_modules/debug/index.js': '' }
+  expect(built({ ...files, ...tsconfig({ baseUrl: '.' }) }).first.imports).toEqual({})
 })
 
 test('the source is preferred to an outdated output beside it', () => {

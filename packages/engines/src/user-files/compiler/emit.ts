@@ -5,8 +5,9 @@ import type { CompilerHost, CompilerOptions, Program } from 'typescript'
 import type { CompiledFile } from '../build.ts'
 import { isTypeScript } from '../file-kinds.ts'
 import { libraryName } from '../library-name.ts'
-import { keepImports } from './kept-imports.ts'
+import { keepImports, runsOnNode } from './kept-imports.ts'
 import { type Formats, isNodeKind, moduleKindOf, targetOf } from './module-formats.ts'
+import { plainNamespaceImports } from './namespace-imports.ts'
 import type { Project } from './projects.ts'
 import { retainLines } from './retain-lines.ts'
 import { type Compilation, resolveAsTypeScript, type Source } from './sources.ts'
@@ -18,7 +19,6 @@ const optionsWithEffect = [
   'alwaysStrict',
   'configFilePath',
   'emitDecoratorMetadata',
-  'esModuleInterop',
   'experimentalDecorators',
   'jsxFactory',
   'jsxFragmentFactory',
@@ -33,7 +33,7 @@ export function emitterOf(
   sources: ReadonlyMap<string, Source>,
   formats: Formats,
 ): (source: Source) => Emitted {
-  const { ts, projects } = compilation
+  const { ts, projects, request } = compilation
   const { CommonJS, NodeNext } = ts.ModuleKind
   // With `NodeNext`, the host tells the format of each file, and CommonJS keeps `import()`.
   const kindOf = (source: Source) =>
@@ -42,6 +42,7 @@ export function emitterOf(
     moduleKindOf(ts, source.project) === CommonJS
       ? CommonJS
       : NodeNext
+  const isForNode = request.unusedImports === 'node' && runsOnNode(sources)
   const programs = new Map<string, Program>()
   const programOf = (source: Source): Program => {
     const { project } = source
@@ -59,7 +60,7 @@ export function emitterOf(
     const key = `${source.project.tsconfig} ${kindOf(source)}`
     const program = programs.get(key) ?? programOf(source)
     programs.set(key, program)
-    return emit(compilation, program, source)
+    return emit(compilation, program, source, isForNode)
   }
 }
 
@@ -90,6 +91,7 @@ function optionsOf({ ts }: Compilation, project: Project, module: number): Compi
     target: hasNativeFields ? ts.ScriptTarget.ES2022 : ts.ScriptTarget.ES2021,
     useDefineForClassFields: options.useDefineForClassFields ?? hasNativeFields,
     module,
+    esModuleInterop: true,
     moduleDetection: options.moduleDetection ?? (isNodeProject ? Force : Auto),
     jsx: options.jsx === ReactJSX || options.jsx === ReactJSXDev ? options.jsx : React,
     isolatedModules: !readsDeclarations(project),
@@ -156,7 +158,12 @@ function hostOf(
   }
 }
 
-function emit(compilation: Compilation, program: Program, source: Source): Emitted {
+function emit(
+  compilation: Compilation,
+  program: Program,
+  source: Source,
+  isForNode: boolean,
+): Emitted {
   const { ts } = compilation
   const name = basename(source.path)
   const file = program.getSourceFile(source.path)
@@ -172,8 +179,11 @@ function emit(compilation: Compilation, program: Program, source: Source): Emitt
   const write = (path: string, text: string) => {
     written[path.endsWith('.map') ? 'map' : 'code'] = text
   }
-  const before = [keepImports(compilation, source, program.getTypeChecker())]
-  program.emit(file, write, undefined, false, { before })
+  const before = [keepImports(compilation, source, program.getTypeChecker(), isForNode)]
+  const { esModuleInterop = !ts.versionMajorMinor.startsWith('5.') } = source.project.options
+  const isPlain = !esModuleInterop && program.getCompilerOptions().module === ts.ModuleKind.CommonJS
+  const after = isPlain ? [plainNamespaceImports(ts, file)] : []
+  program.emit(file, write, undefined, false, { before, after })
   const output = written.code.replace(/\/\/# sourceMappingURL=.*$/, '')
   const { code, mappings } = retainLines(ts, output, JSON.parse(written.map).mappings)
   if (mappings === undefined) return { code }

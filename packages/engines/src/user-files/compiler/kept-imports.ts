@@ -11,23 +11,40 @@ import { isRelative } from '../complete-specifier.ts'
 import { isTypeScript } from '../file-kinds.ts'
 import type { Compiler } from './load-compiler.ts'
 import { isOnlyTypes } from './module-syntax.ts'
-import type { Compilation, Source } from './sources.ts'
+import type { Compilation, Source, Target } from './sources.ts'
 
 type Declaration = ImportDeclaration | ExportDeclaration
 
-/** Makes a transformer that puts `import 'module'` before each import that has to run. */
+/** Whether Node.js can run a program by itself. It only erases types, and completes no specifier. */
+export function runsOnNode(sources: ReadonlyMap<string, Source>): boolean {
+  const isExact = ([specifier, { path, isMapped }]: [string, Target]) =>
+    isRelative(specifier) ? path.endsWith(specifier.replace(/.*\//, '')) : !isMapped
+  return [...sources.values()].every(
+    ({ isErasable, targets, declarations, project }) =>
+      isErasable &&
+      !project.options.rewriteRelativeImportExtensions &&
+      (declarations === 'none' || [...targets].every(isExact)),
+  )
+}
+
+/**
+ * Makes a transformer that puts `import 'module'` before each import that has to run.
+ * @param isForNode whether the program is to run as it does on Node.js
+ */
 export function keepImports(
-  compilation: Compilation,
+  { ts, request }: Compilation,
   source: Source,
   checker: TypeChecker,
+  isForNode: boolean,
 ): TransformerFactory<SourceFile> {
-  const { ts } = compilation
+  const isVerbatim = source.project.options.verbatimModuleSyntax && request.unusedImports !== 'drop'
   const isKept = (declaration: Declaration, specifier: string) =>
     !isOnlyTypes(ts, declaration) &&
     source.targets.has(specifier) &&
+    !source.targets.get(specifier)?.isMissing &&
     !specifier.endsWith('.json') &&
-    (source.project.options.verbatimModuleSyntax ||
-      (isWrittenForNode(compilation, source, specifier) && !namesType(ts, declaration, checker)))
+    (isVerbatim ||
+      (isForNode && isBeyondTsc(source, specifier) && !namesType(ts, declaration, checker)))
   return ({ factory }) =>
     (file) => {
       const statements = file.statements.flatMap((statement) => {
@@ -45,13 +62,10 @@ export function keepImports(
     }
 }
 
-/** `tsc` cannot emit a program that imports `./log.ts` unless it rewrites the extension, so Node.js is its judge. */
-function isWrittenForNode({ request }: Compilation, source: Source, specifier: string): boolean {
-  const { tsconfig, options } = source.project
-  if (!request.keepsUnusedImports || options.rewriteRelativeImportExtensions) return false
-  if (!isRelative(specifier)) return tsconfig === undefined && source.isInModulePackage
-  const isExact = source.targets.get(specifier)?.path.endsWith(specifier.replace(/.*\//, ''))
-  return Boolean(isExact) && (isTypeScript(specifier) || tsconfig === undefined)
+/** Whether `tsc` cannot be what runs this import. It needs a project, and does not emit an import of `./log.ts`. */
+function isBeyondTsc({ project, isInModulePackage }: Source, specifier: string): boolean {
+  if (!isRelative(specifier)) return project.tsconfig === undefined && isInModulePackage
+  return isTypeScript(specifier) || project.tsconfig === undefined
 }
 
 /** Node.js refuses an import of a type that lacks the keyword `type`. */

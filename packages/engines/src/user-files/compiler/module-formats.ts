@@ -4,11 +4,12 @@
  * The formats are those that the project's own tools would give, if all of the program's files can have them. A
  * program that would fail with them, for example for its top-level `await`, gets the formats that its syntax suggests.
  */
+import { dirname } from 'node:path'
 import type { ModuleFormat } from '../build.ts'
 import { formatBySyntax } from '../file-kinds.ts'
 import type { Compiler } from './load-compiler.ts'
 import type { Project } from './projects.ts'
-import type { Compilation, Source } from './sources.ts'
+import type { Compilation, Source, Target } from './sources.ts'
 
 /** Gives the format of a `.ts` file that has `import` or `export`. */
 type Rule = (source: Source) => ModuleFormat
@@ -20,11 +21,11 @@ export interface Formats {
 }
 
 export function formatsOf(compilation: Compilation, sources: ReadonlyMap<string, Source>): Formats {
-  const { ts, request } = compilation
+  const { request } = compilation
   const byManifest: Rule = (source) => (source.isInModulePackage ? 'module' : 'commonjs')
   const bySyntax: Rule = () => 'module'
   const byTsconfig: Rule = (source) =>
-    emitsOnlyEsModules(ts, source.project) ? 'module' : byManifest(source)
+    isAlwaysEsModule(compilation, source.project) ? 'module' : byManifest(source)
   const rules = request.followsManifest ? [byManifest] : [byTsconfig, byManifest]
   const { format: asked } = request
   const rule = asked ? () => asked : rules.find((one) => suitsAll(compilation, sources, one))
@@ -52,9 +53,14 @@ export function targetOf(ts: Compiler, { target, module = 0 }: Project['options'
   return target ?? (isOld ? ts.ScriptTarget.ES5 : ts.ScriptTarget.ESNext)
 }
 
-/** With `verbatimModuleSyntax`, `tsc` refuses to turn `import` and `export` into CommonJS. */
-function emitsOnlyEsModules(ts: Compiler, project: Project): boolean {
-  if (project.tsconfig === undefined || project.options.verbatimModuleSyntax) return true
+function isAlwaysEsModule({ ts, inputs }: Compilation, project: Project): boolean {
+  const { tsconfig, options } = project
+  // With `verbatimModuleSyntax`, `tsc` refuses to turn `import` and `export` into CommonJS.
+  if (tsconfig === undefined || options.verbatimModuleSyntax) return true
+  // If neither `tsc` nor one of these compiles the project, Node.js runs its sources.
+  const has = (tool: string) =>
+    inputs.findUp(dirname(tsconfig), `node_modules/${tool}/package.json`)
+  if (options.noEmit && !['tsx', 'ts-node', '@swc/core'].some(has)) return true
   const kind = moduleKindOf(ts, project)
   return kind >= ts.ModuleKind.ES2015 && !isNodeKind(ts, kind)
 }
@@ -89,7 +95,14 @@ function suitsAll(
     const source = sources.get(compilation.inputs.realpath(path))
     return !source || !hasAwait || formatOf(compilation, source, rule) === 'commonjs'
   }
+  // An ES module would see only the first value of a variable of CommonJS. `tsc` has not compiled such an importer.
+  const losesValues = ({ path }: Target) => {
+    const source = sources.get(compilation.inputs.realpath(path))
+    return source?.exportsVariable && formatOf(compilation, source, rule) === 'commonjs'
+  }
   return all.every((source) => {
+    if (!source.isCompiled && source.declarations === 'values')
+      return ![...source.targets.values()].some(losesValues)
     const hasFixedFormat = !source.isCompiled || /\.[cm]ts$/i.test(source.path)
     if (hasFixedFormat || source.declarations === 'none') return true
     const format = rule(source)

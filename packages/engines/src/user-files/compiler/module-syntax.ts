@@ -13,6 +13,10 @@ export interface ModuleSyntax {
   readonly hasImportMeta: boolean
   /** Whether it uses a variable such as `require` or `__dirname`, or has `export =` or `import x = require()`. */
   readonly usesCommonJs: boolean
+  /** Whether it has `export let` or `export var`, whose importers see each new value. */
+  readonly exportsVariable: boolean
+  /** Whether it runs once its types are erased, which is all that Node.js does with TypeScript. */
+  readonly isErasable: boolean
 }
 
 const commonJsVariables = ['require', 'module', 'exports', '__dirname', '__filename']
@@ -20,8 +24,13 @@ const commonJsVariables = ['require', 'module', 'exports', '__dirname', '__filen
 export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
   const specifiers = new Set<string>()
   const dynamicSpecifiers = new Set<string>()
-  const uses = { used: new Set<string>(), excused: new Set<string>() }
-  const found = { hasTopLevelAwait: false, hasImportMeta: false, usesCommonJs: false }
+  const uses = { used: new Set<string>(), notNeeded: new Set<string>() }
+  const found = {
+    hasTopLevelAwait: false,
+    hasImportMeta: false,
+    usesCommonJs: false,
+    isErasable: true,
+  }
   const visit = (node: Node, parent: Node, isTopLevel: boolean): void => {
     if (isOnlyTypes(ts, node)) return
     const specifier = specifierOf(ts, node)
@@ -32,6 +41,7 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
     found.hasTopLevelAwait ||= isTopLevel && awaits(ts, node)
     found.hasImportMeta ||= ts.isMetaProperty(node) && node.name.text === 'meta'
     found.usesCommonJs ||= isCommonJsDeclaration(ts, node)
+    found.isErasable &&= !needsTransform(ts, node, parent)
     const use = ts.isIdentifier(node) && commonJsUse(ts, node, parent)
     if (use) uses[use].add(node.text)
     ts.forEachChild(node, (child) => visit(child, node, isTopLevel && !ts.isFunctionLike(node)))
@@ -43,8 +53,9 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
     ...found,
     specifiers,
     dynamicSpecifiers,
+    exportsVariable: declared.some((one) => isVariable(ts, one)),
     declarations: declared.length === 0 ? 'none' : hasValues ? 'values' : 'types',
-    usesCommonJs: found.usesCommonJs || [...uses.used].some((name) => !uses.excused.has(name)),
+    usesCommonJs: found.usesCommonJs || [...uses.used].some((name) => !uses.notNeeded.has(name)),
   }
 }
 
@@ -78,6 +89,20 @@ function isCommonJsDeclaration(ts: Compiler, node: Node): boolean {
   )
 }
 
+function isVariable(ts: Compiler, node: Node): boolean {
+  return ts.isVariableStatement(node) && !(node.declarationList.flags & ts.NodeFlags.Const)
+}
+
+function needsTransform(ts: Compiler, node: Node, parent: Node): boolean {
+  if (ts.isModuleBlock(node)) return !node.statements.every((one) => isOnlyTypes(ts, one))
+  return (
+    ts.isEnumDeclaration(node) ||
+    ts.isDecorator(node) ||
+    ts.isImportEqualsDeclaration(node) ||
+    ts.isParameterPropertyDeclaration(node, parent)
+  )
+}
+
 function specifierOf(ts: Compiler, node: Node): Node | undefined {
   if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) return node.moduleSpecifier
   if (ts.isExternalModuleReference(node)) return node.expression
@@ -97,10 +122,14 @@ function awaits(ts: Compiler, node: Node): boolean {
   return (node.flags & ts.NodeFlags.BlockScoped) === ts.NodeFlags.AwaitUsing
 }
 
-/** A name is excused in a file that declares it somewhere, or that tests it with `typeof`. */
-function commonJsUse(ts: Compiler, name: Identifier, parent: Node): 'used' | 'excused' | undefined {
+/** A file does not need a variable that it declares itself, or that it tests with `typeof`. */
+function commonJsUse(
+  ts: Compiler,
+  name: Identifier,
+  parent: Node,
+): 'used' | 'notNeeded' | undefined {
   if (!commonJsVariables.includes(name.text)) return undefined
-  if (ts.isTypeOfExpression(parent)) return 'excused'
+  if (ts.isTypeOfExpression(parent)) return 'notNeeded'
   if (Reflect.get(parent, 'propertyName') === name) return undefined
   if (Reflect.get(parent, 'name') !== name || ts.isShorthandPropertyAssignment(parent))
     return 'used'
@@ -109,5 +138,5 @@ function commonJsUse(ts: Compiler, name: Identifier, parent: Node): 'used' | 'ex
     ts.isObjectLiteralElement(parent) ||
     ts.isClassElement(parent) ||
     ts.isEnumMember(parent)
-  return isMember ? undefined : 'excused'
+  return isMember ? undefined : 'notNeeded'
 }

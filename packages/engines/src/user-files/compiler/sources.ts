@@ -38,6 +38,8 @@ export interface Target {
   readonly isMapped?: boolean
   /** Whether it is in a package that refuses `require`. */
   readonly isOnlyForImport?: boolean
+  /** Whether there is no such file. That is no mistake if the import only has types, from a declaration file. */
+  readonly isMissing?: boolean
 }
 
 /** The entry and all that it imports, by real path. The JavaScript of installed packages is left out. */
@@ -52,7 +54,8 @@ export function sourcesOf(compilation: Compilation): ReadonlyMap<string, Source>
     for (const target of source.targets.values()) {
       const path = inputs.realpath(target.path)
       const isOwn = isTypeScript(path) || (isSourceCode(path) && !isInstalled(path))
-      if (!isOwn || sources.has(path) || isLibraryFile(pathToFileURL(path))) continue
+      if (!isOwn || target.isMissing || sources.has(path) || isLibraryFile(pathToFileURL(path)))
+        continue
       sources.set(path, sourceAt(compilation, path, projectOf(path, source.project), first.project))
     }
   }
@@ -78,7 +81,8 @@ function sourceAt(
     if (isBuiltin(specifier) || libraryName(specifier)) continue
     const target =
       targetOf(compilation, specifier, path, project) ??
-      targetOf(compilation, specifier, path, entryProject)
+      targetOf(compilation, specifier, path, entryProject) ??
+      missingAlias(specifier, project)
     if (target) targets.set(specifier, target)
   }
   const manifest = inputs.manifestAt(inputs.findUp(dirname(path), 'package.json'))
@@ -111,16 +115,42 @@ function targetOf(
   const path = resolved && resolve(resolved.resolvedFileName)
   if (isRelative(specifier)) return path && isTypeScript(path) ? { path, isMapped: true } : beside
   const isAlias = path && !resolved.isExternalLibraryImport
-  if (isAlias && isTypeScript(path)) return { path, isMapped: true }
+  // Unlike `paths`, `baseUrl` does not replace a package that happens to have the name of a file.
+  if (isAlias && isTypeScript(path) && !isFromBaseUrl(specifier, project))
+    return { path, isMapped: true }
   try {
-    const required = createRequire(importer).resolve(specifier)
-    // Node.js knows best which of a package's files is meant, unless `paths` replaces the package.
-    if (!isAlias || !isInstalled(required) || isInstalled(path)) return { path: required }
+    return { path: createRequire(importer).resolve(specifier) }
   } catch (error) {
     const isOnlyForImport = Object(error).code === 'ERR_PACKAGE_PATH_NOT_EXPORTED'
     if (path && isOnlyForImport) return { path, isOnlyForImport }
   }
   return path ? { path, isMapped: Boolean(isAlias) || isTypeScript(path) } : undefined
+}
+
+/** The file that a mistyped alias stands for. Node.js then misses that file, and not a package of this name. */
+function missingAlias(specifier: string, { options }: Project): Target | undefined {
+  const [pattern = '*', [first] = []] = pathsEntryOf(specifier, options) ?? []
+  if (pattern === '*' || first === undefined) return undefined
+  const [start = '', end = ''] = pattern.split('*')
+  const name = first.replace('*', () =>
+    specifier.slice(start.length, specifier.length - end.length),
+  )
+  const base = String(Reflect.get(options, 'baseUrl') ?? options.pathsBasePath)
+  return { path: resolve(base, name), isMapped: true, isMissing: true }
+}
+
+function isFromBaseUrl(specifier: string, { options }: Project): boolean {
+  const hasBaseUrl = Reflect.get(options, 'baseUrl') !== undefined
+  return hasBaseUrl && !specifier.startsWith('#') && !pathsEntryOf(specifier, options)
+}
+
+function pathsEntryOf(specifier: string, { paths = {} }: CompilerOptions) {
+  return Object.entries(paths).find(([pattern]) => {
+    const [start = '', end] = pattern.split('*')
+    return end === undefined
+      ? specifier === start
+      : specifier.startsWith(start) && specifier.endsWith(end)
+  })
 }
 
 function fileBeside(

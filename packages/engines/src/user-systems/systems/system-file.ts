@@ -59,6 +59,7 @@ const systemShape: JsonShape = {
     },
     converges: { type: 'boolean' },
     properties: { type: 'object', additionalProperties: callback },
+    faults: { type: 'array', items: { enum: nemeses } },
     nemeses: { type: 'array', items: { enum: nemeses } },
     timeoutMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
   } satisfies { [Name in keyof System]-?: JsonShape },
@@ -75,7 +76,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
   if (!isSourceCode(file) || !/\bdefault\b|module\.exports/.test(readText(file)))
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   const query = environmentQuery(resolve(file))
-  const load = () => exportsOf(file, { query, keepsUnusedImports: false })
+  const load = () => exportsOf(file, { query, unusedImports: 'drop' })
   const { default: exported } = await importWithoutWrites(file, load)
   // If the user has compiled the file to CommonJS, Node.js makes all its exports the default.
   const system: System | undefined = Object(exported).__esModule
@@ -105,7 +106,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     }
     return [context.name, { launch: launchOf(file, role, context), settings }]
   })
-  return { nemeses: system.nemeses, hosts: new Map(launches) }
+  return { nemeses: system.faults ?? system.nemeses, hosts: new Map(launches) }
 }
 
 /** By path: the variables with which a system was first loaded, and each other set since. */
@@ -143,6 +144,8 @@ function checkSystem(file: string, system: System): void {
   } = system
   const names = Object.keys(roles)
   if (names.length === 0) refuse('roles is empty: say how to start at least one server')
+  if (system.faults && system.nemeses)
+    refuse('nemeses is another name for faults: give only one of them')
   if (names.includes('client'))
     refuse("the role 'client' is that of the clients' own hosts: choose another name")
   if (typeof clients === 'string' && !names.includes(clients))
@@ -217,8 +220,10 @@ function argumentsOfNode(words: readonly string[], folder: string): readonly str
 }
 
 function hintFor(script: string): string {
-  if (/^(node|npm|npx|pnpm|yarn|nest|tsx|watch)( |$)/.test(script))
+  if (/^(node|npx|tsx) /.test(script))
     return "give the script and each of its arguments as an item, as in ['./server.ts', port]"
+  if (/^(npm|npx|pnpm|yarn|nest|nodemon|watch)( |$)/.test(script))
+    return "name the file at which your program begins, as in ['./src/main.ts', port]"
   return "its path is relative to the system's file, and an option of Node.js before it is written as --name=value"
 }
 

@@ -41,7 +41,11 @@ export function nodeCommandOf(launch: ScriptLaunch, settings: CommandSettings): 
     project,
   })
   const adapter = settings.adapter === undefined ? [] : ['--import', settings.adapter]
-  const options = own.map((option) => wordOf(option, project))
+  // Node.js runs every `--require` before the first `--import`.
+  const inOrder = own.toSorted(
+    (a, b) => Number(b.name === '--require') - Number(a.name === '--require'),
+  )
+  const options = inOrder.map((option) => wordOf(option, project))
   return {
     executable: process.execPath,
     args: [...loader, ...adapter, ...options, launch.script, ...launch.args],
@@ -67,11 +71,15 @@ function splitNodeOptions(text = ''): { preloads: NodeOption[]; rest: string } {
 function requestOf(options: readonly NodeOption[], folder: string): ProgramScope['request'] {
   const loaders = options.flatMap((one) => typeScriptLoaderOf(one) ?? [])
   const named = options.findLast(({ name }) => name === '--tsconfig')?.value
-  const tsconfig = named === undefined ? undefined : resolve(folder, named)
-  if (tsconfig !== undefined && !existsSync(tsconfig))
-    throw new UsageError(`--tsconfig is '${named}': there is no such file in ${folder}`)
+  const tsconfig = named === undefined ? undefined : existingFile('--tsconfig', named, folder)
   const followsManifest = loaders.includes('tsx')
-  return { keepsUnusedImports: loaders.length === 0, followsManifest, tsconfig }
+  return { unusedImports: loaders.length === 0 ? 'node' : 'tsc', followsManifest, tsconfig }
+}
+
+function existingFile(option: string, name: string, folder: string): string {
+  const path = resolve(folder, name)
+  if (existsSync(path)) return path
+  throw new UsageError(`${option} is '${name}': there is no such file in ${folder}`)
 }
 
 interface Loading extends Pick<ProgramScope, 'request' | 'project'> {
@@ -85,13 +93,15 @@ function loaderOptions(
   { request, preloads, project }: Loading,
 ): string[] {
   const isPlain = filesNamedBy(script).every((path) => /\.[cm]js$/.test(path))
-  const asksForLoader = preloads.length > 0 || !request.keepsUnusedImports
+  const asksForLoader = preloads.length > 0 || request.unusedImports === 'tsc'
   if (isPlain && system === undefined && !asksForLoader) return []
   const preloaded = preloads.flatMap(({ value = '' }) => pathOf(value, project) ?? [])
   const entries = [...(script === system ? [] : [script]), ...preloaded]
   const requests: BuildRequest[] = [
     ...entries.map((path) => ({ ...request, entry: realpathSync(path) })),
-    ...(system === undefined ? [] : [{ entry: realpathSync(system), keepsUnusedImports: false }]),
+    ...(system === undefined
+      ? []
+      : [{ entry: realpathSync(system), unusedImports: 'drop' } as const]),
   ]
   const names = requests.filter(({ entry }) => needsCompiler(entry)).map((one) => add(builds, one))
   const scope = { kind: 'program', folder: builds.folder, builds: names, request, project } as const
@@ -121,7 +131,9 @@ function pathOf(specifier: string, project: string): string | undefined {
 
 function wordOf(option: NodeOption, project: string): string {
   const { name, value = '' } = option
-  if (name.startsWith('--env-file')) return `${name}=${resolve(fileURLToPath(project), value)}`
+  const folder = fileURLToPath(project)
+  if (name === '--env-file') return `${name}=${existingFile(name, value, folder)}`
+  if (name === '--env-file-if-exists') return `${name}=${resolve(folder, value)}`
   // Node.js loads a loader before ours, which resolves the other preloads.
   const loader = name === '--loader' && pathOf(value, project)
   if (loader) return `${name}=${pathToFileURL(loader).href}`

@@ -1,0 +1,66 @@
+/** Reads from a node's log why its process has ended. */
+import { stripVTControlCharacters } from 'node:util'
+import { lastLines } from '@quorate/core/user-systems/results/log-excerpt'
+
+export interface LastError {
+  /** On one line. It is the log's last line if the log does not end with an error, and empty if the log is. */
+  readonly text: string
+  /** The name of the user's file in which the error arose, with the line if the log has it. */
+  readonly location: string | undefined
+  /** Whether Node.js has printed it, and has ended the process for it. */
+  readonly isUncaught: boolean
+}
+
+const maxLines = 200
+const maxLength = 300
+
+/** A logger may put a time before the name, and Node.js puts an error without a stack in brackets. */
+const errorName = /(?<=^|^\S.*\s|^\[)[\w.]*(Error|Exception)( \[\w+\])?: .*/
+const endOfMessage = /^\s+at |^Require stack:$|^Node\.js v/
+/** After a message, Node.js prints the stack, the error's members, and the files that have required a missing module. */
+const detail = /^(\s|[}\]]$|$|Require stack:$|- |Node\.js v)/
+
+export function lastErrorOf(log: string): LastError {
+  const lines = lastLines(log, maxLines).map(stripVTControlCharacters)
+  const isUncaught = lines.at(-1)?.startsWith('Node.js v') ?? false
+  const start = lines.findLastIndex((line) => errorName.test(line))
+  const end = lines.findIndex((line, index) => index > start && endOfMessage.test(line))
+  const rest = lines.slice(end)
+  if (start < 0 || end < 0 || !rest.every((line) => detail.test(line))) {
+    const text = lines.findLast((line) => !detail.test(line)) ?? ''
+    return { text: shortened(text), location: pythonLocationIn(lines), isUncaught }
+  }
+  const [first = '', ...more] = lines.slice(start, end)
+  const message = [errorName.exec(first.replace(/^\[(.*)\]$/, '$1'))?.[0], ...more].join(' ')
+  return { text: shortened(message), location: locationIn(lines.slice(0, start), rest), isUncaught }
+}
+
+function shortened(text: string): string {
+  const line = text.replace(/\s+/g, ' ').trim()
+  return line.length > maxLength ? `${line.slice(0, maxLength)}…` : line
+}
+
+function locationIn(before: readonly string[], after: readonly string[]): string | undefined {
+  const captured = (lines: readonly string[], pattern: RegExp) =>
+    lines.flatMap((line) => pattern.exec(line)?.[1] ?? [])
+  const paths = [
+    ...captured(after, /^ +at (?:.*? \()?(.+:\d+):\d+/),
+    ...captured(after, /^- (.+)/),
+    // Node.js prints the location of a syntax error above the error.
+    ...captured(before, /^(\S.*:\d+)$/).slice(-1),
+  ]
+  // `noop.js` is what Node.js calls the importer of a preload.
+  const others = /node_modules|packages[\\/](cli[\\/]bundle|engines[\\/]src)|noop\.js$/
+  const own = paths.find((path) => /^(file:|\/|\w:)/.test(path) && !others.test(path))
+  return own?.replace(/.*[\\/]/, '')
+}
+
+function pythonLocationIn(lines: readonly string[]): string | undefined {
+  const frames = lines
+    .slice(-12)
+    .map((line) => /^ +File "(?!<|.*[\\/]lib[\\/]python).*?([^"\\/]+)", line (\d+)/.exec(line))
+  return frames
+    .findLast((frame) => frame !== null)
+    ?.slice(1)
+    .join(':')
+}
