@@ -161,7 +161,9 @@ test('a test says that dotenv does not find the .env of the project', async () =
     'main.ts': `import './server'; ${setAnswer}`,
   })
   const { stderr } = await quorateIn(folder, ...withoutFaults)
-  expect(stderr).toMatch(/^app\/\.env is not read.* put --env-file=\.env before the script/)
+  expect(stderr).toMatch(
+    /^dotenv does not find app\/\.env .* put --env-file=\.env before the script/,
+  )
 })
 
 test('a home folder that cannot be written only costs time', async () => {

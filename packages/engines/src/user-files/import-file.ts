@@ -73,7 +73,8 @@ export function loadFile(
   const turn = inner && inner.path !== realPath && loading.has(inner.query) ? inner : outermost
   const loaded = turn.queue.then(async () => {
     const known = latest.get(realPath)
-    const file = known && !changedIn(known) ? known : await loadCopy(realPath, unusedImports)
+    const isCurrent = known && !changedIn(known) && !changedInput(known.build?.inputs ?? [])
+    const file = isCurrent ? known : await loadCopy(realPath, unusedImports)
     const changed = file !== known && changedIn(file)
     if (changed) throw new Error(`${changed} changed after Node.js read it: restart the program`)
     latest.set(realPath, file)
@@ -86,7 +87,9 @@ export function loadFile(
 function changedIn({ build, hashes, fixed }: Sources): string | undefined {
   const edited = [...hashes.keys()].find((path) => fileHash(path) !== hashes.get(path))
   const replaced = [...fixed].find((path) => cachedForGood.get(path)?.())
-  return edited ?? replaced ?? changedInput(build?.inputs ?? [])
+  // The compiler's other inputs include the lists of folders, which a job may change by storing its results.
+  const read = build?.inputs.filter(([question]) => question === 'readFile') ?? []
+  return edited ?? replaced ?? changedInput(read)
 }
 
 async function loadCopy(path: string, unusedImports: UnusedImports): Promise<LoadedFile & Sources> {

@@ -1,4 +1,4 @@
-import { dirname, relative } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import { Inputs } from '../user-files/compiler/inputs.ts'
 import type { ScriptLaunch } from './virtual/launch/launch.ts'
 
@@ -12,12 +12,12 @@ export function envFileWarning({ script, options, folder, env }: ScriptLaunch): 
   const inputs = new Inputs()
   const file = inputs.findUp(dirname(script), '.env')
   if (file === undefined) return undefined
-  const manifests = [script, file].map((path) =>
-    inputs.manifestAt(inputs.findUp(dirname(path), 'package.json')),
+  const manifests = [script, file, join(folder, 'package.json'), resolve('package.json')].map(
+    (path) => inputs.manifestAt(inputs.findUp(dirname(path), 'package.json')),
   )
   const names = manifests.flatMap(({ dependencies, devDependencies }) =>
     Object.keys({ ...Object(dependencies), ...Object(devDependencies) }),
   )
   if (!readers.some((name) => names.includes(name))) return undefined
-  return `${relative('.', file)} is not read, since each node has a working directory of its own. To read it, put --env-file=${relative(folder, file)} before the script.`
+  return `dotenv does not find ${relative('.', file)} by itself, since each node has a working directory of its own. If your program needs that file, put --env-file=${relative(folder, file)} before the script.`
 }

@@ -37,7 +37,9 @@ export function lastErrorOf(log: string): LastError {
 
 function shortened(text: string): string {
   const line = text.replace(/\s+/g, ' ').trim()
-  return line.length > maxLength ? `${line.slice(0, maxLength)}…` : line
+  if (line.length <= maxLength) return line
+  const sentences = /^.{40,}[.?!](?= )/.exec(line.slice(0, maxLength))?.[0]
+  return sentences ?? `${line.slice(0, maxLength)}…`
 }
 
 function locationIn(before: readonly string[], after: readonly string[]): string | undefined {

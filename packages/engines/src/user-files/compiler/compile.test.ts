@@ -95,10 +95,17 @@ describe('the module format', () => {
     expect(built({ 'a.ts': 'import "p"', ...onlyImport, ...commonJs }).first.format).toBe('module')
   })
 
-  test('stays that of an ES module for a variable that JavaScript imports', () => {
-    const files = { 'a.mjs': 'import { b } from "./b.ts"', 'b.ts': 'export let b = 1', ...commonJs }
-    expect(built(files).formats['b.ts']).toBe('module')
-  })
+  test.for(['export let b = 1', 'let b = 1; export { b }', 'export * from "./c"'])(
+    'stays that of an ES module for a variable that JavaScript imports: %s',
+    (text) => {
+      const files = {
+        'a.mjs': 'import { b } from "./b.ts"',
+        'b.ts': text,
+        'c.ts': 'export let b = 1',
+      }
+      expect(built({ ...files, ...commonJs }).formats['b.ts']).toBe('module')
+    },
+  )
 
   test('follows package.json alone for tsx', () => {
     const files = { 'a.ts': 'export const a = 1', ...tsconfig({ module: 'esnext' }) }
@@ -124,6 +131,19 @@ describe('an import of only types', () => {
     ['import { type B } from "./b.ts"', tsconfig({ rewriteRelativeImportExtensions: true }), false],
   ])('%s with %j runs its module: %s', ([text, more, isKept]) => {
     expect(built({ 'a.ts': text, ...types, ...more }).first.code?.includes('./b')).toBe(isKept)
+  })
+
+  test('follows the project in a server that a system imports later', () => {
+    const { files, folder } = built(
+      {
+        'a.ts': 'export const start = () => import("./server")',
+        'server.ts': 'import { type B } from "./b"',
+        ...types,
+        ...tsconfig({ verbatimModuleSyntax: true }),
+      },
+      { unusedImports: 'drop' },
+    )
+    expect(files[join(folder, 'server.ts')]?.code).toContain('./b')
   })
 
   test('never runs the module for a system, which often takes its types from a server', () => {
@@ -153,9 +173,22 @@ test('an option of a later TypeScript gets no warning', () => {
   expect(built({ 'a.ts': '', ...tsconfig({ target: 'es2040', later: true }) }).warnings).toEqual([])
 })
 
-test.for(['debug.js', 'debug.ts'])('baseUrl does not replace a package by %s', (name) => {
+test.for<[string, object, boolean]>([
+  ['debug.ts', { baseUrl: '.' }, true],
+  ['debug.js', { baseUrl: '.' }, false],
+  ['debug.js', { paths: { debug: ['./debug.js'] } }, true],
+])('whether %s replaces a package with %j: %s', ([name, options, isReplaced]) => {
   const files = { 'a.ts': 'import "debug"', [name]: '', 'node_modules/debug/index.js': '' }
-  expect(built({ ...files, ...tsconfig({ baseUrl: '.' }) }).first.imports).toEqual({})
+  expect('debug' in built({ ...files, ...tsconfig(options) }).first.imports).toBe(isReplaced)
+})
+
+test('a project with TypeScript 4 gets the defaults of that version', () => {
+  const { first } = built({
+    'a.ts': 'import * as express from "express"; express()',
+    'tsconfig.json': '{}',
+    'node_modules/typescript/package.json': '{ "version": "4.9.5" }',
+  })
+  expect(first.code).toContain('const express = require("express")')
 })
 
 test('the source is preferred to an outdated output beside it', () => {

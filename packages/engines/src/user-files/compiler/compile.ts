@@ -8,8 +8,8 @@ import { emitterOf } from './emit.ts'
 import { exportNamesOf } from './export-names.ts'
 import type { Inputs } from './inputs.ts'
 import { loadCompiler } from './load-compiler.ts'
-import { type Formats, formatsOf, isNodeKind, moduleKindOf } from './module-formats.ts'
-import { Projects } from './projects.ts'
+import { type Formats, formatsOf, moduleKindOf } from './module-formats.ts'
+import { isNodeKind, Projects } from './projects.ts'
 import { type Compilation, type Source, sourcesOf } from './sources.ts'
 
 export function compile(request: BuildRequest, inputs: Inputs): Build {

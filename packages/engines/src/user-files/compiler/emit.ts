@@ -2,13 +2,13 @@
 import { isBuiltin } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { CompilerHost, CompilerOptions, Program } from 'typescript'
-import type { CompiledFile } from '../build.ts'
+import type { CompiledFile, UnusedImports } from '../build.ts'
 import { isTypeScript } from '../file-kinds.ts'
 import { libraryName } from '../library-name.ts'
-import { keepImports, runsOnNode } from './kept-imports.ts'
-import { type Formats, isNodeKind, moduleKindOf, targetOf } from './module-formats.ts'
+import { keepImports, unusedImportsOf } from './kept-imports.ts'
+import { type Formats, moduleKindOf } from './module-formats.ts'
 import { plainNamespaceImports } from './namespace-imports.ts'
-import type { Project } from './projects.ts'
+import { isNodeKind, type Project } from './projects.ts'
 import { retainLines } from './retain-lines.ts'
 import { type Compilation, resolveAsTypeScript, type Source } from './sources.ts'
 
@@ -33,7 +33,7 @@ export function emitterOf(
   sources: ReadonlyMap<string, Source>,
   formats: Formats,
 ): (source: Source) => Emitted {
-  const { ts, projects, request } = compilation
+  const { ts, projects } = compilation
   const { CommonJS, NodeNext } = ts.ModuleKind
   // With `NodeNext`, the host tells the format of each file, and CommonJS keeps `import()`.
   const kindOf = (source: Source) =>
@@ -42,7 +42,7 @@ export function emitterOf(
     moduleKindOf(ts, source.project) === CommonJS
       ? CommonJS
       : NodeNext
-  const isForNode = request.unusedImports === 'node' && runsOnNode(sources)
+  const unusedImportsIn = unusedImportsOf(compilation, sources)
   const programs = new Map<string, Program>()
   const programOf = (source: Source): Program => {
     const { project } = source
@@ -60,7 +60,7 @@ export function emitterOf(
     const key = `${source.project.tsconfig} ${kindOf(source)}`
     const program = programs.get(key) ?? programOf(source)
     programs.set(key, program)
-    return emit(compilation, program, source, isForNode)
+    return emit(compilation, program, source, unusedImportsIn(source))
   }
 }
 
@@ -78,7 +78,7 @@ function optionsOf({ ts }: Compilation, project: Project, module: number): Compi
   const { options } = project
   const { React, ReactJSX, ReactJSXDev } = ts.JsxEmit
   const hasProject = project.tsconfig !== undefined
-  const hasNativeFields = !hasProject || targetOf(ts, options) >= ts.ScriptTarget.ES2022
+  const hasNativeFields = (options.target ?? ts.ScriptTarget.ESNext) >= ts.ScriptTarget.ES2022
   const isNodeProject = isNodeKind(ts, moduleKindOf(ts, project))
   const { Force, Auto } = ts.ModuleDetectionKind
   return {
@@ -162,7 +162,7 @@ function emit(
   compilation: Compilation,
   program: Program,
   source: Source,
-  isForNode: boolean,
+  unusedImports: UnusedImports,
 ): Emitted {
   const { ts } = compilation
   const name = basename(source.path)
@@ -179,8 +179,8 @@ function emit(
   const write = (path: string, text: string) => {
     written[path.endsWith('.map') ? 'map' : 'code'] = text
   }
-  const before = [keepImports(compilation, source, program.getTypeChecker(), isForNode)]
-  const { esModuleInterop = !ts.versionMajorMinor.startsWith('5.') } = source.project.options
+  const before = [keepImports(ts, source, program.getTypeChecker(), unusedImports)]
+  const { esModuleInterop = true } = source.project.options
   const isPlain = !esModuleInterop && program.getCompilerOptions().module === ts.ModuleKind.CommonJS
   const after = isPlain ? [plainNamespaceImports(ts, file)] : []
   program.emit(file, write, undefined, false, { before, after })

@@ -7,6 +7,7 @@ import type {
   TransformerFactory,
   TypeChecker,
 } from 'typescript'
+import type { UnusedImports } from '../build.ts'
 import { isRelative } from '../complete-specifier.ts'
 import { isTypeScript } from '../file-kinds.ts'
 import type { Compiler } from './load-compiler.ts'
@@ -15,8 +16,27 @@ import type { Compilation, Source, Target } from './sources.ts'
 
 type Declaration = ImportDeclaration | ExportDeclaration
 
+/** Makes the function that says which rule applies to a file. */
+export function unusedImportsOf(
+  { request, inputs }: Compilation,
+  sources: ReadonlyMap<string, Source>,
+): (source: Source) => UnusedImports {
+  if (request.unusedImports !== 'drop') {
+    const rule = request.unusedImports === 'node' && runsOnNode(sources) ? 'node' : 'tsc'
+    return () => rule
+  }
+  // What a system imports only later, in `start`, is the user's server and not part of the test.
+  const paths = new Set([request.entry])
+  for (const path of paths) {
+    const source = sources.get(path)
+    for (const [specifier, target] of source?.targets ?? [])
+      if (!source?.dynamicSpecifiers.has(specifier)) paths.add(inputs.realpath(target.path))
+  }
+  return ({ path }) => (paths.has(path) ? 'drop' : 'tsc')
+}
+
 /** Whether Node.js can run a program by itself. It only erases types, and completes no specifier. */
-export function runsOnNode(sources: ReadonlyMap<string, Source>): boolean {
+function runsOnNode(sources: ReadonlyMap<string, Source>): boolean {
   const isExact = ([specifier, { path, isMapped }]: [string, Target]) =>
     isRelative(specifier) ? path.endsWith(specifier.replace(/.*\//, '')) : !isMapped
   return [...sources.values()].every(
@@ -27,24 +47,21 @@ export function runsOnNode(sources: ReadonlyMap<string, Source>): boolean {
   )
 }
 
-/**
- * Makes a transformer that puts `import 'module'` before each import that has to run.
- * @param isForNode whether the program is to run as it does on Node.js
- */
+/** Makes a transformer that puts `import 'module'` before each import that has to run. */
 export function keepImports(
-  { ts, request }: Compilation,
+  ts: Compiler,
   source: Source,
   checker: TypeChecker,
-  isForNode: boolean,
+  rule: UnusedImports,
 ): TransformerFactory<SourceFile> {
-  const isVerbatim = source.project.options.verbatimModuleSyntax && request.unusedImports !== 'drop'
+  const isVerbatim = source.project.options.verbatimModuleSyntax && rule !== 'drop'
   const isKept = (declaration: Declaration, specifier: string) =>
     !isOnlyTypes(ts, declaration) &&
     source.targets.has(specifier) &&
     !source.targets.get(specifier)?.isMissing &&
     !specifier.endsWith('.json') &&
     (isVerbatim ||
-      (isForNode && isBeyondTsc(source, specifier) && !namesType(ts, declaration, checker)))
+      (rule === 'node' && isBeyondTsc(source, specifier) && !namesType(ts, declaration, checker)))
   return ({ factory }) =>
     (file) => {
       const statements = file.statements.flatMap((statement) => {

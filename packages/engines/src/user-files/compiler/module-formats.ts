@@ -8,8 +8,8 @@ import { dirname } from 'node:path'
 import type { ModuleFormat } from '../build.ts'
 import { formatBySyntax } from '../file-kinds.ts'
 import type { Compiler } from './load-compiler.ts'
-import type { Project } from './projects.ts'
-import type { Compilation, Source, Target } from './sources.ts'
+import { isNodeKind, type Project } from './projects.ts'
+import type { Compilation, Source } from './sources.ts'
 
 /** Gives the format of a `.ts` file that has `import` or `export`. */
 type Rule = (source: Source) => ModuleFormat
@@ -39,18 +39,8 @@ export function formatsOf(compilation: Compilation, sources: ReadonlyMap<string,
 }
 
 export function moduleKindOf(ts: Compiler, { options }: Project): number {
-  const isEs5 = targetOf(ts, options) < ts.ScriptTarget.ES2015
+  const isEs5 = (options.target ?? ts.ScriptTarget.ESNext) < ts.ScriptTarget.ES2015
   return options.module ?? (isEs5 ? ts.ModuleKind.CommonJS : ts.ModuleKind.ESNext)
-}
-
-export function isNodeKind(ts: Compiler, kind: number): boolean {
-  return kind >= ts.ModuleKind.Node16 && kind <= ts.ModuleKind.NodeNext
-}
-
-/** The project's `target`, with the default that `tsc` gives it. */
-export function targetOf(ts: Compiler, { target, module = 0 }: Project['options']): number {
-  const isOld = ts.versionMajorMinor.startsWith('5.') && !isNodeKind(ts, module)
-  return target ?? (isOld ? ts.ScriptTarget.ES5 : ts.ScriptTarget.ESNext)
 }
 
 function isAlwaysEsModule({ ts, inputs }: Compilation, project: Project): boolean {
@@ -60,7 +50,8 @@ function isAlwaysEsModule({ ts, inputs }: Compilation, project: Project): boolea
   // If neither `tsc` nor one of these compiles the project, Node.js runs its sources.
   const has = (tool: string) =>
     inputs.findUp(dirname(tsconfig), `node_modules/${tool}/package.json`)
-  if (options.noEmit && !['tsx', 'ts-node', '@swc/core'].some(has)) return true
+  const mayRunOnNode = options.noEmit && options.module !== ts.ModuleKind.CommonJS
+  if (mayRunOnNode && !['tsx', 'ts-node', '@swc/core'].some(has)) return true
   const kind = moduleKindOf(ts, project)
   return kind >= ts.ModuleKind.ES2015 && !isNodeKind(ts, kind)
 }
@@ -91,23 +82,29 @@ function suitsAll(
 ): boolean {
   const all = [...sources.values()]
   const hasAwait = all.some((source) => source.hasTopLevelAwait)
-  const canBeRequired = (path: string) => {
-    const source = sources.get(compilation.inputs.realpath(path))
-    return !source || !hasAwait || formatOf(compilation, source, rule) === 'commonjs'
-  }
+  const importsOf = ({ targets }: Source) =>
+    [...targets.values()].flatMap(
+      ({ path }) => sources.get(compilation.inputs.realpath(path)) ?? [],
+    )
+  const canBeRequired = (source: Source) =>
+    !hasAwait || formatOf(compilation, source, rule) === 'commonjs'
   // An ES module would see only the first value of a variable of CommonJS. `tsc` has not compiled such an importer.
-  const losesValues = ({ path }: Target) => {
-    const source = sources.get(compilation.inputs.realpath(path))
-    return source?.exportsVariable && formatOf(compilation, source, rule) === 'commonjs'
+  const losesValues = (importer: Source) => {
+    const exporters = new Set(importsOf(importer))
+    for (const one of exporters)
+      if (one.hasExportList) for (const next of importsOf(one)) exporters.add(next)
+    return [...exporters].some(
+      (one) =>
+        one.mayExportVariable && one.isCompiled && formatOf(compilation, one, rule) === 'commonjs',
+    )
   }
   return all.every((source) => {
-    if (!source.isCompiled && source.declarations === 'values')
-      return ![...source.targets.values()].some(losesValues)
+    if (!source.isCompiled && source.declarations === 'values') return !losesValues(source)
     const hasFixedFormat = !source.isCompiled || /\.[cm]ts$/i.test(source.path)
     if (hasFixedFormat || source.declarations === 'none') return true
     const format = rule(source)
     if (format !== (neededFormat(source) ?? format)) return false
-    const targets = format === 'commonjs' ? [...source.targets.values()] : []
-    return targets.every(({ path, isOnlyForImport }) => !isOnlyForImport && canBeRequired(path))
+    const refusesRequire = [...source.targets.values()].some((one) => one.isOnlyForImport)
+    return format === 'module' || (!refusesRequire && importsOf(source).every(canBeRequired))
   })
 }

@@ -13,8 +13,10 @@ export interface ModuleSyntax {
   readonly hasImportMeta: boolean
   /** Whether it uses a variable such as `require` or `__dirname`, or has `export =` or `import x = require()`. */
   readonly usesCommonJs: boolean
-  /** Whether it has `export let` or `export var`, whose importers see each new value. */
-  readonly exportsVariable: boolean
+  /** Whether it may export a `let` or a `var` of its own, whose importers see each new value. */
+  readonly mayExportVariable: boolean
+  /** Whether it has `export {` or `export *`, with which it can pass on what it imports. */
+  readonly hasExportList: boolean
   /** Whether it runs once its types are erased, which is all that Node.js does with TypeScript. */
   readonly isErasable: boolean
 }
@@ -48,12 +50,16 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
   }
   for (const statement of file.statements) visit(statement, file, true)
   const declared = file.statements.filter((one) => isModuleDeclaration(ts, one))
+  const hasExportList = declared.some((one) => ts.isExportDeclaration(one))
   const hasValues = declared.some((one) => !isOnlyTypes(ts, one))
   return {
     ...found,
     specifiers,
     dynamicSpecifiers,
-    exportsVariable: declared.some((one) => isVariable(ts, one)),
+    hasExportList,
+    mayExportVariable: (hasExportList ? [...file.statements] : declared).some((one) =>
+      isVariable(ts, one),
+    ),
     declarations: declared.length === 0 ? 'none' : hasValues ? 'values' : 'types',
     usesCommonJs: found.usesCommonJs || [...uses.used].some((name) => !uses.notNeeded.has(name)),
   }

@@ -1,6 +1,7 @@
 /** Finds and reads the `tsconfig.json` of each file. */
 import { dirname, join, relative, resolve } from 'node:path'
 import type { CompilerOptions, ParsedCommandLine } from 'typescript'
+import { installedTypeScript } from './choose-compiler.ts'
 import type { Inputs } from './inputs.ts'
 import type { Compiler } from './load-compiler.ts'
 
@@ -14,6 +15,20 @@ export interface Project {
 
 /** "Cannot read file" and "File not found", for the file that `extends` names, and "Circularity detected". */
 const missingBaseCodes = [5083, 6053, 18000]
+
+export function isNodeKind(ts: Compiler, kind: number): boolean {
+  return kind >= ts.ModuleKind.Node16 && kind <= ts.ModuleKind.NodeNext
+}
+
+/** The defaults of TypeScript 5 and earlier that change what code does. */
+function earlierDefaults(
+  ts: Compiler,
+  { module = 0, strict = false }: CompilerOptions,
+): CompilerOptions {
+  const isModern = isNodeKind(ts, module)
+  const target = isModern ? ts.ScriptTarget.ESNext : ts.ScriptTarget.ES5
+  return { target, esModuleInterop: isModern, strict, alwaysStrict: strict }
+}
 
 export class Projects {
   readonly warnings: string[] = []
@@ -80,9 +95,11 @@ export class Projects {
     const references = (parsed?.projectReferences ?? []).map(({ path }) =>
       resolve(path.endsWith('.json') ? path : join(path, 'tsconfig.json')),
     )
+    const options = parsed?.options ?? {}
+    const isEarlier = (installedTypeScript(tsconfig, this.#inputs)?.major ?? 6) < 6
     return {
       tsconfig,
-      options: parsed?.options ?? {},
+      options: { ...(isEarlier && earlierDefaults(ts, options)), ...options },
       references: references.filter(this.#inputs.fileExists),
     }
   }

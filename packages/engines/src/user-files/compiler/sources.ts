@@ -115,9 +115,9 @@ function targetOf(
   const path = resolved && resolve(resolved.resolvedFileName)
   if (isRelative(specifier)) return path && isTypeScript(path) ? { path, isMapped: true } : beside
   const isAlias = path && !resolved.isExternalLibraryImport
-  // Unlike `paths`, `baseUrl` does not replace a package that happens to have the name of a file.
-  if (isAlias && isTypeScript(path) && !isFromBaseUrl(specifier, project))
-    return { path, isMapped: true }
+  // JavaScript below `baseUrl` is often a tool's configuration, such as `newrelic.js`, which must not replace its package.
+  const isChosen = isAlias && (isTypeScript(path) || pathsEntryOf(specifier, options))
+  if (isChosen && path !== importer) return { path, isMapped: true }
   try {
     return { path: createRequire(importer).resolve(specifier) }
   } catch (error) {
@@ -137,11 +137,6 @@ function missingAlias(specifier: string, { options }: Project): Target | undefin
   )
   const base = String(Reflect.get(options, 'baseUrl') ?? options.pathsBasePath)
   return { path: resolve(base, name), isMapped: true, isMissing: true }
-}
-
-function isFromBaseUrl(specifier: string, { options }: Project): boolean {
-  const hasBaseUrl = Reflect.get(options, 'baseUrl') !== undefined
-  return hasBaseUrl && !specifier.startsWith('#') && !pathsEntryOf(specifier, options)
 }
 
 function pathsEntryOf(specifier: string, { paths = {} }: CompilerOptions) {

@@ -44,9 +44,14 @@ async function changeFiles(call: Call, folder: string): Promise<void> {
   await call('writeFile', first, 'whole')
   await call('appendFile', first, Buffer.from('synced'), { flush: true })
   const file = (await call('open', first, 'r+')) as number | FileHandle
-  await (typeof file === 'number' ? call('fdatasync', file) : file.datasync())
+  await (typeof file === 'number' ? call('fdatasync', file) : syncHandle(file))
   await (typeof file === 'number' ? call('close', file) : file.close())
   await call('truncate', first, 1)
   await call('rename', first, second)
   await call('unlink', second)
+}
+
+/** Yarn's Plug'n'Play replaces `FileHandle` by a class that cannot sync. */
+function syncHandle(file: FileHandle): Promise<void> {
+  return process.versions.pnp ? promisify(fs.fdatasync)(file.fd) : file.datasync()
 }
