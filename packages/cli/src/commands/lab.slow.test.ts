@@ -161,7 +161,7 @@ describe("the lab's URL encodes its input", () => {
       async (url) => {
         expect(url.hash).toBe('#protocol=./mine.ts')
         const program = await read('own/.%2Fmine.ts', url)
-        expect(program).toContain("from '/own/quorate.js'")
+        expect(program).toMatch(/from\s+'\/own\/quorate\.js'/)
         expect(program).toContain("from '/own/.%2Ffew.ts'")
         expect(await read('own/.%2Ffew.ts', url)).toBe('export const few = 3')
         expect((await fetch(new URL('own/.%2Fsecret.ts', url))).status).toBe(404)

@@ -1,12 +1,8 @@
 /** The files in which compiled TypeScript is cached. A cache that cannot be used only costs time. */
-import { AsyncLocalStorage } from 'node:async_hooks'
 import { createHash, randomUUID } from 'node:crypto'
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheFolder, cacheFolderPath } from './cache-folder.ts'
-
-/** The import of a system's file may write nothing, but the cache is not written on its behalf. */
-const outsideAnyImport = AsyncLocalStorage.snapshot()
 
 export class CachedFile {
   readonly #name: string
@@ -27,12 +23,10 @@ export class CachedFile {
 
   write(data: string | Buffer, { flush = false } = {}): void {
     try {
-      outsideAnyImport(() => {
-        const folder = cacheFolder('typescript')
-        const unfinished = join(folder, randomUUID())
-        writeFileSync(unfinished, data, { flush })
-        renameSync(unfinished, join(folder, this.#name))
-      })
+      const folder = cacheFolder('typescript')
+      const unfinished = join(folder, randomUUID())
+      writeFileSync(unfinished, data, { flush })
+      renameSync(unfinished, join(folder, this.#name))
     } catch {
       // The user may have no home folder, or a full disk.
     }

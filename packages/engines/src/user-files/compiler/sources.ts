@@ -135,7 +135,7 @@ function missingAlias(specifier: string, { options }: Project): Target | undefin
   const name = first.replace('*', () =>
     specifier.slice(start.length, specifier.length - end.length),
   )
-  const base = String(Reflect.get(options, 'baseUrl') ?? options.pathsBasePath)
+  const base = (Reflect.get(options, 'baseUrl') ?? options.pathsBasePath) as string
   return { path: resolve(base, name), isMapped: true, isMissing: true }
 }
 

@@ -4,6 +4,7 @@ import { devNull, tmpdir } from 'node:os'
 import { dirname, sep } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { UsageError } from '../../usage-error.ts'
+import { cacheFolderPath } from '../../user-files/cache-folder.ts'
 import {
   binding,
   isRequest,
@@ -38,6 +39,8 @@ export async function importWithoutWrites<Exports>(
   const guard = (path: string): void => {
     const isIn = (folder: string) => path.startsWith(realPathOf(folder) + sep)
     if (isIn(tmpdir()) && ![dirname(realPathOf(file)), process.cwd()].some(isIn)) return
+    // The compiler writes there, and not the user's code.
+    if ((path + sep).startsWith(realPathOf(cacheFolderPath('typescript')) + sep)) return
     const error = new UsageError(
       `${file} was about to change ${path} while it was loaded. Its top level must only define things: ` +
         'import a module that writes files from inside start or client',
