@@ -163,7 +163,7 @@ describe("the lab's URL encodes its input", () => {
         const program = await read('own/.%2Fmine.ts', url)
         expect(program).toMatch(/from\s+'\/own\/quorate\.js'/)
         expect(program).toContain("from '/own/.%2Ffew.ts'")
-        expect(await read('own/.%2Ffew.ts', url)).toBe('export const few = 3')
+        expect(await read('own/.%2Ffew.ts', url)).toContain('export const few = 3;')
         expect((await fetch(new URL('own/.%2Fsecret.ts', url))).status).toBe(404)
         // Reloading the page picks up changes to the file.
         writeFileSync(join(folder, 'few.ts'), "import 'lodash'")

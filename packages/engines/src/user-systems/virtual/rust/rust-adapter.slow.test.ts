@@ -9,7 +9,8 @@ const hasRust = spawnSync('rustc', ['--version']).status === 0 && process.platfo
 test.runIf(hasRust)(
   'a static binary gets real time, and no power loss (needs rustc and Linux)',
   async () => {
-    const { bin: source, directory } = commandFor('node.rs', 'fn main() {}')
+    const waitsForInit = 'fn main() { let _ = std::io::stdin().read_line(&mut String::new()); }'
+    const { bin: source, directory } = commandFor('node.rs', waitsForInit)
     const bin = join(directory, 'node')
     execFileSync('rustc', ['-Ctarget-feature=+crt-static', '-o', bin, source])
     const options = { bin, workload: 'echo', nodeCount: 1, timeLimit: 1 }
