@@ -1,12 +1,11 @@
 import { execFile } from 'node:child_process'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
+import { type Files, folderWith } from '@quorate/engines/testing/folder-with'
 import { expect, test } from 'vitest'
 import { launcher, quorateIn, temporaryFolder } from '../testing/command.ts'
-
-type Files = { readonly [path: string]: string }
 
 const bundled = (name: string) => new URL(`${name}.js`, pathToFileURL(launcher)).href
 const make = `
@@ -28,14 +27,7 @@ const inPackage = {
   'node_modules/rules/index.mjs': 'export default false',
 }
 
-function folderWith(files: Files): string {
-  const folder = temporaryFolder()
-  for (const [path, text] of Object.entries({ 'make.mjs': make, ...files })) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true })
-    writeFileSync(join(folder, path), text)
-  }
-  return folder
-}
+const projectWith = (files: Files) => folderWith({ 'make.mjs': make, ...files })
 
 /** Runs a user's program beside these files, and returns the lines that it prints. */
 async function printedBy(files: Files, program: string): Promise<string[]> {
@@ -47,7 +39,7 @@ async function printedBy(files: Files, program: string): Promise<string[]> {
     const show = async (job) => console.log(await job.then(({ verdict }) => verdict, String))
     const edit = (path) => fs.writeFileSync(path, fs.readFileSync(path, 'utf8').replace('false', 'true'))
     ${program}`
-  const cwd = folderWith({ ...files, 'main.mjs': main })
+  const cwd = projectWith({ ...files, 'main.mjs': main })
   const { stdout } = await promisify(execFile)(process.execPath, ['main.mjs'], { cwd })
   return stdout.trim().split('\n')
 }
@@ -203,7 +195,7 @@ test('the next test sees an edit of its workload', async () => {
 })
 
 test('a sweep resumes only while the packages that its protocol imports are the same', async () => {
-  const folder = folderWith(inPackage)
+  const folder = projectWith(inPackage)
   const sweep = () => quorateIn(folder, 'sweep', './p.mjs', '--runs', '3', '--threads', '1')
   await sweep()
   expect((await sweep()).stderr).toContain('has 3 of 3 runs')
@@ -215,7 +207,7 @@ test('a sweep resumes only while the packages that its protocol imports are the 
 })
 
 test('a command warns once of an unknown key', async () => {
-  const folder = folderWith({ 'p.mjs': correct.replace('make(isBroken', "$&, { titel: 'Mine' }") })
+  const folder = projectWith({ 'p.mjs': correct.replace('make(isBroken', "$&, { titel: 'Mine' }") })
   const { exitCode, stderr } = await quorateIn(folder, 'sweep', './p.mjs', '--runs', '2')
   expect(stderr.match(/.*unknown key.*/g)).toEqual([
     "./p.mjs: the unknown key 'titel' is ignored (Did you mean title?)",

@@ -1,7 +1,8 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { folderWith } from '@quorate/engines/testing/folder-with'
 import { expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { quorateIn } from '../testing/command.ts'
 
 /** A copy of Paxos that leaves the file `NAME.loaded` when it is imported. */
 function paxosNamed(name: string): string {
@@ -9,12 +10,6 @@ function paxosNamed(name: string): string {
 import { defineProtocol, protocolNamed } from 'quorate'
 writeFileSync('${name}.loaded', '')
 export default defineProtocol({ ...protocolNamed('paxos'), name: '${name}' })`
-}
-
-function folderWith(files: { readonly [name: string]: string }): string {
-  const folder = temporaryFolder()
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
-  return folder
 }
 
 test('a file that only a comment names is not executed', async () => {

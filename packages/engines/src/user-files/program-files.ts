@@ -2,15 +2,16 @@
  * The compiled files of a node of `quorate test`. The harness has put the builds into a folder, so a node never loads
  * the compiler. If a node computes the name of a file, a separate process adds that file's build to the folder.
  */
+import { createHash } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import type { Build, BuildRequest, CompiledFile, CompiledFiles } from './build.ts'
 import { isCheckout } from './library-name.ts'
 import { realSpawnSync } from './real-spawn.ts'
 
-// Importing these modules would add a fifth to the start-up time.
-const { existsSync, readFileSync } = process.getBuiltinModule('node:fs')
-const { createHash } = process.getBuiltinModule('node:crypto')
-const { join } = process.getBuiltinModule('node:path')
-const { fileURLToPath } = process.getBuiltinModule('node:url')
+/** Taken before the program can change it. The user's preloads are not meant for the compiler. */
+const environment = { ...process.env, NODE_OPTIONS: undefined }
 
 /** What the loader of a node needs to know. */
 export interface ProgramScope {
@@ -65,6 +66,3 @@ function compileElsewhere(request: BuildRequest, folder: string): void {
   if (status !== 0)
     throw new Error(`${request.entry} could not be compiled: ${String(error ?? stderr)}`)
 }
-
-/** Taken before the program can change it. The user's preloads are not meant for the compiler. */
-const environment = { ...process.env, NODE_OPTIONS: undefined }

@@ -5,7 +5,7 @@ let real: typeof spawnSync | undefined
 
 /** The adapter calls this before it replaces the function. */
 export function realSpawnSync(): typeof spawnSync {
-  // The module is loaded late, since it loads `node:net`, which would keep the real timers.
+  // This also loads `node:net`, which would use the real timers if it were loaded before the adapter.
   const childProcess = process.getBuiltinModule('node:child_process')
   real ??= childProcess.spawnSync
   return real

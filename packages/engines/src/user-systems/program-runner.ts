@@ -37,8 +37,8 @@ export interface RunnerOptions {
 
 /** How often a run in virtual time lets signals be handled. */
 const sliceMs = 50
-/** With how many other seeds a program that has failed to start is tried. */
-const otherStarts = 3
+/** How many other seeds are tried after a program has failed to start. */
+const maxOtherSeeds = 3
 
 /** Runs plans with one program: in virtual time if an adapter can control it, and otherwise in real time. */
 export class ProgramRunner {
@@ -108,7 +108,7 @@ export class ProgramRunner {
     return run
   }
 
-  /** Otherwise the failure is a race in the program's start, or a bug in its handler of `init`, and so a violation. */
+  /** A failure that depends on the seed is a race, and one that needs `init` is a bug in its handler. Both are violations. */
   async #failsAtEveryStart({ realTime, timeline, plan }: TestRun): Promise<boolean> {
     if (this.#hasStarted) return false
     if (realTime) {
@@ -117,7 +117,7 @@ export class ProgramRunner {
     }
     // Without delays, a node's asynchronous start ends before its first message arrives.
     const { delays: _delays, ...withoutDelays } = plan
-    for (let offset = 1; offset <= otherStarts; offset++) {
+    for (let offset = 1; offset <= maxOtherSeeds; offset++) {
       const other = {
         ...withoutDelays,
         seed: plan.seed + offset,
@@ -191,7 +191,7 @@ export class ProgramRunner {
     rmSync(this.#command.directory, removal)
   }
 
-  /** The scripts of the user's that Node.js runs. */
+  /** The user's scripts that Node.js runs. */
   #scripts(): ScriptLaunch[] {
     const { program } = this.#options
     if (typeof program !== 'string')
@@ -241,7 +241,7 @@ export class ProgramRunner {
 function programPath(bin: string): string {
   const folders = bin.includes('/') ? [] : (process.env.PATH ?? '').split(delimiter)
   const path = [resolve(bin), ...folders.map((folder) => resolve(folder, bin))].find(existsSync)
-  // Quorate runs TypeScript in place of these, so they need not be installed.
+  // Quorate runs TypeScript in place of tsx and ts-node, so they need not be installed.
   if (path === undefined && asNodeCommand([bin])[0] !== bin) return bin
   if (path === undefined || bin === '')
     throw new UsageError(`--bin is '${bin}': there is no such file. Has the program been built?`)

@@ -48,9 +48,9 @@ function importsOnlyPackages({ specifiers, targets }: Source): boolean {
   })
 }
 
-/** The files that are imported, and not required, by code of which `tsc` knows that it gets Node.js's view of CommonJS. */
+/** The files that `tsc`'s output loads with a real `import`. For CommonJS, its default is all of `module.exports`. */
 function importedByNode(
-  { ts, inputs }: Compilation,
+  { ts }: Compilation,
   sources: ReadonlyMap<string, Source>,
   formats: Formats,
 ): Set<string> {
@@ -63,5 +63,5 @@ function importedByNode(
   const targets = [...sources.values()].flatMap((source) =>
     [...importsOf(source)].flatMap((specifier) => source.targets.get(specifier) ?? []),
   )
-  return new Set(targets.map(({ path }) => inputs.realpath(path)))
+  return new Set(targets.map(({ realPath }) => realPath))
 }

@@ -126,7 +126,7 @@ function hostOf(
     const path = realpath(found.resolvedFileName)
     const isWanted =
       !found.isExternalLibraryImport || sources.has(path) || readsDeclarations(project)
-    // The compiler would refuse to emit a file of a library, such as a package of the workspace.
+    // `isExternalLibraryImport` is left out, or the compiler would not emit a package of the workspace.
     const { extension } = found
     return isWanted ? { resolvedFileName: path.replaceAll('\\', '/'), extension } : undefined
   }
@@ -153,7 +153,7 @@ function hostOf(
     useCaseSensitiveFileNames: () => true,
     getNewLine: () => '\n',
     writeFile: () => undefined,
-    // Version 5.3 has added this, and comments make up most of a declaration file.
+    // Comments make up most of a declaration file. Versions before 5.3 always parse them.
     jsDocParsingMode: ts.JSDocParsingMode?.ParseNone,
   }
 }

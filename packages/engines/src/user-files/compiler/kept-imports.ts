@@ -18,7 +18,7 @@ type Declaration = ImportDeclaration | ExportDeclaration
 
 /** Makes the function that says which rule applies to a file. */
 export function unusedImportsOf(
-  { request, inputs }: Compilation,
+  { request }: Compilation,
   sources: ReadonlyMap<string, Source>,
 ): (source: Source) => UnusedImports {
   if (request.unusedImports !== 'drop') {
@@ -30,7 +30,7 @@ export function unusedImportsOf(
   for (const path of paths) {
     const source = sources.get(path)
     for (const [specifier, target] of source?.targets ?? [])
-      if (!source?.dynamicSpecifiers.has(specifier)) paths.add(inputs.realpath(target.path))
+      if (!source?.dynamicSpecifiers.has(specifier)) paths.add(target.realPath)
   }
   return ({ path }) => (paths.has(path) ? 'drop' : 'tsc')
 }
@@ -61,7 +61,9 @@ export function keepImports(
     !source.targets.get(specifier)?.isMissing &&
     !specifier.endsWith('.json') &&
     (isVerbatim ||
-      (rule === 'node' && isBeyondTsc(source, specifier) && !namesType(ts, declaration, checker)))
+      (rule === 'node' &&
+        isWrittenForNode(source, specifier) &&
+        !namesType(ts, declaration, checker)))
   return ({ factory }) =>
     (file) => {
       const statements = file.statements.flatMap((statement) => {
@@ -79,8 +81,8 @@ export function keepImports(
     }
 }
 
-/** Whether `tsc` cannot be what runs this import. It needs a project, and does not emit an import of `./log.ts`. */
-function isBeyondTsc({ project, isInModulePackage }: Source, specifier: string): boolean {
+/** Whether an import is written for Node.js. `tsc` needs a `tsconfig.json`, and cannot emit an import of `./log.ts`. */
+function isWrittenForNode({ project, isInModulePackage }: Source, specifier: string): boolean {
   if (!isRelative(specifier)) return project.tsconfig === undefined && isInModulePackage
   return isTypeScript(specifier) || project.tsconfig === undefined
 }

@@ -27,8 +27,9 @@ export function formatsOf(compilation: Compilation, sources: ReadonlyMap<string,
   const byTsconfig: Rule = (source) =>
     isAlwaysEsModule(compilation, source.project) ? 'module' : byManifest(source)
   const rules = request.followsManifest ? [byManifest] : [byTsconfig, byManifest]
-  const { format: asked } = request
-  const rule = asked ? () => asked : rules.find((one) => suitsAll(compilation, sources, one))
+  const rule = request.format
+    ? undefined
+    : rules.find((one) => canUseRule(compilation, sources, one))
   const formats = new Map(
     [...sources.values()].map((one) => [one, formatOf(compilation, one, rule ?? bySyntax)]),
   )
@@ -75,7 +76,8 @@ function formatOf({ inputs, request }: Compilation, source: Source, rule: Rule):
   return rule(source)
 }
 
-function suitsAll(
+/** Whether every file of the program can run in the format that a rule gives it. */
+function canUseRule(
   compilation: Compilation,
   sources: ReadonlyMap<string, Source>,
   rule: Rule,
@@ -83,13 +85,11 @@ function suitsAll(
   const all = [...sources.values()]
   const hasAwait = all.some((source) => source.hasTopLevelAwait)
   const importsOf = ({ targets }: Source) =>
-    [...targets.values()].flatMap(
-      ({ path }) => sources.get(compilation.inputs.realpath(path)) ?? [],
-    )
+    [...targets.values()].flatMap(({ realPath }) => sources.get(realPath) ?? [])
   const canBeRequired = (source: Source) =>
     !hasAwait || formatOf(compilation, source, rule) === 'commonjs'
-  // An ES module would see only the first value of a variable of CommonJS. `tsc` has not compiled such an importer.
-  const losesValues = (importer: Source) => {
+  // An ES module copies the exports of CommonJS once. Handwritten JavaScript expects to see each new value.
+  const missesUpdates = (importer: Source) => {
     const exporters = new Set(importsOf(importer))
     for (const one of exporters)
       if (one.hasExportList) for (const next of importsOf(one)) exporters.add(next)
@@ -99,7 +99,7 @@ function suitsAll(
     )
   }
   return all.every((source) => {
-    if (!source.isCompiled && source.declarations === 'values') return !losesValues(source)
+    if (!source.isCompiled && source.declarations === 'values') return !missesUpdates(source)
     const hasFixedFormat = !source.isCompiled || /\.[cm]ts$/i.test(source.path)
     if (hasFixedFormat || source.declarations === 'none') return true
     const format = rule(source)

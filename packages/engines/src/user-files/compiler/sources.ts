@@ -32,19 +32,24 @@ export interface Source extends ModuleSyntax {
 }
 
 /** The file that an import leads to. */
-export interface Target {
+interface Resolved {
   readonly path: string
-  /** Whether only TypeScript's rules lead to it, so that the loader has to be told. */
+  /** Whether Node.js would not find it by itself, so that the loader needs its path. */
   readonly isMapped?: boolean
   /** Whether it is in a package that refuses `require`. */
   readonly isOnlyForImport?: boolean
-  /** Whether there is no such file. That is no mistake if the import only has types, from a declaration file. */
+  /** Whether there is no such file. That is harmless if the import only takes types from a declaration file. */
   readonly isMissing?: boolean
+}
+
+export interface Target extends Resolved {
+  /** The key of the file among the sources. */
+  readonly realPath: string
 }
 
 /** The entry and all that it imports, by real path. The JavaScript of installed packages is left out. */
 export function sourcesOf(compilation: Compilation): ReadonlyMap<string, Source> {
-  const { projects, request, inputs } = compilation
+  const { projects, request } = compilation
   const given = request.tsconfig === undefined ? undefined : projects.at(request.tsconfig)
   const projectOf = (path: string, importer: Project) =>
     isInstalled(path) ? projects.none : (given ?? projects.of(path) ?? importer)
@@ -52,7 +57,7 @@ export function sourcesOf(compilation: Compilation): ReadonlyMap<string, Source>
   const sources = new Map([[first.path, first]])
   for (const source of sources.values()) {
     for (const target of source.targets.values()) {
-      const path = inputs.realpath(target.path)
+      const path = target.realPath
       const isOwn = isTypeScript(path) || (isSourceCode(path) && !isInstalled(path))
       if (!isOwn || target.isMissing || sources.has(path) || isLibraryFile(pathToFileURL(path)))
         continue
@@ -83,7 +88,7 @@ function sourceAt(
       targetOf(compilation, specifier, path, project) ??
       targetOf(compilation, specifier, path, entryProject) ??
       missingAlias(specifier, project)
-    if (target) targets.set(specifier, target)
+    if (target) targets.set(specifier, { ...target, realPath: inputs.realpath(target.path) })
   }
   const manifest = inputs.manifestAt(inputs.findUp(dirname(path), 'package.json'))
   const mayCompileJavaScript = project.options.allowJs || request.format === 'commonjs'
@@ -105,7 +110,7 @@ function targetOf(
   specifier: string,
   importer: string,
   project: Project,
-): Target | undefined {
+): Resolved | undefined {
   // `tsc` takes `./log.js` for `log.ts` even if both exist, since the JavaScript may be its own outdated output.
   const prefersSource = project.tsconfig !== undefined && isTypeScript(importer)
   const beside = isRelative(specifier) ? fileBeside(compilation, specifier, importer) : undefined
@@ -127,8 +132,8 @@ function targetOf(
   return path ? { path, isMapped: Boolean(isAlias) || isTypeScript(path) } : undefined
 }
 
-/** The file that a mistyped alias stands for. Node.js then misses that file, and not a package of this name. */
-function missingAlias(specifier: string, { options }: Project): Target | undefined {
+/** The file that a mistyped alias stands for. The error then names that file, instead of a package to install. */
+function missingAlias(specifier: string, { options }: Project): Resolved | undefined {
   const [pattern = '*', [first] = []] = pathsEntryOf(specifier, options) ?? []
   if (pattern === '*' || first === undefined) return undefined
   const [start = '', end = ''] = pattern.split('*')
@@ -152,7 +157,7 @@ function fileBeside(
   { inputs }: Compilation,
   specifier: string,
   importer: string,
-): Target | undefined {
+): Resolved | undefined {
   const parent = pathToFileURL(importer).href
   const completed = completeSpecifier(specifier, parent, inputs.fileExists)
   const path = pathOf(completed, parent)

@@ -7,11 +7,12 @@ import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
 import { nemeses } from '@quorate/core/user-systems/index'
 import { readText } from '../../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../../usage-error.ts'
+import { defaultExportOf } from '../../user-files/default-export.ts'
 import { isSourceCode } from '../../user-files/file-kinds.ts'
 import { exportsOf } from '../../user-files/user-protocol.ts'
 import { guardOf } from '../user-workload.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
-import { asNodeCommand, nodeOptionWithValue } from '../virtual/launch/node-options.ts'
+import { asNodeCommand, scriptIndexIn } from '../virtual/launch/node-options.ts'
 import type { HostSettings } from '../virtual/lockstep/adapter.ts'
 import { importWithoutWrites } from './guarded-import.ts'
 import { systemWorkload } from './system-workload.ts'
@@ -77,11 +78,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   const query = environmentQuery(resolve(file))
   const load = () => exportsOf(file, { query, unusedImports: 'drop' })
-  const { default: exported } = await importWithoutWrites(file, load)
-  // If the user has compiled the file to CommonJS, Node.js makes all its exports the default.
-  const system: System | undefined = Object(exported).__esModule
-    ? Object(exported).default
-    : exported
+  const system = defaultExportOf(await importWithoutWrites(file, load)) as System | undefined
   if (typeof system !== 'object' || system === null)
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   withUsageErrors(() => checkSystem(file, system))
@@ -196,9 +193,7 @@ function launchOf(file: string, role: Role, context: HostContext): ScriptLaunch 
       given.map((word, index) => wordOf(word, `item ${index}`)),
       folder,
     )
-    const isValue = (index: number) => nodeOptionWithValue.test(words[index - 1] ?? '')
-    const at = words.findIndex((word, index) => !word.startsWith('-') && !isValue(index))
-    // It takes effect before the adapter, which could then not keep the program off the real network.
+    const at = scriptIndexIn(words)
     const inspect = words.slice(0, at).find((word) => word.startsWith('--inspect'))
     if (inspect) throw new Error(`${inspect} is not supported, since it opens a real socket`)
     const name = words[at] ?? ''

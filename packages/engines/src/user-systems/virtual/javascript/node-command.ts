@@ -1,4 +1,5 @@
 /** Compiles a user's Node.js program, and makes the command that runs it from a node's own working directory. */
+
 import { existsSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { isAbsolute, join, relative, resolve, sep } from 'node:path'
@@ -6,6 +7,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { UsageError } from '../../../usage-error.ts'
 import type { BuildRequest } from '../../../user-files/build.ts'
 import { completeSpecifier, isRelative } from '../../../user-files/complete-specifier.ts'
+import { isTypeScript } from '../../../user-files/file-kinds.ts'
 import { isCheckout, programPreload } from '../../../user-files/library-name.ts'
 import { filesNamedBy, needsCompiler } from '../../../user-files/needs-compiler.ts'
 import type { ProgramBuilds } from '../../../user-files/program-builds.ts'
@@ -86,16 +88,20 @@ interface Loading extends Pick<ProgramScope, 'request' | 'project'> {
   readonly preloads: readonly NodeOption[]
 }
 
-/** There are none if the program needs no loader: ours adds 10 ms to each start of a node, and 60 ms on Node.js 20. */
+/** The options that add our loader, if the program needs it. It adds 10 ms to each start of a node, and 60 ms on Node.js 20. */
 function loaderOptions(
   { script }: ScriptLaunch,
   { builds, system }: CommandSettings,
   { request, preloads, project }: Loading,
 ): string[] {
-  const isPlain = filesNamedBy(script).every((path) => /\.[cm]js$/.test(path))
-  const asksForLoader = preloads.length > 0 || request.unusedImports === 'tsc'
-  if (isPlain && system === undefined && !asksForLoader) return []
-  const preloaded = preloads.flatMap(({ value = '' }) => pathOf(value, project) ?? [])
+  const needsLoader =
+    system !== undefined ||
+    preloads.length > 0 ||
+    request.unusedImports === 'tsc' ||
+    isTypeScript(script) ||
+    !filesNamedBy(script).every((path) => /\.[cm]js$/.test(path))
+  if (!needsLoader) return []
+  const preloaded = preloads.flatMap(({ value = '' }) => preloadPath(value, project) ?? [])
   const entries = [...(script === system ? [] : [script]), ...preloaded]
   const requests: BuildRequest[] = [
     ...entries.map((path) => ({ ...request, entry: realpathSync(path) })),
@@ -118,7 +124,7 @@ function add(builds: ProgramBuilds, request: BuildRequest): string {
 }
 
 /** The file of a preload, as far as it can be found without Node.js's loader of ES modules. */
-function pathOf(specifier: string, project: string): string | undefined {
+function preloadPath(specifier: string, project: string): string | undefined {
   try {
     const named = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier
     const completed = isRelative(named) ? completeSpecifier(named, project) : named
@@ -134,8 +140,8 @@ function wordOf(option: NodeOption, project: string): string {
   const folder = fileURLToPath(project)
   if (name === '--env-file') return `${name}=${existingFile(name, value, folder)}`
   if (name === '--env-file-if-exists') return `${name}=${resolve(folder, value)}`
-  // Node.js loads a loader before ours, which resolves the other preloads.
-  const loader = name === '--loader' && pathOf(value, project)
+  // Our loader resolves the other preloads, but Node.js loads a `--loader` before ours.
+  const loader = name === '--loader' && preloadPath(value, project)
   if (loader) return `${name}=${pathToFileURL(loader).href}`
   if (name === '--import' && isAbsolute(value)) return `${name}=${pathToFileURL(value).href}`
   if (name !== '--require') return plainWordOf(option)

@@ -1,5 +1,6 @@
 import type { System, SystemClient } from '@quorate/core/system'
 import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
+import { defaultExportOf } from '../../../user-files/default-export.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
 import { HostSockets } from './sockets/host-sockets.ts'
@@ -111,9 +112,7 @@ export class SystemHost {
       })
     }
     if (hasStart || isClient) {
-      const { default: exported } = await import(pathToFileURL(file).href)
-      // If the file has been compiled to CommonJS, Node.js makes all its exports the default.
-      const system: System = exported.__esModule ? exported.default : exported
+      const system = defaultExportOf(await import(pathToFileURL(file).href)) as System
       await system.roles[context.role]?.start?.(context)
       if (isClient) this.#client = await system.client(context)
       if (isClient && Object(this.#client) !== this.#client)

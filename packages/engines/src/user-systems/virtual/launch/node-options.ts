@@ -34,6 +34,14 @@ export function nodeOptionsOf(words: readonly string[]): NodeOption[] {
   return options
 }
 
+/** The index of the first word that is neither an option nor the value of one. */
+export function scriptIndexIn(words: readonly string[]): number {
+  let index = 0
+  while (words[index]?.startsWith('-'))
+    index += nodeOptionWithValue.test(words[index] as string) ? 2 : 1
+  return index
+}
+
 export function isPreload({ name }: NodeOption): boolean {
   return ['--import', '--require', '--loader'].includes(name)
 }
@@ -52,9 +60,8 @@ export function asNodeCommand(words: readonly string[]): readonly string[] {
   const [runner, ...rest] = nameOf(words[0]) === 'npx' ? words.slice(1) : words
   const [, loader] = /^(tsx|ts-node)(-esm|-script|-transpile-only)?$/.exec(nameOf(runner)) ?? []
   if (loader === undefined) return words
-  let end = 0
-  while (rest[end]?.startsWith('-')) end += nodeOptionWithValue.test(rest[end] as string) ? 2 : 1
-  // These only say how fast to compile.
+  const end = scriptIndexIn(rest)
+  // These options of tsx and ts-node do not change what a program does, and Node.js would refuse them.
   const isOwnOption = (word: string) =>
     /^(-T|--(transpile-only|no-cache|esm|swc|files))$/.test(word)
   const options = rest.slice(0, end).filter((word) => !isOwnOption(word))
