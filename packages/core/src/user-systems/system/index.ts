@@ -36,7 +36,7 @@ export interface HostContext extends Host {
   readonly server: Host
 }
 
-/** A kind of server. A role needs `command` or `start`, unless the clients run in the role's processes. */
+/** A kind of server. A role needs `command`, `start` or `service`, unless the clients run in the role's processes. */
 export interface Role {
   /** The number of hosts with this role (default: 1). */
   readonly count?: number
@@ -49,6 +49,13 @@ export interface Role {
   env?(host: HostContext): { readonly [name: string]: string | number }
   /** An alternative to `command`. This function runs in the host's process each time the process starts. */
   start?(host: HostContext): unknown
+  /**
+   * Makes this a ready role, which Quorate knows how to start. `etcd` is Quorate's own store, which serves etcd's API.
+   * `redis` is the `redis-server` or `valkey-server` on your `PATH`.
+   */
+  readonly service?: 'etcd' | 'redis'
+  /** For the service `redis`: directives of `redis.conf`, such as `{ 'notify-keyspace-events': 'Ex' }`. */
+  readonly config?: { readonly [directive: string]: string | number }
 }
 
 /**

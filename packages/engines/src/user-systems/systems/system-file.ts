@@ -20,8 +20,15 @@ import { systemWorkload } from './system-workload.ts'
 /** A system's file, once it is loaded and checked. */
 export interface LoadedSystem {
   readonly nemeses: System['nemeses']
-  /** By name: how the process of each host starts. */
+  /** By name: how the process of each host starts, if Node.js runs it. */
   readonly hosts: ReadonlyMap<string, HostLaunch>
+  /** By name: the hosts of the ready role `redis`. */
+  readonly redisHosts: ReadonlyMap<string, RedisHost>
+}
+
+export interface RedisHost {
+  readonly port: number
+  readonly config: NonNullable<Role['config']>
 }
 
 export interface HostLaunch {
@@ -45,7 +52,14 @@ const systemShape: JsonShape = {
       type: 'object',
       additionalProperties: {
         ...closed,
-        properties: { count, command: callback, env: callback, start: callback },
+        properties: {
+          count,
+          command: callback,
+          env: callback,
+          start: callback,
+          service: { enum: ['etcd', 'redis'] },
+          config: { type: 'object', additionalProperties: { type: ['string', 'number'] } },
+        },
       },
     },
     clients: { ...count, type: ['integer', 'string'] },
@@ -91,19 +105,31 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     clients: contexts.filter(isClient).map(({ name }) => name),
   }
   registerWorkload(file, systemWorkload(file, system, hosts))
-  const launches = contexts.map((context): [string, HostLaunch] => {
-    const role = system.roles[context.role] ?? {}
-    const settings = {
-      context,
-      hosts: contexts.map(({ name }) => name),
-      file: resolve(file),
-      hasStart: role.start !== undefined,
-      hasScript: role.command !== undefined,
-      isClient: isClient(context),
-    }
-    return [context.name, { launch: launchOf(file, role, context), settings }]
-  })
-  return { nemeses: system.faults ?? system.nemeses, hosts: new Map(launches) }
+  const isRedis = ({ role }: Host) => system.roles[role]?.service === 'redis'
+  const redisHosts = contexts
+    .filter(isRedis)
+    .map(
+      ({ name, role, port }) => [name, { port, config: system.roles[role]?.config ?? {} }] as const,
+    )
+  const launches = contexts
+    .filter((host) => !isRedis(host))
+    .map((context): [string, HostLaunch] => {
+      const role = system.roles[context.role] ?? {}
+      const settings = {
+        context,
+        hosts: contexts.map(({ name }) => name),
+        file: resolve(file),
+        hasStart: role.start !== undefined,
+        hasScript: role.command !== undefined,
+        isClient: isClient(context),
+      }
+      return [context.name, { launch: launchOf(file, role, context), settings }]
+    })
+  return {
+    nemeses: system.faults ?? system.nemeses,
+    hosts: new Map(launches),
+    redisHosts: new Map(redisHosts),
+  }
 }
 
 /** By path: the variables with which a system was first loaded, and each other set since. */
@@ -147,9 +173,10 @@ function checkSystem(file: string, system: System): void {
     refuse("the role 'client' is that of the clients' own hosts: choose another name")
   if (typeof clients === 'string' && !names.includes(clients))
     refuse(`clients is '${clients}': it must be a number, or one of the roles ${names.join(', ')}`)
-  for (const [name, { command, start }] of Object.entries(roles)) {
+  for (const [name, { command, start, service }] of Object.entries(roles)) {
     if (command && start) refuse(`the role ${name} has both command and start: give one of them`)
-    if (!command && !start && clients !== name) refuse(`the role ${name} needs command or start`)
+    if (!command && !start && !service && clients !== name)
+      refuse(`the role ${name} needs command or start`)
   }
   if (hostContextsOf(system).length > maxHosts)
     refuse(`a system may have at most ${maxHosts} hosts`)
@@ -163,7 +190,13 @@ function hostContextsOf({ roles, clients = defaultClients }: System): HostContex
   const counts = Object.entries(roles).map(([role, { count: hosts = 1 }]) => [role, hosts] as const)
   const all = [...counts, ['client', typeof clients === 'number' ? clients : 0] as const]
     .flatMap(([role, length]) => Array.from({ length }, (_, index) => ({ role, index })))
-    .map((host, number): Host => ({ name: `n${number}`, ...host, port: firstPort + number }))
+    .map(
+      (host, number): Host => ({
+        name: `n${number}`,
+        ...host,
+        port: roles[host.role]?.service === 'redis' ? 6379 + host.index : firstPort + number,
+      }),
+    )
   const servers = all.filter(({ role }) => role !== 'client')
   const ofFirstRole = servers.filter(({ role }) => role === servers[0]?.role)
   return all.map((host) => ({
