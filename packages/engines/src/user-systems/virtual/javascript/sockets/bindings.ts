@@ -38,7 +38,28 @@ export const streams = nativeModule<{
   readonly kLastWriteWasAsync: number
   /** Only in recent versions. */
   readonly kLastWriteErr?: number
+  readonly WriteWrap: new () => object
 }>('stream_wrap')
+
+/** A native stream that calls JavaScript for its input and output. */
+export interface JsStream {
+  readBuffer(bytes: Buffer): void
+  emitEOF(): void
+  finishWrite(request: object, status: number): void
+  finishShutdown(request: object, status: number): void
+}
+
+export const { JSStream } = nativeModule<{ JSStream: new () => JsStream }>('js_stream')
+
+/** The key under which a native handle has the JavaScript object that it serves. */
+export const ownerKey: unique symbol = findOwnerKey() as never
+
+function findOwnerKey(): symbol | undefined {
+  const { TCP } = nativeModule<{ TCP: new (type: number) => { close(): void } }>('tcp_wrap')
+  const handle = new TCP(0)
+  handle.close()
+  return Object.getOwnPropertySymbols(handle).find((key) => key.description === 'owner_symbol')
+}
 
 export interface ReadableHandle {
   /** Returns the buffer for the next read, if the program supplies its own. */

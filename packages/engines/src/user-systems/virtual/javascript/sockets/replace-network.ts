@@ -3,6 +3,7 @@ import { replaceHostNames } from './host-names.ts'
 import type { HostSockets } from './host-sockets.ts'
 import { trackHttpConnections } from './http-connections.ts'
 import { replaceDateHeader } from './http-date.ts'
+import { replaceHttp2 } from './http2/replace-http2.ts'
 import { replaceIdleTimeouts } from './idle-timeouts.ts'
 import { replaceTcpHandles } from './tcp-handle.ts'
 import { routeTlsThroughSockets } from './tls-stream.ts'
@@ -19,6 +20,7 @@ export function replaceNetwork(sockets: HostSockets): void {
   })
   routeTlsThroughSockets(socketOf)
   replaceIdleTimeouts()
+  replaceHttp2()
   replaceHostNames(sockets)
   reportUnsupported(sockets)
   // undici closes the connection of an unread response when that is collected, which no seed decides.

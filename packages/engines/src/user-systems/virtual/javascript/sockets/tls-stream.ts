@@ -1,20 +1,11 @@
 import { nativeModule } from '../module-loading.ts'
-import { type ErrorCode, failRead, statusOf } from './bindings.ts'
+import { type ErrorCode, failRead, JSStream, type JsStream, statusOf } from './bindings.ts'
 import { isTcpHandle, type SocketOf, type TcpHandle } from './tcp-handle.ts'
 import type { TcpSocket } from './tcp-socket.ts'
-
-/** A native stream that calls JavaScript for its input and output. */
-interface JsStream {
-  readBuffer(bytes: Buffer): void
-  emitEOF(): void
-  finishWrite(request: object, status: number): void
-  finishShutdown(request: object, status: number): void
-}
 
 type TlsHandle = Pick<TcpHandle, 'onread' | 'asyncReset'>
 
 const { AsyncResource } = process.getBuiltinModule('node:async_hooks')
-const { JSStream } = nativeModule<{ JSStream: new () => JsStream }>('js_stream')
 
 /** OpenSSL would use a `TCP` handle natively, without its replaced methods. This gives it a `JSStream` instead. */
 export function routeTlsThroughSockets(socketOf: SocketOf): void {

@@ -1,5 +1,5 @@
-import type { Server, Socket } from 'node:net'
-import { isLoaded, nativeModule, whenLoaded } from '../module-loading.ts'
+import type { Server } from 'node:net'
+import { nativeModule, whenLoaded } from '../module-loading.ts'
 import { override } from './bindings.ts'
 import type { HostSockets } from './host-sockets.ts'
 
@@ -32,20 +32,4 @@ export function reportUnsupported({ link }: HostSockets): void {
       return Reflect.apply(listen, this, args)
     },
   })
-  // The native layer of HTTP/2 is out of reach. But each session marks its socket and then calls this method.
-  // A server that only offers HTTP/2 still works for clients that choose HTTP/1.1.
-  const { setNoDelay } = net.Socket.prototype
-  override(net.Socket.prototype, {
-    setNoDelay(this: Socket, noDelay?: boolean) {
-      if (isLoaded('http2') && hasHttp2Session(this)) stop('used HTTP/2')
-      return setNoDelay.call(this, noDelay)
-    },
-  })
-}
-
-/** The session is under a private key, which is not the same in all versions. */
-function hasHttp2Session(socket: Socket): boolean {
-  return Reflect.ownKeys(socket).some((key) =>
-    /^(Client|Server)Http2Session$/.test(Reflect.get(socket, key)?.constructor?.name),
-  )
 }

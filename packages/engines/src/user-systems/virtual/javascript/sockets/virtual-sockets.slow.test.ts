@@ -221,7 +221,6 @@ describe('nothing reaches the real network', () => {
 
   test.each([
     ['used UDP', `(await import('node:dgram')).createSocket('udp4').send('a', UDP, '127.0.0.1')`],
-    ['used HTTP/2', `(await import('node:http2')).connect('http://127.0.0.1:' + TCP)`],
     ['used a Unix socket', `net.connect('./missing.sock')`],
     ['listened on a file descriptor', 'net.createServer().listen({ fd: 99 })'],
     ['used node:cluster', `(await import('node:cluster')).default.fork()`],

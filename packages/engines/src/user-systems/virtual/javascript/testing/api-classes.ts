@@ -19,7 +19,7 @@ export const moduleRows: readonly Row[] = [
   [
     'simulated',
     'virtual sockets in a system, and refused in any other node',
-    `net tls http https _http_agent _http_client _http_common _http_incoming _http_outgoing _http_server
+    `net tls http https http2 _http_agent _http_client _http_common _http_incoming _http_outgoing _http_server
     _tls_common _tls_wrap`,
   ],
   ['simulated', 'the names of the hosts', 'dns dns/promises'],
@@ -31,7 +31,7 @@ export const moduleRows: readonly Row[] = [
   ['simulated', 'SQL has virtual time and seeded numbers. Extensions are uncontrolled', 'sqlite'],
   ['uncontrolled', 'its system calls are native', 'wasi'],
   ['refused', 'other processes', 'child_process cluster'],
-  ['refused', 'no virtual form', 'dgram http2'],
+  ['refused', 'no virtual form', 'dgram'],
   ['refused', 'native code', 'ffi'],
   ['harmless', 'a session within the process. open() is refused', 'inspector inspector/promises'],
   ['harmless', 'hooks may have a thread, but loading takes no virtual time', 'module'],
