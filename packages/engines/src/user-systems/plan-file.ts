@@ -1,6 +1,6 @@
 import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
 import { delayKinds, parseDelayName } from '@quorate/core/user-systems/harness/delays'
-import { isAimed } from '@quorate/core/user-systems/harness/test-fault'
+import { isAimed, needsHolders } from '@quorate/core/user-systems/harness/test-fault'
 import {
   drawPlan,
   isObject,
@@ -56,7 +56,11 @@ const planShape: JsonShape = {
 /** @throws RangeError for a fault that cannot be parsed, or that names a node which does not exist */
 export function checkGivenFaults({ faults, nodeIds, nemeses, workload }: TestSettings): void {
   const kinds = faults.map((spec) => parseGivenFault(spec, nodeIds).action.kind)
-  if (workloadNamed(workload).system) checkFaultsOfSystem([...kinds, ...nemeses])
+  const { system } = workloadNamed(workload)
+  if (system) checkFaultsOfSystem([...kinds, ...nemeses])
+  const aimed = faults.find((spec) => needsHolders(parseGivenFault(spec, nodeIds)))
+  if (aimed !== undefined && !system?.leases)
+    throw new RangeError(`fault '${aimed}' needs a system with a lock or an election`)
 }
 
 /**
@@ -104,7 +108,12 @@ function checkNodeIds({ nodeIds }: TestSettings): void {
     )
 }
 
-function checkHosts({ workload, nodeIds }: TestSettings): void {
+function checkHosts({ workload, nodeIds, concurrency }: TestSettings): void {
+  const hasClients = workloadNamed(workload).system?.clients.length !== 0
+  if (hasClients !== concurrency > 0)
+    throw new RangeError(
+      `settings.concurrency is ${concurrency}, but ${workload} has ${hasClients ? 'clients' : 'no client'}`,
+    )
   const hosts = workloadNamed(workload).system?.roles.size ?? nodeIds.length
   if (hosts !== nodeIds.length)
     throw new RangeError(`it was made for ${nodeIds.length} hosts, but ${workload} has ${hosts}`)

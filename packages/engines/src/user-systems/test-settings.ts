@@ -31,7 +31,7 @@ export const storedSettingsShape: JsonShape = {
   additionalProperties: false,
   properties: {
     nodeIds: { type: 'array', items: text.shape },
-    concurrency: wholeNumber(1, maxClients).shape,
+    concurrency: wholeNumber(0, maxClients).shape,
     ...Object.fromEntries(
       copiedOptions.map(({ setting, type, storedType = type }) => [setting, storedType.shape]),
     ),
@@ -54,11 +54,19 @@ export function settingsOf(given: TestOptions): TestSettings {
   const nodeIds = system
     ? [...system.roles.keys()]
     : Array.from({ length: nodes ?? 5 }, (_, node) => `n${nodes === undefined ? node + 1 : node}`)
+  const hasClients = system?.clients.length !== 0
+  const unused = (['clients', 'rate', 'availability'] as const).find(
+    (name) => given[name] !== undefined,
+  )
+  if (!hasClients && unused)
+    throw new UsageError(`--${unused} does not apply to a system without a client`)
   const clients = options.clients ?? `${clientsPerNode}n`
   return {
     ...(copySettings(options, copiedOptions) as CopiedSettings),
     nodeIds,
-    concurrency: concurrencyOf(String(clients), (system?.clients ?? nodeIds).length),
+    concurrency: hasClients
+      ? concurrencyOf(String(clients), (system?.clients ?? nodeIds).length)
+      : 0,
   }
 }
 

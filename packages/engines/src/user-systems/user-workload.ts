@@ -134,6 +134,8 @@ function userOperation(operation: Operation): WorkloadOperation {
     node: invocation.node,
     start: invocation.index,
     end: completion.type === 'info' ? Number.POSITIVE_INFINITY : completion.index,
+    startMs: invocation.timeMicros / 1_000,
+    endMs: completion.type === 'info' ? Number.POSITIVE_INFINITY : completion.timeMicros / 1_000,
     isFinal: invocation.isFinal === true,
   }
 }

@@ -1,5 +1,7 @@
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import type { Invocation, Workload } from '../protocol/workload.ts'
+import type { Holders } from './holders/holders.ts'
+import { longestLeaseMicros } from './holders/lease-outages.ts'
 import type { Nemesis } from './nemesis.ts'
 import type { TestPlan } from './plan.ts'
 import { awaitStalledRequests, hasStalledRequests, type StalledParts } from './stalled-requests.ts'
@@ -8,12 +10,15 @@ interface RunParts extends StalledParts {
   readonly nemesis: Nemesis
   readonly workload: Workload
   readonly plan: TestPlan
+  readonly holders: Holders | undefined
 }
 
 const firstWaitMicros = microsPerSecond
 const maxWaitMicros = 30 * microsPerSecond
 /** TCP may wait this long before it retransmits. */
 const minRecoveryMicros = 120 * microsPerSecond
+/** The lease of a dead holder must end, a candidate may wait as long before it tries again, and a new leader must last. */
+const recoveryLeases = 3
 
 /**
  * Has every client invoke the final requests, again and again until the system has settled or its time is up.
@@ -24,19 +29,21 @@ export function retryFinalRequests(
   invocations: readonly Invocation[],
   done: () => void,
 ): void {
-  const { timeline, clients, nemesis, workload, plan } = run
+  const { timeline, clients, nemesis, workload, plan, holders } = run
   // An exponential backoff can wait about as long again as a fault has lasted.
   const outages = nemesis.struck.map(({ atMicros, forMicros = Number.POSITIVE_INFINITY }) =>
     Math.min(forMicros, timeline.testMicros - atMicros),
   )
-  const limitMicros = minRecoveryMicros + maxOf(outages, 0)
+  const leaseMicros = holders ? longestLeaseMicros(holders.leases) : 0
+  const limitMicros = minRecoveryMicros + maxOf(outages, 0) + recoveryLeases * leaseMicros
   let wasStalled = false
   const roundsUntil = (endMicros: Micros, onSettled: () => void, waitMicros = firstWaitMicros) => {
     const sinceMicros = timeline.nowMicros
     timeline.after(waitMicros, () => {
       wasStalled = hasStalledRequests(run)
       clients.finish(invocations, () => {
-        if (workload.hasSettled?.(clients.history, plan.settings)) return onSettled()
+        const hasSettled = workload.hasSettled?.(clients.history, plan.settings)
+        if (hasSettled && (holders?.hasSettled ?? true)) return onSettled()
         if (timeline.nowMicros >= endMicros) {
           clients.ignoreLateReplies()
           // The system has had no time to spread a write that it has only just acknowledged.

@@ -68,8 +68,9 @@ export function drawLongPauses(
 /** Leases are held by the clients, or by servers that share the work. */
 function victimsOf(settings: TestSettings, random: Random): readonly string[] {
   const { servers, clients } = hostsOf(settings)
-  const others = servers.filter((host) => !clients.includes(host))
-  return others.length > 1 && random.bernoulli(1 / 3) ? others : clients
+  const { services = [] } = workloadNamed(settings.workload).system ?? {}
+  const others = servers.filter((host) => !clients.includes(host) && !services.includes(host))
+  return clients.length === 0 || (others.length > 1 && random.bernoulli(1 / 3)) ? others : clients
 }
 
 function pauseAfter(sends: number, host: string, atMicros: Micros, forMicros: Micros): TestFault {

@@ -3,10 +3,12 @@ import type { Micros } from '../../model/index.ts'
 import type { FaultAction } from '../../simulator/faults/fault.ts'
 import type { Connections } from './connections/connections.ts'
 import type { Facts } from './facts.ts'
+import type { Holders } from './holders/holders.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import type { Operator } from './operator.ts'
 import { hostsOf, numberOf, type TestSettings } from './settings.ts'
 import {
+  aimsAtHolder,
   candidatesFor,
   formatTestFault,
   hasNoDuration,
@@ -30,6 +32,7 @@ interface Victims {
   readonly network: TestNetwork
   readonly nodes: ReadonlyMap<string, NodeUnderTest>
   readonly facts: Facts
+  readonly holders?: Holders | undefined
   readonly operator: Operator
   readonly random: Random
   emptyDirectory(node: string): void
@@ -91,7 +94,7 @@ export class Nemesis {
   }
 
   schedule(fault: TestFault): void {
-    const { timeline, facts, random, settings } = this.#victims
+    const { timeline, facts, holders, random, settings } = this.#victims
     const { servers } = hostsOf(settings)
     const { action, chain } = fault
     // Each fault has its own random numbers, so that a shrunk run keeps them.
@@ -99,10 +102,11 @@ export class Nemesis {
     const strike = (it?: string) => this.#strike(fault, own, it)
     if (!chain) return void this.#waits.after(fault.atMicros - timeline.testMicros, strike)
     const target = 'target' in action ? action.target : undefined
-    const mayFire = (node: string) =>
-      target?.kind === 'nodes'
-        ? target.nodes.includes(numberOf(node))
-        : servers.includes(node) && (target?.kind !== 'role' || node === (facts.leader ?? node))
+    const mayFire = (node: string) => {
+      if (aimsAtHolder(action)) return node === holders?.latest
+      if (target?.kind === 'nodes') return target.nodes.includes(numberOf(node))
+      return servers.includes(node) && (target?.kind !== 'role' || node === (facts.leader ?? node))
+    }
     this.#missed.add(fault)
     this.#waits.follow(chain, mayFire, strike)
   }
@@ -119,14 +123,16 @@ export class Nemesis {
   }
 
   #strike(planned: TestFault, random: Random, firedBy: string | undefined): void {
-    const { timeline, settings, facts } = this.#victims
+    const { timeline, settings, facts, holders } = this.#victims
+    const holder = holders?.latest === undefined ? undefined : numberOf(holders.latest)
+    if (aimsAtHolder(planned.action) && holder === undefined) return void this.#missed.add(planned)
     const all = candidatesFor(planned.action, settings)
     const it = numberOf(firedBy ?? random.pick(hostsOf(settings).servers))
     const leader = () => {
       this.hasGuessedLeader ||= facts.leader === undefined
       return facts.leader === undefined ? it : numberOf(facts.leader)
     }
-    const action = withNodes(planned.action, all, random, { it, leader })
+    const action = withNodes(planned.action, all, random, { it, leader, holder })
     const { chain: _, ...rest } = planned
     const fault = action && { ...rest, action, atMicros: timeline.testMicros }
     if (fault && this.#begin(fault, random)) this.#missed.delete(planned)

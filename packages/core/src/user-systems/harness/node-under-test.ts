@@ -35,6 +35,8 @@ export interface NodeContext {
   printed(node: NodeUnderTest, line: string): void
   /** @param text what follows the marker of a fact */
   reported(node: NodeUnderTest, text: string): void
+  /** Whether it has a ready role, whose log would only crowd a diagram. */
+  isService(node: NodeUnderTest): boolean
   logEndsInOldTerm(node: NodeUnderTest): boolean
   /** The order in which a resumed node reads what has arrived. */
   resumeOrder(node: NodeUnderTest, messages: Message[]): Message[]
@@ -279,7 +281,7 @@ export class NodeUnderTest {
 
   onStderr(text: string): void {
     this.#context.logged?.(this.name, text)
-    this.#context.trace.log(this.name, text)
+    if (!this.#context.isService(this)) this.#context.trace.log(this.name, text)
     this.#log += text
     this.#readFacts(text)
     if (this.#log.length <= 2 * maxLogLength) return

@@ -47,7 +47,7 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
   const requests: PlannedRequest[] = []
   for (
     let micros = 0;
-    rate > 0 && micros < endMicros;
+    rate > 0 && concurrency > 0 && micros < endMicros;
     micros += timing.uniform(0, (2 * microsPerSecond) / rate)
   ) {
     const client = timing.below(concurrency)

@@ -1,6 +1,7 @@
 import { Random } from '../../base/random.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
+import { drawLeaseOutages } from './holders/lease-outages.ts'
 import { drawLongOutage, faultsWith } from './long-outage.ts'
 import { drawLongPauses } from './long-pauses.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
@@ -45,7 +46,8 @@ type FixedSettings = Partial<
 
 /**
  * A plan for swarm testing (Groce et al., 2012): each seed has its own latency and its own subset of the nemeses.
- * Some seeds also have a long outage. Some seeds of a system have long pauses, or bursts of requests.
+ * Some seeds also have a long outage. Some seeds of a system have long pauses, outages that outlast its
+ * lease, or bursts of requests.
  */
 export function drawSwarmPlan(
   settings: TestSettings,
@@ -60,6 +62,7 @@ export function drawSwarmPlan(
   const isTimeLimitFixed = given.timeLimitSeconds !== undefined
   const outage =
     drawLongOutage({ ...settings, ...given }, basic, seed, isTimeLimitFixed) ??
+    drawLeaseOutages({ ...settings, ...given }, seed, isTimeLimitFixed) ??
     drawLongPauses({ ...settings, ...given }, seed, isTimeLimitFixed)
   const own = {
     ...settings,

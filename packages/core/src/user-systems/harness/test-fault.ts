@@ -62,6 +62,9 @@ const nemesisKinds = [
  */
 export const stepTriggers = ['write', 'sync', 'send', 'ack']
 
+/** These fire when a host reports that it holds a lock or leads, and just before it acts as the holder. */
+const holderTriggers = ['acquired', 'acting']
+
 /**
  * Parses a fault whose nodes are written as `2` or `n2`.
  * @throws RangeError for an invalid fault, or one that only the simulator has
@@ -79,9 +82,12 @@ export function parseTestFault(spec: string, nodeIds: readonly string[]): TestFa
     ...operatorKinds,
     'elected',
     'fact',
+    ...holderTriggers,
     ...(spec.match(/event-[a-z][a-z0-9-]*/g) ?? []),
   ]
-  const fault = parseFault(plain, (numbers.at(-1) ?? 0) + 1, ['leader'], undefined, { triggers })
+  const fault = parseFault(plain, (numbers.at(-1) ?? 0) + 1, ['leader', 'holder'], undefined, {
+    triggers,
+  })
   const { action } = fault
   if (!nemesisKinds.includes(action.kind))
     throw new RangeError(
@@ -119,14 +125,32 @@ export function requestsIn(fault: TestFault): OperatorKind[] {
 
 /** Whether a fault's nodes are only known when it strikes. */
 export function isAimed({ action }: TestFault): boolean {
-  const targets =
-    'target' in action ? [action.target] : ('sides' in action && action.sides?.flat()) || []
-  return targets.some(({ kind }) => kind === 'it' || kind === 'role' || kind === 'non-leader')
+  return targetsOf(action).some(
+    ({ kind }) => kind === 'it' || kind === 'role' || kind === 'non-leader',
+  )
+}
+
+function targetsOf(action: TestAction): readonly Target[] {
+  return 'target' in action ? [action.target] : ('sides' in action && action.sides?.flat()) || []
+}
+
+const isHolder = (target: Target) => target.kind === 'role' && target.role === 'holder'
+
+/** Whether an action is aimed at the holder of a system's lock, or the leader of its election. */
+export function aimsAtHolder(action: TestAction): boolean {
+  return targetsOf(action).some(isHolder)
+}
+
+export function needsHolders(fault: TestFault): boolean {
+  return (
+    aimsAtHolder(fault.action) || triggersIn(fault).some((name) => holderTriggers.includes(name))
+  )
 }
 
 /** The nodes that an aimed fault may name. */
 interface Aim {
   leader(): NodeId
+  readonly holder: NodeId | undefined
   /** The node that has fired the fault's last trigger. */
   readonly it: NodeId
 }
@@ -140,6 +164,7 @@ export function withNodes(
 ): TestAction | undefined {
   const resolve = (target: Target, free: readonly NodeId[]): readonly NodeId[] => {
     if (target.kind === 'it') return free.filter((node) => node === aim?.it)
+    if (isHolder(target)) return free.filter((node) => node === aim?.holder)
     if (target.kind === 'role' || target.kind === 'members' || target.kind === 'non-leader') {
       const leader = aim?.leader()
       return target.kind === 'role'
@@ -164,10 +189,10 @@ export function withNodes(
 
 /**
  * The nodes among which an action's targets are drawn. A client's host is among them for a partition, for a fault that
- * names the host, and for a pause of the host that has fired a trigger.
+ * names the host or the holder, and for a pause of the host that has fired a trigger.
  */
 export function candidatesFor(action: TestAction, settings: TestSettings): NodeId[] {
-  const isDrawn = 'target' in action && action.target.kind !== 'nodes'
+  const isDrawn = 'target' in action && action.target.kind !== 'nodes' && !isHolder(action.target)
   const pausesIt = action.kind === 'pause' && action.target.kind === 'it'
   return (isDrawn && !pausesIt ? hostsOf(settings).servers : settings.nodeIds).map(numberOf)
 }

@@ -4,6 +4,7 @@ import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { NodeDisk } from '../disk/node-disk.ts'
 import { errorCodes, RequestFailed } from '../maelstrom/errors.ts'
 import { newServices } from '../maelstrom/services/services.ts'
+import { type HolderReport, holderReportStart } from '../protocol/holder-reports.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
 import type { SocketCall } from '../protocol/sockets.ts'
 import type { Invocation, Service, Workload } from '../protocol/workload.ts'
@@ -16,6 +17,7 @@ import { Connections } from './connections/connections.ts'
 import { DelaySchedule } from './delays.ts'
 import { Facts } from './facts.ts'
 import { retryFinalRequests } from './final-rounds.ts'
+import { Holders } from './holders/holders.ts'
 import { withoutLateReplies } from './late-replies.ts'
 import { isClient, type Message, parseLine, shortened } from './message.ts'
 import { maxFailoverMicros, minorityOutagesOf } from './minority-outages.ts'
@@ -88,6 +90,8 @@ export class TestRun {
   readonly network: TestNetwork
   /** Only a system has them. */
   readonly connections: Connections | undefined
+  /** Only a system with a lock or an election has them. */
+  readonly holders: Holders | undefined
   /** What the user should know about the nodes, although it violates nothing. */
   readonly warnings = new Set<string>()
   /** What the nodes did outside virtual time that may hide a bug, in a sentence each. */
@@ -133,6 +137,7 @@ export class TestRun {
     this.connections = this.workload.system && this.#newConnections()
     const context = this.#nodeContext(random)
     this.nodes = new Map(settings.nodeIds.map((name) => [name, new NodeUnderTest(name, context)]))
+    this.holders = this.#newHolders()
     const malformed = (node: string, why: string) =>
       this.#fail(node, `sent a malformed reply: ${why}`)
     const { facts, workload, network, nodes } = this
@@ -148,6 +153,7 @@ export class TestRun {
       network,
       nodes,
       facts,
+      holders: this.holders,
       operator: this.operator,
       random: random.split('nemesis'),
       losePower: (node, own) => this.disks.get(node)?.losePower(own) ?? [],
@@ -177,10 +183,29 @@ export class TestRun {
       killAlwaysResets: !plan.killClosesConnections,
       warn: (node, words) => this.warn(node, words),
       deliver: (message) => {
-        if (message.body.type === 'data') this.messageCounts.servers += 1
+        if (message.body.type === 'data') {
+          this.messageCounts.servers += 1
+          this.holders?.dataArrived(message.from)
+        }
         this.#arrive(message)
       },
     })
+  }
+
+  #newHolders(): Holders | undefined {
+    const { timeline, trace, nodes } = this
+    const leases = this.workload.system?.leases
+    return (
+      leases &&
+      new Holders({
+        leases,
+        timeline,
+        trace,
+        nodes,
+        fire: (trigger, host) => this.nemesis.fire(trigger, host),
+        violated: ({ host, why, property }) => this.#fail(host, why, false, property),
+      })
+    )
   }
 
   #nodeContext(random: Random): NodeContext {
@@ -195,10 +220,12 @@ export class TestRun {
       started: (node) => this.#setUp(node),
       crashed: ({ name, unreadSockets }) => {
         this.facts.replicas.crashed(name)
+        this.holders?.crashed(name)
         this.connections?.killed(name, unreadSockets)
       },
       printed: (node, line) => this.#printed(node, line),
       reported: (node, text) => this.#reported(node, text),
+      isService: ({ name }) => this.workload.system?.services?.includes(name) ?? false,
       logEndsInOldTerm: ({ name }) => this.facts.replicas.endsInOldTerm(name),
       resumeOrder: ({ name }, messages) =>
         plan.resumesInAnyOrder
@@ -216,9 +243,21 @@ export class TestRun {
     this.facts.replicas.forget(node)
   }
 
-  /** The hosts of a system's clients follow once the servers are ready. */
   start(): void {
-    for (const name of hostsOf(this.plan.settings).servers) this.nodes.get(name)?.setCondition('up')
+    this.#startNextGroup()
+  }
+
+  /** In a system, the ready roles start first, then the other servers, and then the clients. Each group waits for the last. */
+  #startNextGroup(): void {
+    const { settings } = this.plan
+    const groups = [
+      this.workload.system?.services ?? [],
+      hostsOf(settings).servers,
+      settings.nodeIds,
+    ]
+    if (this.#readyNodes > 0 && !groups.some(({ length }) => length === this.#readyNodes)) return
+    for (const name of groups.find(({ length }) => length > this.#readyNodes) ?? [])
+      this.nodes.get(name)?.setCondition('up')
   }
 
   /** @param words follow the node's name */
@@ -266,9 +305,7 @@ export class TestRun {
 
   #nodeIsReady(): void {
     this.#readyNodes += 1
-    if (this.#readyNodes === hostsOf(this.plan.settings).servers.length)
-      for (const node of this.nodes.values()) node.setCondition('up')
-    if (this.#readyNodes < this.nodes.size) return
+    if (this.#readyNodes < this.nodes.size) return this.#startNextGroup()
     const { skipsUnsupported, ...plan } = this.plan
     const parse = (spec: string) => parseTestFault(spec, plan.settings.nodeIds)
     const isSupported = (spec: string) =>
@@ -292,8 +329,9 @@ export class TestRun {
   }
 
   #recover(): void {
-    const { workload, clients, nemesis } = this
-    const invocations = workload.finalInvocations?.(clients.history)
+    const { workload, clients, nemesis, holders, timeline } = this
+    if (holders) holders.faultsEndedMicros = timeline.testMicros
+    const invocations = workload.finalInvocations?.(clients.history) ?? (holders && [])
     const probes = invocations ? undefined : workload.probes?.(clients.history)
     // After a permanent crash, we cannot demand that the node recovers.
     if (!invocations && nemesis.hasLastingCrash)
@@ -358,6 +396,8 @@ export class TestRun {
 
   #printed(node: NodeUnderTest, line: string): void {
     if (this.isOver) return
+    if (this.holders && line.startsWith(holderReportStart))
+      return this.holders.note(node.name, JSON.parse(line) as HolderReport)
     if (this.connections && !line.startsWith('{"src"')) {
       this.#options.sent?.(`${node.name} ${line}`)
       const dest = this.connections.call(node.name, JSON.parse(line) as SocketCall)

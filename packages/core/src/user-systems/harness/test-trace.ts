@@ -28,6 +28,8 @@ export interface TraceEvent {
   readonly note?: string
   /** What the node wrote to standard error. */
   log?: string
+  /** What the host has reported about its locks and elections, in words that follow its name. */
+  marks?: string[]
   /** By path: what the node did to its files. Only a run with a simulated disk has this. */
   files?: Map<string, FileUse>
 }
@@ -36,6 +38,7 @@ export type FileUse = 'written' | 'synced' | 'written and synced'
 
 /** Pictures need no more, and a long run has millions. */
 const maxKeptEvents = 200_000
+const maxMarks = 4
 
 /** The events of a run, and their hash. Standard error is not hashed, since logs may have addresses in them. */
 export class TestTrace {
@@ -91,6 +94,11 @@ export class TestTrace {
       path,
       kind === 'write' ? 'written' : hasWritten ? 'written and synced' : 'synced',
     )
+  }
+
+  mark(host: string, words: string): void {
+    const event = this.events[this.latestOf(host)]
+    if (event) event.marks = [...(event.marks ?? []), words].slice(-maxMarks)
   }
 
   log(node: string, text: string): void {

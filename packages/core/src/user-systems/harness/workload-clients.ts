@@ -176,6 +176,7 @@ export class WorkloadClients {
   }
 
   #give(invocations: readonly Invocation[], onIdle: () => void): void {
+    if (this.#workers.length === 0) return onIdle()
     this.#onIdle = onIdle
     for (const worker of this.#workers) worker.waiting = [...invocations]
     for (const worker of this.#workers) this.#next(worker)

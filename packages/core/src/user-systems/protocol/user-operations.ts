@@ -29,6 +29,10 @@ export interface WorkloadOperation<
    */
   readonly start: number
   readonly end: number
+  /** When the operation began, in virtual milliseconds since the start of the test. Reports use the same clock. */
+  readonly startMs: number
+  /** When it ended. Like `end`, this is `Infinity` if the outcome is unknown. */
+  readonly endMs: number
   /** Whether the request is one of `finalRequests`. */
   readonly isFinal: boolean
 }

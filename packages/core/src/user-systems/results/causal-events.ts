@@ -1,4 +1,5 @@
 import { maxOf } from '../../model/index.ts'
+import type { HolderViolation } from '../harness/holders/holder-records.ts'
 import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
@@ -31,6 +32,14 @@ const maxSparseMessages = 16
 /** Whether an event only opens a connection, or acknowledges data. */
 export function isHandshake({ message, work }: TraceEvent): boolean {
   return work === 'handshake' || Boolean(message?.isHandshake || message?.isAcknowledgement)
+}
+
+/** Whether an event is only the own work of a ready role: its timers, its disk, and the traffic between its members. */
+export function isInsideService(
+  { kind, who, message }: TraceEvent,
+  services: readonly string[],
+): boolean {
+  return services.includes(who) && (message ? services.includes(message.from) : kind === 'timeout')
 }
 
 /** Whether an event belongs to the start of a program. */
@@ -97,6 +106,30 @@ export function causalEvents(
     failure: blamed[0],
     end,
   }
+}
+
+/** The same for the acquisitions and actions of holders. Each is followed back to the request that it began with. */
+export function causesOfHolders(
+  { trace: { events } }: TestRun,
+  { holders, actions }: Pick<HolderViolation, 'holders' | 'actions'>,
+): CausalEvents {
+  const causeOf = causesIn(events)
+  const isKept = (event: number) => event < events.length
+  const acquisitions = holders.map(({ acquired }) => acquired.event).filter(isKept)
+  const spans = actions
+    .map(({ begun, to }) => [begun.event, to.event] as const)
+    .filter(([, to]) => isKept(to))
+  const witnesses = new Set([...acquisitions, ...spans.map(([, to]) => to)])
+  const ofEvidence = new Set([
+    ...acquisitions.flatMap((event) => chainTo(event, 0, causeOf)),
+    ...spans.flatMap(([from, to]) => [
+      ...effectsOf(from, to, events, causeOf),
+      ...chainTo(to, from, causeOf),
+    ]),
+  ])
+  const end = witnesses.size > 0 ? maxOf([...witnesses]) : events.length - 1
+  const causes = new Set([...ofEvidence, ...faultsAndLogs(events.slice(0, end + 1))])
+  return { witnesses, ofEvidence, causes, failure: undefined, end }
 }
 
 /** The events from an operation's call to its end. One with an unknown outcome lasts until the end of the run. */

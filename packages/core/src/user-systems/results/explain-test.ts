@@ -10,8 +10,9 @@ import type { TraceEvent } from '../harness/test-trace.ts'
 import { plainWords, wordedOperation } from '../history/operation-words.ts'
 import { type Operation, operationsOf } from '../history/operations.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
-import { type CausalEvents, causalEvents } from './causal-events.ts'
+import { type CausalEvents, causalEvents, causesOfHolders } from './causal-events.ts'
 import { faultWords } from './event-words.ts'
+import { holderEvidenceOf, holderOperations } from './holder-evidence.ts'
 import { HostNames } from './host-names.ts'
 import { errorIn, logExcerpt } from './log-excerpt.ts'
 import { firstViolation } from './report.ts'
@@ -51,7 +52,10 @@ export function explainTest(
         found.given.some(({ call }) => call === invocation.index),
       )
     : operationsInEvidence(checked).slice(-maxOperations)
-  const causal = causalEvents(run, evidence, found !== undefined)
+  const ofHolders = holderEvidenceOf(run, name)
+  const causal = ofHolders
+    ? causesOfHolders(run, ofHolders)
+    : causalEvents(run, evidence, found !== undefined)
   const builder = drawEvents(run, drawnEvents(causal), causal)
   builder.note('violation', detail)
   const isSystem = run.connections !== undefined
@@ -59,7 +63,7 @@ export function explainTest(
     wordedOperation(one, clientOf(one.invocation), plainWords(one, isSystem))
   const waits = found || run.failure ? [] : waitsIn(run, evidence, clientOf)
   const blamed = report.silentNodes[0]?.node ?? report.properties.find((one) => one.node)?.node
-  const log = run.nodes.get(blamed ?? '')
+  const log = ofHolders ? undefined : run.nodes.get(blamed ?? '')
   const hasJustLogged = run.trace.events[causal.failure ?? -1]?.log !== undefined
   const error =
     log && hasJustLogged && /^\S+ exited with code \d+$/.test(detail) ? errorIn(log.log) : undefined
@@ -68,7 +72,10 @@ export function explainTest(
     subject,
     property: displayName(undefined, name),
     because: found?.because ?? names.inDetail(detail, name) + (error ? `, after ${error}` : ''),
-    operations: found?.operations ?? positioned(evidence.map(worded), -1),
+    operations:
+      found?.operations ??
+      (ofHolders && holderOperations(ofHolders, names)) ??
+      positioned(evidence.map(worded), -1),
     faults: [...faultsOf(run, names, causal.end), ...(shrunk ? delaysOf(shrunk, names) : [])],
     diagram: builder.build(name),
     length: causal.end + 1,

@@ -10,6 +10,7 @@ import { propertyFinding, propertyResult } from '../history/properties.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
 import { exceptionsIn, type LoggedException } from './exceptions.ts'
+import { holderProperties } from './holder-properties.ts'
 import { hungRequestOf } from './hung-requests.ts'
 import { followsProtocol, keepsRunning, runProperties } from './run-properties.ts'
 import type { TestProperty } from './test-property.ts'
@@ -90,9 +91,12 @@ export function testReportOf(run: TestRun): TestReport {
     : [
         propertyResult(ofNodes, examined(messages.clients + messages.servers, 'message')),
         ...result.properties,
-        ...missingEvidence(result),
+        ...holderProperties(run),
+        ...(run.holders && result.properties.length === 0 ? [] : missingEvidence(result)),
         ...availability(timely, plan.settings),
-        eachFunctionSucceeds(byFunctionOf(timely), run.nemesis.struck.length > 0),
+        ...(plan.settings.concurrency > 0
+          ? [eachFunctionSucceeds(byFunctionOf(timely), run.nemesis.struck.length > 0)]
+          : []),
         ...runProperties(run),
         ...passMarks(plan.settings, messages.perOperation, result),
       ]

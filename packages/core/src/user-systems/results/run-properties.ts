@@ -43,7 +43,8 @@ function progress(run: TestRun): TestProperty[] {
     ({ isFinal, type }) => isFinal && type !== 'invoke',
   )
   const last = completions.at(-1)
-  if (workload.system) return [systemProgress(completions)]
+  if (workload.system)
+    return workload.system.clients.length > 0 ? [systemProgress(completions)] : []
   if (nemesis.hasLastingCrash)
     return [propertyResult(name, { count: 0, text: 'a --fault has crashed a node permanently' })]
   if (!last) return []

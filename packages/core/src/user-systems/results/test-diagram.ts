@@ -7,8 +7,16 @@ import type { TestRun } from '../harness/test-run.ts'
 import type { FileUse, TraceEvent } from '../harness/test-trace.ts'
 import type { TracedMessage } from '../harness/traced-message.ts'
 import { isObject, parseJson } from '../protocol/json.ts'
-import { type CausalEvents, causalEvents, isHandshake, isSetUp } from './causal-events.ts'
+import {
+  type CausalEvents,
+  causalEvents,
+  causesOfHolders,
+  isHandshake,
+  isInsideService,
+  isSetUp,
+} from './causal-events.ts'
 import { faultWords, workWords } from './event-words.ts'
+import { holderEvidenceOf } from './holder-evidence.ts'
 import { HostNames } from './host-names.ts'
 import { firstViolation } from './report.ts'
 import { type CheckedRun, operationsInEvidence } from './shrink.ts'
@@ -22,10 +30,18 @@ export function diagramOfTest(checked: CheckedRun, maxMoments: number): MessageD
   const { run, report } = checked
   const { events } = run.trace
   const violation = firstViolation(report)
-  const isTold = (event: TraceEvent) => !isSetUp(event) && !isHandshake(event)
+  const services = run.workload.system?.services ?? []
+  const isTold = (event: TraceEvent) =>
+    !isSetUp(event) && !isHandshake(event) && !isInsideService(event, services)
+  const ofHolders = holderEvidenceOf(run, violation?.name)
   const first = events.findIndex(({ kind }) => kind === 'propose' || kind === 'fault')
   const chosen = violation
-    ? [...causalEvents(run, operationsInEvidence(checked)).causes].sort((a, b) => a - b)
+    ? [
+        ...(ofHolders
+          ? causesOfHolders(run, ofHolders)
+          : causalEvents(run, operationsInEvidence(checked))
+        ).causes,
+      ].sort((a, b) => a - b)
     : [...events.keys()].slice(Math.max(0, first), Math.max(0, first) + 20 * maxMoments)
   const told = chosen.filter((number) => isTold(events[number] as TraceEvent))
   const shown = violation ? told.slice(-maxMoments) : told.slice(0, maxMoments)
@@ -61,6 +77,7 @@ class TestDrawing {
   readonly builder: DiagramBuilder
   readonly #events: readonly TraceEvent[]
   readonly #isSystem: boolean
+  readonly #services: readonly string[]
   /** The last words of a failed node's last step: `exits`, or none. */
   readonly #failure: string
   readonly #names: HostNames
@@ -75,6 +92,7 @@ class TestDrawing {
   constructor(run: TestRun, numbers: readonly number[], causal: CausalEvents | undefined) {
     this.#events = run.trace.events
     this.#isSystem = run.connections !== undefined
+    this.#services = run.workload.system?.services ?? []
     this.#failure = /^\S+ exited/.test(run.failure?.text ?? '') ? 'exits' : ''
     this.#names = new HostNames(run)
     this.#causal = causal
@@ -110,7 +128,9 @@ class TestDrawing {
     if (kind === 'crash') builder.mark(lane, 'crash', 'crashes')
     if (kind === 'start') builder.mark(lane, 'restart', atMicros > 0 ? 'restarts' : 'starts')
     if (message) this.#addMessage(event, message)
-    this.#addEffects(event, lane, number === this.#causal?.failure)
+    const isFailure = number === this.#causal?.failure
+    // The files and the log of a ready role say nothing about the user's code.
+    if (isFailure || !this.#services.includes(who)) this.#addEffects(event, lane, isFailure)
     const reply = this.#replies.get(number)
     const replied = this.#events[reply ?? -1]?.message
     if (replied) this.#addCall(replied)
@@ -118,7 +138,7 @@ class TestDrawing {
   }
 
   #addEffects(
-    { kind, log, files = new Map<string, FileUse>() }: TraceEvent,
+    { kind, log, marks = [], files = new Map<string, FileUse>() }: TraceEvent,
     lane: number,
     isFailure: boolean,
   ): void {
@@ -135,6 +155,7 @@ class TestDrawing {
         'durable',
         `syncs ${synced.map((path) => (path === '.' ? 'its directory' : path)).join(', ')}`,
       )
+    for (const words of marks) builder.mark(lane, 'output', words)
     // The explanation has the whole end of a failed node's log.
     if (isFailure) builder.mark(lane, 'violation', this.#failure)
     else if (log?.trim()) builder.mark(lane, 'output', `logs: ${logWords(log)}`)
@@ -146,10 +167,11 @@ class TestDrawing {
     const isIn = (set: ReadonlySet<number>) => numbers.some((number) => set.has(number))
     // The nodes' own crashes and restarts follow.
     const isCrash = event.fault?.action.kind === 'crash'
-    const hasEffects = numbers.length > 1 || event.log !== undefined || event.files !== undefined
+    const hasEffects = numbers.length > 1 || (event.log ?? event.files ?? event.marks) !== undefined
     const isQuiet =
       (isHandshake(event) && event.kind !== 'lost' && !hasEffects) ||
-      (isSetUp(event) && event.log === undefined)
+      (isSetUp(event) && event.log === undefined) ||
+      isInsideService(event, this.#services)
     // A crash closes every connection of its host.
     const isSentByCrash = this.#events[event.message?.sentIn ?? -1]?.kind === 'crash'
     const isImplied = isSentByCrash && !hasEffects && !isIn(ofEvidence)

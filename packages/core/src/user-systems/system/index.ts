@@ -1,12 +1,14 @@
 /**
  * Describes a system of ordinary Node.js programs for `quorate test`. Every client process has to load this module, so
- * the module imports only types, which keeps it quick to load.
+ * the module imports almost nothing, which keeps it quick to load.
  * @module quorate/system
  */
 import type { Random } from '../../base/random.ts'
 import type { Literals, Unchecked } from '../../model/specification.ts'
 import type { TestSettings } from '../harness/settings.ts'
 import type { WorkloadOperation, WorkloadViolation } from '../protocol/user-operations.ts'
+
+export { acquired, elected, type FencingToken, type Holder, type Leader } from './holders.ts'
 
 /** A machine with one process. */
 export interface Host {
@@ -19,7 +21,10 @@ export interface Host {
   readonly role: string
   /** The host's number among the hosts with the same role, from 0. */
   readonly index: number
-  /** A port that is assigned to this host only. A program may also listen on any other port. */
+  /**
+   * A port that is assigned to this host only. A program may also listen on any other port. A ready role serves its
+   * clients on this port.
+   */
   readonly port: number
 }
 
@@ -87,14 +92,15 @@ export interface System<Client extends SystemClient = SystemClient, State = Unch
   readonly clients?: number | string
   /**
    * Creates a client. This function runs in the client's process, once the servers are listening. If one of the
-   * client's functions throws, the outcome of that request counts as unknown.
+   * client's functions throws, the outcome of that request counts as unknown. A system with a `lock` or an `election`
+   * may leave out `client` and `requests`, if its programs work by themselves.
    */
-  client(host: HostContext): Client | Promise<Client>
+  client?(host: HostContext): Client | Promise<Client>
   /**
    * Returns a function that draws the next request. The test may skip any request, so a request must not rely on an
    * earlier request.
    */
-  requests(random: Random): () => NoInfer<RequestOf<Client>> | Literals
+  requests?(random: Random): () => NoInfer<RequestOf<Client>> | Literals
   /**
    * The types of request that change nothing. If such a request throws or times out, it is known to have had no effect.
    */
@@ -134,6 +140,24 @@ export interface System<Client extends SystemClient = SystemClient, State = Unch
     readonly [name: string]: (
       operations: readonly WorkloadOperation<NoInfer<RequestOf<Client>>, Unchecked>[],
     ) => WorkloadViolation<WorkloadOperation<unknown, unknown>> | undefined
+  }
+  /**
+   * Requires that a lock has one holder at a time. Your code reports its holders with `acquired`. A search then aims
+   * faults at the holder, for longer than the lease.
+   */
+  readonly lock?: {
+    /** The longest time for which the lock stays with a holder that does nothing. */
+    readonly leaseMs: number
+    /** Whether some host must acquire the lock after the faults, by itself or in one of `finalRequests`. */
+    readonly eventuallyAcquired?: boolean
+  }
+  /**
+   * Requires that a replaced leader steps down, that eventually there is one leader, and that one leader acts at a time.
+   * Your code reports its leaders with `elected`.
+   */
+  readonly election?: {
+    /** The longest time for which a leader that does nothing is not replaced. */
+    readonly leaseMs: number
   }
   /** The faults that the system must tolerate (default: `partition`, `kill`, `pause`, `power-loss` and `reset`). */
   readonly faults?: TestSettings['nemeses']

@@ -5,6 +5,7 @@ import { didYouMean } from '@quorate/core/base/nearest-name'
 import type { Host, HostContext, Role, System } from '@quorate/core/system'
 import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
 import { nemeses } from '@quorate/core/user-systems/index'
+import type { Leases } from '@quorate/core/user-systems/protocol/workload'
 import { readText } from '../../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../../usage-error.ts'
 import { defaultExportOf } from '../../user-files/default-export.ts'
@@ -15,6 +16,7 @@ import type { ScriptLaunch } from '../virtual/launch/launch.ts'
 import { asNodeCommand, scriptIndexIn } from '../virtual/launch/node-options.ts'
 import type { HostSettings } from '../virtual/lockstep/adapter.ts'
 import { importWithoutWrites } from './guarded-import.ts'
+import { etcdCommandOf, readyRoleProblem, servicePortOf } from './ready-roles.ts'
 import { systemWorkload } from './system-workload.ts'
 
 /** A system's file, once it is loaded and checked. */
@@ -42,11 +44,12 @@ const firstPort = 8000
 
 const callback = { type: 'function' } as const
 const count = { type: 'integer', minimum: 1, maximum: maxHosts } as const
+const leaseMs = { type: 'integer', minimum: 1, maximum: 3_600_000 } as const
 const closed = { type: 'object', additionalProperties: false } as const
 
 const systemShape: JsonShape = {
   ...closed,
-  required: ['roles', 'client', 'requests'],
+  required: ['roles'],
   properties: {
     roles: {
       type: 'object',
@@ -74,6 +77,12 @@ const systemShape: JsonShape = {
     },
     converges: { type: 'boolean' },
     properties: { type: 'object', additionalProperties: callback },
+    lock: {
+      ...closed,
+      required: ['leaseMs'],
+      properties: { leaseMs, eventuallyAcquired: { type: 'boolean' } },
+    },
+    election: { ...closed, required: ['leaseMs'], properties: { leaseMs } },
     faults: { type: 'array', items: { enum: nemeses } },
     nemeses: { type: 'array', items: { enum: nemeses } },
     timeoutMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
@@ -103,6 +112,8 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     roles: new Map(contexts.map(({ name, role }) => [name, role])),
     servers: contexts[0]?.servers.map(({ name }) => name) ?? [],
     clients: contexts.filter(isClient).map(({ name }) => name),
+    services: contexts.filter(({ role }) => system.roles[role]?.service).map(({ name }) => name),
+    leases: leasesOf(system),
   }
   registerWorkload(file, systemWorkload(file, system, hosts))
   const isRedis = ({ role }: Host) => system.roles[role]?.service === 'redis'
@@ -114,7 +125,8 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
   const launches = contexts
     .filter((host) => !isRedis(host))
     .map((context): [string, HostLaunch] => {
-      const role = system.roles[context.role] ?? {}
+      const given = system.roles[context.role] ?? {}
+      const role = given.service ? { ...given, command: etcdCommandOf } : given
       const settings = {
         context,
         hosts: contexts.map(({ name }) => name),
@@ -122,6 +134,8 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
         hasStart: role.start !== undefined,
         hasScript: role.command !== undefined,
         isClient: isClient(context),
+        declared: (['lock', 'election'] as const).filter((kind) => system[kind]),
+        readyPort: role.service && context.port,
       }
       return [context.name, { launch: launchOf(file, role, context), settings }]
     })
@@ -129,6 +143,17 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     nemeses: system.faults ?? system.nemeses,
     hosts: new Map(launches),
     redisHosts: new Map(redisHosts),
+  }
+}
+
+function leasesOf({ lock, election }: System): Leases | undefined {
+  if (!lock && !election) return undefined
+  return {
+    lock: lock && {
+      leaseMicros: 1_000 * lock.leaseMs,
+      isEventuallyAcquired: lock.eventuallyAcquired ?? false,
+    },
+    election: election && { leaseMicros: 1_000 * election.leaseMs },
   }
 }
 
@@ -166,6 +191,9 @@ function checkSystem(file: string, system: System): void {
     finalRequests = [],
   } = system
   const names = Object.keys(roles)
+  const hasLeases = leasesOf(system) !== undefined
+  const problem = clientProblem(system, hasLeases) ?? readyRoleProblem(system)
+  if (problem) refuse(problem)
   if (names.length === 0) refuse('roles is empty: say how to start at least one server')
   if (system.faults && system.nemeses)
     refuse('nemeses is another name for faults: give only one of them')
@@ -180,13 +208,37 @@ function checkSystem(file: string, system: System): void {
   }
   if (hostContextsOf(system).length > maxHosts)
     refuse(`a system may have at most ${maxHosts} hosts`)
-  if (!model && !converges && Object.keys(properties).length === 0)
-    refuse('nothing would be checked: give a model, converges: true, or properties')
+  if (!hasLeases && !model && !converges && Object.keys(properties).length === 0)
+    refuse(
+      'nothing would be checked: give a model, converges: true, properties, a lock or an election',
+    )
   if (converges && finalRequests.length === 0)
     refuse("converges compares the replies to finalRequests, so give one, such as { type: 'read' }")
 }
 
-function hostContextsOf({ roles, clients = defaultClients }: System): HostContext[] {
+/** Only a lock or an election can be checked without any request. */
+function clientProblem(system: System, hasLeases: boolean): string | undefined {
+  const needClient = [
+    'requests',
+    'clients',
+    'finalRequests',
+    'readOnly',
+    'model',
+    'converges',
+    'properties',
+  ] as const
+  if (system.client)
+    return system.requests ? undefined : 'the system has a client, so it needs requests too'
+  const member = needClient.find((name) => system[name] !== undefined)
+  if (member) return `the system has ${member}, so it needs a client too`
+  if (!hasLeases) return 'the system needs client and requests, or else a lock or an election'
+  return Object.values(system.roles).every(({ service }) => service)
+    ? 'nothing would use the lock service: add a role with command or start, or a client'
+    : undefined
+}
+
+function hostContextsOf(system: System): HostContext[] {
+  const { roles, clients = system.client ? defaultClients : 0 } = system
   const counts = Object.entries(roles).map(([role, { count: hosts = 1 }]) => [role, hosts] as const)
   const all = [...counts, ['client', typeof clients === 'number' ? clients : 0] as const]
     .flatMap(([role, length]) => Array.from({ length }, (_, index) => ({ role, index })))
@@ -194,7 +246,7 @@ function hostContextsOf({ roles, clients = defaultClients }: System): HostContex
       (host, number): Host => ({
         name: `n${number}`,
         ...host,
-        port: roles[host.role]?.service === 'redis' ? 6379 + host.index : firstPort + number,
+        port: servicePortOf(system, host) ?? firstPort + number,
       }),
     )
   const servers = all.filter(({ role }) => role !== 'client')

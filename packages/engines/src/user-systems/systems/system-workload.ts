@@ -33,7 +33,9 @@ const linearizable = 'replies are linearizable'
 /** The requests and the properties of a system. The host of a client turns each request into a call of its function. */
 export function systemWorkload(file: string, system: System, hosts: SystemHosts): Workload {
   const { model, converges, readOnly = [], timeoutMs, properties = {} } = system
-  const own = workloadOf(file, { ...system, properties } as UserWorkload)
+  // A system without a client has no requests, so nothing is ever drawn from this.
+  const { requests = () => () => ({ type: 'none' }) } = system
+  const own = workloadOf(file, { ...system, requests, properties } as UserWorkload)
   const quickProperties: Workload['check'] = (history, settings) => ({
     properties: [
       ...(converges ? [convergence(operationsOf(history))] : []),

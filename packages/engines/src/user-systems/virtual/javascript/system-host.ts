@@ -3,6 +3,7 @@ import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
 import { defaultExportOf } from '../../../user-files/default-export.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
+import { installHolderAgent } from './holder-agent.ts'
 import { HostSockets } from './sockets/host-sockets.ts'
 import type { ThreadPool } from './thread-pool/thread-pool.ts'
 import type { Timers } from './time/timers.ts'
@@ -42,13 +43,14 @@ export class SystemHost {
   constructor({ link, threadPool, timers }: HostNode, settings: HostSettings) {
     this.#link = link
     this.#settings = settings
+    installHolderAgent(link, settings)
     this.sockets = new HostSockets({
       name: settings.context.name,
       hosts: settings.hosts,
       send: (call) => {
         link.reporter.writeStdout(`${JSON.stringify(call)}\n`)
         if (call.type === 'write') this.#counts.writes += 1
-        if (call.type !== 'listen') return
+        if (call.type !== 'listen' || call.port !== (settings.readyPort ?? call.port)) return
         this.#hasListened = true
         this.#onListening?.()
       },
@@ -114,7 +116,7 @@ export class SystemHost {
     if (hasStart || isClient) {
       const system = defaultExportOf(await import(pathToFileURL(file).href)) as System
       await system.roles[context.role]?.start?.(context)
-      if (isClient) this.#client = await system.client(context)
+      if (isClient) this.#client = await system.client?.(context)
       if (isClient && Object(this.#client) !== this.#client)
         this.#link.stop(
           'got no object from client(): return one with a function for each type of request',

@@ -33,6 +33,10 @@ export interface HostSettings {
   readonly hasScript: boolean
   readonly hasStart: boolean
   readonly isClient: boolean
+  /** Which of these two members the system has. */
+  readonly declared: readonly ('lock' | 'election')[]
+  /** The port on which its script must listen before the host is ready. By default, any port will do. */
+  readonly readyPort?: number | undefined
 }
 
 /** What an adapter needs to start a node. */

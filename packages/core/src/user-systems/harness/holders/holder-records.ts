@@ -1,0 +1,49 @@
+import { secondsText } from '../../../base/quantity.ts'
+import type { Micros } from '../../../model/index.ts'
+
+/** A point in a run. */
+export interface Moment {
+  /** Orders all moments, also those of one step. */
+  readonly position: number
+  readonly micros: Micros
+  /** The number of an event of the trace. */
+  readonly event: number
+}
+
+/** One acquisition of a lock, or one election of a leader. */
+export interface Holder {
+  readonly host: string
+  readonly isLeader: boolean
+  readonly name: string
+  readonly token: bigint | undefined
+  readonly acquired: Moment
+}
+
+/** An action that the resource has accepted. */
+export interface Action {
+  readonly holder: Holder
+  /** When the holder began it. */
+  readonly begun: Moment
+  /** The earliest moment at which it can have had its effect. */
+  readonly from: Moment
+  readonly to: Moment
+}
+
+export interface HolderViolation {
+  readonly property: string
+  readonly host: string
+  /** Words that follow the host's name. */
+  readonly why: string
+  /** The acquisitions and the actions that show it. */
+  readonly holders: readonly Holder[]
+  readonly actions: readonly Action[]
+}
+
+export function timeOf({ micros }: Pick<Moment, 'micros'>): string {
+  return secondsText(micros, { decimals: 3 })
+}
+
+/** `acquired 'job' with token 7`, or `won 'job'`. */
+export function acquisitionWords({ isLeader, name, token }: Holder): string {
+  return `${isLeader ? 'won' : 'acquired'} '${name}'${token === undefined ? '' : ` with token ${token}`}`
+}

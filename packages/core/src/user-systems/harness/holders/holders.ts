@@ -1,0 +1,190 @@
+import type { Micros } from '../../../model/index.ts'
+import type { HolderReport } from '../../protocol/holder-reports.ts'
+import type { Leases } from '../../protocol/workload.ts'
+import type { NodeUnderTest } from '../node-under-test.ts'
+import type { TestTrace } from '../test-trace.ts'
+import type { Timeline } from '../timeline.ts'
+import {
+  acquisitionWords,
+  type Holder,
+  type HolderViolation,
+  type Moment,
+} from './holder-records.ts'
+import { Leaders } from './leaders.ts'
+import { MutualExclusion } from './mutual-exclusion.ts'
+
+interface HoldersContext {
+  readonly leases: Leases
+  readonly timeline: Timeline
+  readonly trace: TestTrace
+  readonly nodes: ReadonlyMap<string, NodeUnderTest>
+  fire(trigger: 'acquired' | 'acting', host: string): void
+  violated(violation: HolderViolation): void
+}
+
+/** An action whose outcome is not known yet. */
+interface OpenAction {
+  readonly holder: Holder
+  begun?: Moment
+  /** When data of its host first arrived after it had begun. */
+  arrived?: Moment
+}
+
+/** What the current process of a host has reported, by the numbers that the process has given. */
+interface Process {
+  readonly holders: Map<number, Holder>
+  readonly actions: Map<number, OpenAction>
+}
+
+/** Follows who holds the locks of a system and who leads its elections, as the hosts report it. */
+export class Holders {
+  readonly counts = { locks: 0, elections: 0, tokens: 0, accepted: 0, refused: 0, takeovers: 0 }
+  /** The host that has last acquired a lock, won an election, or set out to act. */
+  latest: string | undefined
+  lastLock: Holder | undefined
+  /** By name. */
+  readonly elections = new Map<string, Leaders>()
+  violation: HolderViolation | undefined
+  /** When the test ended its faults. */
+  faultsEndedMicros: Micros = Number.POSITIVE_INFINITY
+  readonly #context: HoldersContext
+  readonly #exclusions = new Map<string, MutualExclusion>()
+  readonly #processes = new Map<string, Process>()
+  #position = 0
+
+  constructor(context: HoldersContext) {
+    this.#context = context
+  }
+
+  get leases(): Leases {
+    return this.#context.leases
+  }
+
+  get isLockAcquiredAgain(): boolean {
+    return this.lastLock !== undefined && this.lastLock.acquired.micros >= this.faultsEndedMicros
+  }
+
+  /** Whether all that must eventually hold does so now. */
+  get hasSettled(): boolean {
+    const { lock, election } = this.leases
+    const elections = [...this.elections.values()]
+    const haveLeaders =
+      elections.length > 0 &&
+      elections.every((one) => one.current.length === 1 && one.isStable(this.faultsEndedMicros))
+    return (!election || haveLeaders) && (!lock?.isEventuallyAcquired || this.isLockAcquiredAgain)
+  }
+
+  note(host: string, report: HolderReport): void {
+    const process = this.#processes.get(host) ?? { holders: new Map(), actions: new Map() }
+    this.#processes.set(host, process)
+    if ('name' in report) {
+      const { type, name, token } = report
+      const holder = {
+        host,
+        isLeader: type === 'elected',
+        name,
+        token: token === undefined ? undefined : BigInt(token),
+        acquired: this.#now(host),
+      }
+      process.holders.set(report.holder, holder)
+      return this.#acquired(holder)
+    }
+    const holder = process.holders.get(report.holder) as Holder
+    if (report.type !== 'stepped-down') return this.#noteAction(process, holder, report)
+    this.#context.trace.mark(host, `steps down from '${holder.name}'`)
+    this.elections.get(holder.name)?.steppedDown(holder)
+  }
+
+  /** A partition can hold back a write that was sent in time. No action has an effect before some of its host's data arrives. */
+  dataArrived(from: string): void {
+    for (const action of this.#processes.get(from)?.actions.values() ?? [])
+      if (action.begun) action.arrived ??= this.#now(from)
+  }
+
+  crashed(host: string): void {
+    this.#processes.delete(host)
+    for (const leaders of this.elections.values()) leaders.forget(host)
+  }
+
+  #acquired(holder: Holder): void {
+    const { counts } = this
+    const { host, name, isLeader, token } = holder
+    this.#context.trace.mark(host, `has ${acquisitionWords(holder)}`)
+    counts[isLeader ? 'elections' : 'locks'] += 1
+    if (token !== undefined) counts.tokens += 1
+    if (this.#isTakeover(holder)) counts.takeovers += 1
+    if (isLeader) this.#leadersOf(name).elected(holder)
+    else this.lastLock = holder
+    this.#violate(this.#exclusionOf(holder).acquired(holder))
+    this.#fire('acquired', host)
+  }
+
+  /** Whether another host still counts on the same lock. */
+  #isTakeover({ host, name, isLeader }: Holder): boolean {
+    const acting = [...this.#processes.values()].flatMap(({ actions }) => [...actions.values()])
+    const others = isLeader
+      ? (this.elections.get(name)?.current ?? [])
+      : acting.map(({ holder }) => holder)
+    return others.some((other) => other.name === name && other.host !== host)
+  }
+
+  #noteAction(
+    { actions }: Process,
+    holder: Holder,
+    { type, action: number }: Extract<HolderReport, { action: number }>,
+  ): void {
+    const { host, name } = holder
+    if (type === 'acting') {
+      actions.set(number, { holder })
+      return this.#fire('acting', host)
+    }
+    const open = actions.get(number) as OpenAction
+    const now = this.#now(host)
+    if (type === 'begun') {
+      open.begun = now
+      return this.#context.trace.mark(host, `begins to act as the holder of '${name}'`)
+    }
+    actions.delete(number)
+    this.counts[type] += 1
+    this.#context.trace.mark(host, `learns that its action was ${type}`)
+    if (type === 'refused') return
+    const action = { holder, begun: open.begun ?? now, from: open.arrived ?? now, to: now }
+    this.#violate(this.#exclusionOf(holder).accepted(action))
+  }
+
+  /** The fault strikes after the host's step. */
+  #fire(trigger: 'acquired' | 'acting', host: string): void {
+    this.#context.timeline.after(0, () => {
+      this.latest = host
+      this.#context.fire(trigger, host)
+    })
+  }
+
+  #violate(violation: HolderViolation | undefined): void {
+    if (!violation || this.violation) return
+    this.violation = violation
+    this.#context.violated(violation)
+  }
+
+  #exclusionOf({ isLeader, name }: Holder): MutualExclusion {
+    const key = `${isLeader} ${name}`
+    const exclusion = this.#exclusions.get(key) ?? new MutualExclusion()
+    this.#exclusions.set(key, exclusion)
+    return exclusion
+  }
+
+  #leadersOf(name: string): Leaders {
+    const { timeline, nodes, leases } = this.#context
+    const leaseMicros = leases.election?.leaseMicros ?? 0
+    const leaders =
+      this.elections.get(name) ??
+      new Leaders({ timeline, nodes, leaseMicros, violated: (one) => this.#violate(one) })
+    this.elections.set(name, leaders)
+    return leaders
+  }
+
+  #now(host: string): Moment {
+    const { timeline, trace } = this.#context
+    return { position: this.#position++, micros: timeline.testMicros, event: trace.latestOf(host) }
+  }
+}

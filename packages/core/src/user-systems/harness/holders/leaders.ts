@@ -1,0 +1,98 @@
+import { timeSpan } from '../../../base/quantity.ts'
+import { type Micros, microsPerSecond } from '../../../model/index.ts'
+import type { NodeUnderTest } from '../node-under-test.ts'
+import type { Timeline, Timer } from '../timeline.ts'
+import { acquisitionWords, type Holder, type HolderViolation, timeOf } from './holder-records.ts'
+
+export const oldLeaderStepsDown = 'a replaced leader steps down'
+
+/**
+ * A host that is running can tell from its own clock that its lease has ended. Some libraries only give up after twice
+ * the lease, so two leaders may overlap for this many leases.
+ */
+const maxOverlapLeases = 2
+const pollMicros = 100_000
+/** A lease that was granted during the faults ends at most a lease later. The service then needs time to notice that. */
+const settlingMarginMicros = 5 * microsPerSecond
+
+interface LeadersContext {
+  readonly timeline: Timeline
+  readonly nodes: ReadonlyMap<string, NodeUnderTest>
+  readonly leaseMicros: Micros
+  violated(violation: HolderViolation): void
+}
+
+/** The hosts that believe that they lead one election. */
+export class Leaders {
+  /** By host, in the order of their elections. */
+  readonly #leaders = new Map<string, Holder>()
+  /** The longest time for which two running hosts have both led. */
+  maxOverlapMicros: Micros = 0
+  /** By host: since when it leads, on the timeline's own clock. */
+  readonly #electedMicros = new Map<string, Micros>()
+  readonly #context: LeadersContext
+  #changedMicros: Micros = 0
+  #poll: Timer | undefined
+
+  constructor(context: LeadersContext) {
+    this.#context = context
+  }
+
+  get current(): Holder[] {
+    return [...this.#leaders.values()]
+  }
+
+  /** Whether the same hosts have led since then, for longer than any earlier lease can have lasted. */
+  isStable(sinceMicros: Micros): boolean {
+    const { timeline, leaseMicros } = this.#context
+    const micros = timeline.testMicros - Math.max(sinceMicros, this.#changedMicros)
+    return micros >= leaseMicros + settlingMarginMicros
+  }
+
+  /** A host that leads already stays a leader since its first election, but only the new holder can step down. */
+  elected(holder: Holder): void {
+    if (!this.#leaders.has(holder.host)) {
+      this.#changedMicros = holder.acquired.micros
+      this.#electedMicros.set(holder.host, this.#context.timeline.nowMicros)
+    }
+    this.#leaders.set(holder.host, holder)
+    if (!this.#poll) this.#checkOverlap()
+  }
+
+  steppedDown(holder: Holder): void {
+    if (this.#leaders.get(holder.host) === holder) this.forget(holder.host)
+  }
+
+  forget(host: string): void {
+    if (this.#leaders.delete(host)) this.#changedMicros = this.#context.timeline.testMicros
+    this.#electedMicros.delete(host)
+  }
+
+  #checkOverlap(): void {
+    const { timeline, nodes, leaseMicros, violated } = this.#context
+    this.#poll = undefined
+    if (this.#leaders.size < 2) return
+    const running = [...this.#electedMicros].flatMap(([host, electedMicros]) => {
+      const runningMicros = nodes.get(host)?.runningSinceMicros
+      return runningMicros === undefined
+        ? []
+        : { host, sinceMicros: Math.max(electedMicros, runningMicros) }
+    })
+    const pair = running.sort((one, other) => one.sinceMicros - other.sinceMicros).slice(0, 2)
+    const micros = pair[1] ? timeline.nowMicros - pair[1].sinceMicros : 0
+    this.maxOverlapMicros = Math.max(this.maxOverlapMicros, micros)
+    if (micros <= maxOverlapLeases * leaseMicros) {
+      this.#poll = timeline.after(pollMicros, () => this.#checkOverlap())
+      return
+    }
+    const holders = this.current.filter((leader) => pair.some(({ host }) => host === leader.host))
+    const [first, second] = holders as [Holder, Holder]
+    violated({
+      property: oldLeaderStepsDown,
+      host: second.host,
+      why: `${acquisitionWords(second)} at ${timeOf(second.acquired)}, and ${first.host} had won it at ${timeOf(first.acquired)}. Both still led at ${timeOf({ micros: timeline.testMicros })}, after running side by side for more than ${maxOverlapLeases} leases of ${timeSpan(leaseMicros)}`,
+      holders,
+      actions: [],
+    })
+  }
+}

@@ -1,0 +1,72 @@
+import {
+  type Action,
+  acquisitionWords,
+  type Holder,
+  type HolderViolation,
+  timeOf,
+} from './holder-records.ts'
+
+export const oneHolder = 'one holder at a time'
+export const uniqueTokens = 'no fencing token is given twice'
+
+/**
+ * Checks one lock or election. A holder relies on the lock from its acquisition to its last accepted action, and these
+ * spans must not overlap. A holder that stalls past its lease, and whose actions are then refused, has no such span.
+ *
+ * A resource that checks fencing tokens accepts an old token until it has seen a newer one. So the spans of holders with
+ * tokens may overlap, as long as their actions are in the order of the tokens.
+ */
+export class MutualExclusion {
+  /** In the order in which they ended. */
+  readonly #actions: Action[] = []
+  readonly #holderByToken = new Map<bigint, Holder>()
+
+  acquired(holder: Holder): HolderViolation | undefined {
+    const { host, token } = holder
+    if (token === undefined) return undefined
+    const other = this.#holderByToken.get(token)
+    this.#holderByToken.set(token, holder)
+    // A host may learn twice of the same grant, for example after a restart.
+    if (!other || other.host === host) return undefined
+    const why = `${acquisitionWords(holder)} at ${timeOf(holder.acquired)}, but ${other.host} had got the same token at ${timeOf(other.acquired)}`
+    return { property: uniqueTokens, host, why, holders: [other, holder], actions: [] }
+  }
+
+  accepted(action: Action): HolderViolation | undefined {
+    const actions = this.#actions
+    const since = action.holder.acquired.position
+    const firstRecent = actions.findLastIndex(({ to }) => to.position < since) + 1
+    const other = actions.slice(firstRecent).find((earlier) => conflict(earlier, action))
+    actions.push(action)
+    return other && violationOf(other, action)
+  }
+}
+
+/** @param earlier ended before `later` did, and after the holder of `later` had acquired the lock */
+function conflict(earlier: Action, later: Action): boolean {
+  const [one, other] = [earlier.holder, later.holder]
+  if (one === other) return false
+  if (one.token !== undefined && other.token !== undefined)
+    return other.token < one.token && earlier.to.position < later.from.position
+  return (
+    one.acquired.position < later.from.position && other.acquired.position < earlier.from.position
+  )
+}
+
+function violationOf(earlier: Action, later: Action): HolderViolation {
+  const hasTokens = earlier.holder.token !== undefined && later.holder.token !== undefined
+  const isLaterStale =
+    hasTokens || later.holder.acquired.position < earlier.holder.acquired.position
+  const [stale, current] = isLaterStale ? [later, earlier] : [earlier, later]
+  const acquisition = ({ holder }: Action) =>
+    `${acquisitionWords(holder)} at ${timeOf(holder.acquired)}`
+  const { host } = stale.holder
+  const other = current.holder.host === host ? 'another holder on that host' : current.holder.host
+  return {
+    property: oneHolder,
+    host,
+    why: `${acquisition(stale)} and still acted at ${timeOf(stale.from)}, although ${other} ${acquisition(current)} and acted at ${timeOf(current.from)}`,
+    holders: [stale.holder, current.holder],
+    actions: [current, stale],
+  }
+}

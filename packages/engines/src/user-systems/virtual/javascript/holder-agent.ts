@@ -1,0 +1,59 @@
+import type { Leader } from '@quorate/core/system'
+import type { HolderReport } from '@quorate/core/user-systems/protocol/holder-reports'
+import { type HolderAgent, holderAgentKey } from '@quorate/core/user-systems/system/holders'
+import type { HostSettings } from '../lockstep/adapter.ts'
+import type { HarnessLink } from './harness-link.ts'
+
+const functionOf = { lock: 'acquired', election: 'elected' } as const
+
+/** Lets `acquired` and `elected` of `quorate/system` reach the harness, from any module of the host's program. */
+export function installHolderAgent(link: HarnessLink, { declared }: HostSettings): void {
+  const send = (report: HolderReport) => link.send(`${JSON.stringify(report)}\n`)
+  // The program may replace the global function later, for example with a mock.
+  const wait = setTimeout
+  let count = 0
+  const leaderOf = (holder: number): Leader => ({
+    async act<Result>(run: () => Result): Promise<Awaited<Result>> {
+      if (typeof run !== 'function')
+        link.stop('called act() without a function: write holder.act(() => write())')
+      const action = ++count
+      send({ holder, type: 'acting', action })
+      // A real process can stall between any two instructions, but a fault strikes only between two steps.
+      await new Promise((resolve) => wait(resolve, 0))
+      send({ holder, type: 'begun', action })
+      let isAccepted = false
+      try {
+        const result = await run()
+        isAccepted = result !== false
+        return result
+      } finally {
+        send({ holder, type: isAccepted ? 'accepted' : 'refused', action })
+      }
+    },
+    steppedDown: () => send({ holder, type: 'stepped-down' }),
+  })
+  const agent: HolderAgent = (kind, name, token) => {
+    const type = functionOf[kind]
+    if (!declared.includes(kind))
+      link.stop(
+        `called ${type}(), but the system has no ${kind}: add ${kind}: { leaseMs: ... } to it`,
+      )
+    if (typeof name !== 'string')
+      return link.stop(
+        `called ${type}() with a ${typeof name} as the name, which must be a string. The token comes second`,
+      )
+    if (token !== undefined && !isInteger(token))
+      link.stop(
+        `called ${type}() with the token ${String(token)}, but a fencing token must be an integer`,
+      )
+    const holder = ++count
+    send({ holder, type, name, token: token?.toString() })
+    return leaderOf(holder)
+  }
+  Reflect.set(globalThis, holderAgentKey, agent)
+}
+
+function isInteger(token: unknown): boolean {
+  if (typeof token === 'string') return /^-?\d+$/.test(token)
+  return typeof token === 'bigint' || Number.isSafeInteger(token)
+}
