@@ -34,6 +34,7 @@ interface OpenAction {
 interface Process {
   readonly holders: Map<number, Holder>
   readonly actions: Map<number, OpenAction>
+  last?: Holder
 }
 
 /** Follows who holds the locks of a system and who leads its elections, as the hosts report it. */
@@ -75,7 +76,7 @@ export class Holders {
   }
 
   note(host: string, report: HolderReport): void {
-    const process = this.#processes.get(host) ?? { holders: new Map(), actions: new Map() }
+    const process: Process = this.#processes.get(host) ?? { holders: new Map(), actions: new Map() }
     this.#processes.set(host, process)
     if ('name' in report) {
       const { type, name, token } = report
@@ -87,6 +88,7 @@ export class Holders {
         acquired: this.#now(host),
       }
       process.holders.set(report.holder, holder)
+      process.last = holder
       return this.#acquired(holder)
     }
     const holder = process.holders.get(report.holder) as Holder
@@ -119,12 +121,18 @@ export class Holders {
     this.#fire('acquired', host)
   }
 
-  /** Whether another host still counts on the same lock. */
+  /** Whether another host still counts on the same lock: it leads, it is acting, or it has been paused since its acquisition. */
   #isTakeover({ host, name, isLeader }: Holder): boolean {
-    const acting = [...this.#processes.values()].flatMap(({ actions }) => [...actions.values()])
+    const { nodes, trace } = this.#context
+    const isStalled = (one: Holder) =>
+      nodes.get(one.host)?.runningSinceMicros === undefined &&
+      trace.latestOf(one.host) === one.acquired.event
     const others = isLeader
       ? (this.elections.get(name)?.current ?? [])
-      : acting.map(({ holder }) => holder)
+      : [...this.#processes.values()].flatMap(({ last, actions }) => [
+          ...(last && isStalled(last) ? [last] : []),
+          ...[...actions.values()].map(({ holder }) => holder),
+        ])
     return others.some((other) => other.name === name && other.host !== host)
   }
 

@@ -14,6 +14,8 @@ import type { TestFault } from '../test-fault.ts'
 
 /** Of every five seeds, these have outages. The other two have long outages and long pauses. */
 const seedsInTurn = [1, 2, 4]
+/** The second of them begins with an outage of another host than the holder. */
+const slotOfOthers = 1
 const seedsPerTurn = 5
 const outagesPerSeed = 2
 const firstMicros = microsPerSecond
@@ -47,11 +49,18 @@ export function drawLeaseOutages(
   const slot = seedsInTurn.indexOf(seed % seedsPerTurn)
   if (!leases || slot < 0 || hasPassMarks(settings)) return undefined
   const random = new Random(seed).split('lease outages')
-  const aims = aimsOf(settings, leases, random)
-  if (aims.length === 0) return undefined
+  const ofHolder = holderAims(settings, leases)
+  const ofOthers = otherAims(settings, random)
+  // The aims take turns, since chance would leave some of them out of a short search.
+  const turn = Math.floor(seed / seedsPerTurn)
+  const isOfOthers = ofHolder.length === 0 || (slot === slotOfOthers && ofOthers.length > 0)
+  const first = isOfOthers
+    ? ofOthers[turn % ofOthers.length]
+    : ofHolder[(2 * turn + Math.min(1, slot)) % ofHolder.length]
+  if (!first) return undefined
   const leaseMicros = longestLeaseMicros(leases)
-  // The longer outage shows whether a leader steps down, and leaves the next holder time for a long job.
-  const inLeases = random.bernoulli(1 / 3) && seed > 1 ? 3.5 : 1.2
+  // The longer outage outlasts the point at which a library gives its lease up, and leaves time for a long job.
+  const inLeases = random.bernoulli(isOfOthers ? 2 / 3 : 1 / 3) ? 3.5 : 1.2
   const forMicros =
     1_000 * Math.ceil((inLeases * leaseMicros) / 1_000) + between(random, 3_000, 5_000)
   const periodMicros = forMicros + gapMicros
@@ -61,9 +70,9 @@ export function drawLeaseOutages(
   const timeLimitSeconds =
     (limitMicros + (isTimeLimitFixed ? 0 : count * forMicros)) / microsPerSecond
   if (count < 1 || settings.rate * timeLimitSeconds > maxRequests) return undefined
-  // The aims take turns, since chance would leave some of them out of a short search.
-  const turn = Math.floor(seed / seedsPerTurn) * seedsInTurn.length + slot
-  const chosen = [aims[turn % aims.length] as Aim, random.pick(aims)].slice(0, count)
+  // What the first outage has broken may show only when the holder changes.
+  const certain = ofHolder.filter(({ trigger }) => leases.lock || trigger === undefined)
+  const chosen = [first, random.pick(certain.length > 0 ? certain : ofOthers)].slice(0, count)
   return {
     atMicros: firstMicros,
     forMicros: count * periodMicros - gapMicros,
@@ -83,37 +92,51 @@ export function drawLeaseOutages(
   }
 }
 
-/** The outages that the kinds of fault allow: those of the holder, then those of another host and of the lock service. */
-function aimsOf(settings: TestSettings, { lock, election }: Leases, random: Random): Aim[] {
-  const { nemeses, nodeIds, workload } = settings
-  const { services = [], servers = [] } = workloadNamed(workload).system ?? {}
-  const named = (hosts: readonly string[]): Target => ({
-    kind: 'nodes',
-    nodes: hosts.map(numberOf),
-  })
-  const others = nodeIds.filter((host) => !services.includes(host))
-  const other = named(others.length > 0 ? [random.pick(others)] : services)
-  const isolate = (target: Target): Aim => ({ action: { kind: 'isolate', target } })
-  const crash = nemeses.find((name) => name === 'kill' || name === 'power-loss')
-  const mayPause = nemeses.includes('pause')
-  const mayPartition = nemeses.includes('partition')
-  const hasService = services.length > 0
-  // A leader may never act, and is elected only once.
-  const ofHolder = (aim: Aim): Aim[] => [
+/** The outages of the holder that the kinds of fault allow. A leader may never act, so some wait for no trigger. */
+function holderAims(settings: TestSettings, { lock, election }: Leases): Aim[] {
+  const { nemeses, services, servers, crash } = partsOf(settings)
+  const atEachMoment = (aim: Aim): Aim[] => [
     ...(election ? [aim] : []),
     { ...aim, trigger: 'acting' },
     ...(lock ? [{ ...aim, trigger: 'acquired' }] : []),
   ]
+  const whileHolding = (aim: Aim): Aim[] => [lock ? { ...aim, trigger: 'acquired' } : aim]
+  // The holder can then still reach the resource.
   const cutOffFromService: Aim = {
     action: { kind: 'partition', groups: [], sides: [[holder], [named(services)]] },
-    ...(lock && { trigger: 'acquired' }),
   }
-  const mayCrashHolder = crash && servers.some((host) => others.includes(host))
+  const mayPartition = nemeses.includes('partition')
   return [
-    mayPause && [...ofHolder(nodeFault('pause', holder)), nodeFault('pause', other)],
-    mayPartition && [...ofHolder(isolate(holder)), isolate(other)],
-    mayPartition && hasService && [cutOffFromService],
-    mayCrashHolder && [{ ...nodeFault(crash, holder), ...(lock && { trigger: 'acquired' }) }],
-    crash && hasService && [nodeFault(crash, named(services))],
+    nemeses.includes('pause') && atEachMoment(nodeFault('pause', holder)),
+    mayPartition && atEachMoment(isolate(holder)),
+    mayPartition && services.length > 0 && whileHolding(cutOffFromService),
+    crash && servers.length > services.length && whileHolding(nodeFault(crash, holder)),
   ].flatMap((aims) => aims || [])
+}
+
+/** The outages of the lock service, and of a host that may be waiting for its turn. */
+function otherAims(settings: TestSettings, random: Random): Aim[] {
+  const { nemeses, services, servers, crash } = partsOf(settings)
+  const hosts = settings.nodeIds.filter((host) => !services.includes(host))
+  const host = random.pick(hosts)
+  return [
+    crash && services.length > 0 && nodeFault(crash, named(services)),
+    crash && servers.includes(host) && nodeFault(crash, named([host])),
+    nemeses.includes('pause') && nodeFault('pause', named([host])),
+    nemeses.includes('partition') && isolate(named([host])),
+  ].flatMap((aim) => aim || [])
+}
+
+function partsOf({ nemeses, workload }: TestSettings) {
+  const { services = [], servers = [] } = workloadNamed(workload).system ?? {}
+  const crash = nemeses.find((name) => name === 'kill' || name === 'power-loss')
+  return { nemeses, services, servers, crash }
+}
+
+function named(hosts: readonly string[]): Target {
+  return { kind: 'nodes', nodes: hosts.map(numberOf) }
+}
+
+function isolate(target: Target): Aim {
+  return { action: { kind: 'isolate', target } }
 }
