@@ -107,7 +107,7 @@ async function bundleCompiler(build) {
   return output
 }
 
-/** The files that modules look for beside themselves: the templates of `quorate new`, the job queue, and the adapters for Python and Rust. */
+/** The files that modules look for beside themselves: the templates of `quorate new`, the job queue, and the adapters for Python, Rust and Redis. */
 function copyDataFiles() {
   copyFileSync(join(cli, 'src/commands/first-come.ts'), join(target, 'first-come.ts'))
   for (const folder of ['chains', 'protocols', 'systems/register']) {
@@ -126,7 +126,7 @@ function copyDataFiles() {
   cpSync(join(cli, 'src/exercises/exercise-templates'), join(target, 'exercise-templates'), {
     recursive: true,
   })
-  cpSync(join(engines, 'src/user-systems/virtual/rust/preload'), join(target, 'preload'), {
+  cpSync(join(engines, 'src/user-systems/virtual/native/preload'), join(target, 'preload'), {
     recursive: true,
   })
   cpSync(join(engines, 'src/user-systems/virtual/python'), target, {

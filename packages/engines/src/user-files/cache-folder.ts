@@ -4,7 +4,7 @@ import { join } from 'node:path'
 
 const maxUnusedMs = 24 * 60 * 60 * 1000
 
-type Language = 'go' | 'rust' | 'typescript'
+type Language = 'c' | 'go' | 'typescript'
 
 /** The folder for what was compiled. It outlives a test, so that the next one need not compile again. */
 export function cacheFolderPath(language: Language): string {

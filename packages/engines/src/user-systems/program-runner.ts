@@ -76,6 +76,11 @@ export class ProgramRunner {
     return this.#virtual !== undefined
   }
 
+  /** Sentences for the report that name the installed programs on which a seed's trace depends. */
+  get notes(): readonly string[] {
+    return this.#virtual?.notes ?? []
+  }
+
   async prepare(): Promise<void> {
     const { program, signal, notify } = this.#options
     for (const warning of new Set(this.#scripts().flatMap((one) => envFileWarning(one) ?? [])))
@@ -84,7 +89,7 @@ export class ProgramRunner {
     const adapter =
       typeof program === 'string'
         ? await lockstepProgramOf(this.#command, signal)
-        : systemProgramOf(program, this.#command.directory)
+        : await systemProgramOf(program, this.#command.directory, signal)
     if ('unsupported' in adapter) return this.#fallBack(adapter.unsupported)
     this.#virtual = adapter
     for (const warning of adapter.warnings ?? []) notify(warning)

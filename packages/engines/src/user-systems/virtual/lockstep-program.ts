@@ -8,6 +8,7 @@ import { javaScriptAdapter } from './javascript/javascript-adapter.ts'
 import { launchOf, type NodeCommand } from './launch/launch.ts'
 import type { Adapter, AdapterSettings, Unsupported } from './lockstep/adapter.ts'
 import { pythonAdapter } from './python/python-adapter.ts'
+import { prepareRedis, redisAdapter } from './redis/redis-adapter.ts'
 import { isRustBinary, rustAdapter } from './rust/rust-adapter.ts'
 import { wasiAdapter } from './wasi/wasi-adapter.ts'
 import { webAssembly } from './wasi/web-assembly.ts'
@@ -21,11 +22,33 @@ type Prepared = PreparedProgram | Unsupported
 const defaultStepTimeoutMs = 10_000
 
 /** Prepares the hosts of a system, which run only in virtual time. */
-export function systemProgramOf({ hosts }: LoadedSystem, directory: string): Prepared {
-  return named(
-    'JavaScript',
-    javaScriptAdapter(hosts, { directory, stepTimeoutMs: defaultStepTimeoutMs }),
-  )
+export async function systemProgramOf(
+  system: LoadedSystem,
+  directory: string,
+  signal: AbortSignal,
+): Promise<Prepared> {
+  const settings = { directory, stepTimeoutMs: defaultStepTimeoutMs }
+  if (system.redisHosts.size === 0)
+    return named('JavaScript', javaScriptAdapter(system.hosts, settings))
+  const server = await prepareRedis(system.redisHosts, signal)
+  if ('unsupported' in server) return server
+  const scripts = javaScriptAdapter(system.hosts, settings)
+  if ('unsupported' in scripts) return scripts
+  const redis = redisAdapter(system, server, settings)
+  const programOf = (name = '') => (system.redisHosts.has(name) ? redis : scripts).program
+  return named('JavaScript', {
+    ...scripts,
+    notes: redis.notes ?? [],
+    // All hosts have their directories in one place.
+    program: {
+      ...scripts.program,
+      start: (seed, node) => programOf(node?.name).start(seed, node),
+    },
+    close() {
+      redis.close()
+      scripts.close()
+    },
+  })
 }
 
 /**

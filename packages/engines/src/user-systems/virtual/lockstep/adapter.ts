@@ -7,6 +7,8 @@ export interface Adapter {
   readonly program: LockstepProgram
   /** What the user should know about how it was compiled. */
   readonly warnings?: readonly string[]
+  /** Sentences for the report that name the installed programs on which a seed's trace depends. */
+  readonly notes?: readonly string[]
   /** Ends all its nodes, processes and threads. */
   close(): void
 }

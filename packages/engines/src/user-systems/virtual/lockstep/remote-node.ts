@@ -17,6 +17,8 @@ export interface AdapterLink {
   flush?(): void
   /** Called each second of a step: what the program is doing, if that is outside the adapter's control. */
   escapeInStep?(): string | undefined
+  /** What to look for if a step does not end, in place of the default advice. */
+  readonly endlessStepAdvice?: string
   /** Whether the program is waiting for our compiler, which must not count against its step. */
   isCompiling?(): boolean
   /** Ends the program. It is called once. */
@@ -107,7 +109,8 @@ class RemoteNode implements LockstepNode {
     if (this.#secondsInStep++ * 1000 < this.#stepTimeoutMs) return
     const failure =
       `ran for ${secondsText(this.#stepTimeoutMs * 1000)} of real time without waiting for a message or a timer: ` +
-      'look for an endless loop or a blocking call. With --bin, you can also try --real-time'
+      (this.#link.endlessStepAdvice ??
+        'look for an endless loop or a blocking call. With --bin, you can also try --real-time')
     this.#link.flush?.()
     this.#end({ failure }, true)
   }

@@ -5,7 +5,7 @@ import { isExecutable, type NodeCommand } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, Unsupported } from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'
 import { remoteProgram } from '../lockstep/remote-node.ts'
-import { preloadLibrary } from './preload-library.ts'
+import { isLinkedWithGlibc, preloadLibrary } from '../native/preload-library.ts'
 
 /** Even a stripped binary has the paths of the standard library, for its panics. */
 export function isRustBinary(bytes: Buffer): boolean {
@@ -21,17 +21,12 @@ export async function rustAdapter(
 ): Promise<Adapter | Unsupported> {
   if (process.platform !== 'linux') return { unsupported: 'Virtual time for Rust needs Linux.' }
   if (!isExecutable(bin)) return { unsupported: `${basename(bin)} is not executable.` }
-  // The name of glibc's dynamic loader is at the start of the file.
-  if (!bytes.subarray(0, 4096).includes('/ld-linux'))
+  if (!isLinkedWithGlibc(bytes))
     return {
       unsupported: `${basename(bin)} is not dynamically linked with glibc: for virtual time, build it for a target that ends in -linux-gnu.`,
     }
-  const library = await preloadLibrary(signal)
+  const library = await preloadLibrary('Rust', signal)
   if (typeof library !== 'string') return library
-  if (/[\s:]/.test(library))
-    return {
-      unsupported: `LD_PRELOAD cannot name ${library}: set XDG_CACHE_HOME to a path without spaces and colons.`,
-    }
   const groups = new ProcessGroups()
   const command = { executable: bin, args, env: { LD_PRELOAD: library } }
   const program = remoteProgram((node, receive) => {

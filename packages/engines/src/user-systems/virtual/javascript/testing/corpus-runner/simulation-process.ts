@@ -40,7 +40,9 @@ async function answerOf(question: Question): Promise<Answer> {
 }
 
 async function programOf(system: string): Promise<PreparedProgram> {
-  const program = programs.get(system) ?? systemProgramOf(await loadSystem(system), directory)
+  const program =
+    programs.get(system) ??
+    (await systemProgramOf(await loadSystem(system), directory, new AbortController().signal))
   if ('unsupported' in program) throw new Error(program.unsupported)
   programs.set(system, program)
   return program

@@ -1,10 +1,5 @@
-// Stops the program before it does something that virtual time cannot follow. None of these returns, so their
-// parameters do not matter.
-#include "preload.h"
-
-#define FORBID(name, action) \
-  REPLACES void name##_escape(void) __asm__(#name); \
-  void name##_escape(void) { link_escape(action); }
+// Stops the program before it does something that virtual time cannot follow.
+#include "../preload.h"
 
 FORBID(bind, "opened a socket")
 FORBID(connect, "opened a socket")

@@ -20,8 +20,12 @@ int64_t deadline_of(const struct timespec *time, clockid_t clock, bool is_absolu
   return monotonic_micros + micros - (is_absolute ? micros_of(clock) : 0);
 }
 
+int64_t deadline_after(int timeout_ms) {
+  return timeout_ms < 0 ? NEVER : monotonic_micros + (int64_t)1000 * timeout_ms;
+}
+
 REPLACES int clock_gettime(clockid_t clock, struct timespec *time) {
-  charge_polling(1);
+  if (clock_reads_are_polls) charge_polling(1);
   time->tv_sec = micros_of(clock) / MICROS_PER_SECOND;
   time->tv_nsec = micros_of(clock) % MICROS_PER_SECOND * 1000;
   return 0;

@@ -7,7 +7,9 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-#include "preload.h"
+#include "rust.h"
+
+const bool clock_reads_are_polls = true;
 
 REPLACES ssize_t read(int fd, void *buffer, size_t length) {
   if (fd != STDIN_FILENO || !is_scheduled()) {
@@ -21,7 +23,7 @@ REPLACES ssize_t read(int fd, void *buffer, size_t length) {
     return -1;
   }
   while (!link_has_input()) wait_for(&descriptors_changed, NEVER);
-  return (ssize_t)link_take_input(buffer, length);
+  return (ssize_t)buffer_take(&link_input, buffer, length);
 }
 
 REPLACES ssize_t write(int fd, const void *data, size_t length) {
@@ -46,10 +48,6 @@ REPLACES ssize_t writev(int fd, const struct iovec *parts, int count) {
     if ((size_t)written < parts[i].iov_len) break;
   }
   return total;
-}
-
-static int64_t deadline_after(int timeout_ms) {
-  return timeout_ms < 0 ? NEVER : monotonic_micros + (int64_t)1000 * timeout_ms;
 }
 
 REPLACES int epoll_wait(int fd, struct epoll_event *events, int max_events, int timeout_ms) {

@@ -19,14 +19,27 @@ const flags = [
   '-D_GNU_SOURCE',
 ]
 
-/** The path of the library that gives a native program virtual time. It is compiled on first use. */
-export async function preloadLibrary(signal: AbortSignal): Promise<string | Unsupported> {
-  const files = readdirSync(sourceFolder)
-    .sort()
-    .map((name) => join(sourceFolder, name))
+/**
+ * The path of the library that gives a native program virtual time. It is compiled on first use, from the common
+ * sources and those for that kind of program.
+ */
+export async function preloadLibrary(
+  kind: 'Rust' | 'Redis',
+  signal: AbortSignal,
+): Promise<string | Unsupported> {
+  const files = [sourceFolder, join(sourceFolder, kind.toLowerCase())].flatMap((folder) =>
+    readdirSync(folder)
+      .filter((name) => /\.[ch]$/.test(name))
+      .sort()
+      .map((name) => join(folder, name)),
+  )
   const hash = createHash('sha256').update(`${process.arch} ${flags.join()}`)
   for (const file of files) hash.update(readFileSync(file))
-  const path = join(cacheFolder('rust'), `${hash.digest('hex').slice(0, 16)}.so`)
+  const path = join(cacheFolder('c'), `${hash.digest('hex').slice(0, 16)}.so`)
+  if (/[\s:]/.test(path))
+    return {
+      unsupported: `LD_PRELOAD cannot name ${path}: set XDG_CACHE_HOME to a path without spaces and colons.`,
+    }
   if (existsSync(path)) {
     utimesSync(path, new Date(), new Date())
     return path
@@ -44,12 +57,17 @@ export async function preloadLibrary(signal: AbortSignal): Promise<string | Unsu
     const { code, stderr = '' } = error as { code?: unknown; stderr?: string }
     const why =
       code === 'ENOENT'
-        ? 'there is no cc on the PATH'
+        ? 'there is no cc on the PATH: install a C compiler, as with `apt install gcc`'
         : (/.*error.*/.exec(stderr)?.[0] ?? String(error))
     return {
-      unsupported: `Virtual time for Rust needs a small C library, which could not be compiled (${why}).`,
+      unsupported: `Virtual time for ${kind} needs a small C library, which could not be compiled (${why}).`,
     }
   } finally {
     rmSync(temporary, { force: true })
   }
+}
+
+/** Whether a binary can preload the library. The name of glibc's dynamic loader is at the start of such a file. */
+export function isLinkedWithGlibc(bytes: Buffer): boolean {
+  return bytes.subarray(0, 4096).includes('/ld-linux')
 }

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "preload.h"
+#include "rust.h"
 
 // Begins the report, unless the descriptor is a pipe or a device.
 static bool begin_on_file(const char *kind, int fd, struct stat *status) {

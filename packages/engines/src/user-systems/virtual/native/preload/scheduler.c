@@ -14,8 +14,6 @@
 
 // These are the figures of polling-cost.ts, which explains them.
 enum { POLLS_PER_CHARGE = 1000, MIN_CHARGE_MICROS = 1000, MAX_CHARGE_MICROS = 10000 };
-// Runtimes size their thread pools by this, and a seed must give the same run on every machine.
-enum { PROCESSORS = 2 };
 
 typedef struct Thread {
   // The thread blocks on this real semaphore until it is its turn.

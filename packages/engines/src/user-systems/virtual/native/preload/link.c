@@ -9,36 +9,16 @@
 
 enum { LINK_DESCRIPTOR = 3, MAX_HELD_BYTES = 65536 };
 
-typedef struct {
-  char *bytes;
-  size_t length, capacity;
-} Buffer;
-
 int64_t monotonic_micros, wall_micros;
 bool reports_files;
+Buffer link_input;
 
 // The C library's streams do not go through the functions that we replace.
 static FILE *steps, *reports;
-static Buffer unread;
 // For standard output and standard error: the start of a character whose rest has not been written yet.
 static Buffer unfinished[2];
 // The lines of standard output in this step.
 static int64_t lines;
-
-static void append(Buffer *buffer, const void *data, size_t length) {
-  if (buffer->length + length >= buffer->capacity) {
-    buffer->capacity = 2 * (buffer->length + length) + 64;
-    buffer->bytes = realloc(buffer->bytes, buffer->capacity);
-    if (!buffer->bytes) abort();
-  }
-  memcpy(buffer->bytes + buffer->length, data, length);
-  buffer->length += length;
-}
-
-static void drop_front(Buffer *buffer, size_t length) {
-  buffer->length -= length;
-  memmove(buffer->bytes, buffer->bytes + length, buffer->length);
-}
 
 static const char *next_command(void) {
   static char *text;
@@ -62,7 +42,7 @@ static void begin_step(void) {
   char *rest;
   monotonic_micros = strtoll(next_command(), &rest, 10);
   wall_micros = strtoll(rest, &rest, 10);
-  if (*rest == ' ') append(&unread, rest + 1, strlen(rest + 1));
+  if (*rest == ' ') buffer_append(&link_input, rest + 1, strlen(rest + 1));
   lines = 0;
 }
 
@@ -85,14 +65,7 @@ void link_next_step(int64_t wake_micros) {
   begin_step();
 }
 
-bool link_has_input(void) { return unread.length > 0; }
-
-size_t link_take_input(void *buffer, size_t length) {
-  if (length > unread.length) length = unread.length;
-  memcpy(buffer, unread.bytes, length);
-  drop_front(&unread, length);
-  return length;
-}
+bool link_has_input(void) { return link_input.length > 0; }
 
 static void put_string(const char *text, size_t length) {
   putc_unlocked('"', reports);
@@ -117,7 +90,7 @@ static size_t whole_characters(const Buffer *text) {
 
 void link_write_stream(int fd, const void *data, size_t length) {
   Buffer *text = &unfinished[fd - STDOUT_FILENO];
-  append(text, data, length);
+  buffer_append(text, data, length);
   size_t whole = whole_characters(text);
   fputs(fd == STDOUT_FILENO ? "{\"stdout\":" : "{\"stderr\":", reports);
   put_string(text->bytes, whole);
@@ -128,7 +101,7 @@ void link_write_stream(int fd, const void *data, size_t length) {
     ends_line = true;
     if (fd == STDOUT_FILENO) lines++;
   }
-  drop_front(text, whole);
+  buffer_drop(text, whole);
   // The log is passed on at once, since the program may be about to spin or abort.
   if (fd == STDERR_FILENO && ends_line) fflush(reports);
 }
@@ -146,16 +119,8 @@ void link_add_text(const char *name, const char *text) {
 void link_add_number(const char *name, int64_t number) { fprintf(reports, ",\"%s\":%" PRId64, name, number); }
 
 void link_add_data(const void *data, size_t length) {
-  static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  const unsigned char *bytes = data;
-  uint32_t bits = 0;
-  int count = 0;
   fputs(",\"data\":\"", reports);
-  for (size_t i = 0; i < length; i++) {
-    bits = bits << 8 | bytes[i];
-    for (count += 8; count >= 6; count -= 6) putc_unlocked(base64[bits >> (count - 6) & 63], reports);
-  }
-  if (count > 0) putc_unlocked(base64[bits << (6 - count) & 63], reports);
+  write_base64(reports, data, length);
   putc_unlocked('"', reports);
 }
 

@@ -1,11 +1,13 @@
 // A library for LD_PRELOAD that gives a dynamically linked program virtual time. It replaces the functions of the
-// C library that Rust's standard library and tokio use. Only one thread runs at a time, so nothing here needs a lock.
+// C library that the program uses. It is built from the files in this folder, together with those in either rust/ or
+// redis/. Only one thread runs at a time, so nothing here needs a lock.
 #pragma once
 
 #include <dlfcn.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <sys/types.h>
 #include <time.h>
 
@@ -19,16 +21,34 @@
     real;                                           \
   })
 
+// Replaces a function by one that stops the program. It does not return, so its parameters do not matter.
+#define FORBID(name, action) \
+  REPLACES void name##_escape(void) __asm__(#name); \
+  void name##_escape(void) { link_escape(action); }
+
 #define NEVER INT64_MAX
+// The priority of the constructor in start.c. A constructor without a priority runs after it.
+#define FIRST_PRIORITY 101
+
+// buffer.c
+typedef struct {
+  char *bytes;
+  size_t length, capacity;
+} Buffer;
+void buffer_append(Buffer *buffer, const void *data, size_t length);
+// Both remove bytes from the front.
+void buffer_drop(Buffer *buffer, size_t length);
+size_t buffer_take(Buffer *buffer, void *target, size_t max_length);
 
 // link.c: the connection to the harness.
 extern int64_t monotonic_micros, wall_micros;
 extern bool reports_files;
+// The lines that the harness has sent, and that the program has not read.
+extern Buffer link_input;
 uint64_t link_start(void);
 // Returns when the next step begins.
 void link_next_step(int64_t wake_micros);
 bool link_has_input(void);
-size_t link_take_input(void *buffer, size_t length);
 void link_write_stream(int fd, const void *data, size_t length);
 // A file operation is its kind, any number of fields, and its end.
 void link_begin_operation(const char *kind);
@@ -39,6 +59,8 @@ void link_end_operation(void);
 _Noreturn void link_escape(const char *action);
 
 // scheduler.c: one thread at a time.
+// Runtimes size their thread pools by this, and a seed must give the same run on every machine.
+enum { PROCESSORS = 2 };
 // Threads wait for this address until a line arrives or another thread writes to a descriptor.
 extern const char descriptors_changed;
 void scheduler_start(void);
@@ -49,7 +71,15 @@ bool wait_for(const void *address, int64_t deadline_micros);
 int wake(const void *address, int max_threads);
 void charge_polling(int polls);
 
+// base64.c
+void write_base64(FILE *file, const void *data, size_t length);
+// Decodes a string in place, and returns the number of bytes.
+size_t decode_base64(char *text);
+
 // clocks.c
+// Whether a thread that keeps reading the clock is put to sleep. Each of rust/ and redis/ defines this.
+extern const bool clock_reads_are_polls;
+int64_t deadline_after(int timeout_ms);
 int64_t deadline_of(const struct timespec *time, clockid_t clock, bool is_absolute);
 
 // randomness.c
@@ -57,6 +87,3 @@ void random_start(uint64_t seed);
 uint64_t random_next(void);
 void random_fill(void *buffer, size_t length);
 bool is_random_device(int fd);
-
-// files.c. Without an offset, which is -1, the data ends at the file's position.
-void report_write(int fd, const void *data, ssize_t length, off64_t offset);

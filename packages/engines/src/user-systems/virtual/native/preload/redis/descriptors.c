@@ -1,0 +1,58 @@
+// Reading, writing and polling descriptors. Besides its sockets, the server has pipes by which its threads wake it.
+#include <limits.h>
+#include <stdlib.h>
+#include <sys/epoll.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include "redis.h"
+
+bool has_polled;
+
+REPLACES ssize_t read(int fd, void *buffer, size_t length) {
+  Socket *socket = socket_of(fd);
+  return socket ? socket_read(socket, buffer, length) : REAL(read)(fd, buffer, length);
+}
+
+REPLACES ssize_t write(int fd, const void *data, size_t length) {
+  Socket *socket = socket_of(fd);
+  if (socket) return socket_write(socket, data, length);
+  // The server's signal handlers log without stdio.
+  if (fd == STDOUT_FILENO) return (ssize_t)fwrite(data, 1, length, stdout);
+  wake(&descriptors_changed, INT_MAX);
+  return REAL(write)(fd, data, length);
+}
+
+REPLACES ssize_t writev(int fd, const struct iovec *parts, int count) {
+  Buffer whole = {0};
+  for (int i = 0; i < count; i++) buffer_append(&whole, parts[i].iov_base, parts[i].iov_len);
+  ssize_t written = write(fd, whole.bytes, whole.length);
+  free(whole.bytes);
+  return written;
+}
+
+REPLACES int close(int fd) {
+  Socket *socket = socket_of(fd);
+  if (socket) socket_close(socket);
+  return REAL(close)(fd);
+}
+
+REPLACES int epoll_ctl(int epoll_fd, int operation, int fd, struct epoll_event *event) {
+  Socket *socket = socket_of(fd);
+  if (!socket) return REAL(epoll_ctl)(epoll_fd, operation, fd, event);
+  socket_watch(socket, operation == EPOLL_CTL_DEL ? &(struct epoll_event){0} : event);
+  return 0;
+}
+
+REPLACES int epoll_wait(int fd, struct epoll_event *events, int max_events, int timeout_ms) {
+  has_polled = true;
+  for (int64_t deadline = deadline_after(timeout_ms);;) {
+    sockets_receive();
+    int ready = sockets_poll(events, max_events);
+    int pipes = ready < max_events ? REAL(epoll_wait)(fd, events + ready, max_events - ready, 0) : 0;
+    if (pipes > 0) ready += pipes;
+    if (ready > 0 || deadline < monotonic_micros) return ready;
+    // Events may arrive together with the timeout.
+    if (!wait_for(&descriptors_changed, deadline)) deadline = monotonic_micros - 1;
+  }
+}

@@ -1,0 +1,59 @@
+import type { RedisHost } from '../../systems/system-file.ts'
+import { directiveRefusal, isRestricted } from './refusals.ts'
+
+const defaults = {
+  bind: '*',
+  'protected-mode': 'no',
+  save: '',
+  // That thread would wait on a real clock.
+  'jemalloc-bg-thread': 'no',
+  'set-proc-title': 'no',
+  // The report of a crash signals threads by their real ids.
+  'crash-log-enabled': 'no',
+  // On ARM, the server would stop because it may not fork to look for that bug.
+  'ignore-warnings': 'ARM64-COW-BUG',
+}
+
+/** The directives whose value is a list of words. */
+const listDirectives =
+  /^(user|client-output-buffer-limit|latency-tracking-info-percentiles|oom-score-adj-values|shutdown-on-sig(int|term))$/i
+
+/** What is wrong with a host's `config`, in words that follow `the config of n0`. */
+export function configProblem({ config }: RedisHost): string | undefined {
+  for (const [name, value] of Object.entries(config)) {
+    if (!/^\w[\w.-]*$/.test(name))
+      return `has ${JSON.stringify(name)}, which is not the name of a directive`
+    const reason = directiveRefusal(name, String(value))
+    if (reason !== undefined) return `sets ${name}, but ${reason}`
+  }
+  return undefined
+}
+
+/** The text of a host's `redis.conf`. */
+export function configFileOf({ port, config }: RedisHost): string {
+  // A directive that turns off a refused feature changes nothing, and not every version knows each such directive.
+  const effective = Object.entries(config).filter(([name]) => !isRestricted(name))
+  return [...Object.entries({ ...defaults, port }), ...effective]
+    .map(([name, value]) => {
+      const text = String(value)
+      const words = listDirectives.test(name) ? text.trim().split(/\s+/) : [text]
+      return `${name} ${words.map(quoted).join(' ')}\n`
+    })
+    .join('')
+}
+
+/** No character of a value can end the value or its line. */
+function quoted(value: string): string {
+  const escaped = Buffer.from(value)
+    .toString('latin1')
+    .replace(/[^ -~]|["\\]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`)
+  return `"${escaped}"`
+}
+
+/** Why a server has ended during its start, from its log. */
+export function startErrorIn(log: string): string {
+  const [, line, reason] = /^>>> '(.*)'\n(.*)/m.exec(log) ?? []
+  if (line !== undefined) return `rejected the directive ${line.split(' ', 1)[0]}: ${reason}`
+  const last = log.trim().split('\n').at(-1) ?? ''
+  return `could not start: ${last.replace(/^\d+:\w .*? [#*] /, '') || 'it printed nothing'}`
+}
