@@ -110,7 +110,7 @@ async function bundleCompiler(build) {
 /** The files that modules look for beside themselves: the templates of `quorate new`, the job queue, and the adapters for Python, Rust and Redis. */
 function copyDataFiles() {
   copyFileSync(join(cli, 'src/commands/first-come.ts'), join(target, 'first-come.ts'))
-  for (const folder of ['chains', 'protocols', 'systems/register']) {
+  for (const folder of ['chains', 'protocols', 'systems/register', 'systems/billing']) {
     cpSync(join(root, 'examples', folder), join(target, 'examples', folder), {
       recursive: true,
       filter: (path) => !path.endsWith('.json'),

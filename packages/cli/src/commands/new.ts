@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { UsageError } from '@quorate/engines/usage-error'
 import { type Command, Option } from 'commander'
 import { type ExerciseName, exerciseNames, writeExercise } from '../exercises/write-exercise.ts'
@@ -24,6 +24,7 @@ const exampleChains = [
 interface NewFlags {
   readonly chain?: boolean
   readonly system?: boolean
+  readonly lock?: boolean
   readonly example?: string
   readonly node?: Language
   readonly exercise?: ExerciseName
@@ -42,6 +43,9 @@ heaviest branch wins.
 
 With --system, it writes two files. The first is an ordinary server with a flaw.
 The second describes three such servers and their clients for quorate test.
+
+With --lock, it writes a folder with workers that share a lock on etcd or Redis,
+and their test. A worker that stalls can pay an invoice twice.
 
 With --node, the file is a program with no dependencies that speaks Maelstrom's
 protocol. It passes the echo workload. It also replicates a set (g-set), but has
@@ -64,6 +68,9 @@ Examples:
   quorate new my-store --system
   quorate test ./my-store.system.ts
 
+  quorate new billing --lock
+  quorate test ./billing/billing.system.ts
+
   quorate new my-node --node python
   quorate test -w echo --bin my-node.py
 
@@ -81,6 +88,7 @@ export function addNew(program: Command): void {
   )
   const chain = new Option('--chain', 'write the rules of a blockchain instead of a protocol')
   const system = new Option('--system', 'write an HTTP server and its test instead of a protocol')
+  const lock = new Option('--lock', 'write workers that share a lock, and their test')
   const example = new Option('--example <name>', 'start from this protocol or chain')
   program
     .command('new')
@@ -93,6 +101,7 @@ export function addNew(program: Command): void {
       example.choices([...exampleProtocols, ...exampleChains]).conflicts(['node', 'exercise']),
     )
     .addOption(system.conflicts(['chain', 'example', 'node', 'exercise']))
+    .addOption(lock.conflicts(['system', 'chain', 'example', 'node', 'exercise']))
     .addOption(node.choices(Object.keys(nodeExtensions)))
     .addOption(exercise.choices(exerciseNames).conflicts('node'))
     .addHelpText('after', help)
@@ -104,6 +113,7 @@ export function addNew(program: Command): void {
       if (options.exercise !== undefined) startExercise(name, options.exercise)
       else if (options.example !== undefined) writeExample(name, options.example, options.chain)
       else if (options.system) writeSystem(name)
+      else if (options.lock) writeLock(name)
       else if (options.chain) writeChain(name, 'heaviest')
       else if (options.node === undefined) writeProtocol(name)
       else writeNode(name, options.node)
@@ -170,6 +180,23 @@ function writeSystem(name: string): void {
   npx quorate test ./${system}
 
 The test finds a violation, since the server has a flaw that you can fix.
+`)
+}
+
+function writeLock(name: string): void {
+  if (existsSync(name)) throw alreadyThere(name)
+  mkdirSync(name)
+  const system = `${name}/${name}.system.ts`
+  const textOf = (file: string) => readExample(`systems/billing/${file}`)
+  writeNewFile(system, textOf('billing.system.ts').replace('billing.system.ts', system))
+  for (const file of ['worker.ts', 'locks.ts', 'ledger.ts'])
+    writeNewFile(`${name}/${file}`, textOf(file))
+  process.stdout.write(`Created the folder ${name}. To install the clients of etcd and Redis, and test the workers under faults:
+
+  npm install etcd3 ioredis redlock@4
+  npx quorate test ./${system}
+
+The test finds a violation, since a worker that has lost the lock can still pay.
 `)
 }
 

@@ -89,7 +89,7 @@ function takeoverCoverage({ plan }: TestRun, { counts, leases }: Holders): TestP
   const undecided =
     counts.takeovers > 0
       ? undefined
-      : `no host took over from a stalled holder. Check that leaseMs is not below the real lease, that ${contender}, and that --for leaves room for a pause of that length`
+      : `no host took over from a stalled holder. Run more seeds. Also check that leaseMs is not below the real lease, that ${contender}, and that --for leaves room for a pause of that length`
   const takeovers = examined(counts.takeovers, 'takeover')
   const result = propertyResult('a stalled holder loses its lease', takeovers, undefined, undecided)
   return [{ ...result, needsOneSeed: true }]

@@ -283,12 +283,22 @@ function cutAtViolation(failing: CheckedRun): Partial<TestPlan> {
 
 function requestsInEvidence(failing: CheckedRun): PlannedRequest[] {
   const { plan, clients } = failing.run
-  const evidence = evidenceOf(failing)
+  const evidence = [...evidenceOf(failing), ...requestsOfHolders(failing.run)]
   return plan.requests.filter((request) =>
     evidence.some(
       ({ type, f, timeMicros }) =>
         type === 'invoke' && f === request.f && timeMicros === clients.invokedMicros.get(request),
     ),
+  )
+}
+
+/** The request in which each holder of a violation has probably acquired its lock. */
+function requestsOfHolders({ holders, clients }: TestRun): HistoryEvent[] {
+  return (holders?.violation?.holders ?? []).flatMap(
+    ({ host, acquired }) =>
+      clients.history.findLast(
+        ({ type, node, timeMicros }) => type === 'invoke' && node === host && timeMicros <= acquired.micros,
+      ) ?? [],
   )
 }
 

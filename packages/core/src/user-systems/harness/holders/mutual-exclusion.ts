@@ -58,14 +58,14 @@ function violationOf(earlier: Action, later: Action): HolderViolation {
   const isLaterStale =
     hasTokens || later.holder.acquired.position < earlier.holder.acquired.position
   const [stale, current] = isLaterStale ? [later, earlier] : [earlier, later]
-  const acquisition = ({ holder }: Action) =>
-    `${acquisitionWords(holder)} at ${timeOf(holder.acquired)}`
-  const { host } = stale.holder
+  const { host, acquired } = stale.holder
   const other = current.holder.host === host ? 'another holder on that host' : current.holder.host
+  const successor = `${other} had ${acquisitionWords(current.holder)} at ${timeOf(current.holder.acquired)}`
+  const rest = hasTokens ? `${successor} and had acted` : `${successor}. The actions of both were accepted`
   return {
     property: oneHolder,
     host,
-    why: `${acquisition(stale)} and still acted at ${timeOf(stale.from)}, although ${other} ${acquisition(current)} and acted at ${timeOf(current.from)}`,
+    why: `${acquisitionWords(stale.holder)} at ${timeOf(acquired)}, and still acted after ${rest}`,
     holders: [stale.holder, current.holder],
     actions: [current, stale],
   }
