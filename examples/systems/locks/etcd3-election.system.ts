@@ -1,4 +1,5 @@
 // Three workers campaign in etcd3's election, and campaign again after an error.
+// With GUARDED=1, a worker gives a campaign up after its first error.
 import { defineSystem, elected, type Leader } from 'quorate/system'
 
 const leaseSeconds = Number(process.env.LEASE_SECONDS ?? 5)
@@ -13,20 +14,20 @@ export default defineSystem({
         const { Etcd3 }: typeof import('etcd3') = await import(process.env.ETCD3 ?? 'etcd3')
         const election = new Etcd3().election('scheduler', leaseSeconds)
 
-        function campaign() {
+        function run() {
+          const campaign = election.campaign(name)
           let leader: Leader | undefined
-          election
-            .campaign(name)
-            .on('elected', () => {
-              leader = elected('scheduler')
-            })
-            .on('error', (error) => {
-              console.log(error.message)
-              leader?.steppedDown()
-            })
-            .once('error', () => setTimeout(campaign, 1_000))
+          campaign.on('elected', () => {
+            leader = elected('scheduler')
+          })
+          campaign.on('error', (error) => console.log(error.message))
+          campaign.once('error', () => {
+            leader?.steppedDown()
+            if (process.env.GUARDED) campaign.removeAllListeners('elected').resign().catch(() => {})
+            setTimeout(run, 1_000)
+          })
         }
-        campaign()
+        run()
       },
     },
   },

@@ -65,6 +65,7 @@ function violationLines(finding: Finding, explanation: Explanation, columns: num
     `Found in ${headline(finding)}${isVirtual && isReplayable !== false ? `, trace hash ${shown.run.trace.hash}` : ''}`,
     ...propertyLines(shown, others, columns),
     ...told.map((sentence) => labelled('  !', 4, sentence, columns)),
+    ...(finding.services.length > 0 ? [row('services', finding.services.join(' '), columns)] : []),
     ...(seeds.length > 1 ? [row('seeds', seedsText(finding), columns)] : []),
     ...(shrunk
       ? [

@@ -20,6 +20,8 @@ export interface TestResult extends TestReport {
   readonly time: 'virtual' | 'real'
   /** Why the program cannot run in virtual time. */
   readonly realTimeReason?: string | undefined
+  /** For a system with ready roles: a sentence for each, which says what has run in it. */
+  readonly services?: readonly string[] | undefined
   readonly traceHash?: string | undefined
   /** For a violation: whether a second run of its seed gave the same trace. */
   readonly replayable?: boolean | undefined
@@ -76,6 +78,7 @@ export function testResult(finding: Finding): TestResult {
     workload: shown.run.plan.settings.workload,
     time: isVirtual ? 'virtual' : 'real',
     realTimeReason: finding.realTimeReason,
+    services: finding.services.length > 0 ? finding.services : undefined,
     ...report,
     properties: properties.map(
       ({ isNotShrinkable: _, needsOneSeed: _one, ...property }) => property,

@@ -20,6 +20,8 @@ import type { TestOutcome } from './test-session.ts'
 export interface Finding extends TestOutcome {
   readonly shown: CheckedRun
   readonly realTimeReason: string | undefined
+  /** A sentence for each ready role, which says what has run in it. */
+  readonly services: readonly string[]
   readonly wallSeconds: number
   readonly interrupted: boolean
   /** The commands that run the shown seed and the shrunk plan again. */
@@ -78,14 +80,15 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
   const unfinished = operations.invoked - operations.ok - operations.fail - operations.info
   const rows: (readonly [string, string] | false | undefined)[] = [
     run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
+    finding.services.length > 0 && ['services', finding.services.join(' ')],
     finding.seeds.length > 1 && ['seeds', seedsText(finding)],
-    [
+    run.plan.settings.concurrency > 0 && [
       'operations',
       `${count(operations.invoked)}: ${count(operations.ok)} ok, ${count(operations.fail)} failed, ${count(operations.info)} unknown${unfinished > 0 ? `, ${count(unfinished)} unfinished` : ''}`,
     ],
     [
       'messages',
-      `${count(messages.servers)} ${run.connections ? 'on connections' : 'between nodes and services'}, ${Number(messages.perOperation.toFixed(2))} per operation`,
+      `${count(messages.servers)} ${run.connections ? 'on connections' : 'between nodes and services'}${run.plan.settings.concurrency > 0 ? `, ${Number(messages.perOperation.toFixed(2))} per operation` : ''}`,
     ],
     stable?.['1'] !== undefined && [
       'stable latency',
@@ -197,6 +200,7 @@ function invokedRequests({ plan, clients }: TestRun): PlannedRequest[] {
 }
 
 export function sizeText({ run }: CheckedRun): string {
+  if (run.plan.settings.concurrency === 0) return pluralize(run.plan.faults.length, 'fault')
   const { length } = invokedRequests(run)
   const hasOnlyFinal = length === 0 && run.clients.history.some(({ isFinal }) => isFinal)
   const requests = hasOnlyFinal ? 'only the final requests' : pluralize(length, 'request')

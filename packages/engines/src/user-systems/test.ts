@@ -108,6 +108,7 @@ export async function testProgram(
       wallSeconds: job.wallSeconds,
       interrupted: signal.aborted,
       realTimeReason: runner.realTimeReason,
+      services: [...(system?.notes ?? []), ...runner.notes],
       replay,
       shrunkReplay,
       explanation: explanation && { ...explanation, command: (shrunk && shrunkReplay) ?? replay },

@@ -6,6 +6,8 @@ import type { Host, HostContext, Role, System } from '@quorate/core/system'
 const etcdPorts = [2379, 22_379, 32_379]
 const firstRedisPort = 6379
 
+export const etcdNote = "The service etcd is Quorate's own store, not etcd's code."
+
 /** The port on which a host of a ready role serves, or undefined for a host of another role. */
 export function servicePortOf(
   { roles }: System,

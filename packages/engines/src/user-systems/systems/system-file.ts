@@ -16,7 +16,7 @@ import type { ScriptLaunch } from '../virtual/launch/launch.ts'
 import { asNodeCommand, scriptIndexIn } from '../virtual/launch/node-options.ts'
 import type { HostSettings } from '../virtual/lockstep/adapter.ts'
 import { importWithoutWrites } from './guarded-import.ts'
-import { etcdCommandOf, readyRoleProblem, servicePortOf } from './ready-roles.ts'
+import { etcdCommandOf, etcdNote, readyRoleProblem, servicePortOf } from './ready-roles.ts'
 import { systemWorkload } from './system-workload.ts'
 
 /** A system's file, once it is loaded and checked. */
@@ -26,6 +26,8 @@ export interface LoadedSystem {
   readonly hosts: ReadonlyMap<string, HostLaunch>
   /** By name: the hosts of the ready role `redis`. */
   readonly redisHosts: ReadonlyMap<string, RedisHost>
+  /** What a report must say about the system's ready roles. */
+  readonly notes: readonly string[]
 }
 
 export interface RedisHost {
@@ -143,6 +145,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     nemeses: system.faults ?? system.nemeses,
     hosts: new Map(launches),
     redisHosts: new Map(redisHosts),
+    notes: Object.values(system.roles).some(({ service }) => service === 'etcd') ? [etcdNote] : [],
   }
 }
 

@@ -27,7 +27,7 @@ export async function replaceFiles(node: NodeState, settings: NodeSettings): Pro
 
 /**
  * Only the simulated disk loses data, so waiting for the real one is wasted. An `fstat` takes the place of a sync, since
- * it completes in the same ways and changes nothing.
+ * it completes in the same ways and changes nothing. No file is opened for synchronous writes either.
  */
 function skipRealSyncs(): void {
   for (const name of ['fsync', 'fdatasync']) {
@@ -43,6 +43,14 @@ function skipRealSyncs(): void {
     })
     intercept(name, () => () => undefined)
   }
+  const { O_SYNC = 0, O_DSYNC = 0 } = fs.constants
+  for (const name of ['open', 'openFileHandle'])
+    wrap(
+      name,
+      (real) =>
+        (path, flags, ...rest) =>
+          real(path, (flags as number) & ~(O_SYNC | O_DSYNC), ...rest),
+    )
 }
 
 async function reportFiles(node: NodeState, checksHooks: boolean): Promise<void> {
