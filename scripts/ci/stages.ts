@@ -257,6 +257,11 @@ export const stages: { readonly [name: string]: Stage } = {
       'docs/testing/',
     ],
   },
+  locks: {
+    description: 'failures of locks and elections on real etcd and Redis, without the simulator',
+    owns: ['tests/locks/'],
+    uses: ['packages/cluster/src/runtime/free-ports.', ...core('base')],
+  },
   histories: {
     description: 'the checks of recorded histories',
     owns: [
