@@ -56,6 +56,13 @@ const run = (system: string, options: TestOptions = {}) =>
 const violationOf = ({ properties }: TestResult) =>
   properties.find(({ verdict }) => verdict === 'violated')
 
+test('an operation has its times', async () => {
+  const members = `properties: { times: ([{ startMs, endMs }]) => ({ message: [startMs, endMs].join() }) },`
+  const result = await run(counter({ members }), { fault: ['delay:10ms@0s'], timeLimit: 1 })
+  // A handshake and a request take two round trips.
+  expect(violationOf(result)?.detail).toBe('1,41')
+})
+
 describe('a power loss', () => {
   // Each may happen to keep every write.
   const fault = [1, 2, 3].map((second) => `power-loss:0@${second - 0.2}s+100ms`)

@@ -1,0 +1,109 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { temporaryFolder } from '../../testing/temporary-folder.ts'
+import { test as testProgram } from '../test.ts'
+import type { TestResult } from '../test-document.ts'
+import type { TestOptions } from '../test-options.ts'
+import type { LeaseCase } from './testing/leases.system.ts'
+
+function run(given: LeaseCase, options: TestOptions = {}): Promise<TestResult> {
+  vi.stubEnv('CASE', JSON.stringify(given))
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const system = join(import.meta.dirname, 'testing/leases.system.ts')
+  return testProgram({ system, runs: 1, shrink: false, ...options })
+}
+
+const notHeld = ({ properties }: TestResult) =>
+  properties
+    .filter(({ detail }) => detail !== undefined)
+    .map(({ name, verdict }) => `${name}: ${verdict}`)
+
+describe('a lock', () => {
+  test('a search outlasts a lease of 60 s, and its shrunk plan repeats the violation', async () => {
+    const given = { leaseMs: 60_000, mistake: 'no fence' } as const
+    const result = await run(given, { shrink: true, store: temporaryFolder() })
+    expect(notHeld(result)).toEqual(['one holder at a time: violated'])
+    expect(result.shrunk?.faults).toEqual([expect.stringMatching(/^pause:holder@/)])
+    expect(result.explanation?.operations.map(({ request }) => request)).toEqual([
+      "acquired('lock')",
+      "acquired('lock')",
+      'act()',
+      'act()',
+    ])
+    const again = await run(given, { plan: join(result.store ?? '', 'shrunk.json') })
+    expect(again.traceHash).toBe(result.shrunk?.traceHash)
+  })
+
+  test('a holder whose action is refused after the same pause is no violation', async () => {
+    const { verdict, properties } = await run({ leaseMs: 60_000 })
+    expect(verdict).toBe('held')
+    expect(properties[1]?.examined?.text).toMatch(/and [1-9] refused/)
+  })
+
+  test.for([
+    [undefined, 'held'],
+    ['no fence', 'violated'],
+  ] as const)(
+    'a write that a partition holds back, with the mistake %s, is %s',
+    async ([mistake, verdict]) => {
+      const fault = ['isolate:holder@1s,acting+2500ms']
+      expect(await run(mistake ? { mistake } : {}, { fault, for: '15s' })).toMatchObject({
+        verdict,
+      })
+    },
+  )
+
+  test('a lease that is longer than the system says makes the test inconclusive', async () => {
+    const result = await run({ realLeaseMs: 30_000, mistake: 'no fence' })
+    expect(notHeld(result)).toEqual(['a stalled holder loses its lease: inconclusive'])
+  })
+
+  test('so does a holder that never reports an action', async () => {
+    const result = await run({ mistake: 'no act' }, { fault: ['pause:1@1s+1s'], for: '3s' })
+    expect(notHeld(result)).toEqual(['one holder at a time: inconclusive'])
+  })
+
+  test('a lock that outlives its dead holder is never acquired again', async () => {
+    const fault = ['kill:holder@1s,acting+1s']
+    const result = await run({ leaseMs: 8_000, realLeaseMs: 1e9 }, { fault, for: '6s' })
+    expect(notHeld(result)).toEqual(['eventually the lock is acquired again: violated'])
+  })
+})
+
+describe('an election', () => {
+  const isolation = { fault: ['isolate:holder@2s+10s'], for: '15s' }
+
+  test('a leader that is paused past its lease is no violation', async () => {
+    const result = await run({ isElection: true })
+    expect(result.faults[0]).toMatch(/^pause:holder/)
+    expect(result.verdict).toBe('held')
+  })
+
+  test('a leader that is cut off must step down by its own clock', async () => {
+    expect(notHeld(await run({ isElection: true }, isolation))).toEqual([])
+    const result = await run({ isElection: true, mistake: 'trusts replies' }, isolation)
+    expect(notHeld(result)).toEqual(['a replaced leader steps down: violated'])
+  })
+
+  test('candidates that give up leave no leader', async () => {
+    const fault = ['pause:holder@2s+4s', 'pause:holder@8s+4s']
+    const result = await run({ isElection: true, mistake: 'gives up' }, { fault, for: '13s' })
+    expect(notHeld(result)).toEqual(['eventually there is one leader: violated'])
+  })
+})
+
+test.for([
+  ['elected()', 'called elected(), but the system has no election'],
+  ['acquired(7)', 'with a number as the name'],
+  ["acquired('job', 'abc')", 'a fencing token must be an integer'],
+  ['acquired().act(Promise.resolve())', 'called act() without a function'],
+])('%s stops the test', async ([call, message]) => {
+  const system = join(temporaryFolder(), 'a.system.mjs')
+  writeFileSync(
+    system,
+    `import { acquired, elected } from 'quorate/system'
+    export default { roles: { worker: { start() { ${call} } } }, lock: { leaseMs: 1000 } }`,
+  )
+  await expect(testProgram({ system })).rejects.toThrow(message)
+})

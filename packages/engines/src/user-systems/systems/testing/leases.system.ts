@@ -1,0 +1,81 @@
+// A small lock service and two workers that run by themselves. `CASE` is a JSON object that plants one mistake.
+import { createServer, get } from 'node:http'
+import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { acquired, defineSystem, elected, type Leader } from '@quorate/core/system'
+
+export interface LeaseCase {
+  readonly isElection?: boolean
+  readonly leaseMs?: number
+  /** The lease that the service really grants. */
+  readonly realLeaseMs?: number
+  readonly mistake?: 'no fence' | 'no act' | 'trusts replies' | 'gives up'
+}
+
+const given = JSON.parse(process.env.CASE ?? '{}') as LeaseCase
+const { isElection, leaseMs = 2_000, realLeaseMs = leaseMs, mistake } = given
+
+function serve(): void {
+  let lease = { owner: '', endMs: 0 }
+  createServer((request, response) => {
+    const [, verb, owner = ''] = (request.url ?? '').split('/')
+    const isFree = Date.now() >= lease.endMs
+    const isOwner = lease.owner === owner && !isFree
+    const isGranted = verb === 'acquire' && (isFree || isOwner)
+    if (isGranted) lease = { owner, endMs: Date.now() + realLeaseMs }
+    if (verb === 'release' && isOwner) lease.endMs = 0
+    response.end(String(verb === 'write' ? isOwner || mistake === 'no fence' : isGranted))
+  }).listen(8_000)
+}
+
+function call(path: string): Promise<boolean> {
+  return new Promise<string>((resolve, reject) =>
+    get(`http://n0:8000/${path}`, (response) => resolve(text(response))).on('error', reject),
+  ).then(
+    (reply) => reply === 'true',
+    () => false,
+  )
+}
+
+async function work(name: string): Promise<never> {
+  for (;;) {
+    const owner = `${name}-${Date.now()}`
+    if (await call(`acquire/${owner}`)) {
+      const holder = acquired()
+      if (mistake !== 'no act') await holder.act(() => call(`write/${owner}`))
+      await call(`release/${owner}`)
+    }
+    await sleep(leaseMs / 4)
+  }
+}
+
+async function campaign(name: string): Promise<void> {
+  let leader: Leader | undefined
+  let expiry: NodeJS.Timeout | undefined
+  let hasGivenUp = false
+  const stepDown = () => {
+    hasGivenUp ||= mistake === 'gives up' && leader !== undefined
+    leader?.steppedDown()
+    leader = undefined
+  }
+  while (!hasGivenUp) {
+    const endMs = Date.now() + leaseMs
+    const isGranted = await call(`acquire/${name}`)
+    clearTimeout(expiry)
+    if (isGranted && !hasGivenUp && Date.now() < endMs) {
+      leader ??= elected()
+      if (mistake !== 'trusts replies') expiry = setTimeout(stepDown, endMs - Date.now())
+    } else stepDown()
+    await sleep(leaseMs / 4)
+  }
+  await sleep(3_600_000)
+}
+
+export default defineSystem({
+  roles: {
+    service: { start: serve },
+    worker: { count: 2, start: ({ name }) => void (isElection ? campaign : work)(name) },
+  },
+  ...(isElection ? { election: { leaseMs } } : { lock: { leaseMs, eventuallyAcquired: true } }),
+  faults: ['pause', 'partition'],
+})
