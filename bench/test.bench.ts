@@ -5,7 +5,8 @@
  * on the machine's load than the elapsed time does. Both are printed.
  * The row `etcd` is the processor time of one seed around etcd's Raft library, as the mean of ten more seeds.
  * The row `http` is the same for the register over HTTP without its flaw, as the mean of 40 more seeds of a search in one
- * thread.
+ * thread. The rows `etcd3` and `redlock` are the same for the fenced locks in `examples/systems/locks`, with 20 more seeds.
+ * They run the bundle that users install, since each start of the store would otherwise load its TypeScript.
  * Flags choose among the rows: `npm run bench -- test --challenge 3c --language Go`.
  */
 
@@ -94,16 +95,46 @@ function correctRegister(): string {
   return join(folder, 'register.system.ts')
 }
 
-function measureHttpSeed(): void {
-  const command = [process.execPath, launcher, 'test', correctRegister(), '--store', store]
+const lockExample = (name: string) =>
+  join(import.meta.dirname, `../examples/systems/locks/${name}.system.ts`)
+
+/** A copy of the launcher beside a new bundle, as in the package. */
+function bundled(): string {
+  const root = join(import.meta.dirname, '..')
+  execFileSync(process.execPath, [join(root, 'scripts/bundle.js'), '--tests'])
+  const folder = join(store, 'package')
+  cpSync(join(root, 'packages/cli/bundle-under-test'), join(folder, 'bundle'), { recursive: true })
+  cpSync(launcher, join(folder, 'bin/quorate.js'))
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
+  return join(folder, 'bin/quorate.js')
+}
+
+/** The systems whose search is measured, each with its target in seconds per seed. */
+const systems = [
+  { name: 'http', program: () => launcher, file: correctRegister, seeds: 40, target: 1 },
+  { name: 'etcd3', program: bundled, file: () => lockExample('etcd3-lock'), seeds: 20, target: 3 },
+  { name: 'redlock', program: bundled, file: () => lockExample('redlock'), seeds: 20, target: 3 },
+]
+
+function measureSystemSeed({
+  name,
+  program,
+  file,
+  seeds: more,
+  target,
+}: (typeof systems)[number]): void {
+  if (name === 'redlock' && spawnSync('redis-server', ['--version']).error !== undefined)
+    return void process.stdout.write('redlock is skipped: it needs redis-server\n')
+  const command = [process.execPath, program(), 'test', file(), '--store', store]
+  const env = { ...process.env, FENCED: '1' }
   const secondsOf = (seeds: number) => {
     const shell = timed([...command, '--threads', '1', '--test-count', String(seeds)])
-    return childSeconds(execFileSync('sh', shell, { encoding: 'utf8', stdio: 'pipe' })).seconds
+    return childSeconds(execFileSync('sh', shell, { encoding: 'utf8', stdio: 'pipe', env })).seconds
   }
   secondsOf(1)
-  const seconds = (secondsOf(41) - secondsOf(1)) / 40
+  const seconds = (secondsOf(more + 1) - secondsOf(1)) / more
   process.stdout.write(
-    `http JavaScript ${secondsText(seconds * 1e6, { decimals: 2 })} of processor time per seed (target 1: ${seconds <= 1 ? 'met' : 'MISSED'})\n`,
+    `${name} JavaScript ${secondsText(seconds * 1e6, { decimals: 2 })} of processor time per seed (target ${target}: ${seconds <= target ? 'met' : 'MISSED'})\n`,
   )
 }
 
@@ -136,7 +167,8 @@ try {
   if (!isTiny && (chosen.challenge ?? 'etcd') === 'etcd' && (chosen.language ?? 'Go') === 'Go')
     measureEtcdSeed()
   const hasJavaScript = (chosen.language ?? 'JavaScript') === 'JavaScript'
-  if (!isTiny && (chosen.challenge ?? 'http') === 'http' && hasJavaScript) measureHttpSeed()
+  for (const system of isTiny || !hasJavaScript ? [] : systems)
+    if ((chosen.challenge ?? system.name) === system.name) measureSystemSeed(system)
 } finally {
   rmSync(store, { recursive: true, force: true })
 }

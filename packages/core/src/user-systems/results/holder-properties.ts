@@ -4,7 +4,9 @@ import { maxOf } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
 import type { Holders } from '../harness/holders/holders.ts'
 import { oldLeaderStepsDown } from '../harness/holders/leaders.ts'
+import { minLimitMicros } from '../harness/holders/lease-outages.ts'
 import { oneHolder, uniqueTokens } from '../harness/holders/mutual-exclusion.ts'
+import { hasPassMarks } from '../harness/long-outage.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
 import { eventuallyOneLeader } from './holder-evidence.ts'
@@ -84,7 +86,9 @@ function eventualAcquisition(holders: Holders, when: string): TestProperty {
 function takeoverCoverage({ plan }: TestRun, { counts, leases }: Holders): TestProperty[] {
   const { nemeses } = plan.settings
   const isAimed = nemeses.length > 0 && plan.faults.some((spec) => spec.startsWith('pause:holder'))
-  if (counts.takeovers === 0 && !isAimed && !nemeses.includes('pause')) return []
+  // Other seeds have the aimed pauses, unless these settings leave no room for them.
+  const mayHaveNone = hasPassMarks(plan.settings) || plan.endMicros < minLimitMicros(leases)
+  if (counts.takeovers === 0 && !isAimed && !(mayHaveNone && nemeses.includes('pause'))) return []
   const contender = leases.lock ? 'another host asks for the lock' : 'there is another candidate'
   const undecided =
     counts.takeovers > 0

@@ -18,6 +18,10 @@ const seedsInTurn = [1, 2, 4]
 const slotOfOthers = 1
 const seedsPerTurn = 5
 const outagesPerSeed = 2
+/** The lengths of an outage. The longer one outlasts the point at which a library gives its lease up, and a long job. */
+const [shortLeases, longLeases] = [1.2, 3.5]
+/** The next holder needs some time to notice that the lease has ended, and to act. */
+const extraRangeMs = [3_000, 5_000] as const
 const firstMicros = microsPerSecond
 /** After an outage, the hosts get this long to react before the next outage. */
 const gapMicros = 3 * microsPerSecond
@@ -35,10 +39,17 @@ export function longestLeaseMicros({ lock, election }: Leases): Micros {
   return Math.max(lock?.leaseMicros ?? 0, election?.leaseMicros ?? 0)
 }
 
+/** The time limit into which an outage of the shorter kind always fits. */
+export function minLimitMicros(leases: Leases): Micros {
+  return (
+    firstMicros + shortLeases * longestLeaseMicros(leases) + 1_000 * extraRangeMs[1] + gapMicros
+  )
+}
+
 /**
  * The outages that this seed has, if the system has a lock or an election. They come one after another, and each outlasts
  * the lease.
- * @param isTimeLimitFixed whether the outages must fit into the time limit, rather than be added to it
+ * @param isTimeLimitFixed whether the outages must fit into the time limit, rather than set it
  */
 export function drawLeaseOutages(
   settings: TestSettings,
@@ -59,23 +70,31 @@ export function drawLeaseOutages(
     : ofHolder[(2 * turn + Math.min(1, slot)) % ofHolder.length]
   if (!first) return undefined
   const leaseMicros = longestLeaseMicros(leases)
-  // The longer outage outlasts the point at which a library gives its lease up, and leaves time for a long job.
-  const inLeases = random.bernoulli(isOfOthers ? 2 / 3 : 1 / 3) ? 3.5 : 1.2
+  const fixedMicros = isTimeLimitFixed
+    ? Math.round(settings.timeLimitSeconds * microsPerSecond)
+    : undefined
+  const mayBeLong = (fixedMicros ?? Infinity) > minLimitMicros(leases) + longLeases * leaseMicros
+  const inLeases = mayBeLong && (isOfOthers || random.bernoulli(1 / 3)) ? longLeases : shortLeases
   const forMicros =
-    1_000 * Math.ceil((inLeases * leaseMicros) / 1_000) + between(random, 3_000, 5_000)
-  const periodMicros = forMicros + gapMicros
-  const limitMicros = Math.round(settings.timeLimitSeconds * microsPerSecond)
-  const fitting = Math.floor((limitMicros - firstMicros) / periodMicros)
-  const count = isTimeLimitFixed ? Math.min(outagesPerSeed, fitting) : outagesPerSeed
-  const timeLimitSeconds =
-    (limitMicros + (isTimeLimitFixed ? 0 : count * forMicros)) / microsPerSecond
+    1_000 * Math.ceil((inLeases * leaseMicros) / 1_000) + between(random, ...extraRangeMs)
+  // After its restart, a service may wait for the old leases to end.
+  const periodMicros = forMicros + gapMicros + (isOfOthers ? leaseMicros : 0)
+  const limitMicros = fixedMicros ?? firstMicros + outagesPerSeed * periodMicros
+  const count = Math.min(outagesPerSeed, Math.floor((limitMicros - firstMicros) / periodMicros))
+  const timeLimitSeconds = limitMicros / microsPerSecond
   if (count < 1 || settings.rate * timeLimitSeconds > maxRequests) return undefined
-  // What the first outage has broken may show only when the holder changes.
-  const certain = ofHolder.filter(({ trigger }) => leases.lock || trigger === undefined)
-  const chosen = [first, random.pick(certain.length > 0 ? certain : ofOthers)].slice(0, count)
+  // What the first outage has broken may show only when the holder changes. A crash could undo the damage.
+  const seconds = ofHolder.filter(
+    ({ action, trigger }) => action.kind !== 'crash' && (leases.lock || !trigger),
+  )
+  const chosen = [
+    first,
+    random.pick(seconds.length > 0 ? seconds : [...ofHolder, ...ofOthers]),
+  ].slice(0, count)
   return {
+    // For the same reason, no other fault follows within this time.
     atMicros: firstMicros,
-    forMicros: count * periodMicros - gapMicros,
+    forMicros: count * periodMicros,
     faults: chosen.map(({ trigger, ...fault }, i) => ({
       ...fault,
       ...timingOf(firstMicros + i * periodMicros, trigger),
@@ -87,7 +106,9 @@ export function drawLeaseOutages(
       const isAfter = atMicros >= firstMicros + count * periodMicros
       const isInBurst =
         micros % Math.max(microsPerSecond, leaseMicros / burstsPerLease) < burstMicros
-      return isAfter || isInBurst || micros < marginMicros || micros > forMicros - marginMicros
+      return (
+        isAfter || isInBurst || micros < marginMicros || Math.abs(micros - forMicros) < marginMicros
+      )
     },
   }
 }
