@@ -6,7 +6,7 @@ export type Real<Result = unknown> = (...args: unknown[]) => Result
 /** Routes the calls of a function through `call`. It does nothing if this version of Node.js lacks the function. */
 export function wrapFunction<Result = unknown, Self = unknown>(
   owner: object,
-  name: string,
+  name: PropertyKey,
   call: (real: Real<Result>, args: unknown[], self: Self) => unknown,
 ): void {
   const target: unknown = Reflect.get(owner, name)

@@ -20,7 +20,7 @@ export function replaceNetwork(sockets: HostSockets): void {
   })
   routeTlsThroughSockets(socketOf)
   replaceIdleTimeouts()
-  replaceHttp2()
+  replaceHttp2(sockets.link)
   replaceHostNames(sockets)
   reportUnsupported(sockets)
   // undici closes the connection of an unread response when that is collected, which no seed decides.

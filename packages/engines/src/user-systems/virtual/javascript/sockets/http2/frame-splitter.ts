@@ -1,8 +1,11 @@
 const prefaceBytes = 24
 const headerBytes = 9
+const rstStreamType = 3
 
 /** Cuts what an HTTP/2 session receives at the end of each frame. It holds back no bytes. */
 export class FrameSplitter {
+  /** How many RST_STREAM frames have arrived. */
+  resets = 0
   #header: number[] = []
   #payloadBytesLeft: number
 
@@ -33,6 +36,7 @@ export class FrameSplitter {
     const header = this.#header
     if (header.push(byte) < headerBytes) return
     this.#payloadBytesLeft = (header[0]! << 16) | (header[1]! << 8) | header[2]!
+    if (header[3] === rstStreamType) this.resets += 1
     this.#header = []
   }
 }

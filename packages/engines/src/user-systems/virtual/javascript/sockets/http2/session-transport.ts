@@ -4,6 +4,7 @@
 import type { Http2Session } from 'node:http2'
 import type { Socket } from 'node:net'
 import { JSStream, type JsStream, override, ownerKey, streams } from '../bindings.ts'
+import type { SocketLink } from '../host-sockets.ts'
 import { FrameSplitter } from './frame-splitter.ts'
 
 const { nextTick } = process
@@ -23,15 +24,25 @@ interface SocketHandle {
 }
 
 const serverType = 0
+/** nghttp2 lets a server receive this many resets. Whether it ends the session at the next one depends on the real clock. */
+const maxResets = 1_000
 
-export function connectSessionsToSockets(prototype: object): void {
+export function connectSessionsToSockets(prototype: object, link: SocketLink): void {
   const { consume } = prototype as NativeSession
   override(prototype, {
     consume(this: NativeSession, handle: SocketHandle) {
       // The program has supplied a stream of its own, and Node.js has wrapped it.
       if (handle instanceof JSStream) return consume.call(this, handle)
       const stream = streamOver(handle)
-      redirectReads(handle, stream, this)
+      const isServer = this[ownerKey].type === serverType
+      const frames = new FrameSplitter(isServer)
+      redirectReads(handle, frames, (bytes) => {
+        if (isServer && frames.resets > maxResets)
+          link.escape(`received more than ${maxResets} stream resets on one HTTP/2 connection`)
+        stream.readBuffer(bytes)
+      })
+      // Otherwise the garbage collector would decide when a closed session stops reading.
+      Object.assign(stream, { session: this })
       consume.call(this, stream)
     },
   })
@@ -61,16 +72,19 @@ function streamOver(handle: SocketHandle): JsStream {
 }
 
 /** As with a real handle, the session gets the data, and the socket gets the end of the stream and the errors. */
-function redirectReads(handle: SocketHandle, stream: JsStream, session: NativeSession): void {
+function redirectReads(
+  handle: SocketHandle,
+  frames: FrameSplitter,
+  receive: (bytes: Buffer) => void,
+): void {
   const { streamBaseState: state, kReadBytesOrError, kArrayBufferOffset } = streams
   const { onread, [ownerKey]: socket } = handle
-  const frames = new FrameSplitter(session[ownerKey].type === serverType)
   const enqueue = newTickQueue()
   handle.onread = (buffer) => {
     const result = state[kReadBytesOrError]!
     if (result > 0) {
       const bytes = Buffer.from(buffer!, state[kArrayBufferOffset], result)
-      for (const part of frames.split(bytes)) enqueue(() => stream.readBuffer(part))
+      for (const part of frames.split(bytes)) enqueue(() => receive(part))
       return
     }
     enqueue(() => {

@@ -1,4 +1,5 @@
 import http from 'node:http'
+import http2 from 'node:http2'
 import net from 'node:net'
 
 const ignoreErrors = (socket) => socket.on('error', () => {})
@@ -9,4 +10,5 @@ export const peerServices = {
   neverReads: () =>
     net.createServer({ pauseOnConnect: true }, (socket) => ignoreErrors(socket).write('!')),
   unfinishedResponse: () => http.createServer((_, response) => response.write('!')),
+  unfinishedHttp2Response: () => http2.createServer((_, response) => response.write('\0')),
 }
