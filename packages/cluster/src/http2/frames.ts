@@ -1,26 +1,8 @@
 import type { Socket } from 'node:net'
+import { flags, frameTypes } from '@quorate/core/base/http2/frame-types'
 
 // The frames of HTTP/2 (RFC 9113, sections 4, 6 and 7).
 
-export const frameTypes = {
-  data: 0,
-  headers: 1,
-  priority: 2,
-  reset: 3,
-  settings: 4,
-  pushPromise: 5,
-  ping: 6,
-  goAway: 7,
-  windowUpdate: 8,
-  continuation: 9,
-} as const
-export const flags = {
-  endStream: 1,
-  acknowledge: 1,
-  endHeaders: 4,
-  padded: 8,
-  priority: 32,
-} as const
 export const errorCodes = {
   none: 0,
   protocol: 1,

@@ -1,5 +1,5 @@
+import type { HeaderField } from '@quorate/core/base/http2/hpack-tables'
 import type { Fields } from './exchange.ts'
-import type { HeaderField } from './hpack-tables.ts'
 
 const forbiddenInValues = /[\0\r\n]/
 const required = [':method', ':scheme', ':path']

@@ -4,23 +4,15 @@ import { connect } from 'node:http2'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { promisify } from 'node:util'
+import { flags, frameTypes } from '@quorate/core/base/http2/frame-types'
 import { scaled } from '@quorate/core/testing/scaled'
 import fc from 'fast-check'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
 import { rawClient } from '../testing/single-node.ts'
 import type { AcceptExchange, Fields, Http2Session } from './exchange.ts'
-import {
-  ConnectionError,
-  errorCodes,
-  flags,
-  frameAt,
-  frameTypes,
-  headBytes,
-  preface,
-  uint32s,
-} from './frames.ts'
-import { HeaderDecoder } from './hpack.ts'
+import { ConnectionError, errorCodes, frameAt, headBytes, preface, uint32s } from './frames.ts'
+import { RequestDecoder } from './hpack.ts'
 import { nodeSession } from './node-session.ts'
 import { requestFields } from './request-fields.ts'
 import { builtInSession } from './session.ts'
@@ -187,7 +179,7 @@ test('arbitrary bytes either decode as headers or are rejected', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (block) => {
       try {
-        return new HeaderDecoder()
+        return new RequestDecoder()
           .decode(Buffer.from(block))
           .flat()
           .every((part) => typeof part === 'string')

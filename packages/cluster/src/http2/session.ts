@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net'
+import { flags, frameTypes } from '@quorate/core/base/http2/frame-types'
 import { type AcceptExchange, type Http2Session, maxStreams } from './exchange.ts'
 import {
   ConnectionError,
@@ -8,15 +9,13 @@ import {
   type Frame,
   FrameOutput,
   firstWindowBytes,
-  flags,
   frameAt,
-  frameTypes,
   headBytes,
   maxInt31,
   preface,
   uint32s,
 } from './frames.ts'
-import { HeaderDecoder, maxHeaderBytes } from './hpack.ts'
+import { maxHeaderBytes, RequestDecoder } from './hpack.ts'
 import { isOrdinary, requestFields } from './request-fields.ts'
 import { receiveWindowBytes, serverSettings, windowOfSettings } from './settings.ts'
 import { Sender, Stream } from './stream.ts'
@@ -49,7 +48,7 @@ class Session implements Http2Session {
   readonly #accept: AcceptExchange
   readonly #output: FrameOutput
   readonly #sender: Sender
-  readonly #decoder = new HeaderDecoder()
+  readonly #decoder = new RequestDecoder()
   readonly #streams = new Map<number, Stream>()
   readonly #resets = new Set<number>()
   #input = noBytes

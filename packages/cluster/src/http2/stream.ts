@@ -1,5 +1,6 @@
+import { flags, frameTypes } from '@quorate/core/base/http2/frame-types'
 import type { Exchange, ExchangeListener, Fields } from './exchange.ts'
-import { type FrameOutput, firstWindowBytes, flags, frameTypes, maxPayloadBytes } from './frames.ts'
+import { type FrameOutput, firstWindowBytes, maxPayloadBytes } from './frames.ts'
 import { encodeFields } from './hpack.ts'
 
 /** A stream with this much queued data reports backpressure. */

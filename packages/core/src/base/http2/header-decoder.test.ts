@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { HeaderDecoder } from './hpack.ts'
+import { HeaderDecoder } from './header-decoder.ts'
 
 test('a repeated header block is decoded against the current dynamic table', () => {
-  const decoder = new HeaderDecoder()
+  const decoder = new HeaderDecoder({ maxTableBytes: 4_096, maxHeaderBytes: 1_000 })
   const valuesOf = (block: string) =>
     decoder
       .decode(Buffer.from(block, 'latin1'))
