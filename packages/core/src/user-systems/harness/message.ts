@@ -2,7 +2,7 @@ import type { Micros } from '../../model/index.ts'
 import { isObject, type JsonObject, parseJson } from '../protocol/json.ts'
 
 import type { SocketEvent } from '../protocol/sockets.ts'
-import type { SegmentWords } from './connections/connection-words.ts'
+import type { SegmentWords } from './connections/segment-words.ts'
 
 interface SegmentOfMessage {
   readonly event: SocketEvent

@@ -1,6 +1,6 @@
 import type { Micros } from '../../model/index.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
-import type { SegmentWords } from './connections/connection-words.ts'
+import type { SegmentWords } from './connections/segment-words.ts'
 import { isClient, type Message, shortened, typeOf } from './message.ts'
 
 /** A larger body is not kept. */

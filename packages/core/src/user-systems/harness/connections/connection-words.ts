@@ -1,20 +1,21 @@
 import { pluralize } from '../../../base/quantity.ts'
 import type { SocketEvent } from '../../protocol/sockets.ts'
+import { Http2Words } from './http2-words.ts'
+import { RedisWords } from './redis-words.ts'
+import type { Placement } from './segment-queue.ts'
+import {
+  joined,
+  type ProtocolReader,
+  type SegmentWords,
+  type Side,
+  textOf,
+} from './segment-words.ts'
 
 // Node.js and browsers both have it, but ECMAScript's own types do not.
 declare function atob(base64: string): string
 
-/** What a diagram says about a segment. */
-export interface SegmentWords {
-  readonly label: string
-  readonly detail: string
-}
-
 /** Only this much of a segment's base64 is read. It covers the headers of an ordinary request. */
 const maxHeadCharacters = 1_600
-const maxTextLength = 80
-/** The two ends of a UUID tell it from others, also if it begins with a time. */
-const uuid = /\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/gi
 
 const errorLabels = { ECONNREFUSED: 'refusal', ECONNRESET: 'reset', ETIMEDOUT: 'timeout' }
 const frameNames: { readonly [opcode: number]: string } = {
@@ -25,10 +26,13 @@ const frameNames: { readonly [opcode: number]: string } = {
   10: 'pong',
 }
 
-/** Puts what one connection carries into words. It knows HTTP/1.1, WebSocket and the beginning of TLS. */
+/** Puts what one connection carries into words. It knows HTTP/1.1, WebSocket, HTTP/2, Redis and the beginning of TLS. */
 export class ConnectionWords {
   readonly #name: string
   #protocol: 'TLS' | 'WebSocket' | 'other' | undefined
+  /** One for each protocol that the connection may still speak. */
+  #readers: readonly ProtocolReader[] = [new Http2Words(), new RedisWords()]
+  readonly #bytesWritten = { client: 0, server: 0 }
 
   constructor(number: number) {
     this.#name = `#${number}`
@@ -39,8 +43,20 @@ export class ConnectionWords {
     return this.#protocol === 'TLS'
   }
 
+  /** @returns the position of the write among all bytes that this side has written */
+  wrote(side: Side, base64: string): number {
+    this.#detectProtocol(base64)
+    if (this.#readers.length > 0) {
+      const bytes = atob(base64)
+      this.#readers = this.#readers.filter((reader) => reader.read(side, bytes))
+    }
+    const position = this.#bytesWritten[side]
+    this.#bytesWritten[side] += byteLengthOf(base64)
+    return position
+  }
+
   /** Protocols such as PostgreSQL's start TLS after some plain text, so every write may begin a handshake. */
-  wrote(base64: string): void {
+  #detectProtocol(base64: string): void {
     if (this.#protocol === 'TLS' || this.#protocol === 'WebSocket') return
     // A record of the type handshake, in version 3.x, with a ClientHello.
     if (base64.startsWith('FgM') && atob(base64.slice(0, 8))[5] === '\x01') this.#protocol = 'TLS'
@@ -48,7 +64,11 @@ export class ConnectionWords {
   }
 
   /** Few events are ever shown, so the words are made only then. */
-  of(event: SocketEvent, isContinuation = false): () => SegmentWords {
+  of(
+    event: SocketEvent,
+    sender: Side,
+    { position = 0, isContinuation }: Placement,
+  ): () => SegmentWords {
     const name = this.#name
     if (event.type === 'accept')
       return () => ({ label: 'connect', detail: `${name} to port ${event.port}` })
@@ -64,10 +84,14 @@ export class ConnectionWords {
     const { writes } = event
     // A long segment is decoded at once, so that the trace does not keep all of it.
     const source = isShort ? writes : headOf(writes)
+    const readers = this.#readers
+    const span = { start: position, end: position + length }
     return () => {
       const head = typeof source === 'string' ? source : headOf(source)
       const { label, detail } =
-        httpWords(head) ?? (isWebSocket ? frameWords : plainWords)(head, length)
+        joined(readers.flatMap((reader) => reader.wordsOf(sender, span))) ??
+        httpWords(head) ??
+        (isWebSocket ? frameWords : plainWords)(head, length)
       return { label, detail: detail === '' ? name : `${name}, ${detail}` }
     }
   }
@@ -120,17 +144,4 @@ function frameWords(head: string, length: number): SegmentWords {
 
 function plainWords(head: string, length: number): SegmentWords {
   return { label: 'data', detail: textOf(head) ?? pluralize(length, 'byte') }
-}
-
-/** The beginning of some bytes on one line, or undefined if they are no text. A part may end within a character, so only ASCII is decoded. */
-function textOf(bytes: string): string | undefined {
-  const text = bytes
-    .replace(/[\t\n\r]+/g, ' ')
-    .replace(/^ +| +$/g, '')
-    .replace(uuid, '$1…$2')
-  const head = text.slice(0, maxTextLength)
-  if (!/^[ -~\x80-\xff…]*$/.test(head)) return undefined
-  const escaped = head.replace(/[\x80-\xff]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16)}`)
-  const isCut = text.length > maxTextLength || escaped.length > maxTextLength
-  return isCut ? `${escaped.slice(0, maxTextLength)}…` : escaped
 }

@@ -12,6 +12,7 @@ import type { TestTrace } from '../test-trace.ts'
 import type { Timeline, Timer } from '../timeline.ts'
 import { ConnectionWords } from './connection-words.ts'
 import { type Segment, SegmentQueue } from './segment-queue.ts'
+import type { Side } from './segment-words.ts'
 
 // Node.js and browsers both have them, but ECMAScript's own types do not.
 declare function atob(base64: string): string
@@ -175,12 +176,15 @@ export class Connections {
   }
 
   /** A program sees only whole records of TLS, and their lengths do not follow the seed. */
-  #write({ words, outgoing, peer }: Endpoint, base64: string): void {
-    words.wrote(base64)
+  #write(end: Endpoint, base64: string): void {
+    const { words, outgoing, peer } = end
+    let position = words.wrote(sideOf(end), base64)
     const parts = !words.isEncrypted && this.#context.delays.split(peer.host, () => atob(base64))
-    if (!parts) return outgoing.send({ type: 'data', writes: [base64] })
-    for (const [index, { bytes, gapMicros }] of parts.entries())
-      outgoing.sendPart(btoa(bytes), gapMicros, index > 0)
+    if (!parts) return outgoing.sendData(base64, { position })
+    for (const [index, { bytes, gapMicros }] of parts.entries()) {
+      outgoing.sendData(btoa(bytes), { position, isContinuation: index > 0 }, gapMicros)
+      position += bytes.length
+    }
   }
 
   #connect(host: string, call: Extract<SocketCall, { type: 'connect' }>): void {
@@ -291,7 +295,7 @@ export class Connections {
       ...message,
       sentMicros,
       sentIn,
-      segment: { event, hashed, words: words.of(event, segment.isContinuation), withWrites },
+      segment: { event, hashed, words: words.of(event, sideOf(peer), segment), withWrites },
     }
   }
 
@@ -365,6 +369,11 @@ export class Connections {
     this.#sockets.set(host, sockets)
     return sockets
   }
+}
+
+/** The harness numbers the sockets that a host accepts, and gives them negative numbers. */
+function sideOf({ socket }: Endpoint): Side {
+  return socket < 0 ? 'server' : 'client'
 }
 
 /** Whether no process has this end, and the other end has not been told. */

@@ -5,14 +5,20 @@ import type { Timeline, Timer } from '../timeline.ts'
 
 type WithoutSocket<Event> = Event extends unknown ? Omit<Event, 'socket'> : never
 
+/** Where the data of a segment lies among all that its sender has written. */
+export interface Placement {
+  /** How many bytes precede it. */
+  readonly position?: number
+  /** Whether it begins within a write. */
+  readonly isContinuation?: boolean
+}
+
 /** An event on its way to the other end of a connection. */
-export interface Segment {
+export interface Segment extends Placement {
   readonly content: WithoutSocket<SocketEvent>
   readonly sentMicros: Micros
   /** The number of the event in which it was sent. */
   readonly sentIn: number
-  /** Whether its data begins within a write. */
-  readonly isContinuation?: boolean
 }
 
 /** One direction of a connection, as its queue sees it. */
@@ -67,10 +73,10 @@ export class SegmentQueue {
     this.#add({ content, sentMicros: this.#timeline.testMicros, sentIn }, 0)
   }
 
-  /** Sends a part of a write, which arrives this long after what precedes it. */
-  sendPart(base64: string, gapMicros: Micros, isContinuation: boolean): void {
+  /** Sends a write or a part of it, which arrives this long after what precedes it. */
+  sendData(base64: string, placement: Placement, gapMicros: Micros = 0): void {
     const sent = { sentMicros: this.#timeline.testMicros, sentIn: this.#path.sendingEvent() }
-    this.#add({ content: { type: 'data', writes: [base64] }, ...sent, isContinuation }, gapMicros)
+    this.#add({ content: { type: 'data', writes: [base64] }, ...sent, ...placement }, gapMicros)
   }
 
   #add(segment: Segment, gapMicros: Micros): void {
