@@ -145,9 +145,11 @@ test('a member that a second restore has left out stops a single node, but not a
   await nodes.stop(2)
   for (const index of [0, 1]) await nodes.start(index)
   await nodes.fill('second', 1)
+  // Node 2 may have warned about node 0 before it was stopped.
+  nodes.peerWarnings.length = 0
   await nodes.start(2)
   const count = (part: string) => nodes.peerWarnings.filter((text) => text.includes(part)).length
-  await until(() => count('an earlier restore') === 2 && count('restored again there') >= 2)
+  await until(() => count('an earlier restore') === 2 && count('restored again there') === 2)
   await empty(nodes, 2)
   await restore(nodes, 2)
   await nodes.start(2)
@@ -218,8 +220,13 @@ test('a restored directory does not stop a cluster that has writes, even one tha
   await nodes.agree()
   await restore(nodes, 0)
   await nodes.start(0)
-  const warnings = () => nodes.peerWarnings.filter((text) => text.includes('was restored'))
-  await until(() => warnings().length === 2)
+  // Node 0 warns too, and usually first. Only a member's own warning shows that it has decided to keep running.
+  const hasWarned = (index: number) =>
+    nodes.peerWarnings.some((text) =>
+      text.includes(`a backup, but ${nodes.directory(index)} was not`),
+    )
+  await until(() => [1, 2].every(hasWarned) || nodes.failures.size > 0)
+  expect([...nodes.failures.values()]).toEqual([])
   await nodes.fill('later', 1)
   expect(nodes.failures.size).toBe(0)
 })
