@@ -2,7 +2,8 @@ import type { RedisHost } from '../../systems/system-file.ts'
 import { directiveRefusal, isRestricted } from './refusals.ts'
 
 const defaults = {
-  bind: '*',
+  // The library ignores this address. With a wildcard, the server would warn that anyone can connect.
+  bind: '127.0.0.1',
   'protected-mode': 'no',
   save: '',
   // That thread would wait on a real clock.
@@ -52,8 +53,10 @@ function quoted(value: string): string {
 
 /** Why a server has ended during its start, from its log. */
 export function startErrorIn(log: string): string {
-  const [, line, reason] = /^>>> '(.*)'\n(.*)/m.exec(log) ?? []
-  if (line !== undefined) return `rejected the directive ${line.split(' ', 1)[0]}: ${reason}`
-  const last = log.trim().split('\n').at(-1) ?? ''
-  return `could not start: ${last.replace(/^\d+:\w .*? [#*] /, '') || 'it printed nothing'}`
+  const text = log.replace(/^\d+:\w .*? [#*] /gm, '').trim()
+  const [, directive, reason] = /^>>> '(\S+).*\n(.*)/m.exec(text) ?? []
+  if (directive !== undefined) return `rejected the directive ${directive}: ${reason}`
+  // The last line often says only that the server gives up.
+  const line = /^.*error.*$/im.exec(text)?.[0] ?? text.split('\n').at(-1)
+  return `could not start: ${line || 'it printed nothing'}`
 }

@@ -20,8 +20,12 @@ interface PreparedServer extends InstalledServer {
  */
 const configPath = '/proc/quorate/redis.conf'
 
+/** Only such a server writes to its real standard output. */
+const ignoredLibrary =
+  'runs a server that ignored LD_PRELOAD, which virtual time needs. Use a server without setuid or file capabilities, and an XDG_CACHE_HOME that is not mounted with noexec'
+
 /** jemalloc would otherwise return memory at moments that depend on the addresses of the server's threads. */
-const allocatorOptions = 'dirty_decay_ms:-1,muzzy_decay_ms:-1,cache_oblivious:false'
+const allocatorOptions = 'dirty_decay_ms:-1,muzzy_decay_ms:-1'
 
 /** Checks the hosts' `config`, finds the installed server, and compiles the library for it. */
 export async function prepareRedis(
@@ -56,7 +60,7 @@ export function redisAdapter(
       name,
       hosts,
       receive,
-      start: (fromServer) => child.start(node, fromServer, 'wrote to its real standard output'),
+      start: (fromServer) => child.start(node, fromServer, ignoredLibrary),
     })
   }, settings)
   const note = `The service redis is ${server.description}, at ${server.path}. A seed repeats only with that build.`

@@ -73,8 +73,6 @@ export class RedisLink implements AdapterLink {
   }
 
   #translated(report: StepReport): StepReport {
-    if (report.escape !== undefined)
-      return { escape: `${report.escape}, which Redis may not do in a test` }
     if (report.endsStep) [this.#startLog, this.#wakeMicros] = [undefined, report.wakeMicros]
     if (this.#startLog === undefined) return report
     this.#startLog += report.stderr ?? ''

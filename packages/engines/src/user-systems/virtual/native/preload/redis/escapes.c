@@ -9,7 +9,7 @@
 
 #include "redis.h"
 
-static const char connected[] = "tried to connect to another server";
+static const char connected[] = "tried to connect to another server" IS_REFUSED;
 
 __attribute__((constructor)) static void confine(void) {
   // A server in a busy script does not notice that its link has closed.
@@ -25,7 +25,7 @@ REPLACES int getaddrinfo(const char *restrict host, const char *restrict port, c
 }
 
 REPLACES pid_t fork(void) {
-  if (has_polled) link_escape("tried to fork");
+  if (has_polled) link_escape("tried to fork" IS_REFUSED);
   // On ARM, the server forks at its start to test the kernel for a bug. It goes on if that fails.
   errno = EPERM;
   return -1;
@@ -33,9 +33,9 @@ REPLACES pid_t fork(void) {
 
 // The process id that the server knows is not its real one, and may be that of another process.
 REPLACES int kill(pid_t process, int signal) {
-  if (process != getpid()) link_escape("tried to send a signal");
+  if (process != getpid()) link_escape("tried to send a signal" IS_REFUSED);
   return raise(signal);
 }
 
 FORBID(connect, connected)
-FORBID(execve, "tried to restart itself")
+FORBID(execve, "tried to restart itself" IS_REFUSED)

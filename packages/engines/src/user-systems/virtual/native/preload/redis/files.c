@@ -8,7 +8,7 @@
 
 #include "redis.h"
 
-static const char wrote_file[] = "tried to write a file";
+static const char wrote_file[] = "tried to write a file" IS_REFUSED;
 
 static ssize_t write_to_link(void *fd, const char *data, size_t length) {
   link_write_stream((int)(intptr_t)fd, data, length);

@@ -14,7 +14,8 @@ static const rlim_t MAX_DESCRIPTORS = 1 << 20;
 // The kernel puts nothing here by itself, and even an address space of 39 bits has room after it.
 static const uintptr_t HEAP_ADDRESS = (uintptr_t)1 << 37;
 
-// The server's allocator reads the clock while it holds a lock, and so does a script that never ends.
+// jemalloc reads the clock while it holds a lock, so no other thread may run then. And a script that never ends would
+// pass virtual time too slowly to finish the test, but fast enough to escape the limit on a step.
 const bool clock_reads_are_polls = false;
 
 static uint64_t read_monotonic_micros(void) {
@@ -27,8 +28,9 @@ __attribute__((constructor)) static void hide_machine(int argc, char **argv) {
   static char name[] = "redis-server";
   (void)argc;
   argv[0] = name;
-  // The server copies its environment to the heap, and the length of this path depends on the user's name.
+  // The server copies its environment to the heap, and these paths differ between users.
   unsetenv("LD_PRELOAD");
+  unsetenv("LD_LIBRARY_PATH");
   // Some builds read the processor's own counter, but only if they find no clock in this variable.
   uint64_t (**monotonic_clock)(void) = dlsym(RTLD_DEFAULT, "getMonotonicUs");
   if (monotonic_clock) *monotonic_clock = read_monotonic_micros;

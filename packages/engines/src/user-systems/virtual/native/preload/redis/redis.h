@@ -3,6 +3,9 @@
 
 #include "../preload.h"
 
+// Completes the words with which the library stops the server.
+#define IS_REFUSED ", which Redis may not do in a test"
+
 // sockets.c: the server's TCP sockets. They exist only in memory, and their descriptors are placeholders.
 typedef struct Socket Socket;
 // False until the server listens, which it does once, when it starts.

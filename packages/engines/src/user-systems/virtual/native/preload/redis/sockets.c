@@ -1,6 +1,7 @@
 // The server's TCP sockets. The kernel's own would have buffers whose size depends on the machine, and an address to
 // which other programs could connect. The calls to the harness are those of SocketCall, and the events from the
-// harness are those that socket-events.ts writes.
+// harness are those that socket-events.ts writes. The server reads all its input before it waits, so there is no
+// call `unread`.
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/tcp.h>
@@ -163,7 +164,7 @@ static int new_placeholder(void) { return eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)
 
 REPLACES int socket(int domain, int type, int protocol) {
   (void)type, (void)protocol;
-  if (has_listened() || domain != AF_INET) link_escape("opened another socket");
+  if (has_listened() || domain != AF_INET) link_escape("opened another socket" IS_REFUSED);
   return add_socket(new_placeholder(), 0)->fd;
 }
 
