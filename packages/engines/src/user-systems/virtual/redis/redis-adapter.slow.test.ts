@@ -19,10 +19,26 @@ async function repliesOf(seed: number): Promise<Record<string, string>> {
   await server.call(['EVAL', fill, '0'])
   await server.advance(1_500)
   const commands = [
-    ...['SMEMBERS set', 'HGETALL hash', 'KEYS *', 'SCAN 0', 'SPOP set 5', 'SRANDMEMBER set 5'],
-    ...['RANDOMKEY', 'UNLINK set hash', 'CONFIG SET maxmemory 3mb', 'KEYS key*', 'ACL GENPASS'],
-    ...['TIME', 'CLIENT LIST', 'CLIENT INFO', 'CONFIG GET *', 'MEMORY STATS', 'FLUSHALL ASYNC'],
-    ...['EVAL return{math.random(1e9),tostring({})} 0', 'HELLO 3', 'INFO everything'],
+    'SMEMBERS set',
+    'HGETALL hash',
+    'KEYS *',
+    'SCAN 0',
+    'SPOP set 5',
+    'SRANDMEMBER set 5',
+    'RANDOMKEY',
+    'UNLINK set hash',
+    'CONFIG SET maxmemory 3mb',
+    'KEYS key*',
+    'ACL GENPASS',
+    'TIME',
+    'CLIENT LIST',
+    'CLIENT INFO',
+    'CONFIG GET *',
+    'MEMORY STATS',
+    'FLUSHALL ASYNC',
+    'EVAL return{math.random(1e9),tostring({})} 0',
+    'HELLO 3',
+    'INFO everything',
   ]
   for (const command of commands) {
     replies[command] = await server.call(command)
