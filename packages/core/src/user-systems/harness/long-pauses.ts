@@ -1,5 +1,6 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { outlasting } from './holders/lease-outages.ts'
 import { hasPassMarks, type LongOutage } from './long-outage.ts'
 import { maxRequests } from './plan.ts'
 import { nodeFault } from './planned-faults.ts'
@@ -12,7 +13,7 @@ import type { TestFault } from './test-fault.ts'
 
 const seedsPerTurn = 5
 const pausesPerSeed = 3
-/** These outlast a lease of 30 s and one of 15 s. */
+/** For a system that declares no lease. These outlast a lease of 30 s and one of 15 s. */
 const upperRangeMs = [33_000, 35_000] as const
 const lowerRangeMs = [18_000, 20_000] as const
 const firstMicros = microsPerSecond
@@ -36,7 +37,8 @@ export function drawLongPauses(
   if (!mayPause || !Number.isInteger(turn) || hasPassMarks(settings)) return undefined
   const random = new Random(seed).split('long pauses')
   const [lowMs, highMs] = turn % 2 === 1 ? upperRangeMs : lowerRangeMs
-  const forMicros = between(random, lowMs, highMs)
+  const { leases } = workloadNamed(settings.workload).system ?? {}
+  const forMicros = leases ? outlasting(leases, random) : between(random, lowMs, highMs)
   const periodMicros = forMicros + gapMicros
   const limitMicros = Math.round(settings.timeLimitSeconds * microsPerSecond)
   const fitting = Math.floor((limitMicros - firstMicros) / periodMicros)

@@ -169,7 +169,7 @@ class TestDrawing {
     const isCrash = event.fault?.action.kind === 'crash'
     const hasEffects = numbers.length > 1 || (event.log ?? event.files ?? event.marks) !== undefined
     const isQuiet =
-      (isHandshake(event) && event.kind !== 'lost' && !hasEffects) ||
+      ((isHandshake(event) || isHttp2Control(event)) && event.kind !== 'lost' && !hasEffects) ||
       (isSetUp(event) && event.log === undefined) ||
       isInsideService(event, this.#services)
     // A crash closes every connection of its host.
@@ -241,6 +241,11 @@ class TestDrawing {
   #laneOf(id: string): number {
     return isClient(id) ? this.#ids.length : this.#ids.indexOf(id)
   }
+}
+
+/** Settings, window updates and pings belong to no call. */
+function isHttp2Control({ message }: TraceEvent): boolean {
+  return /^HTTP\/2 (settings|window|ping)/.test(message?.type ?? '')
 }
 
 function connectionWords(fields: string): string {

@@ -39,6 +39,14 @@ export function longestLeaseMicros({ lock, election }: Leases): Micros {
   return Math.max(lock?.leaseMicros ?? 0, election?.leaseMicros ?? 0)
 }
 
+/** The length of an outage that outlasts the lease. */
+export function outlasting(leases: Leases, random: Random, inLeases = shortLeases): Micros {
+  return (
+    1_000 * Math.ceil((inLeases * longestLeaseMicros(leases)) / 1_000) +
+    between(random, ...extraRangeMs)
+  )
+}
+
 /** The time limit into which an outage of the shorter kind always fits. */
 export function minLimitMicros(leases: Leases): Micros {
   return (
@@ -75,8 +83,7 @@ export function drawLeaseOutages(
     : undefined
   const mayBeLong = (fixedMicros ?? Infinity) > minLimitMicros(leases) + longLeases * leaseMicros
   const inLeases = mayBeLong && (isOfOthers || random.bernoulli(1 / 3)) ? longLeases : shortLeases
-  const forMicros =
-    1_000 * Math.ceil((inLeases * leaseMicros) / 1_000) + between(random, ...extraRangeMs)
+  const forMicros = outlasting(leases, random, inLeases)
   // After its restart, a service may wait for the old leases to end.
   const periodMicros = forMicros + gapMicros + (isOfOthers ? leaseMicros : 0)
   const limitMicros = fixedMicros ?? firstMicros + outagesPerSeed * periodMicros
