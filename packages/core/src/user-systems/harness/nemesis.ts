@@ -57,6 +57,9 @@ export interface FaultSpan {
   readonly faults: readonly { readonly action: TestAction; readonly nodes: readonly string[] }[]
 }
 
+/** What a fault that is aimed at the holder waits for, while there has been none. */
+const firstHolder = { waits: [{ trigger: 'acquired', isSameNode: false }], repeats: false }
+
 /** Starts and ends the faults of a test. A node stays down or paused until every fault that keeps it so has ended. */
 export class Nemesis {
   /** The faults that have struck, each with its time and its nodes. */
@@ -125,7 +128,14 @@ export class Nemesis {
   #strike(planned: TestFault, random: Random, firedBy: string | undefined): void {
     const { timeline, settings, facts, holders } = this.#victims
     const holder = holders?.latest === undefined ? undefined : numberOf(holders.latest)
-    if (aimsAtHolder(planned.action) && holder === undefined) return void this.#missed.add(planned)
+    if (aimsAtHolder(planned.action) && holder === undefined) {
+      this.#missed.add(planned)
+      return this.#waits.follow(
+        firstHolder,
+        () => true,
+        (it) => this.#strike(planned, random, it),
+      )
+    }
     const all = candidatesFor(planned.action, settings)
     const it = numberOf(firedBy ?? random.pick(hostsOf(settings).servers))
     const leader = () => {

@@ -177,7 +177,7 @@ export class NodeUnderTest {
 
   #release(waiting: readonly Message[]): void {
     const { timeline, delays } = this.#context
-    const messages = joinWaitingData(waiting)
+    const messages = joinWaitingData(this.#withInitFirst(waiting))
     const sharesTurns = messages.some(({ segment }) => segment) && delays.allows('poll', this.name)
     for (const turn of sharesTurns ? turnsOf(messages) : messages.map((message) => [message])) {
       for (const message of turn) {
@@ -188,6 +188,14 @@ export class NodeUnderTest {
         })
       }
     }
+  }
+
+  /** A segment that came before `init` would go back to the inbox, and the later segments of its stream would overtake it. */
+  #withInitFirst(messages: readonly Message[]): readonly Message[] {
+    const setUp = this.#setUp
+    if (setUp?.hasInit !== false || !messages.some(({ segment }) => segment)) return messages
+    const isInit = ({ from }: Message) => Number(from === setUp.client)
+    return messages.toSorted((one, other) => isInit(other) - isInit(one))
   }
 
   setClock(jumpMicros: Micros, driftPpm: number): void {

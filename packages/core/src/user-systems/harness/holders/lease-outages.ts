@@ -22,7 +22,6 @@ const outagesPerSeed = 2
 const [shortLeases, longLeases] = [1.2, 3.5]
 /** The next holder needs some time to notice that the lease has ended, and to act. */
 const extraRangeMs = [3_000, 5_000] as const
-const firstMicros = microsPerSecond
 /** After an outage, the hosts get this long to react before the next outage. */
 const gapMicros = 3 * microsPerSecond
 /** Requests have their full rate for this long around the start and the end of an outage. */
@@ -39,6 +38,11 @@ export function longestLeaseMicros({ lock, election }: Leases): Micros {
   return Math.max(lock?.leaseMicros ?? 0, election?.leaseMicros ?? 0)
 }
 
+/** The lock service needs a leader of its own before the candidates can line up. */
+function firstMicrosOf({ election }: Leases): Micros {
+  return (election ? 5 : 1) * microsPerSecond
+}
+
 /** The length of an outage that outlasts the lease. */
 export function outlasting(leases: Leases, random: Random, inLeases = shortLeases): Micros {
   return (
@@ -50,7 +54,10 @@ export function outlasting(leases: Leases, random: Random, inLeases = shortLease
 /** The time limit into which an outage of the shorter kind always fits. */
 export function minLimitMicros(leases: Leases): Micros {
   return (
-    firstMicros + shortLeases * longestLeaseMicros(leases) + 1_000 * extraRangeMs[1] + gapMicros
+    firstMicrosOf(leases) +
+    shortLeases * longestLeaseMicros(leases) +
+    1_000 * extraRangeMs[1] +
+    gapMicros
   )
 }
 
@@ -78,6 +85,7 @@ export function drawLeaseOutages(
     : ofHolder[(2 * turn + Math.min(1, slot)) % ofHolder.length]
   if (!first) return undefined
   const leaseMicros = longestLeaseMicros(leases)
+  const firstMicros = firstMicrosOf(leases)
   const fixedMicros = isTimeLimitFixed
     ? Math.round(settings.timeLimitSeconds * microsPerSecond)
     : undefined
