@@ -288,3 +288,39 @@ test('the explanation of an exit names the error, and shows what a restart logge
   const effects = explanation?.steps.flatMap((step) => (step.isFolded ? [] : step.effects))
   expect(effects).toEqual(expect.arrayContaining(['logs: recovered', 'exits']))
 })
+
+test('a host that restarts while it is paused gets the data of a connection that it accepts meanwhile', async () => {
+  const folder = temporaryFolder()
+  writeFileSync(
+    join(folder, 'echo.cjs'),
+    "require('node:net').createServer((socket) => socket.pipe(socket)).listen(80)",
+  )
+  const system = join(folder, 'echo.system.mjs')
+  writeFileSync(
+    system,
+    `import { once } from 'node:events'
+    import { connect } from 'node:net'
+    import { setTimeout as sleep } from 'node:timers/promises'
+    async function echo() {
+      await sleep(2000)
+      const socket = connect(80, 'n0')
+      socket.write('!')
+      return Promise.race([once(socket, 'data').then(String), sleep(2500, 'lost')])
+    }
+    export default {
+      roles: { server: { command: () => ['./echo.cjs'] } },
+      clients: 1,
+      client: () => ({ echo }),
+      requests: () => () => ({ type: 'echo' }),
+      properties: { echoes: ([{ reply }]) => (reply === '!' ? undefined : { message: reply }) },
+    }`,
+  )
+  // The seed decides where the harness's own first message comes among the others.
+  const { runs } = await run(system, {
+    fault: ['kill:n0@1s+500ms', 'pause:n0@1200ms+2s'],
+    latency: 300,
+    rate: 1,
+    runs: 6,
+  })
+  expect(runs.filter(({ verdict }) => verdict !== 'held')).toEqual([])
+})

@@ -14,8 +14,6 @@ import type { TestFault } from '../test-fault.ts'
 
 /** Of every five seeds, these have outages. The other two have long outages and long pauses. */
 const seedsInTurn = [1, 2, 4]
-/** The second of them begins with an outage of another host than the holder. */
-const slotOfOthers = 1
 const seedsPerTurn = 5
 const outagesPerSeed = 2
 /** The lengths of an outage. The longer one outlasts the point at which a library gives its lease up, and a long job. */
@@ -77,12 +75,19 @@ export function drawLeaseOutages(
   const random = new Random(seed).split('lease outages')
   const ofHolder = holderAims(settings, leases)
   const ofOthers = otherAims(settings, random)
+  // A lock's bugs are mostly those of its holder. In an election, the waiting candidates matter just as much.
+  const ofHolderSlots =
+    ofHolder.length === 0 ? 0 : ofOthers.length === 0 ? seedsInTurn.length : leases.lock ? 2 : 1
+  const isOfOthers = slot >= ofHolderSlots
   // The aims take turns, since chance would leave some of them out of a short search.
-  const turn = Math.floor(seed / seedsPerTurn)
-  const isOfOthers = ofHolder.length === 0 || (slot === slotOfOthers && ofOthers.length > 0)
-  const first = isOfOthers
-    ? ofOthers[turn % ofOthers.length]
-    : ofHolder[(2 * turn + Math.min(1, slot)) % ofHolder.length]
+  const [aims, slots] = isOfOthers
+    ? [ofOthers, seedsInTurn.length - ofHolderSlots]
+    : [ofHolder, ofHolderSlots]
+  const first =
+    aims[
+      (Math.floor(seed / seedsPerTurn) * slots + (isOfOthers ? slot - ofHolderSlots : slot)) %
+        aims.length
+    ]
   if (!first) return undefined
   const leaseMicros = longestLeaseMicros(leases)
   const firstMicros = firstMicrosOf(leases)
@@ -107,9 +112,9 @@ export function drawLeaseOutages(
     random.pick(seconds.length > 0 ? seconds : [...ofHolder, ...ofOthers]),
   ].slice(0, count)
   return {
-    // For the same reason, no other fault follows within this time.
-    atMicros: firstMicros,
-    forMicros: count * periodMicros,
+    // For the same reason, this time has no other fault.
+    atMicros: 0,
+    forMicros: firstMicros + count * periodMicros,
     faults: chosen.map(({ trigger, ...fault }, i) => ({
       ...fault,
       ...timingOf(firstMicros + i * periodMicros, trigger),

@@ -231,18 +231,3 @@ describe('nothing reaches the real network', () => {
     expect(contacts).toEqual([])
   })
 })
-
-test('a host that restarts while it is paused gets the data of a connection that it accepts meanwhile', async () => {
-  const programs = {
-    server: `net.createServer((socket) => socket.pipe(socket)).listen(80)`,
-    client: `await sleep(2000)
-      const socket = net.connect(80, 'n0')
-      await sleep(900)
-      socket.write('hello')
-      return Promise.race([once(socket, 'data').then(String), sleep(5000, 'lost')])`,
-  }
-  const fault = ['kill:n0@1s+500ms', 'pause:n0@1200ms+2s']
-  // The seed decides whether the harness's first message comes between the connection and its data.
-  for (const seed of [1, 2, 3])
-    expect((await runOnTwoHosts(programs, { fault, seed, timeLimit: 10 })).value).toBe('hello')
-})
