@@ -2,7 +2,7 @@
 // use it. The issue numbers are those of github.com/microsoft/etcd3.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test, vi } from 'vitest'
-import { type Candidate, Election, keyPrefix } from './testing/election.ts'
+import { type Candidate, Election, keyPrefix, stallHint } from './testing/election.ts'
 import { lacksEtcd } from './testing/etcd-server.ts'
 import { TcpProxy } from './testing/tcp-proxy.ts'
 
@@ -21,7 +21,10 @@ const statesOf = (...candidates: Candidate[]) =>
 /** No event shows that a candidate will not be elected, so give it time. A slow machine cannot fail a test here. */
 const allowTimeForElection = () => sleep(1_000)
 
-describe.skipIf(lacksEtcd).concurrent("etcd3's election (needs etcd 3.6)", () => {
+/** etcd expires a short lease in real time, however slow the machine is. Such a run is void, so it is repeated. */
+const retry = { count: 3, condition: new RegExp(stallHint) }
+
+describe.skipIf(lacksEtcd).concurrent("etcd3's election (needs etcd 3.6)", { retry }, () => {
   test('two candidates lead for good after etcd was down for two TTLs (issue 158)', async (context) => {
     const election = await Election.start(context)
     const [a, b] = await Promise.all([election.candidate('A'), election.candidate('B')])
@@ -57,7 +60,7 @@ describe.skipIf(lacksEtcd).concurrent("etcd3's election (needs etcd 3.6)", () =>
     proxy.hold('requests')
     proxy.hold('responses')
     await election.untilEvent(b, 'B1 elected')
-    expect(await a.call('state')).toEqual(working('A1 elected'))
+    expect(await a.call('state'), stallHint).toEqual(working('A1 elected'))
     await election.untilEvent(a, 'A1 error')
   })
 

@@ -9,10 +9,17 @@ export type Candidate = WorkerProcess<CandidateCommands>
 /** The prefix of the campaigns' keys. */
 export const keyPrefix = 'election/job/'
 
+/** Part of the message of a failure that says nothing about etcd3, since the test could not inject its fault in time. */
+export const stallHint = 'the machine may have stalled for a whole TTL'
+
+const earlyExpiryError = () =>
+  new Error(`a campaign ended before the test injected its fault: ${stallHint}`)
+
 /** An election of etcd3 on a real etcd. */
 export class Election {
   readonly etcd: EtcdServer
   readonly #context: TestContext
+  #waitingCount = 0
 
   static async start(context: TestContext): Promise<Election> {
     return new Election(context, await EtcdServer.start(context))
@@ -34,15 +41,22 @@ export class Election {
 
   /** Starts a campaign in an empty election, and waits until it is elected. */
   async lead(candidate: Candidate, ttlSeconds: number): Promise<void> {
+    const eventCount = async () => (await candidate.call('state')).events.length
+    const countBefore = await eventCount()
     await candidate.call('campaign', ttlSeconds)
-    await until(this.#context, async () => (await candidate.call('state')).isWorking)
+    await until(this.#context, async () => (await eventCount()) > countBefore)
+    if (!(await candidate.call('state')).isWorking) throw earlyExpiryError()
   }
 
-  /** Starts a campaign, and waits until it watches the key of its predecessor. */
+  /** Starts a candidate's first campaign, and waits until it watches the key of its predecessor. */
   async enqueue(candidate: Candidate, ttlSeconds: number): Promise<void> {
-    const countBefore = await this.etcd.watcherCount()
+    const waitingCount = ++this.#waitingCount
     await candidate.call('campaign', ttlSeconds)
-    await this.untilWatcherCountIs(countBefore + 1)
+    await until(this.#context, async () => {
+      if ((await candidate.call('state')).events.length > 0) throw earlyExpiryError()
+      return (await this.etcd.watcherCount()) === waitingCount
+    })
+    if ((await this.queue()).length !== waitingCount + 1) throw earlyExpiryError()
   }
 
   untilEvent(candidate: Candidate, event: string): Promise<void> {
