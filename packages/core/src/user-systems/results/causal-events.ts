@@ -61,7 +61,7 @@ export function causalEvents(
 ): CausalEvents {
   const { events } = run.trace
   const { history } = run.clients
-  const causeOf = causesIn(events)
+  const causeOf = causesIn(run)
   const failed = run.failure && events.findLastIndex(({ who }) => who === run.failure?.node)
   const { end, lastFinal } = endOf(run, evidence, isSufficient)
   const follow = (operation: Operation) => {
@@ -110,10 +110,11 @@ export function causalEvents(
 
 /** The same for the acquisitions and actions of holders. Each is followed back to the request that it began with. */
 export function causesOfHolders(
-  { trace: { events } }: TestRun,
+  run: TestRun,
   { holders, actions }: Pick<HolderViolation, 'holders' | 'actions'>,
 ): CausalEvents {
-  const causeOf = causesIn(events)
+  const { events } = run.trace
+  const causeOf = causesIn(run)
   const isKept = (event: number) => event < events.length
   const acquisitions = holders.map(({ acquired }) => acquired.event).filter(isKept)
   const spans = actions
@@ -170,12 +171,22 @@ function endOf(
   }
 }
 
-/** For each event, the event that sent its message or began its asynchronous work; −1 if there is none. */
-function causesIn(events: readonly TraceEvent[]): number[] {
+/**
+ * For each event, the event that sent its message or began its asynchronous work; −1 if there is none. What a ready role
+ * sends after some work of its own is taken for the reply to the receiver's last data.
+ */
+function causesIn({ trace: { events }, workload }: TestRun): number[] {
+  const services = workload.system?.services ?? []
   const latest = new Map<string, number>()
+  const requests = new Map<string, number>()
   return events.map(({ kind, who, message, work }, number) => {
-    const cause = message?.sentIn ?? (work ? latest.get(who) : undefined) ?? -1
+    const origin = events[message?.sentIn ?? -1]
+    const isLateReply = message?.isData && origin && isInsideService(origin, services)
+    const request = isLateReply ? requests.get(`${who} ${message.from}`) : undefined
+    const cause = request ?? message?.sentIn ?? (work ? latest.get(who) : undefined) ?? -1
     if (kind !== 'lost') latest.set(who, number)
+    if (kind === 'deliver' && message?.isData && !services.includes(message.from))
+      requests.set(`${message.from} ${who}`, number)
     return cause
   })
 }

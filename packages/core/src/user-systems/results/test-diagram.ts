@@ -181,7 +181,7 @@ class TestDrawing {
     if (isIn(ofEvidence)) this.builder.annotate({ request: isCall ? 'arrival' : 'step' })
   }
 
-  #addMessage({ kind }: TraceEvent, message: TracedMessage): void {
+  #addMessage(event: TraceEvent, message: TracedMessage): void {
     const { builder } = this
     const { from, dest, type: label, fields } = message
     const client = [from, dest].find(isClient)
@@ -194,8 +194,9 @@ class TestDrawing {
       return builder.mark(this.#laneOf(dest), 'output', text)
     }
     const origin = this.#originOf(message)
-    // A step is not said to send the handshake or the end of a connection.
     const isOfKernel = this.#isSystem && !message.isData
+    // A step is not said to send the handshake or the end of a connection, or what the diagram folds.
+    const isUntold = isOfKernel || isHttp2Control(event) || isInsideService(event, this.#services)
     builder.add({
       label,
       // The number of a connection matters only where it begins and ends.
@@ -206,9 +207,9 @@ class TestDrawing {
           : fields,
       fromLane: this.#laneOf(from),
       toLane: this.#laneOf(dest),
-      sent: isClient(from) ? builder.now : isOfKernel ? undefined : this.#places.get(origin),
+      sent: isClient(from) ? builder.now : isUntold ? undefined : this.#places.get(origin),
       ended: builder.now,
-      fate: kind === 'lost' ? 'lost' : 'delivered',
+      fate: event.kind === 'lost' ? 'lost' : 'delivered',
       copy: false,
       ...(client && { client: this.#names.of(client) }),
     })
