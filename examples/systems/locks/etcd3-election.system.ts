@@ -23,7 +23,11 @@ export default defineSystem({
           campaign.on('error', (error) => console.log(error.message))
           campaign.once('error', () => {
             leader?.steppedDown()
-            if (process.env.GUARDED) campaign.removeAllListeners('elected').resign().catch(() => {})
+            if (process.env.GUARDED)
+              campaign
+                .removeAllListeners('elected')
+                .resign()
+                .catch(() => {})
             setTimeout(run, 1_000)
           })
         }

@@ -14,7 +14,12 @@ export default defineSystem({
     async function write(value: number, leaseId: string | null): Promise<boolean> {
       const put = etcd.put('counter').value(value)
       if (!process.env.FENCED) return Boolean(await put.exec())
-      return (await etcd.if('lock', 'Lease', '==', leaseId ?? 0).then(put).commit()).succeeded
+      return (
+        await etcd
+          .if('lock', 'Lease', '==', leaseId ?? 0)
+          .then(put)
+          .commit()
+      ).succeeded
     }
 
     async function increment() {
@@ -25,7 +30,9 @@ export default defineSystem({
         const leaseId = await lock.leaseId()
         return holder.act(() => write(value, leaseId))
       }
-      return lock.do(work).catch((error) => error instanceof EtcdLockFailedError ? 'busy' : Promise.reject(error))
+      return lock
+        .do(work)
+        .catch((error) => (error instanceof EtcdLockFailedError ? 'busy' : Promise.reject(error)))
     }
     return { increment }
   },

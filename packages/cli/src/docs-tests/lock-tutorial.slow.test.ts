@@ -7,7 +7,10 @@ import { quorateIn, temporaryFolder } from '../testing/command.ts'
 const root = join(import.meta.dirname, '../../../..')
 const page = readFileSync(join(root, 'docs/testing/your-lock.md'), 'utf8')
 const blocksOf = (language: string) =>
-  Array.from(page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')), ([, code = '']) => code)
+  Array.from(
+    page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')),
+    ([, code = '']) => code,
+  )
 
 const [newCommand = '', testCommand = ''] = blocksOf('sh').map((block) => block.split('\n')[0])
 const [report = '', redisReport = ''] = blocksOf('text')
@@ -18,7 +21,8 @@ const unwrapped = (text: string) => text.replace(/\s+/g, ' ')
 async function starter() {
   const folder = temporaryFolder()
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction')
-  const run = (command: string, ...more: string[]) => quorateIn(folder, ...command.split(' ').slice(2), ...more)
+  const run = (command: string, ...more: string[]) =>
+    quorateIn(folder, ...command.split(' ').slice(2), ...more)
   await run(newCommand)
   const read = (name: string) => readFileSync(join(folder, 'billing', name), 'utf8')
   const replace = (name: string, old = '', replacement = '') => {
@@ -42,15 +46,21 @@ test('the starter pays an invoice twice as the page shows, and the fencing token
   expect(stdout).toContain("Quorate's own store, not etcd's code")
   fence()
   expect((await run(testCommand, '--runs', '1')).stdout).toMatch(/^✓ held.*[1-9] refused/s)
-  expect(await run(newCommand)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('already') })
+  expect(await run(newCommand)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('already'),
+  })
 })
 
-test.runIf(redisFound)(`a restart makes Redis give a token twice, but not etcd${unlessRedis}`, async () => {
-  const { run, replace, fence } = await starter()
-  const restart = ['--fault', 'kill:n0@1s+1s', '--for', '8s', '--rate', '3', '--no-shrink']
-  fence()
-  expect((await run(testCommand, ...restart)).stdout).toMatch(/^✓ held/)
-  replace('billing.system.ts', 'etcd', 'redis')
-  const { stdout } = await run(testCommand, ...restart)
-  expect(unwrapped(stdout)).toContain(redisReport.replace('...\n', ''))
-})
+test.runIf(redisFound)(
+  `a restart makes Redis give a token twice, but not etcd${unlessRedis}`,
+  async () => {
+    const { run, replace, fence } = await starter()
+    const restart = ['--fault', 'kill:n0@1s+1s', '--for', '8s', '--rate', '3', '--no-shrink']
+    fence()
+    expect((await run(testCommand, ...restart)).stdout).toMatch(/^✓ held/)
+    replace('billing.system.ts', 'etcd', 'redis')
+    const { stdout } = await run(testCommand, ...restart)
+    expect(unwrapped(stdout)).toContain(redisReport.replace('...\n', ''))
+  },
+)

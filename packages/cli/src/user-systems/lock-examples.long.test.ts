@@ -7,15 +7,23 @@ type Example = readonly [name: string, env: Record<string, string>]
 const timeout = 1_800_000
 
 function testAll(flawed: readonly Example[], correct: readonly Example[]): void {
-  test.for(flawed)('a default search of %s with %j finds its bug', { timeout }, async ([name, env]) => {
-    expect(await testExample(name, env)).toMatchObject({ verdict: 'violated', replayable: true })
-  })
+  test.for(flawed)(
+    'a default search of %s with %j finds its bug',
+    { timeout },
+    async ([name, env]) => {
+      expect(await testExample(name, env)).toMatchObject({ verdict: 'violated', replayable: true })
+    },
+  )
 
-  test.for(correct)('%s with %j holds for 100 seeds, and 30 of them repeat', { timeout }, async ([name, env]) => {
-    const { verdict, runs } = await testExample(name, env, ['--runs', '100'])
-    expect([verdict, runs.length]).toEqual(['held', 100])
-    expect((await testExample(name, env, ['--threads', '1'])).runs).toEqual(runs.slice(0, 30))
-  })
+  test.for(correct)(
+    '%s with %j holds for 100 seeds, and 30 of them repeat',
+    { timeout },
+    async ([name, env]) => {
+      const { verdict, runs } = await testExample(name, env, ['--runs', '100'])
+      expect([verdict, runs.length]).toEqual(['held', 100])
+      expect((await testExample(name, env, ['--threads', '1'])).runs).toEqual(runs.slice(0, 30))
+    },
+  )
 }
 
 describe('on etcd', () => {

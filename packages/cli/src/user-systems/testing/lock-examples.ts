@@ -5,11 +5,20 @@ import { type Result, start, temporaryFolder } from '../../testing/command.ts'
 const examples = join(import.meta.dirname, '../../../../../examples/systems')
 
 /** @param name the path within `examples/systems`, without `.system.ts` */
-export function runExample(name: string, env: Record<string, string>, flags: readonly string[]): Promise<Result> {
-  return start(['test', join(examples, `${name}.system.ts`), ...flags], env, temporaryFolder()).result
+export function runExample(
+  name: string,
+  env: Record<string, string>,
+  flags: readonly string[],
+): Promise<Result> {
+  return start(['test', join(examples, `${name}.system.ts`), ...flags], env, temporaryFolder())
+    .result
 }
 
-export async function testExample(name: string, env: Record<string, string>, flags: readonly string[] = []): Promise<TestResult> {
+export async function testExample(
+  name: string,
+  env: Record<string, string>,
+  flags: readonly string[] = [],
+): Promise<TestResult> {
   const { stdout, stderr } = await runExample(name, env, [...flags, '--json'])
   if (stdout === '') throw new Error(stderr)
   return JSON.parse(stdout) as TestResult

@@ -1,7 +1,7 @@
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import type { Invocation, Workload } from '../protocol/workload.ts'
 import type { Holders } from './holders/holders.ts'
-import { longestLeaseMicros } from './holders/lease-outages.ts'
+import { maxLeaseMicros } from './holders/lease-outages.ts'
 import type { Nemesis } from './nemesis.ts'
 import type { TestPlan } from './plan.ts'
 import { awaitStalledRequests, hasStalledRequests, type StalledParts } from './stalled-requests.ts'
@@ -34,7 +34,7 @@ export function retryFinalRequests(
   const outages = nemesis.struck.map(({ atMicros, forMicros = Number.POSITIVE_INFINITY }) =>
     Math.min(forMicros, timeline.testMicros - atMicros),
   )
-  const leaseMicros = holders ? longestLeaseMicros(holders.leases) : 0
+  const leaseMicros = holders ? maxLeaseMicros(holders.leases) : 0
   const limitMicros = minRecoveryMicros + maxOf(outages, 0) + recoveryLeases * leaseMicros
   let wasStalled = false
   const roundsUntil = (endMicros: Micros, onSettled: () => void, waitMicros = firstWaitMicros) => {

@@ -32,6 +32,7 @@ interface Victims {
   readonly network: TestNetwork
   readonly nodes: ReadonlyMap<string, NodeUnderTest>
   readonly facts: Facts
+  /** @internal */
   readonly holders?: Holders | undefined
   readonly operator: Operator
   readonly random: Random

@@ -35,7 +35,7 @@ export interface NodeContext {
   printed(node: NodeUnderTest, line: string): void
   /** @param text what follows the marker of a fact */
   reported(node: NodeUnderTest, text: string): void
-  /** Whether it has a ready role, whose log would only crowd a diagram. */
+  /** @internal Whether it has a ready role, whose log would only crowd a diagram. */
   isService(node: NodeUnderTest): boolean
   logEndsInOldTerm(node: NodeUnderTest): boolean
   /** The order in which a resumed node reads what has arrived. */

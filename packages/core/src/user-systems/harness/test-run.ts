@@ -90,7 +90,7 @@ export class TestRun {
   readonly network: TestNetwork
   /** Only a system has them. */
   readonly connections: Connections | undefined
-  /** Only a system with a lock or an election has them. */
+  /** @internal Only a system with a lock or an election has them. */
   readonly holders: Holders | undefined
   /** What the user should know about the nodes, although it violates nothing. */
   readonly warnings = new Set<string>()

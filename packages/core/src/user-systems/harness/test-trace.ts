@@ -28,7 +28,7 @@ export interface TraceEvent {
   readonly note?: string
   /** What the node wrote to standard error. */
   log?: string
-  /** What the host has reported about its locks and elections, in words that follow its name. */
+  /** @internal What the host has reported about its locks and elections, in words that follow its name. */
   marks?: string[]
   /** By path: what the node did to its files. Only a run with a simulated disk has this. */
   files?: Map<string, FileUse>
@@ -96,6 +96,7 @@ export class TestTrace {
     )
   }
 
+  /** @internal */
   mark(host: string, words: string): void {
     const event = this.events[this.latestOf(host)]
     if (event) event.marks = [...(event.marks ?? []), words].slice(-maxMarks)

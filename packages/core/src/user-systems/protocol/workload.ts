@@ -86,13 +86,13 @@ export interface SystemHosts {
   readonly servers: readonly string[]
   /** The nodes that carry out requests. */
   readonly clients: readonly string[]
-  /** The servers that have a ready role. They start before the others. */
+  /** @internal The servers that have a ready role. They start before the others. */
   readonly services?: readonly string[]
-  /** Present if the system has a lock or an election. */
+  /** @internal Present if the system has a lock or an election. */
   readonly leases?: Leases | undefined
 }
 
-/** The lock and the election that a system's file declares. */
+/** @internal The lock and the election that a system's file declares. */
 export interface Leases {
   readonly lock?:
     | { readonly leaseMicros: Micros; readonly isEventuallyAcquired: boolean }

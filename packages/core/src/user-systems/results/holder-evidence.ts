@@ -1,6 +1,6 @@
 import { positioned, type WordedOperation } from '../../explanation/explained-operations.ts'
 import type { ExplainedOperation } from '../../explanation/explanation.ts'
-import type { Holder, HolderViolation, Moment } from '../harness/holders/holder-records.ts'
+import type { HolderViolation, Moment, ReportedHolder } from '../harness/holders/holder-records.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { HostNames } from './host-names.ts'
 
@@ -13,8 +13,8 @@ export function holderEvidenceOf(
 ): Pick<HolderViolation, 'holders' | 'actions'> | undefined {
   if (holders?.violation) return holders.violation
   if (!holders || property !== eventuallyOneLeader) return undefined
-  const rivals = [...holders.elections.values()].find(({ current }) => current.length > 1)
-  return rivals && { holders: rivals.current, actions: [] }
+  const contested = [...holders.elections.values()].find(({ current }) => current.length > 1)
+  return contested && { holders: contested.current, actions: [] }
 }
 
 export function holderOperations(
@@ -22,7 +22,7 @@ export function holderOperations(
   names: HostNames,
 ): ExplainedOperation[] {
   const worded = (
-    holder: Holder,
+    holder: ReportedHolder,
     request: string,
     result: string,
     from: Moment,

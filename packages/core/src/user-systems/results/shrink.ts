@@ -297,7 +297,8 @@ function requestsOfHolders({ holders, clients }: TestRun): HistoryEvent[] {
   return (holders?.violation?.holders ?? []).flatMap(
     ({ host, acquired }) =>
       clients.history.findLast(
-        ({ type, node, timeMicros }) => type === 'invoke' && node === host && timeMicros <= acquired.micros,
+        ({ type, node, timeMicros }) =>
+          type === 'invoke' && node === host && timeMicros <= acquired.micros,
       ) ?? [],
   )
 }

@@ -29,6 +29,7 @@ const outsideTest: Leader = {
 }
 
 function holderOf(...report: Parameters<HolderAgent>): Leader {
+  // oxlint-disable-next-line no-restricted-globals -- this module runs in the user's process
   const agent = Reflect.get(globalThis, holderAgentKey) as HolderAgent | undefined
   return agent ? agent(...report) : outsideTest
 }

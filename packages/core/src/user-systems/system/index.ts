@@ -82,8 +82,8 @@ export type RequestOf<Client extends SystemClient> = {
   [Type in keyof Client]: { readonly type: Type } & FieldsOf<Parameters<Client[Type]>[0]>
 }[keyof Client]
 
-/** The default export of the file that `quorate test FILE` runs. */
-export interface System<Client extends SystemClient = SystemClient, State = Unchecked> {
+/** What the file that `quorate test FILE` runs gives to `defineSystem`, or exports by default. */
+export interface SystemDefinition<Client extends SystemClient = SystemClient, State = Unchecked> {
   readonly roles: { readonly [name: string]: Role }
   /**
    * The number of clients (default: 3). Each client runs on a host of its own. If you give the name of a role instead
@@ -170,11 +170,18 @@ export interface System<Client extends SystemClient = SystemClient, State = Unch
   readonly timeoutMs?: number
 }
 
+/** A system that has clients. */
+export interface System<Client extends SystemClient = SystemClient, State = Unchecked>
+  extends SystemDefinition<Client, State> {
+  client(host: HostContext): Client | Promise<Client>
+  requests(random: Random): () => NoInfer<RequestOf<Client>> | Literals
+}
+
 /** Returns its argument unchanged. Calling it lets TypeScript check the requests and the model against the client. */
 export function defineSystem<Client extends SystemClient, State>(
-  system: System<Client, State>,
+  system: SystemDefinition<Client, State>,
 ): System<Client, State> {
-  return system
+  return system as System<Client, State>
 }
 
 /**

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { siblingModule } from '@quorate/cluster/runtime/sibling-module'
-import type { Host, HostContext, Role, System } from '@quorate/core/system'
+import type { Host, HostContext, Role, SystemDefinition } from '@quorate/core/system'
 
 /** The ports of etcd's own example of a cluster on one machine. A member listens for its peers on the next port. */
 const etcdPorts = [2379, 22_379, 32_379]
@@ -10,7 +10,7 @@ export const etcdNote = "The service etcd is Quorate's own store, not etcd's cod
 
 /** The port on which a host of a ready role serves, or undefined for a host of another role. */
 export function servicePortOf(
-  { roles }: System,
+  { roles }: SystemDefinition,
   { role, index }: Pick<Host, 'role' | 'index'>,
 ): number | undefined {
   const { service } = roles[role] ?? {}
@@ -39,7 +39,7 @@ export function etcdCommandOf({ role, index, port, servers }: HostContext): (str
 }
 
 /** Why a system's ready roles cannot run, if they cannot. */
-export function readyRoleProblem({ roles, clients }: System): string | undefined {
+export function readyRoleProblem({ roles, clients }: SystemDefinition): string | undefined {
   for (const [name, role] of Object.entries(roles)) {
     const { service, config, count = 1 } = role
     if (config && service !== 'redis')

@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { checkDeclared, type JsonShape } from '@quorate/core/base/json-shape'
 import { didYouMean } from '@quorate/core/base/nearest-name'
-import type { Host, HostContext, Role, System } from '@quorate/core/system'
+import type { Host, HostContext, Role, SystemDefinition } from '@quorate/core/system'
 import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
 import { nemeses } from '@quorate/core/user-systems/index'
 import type { Leases } from '@quorate/core/user-systems/protocol/workload'
@@ -21,7 +21,7 @@ import { systemWorkload } from './system-workload.ts'
 
 /** A system's file, once it is loaded and checked. */
 export interface LoadedSystem {
-  readonly nemeses: System['nemeses']
+  readonly nemeses: SystemDefinition['nemeses']
   /** By name: how the process of each host starts, if Node.js runs it. */
   readonly hosts: ReadonlyMap<string, HostLaunch>
   /** By name: the hosts of the ready role `redis`. */
@@ -88,7 +88,7 @@ const systemShape: JsonShape = {
     faults: { type: 'array', items: { enum: nemeses } },
     nemeses: { type: 'array', items: { enum: nemeses } },
     timeoutMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
-  } satisfies { [Name in keyof System]-?: JsonShape },
+  } satisfies { [Name in keyof SystemDefinition]-?: JsonShape },
 }
 
 /**
@@ -103,7 +103,9 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   const query = environmentQuery(resolve(file))
   const load = () => exportsOf(file, { query, unusedImports: 'drop' })
-  const system = defaultExportOf(await importWithoutWrites(file, load)) as System | undefined
+  const system = defaultExportOf(await importWithoutWrites(file, load)) as
+    | SystemDefinition
+    | undefined
   if (typeof system !== 'object' || system === null)
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   withUsageErrors(() => checkSystem(file, system))
@@ -149,7 +151,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
   }
 }
 
-function leasesOf({ lock, election }: System): Leases | undefined {
+function leasesOf({ lock, election }: SystemDefinition): Leases | undefined {
   if (!lock && !election) return undefined
   return {
     lock: lock && {
@@ -172,7 +174,7 @@ function environmentQuery(path: string): string {
   return text === environments[0] ? '' : `&environment=${environments.indexOf(text)}`
 }
 
-function checkSystem(file: string, system: System): void {
+function checkSystem(file: string, system: SystemDefinition): void {
   const refuse = (why: string): never => {
     throw new RangeError(`${file}: ${why}`)
   }
@@ -220,7 +222,7 @@ function checkSystem(file: string, system: System): void {
 }
 
 /** Only a lock or an election can be checked without any request. */
-function clientProblem(system: System, hasLeases: boolean): string | undefined {
+function clientProblem(system: SystemDefinition, hasLeases: boolean): string | undefined {
   const needClient = [
     'requests',
     'clients',
@@ -240,7 +242,7 @@ function clientProblem(system: System, hasLeases: boolean): string | undefined {
     : undefined
 }
 
-function hostContextsOf(system: System): HostContext[] {
+function hostContextsOf(system: SystemDefinition): HostContext[] {
   const { roles, clients = system.client ? defaultClients : 0 } = system
   const counts = Object.entries(roles).map(([role, { count: hosts = 1 }]) => [role, hosts] as const)
   const all = [...counts, ['client', typeof clients === 'number' ? clients : 0] as const]

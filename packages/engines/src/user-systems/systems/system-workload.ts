@@ -4,7 +4,7 @@ import { CompiledModel } from '@quorate/core/checkers/specification/command-mode
 import { plainValueWords } from '@quorate/core/checkers/specification/request-text'
 import { linearizabilityEvidence } from '@quorate/core/explanation/explained-operations'
 import { examined } from '@quorate/core/model/verdict'
-import type { System } from '@quorate/core/system'
+import type { SystemDefinition } from '@quorate/core/system'
 import { withoutLateReplies } from '@quorate/core/user-systems/harness/late-replies'
 import { wordedOperation } from '@quorate/core/user-systems/history/operation-words'
 import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/history/operations'
@@ -31,7 +31,11 @@ const maxModelStates = 200_000
 const linearizable = 'replies are linearizable'
 
 /** The requests and the properties of a system. The host of a client turns each request into a call of its function. */
-export function systemWorkload(file: string, system: System, hosts: SystemHosts): Workload {
+export function systemWorkload(
+  file: string,
+  system: SystemDefinition,
+  hosts: SystemHosts,
+): Workload {
   const { model, converges, readOnly = [], timeoutMs, properties = {} } = system
   // A system without a client has no requests, so nothing is ever drawn from this.
   const { requests = () => () => ({ type: 'none' }) } = system
@@ -208,7 +212,7 @@ function linearizabilityOf(
 
 function compiledModel(
   file: string,
-  model: NonNullable<System['model']>,
+  model: NonNullable<SystemDefinition['model']>,
   { clients }: SystemHosts,
 ): CompiledModel {
   const guarded = guardOf(file)

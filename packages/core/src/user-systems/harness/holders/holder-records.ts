@@ -11,7 +11,7 @@ export interface Moment {
 }
 
 /** One acquisition of a lock, or one election of a leader. */
-export interface Holder {
+export interface ReportedHolder {
   readonly host: string
   readonly isLeader: boolean
   readonly name: string
@@ -21,7 +21,7 @@ export interface Holder {
 
 /** An action that the resource has accepted. */
 export interface Action {
-  readonly holder: Holder
+  readonly holder: ReportedHolder
   /** When the holder began it. */
   readonly begun: Moment
   /** The earliest moment at which it can have had its effect. */
@@ -35,7 +35,7 @@ export interface HolderViolation {
   /** Words that follow the host's name. */
   readonly why: string
   /** The acquisitions and the actions that show it. */
-  readonly holders: readonly Holder[]
+  readonly holders: readonly ReportedHolder[]
   readonly actions: readonly Action[]
 }
 
@@ -44,6 +44,6 @@ export function timeOf({ micros }: Pick<Moment, 'micros'>): string {
 }
 
 /** `acquired 'job' with token 7`, or `won 'job'`. */
-export function acquisitionWords({ isLeader, name, token }: Holder): string {
+export function acquisitionWords({ isLeader, name, token }: ReportedHolder): string {
   return `${isLeader ? 'won' : 'acquired'} '${name}'${token === undefined ? '' : ` with token ${token}`}`
 }

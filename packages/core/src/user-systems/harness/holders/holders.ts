@@ -6,9 +6,9 @@ import type { TestTrace } from '../test-trace.ts'
 import type { Timeline } from '../timeline.ts'
 import {
   acquisitionWords,
-  type Holder,
   type HolderViolation,
   type Moment,
+  type ReportedHolder,
 } from './holder-records.ts'
 import { Leaders } from './leaders.ts'
 import { MutualExclusion } from './mutual-exclusion.ts'
@@ -24,7 +24,7 @@ interface HoldersContext {
 
 /** An action whose outcome is not known yet. */
 interface OpenAction {
-  readonly holder: Holder
+  readonly holder: ReportedHolder
   begun?: Moment
   /** When data of its host first arrived after it had begun. */
   arrived?: Moment
@@ -32,9 +32,9 @@ interface OpenAction {
 
 /** What the current process of a host has reported, by the numbers that the process has given. */
 interface Process {
-  readonly holders: Map<number, Holder>
+  readonly holders: Map<number, ReportedHolder>
   readonly actions: Map<number, OpenAction>
-  last?: Holder
+  last?: ReportedHolder
 }
 
 /** Follows who holds the locks of a system and who leads its elections, as the hosts report it. */
@@ -42,7 +42,7 @@ export class Holders {
   readonly counts = { locks: 0, elections: 0, tokens: 0, accepted: 0, refused: 0, takeovers: 0 }
   /** The host that has last acquired a lock, won an election, or set out to act. */
   latest: string | undefined
-  lastLock: Holder | undefined
+  lastLock: ReportedHolder | undefined
   /** By name. */
   readonly elections = new Map<string, Leaders>()
   violation: HolderViolation | undefined
@@ -91,7 +91,7 @@ export class Holders {
       process.last = holder
       return this.#acquired(holder)
     }
-    const holder = process.holders.get(report.holder) as Holder
+    const holder = process.holders.get(report.holder) as ReportedHolder
     if (report.type !== 'stepped-down') return this.#noteAction(process, holder, report)
     this.#context.trace.mark(host, `steps down from '${holder.name}'`)
     this.elections.get(holder.name)?.steppedDown(holder)
@@ -108,7 +108,7 @@ export class Holders {
     for (const leaders of this.elections.values()) leaders.forget(host)
   }
 
-  #acquired(holder: Holder): void {
+  #acquired(holder: ReportedHolder): void {
     const { counts } = this
     const { host, name, isLeader, token } = holder
     this.#context.trace.mark(host, `has ${acquisitionWords(holder)}`)
@@ -122,9 +122,9 @@ export class Holders {
   }
 
   /** Whether another host still counts on the same lock: it leads, it is acting, or it has been paused since its acquisition. */
-  #isTakeover({ host, name, isLeader }: Holder): boolean {
+  #isTakeover({ host, name, isLeader }: ReportedHolder): boolean {
     const { nodes, trace } = this.#context
-    const isStalled = (one: Holder) =>
+    const isStalled = (one: ReportedHolder) =>
       nodes.get(one.host)?.runningSinceMicros === undefined &&
       trace.latestOf(one.host) === one.acquired.event
     const others = isLeader
@@ -138,7 +138,7 @@ export class Holders {
 
   #noteAction(
     { actions }: Process,
-    holder: Holder,
+    holder: ReportedHolder,
     { type, action: number }: Extract<HolderReport, { action: number }>,
   ): void {
     const { host, name } = holder
@@ -174,7 +174,7 @@ export class Holders {
     this.#context.violated(violation)
   }
 
-  #exclusionOf({ isLeader, name }: Holder): MutualExclusion {
+  #exclusionOf({ isLeader, name }: ReportedHolder): MutualExclusion {
     const key = `${isLeader} ${name}`
     const exclusion = this.#exclusions.get(key) ?? new MutualExclusion()
     this.#exclusions.set(key, exclusion)

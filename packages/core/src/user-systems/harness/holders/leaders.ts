@@ -2,7 +2,12 @@ import { timeSpan } from '../../../base/quantity.ts'
 import { type Micros, microsPerSecond } from '../../../model/index.ts'
 import type { NodeUnderTest } from '../node-under-test.ts'
 import type { Timeline, Timer } from '../timeline.ts'
-import { acquisitionWords, type Holder, type HolderViolation, timeOf } from './holder-records.ts'
+import {
+  acquisitionWords,
+  type HolderViolation,
+  type ReportedHolder,
+  timeOf,
+} from './holder-records.ts'
 
 export const oldLeaderStepsDown = 'a replaced leader steps down'
 
@@ -25,7 +30,7 @@ interface LeadersContext {
 /** The hosts that believe that they lead one election. */
 export class Leaders {
   /** By host, in the order of their elections. */
-  readonly #leaders = new Map<string, Holder>()
+  readonly #leaders = new Map<string, ReportedHolder>()
   /** The longest time for which two running hosts have both led. */
   maxOverlapMicros: Micros = 0
   /** By host: since when it leads, on the timeline's own clock. */
@@ -38,7 +43,7 @@ export class Leaders {
     this.#context = context
   }
 
-  get current(): Holder[] {
+  get current(): ReportedHolder[] {
     return [...this.#leaders.values()]
   }
 
@@ -50,7 +55,7 @@ export class Leaders {
   }
 
   /** A host that leads already stays a leader since its first election, but only the new holder can step down. */
-  elected(holder: Holder): void {
+  elected(holder: ReportedHolder): void {
     if (!this.#leaders.has(holder.host)) {
       this.#changedMicros = holder.acquired.micros
       this.#electedMicros.set(holder.host, this.#context.timeline.nowMicros)
@@ -59,7 +64,7 @@ export class Leaders {
     if (!this.#poll) this.#checkOverlap()
   }
 
-  steppedDown(holder: Holder): void {
+  steppedDown(holder: ReportedHolder): void {
     if (this.#leaders.get(holder.host) === holder) this.forget(holder.host)
   }
 
@@ -86,7 +91,7 @@ export class Leaders {
       return
     }
     const holders = this.current.filter((leader) => pair.some(({ host }) => host === leader.host))
-    const [first, second] = holders as [Holder, Holder]
+    const [first, second] = holders as [ReportedHolder, ReportedHolder]
     violated({
       property: oldLeaderStepsDown,
       host: second.host,

@@ -32,7 +32,7 @@ const holder: Target = { kind: 'role', role: 'holder' }
 /** A fault without its times. With a trigger, it waits for that. */
 type Aim = Pick<TestFault, 'action' | 'losesPower'> & { readonly trigger?: string }
 
-export function longestLeaseMicros({ lock, election }: Leases): Micros {
+export function maxLeaseMicros({ lock, election }: Leases): Micros {
   return Math.max(lock?.leaseMicros ?? 0, election?.leaseMicros ?? 0)
 }
 
@@ -44,7 +44,7 @@ function firstMicrosOf({ election }: Leases): Micros {
 /** The length of an outage that outlasts the lease. */
 export function outlasting(leases: Leases, random: Random, inLeases = shortLeases): Micros {
   return (
-    1_000 * Math.ceil((inLeases * longestLeaseMicros(leases)) / 1_000) +
+    1_000 * Math.ceil((inLeases * maxLeaseMicros(leases)) / 1_000) +
     between(random, ...extraRangeMs)
   )
 }
@@ -53,7 +53,7 @@ export function outlasting(leases: Leases, random: Random, inLeases = shortLease
 export function minLimitMicros(leases: Leases): Micros {
   return (
     firstMicrosOf(leases) +
-    shortLeases * longestLeaseMicros(leases) +
+    shortLeases * maxLeaseMicros(leases) +
     1_000 * extraRangeMs[1] +
     gapMicros
   )
@@ -89,7 +89,7 @@ export function drawLeaseOutages(
         aims.length
     ]
   if (!first) return undefined
-  const leaseMicros = longestLeaseMicros(leases)
+  const leaseMicros = maxLeaseMicros(leases)
   const firstMicros = firstMicrosOf(leases)
   const fixedMicros = isTimeLimitFixed
     ? Math.round(settings.timeLimitSeconds * microsPerSecond)

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import { Random } from '../../../base/random.ts'
-import type { Action, Holder, Moment } from './holder-records.ts'
+import type { Action, Moment, ReportedHolder } from './holder-records.ts'
 import { MutualExclusion, oneHolder, uniqueTokens } from './mutual-exclusion.ts'
 
 const at = (position: number): Moment => ({ position, micros: 1_000 * position, event: 0 })
 
-function holderOf(host: string, position: number, token?: number): Holder {
+function holderOf(host: string, position: number, token?: number): ReportedHolder {
   const acquired = at(position)
   return {
     host,
@@ -16,7 +16,7 @@ function holderOf(host: string, position: number, token?: number): Holder {
   }
 }
 
-function actionOf(holder: Holder, from: number, to: number): Action {
+function actionOf(holder: ReportedHolder, from: number, to: number): Action {
   return { holder, begun: at(from), from: at(from), to: at(to) }
 }
 

@@ -1,8 +1,8 @@
 import {
   type Action,
   acquisitionWords,
-  type Holder,
   type HolderViolation,
+  type ReportedHolder,
   timeOf,
 } from './holder-records.ts'
 
@@ -19,9 +19,9 @@ export const uniqueTokens = 'no fencing token is given twice'
 export class MutualExclusion {
   /** In the order in which they ended. */
   readonly #actions: Action[] = []
-  readonly #holderByToken = new Map<bigint, Holder>()
+  readonly #holderByToken = new Map<bigint, ReportedHolder>()
 
-  acquired(holder: Holder): HolderViolation | undefined {
+  acquired(holder: ReportedHolder): HolderViolation | undefined {
     const { host, token } = holder
     if (token === undefined) return undefined
     const other = this.#holderByToken.get(token)
@@ -61,7 +61,9 @@ function violationOf(earlier: Action, later: Action): HolderViolation {
   const { host, acquired } = stale.holder
   const other = current.holder.host === host ? 'another holder on that host' : current.holder.host
   const successor = `${other} had ${acquisitionWords(current.holder)} at ${timeOf(current.holder.acquired)}`
-  const rest = hasTokens ? `${successor} and had acted` : `${successor}. The actions of both were accepted`
+  const rest = hasTokens
+    ? `${successor} and had acted`
+    : `${successor}. The actions of both were accepted`
   return {
     property: oneHolder,
     host,

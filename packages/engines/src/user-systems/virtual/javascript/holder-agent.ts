@@ -4,6 +4,8 @@ import { type HolderAgent, holderAgentKey } from '@quorate/core/user-systems/sys
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
 
+const { inspect } = process.getBuiltinModule('node:util')
+
 const functionOf = { lock: 'acquired', election: 'elected' } as const
 
 /** Lets `acquired` and `elected` of `quorate/system` reach the harness, from any module of the host's program. */
@@ -44,7 +46,7 @@ export function installHolderAgent(link: HarnessLink, { declared }: HostSettings
       )
     if (token !== undefined && !isInteger(token))
       link.stop(
-        `called ${type}() with the token ${String(token)}, but a fencing token must be an integer`,
+        `called ${type}() with the token ${inspect(token)}, but a fencing token must be an integer`,
       )
     const holder = ++count
     send({ holder, type, name, token: token?.toString() })

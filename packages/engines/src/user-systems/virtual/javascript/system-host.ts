@@ -1,4 +1,4 @@
-import type { System, SystemClient } from '@quorate/core/system'
+import type { SystemClient, SystemDefinition } from '@quorate/core/system'
 import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
 import { defaultExportOf } from '../../../user-files/default-export.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
@@ -114,7 +114,7 @@ export class SystemHost {
       })
     }
     if (hasStart || isClient) {
-      const system = defaultExportOf(await import(pathToFileURL(file).href)) as System
+      const system = defaultExportOf(await import(pathToFileURL(file).href)) as SystemDefinition
       await system.roles[context.role]?.start?.(context)
       if (isClient) this.#client = await system.client?.(context)
       if (isClient && Object(this.#client) !== this.#client)

@@ -43,7 +43,7 @@ function skipRealSyncs(): void {
     })
     intercept(name, () => () => undefined)
   }
-  const { O_SYNC = 0, O_DSYNC = 0 } = fs.constants
+  const { O_SYNC, O_DSYNC } = fs.constants
   for (const name of ['open', 'openFileHandle'])
     wrap(
       name,
