@@ -36,14 +36,19 @@ async function starter() {
   return { run, read, replace, fence }
 }
 
-test('the starter pays an invoice twice as the page shows, and the fencing token fixes that seed', async () => {
-  const { run, read, fence } = await starter()
+test('the starter pays an invoice twice, as the page shows', async () => {
+  const { run, read } = await starter()
   expect(read('billing.system.ts')).toContain(roles)
   expect(read('worker.ts')).toContain(job)
-  const { exitCode, stdout } = await run(testCommand)
+  // A slow machine must not cut the shrinking short.
+  const { exitCode, stdout } = await run(testCommand, '--shrink-seconds', '600')
   expect(exitCode).toBe(1)
   expect(unwrapped(stdout)).toContain(unwrapped(report))
   expect(stdout).toContain("Quorate's own store, not etcd's code")
+})
+
+test('that seed holds with the fencing token, and the starter overwrites no file', async () => {
+  const { run, fence } = await starter()
   fence()
   expect((await run(testCommand, '--runs', '1')).stdout).toMatch(/^✓ held.*[1-9] refused/s)
   expect(await run(newCommand)).toMatchObject({

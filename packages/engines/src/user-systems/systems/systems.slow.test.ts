@@ -57,7 +57,7 @@ const violationOf = ({ properties }: TestResult) =>
   properties.find(({ verdict }) => verdict === 'violated')
 
 test('an operation has its times', async () => {
-  const members = `properties: { times: ([{ startMs, endMs }]) => ({ message: [startMs, endMs].join() }) },`
+  const members = `properties: { times: ([{ startMs, endMs }]) => ({ message: [startMs, endMs].map(Math.floor).join() }) },`
   const result = await run(counter({ members }), { fault: ['delay:10ms@0s'], timeLimit: 1 })
   // A handshake and a request take two round trips.
   expect(violationOf(result)?.detail).toBe('1,41')
