@@ -105,6 +105,7 @@ export function addTest(program: Command): void {
       `
 A system is a cluster of ordinary Node.js programs that use their own sockets.
 One file describes the system, and quorate new NAME --system writes an example.
+etcd or Redis can join it, and quorate new NAME --lock writes such a system.
 Unless you give --fault or --plan, the test of a system searches 30 seeds, with
 --for 20s and --rate 10.
 

@@ -1,11 +1,11 @@
 import { maxOf } from '../../model/index.ts'
-import type { HolderViolation } from '../harness/holders/holder-records.ts'
 import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
 import type { TracedMessage } from '../harness/traced-message.ts'
 import type { Operation } from '../history/operations.ts'
 import { operationsOf } from '../history/operations.ts'
+import type { HolderEvidence } from './holder-evidence.ts'
 
 /** The events of a test that explain its violation, by their numbers in the trace. */
 export interface CausalEvents {
@@ -109,10 +109,7 @@ export function causalEvents(
 }
 
 /** The same for the acquisitions and actions of holders. Each is followed back to the request that it began with. */
-export function causesOfHolders(
-  run: TestRun,
-  { holders, actions }: Pick<HolderViolation, 'holders' | 'actions'>,
-): CausalEvents {
+export function causesOfHolders(run: TestRun, { holders, actions }: HolderEvidence): CausalEvents {
   const { events } = run.trace
   const causeOf = causesIn(run)
   const isKept = (event: number) => event < events.length

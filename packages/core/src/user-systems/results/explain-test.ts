@@ -74,7 +74,7 @@ export function explainTest(
     because: found?.because ?? names.inDetail(detail, name) + (error ? `, after ${error}` : ''),
     operations:
       found?.operations ??
-      (ofHolders && holderOperations(ofHolders, names)) ??
+      (ofHolders && holderOperations(run, ofHolders, names)) ??
       positioned(evidence.map(worded), -1),
     faults: [...faultsOf(run, names, causal.end), ...(shrunk ? delaysOf(shrunk, names) : [])],
     diagram: builder.build(name),

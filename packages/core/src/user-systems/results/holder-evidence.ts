@@ -1,34 +1,41 @@
 import { positioned, type WordedOperation } from '../../explanation/explained-operations.ts'
 import type { ExplainedOperation } from '../../explanation/explanation.ts'
 import type { HolderViolation, Moment, ReportedHolder } from '../harness/holders/holder-records.ts'
+import { oldLeaderStepsDown } from '../harness/holders/leaders.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { HostNames } from './host-names.ts'
 
 export const eventuallyOneLeader = 'eventually there is one leader'
 
+export type HolderEvidence = Pick<HolderViolation, 'property' | 'holders' | 'actions'>
+
 /** The acquisitions and actions that show a violation. An election that has not settled is shown by its leaders. */
 export function holderEvidenceOf(
   { holders }: TestRun,
   property: string | undefined,
-): Pick<HolderViolation, 'holders' | 'actions'> | undefined {
+): HolderEvidence | undefined {
   if (holders?.violation) return holders.violation
   if (!holders || property !== eventuallyOneLeader) return undefined
   const contested = [...holders.elections.values()].find(({ current }) => current.length > 1)
-  return contested && { holders: contested.current, actions: [] }
+  return contested && { property, holders: contested.current, actions: [] }
 }
 
+type Point = Pick<Moment, 'position' | 'micros'>
+
+/** Leaders that have not stepped down last until the end of the run, so that a picture shows how they overlap. */
 export function holderOperations(
-  { holders, actions }: Pick<HolderViolation, 'holders' | 'actions'>,
+  { timeline }: TestRun,
+  { property, holders, actions }: HolderEvidence,
   names: HostNames,
 ): ExplainedOperation[] {
   const worded = (
-    holder: ReportedHolder,
+    { host }: ReportedHolder,
     request: string,
     result: string,
-    from: Moment,
-    to: Moment,
+    from: Point,
+    to = from,
   ): WordedOperation => ({
-    client: names.of(holder.host),
+    client: names.of(host),
     request,
     outcome: 'ok',
     result,
@@ -37,17 +44,15 @@ export function holderOperations(
     callMicros: from.micros,
     returnMicros: to.micros,
   })
+  const stillLead = property === oldLeaderStepsDown || property === eventuallyOneLeader
+  const end = { position: Number.MAX_SAFE_INTEGER, micros: timeline.testMicros }
   const operations = [
     ...holders.map((holder) => {
       const { isLeader, name, token, acquired } = holder
       const request = `${isLeader ? 'elected' : 'acquired'}('${name}')`
-      return worded(
-        holder,
-        request,
-        token === undefined ? 'ok' : `token ${token}`,
-        acquired,
-        acquired,
-      )
+      return stillLead
+        ? worded(holder, request, 'still leads', acquired, end)
+        : worded(holder, request, token === undefined ? 'ok' : `token ${token}`, acquired)
     }),
     ...actions.map(({ holder, begun, to }) => worded(holder, 'act()', 'accepted', begun, to)),
   ]
