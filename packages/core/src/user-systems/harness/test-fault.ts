@@ -63,7 +63,8 @@ const nemesisKinds = [
 export const stepTriggers = ['write', 'sync', 'send', 'ack']
 
 /** These fire when a host reports that it holds a lock or leads, and just before it acts as the holder. */
-const holderTriggers = ['acquired', 'acting']
+const holderTriggers = ['acquired', 'acting', 'first-action'] as const
+export type HolderTrigger = (typeof holderTriggers)[number]
 
 /**
  * Parses a fault whose nodes are written as `2` or `n2`.
@@ -143,7 +144,8 @@ export function aimsAtHolder(action: TestAction): boolean {
 
 export function needsHolders(fault: TestFault): boolean {
   return (
-    aimsAtHolder(fault.action) || triggersIn(fault).some((name) => holderTriggers.includes(name))
+    aimsAtHolder(fault.action) ||
+    triggersIn(fault).some((name) => holderTriggers.some((one) => one === name))
   )
 }
 

@@ -185,7 +185,7 @@ export class TestRun {
       deliver: (message) => {
         if (message.body.type === 'data') {
           this.messageCounts.servers += 1
-          this.holders?.dataArrived(message.from)
+          this.holders?.dataArrived(message)
         }
         this.#arrive(message)
       },
@@ -313,6 +313,7 @@ export class TestRun {
     const isKept = (spec: string) => isSupported(spec) || plan.settings.faults.includes(spec)
     if (skipsUnsupported) this.plan = { ...plan, faults: plan.faults.filter(isKept) }
     this.timeline.beginTest()
+    this.holders?.staleActions.beginTest()
     for (const spec of this.plan.faults) this.nemesis.schedule(parse(spec))
     this.#scheduleRequest(0)
   }

@@ -4,9 +4,7 @@ import { maxOf } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
 import type { Holders } from '../harness/holders/holders.ts'
 import { oldLeaderStepsDown } from '../harness/holders/leaders.ts'
-import { minLimitMicros } from '../harness/holders/lease-outages.ts'
 import { oneHolder, uniqueTokens } from '../harness/holders/mutual-exclusion.ts'
-import { hasPassMarks } from '../harness/long-outage.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
 import { eventuallyOneLeader } from './holder-evidence.ts'
@@ -24,11 +22,16 @@ export function holderProperties(run: TestRun): TestProperty[] {
     ...(tokens > 0 ? [propertyResult(uniqueTokens, examined(tokens, 'token'))] : []),
     ...(election ? [leadersStepDown(holders), eventualLeader(holders, when)] : []),
     ...(lock?.isEventuallyAcquired ? [eventualAcquisition(holders, when)] : []),
-    ...takeoverCoverage(run, holders),
+    ...(holders.suspicion ? [] : staleActionCoverage(run, holders)),
+    ...(election ? takeoverCoverage(run, holders) : []),
   ]
 }
 
-function mutualExclusion({ counts, leases }: Holders): TestProperty {
+function mutualExclusion({ counts, leases, suspicion }: Holders): TestProperty {
+  if (suspicion) {
+    const detail = `${suspicion.host} ${suspicion.why}. But an action made several requests, and only a later one came too late. If that one is the write, this is a violation. Put only the write inside act()`
+    return { name: oneHolder, verdict: 'inconclusive', detail }
+  }
   const { locks, elections, accepted, refused } = counts
   if (!leases.lock && accepted + refused === 0)
     return propertyResult(oneHolder, { count: 0, text: 'no leader called act()' })
@@ -82,19 +85,36 @@ function eventualAcquisition(holders: Holders, when: string): TestProperty {
   return { name, verdict: 'violated', detail }
 }
 
-/** If the real lease is longer than the system says, no pause outlasts it, and a missing fence goes unnoticed. */
-function takeoverCoverage({ plan }: TestRun, { counts, leases }: Holders): TestProperty[] {
-  const { nemeses } = plan.settings
-  const isAimed = nemeses.length > 0 && plan.faults.some((spec) => spec.startsWith('pause:holder'))
-  // Other seeds have the aimed pauses, unless these settings leave no room for them.
-  const mayHaveNone = hasPassMarks(plan.settings) || plan.endMicros < minLimitMicros(leases)
-  if (counts.takeovers === 0 && !isAimed && !(mayHaveNone && nemeses.includes('pause'))) return []
-  const contender = leases.lock ? 'another host asks for the lock' : 'there is another candidate'
+const longerLease = 'Also check that leaseMs is not below the real lease'
+
+/** Without such an action, a missing fence goes unnoticed. The faults that a user names need not cause one. */
+function staleActionCoverage({ plan }: TestRun, { staleActions }: Holders): TestProperty[] {
+  const isExpected = plan.settings.nemeses.some((name) => name === 'pause' || name === 'partition')
+  return [...staleActions.counts].flatMap(([kind, count]) => {
+    if (count === 0 && !isExpected) return []
+    const undecided =
+      count > 0
+        ? undefined
+        : `no action reached another host after its holder had been replaced. Run more seeds, or raise --for if jobs are long or rare. ${longerLease}, and that another host competes`
+    const name = `a former holder of '${kind}' tries to act`
+    return {
+      ...propertyResult(name, examined(count, 'action'), undefined, undecided),
+      needsOneSeed: true as const,
+    }
+  })
+}
+
+function takeoverCoverage({ plan }: TestRun, { counts: { takeovers } }: Holders): TestProperty[] {
+  if (takeovers === 0 && !plan.settings.nemeses.includes('pause')) return []
   const undecided =
-    counts.takeovers > 0
+    takeovers > 0
       ? undefined
-      : `no host took over from a stalled holder. Run more seeds. Also check that leaseMs is not below the real lease, that ${contender}, and that --for leaves room for a pause of that length`
-  const takeovers = examined(counts.takeovers, 'takeover')
-  const result = propertyResult('a stalled holder loses its lease', takeovers, undefined, undecided)
+      : `no host was elected while the leader was paused. Run more seeds, and leave room in --for for such a pause. ${longerLease}, and that there is another candidate`
+  const result = propertyResult(
+    'a paused leader is replaced',
+    examined(takeovers, 'election'),
+    undefined,
+    undecided,
+  )
   return [{ ...result, needsOneSeed: true }]
 }

@@ -43,7 +43,7 @@ function whyUnchecked({ plan, workload, nemesis, facts }: TestRun): string | und
   const hasOutage = nemesis.longestOutageMicros > 0 || nemesis.hasLastingCrash
   const { servers } = hostsOf(plan.settings)
   const roles = new Set(servers.map((node) => workload.system?.roles.get(node)))
-  const isCluster = servers.length > 2 && roles.size === 1
+  const isCluster = servers.length > 2 && roles.size === 1 && !workload.system?.services?.length
   if (!hasOutage || !isCluster) return undefined
   if (facts.leader === undefined)
     return workload.probes || workload.system ? 'no node logged "[quorate] leader TERM"' : undefined

@@ -8,7 +8,7 @@ export interface Holder {
   act<Result>(action: () => Result): Promise<Awaited<Result>>
 }
 
-/** The winner of an election. It counts as a leader until it steps down, or its process ends. */
+/** The winner of an election. It counts as a leader until it steps down, or a fault kills its process. */
 export interface Leader extends Holder {
   /** Call this when your code stops behaving as the leader. */
   steppedDown(): void

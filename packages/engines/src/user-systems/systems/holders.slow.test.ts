@@ -54,9 +54,18 @@ describe('a lock', () => {
     },
   )
 
+  test('a check before the write, within one action, does not make the test hold', async () => {
+    const result = await run(
+      { mistake: 'checks first' },
+      { fault: ['pause:holder@1s,acting,send+3s'], for: '6s', latency: 5 },
+    )
+    expect(notHeld(result)).toEqual(['one holder at a time: inconclusive'])
+    expect(result.properties[1]?.detail).toContain('Put only the write inside act()')
+  })
+
   test('a lease that is longer than the system says makes the test inconclusive', async () => {
     const result = await run({ realLeaseMs: 30_000, mistake: 'no fence' })
-    expect(notHeld(result)).toEqual(['a stalled holder loses its lease: inconclusive'])
+    expect(notHeld(result)).toEqual(["a former holder of 'lock' tries to act: inconclusive"])
   })
 
   test('so does a holder that never reports an action', async () => {
@@ -91,6 +100,22 @@ describe('an election', () => {
     const result = await run({ isElection: true, mistake: 'gives up' }, { fault, for: '13s' })
     expect(notHeld(result)).toEqual(['eventually there is one leader: violated'])
   })
+})
+
+test('an action begins at once, as it does outside a test', async () => {
+  const system = join(temporaryFolder(), 'a.system.mjs')
+  writeFileSync(
+    system,
+    `import { acquired } from 'quorate/system'
+    function start() {
+      let hasBegun = false
+      acquired().act(() => { hasBegun = true })
+      console.log('[quorate] always ' + hasBegun + ' begins at once')
+      setInterval(() => {}, 1000)
+    }
+    export default { roles: { worker: { start } }, lock: { leaseMs: 1000 }, faults: [] }`,
+  )
+  expect(await testProgram({ system, runs: 1 })).toMatchObject({ verdict: 'held' })
 })
 
 test.for([

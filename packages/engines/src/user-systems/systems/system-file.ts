@@ -138,7 +138,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
         hasStart: role.start !== undefined,
         hasScript: role.command !== undefined,
         isClient: isClient(context),
-        declared: (['lock', 'election'] as const).filter((kind) => system[kind]),
+        leasesMs: { lock: system.lock?.leaseMs, election: system.election?.leaseMs },
         readyPort: role.service && context.port,
       }
       return [context.name, { launch: launchOf(file, role, context), settings }]

@@ -1,7 +1,9 @@
 import type { Micros } from '../../../model/index.ts'
 import type { HolderReport } from '../../protocol/holder-reports.ts'
 import type { Leases } from '../../protocol/workload.ts'
+import type { Message } from '../message.ts'
 import type { NodeUnderTest } from '../node-under-test.ts'
+import type { HolderTrigger } from '../test-fault.ts'
 import type { TestTrace } from '../test-trace.ts'
 import type { Timeline } from '../timeline.ts'
 import {
@@ -12,13 +14,14 @@ import {
 } from './holder-records.ts'
 import { Leaders } from './leaders.ts'
 import { MutualExclusion } from './mutual-exclusion.ts'
+import { StaleActions } from './stale-actions.ts'
 
 interface HoldersContext {
   readonly leases: Leases
   readonly timeline: Timeline
   readonly trace: TestTrace
   readonly nodes: ReadonlyMap<string, NodeUnderTest>
-  fire(trigger: 'acquired' | 'acting', host: string): void
+  fire(trigger: HolderTrigger, host: string): void
   violated(violation: HolderViolation): void
 }
 
@@ -26,15 +29,16 @@ interface HoldersContext {
 interface OpenAction {
   readonly holder: ReportedHolder
   begun?: Moment
-  /** When data of its host first arrived after it had begun. */
-  arrived?: Moment
+  /** When and where data of its host has arrived since it began. */
+  readonly arrivals: { readonly host: string; readonly moment: Moment }[]
+  /** The arrival to which its host has last got a reply. */
+  answered?: Moment | undefined
 }
 
 /** What the current process of a host has reported, by the numbers that the process has given. */
 interface Process {
   readonly holders: Map<number, ReportedHolder>
   readonly actions: Map<number, OpenAction>
-  last?: ReportedHolder
 }
 
 /** Follows who holds the locks of a system and who leads its elections, as the hosts report it. */
@@ -46,10 +50,13 @@ export class Holders {
   /** By name. */
   readonly elections = new Map<string, Leaders>()
   violation: HolderViolation | undefined
+  /** What would be a violation if each action had its effect with its last request, and not with its first. */
+  suspicion: HolderViolation | undefined
+  readonly staleActions = new StaleActions()
   /** When the test ended its faults. */
   faultsEndedMicros: Micros = Number.POSITIVE_INFINITY
   readonly #context: HoldersContext
-  readonly #exclusions = new Map<string, MutualExclusion>()
+  readonly #exclusions = new Map<string, { byFirst: MutualExclusion; byLast: MutualExclusion }>()
   readonly #processes = new Map<string, Process>()
   #position = 0
 
@@ -80,6 +87,10 @@ export class Holders {
     this.#processes.set(host, process)
     if ('name' in report) {
       const { type, name, token } = report
+      const leader = this.elections.get(name)?.current.find((one) => one.host === host)
+      // Some libraries announce a leader again at each renewal.
+      if (type === 'elected' && leader && leader.token?.toString() === token)
+        return void process.holders.set(report.holder, leader)
       const holder = {
         host,
         isLeader: type === 'elected',
@@ -88,7 +99,6 @@ export class Holders {
         acquired: this.#now(host),
       }
       process.holders.set(report.holder, holder)
-      process.last = holder
       return this.#acquired(holder)
     }
     const holder = process.holders.get(report.holder) as ReportedHolder
@@ -98,9 +108,18 @@ export class Holders {
   }
 
   /** A partition can hold back a write that was sent in time. No action has an effect before some of its host's data arrives. */
-  dataArrived(from: string): void {
-    for (const action of this.#processes.get(from)?.actions.values() ?? [])
-      if (action.begun) action.arrived ??= this.#now(from)
+  dataArrived({ from, dest, sentMicros }: Message): void {
+    for (const { holder, begun, arrivals } of this.#processes.get(from)?.actions.values() ?? []) {
+      if (!begun) continue
+      if (arrivals.length === 0) this.staleActions.arrived(holder)
+      arrivals.push({ host: dest, moment: this.#now(from) })
+    }
+    for (const action of this.#processes.get(dest)?.actions.values() ?? []) {
+      const request = action.arrivals.findLast(
+        ({ host, moment }) => host === from && moment.micros <= sentMicros,
+      )
+      action.answered = request?.moment ?? action.answered
+    }
   }
 
   crashed(host: string): void {
@@ -114,26 +133,19 @@ export class Holders {
     this.#context.trace.mark(host, `has ${acquisitionWords(holder)}`)
     counts[isLeader ? 'elections' : 'locks'] += 1
     if (token !== undefined) counts.tokens += 1
-    if (this.#isTakeover(holder)) counts.takeovers += 1
+    if (isLeader && this.#hasPausedLeader(name)) counts.takeovers += 1
+    this.staleActions.acquired(holder)
     if (isLeader) this.#leadersOf(name).elected(holder)
     else this.lastLock = holder
-    this.#violate(this.#exclusionOf(holder).acquired(holder))
+    this.#violate(this.#exclusionOf(holder).byFirst.acquired(holder))
     this.#fire('acquired', host)
   }
 
-  /** Whether another host still counts on the same lock: it leads, it is acting, or it has been paused since its acquisition. */
-  #isTakeover({ host, name, isLeader }: ReportedHolder): boolean {
-    const { nodes, trace } = this.#context
-    const isStalled = (one: ReportedHolder) =>
-      nodes.get(one.host)?.runningSinceMicros === undefined &&
-      trace.latestOf(one.host) === one.acquired.event
-    const others = isLeader
-      ? (this.elections.get(name)?.current ?? [])
-      : [...this.#processes.values()].flatMap(({ last, actions }) => [
-          ...(last && isStalled(last) ? [last] : []),
-          ...[...actions.values()].map(({ holder }) => holder),
-        ])
-    return others.some((other) => other.name === name && other.host !== host)
+  #hasPausedLeader(name: string): boolean {
+    const leaders = this.elections.get(name)?.current ?? []
+    return leaders.some(
+      ({ host }) => this.#context.nodes.get(host)?.runningSinceMicros === undefined,
+    )
   }
 
   #noteAction(
@@ -143,7 +155,8 @@ export class Holders {
   ): void {
     const { host, name } = holder
     if (type === 'acting') {
-      actions.set(number, { holder })
+      actions.set(number, { holder, arrivals: [] })
+      if (this.staleActions.acting(holder)) this.#fire('first-action', host)
       return this.#fire('acting', host)
     }
     const open = actions.get(number) as OpenAction
@@ -156,12 +169,19 @@ export class Holders {
     this.counts[type] += 1
     this.#context.trace.mark(host, `learns that its action was ${type}`)
     if (type === 'refused') return
-    const action = { holder, begun: open.begun ?? now, from: open.arrived ?? now, to: now }
-    this.#violate(this.#exclusionOf(holder).accepted(action))
+    const action = {
+      holder,
+      begun: open.begun ?? now,
+      from: open.arrivals[0]?.moment ?? now,
+      to: now,
+    }
+    const { byFirst, byLast } = this.#exclusionOf(holder)
+    this.#violate(byFirst.accepted(action))
+    this.suspicion ??= byLast.accepted({ ...action, from: open.answered ?? action.from })
   }
 
   /** The fault strikes after the host's step. */
-  #fire(trigger: 'acquired' | 'acting', host: string): void {
+  #fire(trigger: HolderTrigger, host: string): void {
     this.#context.timeline.after(0, () => {
       this.latest = host
       this.#context.fire(trigger, host)
@@ -174,9 +194,12 @@ export class Holders {
     this.#context.violated(violation)
   }
 
-  #exclusionOf({ isLeader, name }: ReportedHolder): MutualExclusion {
+  #exclusionOf({ isLeader, name }: ReportedHolder) {
     const key = `${isLeader} ${name}`
-    const exclusion = this.#exclusions.get(key) ?? new MutualExclusion()
+    const exclusion = this.#exclusions.get(key) ?? {
+      byFirst: new MutualExclusion(),
+      byLast: new MutualExclusion(),
+    }
     this.#exclusions.set(key, exclusion)
     return exclusion
   }

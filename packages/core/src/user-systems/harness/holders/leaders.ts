@@ -54,7 +54,7 @@ export class Leaders {
     return micros >= leaseMicros + settlingMarginMicros
   }
 
-  /** A host that leads already stays a leader since its first election, but only the new holder can step down. */
+  /** A host that is elected again with another token stays a leader since its first election. */
   elected(holder: ReportedHolder): void {
     if (!this.#leaders.has(holder.host)) {
       this.#changedMicros = holder.acquired.micros

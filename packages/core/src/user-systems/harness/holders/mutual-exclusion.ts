@@ -64,10 +64,14 @@ function violationOf(earlier: Action, later: Action): HolderViolation {
   const rest = hasTokens
     ? `${successor} and had acted`
     : `${successor}. The actions of both were accepted`
+  const advice =
+    current.holder.host === host
+      ? '. If the lock is re-entrant, call acquired() only for the outermost acquisition'
+      : ''
   return {
     property: oneHolder,
     host,
-    why: `${acquisitionWords(stale.holder)} at ${timeOf(acquired)}, and still acted after ${rest}`,
+    why: `${acquisitionWords(stale.holder)} at ${timeOf(acquired)}, and still acted after ${rest}${advice}`,
     holders: [stale.holder, current.holder],
     actions: [current, stale],
   }

@@ -9,11 +9,13 @@ export interface LeaseCase {
   readonly leaseMs?: number
   /** The lease that the service really grants. */
   readonly realLeaseMs?: number
-  readonly mistake?: 'no fence' | 'no act' | 'trusts replies' | 'gives up'
+  readonly mistake?: 'no fence' | 'checks first' | 'no act' | 'trusts replies' | 'gives up'
 }
 
 const given = JSON.parse(process.env.CASE ?? '{}') as LeaseCase
 const { isElection, leaseMs = 2_000, realLeaseMs = leaseMs, mistake } = given
+
+const isFenced = mistake !== 'no fence' && mistake !== 'checks first'
 
 function serve(): void {
   let lease = { owner: '', endMs: 0 }
@@ -24,7 +26,9 @@ function serve(): void {
     const isGranted = verb === 'acquire' && (isFree || isOwner)
     if (isGranted) lease = { owner, endMs: Date.now() + realLeaseMs }
     if (verb === 'release' && isOwner) lease.endMs = 0
-    response.end(String(verb === 'write' ? isOwner || mistake === 'no fence' : isGranted))
+    response.end(
+      String(verb === 'acquire' ? isGranted : isOwner || (verb === 'write' && !isFenced)),
+    )
   }).listen(8_000)
 }
 
@@ -42,7 +46,10 @@ async function work(name: string): Promise<never> {
     const owner = `${name}-${Date.now()}`
     if (await call(`acquire/${owner}`)) {
       const holder = acquired()
-      if (mistake !== 'no act') await holder.act(() => call(`write/${owner}`))
+      const write = () => call(`write/${owner}`)
+      if (mistake === 'checks first')
+        await holder.act(async () => (await call(`check/${owner}`)) && write())
+      else if (mistake !== 'no act') await holder.act(write)
       await call(`release/${owner}`)
     }
     await sleep(leaseMs / 4)

@@ -9,19 +9,23 @@ const { inspect } = process.getBuiltinModule('node:util')
 const functionOf = { lock: 'acquired', election: 'elected' } as const
 
 /** Lets `acquired` and `elected` of `quorate/system` reach the harness, from any module of the host's program. */
-export function installHolderAgent(link: HarnessLink, { declared }: HostSettings): void {
+export function installHolderAgent(link: HarnessLink, { leasesMs }: HostSettings): void {
   const send = (report: HolderReport) => link.send(`${JSON.stringify(report)}\n`)
   // The program may replace the global function later, for example with a mock.
   const wait = setTimeout
   let count = 0
-  const leaderOf = (holder: number): Leader => ({
+  const leaderOf = (holder: number, leaseMs: number): Leader => ({
     async act<Result>(run: () => Result): Promise<Awaited<Result>> {
       if (typeof run !== 'function')
         link.stop('called act() without a function: write holder.act(() => write())')
       const action = ++count
       send({ holder, type: 'acting', action })
       // A real process can stall between any two instructions, but a fault strikes only between two steps.
-      await new Promise((resolve) => wait(resolve, 0))
+      const sinceMicros = link.monotonicMicros
+      link.sleep(1)
+      // A peer may have closed an idle connection meanwhile. A write to it would fail by luck, and hide a missing fence.
+      if (link.monotonicMicros - sinceMicros > 1_000 * leaseMs)
+        await new Promise((resolve) => wait(resolve, 0))
       send({ holder, type: 'begun', action })
       let isAccepted = false
       try {
@@ -36,8 +40,9 @@ export function installHolderAgent(link: HarnessLink, { declared }: HostSettings
   })
   const agent: HolderAgent = (kind, name, token) => {
     const type = functionOf[kind]
-    if (!declared.includes(kind))
-      link.stop(
+    const leaseMs = leasesMs[kind]
+    if (leaseMs === undefined)
+      return link.stop(
         `called ${type}(), but the system has no ${kind}: add ${kind}: { leaseMs: ... } to it`,
       )
     if (typeof name !== 'string')
@@ -50,7 +55,7 @@ export function installHolderAgent(link: HarnessLink, { declared }: HostSettings
       )
     const holder = ++count
     send({ holder, type, name, token: token?.toString() })
-    return leaderOf(holder)
+    return leaderOf(holder, leaseMs)
   }
   Reflect.set(globalThis, holderAgentKey, agent)
 }

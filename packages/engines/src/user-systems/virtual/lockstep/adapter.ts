@@ -35,8 +35,8 @@ export interface HostSettings {
   readonly hasScript: boolean
   readonly hasStart: boolean
   readonly isClient: boolean
-  /** Which of these two members the system has. */
-  readonly declared: readonly ('lock' | 'election')[]
+  /** The leases that the system declares. */
+  readonly leasesMs: { readonly lock?: number | undefined; readonly election?: number | undefined }
   /** The port on which its script must listen before the host is ready. By default, any port will do. */
   readonly readyPort?: number | undefined
 }

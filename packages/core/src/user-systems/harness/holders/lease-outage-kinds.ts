@@ -1,0 +1,74 @@
+import type { Random } from '../../../base/random.ts'
+import type { Target } from '../../../simulator/faults/fault.ts'
+import type { Leases } from '../../protocol/workload.ts'
+import { nodeFault } from '../planned-faults.ts'
+import { numberOf, type TestSettings, workloadNamed } from '../settings.ts'
+import type { TestFault } from '../test-fault.ts'
+
+/** A fault without its times. */
+export interface OutageKind extends Pick<TestFault, 'action' | 'losesPower'> {
+  /** The triggers that it waits for, in order. */
+  readonly triggers?: readonly string[]
+  /** Whether it strikes each time that they fire. */
+  readonly repeats?: boolean
+}
+
+const holder: Target = { kind: 'role', role: 'holder' }
+const maxSends = 3
+
+/** The outages of the holder that the kinds of fault allow. A leader may never act, so some wait for no trigger. */
+export function outagesOfHolder(settings: TestSettings, { lock, election }: Leases): OutageKind[] {
+  const { nemeses, services, crash } = partsOf(settings)
+  const atEachMoment = (kind: OutageKind): OutageKind[] => [
+    ...(election ? [kind] : []),
+    // A busy lock would otherwise draw all faults away from a lock that is rarely taken.
+    { ...kind, triggers: ['first-action'], repeats: true },
+    ...(lock ? [{ ...kind, triggers: ['acquired'] }] : []),
+    // The action may begin with a check of the lock.
+    { ...kind, triggers: ['acting', 'send'] },
+    { ...kind, triggers: ['acting'] },
+  ]
+  const whileHolding = (kind: OutageKind) => [lock ? { ...kind, triggers: ['acquired'] } : kind]
+  // The holder can then still reach the resource.
+  const cutOffFromService: OutageKind = {
+    action: { kind: 'partition', groups: [], sides: [[holder], [named(services)]] },
+  }
+  const mayPartition = nemeses.includes('partition')
+  return [
+    nemeses.includes('pause') && atEachMoment(nodeFault('pause', holder)),
+    crash && whileHolding(nodeFault(crash, holder)),
+    mayPartition && services.length > 0 && whileHolding(cutOffFromService),
+    mayPartition && atEachMoment(isolate(holder)),
+  ].flatMap((kinds) => kinds || [])
+}
+
+/** The outages of the lock service, and of a host that may be waiting for its turn or be about to get the lock. */
+export function outagesOfOthers(
+  settings: TestSettings,
+  { lock }: Leases,
+  random: Random,
+): OutageKind[] {
+  const { nemeses, services, crash } = partsOf(settings)
+  const host = named([random.pick(settings.nodeIds.filter((one) => !services.includes(one)))])
+  const triggers = lock ? Array<string>(1 + random.below(maxSends)).fill('send') : []
+  return [
+    crash && services.length > 0 && nodeFault(crash, named(services)),
+    crash && { ...nodeFault(crash, host), triggers },
+    nemeses.includes('pause') && nodeFault('pause', host),
+    nemeses.includes('partition') && isolate(host),
+  ].flatMap((kind) => kind || [])
+}
+
+function partsOf({ nemeses, workload }: TestSettings) {
+  const { services = [] } = workloadNamed(workload).system ?? {}
+  const crash = nemeses.find((name) => name === 'kill' || name === 'power-loss')
+  return { nemeses, services, crash }
+}
+
+function named(hosts: readonly string[]): Target {
+  return { kind: 'nodes', nodes: hosts.map(numberOf) }
+}
+
+function isolate(target: Target): OutageKind {
+  return { action: { kind: 'isolate', target } }
+}

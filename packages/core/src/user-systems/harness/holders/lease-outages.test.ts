@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest'
+import {
+  defaultNemesesOfSystem,
+  registerWorkload,
+  type TestSettings,
+  workloadNamed,
+} from '../settings.ts'
+import { drawSwarmPlan } from '../swarm.ts'
+import { parseTestFault } from '../test-fault.ts'
+import { echoSettings } from '../testing/echo-settings.ts'
+
+const leaseMicros = 60_000_000
+registerWorkload('a lock', {
+  ...workloadNamed('unique-ids'),
+  system: {
+    roles: new Map(),
+    servers: ['n0'],
+    services: ['n0'],
+    clients: ['n1', 'n2'],
+    leases: { lock: { leaseMicros, isEventuallyAcquired: true } },
+  },
+})
+
+const settings: TestSettings = {
+  ...echoSettings,
+  workload: 'a lock',
+  nodeIds: ['n0', 'n1', 'n2'],
+  timeLimitSeconds: 20,
+}
+
+/** The faults of a search that outlast the lease, without their times. */
+function longFaults(nemeses: TestSettings['nemeses']): Set<string> {
+  const plans = Array.from({ length: 30 }, (_, i) =>
+    drawSwarmPlan({ ...settings, nemeses }, i + 1, {}),
+  )
+  const specs = plans.flatMap(({ faults }) => faults)
+  const long = specs.filter(
+    (spec) => (parseTestFault(spec, settings.nodeIds).forMicros ?? 0) > leaseMicros,
+  )
+  return new Set(long.map((spec) => spec.replace(/@[\d.]+m?s,?/, '@').replace(/\+.*/, '')))
+}
+
+test('a search has each outage of the holder, also if the holder is a client', () => {
+  expect([...longFaults(defaultNemesesOfSystem)]).toEqual(
+    expect.arrayContaining([
+      'pause:holder@every:first-action',
+      'pause:holder@acquired',
+      'pause:holder@acting',
+      'pause:holder@acting,send',
+      'isolate:holder@acting',
+      'partition:holder|0@acquired',
+      'crash:holder@acquired',
+      'crash:0@',
+    ]),
+  )
+})
+
+test.for(['pause', 'kill'] as const)('with only %s, it has no other kind', (nemesis) => {
+  const kinds = new Set([...longFaults([nemesis])].map((spec) => spec.split(':')[0]))
+  expect([...kinds]).toEqual([nemesis === 'kill' ? 'crash' : nemesis])
+})
