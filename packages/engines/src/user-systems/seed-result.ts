@@ -12,6 +12,8 @@ export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'somet
   /** Whether only those keep it from holding. */
   readonly lacksOnlyEvidence: boolean
   readonly hasHungRequest: boolean
+  /** The longest time for which two running hosts have both led one election, if they have. */
+  readonly leaderOverlapMs?: number | undefined
   readonly traceHash: string
   readonly wallSeconds: number
 }
@@ -38,6 +40,7 @@ export function seedResultOf(run: TestRun, report: TestReport, startMs: number):
     evidence,
     lacksOnlyEvidence,
     hasHungRequest: hungRequestOf(run) !== undefined,
+    leaderOverlapMs: (run.holders?.maxOverlapMicros ?? 0) / 1_000 || undefined,
     traceHash: run.trace.hash,
     wallSeconds,
   }

@@ -53,6 +53,8 @@ export interface TestResult extends TestReport {
     readonly seed: number
     readonly verdict: TestReport['verdict']
     readonly property?: string | undefined
+    /** The longest time for which two running hosts both led one election, if they did. */
+    readonly leaderOverlapMs?: number | undefined
     readonly traceHash?: string | undefined
   }[]
   /** The share of the seeds that this test tried. Its `index` counts from 1. */
@@ -103,6 +105,7 @@ export function testResult(finding: Finding): TestResult {
       seed: one.seed,
       verdict: one.verdict,
       property: one.verdict === 'violated' ? one.property : undefined,
+      leaderOverlapMs: one.leaderOverlapMs,
       traceHash: isVirtual ? one.traceHash : undefined,
     })),
     shard: finding.shard,

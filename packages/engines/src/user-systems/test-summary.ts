@@ -1,4 +1,4 @@
-import { secondsText } from '@quorate/core/base/quantity'
+import { secondsText, timeSpan } from '@quorate/core/base/quantity'
 import { pluralize } from '@quorate/core/experiments'
 import type { Explanation } from '@quorate/core/explanation/explanation'
 import { displayName } from '@quorate/core/model'
@@ -81,6 +81,7 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
   const rows: (readonly [string, string] | false | undefined)[] = [
     run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
     finding.services.length > 0 && ['services', finding.services.join(' ')],
+    overlapRow(finding),
     finding.seeds.length > 1 && ['seeds', seedsText(finding)],
     run.plan.settings.concurrency > 0 && [
       'operations',
@@ -117,6 +118,20 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
       : ['replay', notReplayable(finding)],
   ]
   return rows.filter((row) => row !== false && row !== undefined)
+}
+
+/** Two leaders for a short time violate nothing, but a user who has no fence must know of them. */
+function overlapRow({ seeds }: Finding): readonly [string, string] | undefined {
+  const overlapping = seeds.filter(({ leaderOverlapMs }) => leaderOverlapMs !== undefined)
+  const [worst] = overlapping.sort(
+    (one, other) => (other.leaderOverlapMs ?? 0) - (one.leaderOverlapMs ?? 0),
+  )
+  return (
+    worst && [
+      'two leaders',
+      `both running for up to ${timeSpan(1_000 * (worst.leaderOverlapMs ?? 0))}, in seed ${worst.seed}`,
+    ]
+  )
 }
 
 /** `seed 8 failed; 7 seeds held`. */

@@ -8,7 +8,12 @@ export type HolderReport = { readonly holder: number } & (
     }
   | { readonly type: 'stepped-down' }
   /** `acting` comes a step before `begun`, so that a fault can strike in between. */
-  | { readonly type: 'acting' | 'begun' | 'accepted' | 'refused'; readonly action: number }
+  | {
+      readonly type: 'acting' | 'begun' | 'accepted' | 'refused' | 'failed'
+      readonly action: number
+      /** What an accepted action has returned, if its author may have meant that as a refusal. */
+      readonly doubtfulResult?: string | undefined
+    }
 )
 
 /** How each such line begins. */

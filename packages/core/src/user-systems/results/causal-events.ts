@@ -1,4 +1,5 @@
 import { maxOf } from '../../model/index.ts'
+import { uniqueTokens } from '../harness/holders/mutual-exclusion.ts'
 import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
@@ -26,12 +27,24 @@ const maxEventsPerOperation = 40
 const maxEventsAfterReply = 8
 /** A shrunk run needs all its requests. In a longer one, only those of the violation are followed. */
 const maxOtherOperations = 8
+const maxExchanges = 6
 const maxLogLines = 12
 const maxSparseMessages = 16
 
 /** Whether an event only opens a connection, or acknowledges data. */
 export function isHandshake({ message, work }: TraceEvent): boolean {
   return work === 'handshake' || Boolean(message?.isHandshake || message?.isAcknowledgement)
+}
+
+const controlLabel =
+  /^(HTTP\/2 (settings|window|ping).*|((HELLO|CLIENT|INFO|AUTH|SELECT)( \+ |$))+)$/
+
+/** Whether an event only sets up or maintains a connection of HTTP/2 or Redis, or answers such a message. */
+export function isControl({ message }: TraceEvent, events: readonly TraceEvent[]): boolean {
+  if (!message?.isData) return false
+  const request = events[message.sentIn]?.message
+  const answersRedis = request?.from === message.dest && !request.type.startsWith('HTTP/2')
+  return controlLabel.test(message.type) || (answersRedis && controlLabel.test(request.type))
 }
 
 /** Whether an event is only the own work of a ready role: its timers, its disk, and the traffic between its members. */
@@ -109,7 +122,10 @@ export function causalEvents(
 }
 
 /** The same for the acquisitions and actions of holders. Each is followed back to the request that it began with. */
-export function causesOfHolders(run: TestRun, { holders, actions }: HolderEvidence): CausalEvents {
+export function causesOfHolders(
+  run: TestRun,
+  { property, holders, actions }: HolderEvidence,
+): CausalEvents {
   const { events } = run.trace
   const causeOf = causesIn(run)
   const isKept = (event: number) => event < events.length
@@ -125,9 +141,38 @@ export function causesOfHolders(run: TestRun, { holders, actions }: HolderEviden
       ...chainTo(to, from, causeOf),
     ]),
   ])
-  const end = witnesses.size > 0 ? maxOf([...witnesses]) : events.length - 1
-  const causes = new Set([...ofEvidence, ...faultsAndLogs(events.slice(0, end + 1))])
+  // What does not show in an action or a token shows only in what the hosts do, or fail to do, until the end.
+  const isOver = actions.length > 0 || property === uniqueTokens
+  const end = isOver && witnesses.size > 0 ? maxOf([...witnesses]) : events.length - 1
+  const stale = actions.at(-1)
+  const exchanges = stale
+    ? lastExchanges(events, stale.holder.host, stale.holder.acquired.event, stale.begun.event)
+    : isOver
+      ? []
+      : holders.flatMap(({ host, acquired }) => lastExchanges(events, host, acquired.event, end))
+  const causes = new Set([...ofEvidence, ...exchanges, ...faultsAndLogs(events.slice(0, end + 1))])
   return { witnesses, ofEvidence, causes, failure: undefined, end }
+}
+
+/** The last data that a host has sent or received within a range of events, which shows why it behaves as it does. */
+function lastExchanges(
+  events: readonly TraceEvent[],
+  host: string,
+  from: number,
+  to: number,
+): number[] {
+  const numbers: number[] = []
+  for (
+    let number = Math.min(to, events.length - 1);
+    number > from && numbers.length < maxExchanges;
+    number -= 1
+  ) {
+    const event = events[number] as TraceEvent
+    const { message } = event
+    const isOfHost = message?.from === host || message?.dest === host
+    if (message?.isData && isOfHost && !isControl(event, events)) numbers.push(number)
+  }
+  return numbers
 }
 
 /** The events from an operation's call to its end. One with an unknown outcome lasts until the end of the run. */

@@ -7,17 +7,23 @@ import type { HostNames } from './host-names.ts'
 
 export const eventuallyOneLeader = 'eventually there is one leader'
 
+export const lockIsAcquiredAgain = 'eventually the lock is acquired again'
+
 export type HolderEvidence = Pick<HolderViolation, 'property' | 'holders' | 'actions'>
 
-/** The acquisitions and actions that show a violation. An election that has not settled is shown by its leaders. */
+/** The acquisitions and actions that show a violation. A lock or an election that is stuck is shown by its last holders. */
 export function holderEvidenceOf(
   { holders }: TestRun,
   property: string | undefined,
 ): HolderEvidence | undefined {
   if (holders?.violation) return holders.violation
+  if (property === lockIsAcquiredAgain && holders?.lastLock)
+    return { property, holders: [holders.lastLock], actions: [] }
   if (!holders || property !== eventuallyOneLeader) return undefined
-  const contested = [...holders.elections.values()].find(({ current }) => current.length > 1)
-  return contested && { property, holders: contested.current, actions: [] }
+  const unsettled = [...holders.elections.values()].find(({ current }) => current.length !== 1)
+  if (!unsettled?.last) return undefined
+  const { current, last } = unsettled
+  return { property, holders: current.length > 0 ? current : [last], actions: [] }
 }
 
 type Point = Pick<Moment, 'position' | 'micros'>
@@ -44,7 +50,8 @@ export function holderOperations(
     callMicros: from.micros,
     returnMicros: to.micros,
   })
-  const stillLead = property === oldLeaderStepsDown || property === eventuallyOneLeader
+  const stillLead =
+    property === oldLeaderStepsDown || (property === eventuallyOneLeader && holders.length > 1)
   const end = { position: Number.MAX_SAFE_INTEGER, micros: timeline.testMicros }
   const operations = [
     ...holders.map((holder) => {
@@ -56,5 +63,5 @@ export function holderOperations(
     }),
     ...actions.map(({ holder, begun, to }) => worded(holder, 'act()', 'accepted', begun, to)),
   ]
-  return positioned(operations, operations.length - 1)
+  return positioned(operations, operations.length > 1 ? operations.length - 1 : -1)
 }

@@ -1,13 +1,12 @@
-import { pluralize, secondsText, timeSpan } from '../../base/quantity.ts'
+import { pluralize, secondsText } from '../../base/quantity.ts'
 import { listText } from '../../model/caption-text.ts'
-import { maxOf } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
 import type { Holders } from '../harness/holders/holders.ts'
 import { oldLeaderStepsDown } from '../harness/holders/leaders.ts'
 import { oneHolder, uniqueTokens } from '../harness/holders/mutual-exclusion.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
-import { eventuallyOneLeader } from './holder-evidence.ts'
+import { eventuallyOneLeader, lockIsAcquiredAgain } from './holder-evidence.ts'
 import type { TestProperty } from './test-property.ts'
 
 /** The properties of a system's lock and election, in a run that no violation has ended. */
@@ -35,25 +34,22 @@ function mutualExclusion({ counts, leases, suspicion }: Holders): TestProperty {
   const { locks, elections, accepted, refused } = counts
   if (!leases.lock && accepted + refused === 0)
     return propertyResult(oneHolder, { count: 0, text: 'no leader called act()' })
-  const text = `${pluralize(accepted, 'action')} of ${pluralize(locks + elections, 'holder')}, and ${refused} refused`
+  const text = `${pluralize(accepted, 'action')} of ${pluralize(locks + elections, 'holder')}, and ${refused} refused or failed`
   const undecided =
     leases.lock && locks === 0
       ? 'no host called acquired()'
       : accepted === 0
-        ? `no action was accepted${refused > 0 ? `, and ${refused} were refused` : ': wrap each write to the resource in act()'}`
+        ? `no action was accepted${refused > 0 ? `, and ${refused} were refused or failed` : ': wrap each write to the resource in act()'}`
         : undefined
   const result = propertyResult(oneHolder, { count: accepted, text }, undefined, undecided)
   return { ...result, needsOneSeed: true }
 }
 
-function leadersStepDown({ counts: { elections: count }, elections }: Holders): TestProperty {
-  const micros = maxOf(
-    [...elections.values()].map((one) => one.maxOverlapMicros),
-    0,
+function leadersStepDown({ counts, elections }: Holders): TestProperty {
+  return propertyResult(
+    oldLeaderStepsDown,
+    examined(counts.elections - elections.size, 'new leader'),
   )
-  const overlap = micros > 0 ? `; two running hosts both led for up to ${timeSpan(micros)}` : ''
-  const replaced = examined(count - elections.size, 'new leader')
-  return propertyResult(oldLeaderStepsDown, { ...replaced, text: replaced.text + overlap })
 }
 
 function eventualLeader({ elections, faultsEndedMicros }: Holders, when: string): TestProperty {
@@ -68,14 +64,17 @@ function eventualLeader({ elections, faultsEndedMicros }: Holders, when: string)
         verdict: 'inconclusive',
         detail: `the leader of '${election}' still kept changing ${when}`,
       }
-    if (hosts.length === 0) return violated(`no host led '${election}', even ${when}`)
+    if (hosts.length === 0)
+      return violated(
+        `no host led '${election}', even ${when}. The last leader was ${leaders.last?.host}`,
+      )
     if (hosts.length > 1) return violated(`${listText(hosts)} still led '${election}' ${when}`)
   }
   return propertyResult(name, examined(elections.size, 'election'))
 }
 
 function eventualAcquisition(holders: Holders, when: string): TestProperty {
-  const name = 'eventually the lock is acquired again'
+  const name = lockIsAcquiredAgain
   if (holders.isLockAcquiredAgain) return propertyResult(name, examined(1, 'acquisition'))
   const { lastLock } = holders
   const last = lastLock
@@ -95,7 +94,7 @@ function staleActionCoverage({ plan }: TestRun, { staleActions }: Holders): Test
     const undecided =
       count > 0
         ? undefined
-        : `no action reached another host after its holder had been replaced. Run more seeds, or raise --for if jobs are long or rare. ${longerLease}, and that another host competes`
+        : `no action reached another host after its holder had been replaced. Run more seeds, or raise --for if jobs are long or rare. ${longerLease}, and that another host competes for the same name`
     const name = `a former holder of '${kind}' tries to act`
     return {
       ...propertyResult(name, examined(count, 'action'), undefined, undecided),

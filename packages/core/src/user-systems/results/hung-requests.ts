@@ -9,5 +9,5 @@ export function hungRequestOf({ clients, connections, nemesis }: TestRun): strin
   const hung = clients.history.find(({ code }) => code === errorCodes.timeout)
   if (!hung || hung.timeMicros >= firstFaultMicros) return undefined
   const time = secondsText(hung.timeMicros, { decimals: 3 })
-  return `${hung.node} never got a reply to the ${hung.f} that timed out at ${time}, although no fault had struck. To count that as a violation, test with nemeses: [] and --availability total`
+  return `${hung.node} never got a reply to the ${hung.f} that timed out at ${time}, although no fault had struck. To count that as a violation, test with faults: [] and --availability total`
 }

@@ -11,6 +11,7 @@ import {
   type CausalEvents,
   causalEvents,
   causesOfHolders,
+  isControl,
   isHandshake,
   isInsideService,
   isSetUp,
@@ -169,7 +170,9 @@ class TestDrawing {
     const isCrash = event.fault?.action.kind === 'crash'
     const hasEffects = numbers.length > 1 || (event.log ?? event.files ?? event.marks) !== undefined
     const isQuiet =
-      ((isHandshake(event) || isHttp2Control(event)) && event.kind !== 'lost' && !hasEffects) ||
+      ((isHandshake(event) || isControl(event, this.#events)) &&
+        event.kind !== 'lost' &&
+        !hasEffects) ||
       (isSetUp(event) && event.log === undefined) ||
       isInsideService(event, this.#services)
     // A crash closes every connection of its host.
@@ -196,7 +199,8 @@ class TestDrawing {
     const origin = this.#originOf(message)
     const isOfKernel = this.#isSystem && !message.isData
     // A step is not said to send the handshake or the end of a connection, or what the diagram folds.
-    const isUntold = isOfKernel || isHttp2Control(event) || isInsideService(event, this.#services)
+    const isUntold =
+      isOfKernel || isControl(event, this.#events) || isInsideService(event, this.#services)
     builder.add({
       label,
       // The number of a connection matters only where it begins and ends.
@@ -242,11 +246,6 @@ class TestDrawing {
   #laneOf(id: string): number {
     return isClient(id) ? this.#ids.length : this.#ids.indexOf(id)
   }
-}
-
-/** Settings, window updates and pings belong to no call. */
-function isHttp2Control({ message }: TraceEvent): boolean {
-  return /^HTTP\/2 (settings|window|ping)/.test(message?.type ?? '')
 }
 
 function connectionWords(fields: string): string {

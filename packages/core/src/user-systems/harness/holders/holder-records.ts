@@ -27,6 +27,8 @@ export interface Action {
   /** The earliest moment at which it can have had its effect. */
   readonly from: Moment
   readonly to: Moment
+  /** Its result, if that looks like a refusal. */
+  readonly doubtfulResult?: string | undefined
 }
 
 export interface HolderViolation {

@@ -1,4 +1,4 @@
-import type { Micros } from '../../../model/index.ts'
+import { type Micros, maxOf } from '../../../model/index.ts'
 import type { HolderReport } from '../../protocol/holder-reports.ts'
 import type { Leases } from '../../protocol/workload.ts'
 import type { Message } from '../message.ts'
@@ -66,6 +66,14 @@ export class Holders {
 
   get leases(): Leases {
     return this.#context.leases
+  }
+
+  /** The longest time for which two running hosts have both led one election. */
+  get maxOverlapMicros(): Micros {
+    return maxOf(
+      [...this.elections.values()].map((one) => one.maxOverlapMicros),
+      0,
+    )
   }
 
   get isLockAcquiredAgain(): boolean {
@@ -151,7 +159,7 @@ export class Holders {
   #noteAction(
     { actions }: Process,
     holder: ReportedHolder,
-    { type, action: number }: Extract<HolderReport, { action: number }>,
+    { type, action: number, doubtfulResult }: Extract<HolderReport, { action: number }>,
   ): void {
     const { host, name } = holder
     if (type === 'acting') {
@@ -166,14 +174,18 @@ export class Holders {
       return this.#context.trace.mark(host, `begins to act as the holder of '${name}'`)
     }
     actions.delete(number)
-    this.counts[type] += 1
-    this.#context.trace.mark(host, `learns that its action was ${type}`)
-    if (type === 'refused') return
+    this.counts[type === 'accepted' ? type : 'refused'] += 1
+    this.#context.trace.mark(
+      host,
+      `learns that its action ${type === 'failed' ? 'has' : 'was'} ${type}`,
+    )
+    if (type !== 'accepted') return
     const action = {
       holder,
       begun: open.begun ?? now,
       from: open.arrivals[0]?.moment ?? now,
       to: now,
+      doubtfulResult,
     }
     const { byFirst, byLast } = this.#exclusionOf(holder)
     this.#violate(byFirst.accepted(action))

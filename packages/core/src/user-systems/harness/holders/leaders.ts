@@ -33,6 +33,7 @@ export class Leaders {
   readonly #leaders = new Map<string, ReportedHolder>()
   /** The longest time for which two running hosts have both led. */
   maxOverlapMicros: Micros = 0
+  last: ReportedHolder | undefined
   /** By host: since when it leads, on the timeline's own clock. */
   readonly #electedMicros = new Map<string, Micros>()
   readonly #context: LeadersContext
@@ -61,6 +62,7 @@ export class Leaders {
       this.#electedMicros.set(holder.host, this.#context.timeline.nowMicros)
     }
     this.#leaders.set(holder.host, holder)
+    this.last = holder
     if (!this.#poll) this.#checkOverlap()
   }
 

@@ -22,7 +22,8 @@ const extraRangeMs = [3_000, 5_000] as const
 const gapMicros = 3 * microsPerSecond
 /** Requests have their full rate for this long around the start and the end of an outage. */
 const marginMicros = 1_500_000
-const burstMicros = 300_000
+/** Otherwise they come in short bursts. */
+const [burstMicros, sparseBurstMicros] = [300_000, 100_000]
 const burstsPerLease = 10
 
 export function maxLeaseMicros({ lock, election }: Leases): Micros {
@@ -79,6 +80,9 @@ export function drawLeaseOutages(
   const limitMicros = fixedMicros ?? firstMicros + kinds.length * periodMicros
   const count = Math.min(kinds.length, Math.floor((limitMicros - firstMicros) / periodMicros))
   const timeLimitSeconds = limitMicros / microsPerSecond
+  // Some bugs need the lock to be free when its former holder wakes up.
+  const isSparse = random.bernoulli(0.5)
+  const burstPeriodMicros = Math.max(microsPerSecond, leaseMicros / burstsPerLease)
   if (count < 1 || settings.rate * timeLimitSeconds > maxRequests) return undefined
   return {
     atMicros: 0,
@@ -89,13 +93,11 @@ export function drawLeaseOutages(
       .map((kind, i) => faultOf(kind, firstMicros + i * periodMicros, forMicros)),
     timeLimitSeconds,
     keepsRequestAt(atMicros) {
+      if (isSparse) return atMicros % burstPeriodMicros < sparseBurstMicros
       const micros = (atMicros - firstMicros) % periodMicros
       const isAfter = atMicros >= firstMicros + count * periodMicros
-      const isInBurst =
-        micros % Math.max(microsPerSecond, leaseMicros / burstsPerLease) < burstMicros
-      return (
-        isAfter || isInBurst || micros < marginMicros || Math.abs(micros - forMicros) < marginMicros
-      )
+      const isNearEdge = micros < marginMicros || Math.abs(micros - forMicros) < marginMicros
+      return isAfter || isNearEdge || micros % burstPeriodMicros < burstMicros
     },
   }
 }

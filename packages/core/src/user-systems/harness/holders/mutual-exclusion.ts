@@ -64,15 +64,21 @@ function violationOf(earlier: Action, later: Action): HolderViolation {
   const rest = hasTokens
     ? `${successor} and had acted`
     : `${successor}. The actions of both were accepted`
-  const advice =
-    current.holder.host === host
-      ? '. If the lock is re-entrant, call acquired() only for the outermost acquisition'
-      : ''
   return {
     property: oneHolder,
     host,
-    why: `${acquisitionWords(stale.holder)} at ${timeOf(acquired)}, and still acted after ${rest}${advice}`,
+    why: `${acquisitionWords(stale.holder)} at ${timeOf(acquired)}, and still acted after ${rest}${adviceOn(stale, current)}`,
     holders: [stale.holder, current.holder],
     actions: [current, stale],
   }
+}
+
+/** The test's own code may be at fault. */
+function adviceOn(stale: Action, current: Action): string {
+  const result = stale.doubtfulResult ?? current.doubtfulResult
+  if (result !== undefined)
+    return `. But one returned ${result}. If that is a refusal, return false instead`
+  return stale.holder.host === current.holder.host
+    ? '. If the lock is re-entrant, call acquired() only for the outermost acquisition'
+    : ''
 }

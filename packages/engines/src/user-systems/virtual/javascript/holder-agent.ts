@@ -27,13 +27,14 @@ export function installHolderAgent(link: HarnessLink, { leasesMs }: HostSettings
       if (link.monotonicMicros - sinceMicros > 1_000 * leaseMs)
         await new Promise((resolve) => wait(resolve, 0))
       send({ holder, type: 'begun', action })
-      let isAccepted = false
       try {
         const result = await run()
-        isAccepted = result !== false
+        const doubtfulResult = result === 0 || result === null ? String(result) : undefined
+        send({ holder, type: result === false ? 'refused' : 'accepted', action, doubtfulResult })
         return result
-      } finally {
-        send({ holder, type: isAccepted ? 'accepted' : 'refused', action })
+      } catch (error) {
+        send({ holder, type: 'failed', action })
+        throw error
       }
     },
     steppedDown: () => send({ holder, type: 'stepped-down' }),
