@@ -141,7 +141,13 @@ export function seedsText({ seeds, shown: { report } }: Finding): string {
   const named = (list: readonly number[]) =>
     list.length > maxListed ? `seeds ${listed(list)}` : nodesText(list, 'seed')
   const [violated, inconclusive] = [seedsWith('violated'), seedsWith('inconclusive')]
-  const undecided = report.verdict === 'held' ? 'exercised too little' : 'had no verdict'
+  const lackOnlyEvidence = seeds.every(
+    (one) => one.verdict !== 'inconclusive' || one.lacksOnlyEvidence,
+  )
+  const undecided =
+    report.verdict !== 'inconclusive' && lackOnlyEvidence
+      ? 'exercised too little'
+      : 'had no verdict'
   const { length: held } = seedsWith('held')
   const parts = [
     violated.length > 0 && `${named(violated)} failed`,

@@ -151,7 +151,7 @@ export function causesOfHolders(
       ? []
       : holders.flatMap(({ host, acquired }) => lastExchanges(events, host, acquired.event, end))
   const causes = new Set([...ofEvidence, ...exchanges, ...faultsAndLogs(events.slice(0, end + 1))])
-  return { witnesses, ofEvidence, causes, failure: undefined, end }
+  return { witnesses, ofEvidence, causes, failure: undefined, end: maxOf([...causes], 0) }
 }
 
 /** The last data that a host has sent or received within a range of events, which shows why it behaves as it does. */
