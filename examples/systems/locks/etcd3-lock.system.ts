@@ -1,5 +1,5 @@
 // Three clients increment a counter under etcd3's lock. With FENCED=1, etcd refuses the write of a former holder.
-import { Etcd3, EtcdLockFailedError } from 'etcd3'
+import { Etcd3, EtcdLockFailedError, type Lock } from 'etcd3'
 import { acquired, defineSystem } from 'quorate/system'
 
 const leaseSeconds = Number(process.env.LEASE_SECONDS ?? 5)
@@ -9,29 +9,25 @@ export default defineSystem({
   lock: { leaseMs: 1_000 * leaseSeconds, eventuallyAcquired: true },
 
   client({ servers }) {
-    const etcd = new Etcd3({ hosts: servers.map(({ port }) => `127.0.0.1:${port}`) })
+    const etcd = new Etcd3({
+      hosts: servers.map(({ port }) => `127.0.0.1:${port}`),
+      // Without a deadline, grpc-js waits for ever if etcd loses its power during the handshake.
+      defaultCallOptions: ({ method }) =>
+        method === 'leaseGrant' ? { deadline: Date.now() + 3_000 } : {},
+    })
 
-    async function write(value: number, leaseId: string | null): Promise<boolean> {
-      const put = etcd.put('counter').value(value)
-      if (!process.env.FENCED) return Boolean(await put.exec())
-      return (
-        await etcd
-          .if('lock', 'Lease', '==', leaseId ?? 0)
-          .then(put)
-          .commit()
-      ).succeeded
+    async function work(lock: Lock) {
+      const holder = acquired()
+      const put = etcd.put('counter').value(((await etcd.get('counter').number()) ?? 0) + 1)
+      if (!process.env.FENCED) return holder.act(() => put.exec().then(() => true))
+      const fenced = etcd.if('lock', 'Lease', '==', (await lock.leaseId()) ?? 0).then(put)
+      return holder.act(async () => (await fenced.commit()).succeeded)
     }
 
-    async function increment() {
+    function increment() {
       const lock = etcd.lock('lock').ttl(leaseSeconds)
-      const work = async () => {
-        const holder = acquired()
-        const value = ((await etcd.get('counter').number()) ?? 0) + 1
-        const leaseId = await lock.leaseId()
-        return holder.act(() => write(value, leaseId))
-      }
       return lock
-        .do(work)
+        .do(() => work(lock))
         .catch((error) => (error instanceof EtcdLockFailedError ? 'busy' : Promise.reject(error)))
     }
     return { increment }

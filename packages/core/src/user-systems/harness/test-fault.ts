@@ -63,7 +63,7 @@ const nemesisKinds = [
 export const stepTriggers = ['write', 'sync', 'send', 'ack']
 
 /** These fire when a host reports that it holds a lock or leads, and just before it acts as the holder. */
-const holderTriggers = ['acquired', 'acting', 'first-action'] as const
+const holderTriggers = ['acquired', 'acting', 'untested-action'] as const
 export type HolderTrigger = (typeof holderTriggers)[number]
 
 /**

@@ -313,7 +313,6 @@ export class TestRun {
     const isKept = (spec: string) => isSupported(spec) || plan.settings.faults.includes(spec)
     if (skipsUnsupported) this.plan = { ...plan, faults: plan.faults.filter(isKept) }
     this.timeline.beginTest()
-    this.holders?.staleActions.beginTest()
     for (const spec of this.plan.faults) this.nemesis.schedule(parse(spec))
     this.#scheduleRequest(0)
   }

@@ -4,6 +4,7 @@ import { examined } from '../../model/verdict.ts'
 import type { Holders } from '../harness/holders/holders.ts'
 import { oldLeaderStepsDown } from '../harness/holders/leaders.ts'
 import { oneHolder, uniqueTokens } from '../harness/holders/mutual-exclusion.ts'
+import { otherKinds } from '../harness/holders/stale-actions.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
 import { eventuallyOneLeader, lockIsAcquiredAgain } from './holder-evidence.ts'
@@ -94,8 +95,8 @@ function staleActionCoverage({ plan }: TestRun, { staleActions }: Holders): Test
     const undecided =
       count > 0
         ? undefined
-        : `no action reached another host after its holder had been replaced. Run more seeds, or raise --for if jobs are long or rare. ${longerLease}, and that another host competes for the same name`
-    const name = `a former holder of '${kind}' tries to act`
+        : `no action was refused by another host after its holder had been replaced. Run more seeds, or raise --for if jobs are long or rare. ${longerLease}, that another host competes for the same name, and that no timeout ends the action`
+    const name = `a former holder of ${kind === otherKinds ? 'another lock' : `'${kind}'`} tries to act`
     return {
       ...propertyResult(name, examined(count, 'action'), undefined, undecided),
       needsOneSeed: true as const,

@@ -95,6 +95,13 @@ describe('an election', () => {
     expect(notHeld(result)).toEqual(['a replaced leader steps down: violated'])
   })
 
+  test('a report gives the longest overlap of two running leaders', async () => {
+    const given = { isElection: true, mistake: 'trusts replies' } as const
+    const { verdict, runs } = await run(given, { fault: ['isolate:holder@2s+3s'], for: '8s' })
+    expect(verdict).toBe('held')
+    expect(runs[0]?.leaderOverlapMs).toBeGreaterThan(500)
+  })
+
   test('candidates that give up leave no leader', async () => {
     const fault = ['pause:holder@2s+4s', 'pause:holder@8s+4s']
     const result = await run({ isElection: true, mistake: 'gives up' }, { fault, for: '13s' })

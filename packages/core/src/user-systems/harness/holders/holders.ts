@@ -31,8 +31,10 @@ interface OpenAction {
   begun?: Moment
   /** When and where data of its host has arrived since it began. */
   readonly arrivals: { readonly host: string; readonly moment: Moment }[]
-  /** The arrival to which its host has last got a reply. */
-  answered?: Moment | undefined
+  /** Whether its holder had been replaced at the first of these arrivals. */
+  isStale?: boolean
+  /** The data that has come back, each with the arrival that it probably answers. */
+  readonly replies: { readonly request: Moment; readonly micros: Micros }[]
 }
 
 /** What the current process of a host has reported, by the numbers that the process has given. */
@@ -95,9 +97,15 @@ export class Holders {
     this.#processes.set(host, process)
     if ('name' in report) {
       const { type, name, token } = report
-      const leader = this.elections.get(name)?.current.find((one) => one.host === host)
+      const leaders = this.elections.get(name)
+      const leader = leaders?.current.find((one) => one.host === host)
       // Some libraries announce a leader again at each renewal.
-      if (type === 'elected' && leader && leader.token?.toString() === token)
+      if (
+        type === 'elected' &&
+        leader &&
+        leader === leaders?.last &&
+        leader.token?.toString() === token
+      )
         return void process.holders.set(report.holder, leader)
       const holder = {
         host,
@@ -117,16 +125,17 @@ export class Holders {
 
   /** A partition can hold back a write that was sent in time. No action has an effect before some of its host's data arrives. */
   dataArrived({ from, dest, sentMicros }: Message): void {
-    for (const { holder, begun, arrivals } of this.#processes.get(from)?.actions.values() ?? []) {
-      if (!begun) continue
-      if (arrivals.length === 0) this.staleActions.arrived(holder)
-      arrivals.push({ host: dest, moment: this.#now(from) })
+    for (const action of this.#processes.get(from)?.actions.values() ?? []) {
+      if (!action.begun) continue
+      action.isStale ??= this.staleActions.isReplaced(action.holder)
+      action.arrivals.push({ host: dest, moment: this.#now(from) })
     }
     for (const action of this.#processes.get(dest)?.actions.values() ?? []) {
       const request = action.arrivals.findLast(
         ({ host, moment }) => host === from && moment.micros <= sentMicros,
       )
-      action.answered = request?.moment ?? action.answered
+      if (request)
+        action.replies.push({ request: request.moment, micros: this.#context.timeline.testMicros })
     }
   }
 
@@ -163,8 +172,8 @@ export class Holders {
   ): void {
     const { host, name } = holder
     if (type === 'acting') {
-      actions.set(number, { holder, arrivals: [] })
-      if (this.staleActions.acting(holder)) this.#fire('first-action', host)
+      actions.set(number, { holder, arrivals: [], replies: [] })
+      if (this.staleActions.acting(holder)) this.#fire('untested-action', host)
       return this.#fire('acting', host)
     }
     const open = actions.get(number) as OpenAction
@@ -179,6 +188,8 @@ export class Holders {
       host,
       `learns that its action ${type === 'failed' ? 'has' : 'was'} ${type}`,
     )
+    if (type !== 'accepted' && open.isStale && open.replies.length > 0)
+      this.staleActions.refused(holder)
     if (type !== 'accepted') return
     const action = {
       holder,
@@ -189,7 +200,7 @@ export class Holders {
     }
     const { byFirst, byLast } = this.#exclusionOf(holder)
     this.#violate(byFirst.accepted(action))
-    this.suspicion ??= byLast.accepted({ ...action, from: open.answered ?? action.from })
+    this.suspicion ??= byLast.accepted({ ...action, from: lastRequestOf(open) ?? action.from })
   }
 
   /** The fault strikes after the host's step. */
@@ -230,4 +241,16 @@ export class Holders {
     const { timeline, trace } = this.#context
     return { position: this.#position++, micros: timeline.testMicros, event: trace.latestOf(host) }
   }
+}
+
+/** A host needs a moment to handle a reply, and the replies to its other traffic, such as renewals, may come meanwhile. */
+const handlingMicros = 10_000
+
+/** When the request arrived whose reply has ended an action. Of several candidates, this takes the earliest. */
+function lastRequestOf({ replies }: OpenAction): Moment | undefined {
+  const sinceMicros = (replies.at(-1)?.micros ?? 0) - handlingMicros
+  const requests = replies
+    .filter(({ micros }) => micros >= sinceMicros)
+    .map(({ request }) => request)
+  return requests.sort((one, other) => one.position - other.position)[0]
 }

@@ -9,8 +9,6 @@ import type { TestFault } from '../test-fault.ts'
 export interface OutageKind extends Pick<TestFault, 'action' | 'losesPower'> {
   /** The triggers that it waits for, in order. */
   readonly triggers?: readonly string[]
-  /** Whether it strikes each time that they fire. */
-  readonly repeats?: boolean
 }
 
 const holder: Target = { kind: 'role', role: 'holder' }
@@ -21,12 +19,10 @@ export function outagesOfHolder(settings: TestSettings, { lock, election }: Leas
   const { nemeses, services, crash } = partsOf(settings)
   const atEachMoment = (kind: OutageKind): OutageKind[] => [
     ...(election ? [kind] : []),
-    // A busy lock would otherwise draw all faults away from a lock that is rarely taken.
-    { ...kind, triggers: ['first-action'], repeats: true },
     ...(lock ? [{ ...kind, triggers: ['acquired'] }] : []),
     // The action may begin with a check of the lock.
     { ...kind, triggers: ['acting', 'send'] },
-    { ...kind, triggers: ['acting'] },
+    ...(election ? [{ ...kind, triggers: ['acting'] }] : []),
   ]
   const whileHolding = (kind: OutageKind) => [lock ? { ...kind, triggers: ['acquired'] } : kind]
   // The holder can then still reach the resource.
@@ -40,6 +36,15 @@ export function outagesOfHolder(settings: TestSettings, { lock, election }: Leas
     mayPartition && services.length > 0 && whileHolding(cutOffFromService),
     mayPartition && atEachMoment(isolate(holder)),
   ].flatMap((kinds) => kinds || [])
+}
+
+/** These stall a holder just before it acts. They spare a lock that is tested already, or a busy one would get them all. */
+export function outagesBeforeActions({ nemeses }: TestSettings): OutageKind[] {
+  const kinds = [
+    nemeses.includes('pause') && nodeFault('pause', holder),
+    nemeses.includes('partition') && isolate(holder),
+  ]
+  return kinds.flatMap((kind) => (kind ? { ...kind, triggers: ['untested-action'] } : []))
 }
 
 /** The outages of the lock service, and of a host that may be waiting for its turn or be about to get the lock. */

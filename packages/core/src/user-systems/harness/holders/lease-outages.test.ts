@@ -43,11 +43,10 @@ function longFaults(nemeses: TestSettings['nemeses']): Set<string> {
 test('a search has each outage of the holder, also if the holder is a client', () => {
   expect([...longFaults(defaultNemesesOfSystem)]).toEqual(
     expect.arrayContaining([
-      'pause:holder@every:first-action',
+      'pause:holder@untested-action',
       'pause:holder@acquired',
-      'pause:holder@acting',
       'pause:holder@acting,send',
-      'isolate:holder@acting',
+      'isolate:holder@untested-action',
       'partition:holder|0@acquired',
       'crash:holder@acquired',
       'crash:0@',

@@ -6,7 +6,12 @@ import { maxRequests } from '../plan.ts'
 import { type TestSettings, workloadNamed } from '../settings.ts'
 import { between } from '../swarm-extras.ts'
 import type { TestFault } from '../test-fault.ts'
-import { type OutageKind, outagesOfHolder, outagesOfOthers } from './lease-outage-kinds.ts'
+import {
+  type OutageKind,
+  outagesBeforeActions,
+  outagesOfHolder,
+  outagesOfOthers,
+} from './lease-outage-kinds.ts'
 
 // A lock or an election shows its bugs only when a lease ends at a bad moment, and the other faults of a search are
 // shorter than most leases.
@@ -14,6 +19,8 @@ import { type OutageKind, outagesOfHolder, outagesOfOthers } from './lease-outag
 /** Of every five seeds, these have outages. The other two have long outages and long pauses. */
 const seedsInTurn = [1, 2, 4]
 const seedsPerTurn = 5
+/** Most seeds have two outages. A seed that stalls actions has more, since a system may have several locks. */
+const outagesPerSeedForActions = 4
 /** The lengths of an outage. The longer one outlasts the point at which a library gives its lease up, and a long job. */
 const [shortLeases, longLeases] = [1.2, 3.5]
 /** The next holder needs some time to notice that the lease has ended, and to act. */
@@ -73,7 +80,10 @@ export function drawLeaseOutages(
     ? Math.round(settings.timeLimitSeconds * microsPerSecond)
     : undefined
   const mayBeLong = (fixedMicros ?? Infinity) > minLimitMicros(leases) + longLeases * leaseMicros
-  const inLeases = mayBeLong && (isOfOthers || random.bernoulli(1 / 3)) ? longLeases : shortLeases
+  const inLeases =
+    mayBeLong && (isOfOthers || (seed > seedsPerTurn && random.bernoulli(1 / 3)))
+      ? longLeases
+      : shortLeases
   const forMicros = outlasting(leases, random, inLeases)
   // After its restart, a service may wait for the old leases to end.
   const periodMicros = forMicros + gapMicros + (isOfOthers ? leaseMicros : 0)
@@ -81,7 +91,7 @@ export function drawLeaseOutages(
   const count = Math.min(kinds.length, Math.floor((limitMicros - firstMicros) / periodMicros))
   const timeLimitSeconds = limitMicros / microsPerSecond
   // Some bugs need the lock to be free when its former holder wakes up.
-  const isSparse = random.bernoulli(0.5)
+  const isSparse = kinds.length < outagesPerSeedForActions && random.bernoulli(2 / 3)
   const burstPeriodMicros = Math.max(microsPerSecond, leaseMicros / burstsPerLease)
   if (count < 1 || settings.rate * timeLimitSeconds > maxRequests) return undefined
   return {
@@ -108,18 +118,21 @@ function drawKinds(settings: TestSettings, leases: Leases, seed: number, random:
   const ofOthers = outagesOfOthers(settings, leases, random)
   const slot = seedsInTurn.indexOf(seed % seedsPerTurn)
   if (slot < 0 || ofHolder.length === 0) return { kinds: [], isOfOthers: false }
-  // A lock's bugs are mostly those of its holder. In an election, the waiting candidates matter just as much.
-  const holderSlots = leases.lock ? 2 : 1
-  const isOfOthers = slot >= holderSlots
   // The kinds take turns, since chance would leave some of them out of a short search.
   const turn = Math.floor(seed / seedsPerTurn)
+  const beforeActions = outagesBeforeActions(settings)
+  if (leases.lock && slot === 0 && beforeActions.length > 0) {
+    const kind = beforeActions[turn % 3 === 1 ? beforeActions.length - 1 : 0] as OutageKind
+    return { kinds: Array<OutageKind>(outagesPerSeedForActions).fill(kind), isOfOthers: false }
+  }
+  // A lock's bugs are mostly those of its holder. In an election, the waiting candidates matter just as much.
+  const isOfOthers = slot > (leases.lock ? 1 : 0)
   const first = isOfOthers
-    ? ofOthers[(turn * (seedsInTurn.length - holderSlots) + slot - holderSlots) % ofOthers.length]
-    : ofHolder[(turn * holderSlots + slot) % ofHolder.length]
+    ? ofOthers[(leases.lock ? turn : 2 * turn + slot - 1) % ofOthers.length]
+    : ofHolder[turn % ofHolder.length]
   // What the first outage has broken may show only when the holder changes. A crash could undo the damage.
   const gentle = ofHolder.filter(
-    ({ action, triggers, repeats }) =>
-      action.kind !== 'crash' && !repeats && (leases.lock || !triggers),
+    ({ action, triggers }) => action.kind !== 'crash' && (leases.lock || !triggers),
   )
   return {
     kinds: [first as OutageKind, random.pick(gentle.length > 0 ? gentle : ofHolder)],
@@ -128,7 +141,7 @@ function drawKinds(settings: TestSettings, leases: Leases, seed: number, random:
 }
 
 function faultOf(
-  { triggers = [], repeats = false, ...fault }: OutageKind,
+  { triggers = [], ...fault }: OutageKind,
   atMicros: Micros,
   forMicros: Micros,
 ): TestFault {
@@ -137,7 +150,7 @@ function faultOf(
   return {
     ...fault,
     atMicros: 0,
-    chain: { waits: repeats ? waits : [atMicros, ...waits], repeats },
+    chain: { waits: [atMicros, ...waits], repeats: false },
     forMicros,
   }
 }
