@@ -6,6 +6,7 @@ import type { NodeUnderTest } from '../node-under-test.ts'
 import type { HolderTrigger } from '../test-fault.ts'
 import type { TestTrace } from '../test-trace.ts'
 import type { Timeline } from '../timeline.ts'
+import { ActionTraffic } from './action-traffic.ts'
 import {
   acquisitionWords,
   type HolderViolation,
@@ -29,12 +30,9 @@ interface HoldersContext {
 interface OpenAction {
   readonly holder: ReportedHolder
   begun?: Moment
-  /** When and where data of its host has arrived since it began. */
-  readonly arrivals: { readonly host: string; readonly moment: Moment }[]
-  /** Whether its holder had been replaced at the first of these arrivals. */
+  readonly traffic: ActionTraffic
+  /** Whether its holder had been replaced when its first request arrived. */
   isStale?: boolean
-  /** The data that has come back, each with the arrival that it probably answers. */
-  readonly replies: { readonly request: Moment; readonly micros: Micros }[]
 }
 
 /** What the current process of a host has reported, by the numbers that the process has given. */
@@ -123,20 +121,14 @@ export class Holders {
     this.elections.get(holder.name)?.steppedDown(holder)
   }
 
-  /** A partition can hold back a write that was sent in time. No action has an effect before some of its host's data arrives. */
   dataArrived({ from, dest, sentMicros }: Message): void {
     for (const action of this.#processes.get(from)?.actions.values() ?? []) {
       if (!action.begun) continue
       action.isStale ??= this.staleActions.isReplaced(action.holder)
-      action.arrivals.push({ host: dest, moment: this.#now(from) })
+      action.traffic.requestArrived(dest, this.#now(from))
     }
-    for (const action of this.#processes.get(dest)?.actions.values() ?? []) {
-      const request = action.arrivals.findLast(
-        ({ host, moment }) => host === from && moment.micros <= sentMicros,
-      )
-      if (request)
-        action.replies.push({ request: request.moment, micros: this.#context.timeline.testMicros })
-    }
+    for (const { traffic } of this.#processes.get(dest)?.actions.values() ?? [])
+      traffic.replyArrived(from, sentMicros, this.#context.timeline.testMicros)
   }
 
   crashed(host: string): void {
@@ -172,7 +164,7 @@ export class Holders {
   ): void {
     const { host, name } = holder
     if (type === 'acting') {
-      actions.set(number, { holder, arrivals: [], replies: [] })
+      actions.set(number, { holder, traffic: new ActionTraffic() })
       if (this.staleActions.acting(holder)) this.#fire('untested-action', host)
       return this.#fire('acting', host)
     }
@@ -183,24 +175,24 @@ export class Holders {
       return this.#context.trace.mark(host, `begins to act as the holder of '${name}'`)
     }
     actions.delete(number)
+    const { firstRequest, lastRequest } = open.traffic
     this.counts[type === 'accepted' ? type : 'refused'] += 1
     this.#context.trace.mark(
       host,
       `learns that its action ${type === 'failed' ? 'has' : 'was'} ${type}`,
     )
-    if (type !== 'accepted' && open.isStale && open.replies.length > 0)
-      this.staleActions.refused(holder)
+    if (type !== 'accepted' && open.isStale && lastRequest) this.staleActions.refused(holder)
     if (type !== 'accepted') return
     const action = {
       holder,
       begun: open.begun ?? now,
-      from: open.arrivals[0]?.moment ?? now,
+      from: firstRequest ?? now,
       to: now,
       doubtfulResult,
     }
     const { byFirst, byLast } = this.#exclusionOf(holder)
     this.#violate(byFirst.accepted(action))
-    this.suspicion ??= byLast.accepted({ ...action, from: lastRequestOf(open) ?? action.from })
+    this.suspicion ??= byLast.accepted({ ...action, from: lastRequest ?? action.from })
   }
 
   /** The fault strikes after the host's step. */
@@ -241,16 +233,4 @@ export class Holders {
     const { timeline, trace } = this.#context
     return { position: this.#position++, micros: timeline.testMicros, event: trace.latestOf(host) }
   }
-}
-
-/** A host needs a moment to handle a reply, and the replies to its other traffic, such as renewals, may come meanwhile. */
-const handlingMicros = 10_000
-
-/** When the request arrived whose reply has ended an action. Of several candidates, this takes the earliest. */
-function lastRequestOf({ replies }: OpenAction): Moment | undefined {
-  const sinceMicros = (replies.at(-1)?.micros ?? 0) - handlingMicros
-  const requests = replies
-    .filter(({ micros }) => micros >= sinceMicros)
-    .map(({ request }) => request)
-  return requests.sort((one, other) => one.position - other.position)[0]
 }

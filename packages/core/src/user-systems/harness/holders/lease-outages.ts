@@ -80,6 +80,7 @@ export function drawLeaseOutages(
     ? Math.round(settings.timeLimitSeconds * microsPerSecond)
     : undefined
   const mayBeLong = (fixedMicros ?? Infinity) > minLimitMicros(leases) + longLeases * leaseMicros
+  // The first seeds find the common bugs, and a shorter outage is quicker to shrink.
   const inLeases =
     mayBeLong && (isOfOthers || (seed > seedsPerTurn && random.bernoulli(1 / 3)))
       ? longLeases

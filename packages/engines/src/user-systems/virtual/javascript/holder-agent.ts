@@ -23,7 +23,7 @@ export function installHolderAgent(link: HarnessLink, { leasesMs }: HostSettings
       // A real process can stall between any two instructions, but a fault strikes only between two steps.
       const sinceMicros = link.monotonicMicros
       link.sleep(1)
-      // A peer may have closed an idle connection meanwhile. A write to it would fail by luck, and hide a missing fence.
+      // A peer may have closed an idle connection meanwhile. A write to it would fail, and so hide a missing fence.
       if (link.monotonicMicros - sinceMicros > 1_000 * leaseMs)
         await new Promise((resolve) => wait(resolve, 0))
       send({ holder, type: 'begun', action })
