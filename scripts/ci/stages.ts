@@ -244,11 +244,13 @@ export const stages: { readonly [name: string]: Stage } = {
       ...engines('user-systems'),
       ...cli('user-systems'),
       ...commands('test'),
-      ...docsTests('server-tutorial', 'tutorial-page'),
+      ...docsTests('lock-tutorial', 'server-tutorial', 'tutorial-page'),
       'tests/typescript-projects/',
     ],
     uses: [
       ...testCommand,
+      // The ready role etcd is the store.
+      ...sources('cluster'),
       ...cli('exercises'),
       ...commands('new'),
       'packages/cli/src/commands/node-templates/',

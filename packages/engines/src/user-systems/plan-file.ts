@@ -110,10 +110,10 @@ function checkNodeIds({ nodeIds }: TestSettings): void {
 
 function checkHosts({ workload, nodeIds, concurrency }: TestSettings): void {
   const hasClients = workloadNamed(workload).system?.clients.length !== 0
-  if (hasClients !== concurrency > 0)
-    throw new RangeError(
-      `settings.concurrency is ${concurrency}, but ${workload} has ${hasClients ? 'clients' : 'no client'}`,
-    )
+  if (hasClients && concurrency === 0)
+    throw new RangeError('settings.concurrency must be at least 1, not 0')
+  if (!hasClients && concurrency > 0)
+    throw new RangeError(`it was made for a system with clients, but ${workload} has none`)
   const hosts = workloadNamed(workload).system?.roles.size ?? nodeIds.length
   if (hosts !== nodeIds.length)
     throw new RangeError(`it was made for ${nodeIds.length} hosts, but ${workload} has ${hosts}`)
