@@ -24,6 +24,8 @@ const elsewhere = [
   /^test .*--bin (node|broadcast)\.py/,
   // server-tutorial.slow.test.ts runs this.
   /^test \.\/store\.system\.ts/,
+  // lock-tutorial.slow.test.ts runs this.
+  /^test \.\/billing\//,
   // readme.slow.test.ts runs these in a shell.
   /^bitcoin(d|-cli) -regtest -datadir=node/,
   // chain-tutorial.slow.test.ts runs these in a shell.
