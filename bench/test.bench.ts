@@ -105,7 +105,7 @@ function bundled(): string {
   const folder = join(store, 'package')
   cpSync(join(root, 'packages/cli/bundle-under-test'), join(folder, 'bundle'), { recursive: true })
   cpSync(launcher, join(folder, 'bin/quorate.js'))
-  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
+  cpSync(join(root, 'packages/cli/package.json'), join(folder, 'package.json'))
   return join(folder, 'bin/quorate.js')
 }
 
