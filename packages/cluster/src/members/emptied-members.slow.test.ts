@@ -220,7 +220,7 @@ test('a restored directory does not stop a cluster that has writes, even one tha
   await nodes.agree()
   await restore(nodes, 0)
   await nodes.start(0)
-  // Node 0 warns too, and usually first. Only a member's own warning shows that it has decided to keep running.
+  // Node 0 warns too, and may do so first. Only a member's own warning shows that it has decided to keep running.
   const hasWarned = (index: number) =>
     nodes.peerWarnings.some((text) =>
       text.includes(`a backup, but ${nodes.directory(index)} was not`),

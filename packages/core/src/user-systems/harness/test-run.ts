@@ -247,7 +247,7 @@ export class TestRun {
     this.#startNextGroup()
   }
 
-  /** In a system, the ready roles start first, then the other servers, and then the clients. Each group waits for the last. */
+  /** In a system, the ready roles start first, then the other servers, and then the clients. Each group waits for the one before it. */
   #startNextGroup(): void {
     const { settings } = this.plan
     const groups = [

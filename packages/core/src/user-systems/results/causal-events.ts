@@ -47,7 +47,7 @@ export function isControl({ message }: TraceEvent, events: readonly TraceEvent[]
   return controlLabel.test(message.type) || (answersRedis && controlLabel.test(request.type))
 }
 
-/** Whether an event is only the own work of a ready role: its timers, its disk, and the traffic between its members. */
+/** Whether an event is internal to a ready role: its timers, its disk, and the traffic between its members. */
 export function isInsideService(
   { kind, who, message }: TraceEvent,
   services: readonly string[],
@@ -141,7 +141,7 @@ export function causesOfHolders(
       ...chainTo(to, from, causeOf),
     ]),
   ])
-  // What does not show in an action or a token shows only in what the hosts do, or fail to do, until the end.
+  // A violation by an action or a token is complete at that step. Any other lasts until the end of the run.
   const isOver = actions.length > 0 || property === uniqueTokens
   const end = isOver && witnesses.size > 0 ? maxOf([...witnesses]) : events.length - 1
   const stale = actions.at(-1)

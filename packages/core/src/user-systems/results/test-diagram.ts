@@ -198,7 +198,7 @@ class TestDrawing {
     }
     const origin = this.#originOf(message)
     const isOfKernel = this.#isSystem && !message.isData
-    // A step is not said to send the handshake or the end of a connection, or what the diagram folds.
+    // A step does not list handshakes, ends of connections or folded traffic among the messages that it sends.
     const isUntold =
       isOfKernel || isControl(event, this.#events) || isInsideService(event, this.#services)
     builder.add({
