@@ -5,6 +5,7 @@
 
 import { Experiment, planOf } from '@quorate/core/experiments'
 import { parameterValues, Random } from '@quorate/core/model'
+import { Budget } from '@quorate/core/user-chains/budget'
 import { builtInPolicy, policyParameters } from '@quorate/core/user-chains/built-in-policies'
 import { mineBatches } from '@quorate/core/user-chains/incentives/lottery'
 import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
@@ -55,32 +56,23 @@ const hoppingChains = [
   ['heaviest', ''],
 ] as const
 const hoppingRows = [
-  [
-    'chain',
-    'steady miners lose',
-    'hopper gains',
-    'correlation',
-    'period',
-    'processor',
-    'published loss',
-  ],
+  ['chain', 'steady miners lose', 'hopper gains', 'swing', 'processor', 'published loss'],
 ]
 for (const [chain, published] of hoppingChains.slice(0, sized(hoppingChains.length, 1))) {
   const protocol = fileOf(chain)
   await loadProtocols([protocol])
   const { nodes, parameters } = planOf({ protocol })
   const before = processorSeconds()
-  const { hopping } = studyPace(new Rules(chainNamed(protocol), nodes, parameters), 1)
+  const { hopping } = studyPace(new Rules(chainNamed(protocol), nodes, parameters), 1).pace
   if (!hopping) throw new Error(`the difficulty of ${chain} runs away`)
-  const { steadyLoss, hopperGain, oscillation } = hopping
+  const { steadyLoss, hopperGain, swing } = hopping
   hoppingRows.push([
     chain,
     ...[steadyLoss, hopperGain].map(
       ({ value, margin }) =>
         `${percentText(value, { decimals: 2 })} ± ${percentText(margin, { decimals: 2 })}`,
     ),
-    oscillation.correlation.toFixed(2),
-    String(oscillation.periodBlocks ?? 'none'),
+    (swing.max / swing.min).toFixed(2),
     secondsText((processorSeconds() - before) * 1e6, { decimals: 1 }),
     published,
   ])
@@ -111,12 +103,20 @@ function inLoop(blocks: number, atEnd: () => void): void {
     return chain.reward?.(block, context) ?? []
   }
   const rules = new Rules({ ...chain, reward }, 2, planOf({ protocol }).parameters)
-  const settings = { hashShare: 0.3, gamma: 0.5, warmUpBlocks: 0, batchBlocks: blocks, batches: 1 }
+  const settings = {
+    hashShare: 0.3,
+    gamma: 0.5,
+    warmUpBlocks: 0,
+    startUpBlocks: 0,
+    blocks,
+    batches: 1,
+  }
   mineBatches(
     rules,
     builtInPolicy(rules, parameterValues(policyParameters)),
     settings,
     new Random(1),
+    new Budget(),
   )
 }
 

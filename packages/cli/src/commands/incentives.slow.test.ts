@@ -84,6 +84,7 @@ test.each([
   ['raft', '', 'raft is not a mined chain'],
   [example('aura'), '', 'is not a mined chain'],
   ['./chain.ts --gamma 2', '', "--gamma is '2'"],
+  ['./chain.ts --budget-factor 0', '', "--budget-factor is '0'"],
   ['./chain.ts --policy mien', 'policies: { mine: {} }', 'Did you mean mine?'],
   ['./chain.ts --param attackGamma=1', '', 'set gamma or a policy instead'],
   ['./chain.ts', 'reward: (block) => block.miner.id', 'a block has no miner'],

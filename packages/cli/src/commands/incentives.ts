@@ -2,21 +2,23 @@ import { shareIn } from '@quorate/core/simulator'
 import { OutputFile } from '@quorate/engines/output/output-file'
 import { columnsOf } from '@quorate/engines/output/text-layout'
 import { UsageError } from '@quorate/engines/usage-error'
-import { searchIncentives } from '@quorate/engines/user-chains/incentives'
+import { budgetFactors, searchIncentives } from '@quorate/engines/user-chains/incentives'
 import { incentivesPage } from '@quorate/engines/user-chains/incentives-page'
 import type { Command } from 'commander'
 import { numbersOf } from '../check/world-flags.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
-import { printNotice, withProgress } from '../process/terminal-job.ts'
+import { printNotice, printResult, withProgress } from '../process/terminal-job.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
-import { incentivesText } from '../user-chains/incentives-text.ts'
+import { answerText, detailsText } from '../user-chains/incentives-text.ts'
 
 interface IncentivesFlags {
   readonly gamma?: number
   readonly policy?: string
   readonly param?: string[]
   readonly seed?: number
+  readonly budgetFactor?: number
+  readonly details?: boolean
   readonly threads?: number
   readonly html?: string
   readonly json?: boolean
@@ -26,23 +28,28 @@ const help = `
 The report answers three questions:
   - Does the time between blocks stay on target, even if the hash power changes?
   - How much hash power does an attacker need before cheating pays?
-  - After how many confirmations is a payment safe?
+  - With what chance does an attacker undo a payment?
 
-The search tries these ways to cheat: withholding blocks, false timestamps, the
-time warp attack, uncles, double spending, and the policies that the chain
-declares. The hash power that the report says an attacker needs is an upper
-bound: a strategy that was not tried may pay with less hash power.
+The search tries these ways to cheat: withholding blocks, patterns of false
+timestamps such as the time warp, uncles, double spending with a secret or a
+public branch, and the policies that the chain declares. Each answer is about
+the best attack that was found. An attack that was not tried may do better.
+
+Each question has a budget of work, so costly rules get less precise answers
+instead of taking longer. The same seed gives the same report on every machine.
 
 Exit codes:
   0  the search ended, whether or not cheating pays
   1  the search broke the chain, and a simulated run confirmed the failure
   2  usage error or bad input
-  3  the search broke the chain, but no run confirmed the failure
+  3  the search broke the chain, but no run confirmed the failure; or the
+     budget was too small to answer a question
 
 Examples:
   quorate new my-chain --chain
   quorate incentives ./my-chain.ts
   quorate incentives ./my-chain.ts --gamma 0.5 --html incentives.html
+  quorate incentives ./my-chain.ts --budget-factor 4 --details
   quorate incentives ./my-chain.ts --policy selfish-mining --json`
 
 export function addIncentives(program: Command): void {
@@ -59,12 +66,18 @@ export function addIncentives(program: Command): void {
       'try only this way to cheat: selfish-mining, or a policy that the chain declares',
     )
     .option('--param <name=value>', 'set a parameter of the chain (repeatable)', collect)
+    .option(
+      '--budget-factor <n>',
+      'multiply the work for each question, to try more attacks and measure them more precisely (default: 1)',
+      budgetFactorOf,
+    )
     .option('--seed <s>', 'random seed (default: 1)', integerFlag('seed'))
     .option(
       '--threads <n>',
       'number of threads (default: one per core)',
       integerFlag('threads', 1, 1_024),
     )
+    .option('--details', 'also print the attacker’s revenue for each share of the hash power')
     .option('--html <file>', 'also write an HTML report with plots')
     .option('--json', 'print the result as JSON')
     .addHelpText('after', help)
@@ -75,23 +88,25 @@ export function addIncentives(program: Command): void {
 
 async function incentives(
   name: string,
-  { param = [], html, json, ...flags }: IncentivesFlags,
+  { param = [], html, json, details = false, ...flags }: IncentivesFlags,
 ): Promise<number> {
   const options = { ...flags, parameters: numbersOf('param', param) }
   const file = html === undefined ? undefined : new OutputFile(html)
+  const columns = columnsOf(process.stdout)
   try {
     const report = await withProgress((job) =>
-      searchIncentives(name, options, withLoggedProgress(job, printNotice)),
+      searchIncentives(name, options, withLoggedProgress(job, printNotice), (answer) => {
+        if (!json) printResult(answerText(answer, columns))
+      }),
     )
     process.stdout.write(
-      json
-        ? `${JSON.stringify(report, null, 2)}\n`
-        : incentivesText(report, columnsOf(process.stdout)),
+      json ? `${JSON.stringify(report, null, 2)}\n` : detailsText(report, columns, details),
     )
     file?.write(Buffer.from(incentivesPage(report)))
     if (file && !json) process.stderr.write(`The page is in ${html}\n`)
     if (report.violation) return exitCodes.violated
-    return report.unconfirmed.length > 0 ? exitCodes.inconclusive : exitCodes.held
+    const isOpen = report.unconfirmed.length > 0 || report.unanswered.length > 0
+    return isOpen ? exitCodes.inconclusive : exitCodes.held
   } finally {
     file?.discard()
   }
@@ -101,4 +116,13 @@ function gammaOf(text: string): number {
   const gamma = /^\d*\.?\d+$/.test(text) ? Number(text) : shareIn(text)
   if (gamma !== undefined && gamma <= 1) return gamma
   throw new UsageError(`--gamma is '${text}': write a share from 0 to 1, such as 0.5 or 50%`)
+}
+
+function budgetFactorOf(text: string): number {
+  const { minimum, maximum } = budgetFactors
+  const factor = /^\d*\.?\d+$/.test(text) ? Number(text) : Number.NaN
+  if (factor >= minimum && factor <= maximum) return factor
+  throw new UsageError(
+    `--budget-factor is '${text}': write a number from ${minimum} to ${maximum}, such as 4`,
+  )
 }

@@ -25,6 +25,12 @@ export function printNotice(sentence: string): void {
   process.stderr.write(`${sentence}\n`)
 }
 
+/** Prints a part of the result on stdout, in place of the progress line. */
+export function printResult(line: string): void {
+  clearProgress()
+  process.stdout.write(`${line}\n`)
+}
+
 /** Runs a job whose notices go to stderr. So does its progress, in one line, if that is a terminal. */
 export async function withProgress<T>(
   act: (job: Job) => Promise<T>,

@@ -2,11 +2,12 @@ import { stripVTControlCharacters } from 'node:util'
 import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
 import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
 import { Rules } from '@quorate/core/user-chains/rules'
+import { answersOf } from '@quorate/engines/user-chains/answers'
 import { incentivesPage } from '@quorate/engines/user-chains/incentives-page'
 import type { IncentivesReport } from '@quorate/engines/user-chains/incentives-report'
 import type { ChainViolation } from '@quorate/engines/user-chains/violations'
 import { expect, test } from 'vitest'
-import { incentivesText } from './incentives-text.ts'
+import { answerText, detailsText } from './incentives-text.ts'
 
 const attack = {
   explanation: 'The attacker withholds blocks.',
@@ -22,88 +23,105 @@ const nothingFound: IncentivesReport = {
   gamma: 0,
   seed: 1,
   policy: null,
-  pace: studyPace(rules, 1),
-  payments: studyPayments(rules, 1, { hashShares: [0.1, 0.2], work: 30_000 }),
+  budgetFactor: 1,
+  pace: studyPace(rules, 1).pace,
+  paceAttacks: { tried: 9, fastest: null },
+  doubleSpend: null,
+  payments: studyPayments(rules, 1, { hashShares: [0.1, 0.2], blocks: 30_000 }),
   thresholds: { share: null, income: null },
   attacks: { share: null, income: null },
   settlingBlocks: 0,
-  curve: [],
+  curve: [{ hashShare: 0.05, honest: 0.05, share: null, income: null }],
   violation: null,
   violations: [],
   unconfirmed: [],
   accepted: [],
+  cutShort: [],
+  unanswered: [],
   notTried: [],
   blocks: 1e6,
   wallSeconds: 1,
 }
-const violationOf = (failure: ChainViolation['failure']): ChainViolation => ({
+const violationOf = (
+  failure: ChainViolation['failure'],
+  question: ChainViolation['question'] = 'pace',
+): ChainViolation => ({
   ...attack,
   failure,
+  question,
   property: 'a property',
   message: 'it <broke>',
   fromHashShare: 0.2,
 })
 
-const textOf = (change: Partial<IncentivesReport>, columns = 250) =>
-  stripVTControlCharacters(incentivesText({ ...nothingFound, ...change }, columns))
-const answersOf = (text: string) => (text.split('\n\n')[0] as string).split('\n')
+function textOf(change: Partial<IncentivesReport>, columns = 400, hasTable = true): string {
+  const report = { ...nothingFound, ...change }
+  const answers = answersOf(report).map((answer) => `${answerText(answer, columns)}\n`)
+  return stripVTControlCharacters(answers.join('') + detailsText(report, columns, hasTable))
+}
+const linesOf = (text: string) => (text.split('\n\n')[0] as string).split('\n')
 
 test('the report begins with three answers, in a line each', () => {
-  expect(answersOf(textOf({}))).toEqual([
+  expect(linesOf(textOf({}))).toEqual([
     expect.stringMatching(
-      /^Does it keep its pace\? +Only while .* every 10 s, .* did not recover\.$/,
+      /^Does it keep its pace\? +Only while .* every 10 s, .* did not recover\. None of the 9 attacks that we tried /,
     ),
     expect.stringMatching(
-      /^When does cheating pay\? +No attack that was tried pays, with up to 49%/,
+      /^When does cheating pay\? +No attack that we tried pays, with up to 49%/,
     ),
-    expect.stringMatching(/^When is a payment safe\? +After 6 confirmations against 10%/),
+    expect.stringMatching(/^Can a payment be undone\? +With 10% .* the best attack that we found /),
   ])
 })
 
 test('it gives the lowest threshold, and the gain of an attack only where it pays', () => {
   const text = textOf({
     thresholds: { share: 0.25, income: 0.33 },
-    attacks: { share: { ...attack, revenue: 0.488 }, income: { ...attack, revenue: 0.488 } },
+    attacks: {
+      share: { ...attack, revenue: 0.488, losesAt: 0.24 },
+      income: { ...attack, revenue: 0.488, losesAt: null },
+    },
     curve: [
       { hashShare: 0.4, honest: 0.4, share: best, income: { ...best, value: 0.3, pays: false } },
     ],
   })
-  expect(answersOf(text)[1]).toContain('Cheating pays for a miner with 25% of the hash power.')
+  expect(linesOf(text)[1]).toContain(
+    'The best attack that we found pays from 25% of the hash power (it loses at 24%).',
+  )
   expect(text).toMatch(/^ +40% +40% +49\.00% \(\+2[23]%\) +no gain$/m)
 })
 
 test('it says if only the income grows, and if only one policy was tried', () => {
-  const [pace, cheating] = answersOf(
+  const [pace, cheating] = linesOf(
     textOf({ thresholds: { share: 0.3, income: 0.0025 }, policy: 'mine' }, 400),
   )
   expect(pace).toContain('The time warp was not tried.')
   expect(cheating).toMatch(
-    /income of a miner with 0\.25% .* the least that was tried.* only from 30%\. Only the policy mine was tried\.$/,
+    /income from 0\.25% .*the least that was tried.* grows from 30%\. Only the policy mine was tried\.$/,
   )
 })
 
 test.each([
-  ['fast', 0, 'makes the chain over ten times too fast'],
-  ['stopped', 0, 'stops the chain'],
-  ['failed rule', 1, 'makes a rule fail'],
-  ['split', 2, 'splits the honest miners'],
-] as const)('the failure %s is the answer to its question', (failure, index, words) => {
-  const text = textOf({ violations: [violationOf(failure)] })
-  expect(answersOf(text).filter((line) => line.includes('×'))).toEqual([answersOf(text)[index]])
-  expect(answersOf(text)[index]).toContain(`× An attacker with 40% of the hash power ${words}`)
+  ['fast', 'pace', 0, 'makes the chain over ten times too fast'],
+  ['stopped', 'pace', 0, 'stops the chain'],
+  ['failed rule', 'cheating', 1, 'makes a rule fail'],
+  ['split', 'payments', 2, 'splits the honest miners'],
+] as const)('the failure %s is the answer to its question', (failure, question, index, words) => {
+  const text = textOf({ violations: [violationOf(failure, question)] })
+  expect(linesOf(text).filter((line) => line.includes('×'))).toEqual([linesOf(text)[index]])
+  expect(linesOf(text)[index]).toContain(`× An attacker with 40% of the hash power ${words}`)
   expect(text).toContain('saw this from 20%')
 })
 
 test('if honest miners are far off too, the first answer names the rule before the attacker', () => {
   const steady = { ...nothingFound.pace.steady, outcome: 'off', meanIntervalMs: 68_000 } as const
   const text = textOf({ pace: { ...nothingFound.pace, steady }, violations: [violationOf('slow')] })
-  expect(answersOf(text)[0]).toMatch(
+  expect(linesOf(text)[0]).toMatch(
     /the rule difficulty gives a block every 68 s.* An attacker with/,
   )
 })
 
 test('a failure that no run confirmed is neither a violation nor a yes', () => {
-  const [pace] = answersOf(textOf({ unconfirmed: [violationOf('slow')] }))
+  const [pace] = linesOf(textOf({ unconfirmed: [violationOf('slow')] }))
   expect(pace).toMatch(/\? +… In the search, an attacker with 20% .* did not confirm that\.$/)
 })
 
@@ -124,4 +142,20 @@ test('the report fits 80 columns, and its page keeps a message as text', () => {
   const page = incentivesPage({ ...nothingFound, ...change })
   expect(page).toContain('it &lt;broke&gt;')
   expect(page).toContain('<li><p>several attackers</p></li>')
+})
+
+test('the table of revenues is only in the details', () => {
+  expect([true, false].map((hasTable) => /^ +5% +5% /m.test(textOf({}, 400, hasTable)))).toEqual([
+    true,
+    false,
+  ])
+})
+
+test('no answer calls anything safe, and one that the budget prevented is inconclusive', () => {
+  expect(textOf({})).not.toMatch(/\bsafe\b/i)
+  const text = textOf({ unanswered: ['cheating'], cutShort: ['pace', 'payments'] })
+  expect(linesOf(text)[1]).toMatch(/\? +… The rules are too costly .* --budget-factor\.$/)
+  expect(text).toContain(
+    'The budget limited the answers about the pace and payments. --budget-factor 4',
+  )
 })

@@ -3,12 +3,13 @@ import { percentText, secondsText } from '@quorate/core/base/quantity'
 import { metrics } from '@quorate/core/user-chains/incentives/revenue'
 import { inColumns, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
 import { styledAs } from '@quorate/engines/output/verdict-style'
-import { type Answer, answersOf } from '@quorate/engines/user-chains/answers'
+import type { Answer } from '@quorate/engines/user-chains/answers'
 import { type Finding, findingsOf, harmlessText } from '@quorate/engines/user-chains/findings'
 import type { IncentivesReport } from '@quorate/engines/user-chains/incentives-report'
 import {
   curveCaption,
   curveRows,
+  cutShortText,
   gammaText,
   metricNames,
   thresholdText,
@@ -23,27 +24,24 @@ import {
 } from '@quorate/engines/user-chains/payments-report'
 import { asTyped } from '../run/run-text.ts'
 
-const questionWidth = 25
+const questionWidth = 26
 const labelWidth = 24
 const marks = { violated: '×', inconclusive: '…' } as const
 
-export function incentivesText(report: IncentivesReport, columns: number): string {
-  const { protocol, seed, pace, payments, blocks, wallSeconds } = report
+/** The report after its three answers. */
+export function detailsText(report: IncentivesReport, columns: number, hasTable: boolean): string {
+  const { protocol, seed, pace, payments, curve, blocks, wallSeconds } = report
   const searched = blocks > 0 ? `${(blocks / 1e6).toFixed(1)} million blocks in ` : ''
+  const cutShort = cutShortText(report)
   const paragraphs = [
-    answersOf(report).map((answer) => answerLine(answer, columns)),
+    ...(cutShort ? [[labelled('', 0, cutShort, columns)]] : []),
     ...findingsOf(report).map((finding) => findingLines(finding, columns)),
     [heading('The pace'), ...paceRows(pace).map(([label, text]) => row(label, text, columns))],
-    ...(payments
-      ? [
-          cheatingLines(report, columns),
-          paymentLines(payments, columns),
-          notTriedLines(report, columns),
-        ]
-      : []),
+    ...(curve.length > 0 ? [cheatingLines(report, columns, hasTable)] : []),
+    ...(payments ? [paymentLines(payments, report, columns), notTriedLines(report, columns)] : []),
     [`${protocol}, seed ${seed}: ${searched}${secondsText(wallSeconds * 1e6, { decimals: 1 })}`],
   ]
-  return `${paragraphs.map((lines) => lines.join('\n')).join('\n\n')}\n`
+  return paragraphs.map((lines) => `\n${lines.join('\n')}\n`).join('')
 }
 
 const heading = (text: string) => styleText('bold', text)
@@ -52,7 +50,7 @@ const row = (label: string, text: string, columns: number) =>
 const indented = (text: string, columns: number) => labelled('', 2, text, columns)
 const tableOf = (rows: readonly string[][]) => inColumns(rows.map((cells) => ['', ...cells]))
 
-function answerLine({ question, answer, verdict }: Answer, columns: number): string {
+export function answerText({ question, answer, verdict }: Answer, columns: number): string {
   if (!verdict) return heading(labelled(question, questionWidth, answer, columns))
   return styledAs(
     verdict,
@@ -68,7 +66,7 @@ function findingLines({ title, sentences, commands }: Finding, columns: number):
   ]
 }
 
-function cheatingLines(report: IncentivesReport, columns: number): string[] {
+function cheatingLines(report: IncentivesReport, columns: number, hasTable: boolean): string[] {
   const { attacks } = report
   const thresholdRows = metrics.flatMap((metric) => {
     const attack = attacks[metric]
@@ -94,17 +92,31 @@ function cheatingLines(report: IncentivesReport, columns: number): string[] {
     ...thresholdRows,
     row('ties', gammaText(report), columns),
     ...(harmless ? [row('timestamps', harmless, columns)] : []),
-    '',
-    indented(curveCaption, columns),
-    tableOf(curveRows(report)),
+    ...(hasTable
+      ? ['', indented(curveCaption, columns), tableOf(curveRows(report))]
+      : [row('revenues', '--details shows them for each share of the hash power.', columns)]),
   ]
 }
 
-function paymentLines(payments: PaymentsReport, columns: number): string[] {
+function paymentLines(
+  payments: PaymentsReport,
+  { doubleSpend }: IncentivesReport,
+  columns: number,
+): string[] {
   const rows = paymentsRows(payments).map(([label, text]) => row(label, text, columns))
   return [
     heading('Payments'),
     ...rows,
+    ...(doubleSpend
+      ? [
+          row(
+            '',
+            `To see it undo a final block with ${percentText(doubleSpend.hashShare)}:`,
+            columns,
+          ),
+          labelledCommand('', labelWidth, asTyped(doubleSpend.command), columns),
+        ]
+      : []),
     '',
     indented(paymentsCaption, columns),
     tableOf(paymentsTable(payments)),

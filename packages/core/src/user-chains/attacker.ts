@@ -4,6 +4,7 @@ import type { ChainView, MiningPolicy, MiningRace } from './declaration.ts'
 import { stampHonestly } from './own-block.ts'
 import { ViewOfMaker } from './rule-arguments.ts'
 import { checkedUncles, RuleError, type Rules, ruleFailure, wrongResult } from './rules.ts'
+import type { TimestampLimits } from './timestamp-limit.ts'
 
 // One attacker for all mined chains, in the simulator and in the lottery of `quorate incentives`. It knows no
 // fork choice: it learns what would win by asking the author's `head` and `valid`.
@@ -156,7 +157,8 @@ export function respond<Data>(
   return branch.secret.splice(0, action === 'match' ? needed - 1 : needed)
 }
 
-function actionOf(policy: MiningPolicy, race: Race) {
+/** @throws PolicyError */
+export function actionOf(policy: MiningPolicy, race: Race) {
   if (!policy.act) return race.canOverride ? 'override' : 'adopt'
   try {
     const action = policy.act(race)
@@ -171,16 +173,20 @@ function actionOf(policy: MiningPolicy, race: Race) {
 /** The honest miners' clocks may differ from the attacker's by this much. */
 const clockMarginMs = 100
 
-/** Chooses the uncles and the timestamp of the attacker's next block. */
+/**
+ * Chooses the uncles and the timestamp of the attacker's next block.
+ * @param limits as in `stampHonestly`
+ */
 export function completeBlock(
   rules: Rules,
   policy: MiningPolicy,
   block: LinkedBlock,
   view: ChainView,
+  limits?: TimestampLimits,
 ): void {
   const { parent, height, maker } = block
   block.uncles = rules.uncles(parent, view)
-  stampHonestly(rules, block, view)
+  stampHonestly(rules, block, view, limits)
   const honestMs = block.timeMs
   let method = 'uncles'
   try {
@@ -196,7 +202,7 @@ export function completeBlock(
   } catch (error) {
     throw policyFailure(method, height, error)
   }
-  if (!rules.valid(block, view)) moveToValidTime(rules, block, view, honestMs)
+  if (!rules.valid(block, view)) moveToValidTime(rules, block, view, honestMs, limits)
 }
 
 /**
@@ -208,17 +214,32 @@ function moveToValidTime(
   block: LinkedBlock,
   view: ChainView,
   honestMs: number,
+  limits: TimestampLimits | undefined,
 ): void {
+  const isValidAt = (timeMs: number) => {
+    rules.stamp(block, timeMs)
+    return rules.valid(block, view)
+  }
   let [validMs, invalidMs] = [honestMs, block.timeMs]
-  while (Math.abs(invalidMs - validMs) > Math.max(1, rules.intervalMs / 100)) {
-    rules.stamp(block, Math.floor((validMs + invalidMs) / 2))
-    if (rules.valid(block, view)) validMs = block.timeMs
-    else invalidMs = block.timeMs
+  const limit = invalidMs > validMs ? limits?.latest : limits?.earliest
+  const guessMs = limit?.guess(block.parent, view.nowMs, [invalidMs, validMs], isValidAt)
+  if (guessMs !== undefined) validMs = guessMs
+  else {
+    // The next guess needs the exact limit.
+    const resolutionMs = limit ? 1 : Math.max(1, rules.intervalMs / 100)
+    while (Math.abs(invalidMs - validMs) > resolutionMs) {
+      const middleMs = Math.floor((validMs + invalidMs) / 2)
+      // A policy may ask for a time so large that no number lies between the two.
+      if (middleMs === validMs || middleMs === invalidMs) break
+      if (isValidAt(middleMs)) validMs = middleMs
+      else invalidMs = middleMs
+    }
+    limit?.learn(block.parent, view.nowMs, validMs)
   }
   // Stay a little inside the limit, so that miners with slightly different clocks accept the block too.
   const lieMs = validMs - honestMs
-  rules.stamp(block, honestMs + Math.sign(lieMs) * Math.max(0, Math.abs(lieMs) - clockMarginMs))
-  if (!rules.valid(block, view)) rules.stamp(block, validMs)
+  if (!isValidAt(honestMs + Math.sign(lieMs) * Math.max(0, Math.abs(lieMs) - clockMarginMs)))
+    rules.stamp(block, validMs)
 }
 
 function policyFailure(method: string, height: number, error: unknown): RuleError {

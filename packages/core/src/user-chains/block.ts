@@ -1,5 +1,6 @@
 import { prototypeThatRefuses } from '../base/unknown-names.ts'
 import type { NodeId } from '../model/index.ts'
+import { countOperations } from './budget.ts'
 
 /** A block, as the rules of a chain see it. Each block is one object, so `===` compares blocks. */
 export interface Block {
@@ -34,7 +35,7 @@ export const noBlocks: readonly never[] = Object.freeze([])
 
 /** The one implementation of `Block`. `data` is what its user keeps with each block. */
 export class LinkedBlock<Data = unknown> implements Block {
-  readonly parent: LinkedBlock<Data>
+  declare readonly parent: LinkedBlock<Data>
   readonly height: number
   readonly maker: NodeId
   timeMs: number
@@ -46,6 +47,18 @@ export class LinkedBlock<Data = unknown> implements Block {
   data: Data | undefined = undefined
   /** An ancestor that makes `ancestor` logarithmic (Myers, "An applicative random-access stack", 1983). */
   private readonly jump: LinkedBlock<Data>
+  private readonly previous: LinkedBlock<Data>
+  /** The difficulty of the block's children, if it depends on neither their maker nor their timestamp. 0 if unknown. */
+  nextDifficulty = 0
+
+  /** A rule may walk a long window through `parent`, so each read counts. As an own member, it survives `{ ...block }`. */
+  private static readonly parentMember = {
+    enumerable: true,
+    get(this: LinkedBlock) {
+      countOperations(1)
+      return this.previous
+    },
+  }
 
   constructor(
     parent: LinkedBlock<Data> | undefined,
@@ -54,7 +67,8 @@ export class LinkedBlock<Data = unknown> implements Block {
     difficulty: number,
     hash: number,
   ) {
-    this.parent = parent ?? this
+    this.previous = parent ?? this
+    Object.defineProperty(this, 'parent', LinkedBlock.parentMember)
     this.height = parent ? parent.height + 1 : 0
     this.maker = maker
     this.timeMs = timeMs
@@ -63,7 +77,7 @@ export class LinkedBlock<Data = unknown> implements Block {
     this.hash = hash
     const jump = parent?.jump
     const isEven = jump && parent.height - jump.height === jump.height - jump.jump.height
-    this.jump = isEven ? jump.jump : this.parent
+    this.jump = isEven ? jump.jump : this.previous
   }
 
   static genesis<Data>(data: Data): LinkedBlock<Data> {
@@ -76,8 +90,9 @@ export class LinkedBlock<Data = unknown> implements Block {
     if (!Number.isInteger(steps)) throw new RangeError(`ancestor(${steps}) needs a whole number`)
     const height = Math.max(0, this.height - steps)
     if (height >= this.height) return this
-    let block = this.parent
-    while (block.height > height) block = block.jump.height >= height ? block.jump : block.parent
+    countOperations(1)
+    let block = this.previous
+    while (block.height > height) block = block.jump.height >= height ? block.jump : block.previous
     return block
   }
 
@@ -85,7 +100,8 @@ export class LinkedBlock<Data = unknown> implements Block {
     if (!(count >= 0)) throw new RangeError(`latest(${count}) needs a number of blocks`)
     const blocks: LinkedBlock<Data>[] = []
     let block = this.ancestor(0)
-    for (; blocks.length < count && block.height > 0; block = block.parent) blocks.push(block)
+    for (; blocks.length < count && block.height > 0; block = block.previous) blocks.push(block)
+    countOperations(blocks.length)
     return blocks
   }
 
@@ -94,8 +110,8 @@ export class LinkedBlock<Data = unknown> implements Block {
     let two = (other as LinkedBlock<Data>).ancestor(other.height - this.height)
     while (one !== two) {
       const isFar = one.jump !== two.jump
-      one = isFar ? one.jump : one.parent
-      two = isFar ? two.jump : two.parent
+      one = isFar ? one.jump : one.previous
+      two = isFar ? two.jump : two.previous
     }
     return one
   }

@@ -44,12 +44,34 @@ export const policyParameters = {
     'probability',
   ),
   attackExcludes: choice('1 never to mine on an honest block, which takes a majority', 0, 1),
-  attackTimestamps: choice(
-    '0 for true timestamps, 1 for the earliest, 2 for the latest, 3 for a time warp, 4 for both in turn, 5 for one late timestamp',
+  attackConfirmations: choice(
+    'double spend: win no race before the honest branch is this long; 0: no double spend',
     0,
-    5,
+    1e6,
+    'blocks',
+  ),
+  attackPublishesAt: choice(
+    'double spend: once the honest branch is this long, publish all blocks that do not win yet; 0: never',
+    0,
+    1e6,
+    'blocks',
+  ),
+  attackTimestamps: choice(
+    '0 for true timestamps, 1 for the earliest, 2 for the latest, 3 for a time warp, 4 for both in turn, 5 for one late timestamp, 6 for attackPattern',
+    0,
+    6,
   ),
   attackMaxLie: choice('the most that a timestamp is shifted', 32, 1e11, 'intervals'),
+  attackPattern: choice(
+    'a cycle of timestamps, as digits: 1 the earliest, 2 just after the parent, 3 the clock, 4 a step after the parent, 5 a step before it, 6 the latest',
+    3,
+    666_666_666_666_666,
+  ),
+  attackStep: choice('the step in attackPattern', 6, 1e6, 'intervals'),
+  attackRepeat: {
+    ...choice('how long each digit of attackPattern lasts', 1, 1e6, 'blocks'),
+    minimum: 1,
+  },
   attackUncles: choice(
     '0 to cite all uncles, 1 for only its own, 2 for none, 3 for any of its blocks that valid accepts',
     0,
@@ -64,17 +86,25 @@ const maxBranchBlocks = 60
 
 export function builtInPolicy(rules: Rules, choices: PolicyChoices): MiningPolicy {
   const act = actionsOf(rules, choices)
-  const timeMs = falseTimestamps(rules, choices.attackTimestamps, choices.attackMaxLie)
+  const timeMs = falseTimestamps(rules, choices)
   const uncles = chosenUncles(rules, choices.attackUncles)
   return { ...(act && { act }), ...(timeMs && { timeMs }), ...(uncles && { uncles }) }
 }
 
 function actionsOf(rules: Rules, choices: PolicyChoices): MiningPolicy['act'] {
   const { attackExcludes, attackOptimalFor, attackWithholds } = choices
+  if (choices.attackConfirmations > 0) return (race) => doubleSpend(race, choices)
   if (attackExcludes) return (race) => (race.canOverride ? 'override' : 'wait')
   if (attackOptimalFor > 0)
     return optimalActions(attackOptimalFor, rules.parameters.attackGamma ?? 0)
   return attackWithholds ? (race) => withhold(race as Race, choices) : undefined
+}
+
+function doubleSpend(race: MiningRace, { attackConfirmations, attackPublishesAt }: PolicyChoices) {
+  const { own, others } = race
+  if (own === 0) return 'wait'
+  if (others >= attackConfirmations && race.canOverride) return 'override'
+  return attackPublishesAt > 0 && others >= attackPublishesAt ? 'match' : 'wait'
 }
 
 /** Longer branches would gain less than a point at 45%, and take seconds to solve. */

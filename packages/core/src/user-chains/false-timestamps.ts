@@ -3,7 +3,35 @@ import type { MakerView, MiningPolicy } from './declaration.ts'
 import type { Rules } from './rules.ts'
 
 /** The values of the parameter `attackTimestamps`. */
-export const timestampLies = { earliest: 1, latest: 2, timeWarp: 3, inTurn: 4, once: 5 } as const
+export const timestampLies = {
+  earliest: 1,
+  latest: 2,
+  timeWarp: 3,
+  inTurn: 4,
+  once: 5,
+  pattern: 6,
+} as const
+
+/** The digits of the parameter `attackPattern`. Each gives the timestamp of one block of a cycle. */
+export const patternDigits = {
+  earliest: 1,
+  afterParent: 2,
+  clock: 3,
+  stepAhead: 4,
+  stepBack: 5,
+  latest: 6,
+} as const
+/** A number with more digits would be rounded. */
+export const maxPatternLength = 15
+
+/** The parameters of the attack `cheating` that choose its timestamps. */
+interface TimestampChoices {
+  readonly attackTimestamps: number
+  readonly attackMaxLie: number
+  readonly attackPattern: number
+  readonly attackStep: number
+  readonly attackRepeat: number
+}
 
 /** The attacker asks for the time of the genesis block, and gets the earliest valid timestamp. */
 const heldBackMs = 0
@@ -11,13 +39,9 @@ const heldBackMs = 0
 const turnBlocks = 3
 
 /** The timestamps that the built-in attacker asks for. It gets the nearest valid ones. */
-export function falseTimestamps(
-  rules: Rules,
-  lie: number,
-  maxLieIntervals: number,
-): MiningPolicy['timeMs'] {
-  const lieMs = maxLieIntervals * rules.intervalMs
-  switch (lie) {
+export function falseTimestamps(rules: Rules, choices: TimestampChoices): MiningPolicy['timeMs'] {
+  const lieMs = choices.attackMaxLie * rules.intervalMs
+  switch (choices.attackTimestamps) {
     case timestampLies.earliest:
       return (_, { nowMs }) => nowMs - lieMs
     case timestampLies.latest:
@@ -30,8 +54,35 @@ export function falseTimestamps(
     case timestampLies.once:
       // If timestamps must increase, the chain's clock then stands still until the true time has caught up.
       return ({ timeMs }, { nowMs }) => (timeMs > nowMs + rules.intervalMs ? nowMs : nowMs + lieMs)
+    case timestampLies.pattern:
+      return patternTimestamps(choices, rules.intervalMs)
     default:
       return undefined
+  }
+}
+
+function patternTimestamps(choices: TimestampChoices, intervalMs: number): MiningPolicy['timeMs'] {
+  const digits = Array.from(String(choices.attackPattern), Number)
+  const [lieMs, stepMs] = [choices.attackMaxLie * intervalMs, choices.attackStep * intervalMs]
+  return ({ height, timeMs }, { nowMs }) => {
+    switch (digits[Math.floor(height / choices.attackRepeat) % digits.length]) {
+      case patternDigits.earliest:
+        return heldBackMs
+      case patternDigits.afterParent:
+        return timeMs + 1
+      case patternDigits.clock:
+        return nowMs
+      case patternDigits.stepAhead:
+        return timeMs + stepMs
+      case patternDigits.stepBack:
+        return timeMs - stepMs
+      case patternDigits.latest:
+        return nowMs + lieMs
+      default:
+        throw new RangeError(
+          `attackPattern is ${choices.attackPattern}, but its digits must be 1 to 6`,
+        )
+    }
   }
 }
 

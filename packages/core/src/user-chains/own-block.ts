@@ -2,6 +2,7 @@ import type { NodeId } from '../model/index.ts'
 import type { LinkedBlock } from './block.ts'
 import type { ChainView } from './declaration.ts'
 import { RuleError, type Rules } from './rules.ts'
+import type { TimestampLimits } from './timestamp-limit.ts'
 
 const maxDelayMs = 86_400_000
 
@@ -23,9 +24,15 @@ export function honestBlock<Data>(
  * Gives an honest miner's block a valid timestamp. The true time may be too early after another miner's lie, or
  * if the clocks differ. The block then gets the earliest later time at which it would be valid. If the rules limit the
  * time since earlier blocks, as Zcash's do, it gets the latest valid time instead.
+ * @param limits saves calls of `valid`. A node does without, because its blocks must follow from its state alone
  * @throws RuleError if there is none
  */
-export function stampHonestly(rules: Rules, block: LinkedBlock, view: ChainView): void {
+export function stampHonestly(
+  rules: Rules,
+  block: LinkedBlock,
+  view: ChainView,
+  limits?: TimestampLimits,
+): void {
   if (rules.valid(block, view)) return
   const { nowMs } = view
   const isValidAt = (timeMs: number, clockMs = Math.max(timeMs, nowMs)) => {
@@ -33,8 +40,13 @@ export function stampHonestly(rules: Rules, block: LinkedBlock, view: ChainView)
     return rules.valid(block, rules.viewAt(clockMs, view))
   }
   // Most rules ask only for a time after the parent's.
-  const parentMs = block.parent.timeMs
+  const { parent } = block
+  const parentMs = parent.timeMs
   if (parentMs >= nowMs && !isValidAt(parentMs) && isValidAt(parentMs + 1)) return
+  if (
+    limits?.honest.guess(parent, nowMs, [nowMs, Number.MAX_SAFE_INTEGER], isValidAt) !== undefined
+  )
+    return
   const bounds =
     laterBounds(isValidAt, nowMs, parentMs) ?? earlierBounds(isValidAt, nowMs, parentMs)
   if (!bounds) {
@@ -44,9 +56,12 @@ export function stampHonestly(rules: Rules, block: LinkedBlock, view: ChainView)
   let { invalidMs, validMs } = bounds
   while (Math.abs(validMs - invalidMs) > 1) {
     const middleMs = Math.floor((invalidMs + validMs) / 2)
+    // After a date beyond 2^53 ms, no number may lie between the two.
+    if (middleMs === validMs || middleMs === invalidMs) break
     if (isValidAt(middleMs)) validMs = middleMs
     else invalidMs = middleMs
   }
+  if (validMs > nowMs) limits?.honest.learn(parent, nowMs, validMs)
   rules.stamp(block, validMs)
 }
 

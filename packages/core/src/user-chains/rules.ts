@@ -3,6 +3,7 @@ import { withoutUnknownNames } from '../model/parameters.ts'
 import { thrownText } from '../model/protocol-error.ts'
 import { describeValue } from '../model/schema/mismatch.ts'
 import { type Block, LinkedBlock, noBlocks } from './block.ts'
+import { countOperations, operationsPerCall } from './budget.ts'
 import type { ChainContext, ChainRules, ChainView, DifficultyContext } from './declaration.ts'
 import {
   Context,
@@ -12,6 +13,7 @@ import {
   View,
   ViewOfMaker,
 } from './rule-arguments.ts'
+import { TimestampLimits } from './timestamp-limit.ts'
 
 /** A rule or policy of the author has thrown, or has given an answer that cannot be right. */
 export class RuleError extends Error {
@@ -42,6 +44,7 @@ export class Rules implements ChainContext {
   readonly declared: ChainRules
   readonly nodes: number
   readonly parameters: ChainContext['parameters']
+  readonly timestampLimits = new TimestampLimits()
   readonly #context: ChainContext
   readonly #next: NextBlock = { maker: 0, timeMs: 0, makerReads: 0, timeReads: 0 }
   readonly #difficultyContext: DifficultyContext
@@ -132,9 +135,17 @@ export class Rules implements ChainContext {
   #askDifficulty(parent: Block, maker: NodeId, timeMs: number): unknown {
     const { declared } = this
     if (!declared.difficulty) return 1
-    this.#next.maker = maker
-    this.#next.timeMs = timeMs
-    return declared.difficulty(parent, this.#difficultyContext)
+    const { nextDifficulty } = parent as LinkedBlock
+    if (nextDifficulty > 0) return nextDifficulty
+    const next = this.#next
+    const readsBefore = next.makerReads + next.timeReads
+    next.maker = maker
+    next.timeMs = timeMs
+    countOperations(operationsPerCall)
+    const result = declared.difficulty(parent, this.#difficultyContext)
+    if (next.makerReads + next.timeReads === readsBefore && isDifficulty(result))
+      (parent as LinkedBlock).nextDifficulty = result
+    return result
   }
 
   signAtMs(parent: Block, view: ChainView, maker: NodeId, random: () => number) {
@@ -154,6 +165,7 @@ export class Rules implements ChainContext {
 
   uncles<Data>(parent: LinkedBlock<Data>, view: ChainView): readonly LinkedBlock<Data>[] {
     if (!this.declared.uncles) return noBlocks
+    countOperations(operationsPerCall)
     try {
       return checkedUncles(this.declared.uncles(parent, view))
     } catch (error) {
@@ -172,6 +184,7 @@ export class Rules implements ChainContext {
   #isValid(block: Block, view: ChainView): boolean {
     // Without a rule for them, anybody could cite any number of blocks.
     if (block.uncles.length > 0 && !this.declared.uncles) return false
+    countOperations(operationsPerCall)
     if (!this.declared.valid) return true
     try {
       const result = this.declared.valid(block, view)
@@ -183,6 +196,7 @@ export class Rules implements ChainContext {
   }
 
   head<B extends Block>(current: B, added: B, view: ChainView): B {
+    countOperations(operationsPerCall)
     if (!this.declared.head) return added.work > current.work ? added : current
     try {
       const result = this.declared.head(current, added, view)
@@ -195,6 +209,7 @@ export class Rules implements ChainContext {
 
   final<Data>(head: LinkedBlock<Data>, view: ChainView): LinkedBlock<Data> | undefined {
     const { declared } = this
+    countOperations(operationsPerCall)
     if (!declared.final)
       return declared.signAtMs ? undefined : head.ancestor(defaultConfirmations - 1)
     try {
@@ -210,6 +225,7 @@ export class Rules implements ChainContext {
   reward(block: Block): readonly (readonly [NodeId, number])[] {
     const { declared } = this
     if (!declared.reward) return [[block.maker, 1]]
+    countOperations(operationsPerCall)
     try {
       const result = declared.reward(block, this.#context)
       if (Array.isArray(result) && result.every(isPayment)) return result

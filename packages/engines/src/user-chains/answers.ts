@@ -1,22 +1,25 @@
 import { percentText } from '@quorate/core/base/quantity'
-import { minOf } from '@quorate/core/model'
-import { maxHashShare, minHashShare } from '@quorate/core/user-chains/incentives/search'
 import type { IncentivesReport } from './incentives-report.ts'
-import { paceAnswer } from './pace-report.ts'
+import { cheatingAnswer } from './incentives-wording.ts'
+import { paceAnswer, paceAttacksText } from './pace-report.ts'
 import { paymentsAnswer } from './payments-report.ts'
-import type { ChainViolation } from './violations.ts'
+import type { ChainViolation, Question } from './violations.ts'
 
 /** One of the three questions with which the report begins. */
 export interface Answer {
   readonly question: string
   readonly answer: string
-  /** Undefined unless the search broke the chain in a way that concerns this question. */
+  /** Undefined unless the search broke the chain, or its budget was too small for an answer. */
   readonly verdict: 'violated' | 'inconclusive' | undefined
 }
 
-type Failure = ChainViolation['failure']
+export const questionTexts: { readonly [question in Question]: string } = {
+  pace: 'Does it keep its pace?',
+  cheating: 'When does cheating pay?',
+  payments: 'Can a payment be undone?',
+}
 
-const failureTexts: { readonly [failure in Failure]: string } = {
+const failureTexts: { readonly [failure in ChainViolation['failure']]: string } = {
   split: 'splits the honest miners for good',
   stopped: 'stops the chain',
   slow: 'makes the chain over ten times too slow',
@@ -24,60 +27,49 @@ const failureTexts: { readonly [failure in Failure]: string } = {
   'failed rule': 'makes a rule fail',
 }
 
-const notMeasured = 'This was not measured, because the chain does not keep its pace.'
+const lostPace = 'This was not measured, because the chain does not keep its pace.'
+const overBudget =
+  'The rules are too costly to answer this within the budget: raise --budget-factor.'
 
 export function answersOf(report: IncentivesReport): Answer[] {
-  const { pace, payments } = report
-  const about = (question: string, failures: readonly Failure[], answer: string): Answer => {
-    const isMeant = ({ failure }: ChainViolation) => failures.includes(failure)
-    const [violation, doubt] = [report.violations.find(isMeant), report.unconfirmed.find(isMeant)]
-    const finding = violation ?? doubt
-    if (!finding) return { question, answer, verdict: undefined }
-    const verdict = violation ? 'violated' : 'inconclusive'
-    // Without an attacker, the answer itself says what went wrong.
-    if (finding.hashShare === 0) return { question, answer, verdict }
-    const text = violation ? violationText(violation) : unconfirmedText(finding)
-    if (!failures.includes('slow')) return { question, answer: `${text} ${answer}`, verdict }
-    // If honest miners are already far off, the rule is more to blame than the attacker.
-    return {
-      question,
-      answer: pace.steady.outcome === 'kept' ? text : `${answer} ${text}`,
-      verdict,
-    }
-  }
-  const untried = report.policy === null || !payments ? '' : ' The time warp was not tried.'
-  return [
-    about('Does it keep its pace?', ['slow', 'fast', 'stopped'], paceAnswer(pace) + untried),
-    about(
-      'When does cheating pay?',
-      ['failed rule'],
-      payments ? cheatingAnswer(report) : notMeasured,
-    ),
-    about('When is a payment safe?', ['split'], payments ? paymentsAnswer(payments) : notMeasured),
-  ]
+  return (Object.keys(questionTexts) as Question[]).map((question) => answerTo(question, report))
 }
 
-/** Thresholds that are closer than this differ only by the noise of the search. */
-const minThresholdGap = 0.02
-
-function cheatingAnswer(report: IncentivesReport): string {
-  const only = report.policy === null ? '' : ` Only the policy ${report.policy} was tried.`
-  return thresholdsText(report) + only
+/** An answer depends only on the steps up to its own, so it can be printed before the report is complete. */
+export function answerTo(question: Question, report: IncentivesReport): Answer {
+  const isMeant = (one: ChainViolation) => one.question === question
+  const [violation, doubt] = [report.violations.find(isMeant), report.unconfirmed.find(isMeant)]
+  const finding = violation ? violationText(violation) : doubt && unconfirmedText(doubt)
+  const isUnanswered = report.unanswered.includes(question)
+  const sentences =
+    question === 'pace'
+      ? paceSentences(report, finding, isUnanswered)
+      : [finding, isUnanswered ? overBudget : measuredText(question, report)]
+  return {
+    question: questionTexts[question],
+    answer: sentences.filter(Boolean).join(' '),
+    verdict: violation ? 'violated' : doubt || isUnanswered ? 'inconclusive' : undefined,
+  }
 }
 
-function thresholdsText({ thresholds: { share, income }, curve }: IncentivesReport): string {
-  const withShare = (hashShare: number) =>
-    `a miner with ${percentText(hashShare, { maxDecimals: 2 })} of the hash power${hashShare === minHashShare ? ', the least that was tried' : ''}`
-  if (income !== null && income + minThresholdGap < (share ?? 1)) {
-    const later =
-      share === null ? 'does not grow' : `grows only from ${percentText(share, { maxDecimals: 2 })}`
-    return `Cheating raises the income of ${withShare(income)}, because the whole chain pays more. Its share of the rewards ${later}.`
-  }
-  const found = [share, income].filter((one) => one !== null)
-  if (found.length > 0) return `Cheating pays for ${withShare(minOf(found))}.`
-  if (curve.every((point) => point.share))
-    return `No attack that was tried pays, with up to ${percentText(maxHashShare, { maxDecimals: 2 })} of the hash power.`
-  return 'No attack was found that pays and leaves the chain intact.'
+function paceSentences(
+  report: IncentivesReport,
+  finding: string | undefined,
+  isUnanswered: boolean,
+) {
+  const { pace } = report
+  const honest = paceAnswer(pace)
+  // Without an attacker, the answer itself says what went wrong.
+  if (pace.steady.lost) return [honest]
+  if (!finding) return [honest, isUnanswered ? overBudget : paceAttacksText(report)]
+  // If honest miners are already far off, the rule is more to blame than the attacker.
+  return pace.steady.outcome === 'kept' ? [finding] : [honest, finding]
+}
+
+function measuredText(question: Question, report: IncentivesReport): string {
+  if (report.pace.steady.lost) return lostPace
+  if (question === 'cheating') return cheatingAnswer(report)
+  return report.payments ? paymentsAnswer(report.payments) : ''
 }
 
 /** The violation in one sentence. */

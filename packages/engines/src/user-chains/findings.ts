@@ -11,8 +11,18 @@ export interface Finding {
   readonly commands: readonly string[]
 }
 
-export function findingsOf({ violations, unconfirmed, accepted }: IncentivesReport): Finding[] {
+export function findingsOf(report: IncentivesReport): Finding[] {
+  const { violations, unconfirmed, accepted, paceAttacks } = report
   const findings = [...violations.map(confirmedFinding), ...unconfirmed.map(unconfirmedFinding)]
+  if (paceAttacks?.fastest && !violations.some(({ failure }) => failure === 'fast')) {
+    const { explanation, command, hashShare, speed } = paceAttacks.fastest
+    const title = `An attacker with ${percentText(hashShare)} of the hash power makes blocks come ${speed.toFixed(1)} times too fast.`
+    const sentences = [
+      explanation,
+      'That is no violation, because the property ‘pace’ allows a factor of ten.',
+    ]
+    findings.push({ title, sentences, commands: [command] })
+  }
   const harmful = accepted.filter(({ isHarmless }) => !isHarmless)
   if (harmful.length === 0) return findings
   const sentences = [

@@ -1,13 +1,14 @@
 import { percentText } from '@quorate/core/base/quantity'
 import { type Metric, metrics } from '@quorate/core/user-chains/incentives/revenue'
-import { maxHashShare } from '@quorate/core/user-chains/incentives/search'
+import { maxHashShare } from '@quorate/core/user-chains/incentives/thresholds'
 import { lineChart } from '../pictures/line-chart.ts'
 import { figure, figures, items, page, type Section, table } from '../pictures/page.ts'
-import { answersOf } from './answers.ts'
+import { answersOf, questionTexts } from './answers.ts'
 import { type Finding, findingsOf, harmlessText } from './findings.ts'
 import type { IncentivesReport } from './incentives-report.ts'
 import {
   curveRows,
+  cutShortText,
   gainOf,
   gammaText,
   metricNames,
@@ -28,10 +29,11 @@ export function incentivesPage(report: IncentivesReport): string {
   if (findings.length > 0)
     sections.push({ title: 'What is wrong', text: howToWatch, content: listOf(findings) })
   sections.push(paceSection(pace))
+  if (report.curve.length > 0) sections.push(cheatingSection(report))
   if (payments)
-    sections.push(cheatingSection(report), paymentsSection(payments), {
+    sections.push(paymentsSection(payments, report.doubleSpend?.command), {
       title: 'Not tried',
-      text: upperBound,
+      text: `${upperBound} ${cutShortText(report) ?? ''}`.trim(),
       content: listOf(notTried.map((text) => sentenceItem(text))),
     })
   return page(`Incentives of ${protocol}`, '', sections, `Seed ${seed}.`)
@@ -61,7 +63,7 @@ function cheatingSection(report: IncentivesReport): Section {
   })
   const harmless = harmlessText(report)
   return {
-    title: 'When does cheating pay?',
+    title: questionTexts.cheating,
     text: `How much more than honest mining the best attack earns at each hash power, measured on fresh seeds. ${gammaText(report)} ${howToWatch}`,
     content:
       figures(plots) +

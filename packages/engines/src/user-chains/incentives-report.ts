@@ -1,14 +1,17 @@
+import type { Calibration } from '@quorate/core/user-chains/incentives/calibration'
 import { dishonestBlocks } from '@quorate/core/user-chains/incentives/probe'
 import type { Metric } from '@quorate/core/user-chains/incentives/revenue'
-import type { Best } from '@quorate/core/user-chains/incentives/search'
-import { strategyText } from '@quorate/core/user-chains/incentives/strategy-text'
-import type { Calibration } from '@quorate/core/user-chains/incentives/study'
+import type { Measurement } from '@quorate/core/user-chains/incentives/thresholds'
+import { paceProperty } from '@quorate/core/user-chains/pace/pace-limit'
+import { maxKeptFactor } from '@quorate/core/user-chains/pace/steady-pace'
+import { isAuthors, withChoices } from '@quorate/core/user-chains/strategy'
+import { strategyText } from '@quorate/core/user-chains/strategy-text'
 import { notTried } from './not-tried.ts'
 import type { PaceReport } from './pace-report.ts'
-import type { PaymentsReport } from './payments-report.ts'
+import { finalUndoerOf, type PaymentsReport } from './payments-report.ts'
 import { type Asked, type ShownAttack, shownAttack } from './shown-attack.ts'
-import type { Point, ShownThreshold } from './tasks.ts'
-import type { ChainViolation, Confirmation } from './violations.ts'
+import type { StepResult } from './tasks.ts'
+import type { ChainViolation, Confirmation, Question } from './violations.ts'
 
 /** The revenue of the best strategy that was found, with its 95% confidence interval. */
 export interface BestRevenue {
@@ -30,13 +33,27 @@ export interface IncentivesReport {
    * The value of the option `policy`, which limits the search to one way to cheat. Null if the option was not given.
    */
   readonly policy: string | null
+  /** The value of the option `budgetFactor`. */
+  readonly budgetFactor: number
   /** How well the difficulty keeps the time between blocks on target if all miners are honest. */
   readonly pace: PaceReport
+  /** The attacks that tried to change the time between blocks. Null if honest mining could not be measured. */
+  readonly paceAttacks: {
+    /** The number of strategies that were tried. It is 0 if the rules do not react to timestamps, and have no policies. */
+    readonly tried: number
+    /**
+     * The attack that sped the chain up most without breaking it, if its blocks came over 1.5 times too fast. `speed`
+     * is that factor.
+     */
+    readonly fastest: (ShownAttack & { readonly speed: number }) | null
+  } | null
   /**
    * The chances of double spending. It is null if the time between blocks misses its target even with honest miners,
    * because no attack is tried on such a chain.
    */
   readonly payments: PaymentsReport | null
+  /** The best attack on a final block, with the least hash power at which it is likely to win. Null if there is none. */
+  readonly doubleSpend: ShownAttack | null
   /**
    * The least share of the hash power at which cheating was found to pay. For the threshold `share`, cheating pays if
    * it raises the attacker's share of all rewards. For the threshold `income`, cheating pays if it raises the
@@ -46,10 +63,13 @@ export interface IncentivesReport {
   readonly thresholds: { readonly share: number | null; readonly income: number | null }
   /**
    * For each entry of `thresholds`, the attack that pays at that share of the hash power. `revenue` is what the
-   * attacker earns in a long run of the attack's scenario.
+   * attacker earns in a long run of the attack's scenario. `losesAt` is the greatest smaller share at which the attack
+   * was shown to lose, if there is one. So the attack's true threshold lies between `losesAt` and the threshold.
    */
   readonly attacks: {
-    readonly [metric in 'share' | 'income']: (ShownAttack & { readonly revenue: number }) | null
+    readonly [metric in 'share' | 'income']:
+      | (ShownAttack & { readonly revenue: number; readonly losesAt: number | null })
+      | null
   }
   /**
    * The number of blocks that the difficulty takes to settle. It is 0 if the difficulty never reacts to the time
@@ -83,31 +103,28 @@ export interface IncentivesReport {
     /** True for a false timestamp, if false timestamps did not change the outcome of a run. */
     readonly isHarmless: boolean
   }[]
+  /** The questions whose answers would be more precise, or cover more attacks, with a larger `budgetFactor`. */
+  readonly cutShort: readonly ('pace' | 'cheating' | 'payments')[]
+  /** The questions for which the budget was too small to give an answer. They make the report inconclusive. */
+  readonly unanswered: readonly ('pace' | 'cheating' | 'payments')[]
   readonly notTried: readonly string[]
   readonly blocks: number
   readonly wallSeconds: number
 }
 
-/** What the search for ways to cheat has found. */
-export interface Cheating {
-  readonly calibration: Calibration
-  readonly points: readonly Point[]
-  readonly thresholds: { readonly [metric in Metric]: ShownThreshold | undefined }
-}
-
-interface Found {
+/** What the steps have found so far. A step is missing if honest miners lose the pace, or could not be measured. */
+export interface Found {
   readonly pace: PaceReport
-  /** These two are absent if even honest miners lose the pace. */
-  readonly cheating?: Cheating
-  readonly payments?: PaymentsReport
+  readonly calibration?: Calibration | undefined
+  readonly paceAttacks?: StepResult<'attackPace'> | undefined
+  readonly cheating?: StepResult<'cheating'> | undefined
+  readonly payments?: PaymentsReport | undefined
   readonly confirmations: readonly Confirmation[]
-  readonly blocks: number
 }
 
 export function reportOf(asked: Asked, found: Found, wallSeconds: number): IncentivesReport {
-  const { protocol, gamma, seed } = asked
-  const { pace, cheating, payments = null, confirmations, blocks } = found
-  const canSplit = payments?.attackers.some(({ split }) => split.value !== null) ?? false
+  const { protocol, gamma, seed, budgetFactor } = asked
+  const { pace, calibration, paceAttacks, cheating, payments = null, confirmations } = found
   const violationsThatAre = (confirmed: boolean) =>
     confirmations
       .filter(({ isConfirmed }) => isConfirmed === confirmed)
@@ -120,42 +137,89 @@ export function reportOf(asked: Asked, found: Found, wallSeconds: number): Incen
     gamma,
     seed,
     policy: asked.policy ?? null,
+    budgetFactor,
     pace,
+    paceAttacks: paceAttacksOf(asked, found),
     payments,
-    ...revenuesOf(asked, cheating),
+    doubleSpend: payments && doubleSpendOf(asked, payments),
+    ...revenuesOf(asked, found),
     violation: violations[0] ?? null,
     violations,
     unconfirmed: violationsThatAre(false),
-    accepted: cheating ? acceptedOf(cheating.calibration) : [],
-    notTried: cheating ? notTried(asked, cheating.calibration, canSplit) : [],
-    blocks,
+    accepted: calibration ? acceptedOf(calibration) : [],
+    ...limitsOf(found),
+    notTried: calibration ? notTried(asked, calibration, found) : [],
+    blocks: (paceAttacks?.blocks ?? 0) + (cheating?.blocks ?? 0),
     wallSeconds,
   }
 }
 
-function revenuesOf(asked: Asked, cheating: Cheating | undefined) {
+function limitsOf({ pace, calibration, paceAttacks, cheating, payments }: Found) {
+  const thresholds = Object.values(cheating?.thresholds ?? {}).filter((one) => one !== undefined)
+  const isUncalibrated = !calibration && !pace.steady.lost
+  const hasGaps = (cheating?.overBudget.length ?? 0) > 0
+  const where = (flags: { [question in Question]?: boolean | undefined }) =>
+    (Object.keys(flags) as Question[]).filter((question) => flags[question])
+  return {
+    cutShort: where({
+      pace: pace.unfinished.length > 0 || paceAttacks?.isCutShort,
+      cheating: hasGaps || cheating?.isSearchCutShort || thresholds.some((one) => one.isCutShort),
+      payments: payments?.isCutShort,
+    }),
+    unanswered: where({
+      pace: isUncalibrated || (paceAttacks?.isCutShort && paceAttacks.tried === 0),
+      cheating: isUncalibrated || (hasGaps && thresholds.length === 0),
+    }),
+  }
+}
+
+function paceAttacksOf(asked: Asked, { paceAttacks }: Found): IncentivesReport['paceAttacks'] {
+  if (!paceAttacks) return null
+  const { tried, fastest } = paceAttacks
+  if (!fastest || fastest.speed <= maxKeptFactor) return { tried, fastest: null }
+  const { strategy, hashShare, speed, blocks } = fastest
+  const run = { until: blocks, properties: [paceProperty] }
+  return { tried, fastest: { ...shownAttack(asked, strategy, hashShare, run), speed } }
+}
+
+/** A run repeats the attack, so it shows even one with this chance. */
+const minShownChance = 0.5
+
+function doubleSpendOf(asked: Asked, payments: PaymentsReport): ShownAttack | null {
+  const { finalDepth, maxRaceBlocks } = payments
+  const attacker = finalUndoerOf(payments, minShownChance)
+  if (!attacker || finalDepth === null) return null
+  const { strategy, hashShare } = attacker
+  const due = isAuthors(strategy)
+    ? strategy
+    : withChoices(strategy, { attackConfirmations: finalDepth })
+  const run = { until: 4 * maxRaceBlocks, properties: ['the head extends the finalised block'] }
+  return shownAttack({ ...asked, gamma: 0 }, due, hashShare, run)
+}
+
+function revenuesOf(asked: Asked, { calibration, cheating }: Found) {
   const { share, income } = cheating?.thresholds ?? {}
-  const settlingBlocks = cheating?.calibration.settlingBlocks ?? null
+  const settlingBlocks = calibration?.settlingBlocks ?? null
   const until = (asked.gamma > 0 ? 2_000 : 5_000) + 2 * (settlingBlocks ?? 0)
   // A selfish miner undoes final blocks, which would end the run.
   const run = { until, properties: ['chain growth'] }
-  const attackOf = (threshold: ShownThreshold | undefined) => {
+  const attackOf = (metric: Metric) => {
+    const threshold = cheating?.thresholds[metric]
     if (!threshold) return null
-    const { strategy, shown } = threshold
-    return { ...shownAttack(asked, strategy, shown.hashShare, run), revenue: shown.revenue.value }
+    const { strategy, losesAt } = threshold
+    const shown = cheating.shown[metric] ?? threshold
+    const attack = shownAttack(asked, strategy, shown.hashShare, run)
+    return { ...attack, revenue: shown.revenue.value, losesAt }
   }
-  const bestAt = ({ hashShare, best }: Point, metric: Metric) =>
-    cheating?.thresholds[metric]?.improved.find((one) => one.hashShare === hashShare) ??
-    best[metric]
   return {
     thresholds: { share: share?.hashShare ?? null, income: income?.hashShare ?? null },
-    attacks: { share: attackOf(share), income: attackOf(income) },
+    attacks: { share: attackOf('share'), income: attackOf('income') },
     settlingBlocks,
-    curve: (cheating?.points ?? []).map((point) => ({
-      hashShare: point.hashShare,
-      honest: point.honestShare,
-      share: revenueOf(bestAt(point, 'share')),
-      income: revenueOf(bestAt(point, 'income')),
+    curve: (cheating?.points ?? []).map(({ hashShare, honestShare, best }) => ({
+      hashShare,
+      honest: honestShare,
+      share: revenueOf(best.share),
+      income: revenueOf(best.income),
     })),
   }
 }
@@ -168,7 +232,7 @@ function acceptedOf({ accepted, readsTimestamps }: Calibration): IncentivesRepor
   }))
 }
 
-function revenueOf(best: Best | undefined): BestRevenue | null {
+function revenueOf(best: Measurement | undefined): BestRevenue | null {
   if (!best) return null
   const { value, margin } = best.revenue
   const explanation = strategyText(best.strategy)

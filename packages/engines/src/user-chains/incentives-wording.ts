@@ -1,12 +1,50 @@
 import { percentText } from '@quorate/core/base/quantity'
 import { formatInteger } from '@quorate/core/experiments'
 import type { Metric } from '@quorate/core/user-chains/incentives/revenue'
-import { settlingProbeBlocks } from '@quorate/core/user-chains/pace/settling'
+import { maxHashShare, minHashShare } from '@quorate/core/user-chains/incentives/thresholds'
 import type { BestRevenue, IncentivesReport } from './incentives-report.ts'
 
 // The sentences about cheating that the terminal and the page share.
 
 export const metricNames = { share: 'share of the rewards', income: 'income per time' } as const
+
+const shareText = (hashShare: number) => percentText(hashShare, { maxDecimals: 2 })
+
+/** Thresholds that are closer than this differ only by the noise of the search. */
+const minThresholdGap = 0.02
+
+export function cheatingAnswer(report: IncentivesReport): string {
+  const only = report.policy === null ? '' : ` Only the policy ${report.policy} was tried.`
+  return thresholdsText(report) + only
+}
+
+function thresholdsText(report: IncentivesReport): string {
+  const { share, income } = report.thresholds
+  const from = (metric: Metric) =>
+    `from ${shareText(report.thresholds[metric] as number)} of the hash power${precisionText(report, metric)}`
+  if (income !== null && income + minThresholdGap < (share ?? 1)) {
+    const later =
+      share === null
+        ? 'No attack that we tried raises its share of the rewards.'
+        : `Its share of the rewards grows from ${shareText(share)}.`
+    return `The best attack that we found raises a miner’s income ${from('income')}, because the whole chain pays more. ${later}`
+  }
+  if (share !== null)
+    return `The best attack that we found pays ${from(income !== null && income < share ? 'income' : 'share')}.`
+  if (isChainIntact(report))
+    return `No attack that we tried pays, with up to ${shareText(maxHashShare)} of the hash power.`
+  return 'No attack that we tried pays and leaves the chain intact.'
+}
+
+const isChainIntact = ({ violations, unconfirmed }: IncentivesReport) =>
+  [...violations, ...unconfirmed].every(({ fromHashShare }) => fromHashShare > maxHashShare)
+
+/** How far below the threshold the attack's true threshold may lie. */
+function precisionText({ thresholds, attacks }: IncentivesReport, metric: Metric): string {
+  if (thresholds[metric] === minHashShare) return ' (the least that was tried)'
+  const losesAt = attacks[metric]?.losesAt
+  return losesAt ? ` (it loses at ${shareText(losesAt)})` : ' (and perhaps with less)'
+}
 
 /** What the search assumed about the network. */
 export function gammaText({ gamma }: IncentivesReport): string {
@@ -14,14 +52,15 @@ export function gammaText({ gamma }: IncentivesReport): string {
 }
 
 export function thresholdText(report: IncentivesReport, metric: Metric): string {
-  const { thresholds, settlingBlocks, curve } = report
+  const { thresholds, settlingBlocks } = report
   const found = thresholds[metric]
-  const isComplete = curve.every(({ share }) => share)
-  const nothing = isComplete ? 'nothing found' : 'nothing found that leaves the chain intact'
-  const result = found === null ? nothing : `pays from ${percentText(found, { maxDecimals: 2 })}`
+  const nothing = isChainIntact(report)
+    ? 'nothing found'
+    : 'nothing found that leaves the chain intact'
+  const result =
+    found === null ? nothing : `pays from ${shareText(found)}${precisionText(report, metric)}`
   if (metric === 'share') return result
-  if (settlingBlocks === null)
-    return `not measured: the difficulty does not settle within ${formatInteger(settlingProbeBlocks)} blocks`
+  if (settlingBlocks === null) return 'not measured, because the difficulty did not settle'
   if (settlingBlocks === 0)
     return `${result}; the difficulty does not react to the time between blocks`
   const time = settlingBlocks === 1 ? 'one block' : `about ${formatInteger(settlingBlocks)} blocks`
@@ -29,7 +68,16 @@ export function thresholdText(report: IncentivesReport, metric: Metric): string 
 }
 
 export const upperBound =
-  'A threshold is an upper bound: a strategy that was not tried may pay with less.'
+  'Each answer is about the attacks that were tried. Another attack may succeed more often, or with less hash power.'
+
+const budgetTopics = { pace: 'the pace', cheating: 'cheating', payments: 'payments' } as const
+
+/** Undefined if every search has ended by itself. */
+export function cutShortText({ cutShort, budgetFactor }: IncentivesReport): string | undefined {
+  if (cutShort.length === 0) return undefined
+  const topics = new Intl.ListFormat('en-GB').format(cutShort.map((one) => budgetTopics[one]))
+  return `The budget limited the answer${cutShort.length > 1 ? 's' : ''} about ${topics}. --budget-factor ${4 * budgetFactor} tries more attacks, and measures them more precisely.`
+}
 
 export const curveCaption =
   'What the best attack earns, and how much more that is than honest mining. Income is a share of what all miners would earn if they were honest:'

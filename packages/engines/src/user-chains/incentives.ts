@@ -2,24 +2,23 @@ import { availableParallelism } from 'node:os'
 import { parameterValues } from '@quorate/core/model'
 import { variantNamed } from '@quorate/core/protocols'
 import { policyParameters } from '@quorate/core/user-chains/built-in-policies'
-import { metrics } from '@quorate/core/user-chains/incentives/revenue'
-import { hashShareGrid } from '@quorate/core/user-chains/incentives/search'
 import {
   type AttackViolation,
-  type Calibration,
   nodesOf,
-  type Strategy,
   type StudySettings,
 } from '@quorate/core/user-chains/incentives/study'
+import type { Strategy } from '@quorate/core/user-chains/strategy'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
 import { ThreadPool, ThreadsStopped, workerFile } from '../process/thread-pool.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { loadForThreads, loadProtocols } from '../user-files/user-protocol.ts'
-import { type Cheating, type IncentivesReport, reportOf } from './incentives-report.ts'
+import { type Answer, answerTo } from './answers.ts'
+import { type Found, type IncentivesReport, reportOf } from './incentives-report.ts'
 import type { Asked } from './shown-attack.ts'
 import { chainNamed, strategyNamed } from './subject.ts'
-import type { Step, StepArguments, steps, Task, TaskResult } from './tasks.ts'
+import type { Step, StepArguments, StepResult, Task, TaskResult } from './tasks.ts'
+import type { Confirmation, Question } from './violations.ts'
 
 /** The options of `incentives`, which are the flags of `quorate incentives`. */
 export interface IncentivesOptions extends JobOptions {
@@ -32,8 +31,15 @@ export interface IncentivesOptions extends JobOptions {
   readonly parameters?: { readonly [name: string]: number }
   /** Tries only this way to cheat: `selfish-mining`, or one of the `policies` that the chain declares. */
   readonly policy?: string
+  /**
+   * Multiplies the work that each question may use (default: 1). Four times the work about halves the confidence
+   * intervals.
+   */
+  readonly budgetFactor?: number
   readonly threads?: number
 }
+
+export const budgetFactors = { minimum: 0.01, maximum: 1_000 }
 
 const optionShapes: OptionShapes<IncentivesOptions> = {
   ...jobOptionShapes,
@@ -41,12 +47,13 @@ const optionShapes: OptionShapes<IncentivesOptions> = {
   seed: { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER },
   parameters: { type: 'object', additionalProperties: { type: 'number' } },
   policy: { type: 'string' },
+  budgetFactor: { type: 'number', ...budgetFactors },
   threads: { type: 'integer', minimum: 1, maximum: 1_024 },
 }
 
 /**
  * Tests a chain that was made with `defineChain`, as `quorate incentives` does. The report says whether the chain keeps
- * its pace, when cheating pays, and when a payment is safe.
+ * its pace, when cheating pays, and with what chance an attacker undoes a payment.
  * @param file the path of the chain's file
  * @throws the signal's reason if it is aborted, since a partial search has no thresholds
  */
@@ -57,16 +64,19 @@ export async function incentives(
   return runJob(validOptions(options, optionShapes), (job) => searchIncentives(file, options, job))
 }
 
+/** @param onAnswer is called with each of the three answers, in their order, as soon as it is known */
 export async function searchIncentives(
   protocol: string,
   options: IncentivesOptions,
   job: Job,
+  onAnswer: (answer: Answer) => void = () => {},
 ): Promise<IncentivesReport> {
   const {
     gamma = 0,
     seed = 1,
     parameters = {},
     policy,
+    budgetFactor = 1,
     threads,
   } = validOptions(options, optionShapes)
   await loadProtocols([protocol])
@@ -74,13 +84,15 @@ export async function searchIncentives(
   await loadForThreads([protocol], job.notify)
   const only = policy === undefined ? undefined : strategyNamed(chain, policy)
   const nodes = nodesOf(chain)
-  const asked = { protocol, nodes, gamma, seed, parameters, policy }
-  const settings = { gamma, seed, parameters: valuesOf(protocol, parameters, nodes) }
+  const asked = { protocol, nodes, gamma, seed, parameters, policy, budgetFactor }
+  const settings = { gamma, seed, budgetFactor, parameters: valuesOf(protocol, parameters, nodes) }
   const search = new Search(protocol, settings, threads ?? availableParallelism(), job)
   const timer = setInterval(() => search.showProgress(), progressIntervalMs)
   try {
-    const found = await searchAll(search, asked, only)
-    return reportOf(asked, { ...found, blocks: search.blocks }, job.wallSeconds)
+    const found = await searchAll(search, asked, only, (question, known) =>
+      onAnswer(answerTo(question, reportOf(asked, known, job.wallSeconds))),
+    )
+    return reportOf(asked, found, job.wallSeconds)
   } catch (error) {
     throw error instanceof ThreadsStopped ? job.signal.reason : error
   } finally {
@@ -89,43 +101,60 @@ export async function searchIncentives(
   }
 }
 
-async function searchAll(search: Search, asked: Asked, only: Strategy | undefined) {
-  const pace = await search.run('pace', asked.seed)
-  if (pace.steady.lost)
-    return { pace, confirmations: [await search.run('confirmLostPace', asked, pace.steady)] }
-  const [cheating, payments] = await Promise.all([
-    searchCheating(search, only),
-    search.run('payments', asked.seed),
-  ])
-  const failures = [...new Set(search.violations.map(({ failure }) => failure))].sort()
-  const confirmations = await Promise.all(
-    failures.map((failure) => {
-      const found = search.violations.filter((one) => one.failure === failure)
-      return search.run('confirmAttack', asked, found)
-    }),
+async function searchAll(
+  search: Search,
+  asked: Asked,
+  only: Strategy | undefined,
+  answer: (question: Question, known: Found) => void,
+): Promise<Found> {
+  const { pace, settling } = await search.run('pace')
+  const calibration = settling && (await search.run('calibrate', settling))
+  const paceAttacks = calibration && (await search.run('attackPace', calibration, only))
+  const lies = paceAttacks?.lies ?? { minority: [], alone: [] }
+  const early = paceAttacks?.violations ?? []
+  const confirmPace = pace.steady.lost
+    ? Promise.all([search.run('confirmLostPace', asked, pace.steady)])
+    : confirmAll(search, asked, early.filter(isAboutPace), () => 'pace')
+  const cheatingSearch = calibration && search.run('cheating', calibration, lies.minority, only)
+  const paymentSearch = settling && search.run('payments', lies.alone)
+  // If an earlier step fails, nobody waits for these two, which then fail as well.
+  void Promise.allSettled([cheatingSearch, paymentSearch])
+  const first = { pace, calibration, paceAttacks, confirmations: await confirmPace }
+  answer('pace', first)
+  const cheating = await cheatingSearch
+  const isNew = ({ failure, hashShare }: AttackViolation) =>
+    !first.confirmations.some(
+      ({ violation, isConfirmed }) =>
+        isConfirmed && violation.failure === failure && violation.fromHashShare <= hashShare,
+    )
+  const late = [...early.filter((one) => !isAboutPace(one)), ...(cheating?.violations ?? [])]
+  const confirmations = await confirmAll(search, asked, late.filter(isNew), (failure) =>
+    failure === 'split' ? 'payments' : 'cheating',
   )
-  return { pace, cheating, payments, confirmations }
+  const second = { ...first, cheating, confirmations: [...first.confirmations, ...confirmations] }
+  answer('cheating', second)
+  const found = { ...second, payments: await paymentSearch }
+  answer('payments', found)
+  return found
 }
 
-async function searchCheating(search: Search, only: Strategy | undefined): Promise<Cheating> {
-  const calibration = await search.run('calibrate')
-  search.calibration = calibration
-  const measured = calibration.settlingBlocks === null ? (['share'] as const) : metrics
-  // Long races take most time, so they begin first.
-  const [points] = await Promise.all([
-    Promise.all(
-      hashShareGrid.toReversed().map((share) => search.run('point', share, measured, only)),
-    ),
-    search.run('attackPace', only),
-  ])
-  points.reverse()
-  const [share, income] = await Promise.all(
-    measured.map((metric) => {
-      const curve = points.flatMap(({ best }) => best[metric] ?? [])
-      return search.run('threshold', curve, metric)
+const isAboutPace = ({ failure }: AttackViolation) =>
+  failure !== 'split' && failure !== 'failed rule'
+
+/** One confirmation for each kind of failure. */
+function confirmAll(
+  search: Search,
+  asked: Asked,
+  violations: readonly AttackViolation[],
+  questionOf: (failure: AttackViolation['failure']) => Question,
+): Promise<Confirmation[]> {
+  const failures = [...new Set(violations.map(({ failure }) => failure))].sort()
+  return Promise.all(
+    failures.map((failure) => {
+      const found = violations.filter((one) => one.failure === failure)
+      return search.run('confirmAttack', asked, found, questionOf(failure))
     }),
   )
-  return { calibration, points, thresholds: { share, income } }
 }
 
 function valuesOf(name: string, given: { readonly [name: string]: number }, nodes: number) {
@@ -144,67 +173,50 @@ function valuesOf(name: string, given: { readonly [name: string]: number }, node
   })
 }
 
-/** The pace, the payments, the calibration and the attacks on the pace, and then the points and the thresholds. */
-const searchSteps = 4 + hashShareGrid.length + metrics.length
-
 const stepTexts: { readonly [step in Step]: string } = {
   pace: 'measuring the pace',
   payments: 'trying to double spend',
   calibrate: 'measuring honest mining',
-  point: 'searching for ways to cheat',
-  attackPace: 'trying time warps',
-  threshold: 'narrowing down the thresholds',
+  cheating: 'searching for ways to cheat',
+  attackPace: 'trying attacks on the pace',
   confirmAttack: 'confirming a violation in the simulator',
   confirmLostPace: 'confirming a violation in the simulator',
 }
 const progressIntervalMs = 250
+/** The search for cheating, that for double spending, and a confirmation. */
+const maxParallelSteps = 3
 
 /** Runs the steps of one search in threads. */
 class Search {
   readonly pool: ThreadPool<Task, TaskResult>
-  violations: readonly AttackViolation[] = []
-  calibration: Calibration | undefined
-  blocks = 0
   readonly #protocol: string
   readonly #settings: StudySettings
   readonly #job: Job
   /** The steps that have begun or wait for a thread, oldest first. */
   readonly #running: Step[] = []
-  #done = 0
 
   constructor(protocol: string, settings: StudySettings, threads: number, job: Job) {
     // The blocks of a run then die young, which nearly doubles the speed.
     const options = { resourceLimits: { maxYoungGenerationSizeMb: 192 } }
-    const size = Math.min(threads, hashShareGrid.length)
+    const size = Math.min(threads, maxParallelSteps)
     this.pool = new ThreadPool(workerFile('incentives-worker', import.meta.url), size, options)
     this.#protocol = protocol
     this.#settings = settings
     this.#job = job
   }
 
-  /** One step may take minutes if the rules are costly, so a timer calls this. */
+  /** A step reports nothing until it ends, so a timer calls this. */
   showProgress(): void {
     const [step] = this.#running
-    if (!step) return
-    const count = this.#done < searchSteps ? ` (${this.#done} of ${searchSteps} steps done)` : ''
-    this.#job.progress(() => `${stepTexts[step]}${count}`)
+    if (step) this.#job.progress(() => stepTexts[step])
   }
 
-  async run<S extends Step>(step: S, ...given: StepArguments<S>) {
-    const task = {
-      protocol: this.#protocol,
-      settings: this.#settings,
-      calibration: this.calibration,
-      step,
-      given,
-    }
+  async run<S extends Step>(step: S, ...given: StepArguments<S>): Promise<StepResult<S>> {
+    const task = { protocol: this.#protocol, settings: this.#settings, step, given }
     this.#running.push(step)
-    const { value, violations, mistake, blocks } = await this.pool.run(task, this.#job.signal)
+    const { value, mistake } = await this.pool.run(task, this.#job.signal)
     this.#running.splice(this.#running.indexOf(step), 1)
     if (mistake !== undefined) throw new UsageError(`${this.#protocol}: ${mistake}`)
-    this.violations = this.violations.concat(violations)
-    this.blocks += blocks
-    this.#done += 1
-    return value as ReturnType<(typeof steps)[S]>
+    return value as StepResult<S>
   }
 }

@@ -1,18 +1,23 @@
 import { percentText } from '@quorate/core/base/quantity'
-import { majorityShare } from '@quorate/core/user-chains/incentives/pace-attacks'
-import type { Calibration } from '@quorate/core/user-chains/incentives/study'
+import type { Calibration } from '@quorate/core/user-chains/incentives/calibration'
+import { maxAttackShare } from '@quorate/core/user-chains/incentives/pace-attacks'
+import { isAuthors } from '@quorate/core/user-chains/strategy'
+import type { Found } from './incentives-report.ts'
 import type { Asked } from './shown-attack.ts'
 
-/**
- * What the search leaves out, as far as it could matter under these rules.
- * @param canSplit whether the fork choice can refuse a branch for good
- */
+/** What the search leaves out, as far as it could matter under these rules. */
 export function notTried(
   { gamma, policy, nodes }: Asked,
   rules: Calibration,
-  canSplit: boolean,
+  { paceAttacks, cheating, payments }: Found,
 ): string[] {
+  const canSplit = payments?.attackers.some(({ split }) => split.value !== null) ?? false
+  const overBudget = [...(paceAttacks?.overBudget ?? []), ...(cheating?.overBudget ?? [])]
+  const policies = [...new Set(overBudget.filter(isAuthors).map(({ attack }) => attack))]
   const all = [
+    ...policies.map(
+      (name) => `your policy ${name} with every share of the hash power: raise --budget-factor`,
+    ),
     policy !== undefined &&
       `any way to cheat other than the policy ${policy}, such as a time warp: leave out --policy to try those`,
     rules.dependsOnDelays &&
@@ -22,12 +27,12 @@ export function notTried(
       'splitting the honest miners in a tie: add --gamma 0.5 to try that',
     rules.readsTimestamps &&
       policy === undefined &&
-      `other patterns of false timestamps, and time warps with more than ${percentText(majorityShare)} of the hash power`,
+      `other patterns of false timestamps, and time warps with more than ${percentText(maxAttackShare)} of the hash power`,
     rules.rewardsVary &&
       'choosing by its reward which block to withhold or to fork, as in fee sniping: write that as a policy',
     rules.readsMaker &&
       `an attacker that mines under several names, and other sizes of honest miners: here there are ${nodes - 1}, with equal hash power`,
-    'double spending with more than one block mined in advance, or with a branch that is published before it wins',
+    'double spending with more than one block mined in advance',
     'several attackers at once',
   ]
   return all.filter((one) => one !== false)

@@ -55,17 +55,18 @@ describe("Bitcoin Cash's rules", () => {
     expect(add(1, 600 + 86_400)).toBeCloseTo(Math.SQRT2, 3)
   })
 
-  test('with a hopping miner, cw-144 oscillates and ASERT does not', async () => {
+  test('with a hopping miner, cw-144 costs the steady miners far more than ASERT', async () => {
     const [cw, asert] = [
-      studyPace(await rulesOf('cw-144'), 1),
-      studyPace(await rulesOf('asert'), 1),
+      studyPace(await rulesOf('cw-144'), 1).pace,
+      studyPace(await rulesOf('asert'), 1).pace,
     ]
     expect(Math.abs((cw.hopping?.oscillation.periodBlocks ?? 0) - 144)).toBeLessThan(10)
     expect(asert.hopping?.oscillation.periodBlocks).toBeNull()
     expect(cw.hopping?.steadyLoss.value).toBeGreaterThan(5 * (asert.hopping?.steadyLoss.value ?? 1))
-    expect(paceAnswer(asert)).toMatch(/^Yes: blocks come every \d+ s, and the target is 600 s\.$/)
-    expect(paceAnswer(cw)).toMatch(/600 s\. But a hopping miner makes the difficulty oscillate\.$/)
-    expect(new Map(paceRows(cw)).get('oscillation')).toContain('oscillates with a period')
+    expect(paceAnswer(asert)).toMatch(/600 s\. A hopping .* factor of 1\.0\d, .* miners 0\.\d+%\.$/)
+    expect(paceAnswer(cw)).toMatch(
+      /600 s\. A hopping .* factor of 1\.[1-9]\d?, .* miners [4-9]\.\d%\.$/,
+    )
     expect(paceRows(cw).filter(([label]) => label.length > 20)).toEqual([])
     expect(paceSection(cw).content.match(/<svg/g)).toHaveLength(4)
   })
@@ -76,7 +77,7 @@ test.each<[number, RegExp, number]>([
   [30, /^No: .*the rule difficulty makes the chain over ten times too slow/, 0],
 ])('a constant difficulty of %d is blamed on its rule', (difficulty, answer, plots) => {
   const rules: ChainRules = { difficulty: () => difficulty }
-  const pace = studyPace(new Rules(rules, 2, { intervalMs: 10_000 }), 1)
+  const pace = studyPace(new Rules(rules, 2, { intervalMs: 10_000 }), 1).pace
   expect(paceAnswer(pace)).toMatch(answer)
   expect(paceSection(pace).content.split('<svg')).toHaveLength(plots + 1)
 })

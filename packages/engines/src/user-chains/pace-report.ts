@@ -1,14 +1,17 @@
 import { durationText, percentText } from '@quorate/core/base/quantity'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/core/experiments'
+import { maxAttackShare } from '@quorate/core/user-chains/incentives/pace-attacks'
 import type { Measured } from '@quorate/core/user-chains/measured'
 import { type Hopping, hopperPower, steadyPower } from '@quorate/core/user-chains/pace/hopping'
 import {
   difficultyRangeText,
+  difficultyText,
   intervalText,
   steadyFlawText,
 } from '@quorate/core/user-chains/pace/pace-text'
 import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
 import { recoveryTolerance, type StepResponse } from '@quorate/core/user-chains/pace/step-response'
+import type { IncentivesReport } from './incentives-report.ts'
 
 /**
  * How well a chain's difficulty keeps the time between blocks on target if all miners are honest. The nodes have equal
@@ -29,22 +32,49 @@ export interface PaceReport {
    * its target even with a constant hash power.
    */
   readonly hopping: Hopping | null
+  /** The measurements that are missing from `steps` and `hopping` because the budget was too small for them. */
+  readonly unfinished: readonly ('steps' | 'hopping')[]
 }
 
-/** Answers "does it keep its pace?" in one line. */
-export function paceAnswer(pace: PaceReport): string {
-  const { outcome, meanIntervalMs, targetIntervalMs } = pace.steady
+/** Answers "does it keep its pace?" for honest miners. */
+export function paceAnswer({ steady, steps, hopping, unfinished }: PaceReport): string {
+  const { outcome, meanIntervalMs, targetIntervalMs } = steady
   if (outcome !== 'kept')
-    return `${outcome === 'off' ? 'Not quite' : 'No'}: ${steadyFlawText(pace.steady)}.`
+    return `${outcome === 'off' ? 'Not quite' : 'No'}: ${steadyFlawText(steady)}.`
   const figures = `blocks come every ${intervalText(meanIntervalMs)}, and the target is ${intervalText(targetIntervalMs)}`
-  if (pace.steps.filter(({ recovery }) => recovery).length < 2)
+  const isMissing = steps.length < 2 && !unfinished.includes('steps')
+  if (isMissing || steps.some(({ recovery }) => !recovery))
     return `Only while the hash power stays the same: ${figures}. After a step in the hash power, the interval did not recover.`
-  const oscillates = pace.hopping?.oscillation.periodBlocks
-  return `Yes: ${figures}.${oscillates ? ' But a hopping miner makes the difficulty oscillate.' : ''}`
+  return `With honest miners, ${figures}.${hoppingSentence(hopping, unfinished)}`
+}
+
+function hoppingSentence(hopping: Hopping | null, unfinished: PaceReport['unfinished']): string {
+  if (!hopping) return unfinished.includes('hopping') ? '' : ` With a hopping miner, ${runsAway}.`
+  const loss = percentText(hopping.steadyLoss.value, { significantDigits: 2 })
+  return ` A hopping miner swings the difficulty by a factor of ${swingText(hopping)}, and costs the steady miners ${loss}.`
+}
+
+const swingText = ({ swing }: Hopping) => difficultyText(swing.max / swing.min)
+
+/** What the attacks on the pace have achieved, if none has broken it. */
+export function paceAttacksText({ paceAttacks, policy }: IncentivesReport): string {
+  const { tried = 0, fastest } = paceAttacks ?? {}
+  const only = policy === null ? '' : ` Only the policy ${policy} was tried, and no time warp.`
+  if (fastest)
+    return `The best attack that we found makes blocks come ${fastest.speed.toFixed(1)} times too fast, with ${percentText(fastest.hashShare)} of the hash power.${only}`
+  if (tried === 0) return 'The rules did not react to false timestamps.'
+  if (policy !== null)
+    return `The policy ${policy} did not break the pace. The time warp was not tried.`
+  const attacks =
+    tried === 1
+      ? 'The one attack that we tried did not break'
+      : `None of the ${pluralize(tried, 'attack')} that we tried broke`
+  return `${attacks} the pace, with up to ${percentText(maxAttackShare)} of the hash power.`
 }
 
 /** The figures for a terminal. */
-export function paceRows({ steady, steps, hopping }: PaceReport): [label: string, text: string][] {
+export function paceRows(pace: PaceReport): [label: string, text: string][] {
+  const { steady, steps, hopping, unfinished } = pace
   const rows: [string, string][] = [
     [
       'interval',
@@ -53,16 +83,17 @@ export function paceRows({ steady, steps, hopping }: PaceReport): [label: string
     ['difficulty', difficultyRangeText(steady.difficulty)],
   ]
   if (steady.lost) return rows
-  const step = (isUp: boolean) => stepText(steps.find(({ hashPower }) => hashPower > 1 === isUp))
+  const missing = (what: 'steps' | 'hopping') =>
+    unfinished.includes(what) ? 'not measured within the budget' : runsAway
+  const step = (isUp: boolean) => {
+    const found = steps.find(({ hashPower }) => hashPower > 1 === isUp)
+    return found ? stepText(found) : missing('steps')
+  }
   rows.push(['hash power doubles', step(true)], ['hash power halves', step(false)])
-  if (!hopping) return [...rows, ['a hopping miner', runsAway]]
+  if (!hopping) return [...rows, ['a hopping miner', missing('hopping')]]
   if (isConstant(hopping))
     return [...rows, ['a hopping miner', 'gains nothing, since the difficulty never changes']]
-  return [
-    ...rows,
-    ['a hopping miner', hoppingLossText(hopping)],
-    ['oscillation', oscillationText(hopping)],
-  ]
+  return [...rows, ['a hopping miner', hoppingLossText(hopping)], ['swing', swingRowText(hopping)]]
 }
 
 const runsAway = 'the difficulty runs away'
@@ -71,9 +102,7 @@ export const isConstant = ({ difficulty }: Hopping) => difficulty.min === diffic
 
 export const hoppingModel = `Steady miners have ${percentText(steadyPower)} of the normal hash power. A hopping miner adds ${percentText(hopperPower)}, and leaves while the difficulty is above normal.`
 
-function stepText(step: StepResponse | undefined): string {
-  if (!step) return runsAway
-  const { recovery, blocks, finalIntervalMs } = step
+function stepText({ recovery, blocks, finalIntervalMs }: StepResponse): string {
   if (!recovery)
     return `the interval is still ${paceTimeText(finalIntervalMs)} after ${pluralize(blocks, 'block')}`
   const within = `within ${percentText(recoveryTolerance)} of its old value`
@@ -85,13 +114,8 @@ function hoppingLossText({ steadyLoss, hopperGain }: Hopping): string {
   return `gains ${measuredText(hopperGain)} in blocks per hash, and the steady miners lose ${measuredText(steadyLoss)}`
 }
 
-function oscillationText({ oscillation, difficulty, meanIntervalMs }: Hopping): string {
-  const { periodBlocks } = oscillation
-  const what =
-    periodBlocks === null
-      ? 'does not oscillate'
-      : `oscillates with a period of about ${formatInteger(periodBlocks)} blocks`
-  return `with that miner, the difficulty ${what} (${difficultyRangeText(difficulty)}), and blocks come every ${paceTimeText(meanIntervalMs)}`
+function swingRowText({ swing, meanIntervalMs }: Hopping): string {
+  return `with that miner, the difficulty of nine blocks in ten is ${difficultyRangeText(swing)}, and blocks come every ${paceTimeText(meanIntervalMs)}`
 }
 
 /** A margin that would be rounded to 0 is left out. */

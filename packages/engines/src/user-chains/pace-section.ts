@@ -2,6 +2,7 @@ import type { Hopping } from '@quorate/core/user-chains/pace/hopping'
 import type { StepResponse } from '@quorate/core/user-chains/pace/step-response'
 import { lineChart } from '../pictures/line-chart.ts'
 import { figure, figures, type Section, table } from '../pictures/page.ts'
+import { questionTexts } from './answers.ts'
 import { hoppingModel, isConstant, type PaceReport, paceAnswer, paceRows } from './pace-report.ts'
 
 /** The pace as a part of the page, with plots of the steps and of the hopping miner. */
@@ -12,7 +13,7 @@ export function paceSection(pace: PaceReport): Section {
     ...(hopping && !isConstant(hopping) ? hoppingPlots(hopping) : []),
   ]
   return {
-    title: 'Does it keep its pace?',
+    title: questionTexts.pace,
     text: paceAnswer(pace),
     content: figures(plots) + table('The pace', ['', 'with honest miners'], paceRows(pace)),
   }

@@ -10,22 +10,28 @@ import { paymentsSection } from './payments-section.ts'
 const study = (rules: ChainRules) =>
   studyPayments(new Rules(rules, 4, { intervalMs: 10_000 }), 1, {
     hashShares: [0.1, 0.2, 0.75],
-    work: 30_000,
+    blocks: 30_000,
   })
 
-test.each<[string, ChainRules, string]>([
-  ['the default', {}, 'The rule final is deep enough for 10%, but not for 20%.'],
-  ['shallow', { final: (head) => head.parent }, 'The rule final is not deep enough for 10%.'],
+test.each<[string, ChainRules, RegExp]>([
+  ['the default', {}, /With 20%, it undoes a final block with a chance of 2\.\d%\.$/],
+  [
+    'shallow',
+    { final: (head) => head.parent },
+    /With 10%, it undoes a final block with a chance of 5\.\d%\.$/,
+  ],
   [
     'deep',
     { final: (head) => head.ancestor(19) },
-    'The rule final is deep enough for 20%, but not for 75%.',
+    /With 75%, it undoes a final block with a chance of >9\d%\.$/,
   ],
-  ['absent', { final: () => undefined }, 'No block became final in 6,132 blocks.'],
+  ['absent', { final: () => undefined }, /No block became final in 6,132 blocks\.$/],
 ])('the answer if final is %s', (_, rules, ending) => {
-  expect(paymentsAnswer(study(rules))).toBe(
-    `After 6 confirmations against 10% of the hash power (risk below 0.1%). ${ending}`,
+  const answer = paymentsAnswer(study(rules))
+  expect(answer).toMatch(
+    /^With 10% .* the best attack that we found .* below 0\.1% after 6 confirmations\./,
   )
+  expect(answer).toMatch(ending)
 })
 
 test('a checkpoint has a split, and bounds instead of zeros, within 80 columns', () => {
@@ -37,7 +43,7 @@ test('a checkpoint has a split, and bounds instead of zeros, within 80 columns',
     final: (head) => head.ancestor(9),
   })
   expect(paymentsAnswer(payments)).toMatch(
-    /No final block was undone, even with 75%\. An attacker with 20% can split the nodes/,
+    /No attack that we tried undid a final block within 530 blocks \(with 75%, .*\)\. An attacker with 20% can split the nodes/,
   )
   const table = paymentsTable(payments)
   expect(table[0]).toEqual(['hash power', '1', '6', '12', '30', 'final', 'split'])
@@ -75,7 +81,7 @@ test('an upper bound above the risk is not taken to mean that a payment is unsaf
     /^The races could not decide .* at most 2%\./,
   )
   expect(answerWith({ value: 0.02, low: 0.019, high: 0.021 })).toMatch(
-    /^At no depth that was tried/,
+    /^Yes, at every depth that was tried/,
   )
 })
 

@@ -2,36 +2,39 @@ import { percentText } from '@quorate/core/base/quantity'
 import { defaultComparison } from '@quorate/core/comparison/comparison-settings'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { chanceText } from '@quorate/core/user-chains/double-spend/chance-text'
-import { historyBlocks } from '@quorate/core/user-chains/double-spend/history'
 import type { PaymentsReport } from '@quorate/core/user-chains/double-spend/payment-study'
 import type { ReversalChances } from '@quorate/core/user-chains/double-spend/reversal-chances'
 import type { Chance } from '@quorate/core/user-chains/double-spend/sampling'
 import { splitBlocks } from '@quorate/core/user-chains/double-spend/split'
+import { strategyText } from '@quorate/core/user-chains/strategy-text'
 
 // The sentences about double spending that the terminal and the page share.
 
 export type { Chance, PaymentsReport, ReversalChances }
 
-/** A payment counts as safe below the same risk as in `compare`. */
+/** The confirmations are given for the same risk as in `compare`. */
 const { risk } = defaultComparison
 
 const riskText = percentText(risk)
 const confirmationsText = (depth: number) => pluralize(depth, 'confirmation')
 
 /** The least depth at which the whole confidence interval is below the risk. */
-function safeDepthOf({ depths }: PaymentsReport, { byDepth }: ReversalChances): number | undefined {
+function enoughDepthOf(
+  { depths }: PaymentsReport,
+  { byDepth }: ReversalChances,
+): number | undefined {
   return depths[byDepth.findIndex(({ high }) => high < risk)]
 }
 
-/** When a payment is safe against the weakest attacker, whether `final` is deep enough, and the split if there is one. */
+/** The confirmations that the weakest attacker makes necessary, whether `final` is deep enough, and the split if there is one. */
 export function paymentsAnswer(payments: PaymentsReport): string {
   const weakest = payments.attackers[0] as ReversalChances
   const share = percentText(weakest.hashShare)
-  const depth = safeDepthOf(payments, weakest)
+  const depth = enoughDepthOf(payments, weakest)
   const when =
     depth === undefined
-      ? noSafeDepthText(payments, weakest)
-      : `After ${confirmationsText(depth)} against ${share} of the hash power (risk below ${riskText}).`
+      ? noDepthText(payments, weakest)
+      : `With ${share} of the hash power, the best attack that we found has a chance below ${riskText} after ${confirmationsText(depth)}.`
   const splitter = splitterOf(payments)
   const split = splitter
     ? ` An attacker with ${percentText(splitter.hashShare)} can split the nodes, with a chance of ${chanceText(splitter.split)}.`
@@ -39,26 +42,27 @@ export function paymentsAnswer(payments: PaymentsReport): string {
   return `${when} ${finalSentence(payments)}${split}`
 }
 
-function noSafeDepthText({ depths }: PaymentsReport, { hashShare, byDepth }: ReversalChances) {
+function noDepthText({ depths }: PaymentsReport, { hashShare, byDepth }: ReversalChances) {
   const chance = byDepth.at(-1) as Chance
-  const attacker = `after ${confirmationsText(depths.at(-1) as number)}, an attacker with ${percentText(hashShare)} of the hash power undoes a payment with a chance of`
+  const attacker = `after ${confirmationsText(depths.at(-1) as number)}, the best attack that we found undoes a payment with ${percentText(hashShare)} of the hash power, and a chance of`
   return chance.low >= risk
-    ? `At no depth that was tried: ${attacker} ${chanceText(chance)}.`
+    ? `Yes, at every depth that was tried: ${attacker} ${chanceText(chance)}.`
     : `The races could not decide that: ${attacker} at most ${percentText(chance.high, { maxDecimals: 2 })}.`
 }
 
-function finalSentence({ attackers, finalDepth }: PaymentsReport): string {
+/** The weakest attacker that undoes a final block with at least this chance. */
+export function finalUndoerOf({ attackers }: PaymentsReport, chance: number) {
+  return attackers.find(({ final }) => final !== null && final.low >= chance)
+}
+
+function finalSentence(payments: PaymentsReport): string {
+  const { attackers, finalDepth, historyBlocks, maxRaceBlocks } = payments
   if (finalDepth === null) return `No block became final in ${formatInteger(historyBlocks)} blocks.`
-  const strongest = percentText((attackers.at(-1) as ReversalChances).hashShare)
-  if (attackers.every(({ final }) => final?.value === null))
-    return `No final block was undone, even with ${strongest}.`
-  const first = attackers.find(({ final }) => (final as Chance).high >= risk)
-  if (!first) return `The rule final is deep enough for up to ${strongest}.`
-  const isClear = (first.final as Chance).low >= risk
-  const last = attackers[attackers.indexOf(first) - 1]
-  if (!last)
-    return `The rule final ${isClear ? 'is not' : 'may not be'} deep enough for ${percentText(first.hashShare)}.`
-  return `The rule final is deep enough for ${percentText(last.hashShare)}, but ${isClear ? 'not' : 'perhaps not'} for ${percentText(first.hashShare)}.`
+  const undoer = finalUndoerOf(payments, risk) ?? attackers.findLast(({ final }) => final?.value)
+  const { hashShare, final } = undoer ?? (attackers.at(-1) as ReversalChances)
+  const [share, chance] = [percentText(hashShare), chanceText(final as Chance)]
+  if (undoer) return `With ${share}, it undoes a final block with a chance of ${chance}.`
+  return `No attack that we tried undid a final block within ${formatInteger(maxRaceBlocks)} blocks (with ${share}, the chance is ${chance}).`
 }
 
 /** The weakest attacker whose chance of a split reaches the risk, or else the strongest that has caused one. */
@@ -71,7 +75,7 @@ function splitterOf({ attackers }: PaymentsReport): ReversalChances | undefined 
 export function paymentsRows(payments: PaymentsReport): [label: string, text: string][] {
   const helped = payments.attackers.find(({ falseTimestamps }) => falseTimestamps)
   const rows: [string, string][] = [
-    ['confirmations', safeDepthsText(payments)],
+    ['confirmations', enoughDepthsText(payments)],
     ['final', finalText(payments)],
     ['split', splitText(payments)],
   ]
@@ -83,28 +87,30 @@ export function paymentsRows(payments: PaymentsReport): [label: string, text: st
   return [...rows, ['the attack', attackText(payments)]]
 }
 
-function safeDepthsText(payments: PaymentsReport): string {
+function enoughDepthsText(payments: PaymentsReport): string {
   const { attackers, depths } = payments
-  const index = attackers.findIndex((attacker) => safeDepthOf(payments, attacker) === undefined)
-  const safe = (index < 0 ? attackers : attackers.slice(0, index)).map((attacker, i) => {
-    const depth = safeDepthOf(payments, attacker) as number
+  const index = attackers.findIndex((attacker) => enoughDepthOf(payments, attacker) === undefined)
+  const depthTexts = (index < 0 ? attackers : attackers.slice(0, index)).map((attacker, i) => {
+    const depth = enoughDepthOf(payments, attacker) as number
     return `${i === 0 ? confirmationsText(depth) : formatInteger(depth)} against ${percentText(attacker.hashShare)}`
   })
   const enough =
-    safe.length > 0 ? [`For a risk below ${riskText}, wait for ${safe.join(', ')}.`] : []
+    depthTexts.length > 0
+      ? [`The attack’s chance is below ${riskText} after ${depthTexts.join(', ')}.`]
+      : []
   const first = attackers[index]
   if (!first) return enough.join(' ')
   const chance = chanceText(first.byDepth.at(-1) as Chance)
-  const rest = `Against ${percentText(first.hashShare)}, the risk after ${confirmationsText(depths.at(-1) as number)} is ${chance}.`
+  const rest = `Against ${percentText(first.hashShare)}, it is ${chance} after ${confirmationsText(depths.at(-1) as number)}.`
   return [...enough, rest].join(' ')
 }
 
-function finalText({ attackers, finalDepth }: PaymentsReport): string {
+function finalText(payments: PaymentsReport): string {
+  const { attackers, finalDepth, historyBlocks } = payments
   if (finalDepth === null)
     return `The rule final finalised none of ${formatInteger(historyBlocks)} honest blocks.`
   const depth = `A block typically becomes final with ${confirmationsText(finalDepth)}.`
-  const undone = attackers.filter(({ final }) => final?.value !== null)
-  const shown = undone.find(({ final }) => (final as Chance).low >= risk) ?? undone.at(-1)
+  const shown = finalUndoerOf(payments, risk) ?? attackers.findLast(({ final }) => final?.value)
   if (!shown) return `${depth} No final block was undone in ${racesText(attackers)}.`
   return `${depth} An attacker with ${percentText(shown.hashShare)} undoes it with a chance of ${chanceText(shown.final as Chance)}.`
 }
@@ -122,17 +128,19 @@ function racesText(attackers: readonly ReversalChances[]): string {
   )
 }
 
-function attackText({ attackers, maxRaceBlocks }: PaymentsReport): string {
+function attackText(payments: PaymentsReport): string {
+  const { attackers, maxRaceBlocks } = payments
   const blocks = formatInteger(maxRaceBlocks)
   const limit = attackers.every(({ followsMostWork }) => followsMostWork)
     ? `It never gives up: after ${blocks} blocks, a formula finishes the race.`
     : `A race ends after ${blocks} blocks, and a more patient attacker may do better.`
-  return `The attacker starts with one block mined in advance, and publishes its branch once that would win. ${limit}`
+  const { strategy } = finalUndoerOf(payments, risk) ?? (attackers.at(-1) as ReversalChances)
+  return `${strategyText(strategy)} It starts with one block mined in advance. ${limit}`
 }
 
 /** What the table shows. */
 export const paymentsCaption =
-  'The chance that an attacker undoes a payment, by its confirmations (< and > mark bounds):'
+  'The chance that the best attack that we found undoes a payment, by its confirmations (< and > mark bounds):'
 
 /** With this many columns of chances, the table fits a terminal of 80 columns. */
 const chanceColumns = 6

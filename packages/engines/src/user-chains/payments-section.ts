@@ -3,6 +3,7 @@ import { element } from '@quorate/core/diagram/markup'
 import { isMeasured } from '@quorate/core/user-chains/double-spend/chance-text'
 import { lineChart } from '../pictures/line-chart.ts'
 import { figure, figures, items, type Section, table } from '../pictures/page.ts'
+import { questionTexts } from './answers.ts'
 import {
   type Chance,
   type PaymentsReport,
@@ -16,16 +17,16 @@ import {
 const plottedShares = [0.1, 0.2, 0.3, 0.4, 0.51]
 
 /** The part of the page about double spending. */
-export function paymentsSection(payments: PaymentsReport): Section {
+export function paymentsSection(payments: PaymentsReport, command?: string): Section {
   const [[first = '', ...columns] = [], ...rows] = paymentsTable(payments)
   const head = [first, ...columns.map((name) => (/^\d/.test(name) ? `depth ${name}` : name))]
   const details = paymentsRows(payments).map(([label, text]) => ({
     title: label.replace(/^./, (letter) => letter.toUpperCase()),
     sentences: [text],
-    commands: [],
+    commands: command && label === 'the attack' ? [`npx ${command}`] : [],
   }))
   return {
-    title: 'When is a payment safe?',
+    title: questionTexts.payments,
     text: paymentsAnswer(payments),
     content:
       figures([plotOf(payments), element('div', {}, items(details))]) +
@@ -46,7 +47,7 @@ function plotOf({ attackers, depths }: PaymentsReport): string {
       }),
     }))
   const isDeep = series.some(({ points }) => points.some(({ x }) => x > 50))
-  const title = 'The chance that an attacker undoes a payment'
+  const title = 'The chance that the best attack undoes a payment'
   const caption =
     'The bars are 95% confidence intervals. A line ends where reversals were too rare to measure, and the table then gives an upper bound.'
   const chart = lineChart({

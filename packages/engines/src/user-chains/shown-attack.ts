@@ -1,6 +1,6 @@
 import { replayCommand, type Scenario } from '@quorate/core/experiments'
-import { strategyText } from '@quorate/core/user-chains/incentives/strategy-text'
-import type { Strategy } from '@quorate/core/user-chains/incentives/study'
+import type { Strategy } from '@quorate/core/user-chains/strategy'
+import { strategyText } from '@quorate/core/user-chains/strategy-text'
 
 /** A way to cheat, and how to watch it. */
 export interface ShownAttack {
@@ -24,6 +24,7 @@ export interface Asked {
   readonly seed: number
   readonly parameters: { readonly [name: string]: number }
   readonly policy: string | undefined
+  readonly budgetFactor: number
 }
 
 /** With γ, the attacker needs links that are faster than those between the honest miners. */

@@ -1,7 +1,7 @@
 import { didYouMean } from '@quorate/core/base/nearest-name'
 import { variantNamed } from '@quorate/core/protocols'
 import type { ChainDeclaration } from '@quorate/core/user-chains/declaration'
-import { type Strategy, selfishMining } from '@quorate/core/user-chains/incentives/study'
+import { type Strategy, selfishMining } from '@quorate/core/user-chains/strategy'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 
 /**

@@ -1,102 +1,69 @@
+import { Budget, budgets } from '@quorate/core/user-chains/budget'
 import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
-import { unlessBroken } from '@quorate/core/user-chains/incentives/broken-chain'
+import { type Calibration, calibrate } from '@quorate/core/user-chains/incentives/calibration'
 import { attackPace } from '@quorate/core/user-chains/incentives/pace-attacks'
-import type { Metric } from '@quorate/core/user-chains/incentives/revenue'
-import {
-  type Best,
-  improvedPoints,
-  StrategySearch,
-  type Threshold,
-  thresholdOf,
-} from '@quorate/core/user-chains/incentives/search'
 import {
   type AttackViolation,
-  type Calibration,
   rulesOf,
-  type Strategy,
   Study,
   type StudySettings,
 } from '@quorate/core/user-chains/incentives/study'
-import type { Measured } from '@quorate/core/user-chains/measured'
+import { studyCheating } from '@quorate/core/user-chains/incentives/study-cheating'
+import type { Lie } from '@quorate/core/user-chains/incentives/timestamp-patterns'
+import type { Settling } from '@quorate/core/user-chains/pace/settling'
 import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
 import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
-import { RuleError, type Rules } from '@quorate/core/user-chains/rules'
+import { RuleError } from '@quorate/core/user-chains/rules'
+import type { Strategy } from '@quorate/core/user-chains/strategy'
 import type { Asked } from './shown-attack.ts'
 import { chainNamed } from './subject.ts'
-import { confirmAttack, confirmLostPace } from './violations.ts'
+import { confirmAttack, confirmLostPace, type Question } from './violations.ts'
 
 // The parts of a search that run in threads. Each depends only on its arguments, so the number of threads changes no figure.
 
-export interface Point {
-  readonly hashShare: number
-  readonly honestShare: number
-  readonly best: { readonly [metric in Metric]?: Best | undefined }
+interface Subject {
+  readonly protocol: string
+  readonly settings: StudySettings
 }
 
-export interface ShownThreshold extends Threshold {
-  /** A hash share at which a run of a few thousand blocks may show the gain, and the revenue there. */
-  readonly shown: { readonly hashShare: number; readonly revenue: Measured }
-  readonly improved: readonly Best[]
-}
+const rulesFor = ({ protocol, settings }: Subject) => rulesOf(chainNamed(protocol), settings)
 
-/** What a step works on. The first use of `study` calibrates it, unless the task has brought the calibration. */
-class Subject {
-  readonly #task: Task
-  #study: Study | undefined = undefined
-
-  constructor(task: Task) {
-    this.#task = task
-  }
-
-  get study(): Study {
-    const { protocol, settings, calibration } = this.#task
-    this.#study ??= new Study(chainNamed(protocol), settings, calibration)
-    return this.#study
-  }
-
-  get rules(): Rules {
-    return rulesOf(chainNamed(this.#task.protocol), this.#task.settings)
-  }
-
-  get notes(): Pick<TaskResult, 'violations' | 'blocks'> {
-    return { violations: this.#study?.violations ?? [], blocks: this.#study?.blocks ?? 0 }
-  }
+/** Runs strategies within a budget, and adds what the study has noted to the result. */
+function studied<Result>(
+  { protocol, settings }: Subject,
+  calibration: Calibration,
+  operations: number,
+  run: (study: Study) => Result,
+) {
+  const budget = new Budget(settings.budgetFactor * operations)
+  const study = new Study(chainNamed(protocol), settings, calibration, budget)
+  return { ...run(study), violations: study.violations, blocks: study.blocks }
 }
 
 export const steps = {
-  pace: ({ rules }: Subject, seed: number) => studyPace(rules, seed),
+  pace: (subject: Subject) =>
+    studyPace(rulesFor(subject), subject.settings.seed, subject.settings.budgetFactor),
 
-  payments: ({ rules }: Subject, seed: number) => studyPayments(rules, seed),
+  calibrate: ({ protocol, settings }: Subject, settling: Settling) =>
+    calibrate(chainNamed(protocol), settings, settling),
 
-  calibrate: ({ study }: Subject) => study.calibration,
+  attackPace: (subject: Subject, calibration: Calibration, only?: Strategy) =>
+    studied(subject, calibration, budgets.paceAttacks, (study) => attackPace(study, only)),
 
-  attackPace: ({ study }: Subject, only?: Strategy) => attackPace(study, only),
+  cheating: (subject: Subject, calibration: Calibration, lies: readonly Lie[], only?: Strategy) =>
+    studied(subject, calibration, budgets.cheating, (study) => studyCheating(study, lies, only)),
 
-  point({ study }: Subject, hashShare: number, metrics: readonly Metric[], only?: Strategy): Point {
-    const search = new StrategySearch(study, hashShare)
-    const best = Object.fromEntries(metrics.map((metric) => [metric, search.best(metric, only)]))
-    return { hashShare, honestShare: study.honestShare(hashShare).value, best }
+  payments(subject: Subject, lies: readonly Lie[]) {
+    const { seed, budgetFactor } = subject.settings
+    return studyPayments(rulesFor(subject), seed, { budgetFactor, lies })
   },
 
-  threshold(
-    { study }: Subject,
-    curve: readonly Best[],
-    metric: Metric,
-  ): ShownThreshold | undefined {
-    const found = thresholdOf(study, curve, metric)
-    if (found === undefined) return undefined
-    const above = Math.max(0.3, Math.ceil(20 * found.hashShare + 1) / 20)
-    const hashShare = Math.max(found.hashShare, Math.min(above, curve.at(-1)?.hashShare ?? 0))
-    const shownAt = (hashShare: number) => {
-      const revenue = study.revenue(study.runs(found.strategy, hashShare, 'shown', 16), metric)
-      return { hashShare, revenue }
-    }
-    const shown = unlessBroken(() => shownAt(hashShare)) ?? found
-    return { ...found, shown, improved: improvedPoints(study, curve, found, metric) }
-  },
-
-  confirmAttack: (_: Subject, asked: Asked, found: readonly AttackViolation[]) =>
-    confirmAttack(asked, found),
+  confirmAttack: (
+    _: Subject,
+    asked: Asked,
+    found: readonly AttackViolation[],
+    question: Question,
+  ) => confirmAttack(asked, found, question),
 
   confirmLostPace: (_: Subject, asked: Asked, steady: SteadyPace) => confirmLostPace(asked, steady),
 }
@@ -108,11 +75,9 @@ export type StepArguments<S extends Step> = (typeof steps)[S] extends (
 ) => unknown
   ? A
   : never
+export type StepResult<S extends Step> = ReturnType<(typeof steps)[S]>
 
-export interface Task {
-  readonly protocol: string
-  readonly settings: StudySettings
-  readonly calibration: Calibration | undefined
+export interface Task extends Subject {
   readonly step: Step
   readonly given: readonly unknown[]
 }
@@ -121,17 +86,13 @@ export interface TaskResult {
   readonly value?: unknown
   /** What is wrong with the author's file. */
   readonly mistake?: string
-  readonly violations: readonly AttackViolation[]
-  readonly blocks: number
 }
 
 export function runTask(task: Task): TaskResult {
   try {
-    const subject = new Subject(task)
-    const value = Reflect.apply(steps[task.step], steps, [subject, ...task.given])
-    return { value, ...subject.notes }
+    return { value: Reflect.apply(steps[task.step], steps, [task, ...task.given]) }
   } catch (error) {
-    if (error instanceof RuleError) return { mistake: error.message, violations: [], blocks: 0 }
+    if (error instanceof RuleError) return { mistake: error.message }
     throw error
   }
 }

@@ -1,5 +1,5 @@
 import { defineChain } from '@quorate/core'
-import { selfishMining } from '@quorate/core/user-chains/incentives/study'
+import { selfishMining } from '@quorate/core/user-chains/strategy'
 import { expect, test } from 'vitest'
 import { confirmAttack } from './violations.ts'
 
@@ -10,6 +10,7 @@ const askedOf = (protocol: string) => ({
   seed: 1,
   parameters: {},
   policy: undefined,
+  budgetFactor: 1,
 })
 
 test('a failure that the simulator does not show is not confirmed', () => {
@@ -21,7 +22,7 @@ test('a failure that the simulator does not show is not confirmed', () => {
     hashShare: 0.3,
     strategy: selfishMining,
   } as const
-  expect(confirmAttack(askedOf(name), [found])).toMatchObject({ isConfirmed: false })
+  expect(confirmAttack(askedOf(name), [found], 'payments')).toMatchObject({ isConfirmed: false })
 })
 
 test('the run that is printed has the least hash share that the simulator confirms', () => {
@@ -38,7 +39,7 @@ test('the run that is printed has the least hash share that the simulator confir
     (hashShare) =>
       ({ failure: 'failed rule', message: '', height: 1, hashShare, strategy }) as const,
   )
-  expect(confirmAttack(askedOf(name), found)).toMatchObject({
+  expect(confirmAttack(askedOf(name), found, 'cheating')).toMatchObject({
     isConfirmed: true,
     violation: {
       property: 'assertion',

@@ -1,5 +1,6 @@
 import { Experiment, planOf, replayCommand } from '@quorate/core/experiments'
 import { lostPaceScenario } from '@quorate/core/experiments/verdict/pace'
+import { Budget, budgets } from '@quorate/core/user-chains/budget'
 import { propertyOfFailure } from '@quorate/core/user-chains/incentives/broken-chain'
 import type { AttackViolation } from '@quorate/core/user-chains/incentives/study'
 import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
@@ -7,10 +8,15 @@ import { type Asked, type ShownAttack, shownAttack } from './shown-attack.ts'
 
 // The lottery is only a model of the nodes. So what it finds counts as a violation only if the simulator shows it too.
 
+/** The three questions that a report answers. */
+export type Question = 'pace' | 'cheating' | 'payments'
+
 /** A way to break the chain, together with a simulated run that tried to reproduce the failure. */
 export interface ChainViolation extends ShownAttack {
   /** What happens to the chain. */
   readonly failure: 'split' | 'stopped' | 'slow' | 'fast' | 'failed rule'
+  /** The question whose answer reports the failure. */
+  readonly question: 'pace' | 'cheating' | 'payments'
   /** The property that the run checks. */
   readonly property: string
   readonly message: string
@@ -35,7 +41,11 @@ const earlyBlocks = 2_000
  * Simulates the attacks that caused one kind of failure, until one causes it there too.
  * @param found at least one
  */
-export function confirmAttack(asked: Asked, found: readonly AttackViolation[]): Confirmation {
+export function confirmAttack(
+  asked: Asked,
+  found: readonly AttackViolation[],
+  question: Question,
+): Confirmation {
   const attempts = attemptsOf(found).map(
     ([{ failure, strategy, hashShare, height, message }, seed]) => {
       const property = propertyOfFailure[failure]
@@ -43,6 +53,7 @@ export function confirmAttack(asked: Asked, found: readonly AttackViolation[]): 
       const fromHashShare = found.reduce((least, one) => Math.min(least, one.hashShare), 1)
       return {
         failure,
+        question,
         property,
         message,
         fromHashShare,
@@ -50,7 +61,7 @@ export function confirmAttack(asked: Asked, found: readonly AttackViolation[]): 
       }
     },
   )
-  return firstConfirmed(attempts)
+  return firstConfirmed(attempts, asked)
 }
 
 /** First the least hash shares that broke the chain early. Then the greatest, with which that is most likely. */
@@ -71,10 +82,8 @@ function attemptsOf(found: readonly AttackViolation[]): [AttackViolation, seed: 
 }
 
 /** Simulates honest miners that have lost the pace. */
-export function confirmLostPace(
-  { protocol, nodes, parameters }: Asked,
-  steady: SteadyPace,
-): Confirmation {
+export function confirmLostPace(asked: Asked, steady: SteadyPace): Confirmation {
+  const { protocol, nodes, parameters } = asked
   const { direction: failure, height } = steady.lost as NonNullable<SteadyPace['lost']>
   const property = propertyOfFailure[failure]
   const attempts = [1, 2, 3].map((seed) => {
@@ -85,17 +94,29 @@ export function confirmLostPace(
     const explanation = 'There is no attacker: all miners are honest.'
     const shown = { explanation, scenario, command: replayCommand(scenario), hashShare: 0 }
     const message = `the chain was far too ${failure} by height ${height}`
-    return { failure, property, message, fromHashShare: 0, ...shown }
+    return { failure, question: 'pace' as const, property, message, fromHashShare: 0, ...shown }
   })
-  return firstConfirmed(attempts)
+  return firstConfirmed(attempts, asked)
 }
 
-function firstConfirmed(attempts: readonly ChainViolation[]): Confirmation {
+/** The budget is checked after so many events of a run. */
+const sliceEvents = 1_000
+
+function firstConfirmed(
+  attempts: readonly ChainViolation[],
+  { budgetFactor }: Asked,
+): Confirmation {
+  const budget = new Budget(Math.max(1, budgetFactor) * budgets.confirmation)
   for (const attempt of attempts) {
-    const { verdict, properties } = new Experiment(planOf(attempt.scenario)).complete().report(0)
-    const witness = properties.find(({ name }) => name === attempt.property)?.witness
-    if (verdict === 'violated' && witness)
-      return { violation: { ...attempt, message: witness.message }, isConfirmed: true }
+    const part = budget.part(1 / 2)
+    const experiment = new Experiment(planOf(attempt.scenario))
+    while (!experiment.advance(sliceEvents)) if (part.isSpent) experiment.halt('the budget')
+    const { verdict, properties } = experiment.report(0)
+    const message = properties.find(({ name }) => name === attempt.property)?.witness?.message
+    // A majority that slows the chain down violates the same property as one that speeds it up.
+    const isSameFailure = attempt.failure !== 'fast' || message?.includes('too fast')
+    if (verdict === 'violated' && message && isSameFailure)
+      return { violation: { ...attempt, message }, isConfirmed: true }
   }
   return { violation: attempts.at(-1) as ChainViolation, isConfirmed: false }
 }

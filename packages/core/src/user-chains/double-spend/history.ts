@@ -1,15 +1,17 @@
 import type { Random } from '../../model/index.ts'
 import { LinkedBlock } from '../block.ts'
+import type { Budget } from '../budget.ts'
+import { equalMiners } from '../miner-group.ts'
 import { ownBlockRejected } from '../own-block.ts'
 import type { Rules } from '../rules.ts'
-import { Miners, nextFindMs } from './miners.ts'
+import { BranchMiners } from './branch-miners.ts'
 import type { Fork, FoundBlock } from './observer.ts'
 
 /** More than one of Bitcoin's retarget periods. */
 const warmUpBlocks = 2_100
 /** Races start from any of this many blocks, which are two of Bitcoin's periods. */
 const startBlocks = 4_032
-export const historyBlocks = warmUpBlocks + startBlocks
+const historyBlocks = warmUpBlocks + startBlocks
 
 /** The chain that all nodes have mined honestly before an attack. */
 export interface History {
@@ -21,15 +23,13 @@ export interface History {
 }
 
 /** @throws RuleError */
-export function mineHistory(rules: Rules, random: Random): History {
+export function mineHistory(rules: Rules, random: Random, budget: Budget): History {
   const base = LinkedBlock.genesis(0)
-  const fork: Fork = { rules, meter: { work: 0 }, history: [base], base, honest: [], secret: [] }
-  const makers = Array.from({ length: rules.nodes }, (_, node) => node)
-  const miners = new Miners(fork, fork.honest, makers, 1)
+  const fork: Fork = { rules, history: [base], base, honest: [], secret: [] }
+  const miners = new BranchMiners(fork, fork.honest, equalMiners(rules, 1))
   const depths: number[] = []
-  for (let atMs = 0; miners.tip.height < historyBlocks; ) {
-    atMs = nextFindMs(fork, [miners], atMs, random)
-    miners.find(atMs, random)
+  for (let atMs = 0; miners.tip.height < historyBlocks && !budget.isSpent; ) {
+    atMs = miners.findAlone(atMs, random)
     const { tip } = miners
     const view = miners.observer.viewAt(Math.floor(atMs))
     if (rules.head(tip.parent, tip, view) !== tip) throw ownBlockRejected('head', tip)
@@ -42,5 +42,7 @@ export function mineHistory(rules: Rules, random: Random): History {
 
 /** The block after which a race starts. It may be anywhere in a retarget period. */
 export function drawBase({ blocks }: History, random: Random): FoundBlock {
-  return blocks[warmUpBlocks + random.below(startBlocks)] as FoundBlock
+  // The budget may have shortened the history.
+  const first = Math.floor((blocks.length * warmUpBlocks) / historyBlocks)
+  return blocks[first + random.below(blocks.length - first)] as FoundBlock
 }

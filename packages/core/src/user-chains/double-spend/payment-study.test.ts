@@ -8,8 +8,8 @@ import type { Chance } from './sampling.ts'
 
 const intervalMs = 10_000
 
-function study(declared: ChainRules, hashShares: number[], seed = 1, work = 30_000) {
-  const report = studyPayments(new Rules(declared, 4, { intervalMs }), seed, { hashShares, work })
+function study(declared: ChainRules, hashShares: number[], seed = 1, blocks = 30_000) {
+  const report = studyPayments(new Rules(declared, 4, { intervalMs }), seed, { hashShares, blocks })
   const attackers = report.attackers.map((attacker) => ({
     ...attacker,
     at: (depth: number) => attacker.byDepth[report.depths.indexOf(depth)] as Chance,
@@ -41,7 +41,7 @@ describe('if the most work wins', () => {
 
   test('a small chance is measured closely, and a seed gives the same plain data', () => {
     const run = () =>
-      studyPayments(new Rules({}, 4, { intervalMs }), 1, { hashShares: [0.1], work: 50_000 })
+      studyPayments(new Rules({}, 4, { intervalMs }), 1, { hashShares: [0.1], blocks: 50_000 })
     const report = run()
     const final = report.attackers[0]?.final as Chance
     expect(final.high / final.low).toBeLessThan(1.5)
@@ -92,21 +92,36 @@ test('if the most blocks win, a small attacker lowers its difficulty with late t
   expect(attacker?.final?.low).toBeGreaterThan(0.5)
 })
 
-test('a penalty for late blocks, as in Horizen, protects only deep payments', () => {
-  const rules: ChainRules = {
-    head(current, added, { receivedAtMs }) {
-      const fork = current.commonAncestor(added)
-      const firstMs = receivedAtMs(added.ancestor(added.height - fork.height - 1))
-      const ours = current.latest(current.height - fork.height)
-      const delay = ours.filter((block) => receivedAtMs(block) < firstMs).length
-      const penalty = delay < 5 ? 0 : (delay * (delay + 1)) / 2
-      return added.height - penalty > current.height ? added : current
-    },
+test('a penalty for late blocks does not stop an attacker that publishes its branch at once', () => {
+  const head: ChainRules['head'] = (current, added, { receivedAtMs }) => {
+    const fork = current.commonAncestor(added)
+    const firstMs = receivedAtMs(added.ancestor(added.height - fork.height - 1))
+    const ours = current.latest(current.height - fork.height)
+    const delay = ours.filter((block) => receivedAtMs(block) < firstMs).length
+    const penalty = delay < 5 ? 0 : (delay * (delay + 1)) / 2
+    return added.height - penalty > current.height ? added : current
   }
-  const [attacker] = study(rules, [0.4], 1, 100_000).attackers
-  expect(attacker?.at(2).low).toBeGreaterThan(rosenfeldProbability(0.4, 2) / 3)
-  expect(attacker?.at(6).value).toBeLessThan(0.001)
-  expect(attacker?.at(6).high).toBeLessThan(rosenfeldProbability(0.4, 6) / 2)
+  const [attacker] = study({ head }, [0.4]).attackers
+  expect(attacker?.strategy.parameters.attackPublishesAt).toBe(1)
+  expect(attacker?.at(6).low).toBeLessThan(rosenfeldProbability(0.4, 6))
+  expect(attacker?.at(6).high).toBeGreaterThan(rosenfeldProbability(0.4, 6))
+})
+
+test('an author’s policy takes part, with its own timestamps', () => {
+  const head: ChainRules['head'] = (current, added) =>
+    added.work > current.work || (added.maker === 0 && added.timeMs === 7) ? added : current
+  const chain = { head, policies: { seven: { timeMs: () => 7 } } }
+  const [plain] = study({ head }, [0.1], 1, 3_000).attackers
+  const [attacker] = study(chain, [0.1], 1, 3_000).attackers
+  expect(plain?.final?.high).toBeLessThan(0.01)
+  expect(attacker?.strategy.attack).toBe('seven')
+  expect(attacker?.final?.value).toBeCloseTo(1, 6)
+})
+
+test('a weaker attacker never gets a higher bound than a stronger one', () => {
+  const { attackers } = study(checkpointAt(4), [0.1, 0.2, 0.3, 0.4], 1, 3_000)
+  const bounds = attackers.map(({ at }) => at(12).high)
+  expect(bounds).toEqual(bounds.toSorted((left, right) => left - right))
 })
 
 test('a fork choice that reads the whole tree gets shorter races', () => {

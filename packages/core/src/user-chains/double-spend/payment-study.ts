@@ -1,12 +1,15 @@
 import { Random } from '../../model/index.ts'
+import { Budget, budgets } from '../budget.ts'
+import type { PolicyChoices } from '../built-in-policies.ts'
 import type { Rules } from '../rules.ts'
 import { type History, mineHistory } from './history.ts'
-import { type ReversalChances, reversalChances } from './reversal-chances.ts'
-import { runRace } from './secret-race.ts'
+import { searchPaymentAttacks } from './payment-attacks.ts'
+import { runRace } from './race.ts'
+import type { ReversalChances } from './reversal-chances.ts'
 
 /**
- * The chances that an attacker undoes a payment, under a chain's own rules. The attacker has mined one block in
- * advance, and publishes its secret branch once the honest nodes would switch to it.
+ * The chances that the best attack which was found undoes a payment, under a chain's own rules. The attacker has mined
+ * one block in advance.
  */
 export interface PaymentsReport {
   /**
@@ -16,61 +19,77 @@ export interface PaymentsReport {
   readonly depths: readonly number[]
   /** The number of confirmations at which a block typically becomes final. Null if no block became final. */
   readonly finalDepth: number | null
+  /** The honest blocks on which `finalDepth` was measured. */
+  readonly historyBlocks: number
   /** A simulated race between the attacker and the honest miners ends when either branch has this many blocks. */
   readonly maxRaceBlocks: number
   /** One entry for each share of the hash power, in ascending order. */
   readonly attackers: readonly ReversalChances[]
+  /** Whether the budget has ended a measurement early, which widens its confidence intervals. */
+  readonly isCutShort: boolean
 }
 
-/** What to study. The default is the whole report. */
+/** What to study. */
 export interface PaymentsScope {
   readonly hashShares: readonly number[]
-  /** The budget for each share, in mined blocks. */
-  readonly work: number
+  /** The blocks of all races with one attack and one share, if the budget allows them. */
+  readonly blocks: number
+  readonly budgetFactor: number
+  /** More false timestamps to try. */
+  readonly lies: readonly Partial<PolicyChoices>[]
 }
 
 const wholeReport: PaymentsScope = {
   hashShares: [0.1, 0.2, 0.3, 0.4, 0.45, 0.51, 0.6, 0.75],
-  work: 200_000,
+  blocks: 70_000,
+  budgetFactor: 1,
+  lies: [],
 }
 
 const shallowDepths = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 20, 25, 30]
 const deepDepths = [50, 100, 200, 300, 500, 1_000, 2_000, 5_000, 10_000]
 /** After the greatest depth, a race may go on for the longest of these lengths at which it is not too costly. */
 const trialBlocks = [30, 50, 100, 200, 500]
-const maxTrialWork = 50_000
+/** The greatest shares of the budget for the history, for a race of a large majority, and for a race that is hopeless. */
+const budgetShares = { history: 1 / 10, majorityRace: 1 / 150, hopelessRace: 1 / 1_500 }
 
 /**
  * Measures the chances of double spending on a mined chain. Node 0 attacks, and the other nodes share the rest of the
  * hash power equally. The same rules and seed always give the same result.
  * @throws RuleError
  */
-export function studyPayments(rules: Rules, seed: number, scope = wholeReport): PaymentsReport {
+export function studyPayments(
+  rules: Rules,
+  seed: number,
+  given: Partial<PaymentsScope> = {},
+): PaymentsReport {
+  const blocks = wholeReport.blocks * (given.budgetFactor ?? 1)
+  const scope = { ...wholeReport, blocks, ...given }
   const random = new Random(seed).split('payments')
-  const history = mineHistory(rules, random.split('history'))
-  const { depths, maxBlocks } = planRaces(history, random.split('plan'))
-  const attackers: ReversalChances[] = []
-  for (const hashShare of scope.hashShares) {
-    const settings = { history, hashShare, depths, maxBlocks }
-    const stream = random.split(String(hashShare))
-    attackers.push(reversalChances(settings, scope.work, stream, attackers.at(-1)))
-  }
-  return { depths, finalDepth: history.finalDepth ?? null, maxRaceBlocks: maxBlocks, attackers }
+  const budget = new Budget(scope.budgetFactor * budgets.payments)
+  const history = mineHistory(rules, random.split('history'), budget.part(budgetShares.history))
+  const historyBlocks = history.blocks.length - 1
+  const maxHopelessBlocks =
+    (budgetShares.hopelessRace * budget.operations) / (budget.used / historyBlocks)
+  const { depths, maxBlocks } = planRaces(history, maxHopelessBlocks, random.split('plan'), budget)
+  const found = searchPaymentAttacks({ history, depths, maxBlocks }, scope, random, budget)
+  const finalDepth = history.finalDepth ?? null
+  return { depths, finalDepth, historyBlocks, maxRaceBlocks: maxBlocks, ...found }
 }
 
 /**
  * Chooses the depths and the length of a race, from trial races of a large majority. The depths reach beyond that of
- * `final`, and beyond that of a checkpoint which stops the majority. A costly fork choice gets shorter races.
+ * `final`, and beyond that of a checkpoint which stops the majority. Costly rules get shorter races.
  */
-function planRaces(history: History, random: Random) {
+function planRaces(history: History, maxCatchUpBlocks: number, random: Random, budget: Budget) {
   const { finalDepth = 1 } = history
-  let [catchUpBlocks, reach] = [0, finalDepth + 1]
-  for (const blocks of trialBlocks) {
+  let [catchUpBlocks, reach] = [trialBlocks[0] as number, finalDepth + 1]
+  for (const blocks of trialBlocks.filter((one) => one <= maxCatchUpBlocks)) {
     const depths = [...shallowDepths, ...deepDepths].filter((depth) => depth <= blocks)
     const settings = { history, hashShare: 0.9, policy: {}, depths, maxBlocks: blocks + 1 }
-    const meter = { work: 0 }
-    const { undone } = runRace(settings, 'plain', meter, random)
-    if (meter.work > maxTrialWork && catchUpBlocks > 0) break
+    const part = new Budget(budgetShares.majorityRace * budget.operations)
+    const { undone } = runRace(settings, 'plain', random, part)
+    if (part.isSpent) break
     catchUpBlocks = blocks
     reach = Math.max(finalDepth + 1, depths[undone.length] ?? 0)
   }

@@ -5,8 +5,8 @@ import { chanceText, isMeasured } from './chance-text.ts'
 import { studyPayments } from './payment-study.ts'
 import type { ReversalChances } from './reversal-chances.ts'
 
-/** Half of the report's budget, because the lab's first picture waits for it. */
-const work = 100_000
+/** The lab's first picture waits for the chances, and needs them for only one of the report's eight shares. */
+const scope = { blocks: 100_000, budgetFactor: 1 / 2 }
 
 /** The lab records a run again for each jump back and each new fault, so it asks for the same chances many times. */
 const lastSummaries = new WeakMap<
@@ -24,7 +24,7 @@ export function reversalSummaryOf(rules: Rules, hashShare: number): ReversalSumm
 
 function measure(rules: Rules, hashShare: number): ReversalSummary | undefined {
   try {
-    const { depths, attackers } = studyPayments(rules, 1, { hashShares: [hashShare], work })
+    const { depths, attackers } = studyPayments(rules, 1, { ...scope, hashShares: [hashShare] })
     const { byDepth, followsMostWork } = attackers[0] as ReversalChances
     const chances = byDepth
       .filter((_, i) => depths[i] === i + 1)

@@ -1,5 +1,6 @@
-import type { NodeId, Random } from '../../model/index.ts'
-import { Miners, nextFindMs } from './miners.ts'
+import type { Random } from '../../model/index.ts'
+import { equalMiners, firstHonestNode } from '../miner-group.ts'
+import { BranchMiners } from './branch-miners.ts'
 import { allOf, type Fork, type FoundBlock, Observer } from './observer.ts'
 
 /** A split counts as lasting if it survives this many honest blocks, while the attacker finds none. */
@@ -10,40 +11,26 @@ export const splitBlocks = 100
  * attacker stops, and the honest miners go on.
  * @returns the honest blocks after which the node is on their branch; `splitBlocks` if it is still on the attacker's
  */
-export function blocksUntilRejoined(
-  fork: Fork,
-  makers: readonly NodeId[],
-  fromMs: number,
-  random: Random,
-): number {
+export function blocksUntilRejoined(fork: Fork, fromMs: number, random: Random): number {
   const { rules, secret } = fork
   const sinceMs = Math.floor(fromMs)
   const tip = secret.at(-1) as FoundBlock
   const honest = [...fork.honest]
-  const miners = new Miners(fork, honest, makers, 1)
+  const miners = new BranchMiners(fork, honest, equalMiners(rules, 1, firstHonestNode))
   const node = new Observer(fork, [allOf(secret, sinceMs), allOf(honest, sinceMs)])
   for (let blocks = 0, atMs = fromMs; blocks < splitBlocks; blocks += 1) {
     if (rules.head(tip, miners.tip, node.viewAt(Math.floor(atMs))) !== tip) return blocks
-    atMs = nextFindMs(fork, [miners], atMs, random)
-    miners.find(atMs, random)
+    atMs = miners.findAlone(atMs, random)
   }
   return staysOnSecretBranch(fork, sinceMs, sinceMs) ? splitBlocks : 0
 }
 
 /** Whether that node is still on the attacker's branch then, if the honest nodes refuse it in `valid` and not in `head`. */
-export function isSplitByValidity(
-  fork: Fork,
-  makers: readonly NodeId[],
-  fromMs: number,
-  random: Random,
-): boolean {
+export function isSplitByValidity(fork: Fork, fromMs: number, random: Random): boolean {
   const later = { ...fork, honest: [...fork.honest] }
-  const miners = new Miners(later, later.honest, makers, 1)
+  const miners = new BranchMiners(later, later.honest, equalMiners(fork.rules, 1, firstHonestNode))
   let atMs = fromMs
-  for (let blocks = 0; blocks < splitBlocks; blocks += 1) {
-    atMs = nextFindMs(later, [miners], atMs, random)
-    miners.find(atMs, random)
-  }
+  for (let blocks = 0; blocks < splitBlocks; blocks += 1) atMs = miners.findAlone(atMs, random)
   return staysOnSecretBranch(later, Math.floor(fromMs), Math.floor(atMs))
 }
 

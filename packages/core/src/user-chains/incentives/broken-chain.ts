@@ -23,13 +23,3 @@ export class BrokenChain extends Error {
     this.height = height
   }
 }
-
-/** @returns undefined if an attack broke the chain, which its study has then noted */
-export function unlessBroken<T>(measure: () => T): T | undefined {
-  try {
-    return measure()
-  } catch (error) {
-    if (error instanceof BrokenChain) return undefined
-    throw error
-  }
-}

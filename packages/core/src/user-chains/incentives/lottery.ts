@@ -1,13 +1,21 @@
 import type { Random } from '../../model/index.ts'
-import { type Branch, completeBlock, PolicyError, Race, respond } from '../attacker.ts'
+import { type Branch, PolicyError, Race, respond } from '../attacker.ts'
 import { type Block, LinkedBlock } from '../block.ts'
+import type { Budget } from '../budget.ts'
 import type { ChainView, MiningPolicy } from '../declaration.ts'
-import { nextBlockTimeMs } from '../next-block-time.ts'
+import {
+  attackerNode,
+  equalMiners,
+  firstHonestNode,
+  MinerGroup,
+  nextFindMs,
+  steadyMiners,
+} from '../miner-group.ts'
 import { ownBlockRejected } from '../own-block.ts'
 import { lostPace, maxPaceFactor } from '../pace/pace-limit.ts'
 import { RuleError, type Rules } from '../rules.ts'
 import { BrokenChain } from './broken-chain.ts'
-import { type FoundBlock, HonestMiners, roundOf } from './honest-miners.ts'
+import { type FoundBlock, HonestNodes, roundOf } from './honest-nodes.ts'
 
 // The model of Eyal and Sirer, without messages, disks or hashing: each round draws who finds the next block and
 // when, and every published block reaches all miners at once. It is a few hundred times faster than the simulator.
@@ -19,12 +27,18 @@ export interface LotterySettings {
   readonly gamma: number
   /** The blocks of the chain that are not measured. */
   readonly warmUpBlocks: number
-  readonly batchBlocks: number
+  /** The blocks in which the chain may still be far from its target, so that its pace is not judged. */
+  readonly startUpBlocks: number
+  /** The blocks that are measured, unless the budget ends first. */
+  readonly blocks: number
   readonly batches: number
+  /** After so many operations, the run ends as soon as it has measured about as many blocks as its warm-up has. */
+  readonly shortenedAtOperations?: number
 }
 
 /** What consecutive blocks of the final chain have paid. */
 export interface Batch {
+  readonly blocks: number
   readonly attackerRewards: number
   readonly allRewards: number
   readonly elapsedMs: number
@@ -36,7 +50,10 @@ export interface Batch {
   readonly excessLongWins: number
 }
 
-const attacker = 0
+export function blocksOf(batches: readonly Batch[]): number {
+  return batches.reduce((sum, { blocks }) => sum + blocks, 0)
+}
+
 /** Far more than a tie lasts, even if the attacker prolongs it. */
 const maxSplitRounds = 1_000
 const maxStalledRounds = 2_000
@@ -44,6 +61,15 @@ const maxStalledRounds = 2_000
 const paceCheckRounds = 16
 /** A rule may start far from its target, but not this far. */
 const maxStartingError = 1e6
+/**
+ * Under any rules, a majority can make the chain slow for a while, and then make up for the lost blocks in a burst. So a
+ * majority has broken the pace only if the chain also has this many times the blocks that its age allows.
+ */
+const minScheduleFactor = 2
+/** About 35,000 years. Beyond that, the search for a valid timestamp would lose its milliseconds in rounding. */
+const maxTimeMs = 2 ** 50
+/** Shorter batches would not be nearly independent. */
+const minBatchBlocks = 20
 
 class Lottery {
   readonly #rules: Rules
@@ -51,13 +77,11 @@ class Lottery {
   readonly #settings: LotterySettings
   readonly #random: Random
   /** `far` hears an honest block before the attacker's answer to it, and `near` after. */
-  readonly far: HonestMiners
-  readonly #near: HonestMiners
+  readonly far: HonestNodes
+  readonly #near: HonestNodes
+  readonly #attacker: MinerGroup<number>
+  readonly #groups: readonly MinerGroup<number>[]
   readonly #branch: Branch<number>
-  /** Of the attacker's next block. */
-  #ownDifficulty = 1
-  /** The time for which the difficulties were computed, if they depend on it. */
-  #ratedAtMs = 0
   /** By round: the true time, and the sums of the control variates. */
   readonly #atMs = [0]
   readonly #excessWins = [0]
@@ -76,16 +100,21 @@ class Lottery {
     this.#settings = settings
     this.#random = random
     const genesis = LinkedBlock.genesis(0)
-    this.far = new HonestMiners(rules, genesis)
-    this.#near = settings.gamma > 0 ? new HonestMiners(rules, genesis) : this.far
+    const { hashShare, gamma } = settings
+    const nodesWith = (share: number) =>
+      new HonestNodes(rules, genesis, equalMiners(rules, share * (1 - hashShare), firstHonestNode))
+    this.far = nodesWith(1 - gamma)
+    this.#near = gamma > 0 ? nodesWith(gamma) : this.far
+    const own = steadyMiners([hashShare], attackerNode)
+    this.#attacker = new MinerGroup(rules, own, genesis, this.far, policy)
+    this.#groups = [...new Set([this.#attacker, this.#near.miners, this.far.miners])]
     this.#branch = { tip: genesis, secret: [] }
   }
 
-  /** Whether no race can undo the block at this height any more. An author's policy may never end its race. */
-  hasSettled(height: number): boolean {
+  /** The height up to which no race can undo the chain any more. An author's policy may never end its race. */
+  get settledHeight(): number {
     const { head } = this.far
-    if (head.height < height) return false
-    return head.height > 2 * height || this.#branch.tip.commonAncestor(head).height >= height
+    return Math.max(head.height >> 1, this.#branch.tip.commonAncestor(head).height)
   }
 
   /** @throws BrokenChain, or RuleError */
@@ -93,28 +122,30 @@ class Lottery {
     const { far } = this
     const [near, random] = [this.#near, this.#random]
     const effort = random.exponential(1)
-    const atMs = this.#nextTimeMs(effort)
-    const { hashShare, gamma } = this.#settings
-    const ownRate = hashShare / this.#ownDifficulty
-    const nearRate = ((1 - hashShare) * gamma) / near.difficulty
-    const rate = this.#rate()
+    const fromMs = lastOf(this.#atMs)
+    const atMs = nextFindMs(this.#rules, this.#groups, fromMs, effort)
+    if (!(atMs < maxTimeMs)) throw this.#lostPace('slow')
+    const ownRate = this.#attacker.rateAt(atMs)
+    const nearRate = near === far ? 0 : near.miners.rateAt(atMs)
+    const farRate = far.miners.rateAt(atMs)
+    const rate = ownRate + nearRate + farRate
     const ticket = random.next() * rate
     const isOwn = ticket < ownRate
     const excessWin = (isOwn ? 1 : 0) - ownRate / rate
     this.#atMs.push(atMs)
-    addTo(this.#excessTime, effort - 1)
-    addTo(this.#excessWins, excessWin)
-    addTo(this.#excessLongWins, excessWin * (effort - 1))
-    const view = far.viewAt(Math.floor(atMs))
-    const nearView = near === far ? view : near.viewAt(view.nowMs)
+    this.#excessTime.push(lastOf(this.#excessTime) + effort - 1)
+    this.#excessWins.push(lastOf(this.#excessWins) + excessWin)
+    this.#excessLongWins.push(lastOf(this.#excessLongWins) + excessWin * (effort - 1))
     const hash = random.next()
     const honestTicket = ticket - ownRate
     let block: FoundBlock
-    if (isOwn) block = this.#ownBlock(view, hash)
-    else if (honestTicket < nearRate) block = near.newBlock(nearView, honestTicket / nearRate, hash)
-    else block = far.newBlock(view, (honestTicket - nearRate) / (rate - ownRate - nearRate), hash)
+    if (isOwn) block = this.#attacker.blockAt(atMs, 0, hash)
+    else if (honestTicket < nearRate)
+      block = near.miners.blockAt(atMs, honestTicket / nearRate, hash)
+    else block = far.miners.blockAt(atMs, (honestTicket - nearRate) / farRate, hash)
     block.data = this.#atMs.length - 1
-    this.#spread(block, view, nearView)
+    const nowMs = Math.floor(atMs)
+    this.#spread(block, far.viewAt(nowMs), near.viewAt(nowMs))
     this.#checkAgreement(block.data)
     this.#checkGrowth(isOwn)
     if (block.data % paceCheckRounds === 0) this.#checkPace(atMs)
@@ -128,12 +159,13 @@ class Lottery {
     for (let i = 0; i < blocks; i += 1, before = before.parent) {
       for (const payment of this.#rules.reward(before)) {
         allRewards += payment[1]
-        if (payment[0] === attacker) attackerRewards += payment[1]
+        if (payment[0] === attackerNode) attackerRewards += payment[1]
       }
     }
     const growthOf = (sums: number[]) =>
       (sums[roundOf(last)] as number) - (sums[roundOf(before)] as number)
     return {
+      blocks,
       attackerRewards,
       allRewards,
       elapsedMs: growthOf(this.#atMs),
@@ -143,69 +175,26 @@ class Lottery {
     }
   }
 
-  /** Whether the attacker faces the same difficulty as the honest miners, if its timestamps are true. */
-  get #isOnHead(): boolean {
-    return this.#branch.tip === this.far.head && !this.#rules.hasReadMaker
-  }
-
-  /** The expected blocks of all miners per interval. */
-  #rate(): number {
-    const { hashShare, gamma } = this.#settings
-    const honestRate = gamma / this.#near.difficulty + (1 - gamma) / this.far.difficulty
-    return hashShare / this.#ownDifficulty + (1 - hashShare) * honestRate
-  }
-
-  /** When the next block is found. Afterwards, all difficulties are those of that time. */
-  #nextTimeMs(effort: number): number {
-    const rules = this.#rules
-    const { tip } = this.#branch
-    const fromMs = this.#atMs[this.#atMs.length - 1] as number
-    this.#ownDifficulty = this.#isOnHead
-      ? this.far.difficulty
-      : rules.uncheckedDifficulty(tip, attacker, Math.floor(fromMs))
-    if (!rules.hasReadTimestamp) return fromMs + (effort * rules.intervalMs) / this.#rate()
-    const atMs = nextBlockTimeMs(this.#rateAt, fromMs, effort, rules.intervalMs)
-    if (atMs !== this.#ratedAtMs) this.#rateAt(atMs)
-    return atMs
-  }
-
-  readonly #rateAt = (atMs: number): number => {
-    const { far } = this
-    this.#ratedAtMs = atMs
-    const view = far.viewAt(Math.floor(atMs))
-    far.updateDifficulty(view)
-    if (this.#near !== far) this.#near.updateDifficulty(this.#near.viewAt(view.nowMs))
-    const isLikeHonest = this.#isOnHead && !this.#policy.timeMs
-    this.#ownDifficulty = isLikeHonest ? far.difficulty : this.#ownBlock(view, 0.5).difficulty
-    return this.#rate()
-  }
-
-  #ownBlock(view: ChainView, hash: number): FoundBlock {
-    const block = new LinkedBlock(this.#branch.tip, attacker, view.nowMs, this.#ownDifficulty, hash)
-    this.#rules.stamp(block, view.nowMs)
-    completeBlock(this.#rules, this.#policy, block, view)
-    return block
-  }
-
   /** Lets the attacker answer a new block, and gives each group the public blocks in its order. */
   #spread(block: FoundBlock, view: ChainView, nearView: ChainView): void {
     const { far } = this
     const [rules, near, branch] = [this.#rules, this.#near, this.#branch]
-    const isOwn = block.maker === attacker
+    const isOwn = block.maker === attackerNode
     if (isOwn) {
       branch.secret.push(block)
       branch.tip = block
     } else {
-      far.hear(block, view, near)
+      far.hear(block, view)
       if (far.head === block.parent) throw ownBlockRejected('head', block)
     }
     const race = new Race(rules, branch, far.head, view, isOwn)
     for (const published of respond(this.#policy, race, branch)) {
       if (!far.has(published.parent) || !rules.valid(published, view)) break
-      far.hear(published, view, near)
-      if (near !== far) near.hear(published, nearView, far)
+      far.hear(published, view)
+      if (near !== far) near.hear(published, nearView)
     }
-    if (!isOwn && near !== far) near.hear(block, nearView, far)
+    if (!isOwn && near !== far) near.hear(block, nearView)
+    this.#attacker.tip = branch.tip
   }
 
   /** An attacker with a long lead can tie every block. That is no split, since the fork moves on with the chain. */
@@ -228,10 +217,11 @@ class Lottery {
   }
 
   #checkPace(nowMs: number): void {
-    const { head, difficulty } = this.far
+    const { head } = this.far
+    const { hashShare, startUpBlocks } = this.#settings
     const isStarting =
-      head.height < this.#settings.warmUpBlocks &&
-      Math.max(difficulty, 1 / difficulty) < maxStartingError
+      head.height < startUpBlocks &&
+      Math.max(head.difficulty, 1 / head.difficulty) < maxStartingError
     if (isStarting) return
     const paceBy = (timeMsOf: (block: Block) => number) =>
       lostPace(
@@ -243,27 +233,43 @@ class Lottery {
     // An attacker with a long lead publishes old blocks, and sometimes many at once. Neither changes the pace.
     const isSlow = paceBy(this.far.receivedAtMs) === 'slow'
     const isFast = paceBy((block) => this.#atMs[roundOf(block)] as number) === 'fast'
-    const failure = isSlow ? 'slow' : isFast && 'fast'
-    if (!failure) return
-    const message = `at height ${head.height}, the chain was more than ${maxPaceFactor} times too ${failure}`
-    throw new BrokenChain(failure, head.height, message)
+    const isAhead = head.height * this.#rules.intervalMs > minScheduleFactor * nowMs
+    const failure = isSlow ? 'slow' : isFast && (hashShare < 0.5 || isAhead) && 'fast'
+    if (failure) throw this.#lostPace(failure)
+  }
+
+  #lostPace(failure: 'slow' | 'fast'): BrokenChain {
+    const { height } = this.far.head
+    const message = `at height ${height}, the chain was more than ${maxPaceFactor} times too ${failure}`
+    return new BrokenChain(failure, height, message)
   }
 }
 
-/** @throws BrokenChain, also if a rule fails; PolicyError */
+/**
+ * @returns the batches, latest first. They are shorter if the budget has ended the run, and missing if they would be too short
+ * @throws BrokenChain, also if a rule fails; PolicyError
+ */
 export function mineBatches(
   rules: Rules,
   policy: MiningPolicy,
   settings: LotterySettings,
   random: Random,
+  budget: Budget,
 ): Batch[] {
-  const { warmUpBlocks, batchBlocks, batches } = settings
-  const endHeight = warmUpBlocks + batchBlocks * batches
+  const { warmUpBlocks, blocks, batches, shortenedAtOperations = budget.operations } = settings
+  const minBlocks = Math.min(blocks, Math.max(warmUpBlocks, 2 * minBatchBlocks * batches))
   const lottery = new Lottery(rules, policy, settings, random)
   const { far } = lottery
   try {
-    while (!lottery.hasSettled(endHeight)) lottery.round()
-    const last = far.head.ancestor(far.head.height - endHeight)
+    while (!budget.isSpent) {
+      const endHeight = warmUpBlocks + (budget.used < shortenedAtOperations ? blocks : minBlocks)
+      if (far.head.height >= endHeight && lottery.settledHeight >= endHeight) break
+      lottery.round()
+    }
+    const measured = Math.min(blocks, lottery.settledHeight - warmUpBlocks)
+    const batchBlocks = Math.floor(measured / batches)
+    if (batchBlocks < minBatchBlocks) return []
+    const last = far.head.ancestor(far.head.height - warmUpBlocks - measured)
     return Array.from({ length: batches }, (_, i) =>
       lottery.batchOf(last.ancestor(i * batchBlocks), batchBlocks),
     )
@@ -273,6 +279,4 @@ export function mineBatches(
   }
 }
 
-function addTo(sums: number[], value: number): void {
-  sums.push((sums[sums.length - 1] as number) + value)
-}
+const lastOf = (values: readonly number[]) => values[values.length - 1] as number

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
 import type { Block } from '../block.ts'
+import { budgets } from '../budget.ts'
 import type { ChainRules } from '../declaration.ts'
-import { attackPace, majorityShare } from './pace-attacks.ts'
-import { strategyText } from './strategy-text.ts'
+import { strategyText } from '../strategy-text.ts'
+import { attackPace } from './pace-attacks.ts'
 import { studyOf } from './testing/study.ts'
 
 const period = 50
@@ -26,7 +27,7 @@ const afterMedian: NonNullable<ChainRules['valid']> = ({ timeMs, parent }, { now
   timeMs > medianTimeMs(parent) && timeMs <= nowMs + aheadMs
 
 function violationsOf(rules: ChainRules) {
-  const study = studyOf(rules)
+  const study = studyOf(rules, 0, budgets.paceAttacks)
   attackPace(study)
   return study.violations.map(({ failure, hashShare, strategy }) => ({
     failure,
@@ -38,7 +39,7 @@ function violationsOf(rules: ChainRules) {
 test('a majority warps time if one period does not begin where the last one ended', () => {
   expect(violationsOf({ difficulty: retarget(1), valid: afterMedian })).toContainEqual({
     failure: 'fast',
-    hashShare: majorityShare,
+    hashShare: 0.6,
     explanation: expect.stringContaining('(a time warp)'),
   })
 })

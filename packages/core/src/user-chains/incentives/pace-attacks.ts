@@ -1,35 +1,221 @@
+import { Random } from '../../model/index.ts'
+import { Budget } from '../budget.ts'
 import { policyParameters } from '../built-in-policies.ts'
-import { timestampLies } from '../false-timestamps.ts'
-import { unlessBroken } from './broken-chain.ts'
-import { honestMining, type Strategy, type Study, withChoices } from './study.ts'
+import type { ChainDeclaration } from '../declaration.ts'
+import {
+  authorsStrategies,
+  honestMining,
+  keyOf,
+  type Strategy,
+  selfishMining,
+  withChoices,
+} from '../strategy.ts'
+import { type Batch, blocksOf } from './lottery.ts'
+import type { Study } from './study.ts'
+import { firstLies, type Lie, namedLies, neighbourOf, randomLie } from './timestamp-patterns.ts'
 
-// Attacks whose aim is to change the chain's pace, and not to earn more. The study notes those that succeed.
+// Attacks whose aim is to change the chain's pace, and not to earn more. Many lies get a short run, and the few that
+// changed the pace most get a long one. The study notes those that break the chain.
 
+/** Each side searches with its last share, and then finds the least of its shares with which an attack works. */
 const minorityShares = [0.05, 0.25, 0.45]
-/** With less, the honest miners now and then win a long race, and their timestamps end a time warp. */
-export const majorityShare = 0.6
-/** Bitcoin's time warp takes five periods to speed the chain up tenfold. */
-const settlingTimes = 10
-const minBlocks = 4_000
-const maxBlocks = 60_000
+/** With less than 60%, the honest miners now and then win a long race, and their timestamps end a time warp. */
+const majorityShares = [0.6, 0.9]
+export const maxAttackShare = majorityShares.at(-1) as number
 
-/** @param only the one strategy to try */
-export function attackPace(study: Study, only?: Strategy): void {
-  const { settlingBlocks, maxAheadIntervals, readsTimestamps } = study.calibration
-  const blocks = Math.min(
-    maxBlocks,
-    Math.max(minBlocks, settlingTimes * (settlingBlocks ?? maxBlocks)),
-  )
-  const survives = (strategy: Strategy, hashShare: number) =>
-    unlessBroken(() => study.longRun(strategy, hashShare, blocks)) !== undefined
-  // The search for revenue tries an author's policies with every minority.
-  for (const strategy of only ? [only] : study.ownStrategies) survives(strategy, majorityShare)
-  if (only || !readsTimestamps) return
-  const attackMaxLie = Math.max(maxAheadIntervals, policyParameters.attackMaxLie.initial)
-  const { timeWarp, inTurn, latest, once } = timestampLies
-  for (const attackTimestamps of [timeWarp, inTurn, latest, once]) {
-    const lying = withChoices(honestMining, { attackTimestamps, attackMaxLie })
-    if (!minorityShares.every((hashShare) => survives(lying, hashShare))) continue
-    survives(withChoices(lying, { attackWithholds: 1, attackExcludes: 1 }), majorityShare)
+/** Lengths of runs, as multiples of the warm-up and as limits. Bitcoin's time warp takes seven periods to break the chain. */
+const shortRun = { warmUps: 2, minBlocks: 600, maxBlocks: 15_000 }
+const longRun = { warmUps: 10, minBlocks: 4_000, maxBlocks: 60_000 }
+/** After the first lies, a side tries this many random ones, and as many changes to the best one so far. */
+const searchedLies = { minority: 15, majority: 40 }
+const longRunLies = 3
+/** The share of a side's budget for its short runs. */
+const shortRunsShare = 0.65
+/** A lie that speeds the chain up by this factor may raise a minority's income, or help a branch to get ahead. */
+const minUsefulSpeed = { minority: 1.02, alone: 1.5 }
+
+/** An attack that leaves the chain intact. */
+export interface PaceAttack {
+  readonly strategy: Strategy
+  readonly hashShare: number
+  /** How many times too fast the blocks came over the whole run. */
+  readonly speed: number
+  readonly blocks: number
+}
+
+export interface PaceAttacks {
+  /** The number of different strategies that were tried. */
+  readonly tried: number
+  /** Whether the budget ended the search early. */
+  readonly isCutShort: boolean
+  /** The strategies that were asked for by name, but for which the budget was too small. */
+  readonly overBudget: readonly Strategy[]
+  /** The fastest of the long runs. */
+  readonly fastest: PaceAttack | undefined
+  /** The lies that are worth trying for the other questions: those of a minority, and of a miner that is alone on its branch. */
+  readonly lies: { readonly minority: readonly Lie[]; readonly alone: readonly Lie[] }
+}
+
+const publishing = (lie: Lie) => withChoices(honestMining, lie)
+const excluding = (lie: Lie) => withChoices(selfishMining, { ...lie, attackExcludes: 1 })
+
+/**
+ * @param only the one strategy to try
+ * @throws RuleError
+ */
+export function attackPace(study: Study, only?: Strategy): PaceAttacks {
+  const { budget, calibration, rules } = study
+  const search = new PaceSearch(study)
+  const given = only ? [only] : authorsStrategies(rules.declared as ChainDeclaration)
+  const isSearched = !only && calibration.readsTimestamps
+  const givenBudget = budget.part(isSearched ? 1 / 3 : 1)
+  const overBudget = given.filter((strategy, i) => {
+    const part = givenBudget.part(1 / (given.length - i))
+    const shares = [...minorityShares, ...majorityShares]
+    return !search.runLong(strategy, shares, part)
+  })
+  const lies = { minority: [] as Lie[], alone: [] as Lie[] }
+  if (isSearched) {
+    const alone = search.side('majority', budget.part(0.55))
+    const minority = search.side('minority', budget.part(0.85))
+    lies.alone = fastestLie(alone, minUsefulSpeed.alone)
+    lies.minority = fastestLie(minority, minUsefulSpeed.minority)
+    // If the fork choice counts blocks, a minority can win with a branch whose difficulty it has lowered.
+    for (const lie of lies.alone) search.runLong(excluding(lie), minorityShares.slice(-1), budget)
+  }
+  const { tried, isCutShort, fastest } = search
+  return { tried: tried.size, isCutShort, overBudget, fastest, lies }
+}
+
+/** A lie with the speed of its short run. The speed is infinite or 0 if the lie broke the chain. */
+interface Trial {
+  readonly lie: Lie
+  readonly speed: number
+}
+
+/** @returns no lie if none reaches the speed */
+function fastestLie(trials: readonly Trial[], minSpeed: number): Lie[] {
+  const maxSpeed = trials.reduce((greatest, { speed }) => Math.max(greatest, speed), minSpeed)
+  const fastest = trials.find(({ speed }) => speed === maxSpeed)
+  return fastest ? [fastest.lie] : []
+}
+
+class PaceSearch {
+  readonly tried = new Set<string>()
+  isCutShort = false
+  fastest: PaceAttack | undefined = undefined
+  readonly #study: Study
+
+  constructor(study: Study) {
+    this.#study = study
+  }
+
+  /** @returns the lies that were tried, beginning with those that changed the pace most */
+  side(side: 'minority' | 'majority', budget: Budget): Trial[] {
+    const isMajority = side === 'majority'
+    const [shares, strategyOf] = isMajority
+      ? [majorityShares, excluding]
+      : [minorityShares, publishing]
+    const hashShare = shares.at(-1) as number
+    const trials = this.#shortRuns(side, hashShare, strategyOf, budget.part(shortRunsShare))
+    // One lie that breaks the chain in each direction is enough.
+    const breaking = [Number.POSITIVE_INFINITY, 0].flatMap(
+      (speed) => trials.find((one) => one.speed === speed && (speed > 0 || !isMajority)) ?? [],
+    )
+    for (const { lie } of breaking) this.#weaken(strategyOf(lie), shares, budget)
+    const promising = breaking.length > 0 ? [] : trials.slice(0, longRunLies)
+    for (const [i, { lie }] of promising.entries()) {
+      const found = this.#study.violations.length
+      // The most promising lie must get a whole run, even if the others then get none.
+      this.runLong(strategyOf(lie), [hashShare], budget.part(i === 0 ? 1 : 1 / 2))
+      if (this.#study.violations.length === found) continue
+      this.#weaken(strategyOf(lie), shares, budget)
+      break
+    }
+    return trials
+  }
+
+  /** @returns false if the budget was too small for a run */
+  runLong(strategy: Strategy, shares: readonly number[], budget: Budget): boolean {
+    const results = shares.map((hashShare, i) => {
+      const run = this.#run(strategy, hashShare, longRun, budget.part(1 / (shares.length - i)))
+      if (typeof run === 'string') return run
+      const [blocks, speed] = [blocksOf(run), this.#speedOf(run)]
+      if (speed > (this.fastest?.speed ?? 0)) this.fastest = { strategy, hashShare, speed, blocks }
+      return 'measured'
+    })
+    return !results.includes('over budget')
+  }
+
+  /** Tries a strategy that has broken the chain with the smaller shares, until one of them breaks it too. */
+  #weaken(strategy: Strategy, shares: readonly number[], budget: Budget): void {
+    const smaller = shares.slice(0, -1)
+    const found = this.#study.violations.length
+    for (const [i, hashShare] of smaller.entries())
+      if (this.#study.violations.length === found)
+        this.#run(strategy, hashShare, longRun, budget.part(1 / (smaller.length - i)))
+  }
+
+  #shortRuns(
+    side: 'minority' | 'majority',
+    hashShare: number,
+    strategyOf: (lie: Lie) => Strategy,
+    budget: Budget,
+  ): Trial[] {
+    const { calibration, settings, violations } = this.#study
+    const attackMaxLie = Math.max(
+      calibration.maxAheadIntervals,
+      policyParameters.attackMaxLie.initial,
+    )
+    const random = new Random(settings.seed).split(side)
+    const first = firstLies(Math.min(calibration.settlingBlocks ?? 0, shortRun.maxBlocks))
+    const searched = Math.ceil(searchedLies[side] * settings.budgetFactor)
+    const scoreOf = ({ speed }: Trial) => (side === 'majority' ? speed : Math.max(speed, 1 / speed))
+    const trials: Trial[] = []
+    for (let i = 0; i < first.length + 2 * searched; i += 1) {
+      const [best] = trials
+      if (i >= namedLies.length && best && scoreOf(best) === Number.POSITIVE_INFINITY) break
+      const isRandom = !best || i < first.length + searched
+      const next = first[i] ?? (isRandom ? randomLie(random) : neighbourOf(best.lie, random))
+      const lie = { ...next, attackMaxLie }
+      if (this.tried.has(keyOf(strategyOf(lie)))) continue
+      this.isCutShort ||= budget.isSpent
+      if (budget.isSpent) break
+      const found = violations.length
+      const part = new Budget(Math.min(budget.left, budget.operations / namedLies.length))
+      const run = this.#run(strategyOf(lie), hashShare, shortRun, part)
+      if (run === 'over budget') continue
+      const isFast = violations.length > found && violations.at(-1)?.failure === 'fast'
+      // The second half shows the trend. The batches are in reverse order.
+      const speed =
+        typeof run === 'object'
+          ? this.#speedOf(run.slice(0, 1))
+          : isFast
+            ? Number.POSITIVE_INFINITY
+            : 0
+      trials.push({ lie, speed })
+      trials.sort(
+        (left, right) =>
+          Number(scoreOf(right) > scoreOf(left)) - Number(scoreOf(right) < scoreOf(left)),
+      )
+    }
+    return trials
+  }
+
+  #run(strategy: Strategy, hashShare: number, length: typeof longRun, budget: Budget) {
+    const { warmUps, minBlocks, maxBlocks } = length
+    const { warmUpBlocks, calibration } = this.#study
+    const wanted = calibration.settlingBlocks === null ? maxBlocks : warmUps * warmUpBlocks
+    const blocks = 2 * Math.ceil(Math.min(maxBlocks, Math.max(minBlocks, wanted)) / 2)
+    const shape = { warmUpBlocks: 0, blocks, batches: 2 }
+    const run = this.#study.mine(strategy, hashShare, shape, 'pace', budget)
+    if (run !== 'over budget') this.tried.add(keyOf(strategy))
+    this.isCutShort ||= run === 'over budget' || (typeof run === 'object' && blocksOf(run) < blocks)
+    return run
+  }
+
+  #speedOf(batches: readonly Batch[]): number {
+    const elapsedMs = batches.reduce((sum, batch) => sum + batch.elapsedMs, 0)
+    return (blocksOf(batches) * this.#study.rules.intervalMs) / elapsedMs
   }
 }

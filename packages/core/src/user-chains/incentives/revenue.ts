@@ -9,9 +9,32 @@ import type { Batch } from './lottery.ts'
 export type Metric = 'share' | 'income'
 export const metrics: readonly Metric[] = ['share', 'income']
 
-const defaultControls = ['excessWins', 'excessTime'] as const
-/** A control that explains nothing only widens the margin, so the third is for rewards that vary. */
-const allControls = [...defaultControls, 'excessLongWins'] as const
+/** The batches from which a margin is computed. Fewer and longer batches are more nearly independent. */
+const minBatches = 16
+
+/** Joins consecutive batches of each run, as far as that leaves enough of them. */
+export function independentBatches(runs: readonly (readonly Batch[])[]): Batch[] {
+  const perRun = runs[0]?.length ?? 0
+  let size = 1
+  while (2 * size <= perRun && runs.length * perRun >= 2 * size * minBatches) size *= 2
+  return runs.flatMap((run) =>
+    Array.from({ length: perRun / size }, (_, i) =>
+      run.slice(i * size, (i + 1) * size).reduce(joined),
+    ),
+  )
+}
+
+function joined(left: Batch, right: Batch): Batch {
+  const sums = { ...left }
+  for (const key of Object.keys(sums) as (keyof Batch)[]) sums[key] += right[key]
+  return sums
+}
+
+interface Controls {
+  /** A control that explains nothing only widens the margin, so `excessLongWins` is only for rewards that vary. */
+  readonly rewardsVary: boolean
+  readonly controlsTime: boolean
+}
 
 /**
  * The ratio of two sums over batches. Most of its noise comes from the lottery, whose expected outcome is known.
@@ -21,13 +44,16 @@ export function ratioOfSums(
   batches: readonly Batch[],
   numerator: 'attackerRewards' | 'allRewards',
   denominator: 'allRewards' | 'elapsedMs',
-  rewardsVary: boolean,
+  { rewardsVary, controlsTime }: Controls,
 ): Measured {
   const average = (values: readonly number[]) => mean(values).value
   const scale = average(batches.map((batch) => batch[denominator]))
   // Each control is made independent of those before it, so that they can be removed one by one.
   const controls: number[][] = []
-  for (const name of rewardsVary ? allControls : defaultControls)
+  const names: (keyof Batch)[] = ['excessWins']
+  if (controlsTime) names.push('excessTime')
+  if (rewardsVary) names.push('excessLongWins')
+  for (const name of names)
     controls.push(
       controls.reduce(
         without,

@@ -2,20 +2,38 @@ import { expect, test } from 'vitest'
 import { optimalSelfishMining } from '../../protocols/nakamoto/checks/attacks/selfish-mining-policy.ts'
 import { eyalSirerThreshold } from '../../reproduction/nakamoto/selfish-mining.ts'
 import type { ChainRules } from '../declaration.ts'
-import { type Best, hashShareGrid, StrategySearch, thresholdOf } from './search.ts'
-import { strategyText } from './strategy-text.ts'
-import { selfishMining, withChoices } from './study.ts'
+import { type Strategy, selfishMining, withChoices } from '../strategy.ts'
+import { strategyText } from '../strategy-text.ts'
+import type { Metric } from './revenue.ts'
+import { StrategySearch } from './search.ts'
+import type { Study } from './study.ts'
+import { studyCheating } from './study-cheating.ts'
 import { quickStudyOf, studyOf } from './testing/study.ts'
+import { hashShareGrid, type Measurement, measure, thresholdOf } from './thresholds.ts'
 
-test.each([0, 0.5])("the threshold of selfish mining at γ = %f is Eyal and Sirer's", (gamma) => {
-  const study = quickStudyOf({}, gamma)
-  const curve = hashShareGrid.flatMap(
-    (share) => new StrategySearch(study, share).best('share', selfishMining) ?? [],
-  )
-  const found = thresholdOf(study, curve, 'share')?.hashShare as number
-  expect(found).toBeGreaterThan(eyalSirerThreshold(gamma))
-  expect(found).toBeLessThan(eyalSirerThreshold(gamma) + 0.015)
-})
+/** The best of the search's finalists, or of the given strategies, on fresh seeds. */
+function bestOf(study: Study, hashShare: number, metric: Metric, given?: Strategy[]) {
+  const strategies = given ?? new StrategySearch(study, hashShare, study.budget).finalists([metric])
+  return strategies
+    .map((strategy) => measure(study, strategy, hashShare, metric, study.budget))
+    .filter((one) => typeof one === 'object')
+    .sort(
+      (a, b) => Number(b.pays) - Number(a.pays) || b.gain.value - a.gain.value,
+    )[0] as Measurement
+}
+
+test.each([0, 0.5])(
+  "Eyal and Sirer's threshold at γ = %f lies between a loss and a gain",
+  (gamma) => {
+    const study = quickStudyOf({}, gamma)
+    const { hashShare = 1, losesAt = 0 } =
+      thresholdOf(study, [selfishMining], 'share', study.budget) ?? {}
+    expect(hashShare).toBeGreaterThan(eyalSirerThreshold(gamma))
+    expect(hashShare).toBeLessThan(eyalSirerThreshold(gamma) + 0.015)
+    expect(losesAt).toBeLessThan(eyalSirerThreshold(gamma))
+    expect(losesAt).toBeGreaterThan(eyalSirerThreshold(gamma) - 0.03)
+  },
+)
 
 test.each([
   [0.35, 0],
@@ -31,9 +49,7 @@ test.each([
       truncation: 60,
       ties: 'first seen',
     }).revenue
-    const { value, margin } = (
-      new StrategySearch(quickStudyOf({}, gamma), hashShare).best('share') as Best
-    ).revenue
+    const { value, margin } = bestOf(quickStudyOf({}, gamma), hashShare, 'share').revenue
     expect(value).toBeGreaterThan(optimum - 0.015)
     expect(value).toBeLessThan(optimum + 2 * margin)
   },
@@ -41,15 +57,16 @@ test.each([
 
 test('just below the threshold, none of 20 seeds claims a profit', () => {
   const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
-  const claims = seeds.filter(
-    (seed) => new StrategySearch(quickStudyOf({}, 0.5, seed), 0.245).best('share')?.pays,
-  )
+  const claims = seeds.filter((seed) => bestOf(quickStudyOf({}, 0.5, seed), 0.245, 'share').pays)
   expect(claims).toEqual([])
 })
 
 test('at a constant difficulty, no strategy raises the income', () => {
-  const search = new StrategySearch(quickStudyOf({}, 0.5), 0.35)
-  expect([search.best('share')?.pays, search.best('income')?.pays]).toEqual([true, false])
+  const study = quickStudyOf({}, 0.5)
+  expect([bestOf(study, 0.35, 'share').pays, bestOf(study, 0.35, 'income').pays]).toEqual([
+    true,
+    false,
+  ])
 })
 
 const tieBreak = (
@@ -76,7 +93,7 @@ test.each([
     'the latest valid timestamp',
   ],
 ])('if the %s wins a tie, a tenth of the hash power is enough', (_, rules, explanation) => {
-  const { pays, strategy } = new StrategySearch(studyOf(rules, 0), 0.1).best('share') as Best
+  const { pays, strategy } = bestOf(studyOf(rules, 0), 0.1, 'share')
   expect(pays).toBe(true)
   expect(strategyText(strategy)).toContain(explanation)
 })
@@ -85,8 +102,7 @@ test('a strategy that neither gains nor loses is not said to pay', () => {
   // It wins every tie, so it keeps exactly the blocks that it finds.
   const rules = tieBreak((current, added) => added.timeMs > current.timeMs)
   const strategy = withChoices(selfishMining, { attackTimestamps: 2 })
-  const paysAt = (share: number) =>
-    new StrategySearch(quickStudyOf(rules), share).best('income', strategy)?.pays
+  const paysAt = (share: number) => bestOf(quickStudyOf(rules), share, 'income', [strategy]).pays
   expect(hashShareGrid.filter(paysAt)).toEqual([])
 })
 
@@ -96,7 +112,7 @@ test('a strategy that breaks the chain is left out, and the others still count',
       ? added
       : current
   const study = quickStudyOf({ head }, 0.5)
-  expect(new StrategySearch(study, 0.4).best('share')?.pays).toBe(true)
+  expect(bestOf(study, 0.4, 'share').pays).toBe(true)
   expect(study.violations[0]?.failure).toBe('split')
 })
 
@@ -109,7 +125,36 @@ test('the attacker cites the uncles that valid fails to reject', () => {
     valid: ({ uncles }) => uncles.length <= 1,
     reward: (block) => [block, ...block.uncles].map(({ maker }) => [maker, 1]),
   })
-  const { pays, strategy } = new StrategySearch(study, 0.05).best('share') as Best
+  const { pays, strategy } = bestOf(study, 0.05, 'share')
   expect(pays).toBe(true)
   expect(strategyText(strategy)).toContain('where no honest miner would')
+})
+
+test('an author’s policy that pays only for a small miner sets the threshold', () => {
+  // The rules pay a bonus for a timestamp that is a multiple of 1,000, unless the same miner made one of the last blocks.
+  const study = studyOf(
+    {
+      reward({ maker, timeMs, parent }) {
+        const isFrequent = parent.latest(8).some((one) => one.maker === maker)
+        return [[maker, timeMs % 1_000 !== 0 ? 1 : isFrequent ? 0.5 : 2]]
+      },
+      policies: { round: { timeMs: (_, { nowMs }) => 1_000 * Math.ceil(nowMs / 1_000) } },
+    },
+    0,
+    60e6,
+  )
+  const { thresholds, points } = studyCheating(study, [])
+  expect(thresholds.share).toMatchObject({ strategy: { attack: 'round' } })
+  expect(thresholds.share?.hashShare).toBeLessThan(0.05)
+  expect(points.find(({ hashShare }) => hashShare === 0.25)?.best.share?.pays).toBe(false)
+})
+
+test('a small budget gives a wider bracket around the same threshold, and says so', () => {
+  const study = studyOf({}, 0, 3e6)
+  const { share } = studyCheating(study, []).thresholds
+  expect(study.budget.used).toBeLessThan(3.01e6)
+  expect(share?.isCutShort).toBe(true)
+  expect(share?.losesAt).toBeLessThan(1 / 3)
+  expect(share?.hashShare).toBeGreaterThan(0.33)
+  expect(share?.hashShare).toBeLessThan(0.38)
 })

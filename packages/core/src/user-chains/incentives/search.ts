@@ -1,151 +1,144 @@
+import type { Budget } from '../budget.ts'
 import { type PolicyChoices, policyParameters } from '../built-in-policies.ts'
 import { uncleChoices } from '../chosen-uncles.ts'
 import { timestampLies } from '../false-timestamps.ts'
 import { difference, type Measured } from '../measured.ts'
-import { unlessBroken } from './broken-chain.ts'
-import type { Batch } from './lottery.ts'
-import type { Metric } from './revenue.ts'
 import {
+  distinct,
   honestMining,
-  negligible,
+  keyOf,
   type Strategy,
-  type Study,
   selfishMining,
   withChoices,
-} from './study.ts'
-
-/** The hash shares at which all strategies are tried. */
-export const hashShareGrid = [0.05, 0.1, 0.15, 0.2, 0.25, 0.3, 0.35, 0.4, 0.45]
-/** A threshold is a multiple of a quarter of a point, below a half. */
-const stepsPerUnit = 400
-export const minHashShare = 1 / stepsPerUnit
-export const maxHashShare = 0.49
-
-/** The best that was found at one hash share, by one metric. */
-export interface Best {
-  readonly hashShare: number
-  readonly strategy: Strategy
-  /** Measured on fresh seeds. */
-  readonly revenue: Measured
-  readonly pays: boolean
-  /** The best strategy of each kind. One of them may also pay with less hash power. */
-  readonly finalists: readonly Strategy[]
-}
+} from '../strategy.ts'
+import { fingerprintOf } from './calibration.ts'
+import type { Metric } from './revenue.ts'
+import { negligible, type Study } from './study.ts'
 
 /** One decision of the attacker. */
 interface Choice {
   readonly options: readonly Partial<PolicyChoices>[]
-  /** By how many margins an option must be better. A lie must clearly help, or the report would blame a sound rule. */
+  /** By how many margins an option must be better than the best so far. */
   readonly margins: number
 }
 
+/** A lie must clearly help, or the report would blame a sound rule. */
+const clearLeadMargins = 1
+/** The kinds of stubbornness differ little, and a wrong choice among them blames no rule. */
+const slightLeadMargins = 0.25
+/** A comparison gets a second run if its lead is within this many margins, and a wrong choice could cost a point. */
+const openLeadMargins = 1.5
+const onePoint = 0.01
+const maxPasses = 3
+/** With less hash power, the simpler strategies come within noise of the optimum. */
+const minOptimalShare = 0.4
+/** Longer than any run. */
+const farBackIntervals = 1_000_000
+
 const stubbornness: readonly Choice[] = [
-  [0, 1, 2, 3].map((attackEqualFork) => ({ attackEqualFork })),
+  [0, 1, 2].map((attackTrail) => ({ attackTrail })),
+  [0, 1, 3].map((attackEqualFork) => ({ attackEqualFork })),
   [0, 1].map((attackLeadStubborn) => ({ attackLeadStubborn })),
-  [0, 1, 2, 3].map((attackTrail) => ({ attackTrail })),
-].map((options) => ({ options, margins: 0.25 }))
+].map((options) => ({ options, margins: slightLeadMargins }))
 
 /** A second start, since the kinds of stubbornness may help only together. */
-const allStubborn = withChoices(selfishMining, {
-  attackEqualFork: 1,
-  attackLeadStubborn: 1,
-  attackTrail: 1,
-})
+const allStubborn = { attackEqualFork: 1, attackLeadStubborn: 1, attackTrail: 1 }
 
 /** The lies that the rules react to, with those that `valid` has failed to reject. */
-function liesOf(study: Study): Choice[] {
+function liesOf(study: Study, patterns: readonly Partial<PolicyChoices>[]): Choice[] {
   const { accepted, maxAheadIntervals, readsTimestamps } = study.calibration
   const { earliest, latest } = timestampLies
-  const defaultLie = policyParameters.attackMaxLie.initial
-  const timestamps = [0, earliest, latest].map((lie) => [lie, defaultLie])
-  if (maxAheadIntervals > defaultLie) timestamps.push([latest, maxAheadIntervals])
-  if (accepted.includes('past')) timestamps.push([earliest, farBackIntervals])
+  const { attackMaxLie, attackPattern, attackStep, attackRepeat } = policyParameters
+  const truthful = {
+    attackTimestamps: 0,
+    attackMaxLie: attackMaxLie.initial,
+    attackPattern: attackPattern.initial,
+    attackStep: attackStep.initial,
+    attackRepeat: attackRepeat.initial,
+  }
+  const timestamps: Partial<PolicyChoices>[] = [0, earliest, latest].map((attackTimestamps) => ({
+    attackTimestamps,
+  }))
+  if (maxAheadIntervals > attackMaxLie.initial)
+    timestamps.push({ attackTimestamps: latest, attackMaxLie: maxAheadIntervals })
+  if (accepted.includes('past'))
+    timestamps.push({ attackTimestamps: earliest, attackMaxLie: farBackIntervals })
   const uncles: number[] = [0, uncleChoices.onlyOwn, uncleChoices.none]
   if (accepted.some((kind) => kind !== 'future' && kind !== 'past'))
     uncles.push(uncleChoices.anyOwn)
   const choices: Choice['options'][] = []
   if (readsTimestamps)
-    choices.push(
-      timestamps.map(([attackTimestamps = 0, attackMaxLie = 0]) => ({
-        attackTimestamps,
-        attackMaxLie,
-      })),
-    )
-  if (study.chain.uncles) choices.push(uncles.map((attackUncles) => ({ attackUncles })))
-  return choices.map((options) => ({ options, margins: 1 }))
+    choices.push([...timestamps, ...patterns].map((one) => ({ ...truthful, ...one })))
+  if (study.rules.declared.uncles) choices.push(uncles.map((attackUncles) => ({ attackUncles })))
+  return choices.map((options) => ({ options, margins: clearLeadMargins }))
 }
 
-/** Longer than any run. */
-const farBackIntervals = 1_000_000
-
-const keyOf = (strategy: Strategy) => JSON.stringify(strategy)
-const distinct = (all: readonly Strategy[]) => [
-  ...new Map(all.map((one) => [keyOf(one), one])).values(),
-]
-
-/** Searches the strategies at one hash share. All run on the same seeds, and each run serves both metrics. */
+/** Searches the built-in strategies at one hash share. All run on the same seeds, and each run serves both metrics. */
 export class StrategySearch {
+  /** Whether the budget has kept a strategy from being tried. */
+  isCutShort = false
   readonly #study: Study
   readonly #hashShare: number
-  /** Null for a strategy that has broken the chain. It is left out of the search, and the study has noted it. */
-  readonly #samples = new Map<string, Batch[][] | null>()
+  readonly #budget: Budget
+  readonly #lies: readonly Choice[]
+  readonly #tried = new Set<string>()
+  /** A lie that breaks the chain with this hash power may pay with less. */
+  readonly #breaking: Strategy[] = []
 
-  constructor(study: Study, hashShare: number) {
+  /** @param patterns the patterns of timestamps that the attacks on the pace have found to be promising */
+  constructor(
+    study: Study,
+    hashShare: number,
+    budget: Budget,
+    patterns: readonly Partial<PolicyChoices>[] = [],
+  ) {
     this.#study = study
     this.#hashShare = hashShare
+    this.#budget = budget
+    this.#lies = liesOf(study, patterns)
   }
 
   /**
-   * @param only the one strategy to try
-   * @returns undefined if every strategy breaks the chain
+   * The best strategy of each kind. Gains that are safe but small would lose to noise beside those of selfish mining,
+   * so each kind has its own search. The kinds that matter most come first, in case the budget ends.
+   * @param isThorough whether to try the kinds of stubbornness, which move a threshold only a little
    */
-  best(metric: Metric, only?: Strategy): Best | undefined {
-    const finalists = only ? [only] : this.#finalists(metric)
-    const winner = finalists.reduce((best, one) =>
-      this.#beats(one, best, metric, 0.25) ? one : best,
+  finalists(metrics: readonly Metric[], isThorough = true): Strategy[] {
+    const climb = (starts: readonly Strategy[], choices: readonly Choice[]) =>
+      distinct(metrics.flatMap((metric) => starts.map((one) => this.#climb(one, choices, metric))))
+    const lies = this.#lies
+    const selfish = climb([selfishMining], lies)
+    const others = climb([honestMining, ...this.#cautious(), ...this.#optimal()], lies)
+    const together = { options: [allStubborn], margins: clearLeadMargins }
+    const stubborn = isThorough ? climb(climb(selfish, [together]), stubbornness) : []
+    // A stubborn strategy may look best in its samples, and break the chain only in the longer runs that confirm it.
+    return distinct([...selfish, ...stubborn, ...others, ...this.#breaking]).filter(
+      (one) => keyOf(one) !== keyOf(honestMining),
     )
-    let best: Best | undefined
-    for (const strategy of distinct([winner, ...finalists])) {
-      const gain = this.#gain(strategy, metric, 1)
-      if (!gain || (best && gain.value + gain.margin <= 0)) continue
-      const confirmed = confirm(this.#study, strategy, this.#hashShare, metric)
-      const found = confirmed && { hashShare: this.#hashShare, strategy, ...confirmed, finalists }
-      if (found?.pays) return found
-      best ??= found
-    }
-    return best
   }
 
-  /** Gains that are safe but small would lose to noise beside those of selfish mining, so each kind has its own search. */
-  #finalists(metric: Metric): Strategy[] {
+  /** Withholding only the blocks that are likely to win a tie, if the rules make any block so. */
+  #cautious(): Strategy[] {
     const study = this.#study
-    const differs = (one: Strategy, other: Strategy) =>
-      study.fingerprint(one) !== study.fingerprint(other)
-    const lies = liesOf(study)
-    const cautious = [0.8, 0.95]
+    const known = [honestMining, selfishMining].map((one) => fingerprintOf(study, one))
+    return [0.8, 0.95]
       .map((attackTieOdds) => withChoices(selfishMining, { attackTieOdds }))
-      .filter((one) => differs(one, honestMining) && differs(one, selfishMining))
-    // With less hash power, the simpler strategies come within noise of the optimum.
-    const optimal =
-      this.#hashShare < 0.4
-        ? []
-        : [withChoices(selfishMining, { attackOptimalFor: this.#hashShare })]
-    const selfish = this.#beats(allStubborn, selfishMining, metric, 1) ? allStubborn : selfishMining
-    // A stubborn strategy may look best in its samples, and break the chain only in the longer runs that confirm it.
-    const climbed = this.#climb(selfish, [...lies, ...stubbornness], metric)
-    const fallback = study.violations.length > 0 ? [selfishMining] : []
-    return distinct([
-      climbed,
-      ...[honestMining, ...cautious, ...optimal].map((start) => this.#climb(start, lies, metric)),
-      ...study.ownStrategies,
-      ...fallback,
-    ]).filter((one) => one !== honestMining)
+      .filter((one) => !known.includes(fingerprintOf(study, one)))
+  }
+
+  #optimal(): Strategy[] {
+    if (this.#hashShare < minOptimalShare) return []
+    return [withChoices(selfishMining, { attackOptimalFor: this.#hashShare })]
   }
 
   /** Changes one choice at a time, for as long as that helps. */
   #climb(start: Strategy, choices: readonly Choice[], metric: Metric): Strategy {
     let best = start
-    for (let pass = 0, before: Strategy | undefined; pass < 3 && best !== before; pass += 1) {
+    for (
+      let pass = 0, before: Strategy | undefined;
+      pass < maxPasses && best !== before;
+      pass += 1
+    ) {
       before = best
       for (const { options, margins } of choices) {
         for (const option of options) {
@@ -159,112 +152,30 @@ export class StrategySearch {
   }
 
   #beats(one: Strategy, other: Strategy, metric: Metric, margins: number): boolean {
-    for (let runs = 1; ; runs *= 2) {
-      const [gain, otherGain] = [this.#gain(one, metric, runs), this.#gain(other, metric, runs)]
+    for (let runs = 1; ; runs += 1) {
+      const [otherGain, gain] = [this.#gain(other, metric, runs), this.#gain(one, metric, runs)]
       if (!gain || !otherGain) return gain !== undefined
-      const lead = difference(gain, otherGain)
-      // More runs are worth their time only if the wrong choice could cost a point.
-      const isOpen = Math.abs(lead.value) < 1.5 * lead.margin && lead.margin > 0.01
-      if (!isOpen || runs === 8) return lead.value > margins * lead.margin + negligible
+      const { value, margin } = difference(gain, otherGain)
+      const isOpen = Math.abs(value) < openLeadMargins * margin && margin > onePoint
+      // A second run is worth less than a first run of another strategy.
+      const isAmple = this.#budget.used < this.#budget.left / 4
+      if (!isOpen || runs > 1 || !isAmple) return value > margins * margin + negligible
     }
   }
 
-  /** @returns undefined if the strategy breaks the chain */
+  /** @returns undefined if the strategy breaks the chain, or the budget has ended */
   #gain(strategy: Strategy, metric: Metric, runs: number): Measured | undefined {
     const key = keyOf(strategy)
-    const samples = this.#samples.has(key) ? this.#samples.get(key) : []
-    if (!samples) return undefined
-    const gain = unlessBroken(() => {
-      while (samples.length < runs)
-        samples.push(this.#study.sample(strategy, this.#hashShare, samples.length))
-      return this.#study.gain(samples.slice(0, runs).flat(), metric, this.#hashShare)
-    })
-    this.#samples.set(key, gain ? samples : null)
-    return gain
+    if (key === keyOf(honestMining)) return { value: 0, margin: 0 }
+    if (this.#budget.isSpent && !this.#tried.has(key)) {
+      this.isCutShort = true
+      return undefined
+    }
+    this.#tried.add(key)
+    const sample = this.#study.sample(strategy, this.#hashShare, 'search', runs)
+    if (typeof sample === 'object') return this.#study.gain(sample, metric, this.#hashShare)
+    if (sample === 'over budget') this.isCutShort = true
+    else if (strategy.parameters.attackWithholds === 0) this.#breaking.push(strategy)
+    return undefined
   }
-}
-
-/**
- * Measures a strategy on seeds that had no part in choosing it, since the best of many noisy results is too good.
- * It pays if its gain exceeds twice the margin, which is about four standard errors.
- * @returns undefined if it breaks the chain
- */
-function confirm(study: Study, strategy: Strategy, hashShare: number, metric: Metric) {
-  let batches: Batch[] = []
-  for (const count of [16, 32, 112]) {
-    const more = unlessBroken(() => study.runs(strategy, hashShare, `confirm ${count}`, count))
-    if (!more) return undefined
-    batches = batches.concat(more)
-    const { value, margin } = study.gain(batches, metric, hashShare)
-    const pays = value > 2 * margin + negligible
-    const isHopeless = value < (count === 16 ? -margin / 4 : margin / 2) + negligible
-    if (pays || isHopeless) return { revenue: study.revenue(batches, metric), pays }
-  }
-  return { revenue: study.revenue(batches, metric), pays: false }
-}
-
-/** The points of the curve above a threshold at which its strategy does better than what the search found there. */
-export function improvedPoints(
-  study: Study,
-  curve: readonly Best[],
-  found: Threshold,
-  metric: Metric,
-): Best[] {
-  const { strategy } = found
-  return curve.flatMap((point) => {
-    if (point.pays || point.hashShare < found.hashShare) return []
-    const confirmed = confirm(study, strategy, point.hashShare, metric)
-    return confirmed && confirmed.revenue.value > point.revenue.value
-      ? [{ ...point, strategy, ...confirmed }]
-      : []
-  })
-}
-
-/** The least hash share at which a strategy was confirmed to pay. */
-export type Threshold = Pick<Best, 'hashShare' | 'strategy' | 'revenue'>
-
-/** Bisects below the first point of the grid that pays, with the finalists on both sides of it. */
-export function thresholdOf(
-  study: Study,
-  curve: readonly Best[],
-  metric: Metric,
-): Threshold | undefined {
-  const index = curve.findIndex(({ pays }) => pays)
-  const first = curve[index]
-  // A point is missing if every strategy broke the chain there.
-  if (!first && curve.length < hashShareGrid.length) return undefined
-  const around = first ? curve.slice(Math.max(0, index - 1), index + 1) : curve.slice(-1)
-  const choicesOf = ({ parameters }: Strategy) => Object.keys(parameters).length
-  const candidates = distinct(around.flatMap(({ finalists }) => finalists))
-  let found: Threshold | undefined = first
-  let minSteps = found ? 1 : 0
-  for (const strategy of candidates.sort((left, right) => choicesOf(left) - choicesOf(right))) {
-    const high = Math.round(stepsPerUnit * (found?.hashShare ?? maxHashShare)) - minSteps
-    const lower = leastThatPays(study, strategy, metric, high)
-    if (!lower) continue
-    found = lower
-    // A less simple strategy must be better by a point. A smaller gain also takes the most blocks to confirm.
-    minSteps = 4
-  }
-  return found
-}
-
-/** @returns undefined if the strategy does not pay even with `maxStep` steps of hash power */
-function leastThatPays(study: Study, strategy: Strategy, metric: Metric, maxStep: number) {
-  let least: Threshold | undefined
-  const paysAt = (step: number) => {
-    const hashShare = step / stepsPerUnit
-    const confirmed = step > 0 ? confirm(study, strategy, hashShare, metric) : undefined
-    if (confirmed?.pays) least = { hashShare, strategy, revenue: confirmed.revenue }
-    return confirmed?.pays
-  }
-  if (!paysAt(maxStep)) return undefined
-  let [low, high] = [maxStep - 20, maxStep]
-  for (; paysAt(low); low -= 20) high = low
-  for (low = Math.max(0, low); high - low > 1; ) {
-    const middle = (low + high) >> 1
-    if (paysAt(middle)) high = middle
-    else low = middle
-  }
-  return least
 }

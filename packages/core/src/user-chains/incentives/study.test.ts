@@ -1,11 +1,20 @@
 import { describe, expect, test } from 'vitest'
 import { eyalSirerRevenue } from '../../reproduction/nakamoto/selfish-mining.ts'
+import { Budget, budgets } from '../budget.ts'
 import type { ChainRules, MiningPolicy } from '../declaration.ts'
-import { settlingBlocksOf } from '../pace/settling.ts'
+import type { Measured } from '../measured.ts'
+import { settlingOf } from '../pace/settling.ts'
 import { Rules } from '../rules.ts'
-import { unlessBroken } from './broken-chain.ts'
-import { honestMining, type Study, selfishMining } from './study.ts'
-import { parameters, quickStudyOf, studyOf } from './testing/study.ts'
+import { honestMining, selfishMining } from '../strategy.ts'
+import { fingerprintOf } from './calibration.ts'
+import type { Batch } from './lottery.ts'
+import type { Study } from './study.ts'
+import { parameters, quickStudyOf, shareOf, studyOf } from './testing/study.ts'
+
+const runOf = (study: Study, strategy: typeof honestMining, hashShare: number, blocks: number) => {
+  const shape = { warmUpBlocks: 100, blocks, batches: 1 }
+  return study.mine(strategy, hashShare, shape, 'test', study.budget)[0] as Batch
+}
 
 test.each([
   [0.35, 0],
@@ -13,7 +22,7 @@ test.each([
   [0.2, 1],
 ])("selfish mining with %f at γ = %f earns what Eyal and Sirer's formula says", (share, gamma) => {
   const study = quickStudyOf({}, gamma)
-  const { value, margin } = study.revenue(study.runs(selfishMining, share, 'test', 24), 'share')
+  const { value, margin } = shareOf(study, selfishMining, share, 4).revenue
   expect(margin).toBeLessThan(0.005)
   expect(Math.abs(value - eyalSirerRevenue(share, gamma))).toBeLessThan(2 * margin + 1e-4)
 })
@@ -22,8 +31,8 @@ test("an author's version of selfish mining has the same runs as ours", () => {
   const act: MiningPolicy['act'] = ({ own, others }) =>
     others > own ? 'adopt' : others === 0 ? 'wait' : own === others + 1 ? 'override' : 'match'
   const study = quickStudyOf({ policies: { mine: { act } } }, 0.5)
-  expect(study.fingerprint({ attack: 'mine', parameters: {} })).toBe(
-    study.fingerprint(selfishMining),
+  expect(fingerprintOf(study, { attack: 'mine', parameters: {} })).toBe(
+    fingerprintOf(study, selfishMining),
   )
 })
 
@@ -35,10 +44,8 @@ describe('a gain is measured against honest mining', () => {
         [0, 1],
       ],
     })
-    expect(study.honestShare(0.2).value).toBeCloseTo(0.4, 6)
-    expect(study.gain(study.runs(selfishMining, 0.2, 'test', 8), 'share', 0.2).value).toBeLessThan(
-      0,
-    )
+    expect(study.honestShare(0.2)?.value).toBeCloseTo(0.4, 6)
+    expect(shareOf(study, selfishMining, 0.2, 1).gain.value).toBeLessThan(0)
   })
 
   test('which earns exactly the hash share if fees vary, so that a small gain is seen', () => {
@@ -53,8 +60,7 @@ describe('a gain is measured against honest mining', () => {
     })
     expect(study.honestShare(0.15)).toEqual({ value: 0.15, margin: 0 })
     // A separate model of 20 million blocks gives this policy 15.16%.
-    const runs = study.runs({ attack: 'cheap', parameters: {} }, 0.15, 'test', 48)
-    const { value, margin } = study.gain(runs, 'share', 0.15)
+    const { value, margin } = shareOf(study, { attack: 'cheap', parameters: {} }, 0.15, 8).gain
     expect(value).toBeGreaterThan(2 * margin)
     expect(Math.abs(value - 0.0016)).toBeLessThan(2 * margin)
   })
@@ -67,7 +73,7 @@ describe('a gain is measured against honest mining', () => {
     // Each miner's share of the blocks is that of a Markov chain, whose states are the latest maker.
     const weightOf = (share: number) => share * (1 - (3 / 4) * share)
     const expected = weightOf(0.2) / (weightOf(0.2) + 9 * weightOf(0.8 / 9))
-    const { value, margin } = study.honestShare(0.2)
+    const { value, margin } = study.honestShare(0.2, 4) as Measured
     expect(Math.abs(value - expected)).toBeLessThan(2 * margin)
     expect(margin).toBeLessThan(0.002)
   })
@@ -83,8 +89,9 @@ test('a policy is asked after an honest block too, and may fork the head', () =>
       },
     },
   })
-  const runs = study.runs({ attack: 'fork', parameters: {} }, 0.2, 'test', 8)
-  expect(study.gain(runs, 'share', 0.2).value).toBeGreaterThan(0.015)
+  expect(shareOf(study, { attack: 'fork', parameters: {} }, 0.2, 1).gain.value).toBeGreaterThan(
+    0.015,
+  )
 })
 
 test('a fork choice learns when each block was received', () => {
@@ -98,7 +105,7 @@ test('a fork choice learns when each block was received', () => {
       return added.work > current.work ? added : current
     },
   })
-  expect(study.fingerprint(selfishMining)).toBeDefined()
+  runOf(study, selfishMining, 0.3, 1_000)
   expect(delays).toEqual(new Set([true, false]))
 })
 
@@ -111,18 +118,23 @@ test('a difficulty that falls while the miners wait shortens the interval', () =
     },
     valid: ({ timeMs, parent }) => timeMs > parent.timeMs,
   })
-  const [batch] = study.longRun(honestMining, 0.3, 10_000)
-  expect((batch?.elapsedMs as number) / 10_000 / 10_000).toBeCloseTo(1 - Math.exp(-2), 1)
+  expect(runOf(study, honestMining, 0.3, 10_000).elapsedMs / 10_000 / 10_000).toBeCloseTo(
+    1 - Math.exp(-2),
+    1,
+  )
 })
 
 describe('the difficulty settles', () => {
-  const settlingOf = (difficulty?: ChainRules['difficulty']) =>
-    settlingBlocksOf(new Rules(difficulty ? { difficulty } : {}, 2, parameters))
+  const settlingBlocksOf = (difficulty?: ChainRules['difficulty']) =>
+    settlingOf(
+      new Rules(difficulty ? { difficulty } : {}, 2, parameters),
+      new Budget(budgets.settling),
+    ).settlingBlocks
 
   test('at once if it is constant, and after one period if it is set anew each period', () => {
-    expect(settlingOf()).toBe(0)
+    expect(settlingBlocksOf()).toBe(0)
     expect(
-      settlingOf((parent) =>
+      settlingBlocksOf((parent) =>
         parent.height === 0 || parent.height % 500 > 0
           ? parent.difficulty
           : (parent.difficulty * 500 * 10_000) / (parent.timeMs - parent.ancestor(500).timeMs),
@@ -131,7 +143,7 @@ describe('the difficulty settles', () => {
   })
 
   test('after about five time constants of a moving average', () => {
-    const blocks = settlingOf(
+    const blocks = settlingBlocksOf(
       ({ difficulty, timeMs, parent }) =>
         difficulty / (1 + ((timeMs - parent.timeMs) / 10_000 - 1) / 200),
     )
@@ -140,13 +152,24 @@ describe('the difficulty settles', () => {
   })
 
   test('never if it keeps rising', () => {
-    expect(settlingOf(({ height }) => 1 + height / 1_000)).toBeUndefined()
+    expect(settlingBlocksOf(({ height }) => 1 + height / 1_000)).toBeNull()
+  })
+
+  test('after one whole window, although a young chain has a shorter one', () => {
+    const blocks = settlingBlocksOf((parent) => {
+      const first = parent.ancestor(720)
+      return parent.height < 30
+        ? 1
+        : ((parent.work - first.work) * 10_000) / (parent.timeMs - first.timeMs)
+    })
+    expect(blocks).toBeGreaterThan(700)
+    expect(blocks).toBeLessThanOrEqual(720)
   })
 })
 
 describe('an attack that breaks the chain is a violation', () => {
   const violationOf = (study: Study, strategy = selfishMining) => {
-    expect(unlessBroken(() => study.runs(strategy, 0.45, 'test', 20))).toBeUndefined()
+    expect(study.sample(strategy, 0.45, 'confirm', 4)).toBe('breaks the chain')
     return study.violations[0]?.failure
   }
 
@@ -162,7 +185,7 @@ describe('an attack that breaks the chain is a violation', () => {
   test('an attacker that ties every block does not split them', () => {
     const act: MiningPolicy['act'] = ({ own, others }) => (others > own ? 'adopt' : 'match')
     const study = quickStudyOf({ policies: { mine: { act } } }, 0.5)
-    study.runs({ attack: 'mine', parameters: {} }, 0.49, 'test', 20)
+    study.sample({ attack: 'mine', parameters: {} }, 0.49, 'confirm', 3)
     expect(study.violations).toEqual([])
   })
 
@@ -183,8 +206,7 @@ test('a time warp on a branch that nobody adopts is no violation', () => {
     head,
     policies: { mine: { act: () => 'wait', timeMs: () => 1 } },
   })
-  const batches = study.sample({ attack: 'mine', parameters: {} }, 0.05, 0, 1)
-  expect(batches[0]?.allRewards).toBe(1_000)
+  expect(runOf(study, { attack: 'mine', parameters: {} }, 0.05, 1_000).allRewards).toBe(1_000)
 })
 
 describe('a mistake in the file is no finding', () => {
@@ -219,16 +241,16 @@ describe('a mistake in the file is no finding', () => {
 
   test('a policy that returns no action', () => {
     const study = quickStudyOf({ policies: { mine: { act: () => 'publish' as never } } })
-    expect(() => study.fingerprint({ attack: 'mine', parameters: {} })).toThrow(
+    expect(() => fingerprintOf(study, { attack: 'mine', parameters: {} })).toThrow(
       `the policy's act failed at height`,
     )
-    expect(study.fingerprint(honestMining)).toBeDefined()
+    expect(fingerprintOf(study, honestMining)).toContain('allRewards')
   })
 
   test('a policy that reads what a race does not have', () => {
     const act: MiningPolicy['act'] = (race) => (Reflect.get(race, 'lead') > 1 ? 'wait' : 'adopt')
     const study = quickStudyOf({ policies: { mine: { act } } })
-    expect(() => study.fingerprint({ attack: 'mine', parameters: {} })).toThrow(
+    expect(() => fingerprintOf(study, { attack: 'mine', parameters: {} })).toThrow(
       'a race has no lead',
     )
   })

@@ -1,49 +1,98 @@
-import { LinkedBlock } from '../block.ts'
-import { nextBlockTimeMs } from '../next-block-time.ts'
+import { Random } from '../../model/index.ts'
+import type { Budget } from '../budget.ts'
+import { steadyMiners } from '../miner-group.ts'
 import type { Rules } from '../rules.ts'
 import { evenEffortAt } from './efforts.ts'
+import { HonestChain } from './honest-chain.ts'
+import { difficultyRangeOf } from './steady-pace.ts'
 
-/** Twenty of Bitcoin's periods. A rule must settle within the first half. */
-export const settlingProbeBlocks = 40_320
+/** Longer than the windows of real chains, so that the hash power drops in the steady state. */
+const steadyBlocks = 5_040
+/** The difficulty is followed for twice as many blocks each time, until it has settled within the first quarter. */
+const minFollowedBlocks = 1_260
+/** Twenty of Bitcoin's periods. A rule must then have settled within the first half. */
+const maxFollowedBlocks = 40_320
+/** So many retargets show whether the difficulty still changes. */
+const minRetargets = 8
 /** What is left of the hash power. Withholding wastes about as much. */
 const remainingPower = 0.6
-const tolerance = 0.003
+/** The difficulty has settled once it stays within this share of its final range. */
+const settledTolerance = 0.003
+/** The same for a young chain, whose waits are not quite even. */
+const startUpTolerance = 0.1
+/** If the work of the last two quarters differs by more than this share, the difficulty is still drifting. */
+const maxDrift = 0.02
+
+/** How long a chain takes to reach its steady state. */
+export interface Settling {
+  /** The blocks after a loss of hash power. 0 if the difficulty does not react, and null if it did not settle. */
+  readonly settlingBlocks: number | null
+  /** The blocks for which the difficulty was followed after that loss. */
+  readonly followedBlocks: number
+  /** The blocks from the genesis block until the difficulty has begun to change, and is near its steady value. */
+  readonly startUpBlocks: number
+}
 
 /**
- * How many blocks the difficulty takes to settle after a loss of hash power. Each block comes after exactly its
- * expected time, so there is no noise to see through. A rule that reads the block's timestamp reacts to the spread of
- * the waits as well, so it gets a fixed sequence of short and long ones.
- * @returns 0 if the difficulty does not react, and undefined if it keeps changing
+ * Grows a chain to its steady state, removes some of its hash power, and follows the difficulty. Each block then comes
+ * after exactly its expected time, so there is no noise to see through. A rule that reads the block's timestamp reacts
+ * to the spread of the waits as well, so it gets a fixed sequence of short and long ones.
+ * @throws RuleError
  */
-export function settlingBlocksOf(rules: Rules): number | undefined {
-  const difficulties: number[] = []
-  let head = LinkedBlock.genesis(undefined)
-  for (let nowMs = 0; head.height < settlingProbeBlocks; ) {
-    const difficultyAt = (atMs: number) =>
-      rules.difficulty(head, 1, Math.max(head.timeMs + 1, Math.round(atMs)))
-    let difficulty = difficultyAt(nowMs)
-    if (difficulty < 1e-9 || difficulty > 1e9) return undefined
-    if (rules.hasReadTimestamp) {
-      const effort = evenEffortAt(head.height)
-      nowMs = nextBlockTimeMs(
-        (atMs) => remainingPower / difficultyAt(atMs),
-        nowMs,
-        effort,
-        rules.intervalMs,
-      )
-      difficulty = difficultyAt(nowMs)
-    } else nowMs += (difficulty * rules.intervalMs) / remainingPower
-    difficulties.push(difficulty)
-    head = new LinkedBlock(head, 1, Math.max(head.timeMs + 1, Math.round(nowMs)), difficulty, 0.5)
+export function settlingOf(rules: Rules, budget: Budget): Settling {
+  const chain = new HonestChain(rules, new Random(1))
+  const maker = Math.min(1, rules.nodes - 1)
+  const { startUpBlocks, periodBlocks } = growToRetarget(chain, maker, budget.part(1 / 2))
+  const miners = steadyMiners([remainingPower], maker)
+  const dropHeight = chain.head.height
+  const followed = () => chain.head.height - dropHeight
+  // A rule that has not changed the difficulty so far may still have a very long period.
+  let blocks = Math.max(minFollowedBlocks, minRetargets * (periodBlocks ?? maxFollowedBlocks))
+  for (; ; blocks *= 2) {
+    while (followed() < Math.min(blocks, maxFollowedBlocks) && !budget.isSpent && !chain.hasRunAway)
+      chain.mine(miners, rules.hasReadTimestamp ? evenEffortAt(chain.head.height) : 1)
+    const followedBlocks = followed()
+    const isOff = chain.hasRunAway || isDrifting(chain, followedBlocks)
+    const settlingBlocks = isOff ? null : blocksUntilSteady(chain, followedBlocks, settledTolerance)
+    const isLast = followedBlocks >= maxFollowedBlocks || budget.isSpent || chain.hasRunAway
+    if (isLast || (settlingBlocks !== null && settlingBlocks <= followedBlocks / 4))
+      return { settlingBlocks, followedBlocks, startUpBlocks }
   }
-  const quarter = settlingProbeBlocks / 4
-  const workOf = (last: LinkedBlock) => last.work - last.ancestor(quarter).work
-  if (Math.abs(workOf(head) / workOf(head.ancestor(quarter)) - 1) > 0.02) return undefined
+}
+
+/**
+ * Mines until the next block is the first of a retarget period, so that the result does not depend on where in a
+ * period the hash power drops. The waits are slightly uneven, which makes each retarget change the difficulty.
+ */
+function growToRetarget(chain: HonestChain, maker: number, budget: Budget) {
+  const miners = steadyMiners([1], maker)
+  const retargets: number[] = []
+  const isDone = () =>
+    chain.head.height >= (retargets.at(-1) === chain.head.height ? 1 : 2) * steadyBlocks
+  while (!isDone() && !budget.isSpent && !chain.hasRunAway) {
+    chain.mine(miners, evenEffortAt(chain.head.height))
+    chain.miners.rateAt(chain.nowMs)
+    if (chain.miners.difficulties[0] !== chain.head.difficulty) retargets.push(chain.head.height)
+  }
+  const { height } = chain.head
+  const [first] = retargets
+  return {
+    startUpBlocks: Math.max(first ?? 0, blocksUntilSteady(chain, height, startUpTolerance)),
+    periodBlocks: first === undefined ? undefined : Math.ceil(height / retargets.length),
+  }
+}
+
+function isDrifting({ head }: HonestChain, blocks: number): boolean {
+  const quarter = Math.floor(blocks / 4)
+  const [middle, first] = [head.ancestor(quarter), head.ancestor(2 * quarter)]
+  return !(Math.abs((head.work - middle.work) / (middle.work - first.work) - 1) <= maxDrift)
+}
+
+/** How many of the latest blocks it took the difficulty to reach the range of their second half. */
+function blocksUntilSteady({ head }: HonestChain, blocks: number, tolerance: number): number {
+  const all = head.latest(blocks).reverse()
   // A rule that adjusts in steps ends in a cycle, not at one value.
-  const late = difficulties.slice(-2 * quarter).sort((a, b) => a - b)
-  const [low, high] = [
-    (late[0] as number) / (1 + tolerance),
-    (late.at(-1) as number) * (1 + tolerance),
-  ]
-  return difficulties.findLastIndex((one) => one < low || one > high) + 1
+  const { min, max } = difficultyRangeOf(all.slice(all.length >> 1))
+  const [low, high] = [min / (1 + tolerance), max * (1 + tolerance)]
+  return all.findLastIndex(({ difficulty }) => difficulty < low || difficulty > high) + 1
 }

@@ -1,12 +1,14 @@
 import type { Random } from '../../model/index.ts'
+import { Budget, budgets } from '../budget.ts'
+import { steadyMiners } from '../miner-group.ts'
 import { RuleError, type Rules } from '../rules.ts'
-import { HonestChain, steadyMiners } from './honest-chain.ts'
+import { HonestChain } from './honest-chain.ts'
 import { lostPace, maxPaceFactor, paceWindowBlocks } from './pace-limit.ts'
 
 /** Ten of Bitcoin's periods. The first half is for the difficulty to settle, and the second is measured. */
 const steadyBlocks = 20_160
 /** A mean interval that is off by more than this factor deserves a remark. */
-const maxKeptFactor = 1.5
+export const maxKeptFactor = 1.5
 /** An inverted retarget doubles its error each time, and may need this many to lose the pace. With fewer, the run is doubled. */
 const minRetargets = 20
 /** A chain that is off by this factor in one run may be off tenfold in another. */
@@ -28,6 +30,8 @@ export interface DifficultyRange {
 export interface SteadyPace {
   /** `off`: the mean interval misses the target by a factor of more than 1.5. `lost`: 100 blocks miss it tenfold. */
   readonly outcome: 'kept' | 'off' | 'lost'
+  /** The blocks that were mined: 20,160 unless the rules are costly, retarget rarely or lose the pace. */
+  readonly blocks: number
   /** In true time, over the second half of the blocks. */
   readonly meanIntervalMs: number
   readonly targetIntervalMs: number
@@ -47,9 +51,10 @@ export function steadyPaceOf(
   rules: Rules,
   hashShares: readonly number[],
   random: Random,
+  budget = new Budget(budgets.steadyPace),
 ): SteadyPace {
   const { intervalMs } = rules
-  const { head, foundMs } = grownChain(rules, hashShares, random)
+  const { head, foundMs } = grownChain(rules, hashShares, random, budget)
   const measured = Math.ceil(head.height / 2)
   const halfHeight = head.height - measured
   const range = difficultyRangeOf(head.latest(measured))
@@ -58,6 +63,7 @@ export function steadyPaceOf(
   const tookMs = (foundMs[head.height] as number) - (foundMs[halfHeight] as number)
   const meanIntervalMs = isConstant ? range.min * intervalMs : tookMs / measured
   const figures = {
+    blocks: head.height,
     meanIntervalMs,
     targetIntervalMs: intervalMs,
     difficulty: { ...range, mean: (head.work - head.ancestor(measured).work) / measured },
@@ -112,19 +118,23 @@ export function timeToShowMs({ lost, targetIntervalMs }: SteadyPace): number {
   return (Math.ceil((4 * (lost?.atMs ?? 0)) / slowWindowMs) + 2) * slowWindowMs
 }
 
-function grownChain(rules: Rules, hashShares: readonly number[], random: Random): HonestChain {
+function grownChain(
+  rules: Rules,
+  hashShares: readonly number[],
+  random: Random,
+  budget: Budget,
+): HonestChain {
   const chain = new HonestChain(rules, random)
   const miners = steadyMiners(hashShares)
   const growTo = (height: number) => {
-    while (chain.head.height < height && !chain.hasRunAway) chain.mine(miners)
+    while (chain.head.height < height && !chain.hasRunAway && !budget.isSpent) chain.mine(miners)
   }
   try {
     growTo(steadyBlocks)
     if (!chain.hasRunAway && hasFewRetargets(chain)) growTo(2 * steadyBlocks)
   } catch (error) {
     // A rule may well fail once the pace is lost, for example by dividing by an interval of 0.
-    const foundMs = chain.foundMs.slice(0, chain.head.height + 1)
-    const last = lossesOf(foundMs, rules.intervalMs, maxPaceFactor).at(-1)
+    const last = lossesOf(chain.foundMs, rules.intervalMs, maxPaceFactor).at(-1)
     if (!(error instanceof RuleError && last && last.height >= chain.head.height - 1)) throw error
   }
   return chain

@@ -1,11 +1,14 @@
 import type { Random } from '../../model/index.ts'
+import type { Budget } from '../budget.ts'
+import { equalMiners } from '../miner-group.ts'
 import type { Rules } from '../rules.ts'
 import { stratifiedEfforts } from './efforts.ts'
-import { HonestChain, steadyMiners } from './honest-chain.ts'
+import { HonestChain } from './honest-chain.ts'
 
 /** The interval has recovered once it is within this share of its value before the step. */
 export const recoveryTolerance = 0.1
-const runs = 16
+/** Costly rules get fewer runs. With less than three, the mean would be too noisy to show a recovery. */
+const [minRuns, maxRuns] = [3, 16]
 const maxPoints = 120
 
 /** The mean of several runs, some blocks after a step in the hash power. */
@@ -34,44 +37,48 @@ export interface StepSettings {
   readonly blocks: number
   /** The mean interval with steady miners. */
   readonly steadyIntervalMs: number
+  readonly operationsPerBlock: number
 }
 
 /**
  * Grows several chains side by side. At each height they share one set of stratified efforts (Latin hypercube
  * sampling), so their mean has almost no noise, while each chain sees waits as irregular as real ones.
- * @returns undefined if the difficulty runs away
+ * @returns 'unfinished' if the budget ends before the interval has recovered
  */
 export function stepResponseOf(
   rules: Rules,
   hashPower: number,
-  { warmUpBlocks, blocks, steadyIntervalMs }: StepSettings,
+  { warmUpBlocks, blocks, steadyIntervalMs, operationsPerBlock }: StepSettings,
   random: Random,
-): StepResponse | undefined {
+  budget: Budget,
+): StepResponse | 'runs away' | 'unfinished' {
+  const affordable = Math.floor(budget.left / operationsPerBlock / (warmUpBlocks + blocks))
+  const runs = Math.min(maxRuns, Math.max(minRuns, affordable))
   const chains = Array.from({ length: runs }, () => new HonestChain(rules, random))
-  const minersWith = (total: number) =>
-    steadyMiners(new Array(rules.nodes).fill(total / rules.nodes))
-  const [before, after] = [minersWith(1), minersWith(hashPower)]
+  const [before, after] = [equalMiners(rules, 1), equalMiners(rules, hashPower)]
   const points: StepPoint[] = []
-  for (let height = 1; height <= warmUpBlocks + blocks; height += 1) {
+  for (let height = 1; height <= warmUpBlocks + blocks && !budget.isSpent; height += 1) {
     const efforts = stratifiedEfforts(runs, random)
     let [difficulty, intervalMs] = [0, 0]
     for (const [i, chain] of chains.entries()) {
       const startMs = chain.nowMs
       chain.mine(height > warmUpBlocks ? after : before, efforts[i])
-      if (chain.hasRunAway) return undefined
+      if (chain.hasRunAway) return 'runs away'
       difficulty += chain.head.difficulty / chains.length
       intervalMs += (chain.nowMs - startMs) / chains.length
     }
     points.push({ blocks: height - warmUpBlocks, difficulty, intervalMs })
   }
   const recovery = recoveryOf(points.slice(warmUpBlocks), hashPower, steadyIntervalMs)
-  const shownBlocks = recovery ? Math.min(blocks, Math.max(50, 3 * recovery.blocks)) : blocks
+  const followed = points.length - warmUpBlocks
+  if (!recovery && followed < blocks) return 'unfinished'
+  const shownBlocks = recovery ? Math.min(followed, Math.max(50, 3 * recovery.blocks)) : followed
   const size = Math.ceil(shownBlocks / maxPoints)
   return {
     hashPower,
     recovery,
-    blocks,
-    finalIntervalMs: meanOf(points.slice(-Math.ceil(blocks / 4))).intervalMs,
+    blocks: followed,
+    finalIntervalMs: meanOf(points.slice(-Math.ceil(followed / 4))).intervalMs,
     series: [
       { ...meanOf(points.slice(warmUpBlocks - size, warmUpBlocks)), blocks: 0 },
       ...meansOf(points.slice(warmUpBlocks, warmUpBlocks + shownBlocks), size),

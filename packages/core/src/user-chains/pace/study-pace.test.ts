@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../model/index.ts'
+import type { Block } from '../block.ts'
+import { Budget } from '../budget.ts'
 import type { ChainRules } from '../declaration.ts'
 import { RuleError, Rules } from '../rules.ts'
 import { retargeting } from '../testing/retargeting.ts'
@@ -10,13 +12,13 @@ import {
   testnetRules,
 } from '../testing/timestamp-rules.ts'
 import { oscillationOf } from './oscillation.ts'
-import { settlingBlocksOf } from './settling.ts'
+import { settlingOf } from './settling.ts'
 import { steadyPaceOf } from './steady-pace.ts'
 import { studyPace } from './study-pace.ts'
 
 const intervalMs = 10_000
 const study = (rules: ChainRules, nodes = 2) =>
-  studyPace(new Rules(rules, nodes, { intervalMs }), 1)
+  studyPace(new Rules(rules, nodes, { intervalMs }), 1).pace
 
 describe('a retarget every 100 blocks', () => {
   const { steady, steps, hopping } = study(retargeting())
@@ -35,6 +37,7 @@ describe('a retarget every 100 blocks', () => {
 
   test('lets a hopping miner take every other period', () => {
     expect(hopping?.oscillation.periodBlocks).toBe(200)
+    expect((hopping?.swing.max ?? 0) / (hopping?.swing.min ?? 1)).toBeCloseTo(4, 0)
     // Both retargets reach the limit of 4. The steady miners mine the hard period alone, and 0.3 / 2.3 of the easy one.
     const share = 0.3 / 2.3
     const blocksPerHash = (1 + share) / (4 + share)
@@ -69,7 +72,8 @@ test("a difficulty may depend on the block's timestamp", () => {
   // The standard error is 0.007 intervals.
   expect(Math.abs(meanMsOf(testnetRules) / intervalMs - testnetMeanIntervals)).toBeLessThan(0.02)
   expect(Math.abs(meanMsOf(byzantiumRules(512)) / byzantiumMeanMs - 1)).toBeLessThan(0.01)
-  expect(settlingBlocksOf(new Rules(byzantiumRules(512), 1, { intervalMs }))).toBeGreaterThan(512)
+  const settling = settlingOf(new Rules(byzantiumRules(512), 1, { intervalMs }), new Budget())
+  expect(settling.settlingBlocks).toBeGreaterThan(512)
 })
 
 test.each([
@@ -112,4 +116,29 @@ test('a rule that fails is a mistake in the file', () => {
 test.each([6, 144, 4_032])('a period of %d blocks is found', (period) => {
   const values = Array.from({ length: 60_000 }, (_, i) => (i % period < period / 2 ? 1 : 0))
   expect(oscillationOf(values).periodBlocks).toBe(period)
+})
+
+test.each<[string, (parent: Block) => number]>([
+  ['latest', (parent) => parent.latest(parent.height).length],
+  [
+    'parent',
+    (parent) => {
+      let count = 0
+      for (let block: Block = { ...parent }; block.height > 0; block = block.parent) count += 1
+      return count
+    },
+  ],
+])('the budget ends the trial of a rule that reads the whole chain through %s', (_, countOf) => {
+  const difficulty = (parent: Block) => 1 + countOf(parent) - parent.height
+  const budget = new Budget(2e6)
+  const pace = steadyPaceOf(
+    new Rules({ difficulty }, 1, { intervalMs }),
+    [1],
+    new Random(1),
+    budget,
+  )
+  expect(pace.outcome).toBe('kept')
+  // The first 2,000 blocks read two million.
+  expect(pace.blocks).toBeGreaterThan(1_950)
+  expect(pace.blocks).toBeLessThan(2_000)
 })

@@ -1,6 +1,6 @@
 import { percentText } from '@quorate/core/base/quantity'
 import { eyalSirerRevenue } from '@quorate/core/experiments/reproduction/nakamoto'
-import { strategyText } from '@quorate/core/user-chains/incentives/strategy-text'
+import { strategyText } from '@quorate/core/user-chains/strategy-text'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { toneOf } from '../../ui/period-tone.ts'
 import { Plot } from '../../ui/plot.tsx'

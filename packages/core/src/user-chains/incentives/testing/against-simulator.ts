@@ -5,7 +5,7 @@ import type { PolicyChoices } from '../../built-in-policies.ts'
 import type { ChainRules } from '../../declaration.ts'
 import { defineChain } from '../../define-chain.ts'
 import { difference } from '../../measured.ts'
-import { Study } from '../study.ts'
+import { shareOf, studyOf } from './study.ts'
 
 const fastAttacker = {
   regions: ['attacker', 'honest'],
@@ -44,11 +44,8 @@ export function testAgainstSimulator(
       return report?.rewardShares?.[0] as number
     })
     const { value, high } = mean(shares)
-    const study = new Study(chain, { parameters: { intervalMs: 10_000 }, gamma, seed: 1 })
-    const inLoop = study.revenue(
-      study.runs({ attack: 'cheating', parameters }, 0.35, 'test', 24),
-      'share',
-    )
+    const strategy = { attack: 'cheating', parameters }
+    const inLoop = shareOf(studyOf(rules, gamma), strategy, 0.35, 4).revenue
     const gap = difference({ value, margin: (high as number) - value }, inLoop)
     expect(gap.margin).toBeLessThan(0.02)
     expect(Math.abs(gap.value)).toBeLessThan(1.5 * gap.margin)

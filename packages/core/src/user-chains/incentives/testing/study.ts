@@ -1,5 +1,10 @@
+import { Budget, budgets } from '../../budget.ts'
 import type { ChainDeclaration } from '../../declaration.ts'
-import { plainCalibration, Study } from '../study.ts'
+import type { Measured } from '../../measured.ts'
+import { settlingOf } from '../../pace/settling.ts'
+import type { Strategy } from '../../strategy.ts'
+import { type Calibration, calibrate, plainCalibration } from '../calibration.ts'
+import { rulesOf, type Sample, Study } from '../study.ts'
 
 type Members = Omit<ChainDeclaration, 'name'>
 
@@ -9,9 +14,21 @@ export const parameters = { intervalMs: 10_000 }
 export const quickStudyOf = (members: Members, gamma = 0, seed = 1) =>
   new Study(
     { name: 'test', ...members },
-    { parameters, gamma, seed },
+    { parameters, gamma, seed, budgetFactor: 1 },
     plainCalibration(parameters.intervalMs),
   )
 
-export const studyOf = (members: Members, gamma = 0) =>
-  new Study({ name: 'test', ...members }, { parameters, gamma, seed: 1 })
+export function studyOf(members: Members, gamma = 0, operations?: number): Study {
+  const chain = { name: 'test', ...members }
+  const settings = { parameters, gamma, seed: 1, budgetFactor: 1 }
+  const settling = settlingOf(rulesOf(chain, settings), new Budget(budgets.settling))
+  const calibration = calibrate(chain, settings, settling) as Calibration
+  return new Study(chain, settings, calibration, new Budget(operations))
+}
+
+/** The share of the rewards, and the gain over honest mining, in runs of 24,000 blocks. */
+export function shareOf(study: Study, strategy: Strategy, hashShare: number, runs: number) {
+  const sample = study.sample(strategy, hashShare, 'confirm', runs) as Sample
+  const gain = study.gain(sample, 'share', hashShare) as Measured
+  return { revenue: study.revenue(sample, 'share'), gain }
+}

@@ -1,13 +1,9 @@
 import type { Block } from '@quorate/core/user-chains/block'
 import type { ChainDeclaration } from '@quorate/core/user-chains/declaration'
-import { type Best, StrategySearch, thresholdOf } from '@quorate/core/user-chains/incentives/search'
-import {
-  plainCalibration,
-  type Strategy,
-  Study,
-  selfishMining,
-  withChoices,
-} from '@quorate/core/user-chains/incentives/study'
+import { plainCalibration } from '@quorate/core/user-chains/incentives/calibration'
+import { Study } from '@quorate/core/user-chains/incentives/study'
+import { type Threshold, thresholdOf } from '@quorate/core/user-chains/incentives/thresholds'
+import { type Strategy, selfishMining, withChoices } from '@quorate/core/user-chains/strategy'
 
 /** The figure shows these functions as they are written, so each must stay on one line. */
 export const tieRules = {
@@ -26,7 +22,7 @@ const strategies = {
 
 export interface Measurement {
   readonly points: readonly (readonly [hashShare: number, revenue: number])[]
-  readonly threshold?: ReturnType<typeof thresholdOf>
+  readonly threshold?: Threshold
   readonly error?: string
 }
 
@@ -42,21 +38,19 @@ export function* measure(rule: TieRule): Generator<Measurement> {
   }
   // The difficulty and the reward are constant, so the calibration is known without a run.
   const calibration = plainCalibration(10_000)
-  const settings = { parameters: { intervalMs: 10_000 }, gamma: 0, seed: 1 }
+  const settings = { parameters: { intervalMs: 10_000 }, gamma: 0, seed: 1, budgetFactor: 1 }
   const study = new Study(chain, settings, calibration)
-  const curve: Best[] = []
   let points: Measurement['points'] = []
   for (const share of [0.05, 0.1, 0.15, 0.2, 0.25, 0.3, 0.35, 0.4]) {
-    const revenueOf = (strategy: Strategy) =>
-      study.revenue(study.sample(strategy, share, 0, 12), 'share').value
+    const revenueOf = (strategy: Strategy) => {
+      const sample = study.sample(strategy, share, 'confirm')
+      return typeof sample === 'object' ? study.revenue(sample, 'share').value : 0
+    }
     // A large miner may earn more by plain selfish mining than by a cautious strategy.
     const revenue = Math.max(revenueOf(strategies[rule]), revenueOf(selfishMining))
     points = [...points, [share, revenue]]
     yield { points }
-    if (revenue <= share || curve.at(-1)?.pays) continue
-    const best = new StrategySearch(study, share).best('share', strategies[rule])
-    if (best) curve.push(best)
   }
-  const threshold = thresholdOf(study, curve, 'share')
+  const threshold = thresholdOf(study, [strategies[rule]], 'share', study.budget)
   yield threshold ? { points, threshold } : { points, error: 'the search found no threshold' }
 }

@@ -1,7 +1,8 @@
-import { percentText } from '../../base/quantity.ts'
-import { uncleChoices } from '../chosen-uncles.ts'
-import { timestampLies } from '../false-timestamps.ts'
-import type { Strategy } from './study.ts'
+import { percentText } from '../base/quantity.ts'
+import { policyParameters } from './built-in-policies.ts'
+import { uncleChoices } from './chosen-uncles.ts'
+import { patternDigits, timestampLies } from './false-timestamps.ts'
+import type { Strategy } from './strategy.ts'
 
 const timestampTexts: { readonly [lie: number]: string } = {
   [timestampLies.earliest]: 'gives its blocks the earliest valid timestamp',
@@ -32,7 +33,9 @@ export function strategyText({ attack, parameters }: Strategy): string {
       `hides the block that would win a race${from(attackEqualFork)} (equal-fork stubborn)`,
     attackTrail &&
       `keeps mining when it has fallen slightly behind${from(attackTrail)} (trail-stubborn)`,
-    timestampTexts[attackTimestamps],
+    attackTimestamps === timestampLies.pattern
+      ? patternText(parameters)
+      : timestampTexts[attackTimestamps],
     uncleTexts[attackUncles],
   ].filter(Boolean)
   const last = parts.pop()
@@ -41,6 +44,7 @@ export function strategyText({ attack, parameters }: Strategy): string {
 
 function withholdingText(parameters: Strategy['parameters']): string {
   const { attackExcludes, attackOptimalFor, attackWithholds = 1, attackTieOdds } = parameters
+  if (parameters.attackConfirmations) return doubleSpendText(parameters.attackPublishesAt)
   if (attackExcludes) return 'mines only on its own blocks'
   if (attackOptimalFor)
     return 'mines selfishly, with the policy that is optimal under Bitcoin’s rules'
@@ -48,4 +52,31 @@ function withholdingText(parameters: Strategy['parameters']): string {
   if (attackTieOdds)
     return `keeps a block secret only if its hash would win ${percentText(attackTieOdds, { maxDecimals: 0 })} of ties, and then mines selfishly`
   return 'keeps its blocks secret and publishes just enough of them to make honest blocks stale (selfish mining)'
+}
+
+function doubleSpendText(publishesAt = 0): string {
+  if (publishesAt === 0) return 'mines a secret branch that it publishes once the branch would win'
+  const when = publishesAt === 1 ? 'at once' : `when the payment has ${publishesAt} confirmations`
+  return `publishes its branch ${when} although it loses, and goes on mining it in public`
+}
+
+/** `dates its blocks in a cycle (1 as late as is valid, then 4 as early as is valid)`. */
+function patternText(parameters: Strategy['parameters']): string {
+  const {
+    attackPattern = policyParameters.attackPattern.initial,
+    attackStep = policyParameters.attackStep.initial,
+    attackRepeat = 1,
+  } = parameters
+  const step = `${attackStep} interval${attackStep === 1 ? '' : 's'}`
+  const texts: { readonly [digit: string]: string } = {
+    [patternDigits.earliest]: 'as early as is valid',
+    [patternDigits.afterParent]: 'just after the parent',
+    [patternDigits.clock]: 'truthfully',
+    [patternDigits.stepAhead]: `${step} after the parent`,
+    [patternDigits.stepBack]: `${step} before the parent`,
+    [patternDigits.latest]: 'as late as is valid',
+  }
+  const runs = String(attackPattern).match(/(\d)\1*/g) ?? []
+  const parts = runs.map((run) => `${run.length * attackRepeat} ${texts[run.charAt(0)]}`)
+  return `dates its blocks in a cycle (${parts.join(', then ')})`
 }

@@ -1,16 +1,25 @@
 import { pow } from '../../base/exact-math.ts'
-import type { NodeId, Random } from '../../model/index.ts'
+import type { Random } from '../../model/index.ts'
+import { actionOf, Race } from '../attacker.ts'
+import type { Budget } from '../budget.ts'
 import type { MiningPolicy } from '../declaration.ts'
+import {
+  attackerNode,
+  equalMiners,
+  firstHonestNode,
+  nextFindMs,
+  steadyMiners,
+} from '../miner-group.ts'
+import { BranchMiners } from './branch-miners.ts'
 import { drawBase, type History } from './history.ts'
-import { Miners, nextFindMs } from './miners.ts'
-import { allOf, type Fork, type Meter, Observer } from './observer.ts'
+import { allOf, type Fork, type FoundBlock, Observer } from './observer.ts'
 import { Draws, type Ratios, type Sampler } from './sampling.ts'
 import { blocksUntilRejoined, isSplitByValidity, splitBlocks } from './split.ts'
 
 // One attempt to double spend, as in Rosenfeld, "Analysis of Hashrate-Based Double Spending" (2012). The attacker has
-// mined one block in advance, and the payment is in the first honest block beside it. The attacker publishes its
-// branch only if the honest nodes would switch to it. A race just asks whether they would, and then goes on, so that
-// one race answers for every number of confirmations.
+// mined one block in advance, and the payment is in the first honest block beside it. The attacker's policy may publish
+// blocks early, but never one that would make the honest nodes switch. A race just asks whether the whole branch would
+// make them switch, and then goes on, so that one race answers for every number of confirmations.
 
 export interface RaceSettings {
   readonly history: History
@@ -37,6 +46,12 @@ export interface RaceOutcome {
   wonWithoutWork: boolean
   /** Whether the race was ended because it had become too unlikely to matter. */
   isNegligible: boolean
+  /** Whether the budget ended the race. */
+  isUnfinished: boolean
+  /** Whether a rule has asked which blocks the honest nodes have, or when they arrived. */
+  hasReadView: boolean
+  /** On both branches. */
+  blocks: number
   /** The chance that the attacker would have got the most work after the end. */
   catchUpChance: number
 }
@@ -49,32 +64,40 @@ const workTolerance = 1e-6
 const maxCheapSearchBlocks = 8
 /** This far behind in both work and height, the attacker asks `head` only once in as many blocks, to save time. */
 const farBehindBlocks = 16
-const attacker: readonly NodeId[] = [0]
+const stopped = steadyMiners([0], attackerNode)
 
-class SecretRace {
+class PaymentRace {
   readonly outcome: RaceOutcome
   readonly #settings: RaceSettings
   readonly #random: Random
   readonly #draws: Draws
   readonly #fork: Fork
-  readonly #honestMakers: readonly NodeId[]
-  readonly #honest: Miners
-  readonly #attacker: Miners
+  readonly #honest: BranchMiners
+  readonly #attacker: BranchMiners
+  /** What the honest nodes have of the attacker's branch. */
+  readonly #published: {
+    blocks: FoundBlock[]
+    count: number
+    receivedMs: number[]
+    sinceMs: number
+  }
   #atMs: number
   #nextSplitSearch = 0
 
-  constructor(settings: RaceSettings, sampler: Sampler, meter: Meter, random: Random) {
+  constructor(settings: RaceSettings, sampler: Sampler, random: Random) {
     const { history, hashShare, policy } = settings
     const { rules } = history
     const base = drawBase(history, random)
-    const fork: Fork = { rules, meter, history: history.blocks, base, honest: [], secret: [] }
+    const fork: Fork = { rules, history: history.blocks, base, honest: [], secret: [] }
     this.#settings = settings
     this.#random = random
     this.#draws = new Draws(sampler)
     this.#fork = fork
-    this.#honestMakers = Array.from({ length: Math.max(1, rules.nodes - 1) }, (_, i) => i + 1)
-    this.#honest = new Miners(fork, fork.honest, this.#honestMakers, 1 - hashShare)
-    this.#attacker = new Miners(fork, fork.secret, attacker, hashShare, policy)
+    this.#published = { blocks: fork.secret, count: 0, receivedMs: [], sinceMs: 0 }
+    const others = equalMiners(rules, 1 - hashShare, firstHonestNode)
+    this.#honest = new BranchMiners(fork, fork.honest, others, { other: this.#published })
+    const own = steadyMiners([hashShare], attackerNode)
+    this.#attacker = new BranchMiners(fork, fork.secret, own, { policy })
     this.#atMs = base.data as number
     this.outcome = {
       undone: [],
@@ -85,43 +108,74 @@ class SecretRace {
       wasRefused: false,
       wonWithoutWork: false,
       isNegligible: false,
+      isUnfinished: false,
+      hasReadView: false,
+      blocks: 0,
       catchUpChance: 0,
     }
   }
 
-  run(): void {
+  run(budget: Budget): void {
     const { outcome } = this
     const { depths, history, maxBlocks } = this.#settings
     const { honest, secret } = this.#fork
     const [draws, random] = [this.#draws, this.#random]
-    const miners = [this.#attacker, this.#honest] as const
-    this.#atMs = nextFindMs(this.#fork, miners, this.#atMs, random)
+    const groups = [this.#attacker.group, this.#honest.group] as const
+    const nextMs = () => nextFindMs(history.rules, groups, this.#atMs, random.exponential(1))
+    this.#atMs = nextMs()
     this.#attacker.find(this.#atMs, random)
     const hasFinal = history.finalDepth !== undefined
     while (outcome.undone.length < depths.length || (hasFinal && !outcome.finalUndone)) {
       const isConfirmed = honest.length >= (depths.at(-1) as number)
       outcome.isNegligible = Math.max(draws.even, draws.lucky) > maxRatio
       if (outcome.isNegligible) return
-      if (secret.length >= maxBlocks) this.#attacker.stop()
+      if (secret.length >= maxBlocks) this.#attacker.group.members = stopped
       const isAllDue = isConfirmed && (!hasFinal || outcome.finalDepth !== undefined)
-      if (honest.length >= maxBlocks || (secret.length >= maxBlocks && isAllDue)) {
+      const isAtLimit = honest.length >= maxBlocks || (secret.length >= maxBlocks && isAllDue)
+      if (isAtLimit || budget.isSpent) {
+        outcome.isUnfinished = !isAtLimit
         outcome.catchUpChance = this.#catchUpChance()
         return
       }
-      const atMs = nextFindMs(this.#fork, miners, this.#atMs, random)
+      const atMs = nextMs()
       this.#atMs = atMs
-      const ownRate = this.#attacker.rateAt(atMs)
-      const odds = ownRate / (ownRate + this.#honest.rateAt(atMs))
+      const ownRate = groups[0].rateAt(atMs)
+      const odds = ownRate / (ownRate + groups[1].rateAt(atMs))
       const isOwn = draws.isAttackers(odds, isConfirmed, random.next())
-      miners[isOwn ? 0 : 1].find(atMs, random)
-      if (honest.length > 0) this.#judge(isOwn)
+      const miners = isOwn ? this.#attacker : this.#honest
+      miners.find(atMs, random)
+      outcome.blocks += 1
+      if (honest.length === 0) continue
+      this.#judge(isOwn)
+      this.#publish(isOwn)
+      outcome.hasReadView ||= this.#honest.observer.hasBeenRead
+    }
+  }
+
+  /** Unless the policy waits, it publishes every block that does not make the honest nodes switch. */
+  #publish(foundByAttacker: boolean): void {
+    const { policy } = this.#settings
+    const { rules, secret } = this.#fork
+    const published = this.#published
+    if (!policy.act || published.count === secret.length) return
+    const { tip: head, observer } = this.#honest
+    const view = observer.viewAt(Math.floor(this.#atMs))
+    const branch = { tip: this.#attacker.tip, secret: secret.slice(published.count) }
+    if (actionOf(policy, new Race(rules, branch, head, view, foundByAttacker)) === 'wait') return
+    for (const block of branch.secret) {
+      if (!rules.valid(block, view)) return
+      published.count = published.receivedMs.push(view.nowMs)
+      if (rules.head(head, block, view) === head) continue
+      published.receivedMs.pop()
+      published.count -= 1
+      return
     }
   }
 
   /** Records what the attacker would achieve if it published its branch now. */
   #judge(isOwn: boolean): void {
     const { outcome } = this
-    const { depths } = this.#settings
+    const { depths, policy } = this.#settings
     const confirmations = this.#fork.honest.length
     if (!isOwn) this.#askFinal()
     const isFinalDue = outcome.finalDepth !== undefined && !outcome.finalUndone
@@ -130,7 +184,8 @@ class SecretRace {
     const isNew = isOwn || outcome.finalDepth === confirmations || depths.includes(confirmations)
     const isDue = isNew && (isFinalDue || isDepthDue())
     const [{ tip }, { tip: head }] = [this.#attacker, this.#honest]
-    const maySplit = !outcome.split && tip.work > head.parent.work
+    // An offline node gets the same branch whenever it is published, so the races of a secret branch find all splits.
+    const maySplit = !policy.act && !outcome.split && tip.work > head.parent.work
     if (!isDue && !maySplit) return
     const lead = (tip.work - head.work) / head.difficulty
     const behind = Math.min(-lead, head.height - tip.height)
@@ -161,15 +216,18 @@ class SecretRace {
   #prefersTip(): boolean {
     const { rules, honest, secret } = this.#fork
     const nowMs = Math.floor(this.#atMs)
-    const node = new Observer(this.#fork, [allOf(honest), allOf(secret, nowMs)])
-    return rules.head(this.#honest.tip, this.#attacker.tip, node.viewAt(nowMs)) !== this.#honest.tip
+    const published = { ...this.#published, count: secret.length, sinceMs: nowMs }
+    const node = new Observer(this.#fork, [allOf(honest), published])
+    const head = rules.head(this.#honest.tip, this.#attacker.tip, node.viewAt(nowMs))
+    this.outcome.hasReadView ||= node.hasBeenRead
+    return head !== this.#honest.tip
   }
 
   /** Whether an honest node that receives the secret branch, block by block, ends on it. */
   #switches(): boolean {
     const { base, honest, secret } = this.#fork
     const nowMs = Math.floor(this.#atMs)
-    const published = { blocks: secret, count: 0, sinceMs: nowMs }
+    const published = { ...this.#published, sinceMs: nowMs }
     const node = new Observer(this.#fork, [allOf(honest), published])
     const head = node.receive(published, this.#honest.tip, nowMs)
     return head === secret[head.height - base.height - 1]
@@ -180,7 +238,7 @@ class SecretRace {
     const fork = this.#fork
     const found = fork.honest.length + fork.secret.length
     if (found < this.#nextSplitSearch) return
-    const search = [fork, this.#honestMakers, this.#atMs, this.#random] as const
+    const search = [fork, this.#atMs, this.#random] as const
     const blocks = refusedBy === 'head' ? blocksUntilRejoined(...search) : splitBlocks
     const isSplit = refusedBy === 'head' ? blocks === splitBlocks : isSplitByValidity(...search)
     if (isSplit) this.outcome.split = this.#draws.ratios
@@ -202,10 +260,10 @@ class SecretRace {
 export function runRace(
   settings: RaceSettings,
   sampler: Sampler,
-  meter: Meter,
   random: Random,
+  budget: Budget,
 ): RaceOutcome {
-  const race = new SecretRace(settings, sampler, meter, random)
-  race.run()
+  const race = new PaymentRace(settings, sampler, random)
+  race.run(budget)
   return race.outcome
 }
