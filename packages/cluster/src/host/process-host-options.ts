@@ -42,6 +42,8 @@ export interface ProcessHostOptions {
   readonly checkpointBytes?: number | undefined
   /** Called with the node's outputs. It must not call the node. */
   output?(event: Output): void
+  /** Called with the protocol's warnings, at a limited rate. It must not call the node. */
+  warn?(message: string): void
   /** Called when the node has found damage that it can handle. */
   report?(event: StorageEvent): void
   /** Called when the node has stopped because of an error: of the disk, or an assertion of the protocol. */

@@ -36,6 +36,7 @@ import { OutputSummary } from './output-summary.ts'
 import { PendingReplies } from './pending-replies.ts'
 import type { ProcessHostOptions } from './process-host-options.ts'
 import { Timers } from './timers.ts'
+import { WarningLimit } from './warning-limit.ts'
 
 /** While more bytes than this are waiting for fsync, the host stops reading messages. */
 const backpressureBytes = 16 << 20
@@ -69,6 +70,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   readonly #outbox: Outbox
   readonly #proofOfWork: ProofOfWork
   readonly #answers = new PendingReplies()
+  readonly #warningLimit = new WarningLimit()
   readonly #storage: NodeStorage
   #node: AnyNode | undefined
   #state: 'starting' | 'running' | 'stopped' = 'starting'
@@ -336,6 +338,11 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     if (event.kind === 'committed') this.application.forgetUndo(0)
     this.outputs.add(event)
     this.#options.output?.(event)
+  }
+
+  warn(source: string, message: string): void {
+    const line = this.#warningLimit.lineFor(source, message, performance.now())
+    if (line !== undefined) this.#options.warn?.(line)
   }
 
   // ── Internals. ──

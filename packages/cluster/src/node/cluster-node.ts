@@ -8,6 +8,7 @@ import type { NodeOptions } from '../config/node-options.ts'
 import { checkNotCorrupt } from '../etcd/comparison/corrupt-file.ts'
 import type { ComparisonEvent } from '../etcd/comparison/store-comparison.ts'
 import { ProcessHost } from '../host/process-host.ts'
+import type { Network } from '../host/process-host-options.ts'
 import {
   addressTakenError,
   loadIdentity,
@@ -46,7 +47,10 @@ export interface NodeEvents {
   output?(event: Output): void
   /** Clients have reached a limit of this node. */
   clientWarning?(message: string): void
-  /** This node's settings conflict with a peer's or with its directory, or the initial members have not all met, or now have. */
+  /**
+   * This node's settings conflict with a peer's or with its directory, or the initial members have not all met, or now
+   * have. It is also called with the protocol's own warnings, for example about a block that the node has rejected.
+   */
   peerWarning?(message: string): void
   /** A member's log has stopped advancing, or has caught up again. */
   progress?(event: ProgressEvent): void
@@ -334,20 +338,7 @@ async function startHost(
     directory,
     // A node of a chain has a new identity at each start.
     fileOwner: protocol.shape === 'chain' ? undefined : fileOwnerOf(identity),
-    network: {
-      send: (to, frame) => {
-        // An old part of the log may name a member that has left.
-        if (transport.hasPeer(to)) transport.send(to, frame)
-      },
-      pause: () => {
-        transport.pause()
-        clientSide()?.port?.pause()
-      },
-      resume: () => {
-        transport.resume()
-        clientSide()?.port?.resume()
-      },
-    },
+    network: networkOf(transport, clientSide),
     // A chain rolls back commands in a reorg, which the MVCC store cannot do.
     application:
       options.application ?? (protocol.shape === 'log' ? new EtcdStore() : new KeyValueStore()),
@@ -365,10 +356,28 @@ async function startHost(
       clientSide()?.output(event)
       events.output?.(event)
     },
+    warn,
     report: (event) => events.storage?.(event),
     failed: events.failed,
   })
   return { host, transport }
+}
+
+function networkOf(transport: Transport, clientSide: () => ClientServices | undefined): Network {
+  return {
+    send: (to, frame) => {
+      // An old part of the log may name a member that has left.
+      if (transport.hasPeer(to)) transport.send(to, frame)
+    },
+    pause: () => {
+      transport.pause()
+      clientSide()?.port?.pause()
+    },
+    resume: () => {
+      transport.resume()
+      clientSide()?.port?.resume()
+    },
+  }
 }
 
 function keysOf({

@@ -116,6 +116,11 @@ export interface Host<Message, Record, Timer extends string> {
 
   /** Reports a decision, a commit or a new chain tip to the host and its checkers. */
   output(event: Output): void
+  /**
+   * Writes a warning to the node's log. Only the host of a real process has a log. The host drops repeated warnings,
+   * and limits the rate of warnings for each `source`, such as a peer. A node must use only a few different sources.
+   */
+  warn?(source: string, message: string): void
   /** Replies to a client once all earlier records are durable. */
   reply(request: RequestId, outcome: Outcome): void
   /**

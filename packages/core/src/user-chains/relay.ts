@@ -17,7 +17,7 @@ interface RelayNode extends ChainNode {
   requested: string
   linked(id: string): NodeBlock
   connects(block: SealedBlock): boolean
-  accept(block: SealedBlock): boolean
+  accept(block: SealedBlock, from: NodeId): boolean
   broadcast(message: ChainMessage): void
 }
 
@@ -40,7 +40,7 @@ export function onMessage(node: RelayNode, from: NodeId, message: ChainMessage):
     case 'publish':
       for (const block of message.blocks) {
         if (!node.connects(block)) fetch(node, from, block.id)
-        else if (!node.blockOf(block.id)) node.accept(block)
+        else if (!node.blockOf(block.id)) node.accept(block, from)
       }
       return
     case 'announce':
@@ -99,7 +99,7 @@ function onFetch(node: RelayNode, from: NodeId, id: string, known: readonly stri
 
 function onFetched(node: RelayNode, from: NodeId, id: string, blocks: readonly SealedBlock[]) {
   if (node.blockOf(id)) return
-  for (const block of blocks) if (!node.blockOf(block.id) && !node.accept(block)) return
+  for (const block of blocks) if (!node.blockOf(block.id) && !node.accept(block, from)) return
   const last = blocks.at(-1)
   if (node.blockOf(id)) sendToOthers(node, from, { kind: 'announce', id })
   else if (last) fetch(node, from, id, last.id)

@@ -93,13 +93,33 @@ export class RulesNode extends machine({
     this.headId = record.head
   }
 
-  /** Stores a new block from a peer, if it connects and is valid. */
-  accept(sealed: SealedBlock): boolean {
+  /** Stores a new block from a peer if it connects and is valid, and otherwise warns of it. */
+  accept(sealed: SealedBlock, from: NodeId): boolean {
+    const reason = this.structuralFlawOf(sealed) ?? this.storeIfSealed(sealed)
+    if (reason === undefined) return true
+    // The peer chose the id, so it may have any length.
+    const block = `block ${sealed.id.slice(0, 64)} at height ${sealed.height}`
+    this.host.warn?.(`node ${from}`, `rejected ${block} from node ${from}: ${reason}`)
+    return false
+  }
+
+  private structuralFlawOf(sealed: SealedBlock): string | undefined {
     const { parent, height, maker, transactions } = sealed
-    if (!this.connects(sealed) || this.blockOf(parent)?.height !== height - 1) return false
-    if (maker >= this.rules.nodes || !fitsInBlock(this, transactions)) return false
+    if (!this.connects(sealed)) return 'its parent or one of its uncles is unknown'
+    if (this.blockOf(parent)?.height !== height - 1)
+      return "its height does not follow its parent's"
+    if (maker >= this.rules.nodes) return `its maker ${maker} is not a node of this chain`
+    if (fitsInBlock(this, transactions)) return undefined
+    return 'it has more transactions than maxTransactionsPerBlock, or one of them is too large'
+  }
+
+  /** @returns why the node rejects the block, or undefined if it has stored the block */
+  private storeIfSealed(sealed: SealedBlock): string | undefined {
     const block = this.link(sealed)
-    return this.isSealed(sealed, block.difficulty) && this.storeIfValid(block)
+    if (this.isSealed(sealed, block.difficulty)) return this.storeIfValid(block)
+    return this.rules.declared.signAtMs
+      ? "it does not have its maker's signature"
+      : 'it does not prove the work that the rule difficulty requires'
   }
 
   /** Whether the node has the blocks that this one refers to. */
@@ -107,11 +127,22 @@ export class RulesNode extends machine({
     return [parent, ...uncles].every((id) => id === genesisBlock.id || this.blocks.has(id))
   }
 
-  /** A block that is invalid now is not remembered, since it may only be early. */
-  storeIfValid(block: NodeBlock): boolean {
-    if (!this.rules.valid(block, this.view())) return false
-    this.store(this.cached(block))
-    return true
+  /**
+   * A block that is invalid now is not remembered, since it may only be early.
+   * @returns why the node rejects the block, or undefined if it has stored the block
+   */
+  storeIfValid(block: NodeBlock): string | undefined {
+    const reason = this.flawOf(block)
+    if (reason === undefined) this.store(this.cached(block))
+    return reason
+  }
+
+  /** Why the rules reject a block whose seal has been verified, or undefined if they accept it. */
+  flawOf(block: NodeBlock): string | undefined {
+    if (this.rules.valid(block, this.view())) return undefined
+    return block.uncles.length > 0 && !this.rules.declared.uncles
+      ? 'it cites uncles, but this chain has no rule uncles'
+      : 'the rule valid returned false'
   }
 
   /** Adopts and publishes a block that this node has just made. */
