@@ -1,22 +1,16 @@
 import { isUtf8 } from 'node:buffer'
 import type { Client, Entry } from '@quorate/cluster'
 import { visibleLines } from '@quorate/core/settings'
-import { oneLine } from '@quorate/engines/usage-error'
+import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { readerCaughtUp } from '../output/standard-streams.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { integerFlag } from '../run/run-flags.ts'
-import {
-  addConnectionFlags,
-  type ConnectionFlags,
-  print,
-  withClient,
-} from '../service/connection.ts'
+import { isFromChainWithState, printState, type StateFlags } from '../service/chain-state.ts'
+import { addConnectionFlags, nodeOption, print, withClient } from '../service/connection.ts'
 import { standardInput } from '../service/standard-input.ts'
 
-interface KeyFlags extends ConnectionFlags {
-  readonly prefix?: boolean
-  readonly revision?: number
+interface KeyFlags extends StateFlags {
   readonly stale?: boolean
 }
 
@@ -30,10 +24,16 @@ export function addGet(program: Command): void {
     .option(...prefixFlag)
     .option('--revision <n>', 'read at this revision', integerFlag('revision', 1))
     .option('--stale', "read one node's local copy, which works without a quorum")
+    .option('--final', "read a chain's state at its last final block, not at its head")
+    .addOption(nodeOption())
     .action((key: string, flags: KeyFlags) =>
-      withClient(flags, (client) => (flags.prefix ? list : get)(client, key, flags)),
+      withClient(flags, (client) => read(client, key, flags)),
     )
-  addConnectionFlags(command, ['quorate get greeting', 'quorate get config/ --prefix --json'])
+  addConnectionFlags(command, [
+    'quorate get greeting',
+    'quorate get config/ --prefix --json',
+    "quorate get '' --prefix --node 2",
+  ])
 }
 
 export function addPut(program: Command): void {
@@ -82,6 +82,20 @@ export function addWatch(program: Command): void {
     'quorate watch greeting',
     "quorate watch '' --prefix --revision 1 --json",
   ])
+}
+
+/** The store is asked first, so that its reads need no further round trip. */
+async function read(client: Client, key: string, flags: KeyFlags): Promise<boolean> {
+  try {
+    if (!flags.final) return await (flags.prefix ? list : get)(client, key, flags)
+    await client.entry('-', { stale: true })
+  } catch (error) {
+    if (isFromChainWithState(error)) return await printState(client, key, flags)
+    throw error
+  }
+  throw new UsageError(
+    '--final is for a chain, but this cluster is a key-value store: leave it out',
+  )
 }
 
 async function get(client: Client, key: string, flags: KeyFlags): Promise<boolean> {

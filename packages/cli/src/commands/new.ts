@@ -11,6 +11,7 @@ type Language = keyof typeof nodeExtensions
 
 const exampleProtocols = ['register', 'lease-lock', 'broadcast']
 const exampleChains = [
+  'coin',
   'bitcoin',
   'ghost',
   'ethereum',

@@ -29,6 +29,7 @@ import { durationMs } from './duration-flag.ts'
 export interface ConnectionFlags {
   readonly data?: string
   readonly port?: number
+  readonly node?: number
   readonly endpoints?: string
   readonly ca?: string
   readonly cert?: string
@@ -82,6 +83,13 @@ ${examples.map((example) => `  ${example}`).join('\n')}`,
     )
 }
 
+/** For a command whose answer depends on the node that it asks. */
+export function nodeOption(): Option {
+  return new Option('--node <n>', 'ask only this node of the cluster that quorate up started')
+    .argParser(integerFlag('node', 0))
+    .conflicts(['port', 'endpoints'])
+}
+
 /**
  * Connects, acts, and sets the exit code.
  * @param act returns false if the answer is no
@@ -112,7 +120,11 @@ export function print({ json }: ConnectionFlags, document: unknown, text: string
 function connectOptions(flags: ConnectionFlags): ConnectOptions {
   const folder = flags.data ?? defaultFolder
   const named = flags.endpoints ?? (flags.port && `127.0.0.1:${flags.port}`)
-  const listed = named ?? (flags.data === undefined ? process.env.QUORATE_ENDPOINTS : undefined)
+  const listed =
+    named ??
+    (flags.data === undefined && flags.node === undefined
+      ? process.env.QUORATE_ENDPOINTS
+      : undefined)
   // Never send the local cluster's credentials to other addresses unless the user asks for it.
   const defaultSettings = () => (listed ? undefined : readClusterSettings(folder))
   const local = flags.data === undefined ? defaultSettings() : existingClusterSettings(folder)
@@ -123,12 +135,19 @@ function connectOptions(flags: ConnectionFlags): ConnectOptions {
   return {
     endpoints: listed
       ? listed.split(/[,\s]+/).filter((word) => word !== '')
-      : clientPorts(local ?? { nodes: 3, port: defaultPort() }).map((port) => `127.0.0.1:${port}`),
+      : localPorts(local, flags.node).map((port) => `127.0.0.1:${port}`),
     keys: flags.keys ?? (signs ? folder : undefined),
     timeoutMs: flags.timeout,
     tls: tlsOf(flags, local),
     ...loginOf(flags, local),
   }
+}
+
+function localPorts(local: ClusterSettings | undefined, node: number | undefined): number[] {
+  const ports = clientPorts(local ?? { nodes: 3, port: defaultPort() })
+  if (node === undefined) return ports
+  if (node < ports.length) return ports.slice(node, node + 1)
+  throw new UsageError(`--node is ${node}, but the cluster's last node is ${ports.length - 1}`)
 }
 
 function tlsOf(flags: ConnectionFlags, local: ClusterSettings | undefined): ConnectOptions['tls'] {

@@ -15,6 +15,7 @@ import type { Endpoint, NodeStatus } from './endpoint.ts'
 import type { Value } from './entries.ts'
 import { finalError } from './failures.ts'
 import { type Member, memberCall, memberOf, StoreWithMembers } from './members.ts'
+import { type ReadStateOptions, readState, type StateReading } from './read-state.ts'
 import { streamMessages } from './stream-messages.ts'
 import { type SubmitOptions, submitTransaction, type TransactionReceipt } from './submit.ts'
 
@@ -54,6 +55,7 @@ export class Client extends StoreWithMembers {
    * Sends a transaction to a chain, and waits for the block that includes it. If a node fails, the client asks another
    * node. A chain identifies a transaction by its bytes, so if you submit the same bytes again, the call only reports
    * the block that already includes them.
+   * @throws TransactionRefusedError if the chain's rules refuse the transaction
    * @throws UnknownOutcomeError after the timeout; the transaction may still be included
    * @throws BadRequestError if the cluster runs a key-value store instead of a chain, or if the chain cannot accept or
    * finalise the transaction
@@ -69,6 +71,14 @@ export class Client extends StoreWithMembers {
       )
     }
     return await submitTransaction(this.channel, transaction, options)
+  }
+
+  /**
+   * Reads a key from the state of a chain. One node answers from its own chain, without asking the other nodes.
+   * @throws BadRequestError if the cluster does not run a chain with a state
+   */
+  async readState(key: string, options: ReadStateOptions = {}): Promise<StateReading> {
+    return await readState(this.channel, key, options)
   }
 
   /** Adds a member that its peers will reach at `peerUrl`. */

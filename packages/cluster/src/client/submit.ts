@@ -11,6 +11,29 @@ export interface TransactionReceipt {
   readonly block: { readonly id: string; readonly height: number }
   /** Whether the block is final. Until the block is final, a reorg may undo it. */
   readonly isFinal: boolean
+  /** Another block that had the transaction, until a reorg undid it. Only a chain with a state reports this. */
+  readonly undoneBlock?: { readonly id: string; readonly height: number }
+  /**
+   * Present if the node already had the transaction, so that this call has added nothing to the chain. Only a chain
+   * with a state reports this.
+   */
+  readonly isRepeat?: true
+}
+
+/** The rules of a chain refuse a transaction in the node's current state. They may accept it in a later state. */
+export class TransactionRefusedError extends BadRequestError {
+  override readonly name = 'TransactionRefusedError'
+  /** What the rule `apply` returned. */
+  readonly reason: string
+  /** A block that had the transaction, until a reorg undid it. */
+  readonly undoneBlock: TransactionReceipt['block'] | undefined
+
+  constructor(reason: string, undoneBlock?: TransactionReceipt['block']) {
+    const undone = undoneBlock ? `was undone at height ${undoneBlock.height} by a reorg, and ` : ''
+    super(`the transaction ${undone}is refused: ${reason}`)
+    this.reason = reason
+    this.undoneBlock = undoneBlock
+  }
 }
 
 /** The options of `submit`. */
@@ -27,6 +50,8 @@ export interface SubmitOptions {
    * that names the block. Otherwise it gets undefined.
    */
   readonly onProgress?: ((receipt: TransactionReceipt | undefined) => void) | undefined
+  /** Called if a reorg has undone a block with the transaction, and the transaction waits for another block. */
+  readonly onUndone?: ((block: TransactionReceipt['block']) => void) | undefined
 }
 
 /** A mined block almost never takes 20 intervals. Gasper needs up to three epochs of 32 slots to finalise a block. */
@@ -37,7 +62,7 @@ const minDefaultTimeoutMs = 30_000
 export async function submitTransaction(
   channel: Channel,
   transaction: Value,
-  { awaits = 'included', timeoutMs: givenMs, onProgress }: SubmitOptions,
+  { awaits = 'included', timeoutMs: givenMs, onProgress, onUndone }: SubmitOptions,
 ): Promise<TransactionReceipt> {
   if (awaits !== 'included' && awaits !== 'final')
     throw new BadRequestError("awaits must be 'included' or 'final'")
@@ -46,6 +71,7 @@ export async function submitTransaction(
     request: submitRequest.encode({
       transaction: stored(transaction),
       awaitsFinal: awaits === 'final',
+      readsRefusal: true,
     }),
     effect: 'idempotent',
     isLocal: true,
@@ -56,6 +82,8 @@ export async function submitTransaction(
   // Until a node has reported the chain's interval, the client's own timeout applies.
   let timeoutMs = givenMs === undefined ? undefined : wholeNumber('timeoutMs', givenMs, 1)
   let receipt: TransactionReceipt | undefined
+  let isRepeat = false
+  let reportedId: string | undefined
   for (let isAccepted = false; ; isAccepted = true) {
     const response = await channel
       .call({ ...call, timeoutMs: timeoutMs && timeoutMs - elapsedMs() })
@@ -64,10 +92,22 @@ export async function submitTransaction(
           error instanceof UnknownOutcomeError || (isAccepted && error instanceof RefusedError)
         throw isUnknown ? unfinishedError(error, elapsedMs(), receipt) : error
       })
-    const { block, isFinal, intervalMs } = submitResponse.decode(response)
-    receipt = block && { block, isFinal }
+    const { block, isFinal, intervalMs, refusal, undoneBlock, wasKnown } =
+      submitResponse.decode(response)
+    if (refusal) throw new TransactionRefusedError(refusal, undoneBlock)
+    if (!isAccepted) isRepeat = wasKnown
+    receipt = block && {
+      block,
+      isFinal,
+      ...(undoneBlock && { undoneBlock }),
+      ...(isRepeat && { isRepeat }),
+    }
     if (receipt && (isFinal || awaits === 'included')) return receipt
     timeoutMs ??= Math.max(minDefaultTimeoutMs, defaultTimeoutIntervals[awaits] * intervalMs)
+    if (undoneBlock && !block && undoneBlock.id !== reportedId) {
+      reportedId = undoneBlock.id
+      onUndone?.(undoneBlock)
+    }
     onProgress?.(receipt)
   }
 }

@@ -1,17 +1,24 @@
 import { microsPerMillisecond, type Protocol } from '@quorate/core/model'
 import { blockIntervalOf } from '@quorate/core/model/block-interval'
+import { chainStateOf } from '@quorate/core/model/chain-state'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
 import { chainStatus } from '../wire/chain-status.ts'
 import { headerOnly, methods, statusResponse } from '../wire/etcd-api.ts'
 import type { Methods } from '../wire/method.ts'
+import { readStateMethod } from '../wire/state-messages.ts'
 import { submitMethod } from '../wire/submit-messages.ts'
+import { readState } from './state-reader.ts'
 import { refusing, statusOnly, unary } from './status-only.ts'
 import { TransactionSubmitter } from './transaction-submitter.ts'
 
 /** The error message for requests to the store of a chain. */
-export function chainRefusal({ title }: Protocol): string {
+export function chainRefusal(protocol: Protocol): string {
+  const { title } = protocol
+  // `quorate get` recognises a chain with a state by the end of this message.
+  if (chainStateOf(protocol))
+    return `${title} is a chain, and only transactions change its state: quorate submit sends it a transaction, and quorate get reads its state`
   return `${title} is a chain, and has no key-value store: quorate submit sends it a transaction, and quorate status shows its blocks`
 }
 
@@ -25,8 +32,15 @@ export function chainMethods(
   const intervalMs = Math.ceil((blockIntervalOf(options) ?? 0) / microsPerMillisecond)
   const submitter = new TransactionSubmitter(host, intervalMs)
   const noUsers = `${protocol.title} is a chain, and has no users: connect without a user and a password`
+  const state = chainStateOf(protocol)
   return statusOnly(chainRefusal(protocol), members, host.self, () => statusOf(host, members))
     .set(methods.authenticate, refusing(noUsers))
+    .set(
+      readStateMethod,
+      state
+        ? unary(async (request) => readState(host, state, request))
+        : refusing(`${protocol.title} is a chain without a state: give it the rule apply`),
+    )
     .set(
       submitMethod,
       unary((request) => submitter.answer(request)),

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto'
 import type { Awaited, Outcome, RequestId } from '@quorate/core/model'
+import { chainStateOf, refusalReasonOf } from '@quorate/core/model/chain-state'
 import { serversOf } from '@quorate/core/system-model/role-assignment'
 import type { ProcessHost } from '../host/process-host.ts'
 import { CallError, codes, failures } from '../wire/method.ts'
@@ -25,19 +26,29 @@ export class TransactionSubmitter {
 
   /** @throws CallError */
   async answer(request: Uint8Array): Promise<Uint8Array> {
-    const { transaction: byteString, awaitsFinal } = submitRequest.decode(request)
+    const { transaction: byteString, awaitsFinal, readsRefusal } = submitRequest.decode(request)
     const transaction = new Uint8Array(Buffer.from(byteString, 'latin1'))
-    const { outputs } = this.#host
+    const { outputs, protocol, node } = this.#host
+    const state = chainStateOf(protocol)
     this.#check(awaitsFinal)
     this.#checkRole(transaction)
     const deadlineMs = performance.now() + submitPollMs
+    const wasKnown = state?.hasTransaction(node, transaction) ?? false
     // A client that awaits finality also learns which block has its transaction in the meantime.
-    let id = await this.#receipt(transaction, 'included', deadlineMs)
-    if (id !== undefined && awaitsFinal)
-      id = (await this.#receipt(transaction, 'final', deadlineMs)) ?? id
-    const block = id === undefined ? undefined : outputs.blockOnChain(id)
-    const isFinal = block !== undefined && block.height <= (outputs.finalised?.height ?? -1)
-    return submitResponse.encode({ block, isFinal, intervalMs: this.#intervalMs })
+    let reply = await this.#reply(transaction, 'included', deadlineMs)
+    if (reply?.blockId !== undefined && awaitsFinal)
+      reply = (await this.#reply(transaction, 'final', deadlineMs)) ?? reply
+    const { blockId, refusal = '' } = reply ?? {}
+    if (refusal && !readsRefusal) throw new CallError(codes.invalidArgument, refusal)
+    const block = blockId === undefined ? undefined : outputs.blockOnChain(blockId)
+    return submitResponse.encode({
+      block,
+      isFinal: block !== undefined && block.height <= (outputs.finalised?.height ?? -1),
+      intervalMs: this.#intervalMs,
+      refusal,
+      undoneBlock: state?.undoneBlockOf(node, transaction),
+      wasKnown,
+    })
   }
 
   #check(awaitsFinal: boolean): void {
@@ -72,12 +83,12 @@ export class TransactionSubmitter {
     )
   }
 
-  /** The id of the block that has the transaction, or undefined if the node has not replied by the deadline. */
-  async #receipt(
+  /** The block that has the transaction, or why the rules refuse it. Undefined if the node has not replied by the deadline. */
+  async #reply(
     transaction: Uint8Array,
     awaits: Awaited,
     deadlineMs: number,
-  ): Promise<string | undefined> {
+  ): Promise<{ readonly blockId?: string; readonly refusal?: string } | undefined> {
     const session = this.#idleClients.pop() ?? { client: randomInt(2 ** 48 - 1), sequence: 0 }
     session.sequence += 1
     this.#pendingCalls += 1
@@ -85,7 +96,10 @@ export class TransactionSubmitter {
     const outcome = await this.#propose(command, { ...session }, deadlineMs)
     this.#pendingCalls -= 1
     this.#idleClients.push(session)
-    if (outcome?.kind !== 'refused') return outcome && Buffer.from(outcome.result).toString()
+    if (outcome?.kind !== 'refused')
+      return outcome && { blockId: Buffer.from(outcome.result).toString() }
+    const refusal = refusalReasonOf(outcome)
+    if (refusal !== undefined) return { refusal }
     if (!outcome.reason.startsWith('too large'))
       throw new CallError(codes.resourceExhausted, outcome.reason)
     throw new CallError(

@@ -1,4 +1,4 @@
-import { bytes, flag, int64, message, nested } from '@quorate/core/machines/etcd'
+import { bytes, flag, int64, message, nested, text } from '@quorate/core/machines/etcd'
 import { block } from './chain-status.ts'
 
 /**
@@ -10,7 +10,12 @@ export const submitMethod = '/quorate.Chain/Submit'
 /** It is below the client's timeout for one attempt, so that the client can tell a slow chain from a hung node. */
 export const submitPollMs = 1_000
 
-export const submitRequest = message({ transaction: bytes(1), awaitsFinal: flag(2) })
+export const submitRequest = message({
+  transaction: bytes(1),
+  awaitsFinal: flag(2),
+  /** Older clients do not read `refusal`, so they get an error instead. */
+  readsRefusal: flag(3),
+})
 
 export const submitResponse = message({
   /** Absent while no block of the node's active chain has the transaction. */
@@ -18,4 +23,11 @@ export const submitResponse = message({
   isFinal: flag(2),
   /** The chain's target time between blocks; 0 if it declares none. */
   intervalMs: int64(3),
+  // Only a chain with a state sets the remaining fields.
+  /** Why the chain's rules refuse the transaction. */
+  refusal: text(4),
+  /** A block that had the transaction until a reorg undid it. */
+  undoneBlock: nested(5, block),
+  /** Whether the node had the transaction before this call. */
+  wasKnown: flag(6),
 })

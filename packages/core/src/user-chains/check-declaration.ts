@@ -1,6 +1,7 @@
 import { checkDeclared, type JsonShape } from '../base/json-shape.ts'
 import { didYouMean } from '../base/nearest-name.ts'
 import { type ChainDeclaration, protocolMembers } from './declaration.ts'
+import { checkStateRules } from './state/check-state-rules.ts'
 
 const functions = (...names: string[]) =>
   Object.fromEntries(names.map((name) => [name, { type: 'function' }]))
@@ -24,6 +25,9 @@ const declarationShape = objectOf(
     name: text,
     intervalMs: { ...number, minimum: 10, maximum: 86_400_000 },
     ...functions('difficulty', 'signAtMs', 'uncles', 'valid', 'head', 'final', 'reward'),
+    ...functions('apply', 'applyReward'),
+    state: {},
+    transactions: {},
     parameters: {
       type: 'object',
       additionalProperties: objectOf(parameterFields, Object.keys(parameterFields)),
@@ -49,6 +53,7 @@ export function checkDeclaration(chain: ChainDeclaration): void {
       `unknown key '${unknown.path}': the keys are ${keys.join(', ')}, and some members of defineProtocol${didYouMean(name, known)}`,
     )
   }
+  checkStateRules(chain)
   const policies = Object.keys(chain.policies ?? {})
   if (chain.signAtMs && policies.length > 0)
     throw new RangeError('policies are ways to mine, but signAtMs makes this a signed chain')

@@ -1,4 +1,4 @@
-import type { NodeId, ParameterDeclarations, Protocol } from '../model/index.ts'
+import type { ClientContext, NodeId, ParameterDeclarations, Protocol } from '../model/index.ts'
 import type { Block } from './block.ts'
 
 /** What every rule may read. `Name` stands for the names of the parameters that the chain declares. */
@@ -88,6 +88,58 @@ export interface ChainRules<Name extends string = string> {
 }
 
 /**
+ * The state of a chain, as a rule sees it. It works like a `Map` from strings to values, but a rule cannot list its
+ * keys. A value is a finite number, a string, a boolean, null, or an array or a plain object of such values.
+ */
+export interface ChainState<Value> {
+  get(key: string): Value | undefined
+  has(key: string): boolean
+  set(key: string, value: Value): void
+  delete(key: string): void
+}
+
+/** What a rule that changes the state knows about the block. A node also asks the rule before the block exists. */
+export interface ApplyContext<Name extends string = string> extends ChainContext<Name> {
+  readonly height: number
+  /** The node that mines or signs the block. */
+  readonly maker: NodeId
+}
+
+/** The members that give a chain a state. `Value` is the type of the state's values. */
+export interface StateRules<Name extends string = string, Value = unknown> {
+  /** The keys and values of the state at the genesis block (default: none). */
+  readonly state?: { readonly [key: string]: Value }
+  /**
+   * Applies a transaction to the state, or refuses it by returning the reason. A refused transaction changes nothing,
+   * and a block that has one is invalid. If the text ends with a nonce, such as ` #2`, the rule gets it without that.
+   */
+  apply?(
+    state: ChainState<ValueOrNumber<Value>>,
+    transaction: string,
+    context: ApplyContext<Name>,
+    // biome-ignore lint/suspicious/noConfusingVoidType: a rule that refuses nothing has no return statement
+  ): string | undefined | void
+  /**
+   * Pays a reward into the state. It is called after a block's transactions, for each payment that the rule `reward`
+   * returns. By default, rewards do not change the state.
+   */
+  applyReward?(
+    state: ChainState<ValueOrNumber<Value>>,
+    node: NodeId,
+    amount: number,
+    context: ApplyContext<Name>,
+  ): void
+  /**
+   * The transactions that simulated clients submit. Give a list of examples, or a function that draws one. The client
+   * adds a nonce, so the same text may come up again.
+   */
+  readonly transactions?: readonly string[] | ((context: ClientContext) => string)
+}
+
+/** TypeScript infers `never` from an empty genesis state. */
+type ValueOrNumber<Value> = NoInfer<[Value] extends [never] ? number : Value>
+
+/**
  * What an attacker knows after a block was found. Lengths are counted from the block at which the attacker's branch
  * forks from the public chain.
  */
@@ -146,8 +198,9 @@ export const protocolMembers = [
 ] as const
 
 /** The argument of `defineChain`. Besides the rules, it takes some members of `defineProtocol`. */
-export interface ChainDeclaration<Name extends string = string>
+export interface ChainDeclaration<Name extends string = string, Value = unknown>
   extends ChainRules<NoInfer<Name>>,
+    StateRules<NoInfer<Name>, Value>,
     Partial<Pick<Protocol, (typeof protocolMembers)[number]>> {
   readonly name: string
   /** The target time between blocks (default: 10 s). This value becomes the default of the parameter `intervalMs`. */

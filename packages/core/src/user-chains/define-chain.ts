@@ -22,13 +22,15 @@ import { readsReceivedTimes, withReceivedTimes } from './received-times.ts'
 import { Rules } from './rules.ts'
 import type { RulesNode } from './rules-node.ts'
 import { Signer } from './signer.ts'
+import { stateAccessOf } from './state/state-access.ts'
+import { withState } from './state/state-node.ts'
 
 /**
  * Turns the rules of a blockchain into a protocol, and registers it as `defineProtocol` does.
  * @throws RangeError with a one-line message if a member is unknown or wrong
  */
-export function defineChain<Name extends string = never>(
-  declared: ChainDeclaration<Name>,
+export function defineChain<Name extends string = never, Value = number>(
+  declared: ChainDeclaration<Name, Value>,
 ): DefinedProtocol {
   const chain = declared as ChainDeclaration
   checkDeclaration(chain)
@@ -125,12 +127,17 @@ function nodeClassOf<Class extends typeof RulesNode>(
   chain: ChainDeclaration,
   parameters: ParameterDeclarations,
 ): Class {
-  const base = readsReceivedTimes(chain, parameters) ? withReceivedTimes(plain) : plain
+  const stateful = chain.apply ? withState(plain) : plain
+  const base = readsReceivedTimes(chain, parameters) ? withReceivedTimes(stateful) : stateful
   const unused = chain.signAtMs ? 'update target' : 'sign'
   const timers = base.schema.timers.filter((timer) => timer !== unused)
   const node = class extends (base as typeof RulesNode) {}
   const statics = { chain, schema: { ...base.schema, timers, parameters } }
-  return Object.assign(node, statics) as unknown as Class
+  return Object.assign(
+    node,
+    statics,
+    chain.apply && { chainState: stateAccessOf(chain) },
+  ) as unknown as Class
 }
 
 function parametersOf(chain: ChainDeclaration): ParameterDeclarations {

@@ -1,6 +1,5 @@
 import { type Host, microsPerMillisecond, type NodeId } from '../model/index.ts'
 import type { ChainNode } from '../protocols/chains/chain-node.ts'
-import { addToMempool } from '../protocols/chains/mempool.ts'
 import { type ChainMessage, type NodeBlock, type SealedBlock, sealedOf } from './messages.ts'
 import type { Rules } from './rules.ts'
 
@@ -18,6 +17,7 @@ interface RelayNode extends ChainNode {
   linked(id: string): NodeBlock
   connects(block: SealedBlock): boolean
   accept(block: SealedBlock, from: NodeId): boolean
+  admit(transaction: Uint8Array): void
   broadcast(message: ChainMessage): void
 }
 
@@ -55,7 +55,7 @@ export function onMessage(node: RelayNode, from: NodeId, message: ChainMessage):
       return onFetched(node, from, message.id, message.blocks)
     case 'transaction': {
       const before = node.mempool.size
-      addToMempool(node, message.transaction)
+      node.admit(message.transaction)
       if (node.mempool.size > before && !reachesAll(node)) sendToOthers(node, from, message)
     }
   }

@@ -10,7 +10,12 @@ import {
 } from '../model/index.ts'
 import { adopt, finalise, startChain } from '../protocols/chains/active-chain.ts'
 import { ChainCommand, chainParameters, chainState } from '../protocols/chains/chain-node.ts'
-import { fitsInBlock, submit, transactionsToPropose } from '../protocols/chains/mempool.ts'
+import {
+  addToMempool,
+  fitsInBlock,
+  submit,
+  transactionsToPropose,
+} from '../protocols/chains/mempool.ts'
 import { LinkedBlock } from './block.ts'
 import type { ChainDeclaration, ChainView } from './declaration.ts'
 import {
@@ -83,6 +88,11 @@ export class RulesNode extends machine({
 
   propose(command: ChainCommand, request: RequestId): void {
     submit(this, command, request)
+  }
+
+  /** Adds a transaction that a peer has relayed to the mempool. */
+  admit(transaction: Uint8Array): void {
+    addToMempool(this, transaction)
   }
 
   apply(record: ChainRecord): void {
@@ -248,7 +258,7 @@ export class RulesNode extends machine({
   }
 
   /** The one object for a block whose id has been verified. */
-  private cached(block: NodeBlock): NodeBlock {
+  cached(block: NodeBlock): NodeBlock {
     const { blocks } = this.arena
     if (!blocks.has(idOf(block))) blocks.set(idOf(block), block)
     return blocks.get(idOf(block)) as NodeBlock

@@ -1,4 +1,5 @@
 import { blockIntervalOf } from '../../model/block-interval.ts'
+import { chainStateOf } from '../../model/chain-state.ts'
 import type { Micros, RequestForms } from '../../model/index.ts'
 import { Administrator } from '../../simulator/workload/administrator.ts'
 import { ClientGroups } from '../../simulator/workload/client-groups.ts'
@@ -149,7 +150,11 @@ export class Clients {
       this.payments = new PaymentWorkload(settings, pay)
     }
     if (plan.workload === 'transactions' && submit) {
-      const settings = { ...chainClientsOf(plan), awaits: plan.awaits ?? 'included' }
+      const settings = {
+        ...chainClientsOf(plan),
+        awaits: plan.awaits ?? 'included',
+        draw: chainStateOf(plan.protocol)?.drawTransaction,
+      }
       this.transactions = new TransactionWorkload(settings, submit)
     }
     if (plan.workload === 'store') this.store = new StoreWorkload(plan, maxOperations)

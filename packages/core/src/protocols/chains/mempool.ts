@@ -31,7 +31,7 @@ export function submit(
 /** @returns the transaction's id, or undefined if the node refuses it */
 export function addToMempool(node: ChainNode, transaction: Uint8Array): string | undefined {
   if (transaction.length > maxTransactionBytes) return undefined
-  const id = idOf(node, transaction)
+  const id = transactionIdOf(node, transaction)
   if (node.includedAt.has(id) || node.mempool.has(id)) return id
   if (node.mempool.size >= node.parameters.maxMempoolTransactions) return undefined
   node.arrivals += 1
@@ -60,7 +60,7 @@ export function fitsInBlock(
 
 export function onConnected(node: ChainNode, { transactions, height }: ChainBlock): void {
   for (const transaction of transactions) {
-    const id = idOf(node, transaction)
+    const id = transactionIdOf(node, transaction)
     if (!node.includedAt.has(id)) node.includedAt.set(id, height)
     node.mempool.delete(id)
   }
@@ -69,7 +69,7 @@ export function onConnected(node: ChainNode, { transactions, height }: ChainBloc
 /** The transactions of a block that a reorganisation undid return to the mempool. */
 export function onDisconnected(node: ChainNode, { transactions, height }: ChainBlock): void {
   for (const transaction of transactions) {
-    const id = idOf(node, transaction)
+    const id = transactionIdOf(node, transaction)
     if (node.includedAt.get(id) !== height) continue
     node.includedAt.delete(id)
     addToMempool(node, transaction)
@@ -96,7 +96,7 @@ function answer(node: ChainNode, { request, transaction }: WaitingClient): void 
 }
 
 /** The nodes of a simulation hold the same bytes, so each transaction is hashed only once. */
-function idOf({ host: { arena } }: ChainNode, transaction: Uint8Array): string {
+export function transactionIdOf({ host: { arena } }: ChainNode, transaction: Uint8Array): string {
   if (!arena.has('transaction ids')) arena.set('transaction ids', new WeakMap())
   const ids = arena.get('transaction ids') as WeakMap<Uint8Array, string>
   const id = ids.get(transaction) ?? toHex(sha256(transaction).subarray(0, 16))

@@ -1,5 +1,6 @@
 import { utf8Bytes } from '../../base/utf8.ts'
 import { Waits } from '../../checkers/waits.ts'
+import { type ChainStateAccess, refusalReasonOf } from '../../model/chain-state.ts'
 import type { Awaited, Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
 import type { Workload, World } from '../world.ts'
 
@@ -10,16 +11,19 @@ interface TransactionSettings {
   readonly thinkMicros: Micros
   /** After this time without a reply, a client submits the same transaction to another node. */
   readonly timeoutMicros: Micros
+  /** Draws a transaction that a chain with a state understands (default: opaque text). */
+  readonly draw?: ChainStateAccess['drawTransaction']
 }
 
 interface ClientState {
   sequence: number
+  transaction: string
   /** When the outstanding transaction was first submitted; undefined during the think time. */
   calledMicros: Micros | undefined
 }
 
 /**
- * Clients of a chain that each submit a transaction and wait until it is included or final. A client trusts
+ * Clients of a chain that each submit a transaction and wait until it is included, final or refused. A client trusts
  * the node that it asks, as people trust their own full node, so it asks no Byzantine one.
  */
 export class TransactionWorkload implements Workload {
@@ -36,6 +40,12 @@ export class TransactionWorkload implements Workload {
   readonly unanswered: Waits
   /** @internal Once it is set, clients submit no new transaction. */
   isStopping = false
+  /** @internal How many transactions got a receipt. */
+  receipts = 0
+  /** @internal How many transactions the chain's rules refused, and the first of them. */
+  refusals = 0
+  /** @internal */
+  firstRefusal: { readonly transaction: string; readonly reason: string } | undefined = undefined
   readonly #settings: TransactionSettings
   readonly #submit: NonNullable<RequestForms['submit']>
   readonly #clients: ClientState[]
@@ -45,7 +55,11 @@ export class TransactionWorkload implements Workload {
     this.#settings = settings
     this.#submit = submit
     const { clients: length } = settings
-    this.#clients = Array.from({ length }, () => ({ sequence: 0, calledMicros: undefined }))
+    this.#clients = Array.from({ length }, () => ({
+      sequence: 0,
+      transaction: '',
+      calledMicros: undefined,
+    }))
     this.unanswered = new Waits(length)
     this.completedSinceMark = this.#clients.map(() => 0)
   }
@@ -62,11 +76,12 @@ export class TransactionWorkload implements Workload {
     if (state.calledMicros === undefined) {
       if (this.isStopping) return
       state.sequence++
+      state.transaction = this.#newTransaction(world, client, state.sequence)
       this.unanswered.begin(client, world.nowMicros)
       state.calledMicros = world.nowMicros
     }
     const { sequence } = state
-    const transaction = utf8Bytes(`tx ${client}.${sequence}`.padEnd(this.minTransactionBytes))
+    const transaction = utf8Bytes(state.transaction)
     const command = this.#submit(transaction, this.awaitsOf(client))
     world.request(client, world.workloadRandom.pick(this.#trusted), command, { client, sequence })
     world.wakeAt(world.nowMicros + this.#settings.timeoutMicros, client)
@@ -76,9 +91,16 @@ export class TransactionWorkload implements Workload {
     const state = this.#clients[client] as ClientState
     const { calledMicros } = state
     if (calledMicros === undefined || request.sequence !== state.sequence) return
-    if (outcome.kind !== 'done') return
-    this.onLatency?.(world.nowMicros - calledMicros)
-    this.onReply?.(client, from, world.nowMicros - calledMicros)
+    if (outcome.kind === 'done') {
+      this.receipts += 1
+      this.onLatency?.(world.nowMicros - calledMicros)
+      this.onReply?.(client, from, world.nowMicros - calledMicros)
+    } else {
+      const reason = refusalReasonOf(outcome)
+      if (reason === undefined) return
+      this.refusals += 1
+      this.firstRefusal ??= { transaction: state.transaction, reason }
+    }
     this.completedSinceMark[client] = (this.completedSinceMark[client] as number) + 1
     this.unanswered.end(client, world.nowMicros)
     state.calledMicros = undefined
@@ -94,6 +116,14 @@ export class TransactionWorkload implements Workload {
     for (const { calledMicros } of this.#clients) {
       if (calledMicros !== undefined) yield nowMicros - calledMicros
     }
+  }
+
+  #newTransaction(world: World, client: number, sequence: number): string {
+    const { draw, clients } = this.#settings
+    if (!draw) return `tx ${client}.${sequence}`.padEnd(this.minTransactionBytes)
+    const nodes = world.hosts.map(({ self }) => self)
+    const text = draw({ client, sequence, nodes, random: world.workloadRandom })
+    return `${text} #${(sequence - 1) * clients + client + 1}`
   }
 
   /** The pause varies around its mean, or every transaction would arrive at the same point of a slot. */

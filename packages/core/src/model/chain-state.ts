@@ -1,0 +1,48 @@
+import type { AnyNode } from './machine.ts'
+import type { Outcome } from './output.ts'
+import type { Protocol } from './protocol.ts'
+import type { ClientContext } from './specification.ts'
+
+interface BlockAtHeight {
+  readonly id: string
+  readonly height: number
+}
+
+/** The state of a chain after one block. Values are JSON. */
+export interface StateAtBlock {
+  readonly block: BlockAtHeight
+  get(key: string): string | undefined
+  /** The entries whose keys are `first` or later, in the order of their keys. */
+  entriesFrom(first: string): Iterable<readonly [key: string, json: string]>
+}
+
+/** What hosts and simulated clients need of a chain that has a state. None of the methods changes the node. */
+export interface ChainStateAccess<N = AnyNode> {
+  /** Undefined unless the node has the block. */
+  stateAfter(node: N, block: string): StateAtBlock | undefined
+  /** Whether the transaction is in the node's mempool or on its chain. */
+  hasTransaction(node: N, transaction: Uint8Array): boolean
+  /** The block with this transaction that a reorg undid last, unless that block is on the node's chain again. */
+  undoneBlockOf(node: N, transaction: Uint8Array): BlockAtHeight | undefined
+  /** Draws a simulated client's next transaction. Undefined if the chain declares no transactions. */
+  readonly drawTransaction: ((context: ClientContext) => string) | undefined
+}
+
+/** Undefined unless the protocol is a chain with a state. `defineChain` sets the member on the node's class. */
+export function chainStateOf({ node }: Pick<Protocol, 'node'>): ChainStateAccess | undefined {
+  return (node as { readonly chainState?: ChainStateAccess }).chainState
+}
+
+const refusalPrefix = 'the chain refuses the transaction: '
+
+/** The reply to a transaction that the chain's rules refuse. Unlike a full mempool, it answers the client for good. */
+export function transactionRefusal(reason: string): Outcome {
+  return { kind: 'refused', reason: refusalPrefix + reason, leader: undefined }
+}
+
+/** The reason that was given to `transactionRefusal`, or undefined for any other reply. */
+export function refusalReasonOf(outcome: Outcome): string | undefined {
+  return outcome.kind === 'refused' && outcome.reason.startsWith(refusalPrefix)
+    ? outcome.reason.slice(refusalPrefix.length)
+    : undefined
+}

@@ -1,0 +1,47 @@
+import type { ChainStateAccess } from '../../model/chain-state.ts'
+import type { ClientContext } from '../../model/index.ts'
+import { ProtocolError, thrownText } from '../../model/protocol-error.ts'
+import { isOnChain } from '../../protocols/chains/active-chain.ts'
+import { transactionIdOf } from '../../protocols/chains/mempool.ts'
+import type { ChainDeclaration } from '../declaration.ts'
+import { wrongResult } from '../rules.ts'
+import { entriesFrom, valueAt } from './persistent-map.ts'
+import type { StateNode } from './state-node.ts'
+
+export function stateAccessOf(chain: ChainDeclaration): ChainStateAccess<StateNode> {
+  return {
+    stateAfter(node, id) {
+      if (!node.blockOf(id)) return undefined
+      const block = node.linked(id)
+      const state = node.stateAfter(block)
+      return {
+        block: { id, height: block.height },
+        get: (key) => valueAt(state, key),
+        entriesFrom: (first) => entriesFrom(state, first),
+      }
+    },
+    hasTransaction(node, transaction) {
+      const id = transactionIdOf(node, transaction)
+      return node.mempool.has(id) || node.includedAt.has(id)
+    },
+    undoneBlockOf(node, transaction) {
+      const block = node.blockOf(node.undoneIn.get(transactionIdOf(node, transaction)) ?? '')
+      return block && !isOnChain(node, block) ? { id: block.id, height: block.height } : undefined
+    },
+    drawTransaction: chain.transactions && ((context) => drawTransaction(chain, context)),
+  }
+}
+
+function drawTransaction(
+  { name, transactions = [] }: ChainDeclaration,
+  context: ClientContext,
+): string {
+  try {
+    const result: unknown =
+      typeof transactions === 'function' ? transactions(context) : context.random.pick(transactions)
+    if (typeof result === 'string') return result
+    throw wrongResult(result, 'the text of a transaction')
+  } catch (error) {
+    throw new ProtocolError(`${name}: transactions failed: ${thrownText(error)}`)
+  }
+}

@@ -1,0 +1,97 @@
+import { isUtf8, readUtf8 } from '../../base/utf8.ts'
+import type { NodeId } from '../../model/index.ts'
+import type { Block } from '../block.ts'
+import type { ApplyContext, StateRules } from '../declaration.ts'
+import { Context } from '../rule-arguments.ts'
+import { type RuleError, type Rules, ruleFailure, wrongResult } from '../rules.ts'
+import { type ChangedState, Draft } from './draft.ts'
+
+/** A reason may quote the transaction, and goes into logs and replies. */
+const maxReasonCharacters = 300
+
+/** The end of a transaction that only tells it apart from an equal one: ` #2`. */
+const nonce = / #\d+$/
+
+/** The block that a transaction is in, or would be in. */
+type Place = Pick<Block, 'height' | 'maker'>
+
+/** Calls the rules that change the state. A call takes effect as a whole, or not at all. */
+export class StateTransition {
+  readonly #rules: Rules
+  readonly #declared: StateRules
+  readonly #target: ChangedState
+  readonly #context: ApplyContext
+  readonly #onFailure: (error: RuleError) => void
+
+  /** @param onFailure called if a rule throws, or returns or stores a wrong value */
+  constructor(
+    rules: Rules,
+    { height, maker }: Place,
+    target: ChangedState,
+    onFailure: (error: RuleError) => void,
+  ) {
+    this.#rules = rules
+    this.#declared = rules.declared as StateRules
+    this.#target = target
+    this.#context = Object.freeze(Object.assign(new Context(rules), { height, maker }))
+    this.#onFailure = onFailure
+  }
+
+  /** @returns why the transaction is refused, or undefined if it was applied */
+  apply(transaction: Uint8Array): string | undefined {
+    const text = textOf(transaction)
+    if (text === undefined) return 'it is not text in UTF-8'
+    const draft = new Draft(this.#target)
+    try {
+      const result: unknown = this.#declared.apply?.(
+        draft.state,
+        text.replace(nonce, ''),
+        this.#context,
+      )
+      if (typeof result === 'string' && result !== '') return shortened(result)
+      if (result !== undefined)
+        throw wrongResult(result, 'nothing to accept the transaction, or a sentence to refuse it')
+      draft.commit()
+      return undefined
+    } catch (error) {
+      return shortened(this.#fail(`the rule apply, given ${quoted(text)},`, error))
+    }
+  }
+
+  /** A payment for which the rule `applyReward` fails is left out, since an invalid block would stop the chain. */
+  payRewards(block: Block): void {
+    if (!this.#declared.applyReward) return
+    for (const [node, amount] of this.#rules.reward(block)) this.#pay(node, amount)
+  }
+
+  #pay(node: NodeId, amount: number): void {
+    const draft = new Draft(this.#target)
+    try {
+      const result: unknown = this.#declared.applyReward?.(draft.state, node, amount, this.#context)
+      if (result !== undefined) throw wrongResult(result, 'nothing')
+      draft.commit()
+    } catch (error) {
+      this.#fail('the rule applyReward', error)
+    }
+  }
+
+  #fail(rule: string, error: unknown): string {
+    const failure = ruleFailure(rule, this.#context.height, error)
+    this.#onFailure(failure)
+    return failure.message
+  }
+}
+
+export function textOf(transaction: Uint8Array): string | undefined {
+  const { length } = transaction
+  return isUtf8(transaction, 0, length) ? readUtf8(transaction, 0, length) : undefined
+}
+
+export function quoted(text: string): string {
+  return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text)
+}
+
+/** Half of a surrogate pair cannot be encoded in a reply. */
+function shortened(reason: string): string {
+  return reason.slice(0, maxReasonCharacters).replace(/\p{Surrogate}/gu, '\uFFFD')
+}
