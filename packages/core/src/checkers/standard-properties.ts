@@ -62,7 +62,7 @@ export const standardProperties = [
   { shape: 'chain', kind: 'liveness', name: 'convergence',
     what: 'Every block ends up on the chains of all nodes, or of none.' },
   { shape: 'chain', kind: 'liveness', name: 'progress', request: 'submit',
-    what: 'Every transaction gets its receipt.' },
+    what: 'Every transaction gets its receipt, unless the chain’s rules refuse it.' },
   { shape: 'any', kind: 'safety', name: 'linearizability', request: 'read',
     what: 'As for a log.' },
   { shape: 'any', kind: 'liveness', name: 'progress', request: 'read',

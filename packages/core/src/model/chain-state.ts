@@ -1,6 +1,5 @@
 import type { AnyNode } from './machine.ts'
 import type { Outcome } from './output.ts'
-import type { Protocol } from './protocol.ts'
 import type { ClientContext } from './specification.ts'
 
 interface BlockAtHeight {
@@ -26,10 +25,12 @@ export interface ChainStateAccess<N = AnyNode> {
   undoneBlockOf(node: N, transaction: Uint8Array): BlockAtHeight | undefined
   /** Draws a simulated client's next transaction. Undefined if the chain declares no transactions. */
   readonly drawTransaction: ((context: ClientContext) => string) | undefined
+  /** A transaction for the model checker's worlds, if possible one that is valid at genesis. Each index gives another. */
+  exampleTransaction(index: number): string | undefined
 }
 
 /** Undefined unless the protocol is a chain with a state. `defineChain` sets the member on the node's class. */
-export function chainStateOf({ node }: Pick<Protocol, 'node'>): ChainStateAccess | undefined {
+export function chainStateOf({ node }: { readonly node: object }): ChainStateAccess | undefined {
   return (node as { readonly chainState?: ChainStateAccess }).chainState
 }
 

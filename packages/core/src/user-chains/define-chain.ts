@@ -133,11 +133,9 @@ function nodeClassOf<Class extends typeof RulesNode>(
   const timers = base.schema.timers.filter((timer) => timer !== unused)
   const node = class extends (base as typeof RulesNode) {}
   const statics = { chain, schema: { ...base.schema, timers, parameters } }
-  return Object.assign(
-    node,
-    statics,
-    chain.apply && { chainState: stateAccessOf(chain) },
-  ) as unknown as Class
+  const rules = new Rules(chain, chain.defaultNodes ?? 4, parameterValues(parameters))
+  const ofState = chain.apply && { chainState: stateAccessOf(chain, rules) }
+  return Object.assign(node, statics, ofState) as unknown as Class
 }
 
 function parametersOf(chain: ChainDeclaration): ParameterDeclarations {

@@ -1,3 +1,4 @@
+import { chainStateOf } from '../model/chain-state.ts'
 import type { CheckWorld, WorldCommand } from '../model/index.ts'
 import type { ClusterSizes } from '../system-model/cluster-sizes.ts'
 import { worldFaultsOf } from '../system-model/world-faults.ts'
@@ -58,6 +59,7 @@ function worldsWithSigners(chain: ChainDeclaration, sizes: ClusterSizes): CheckW
   ].map((world) => ({ ...world, nodes, commands, ...lottery }))
 }
 
-function transactionOf({ requests }: ChainDeclaration, more: WorldCommand): WorldCommand[] {
-  return requests.submit ? [{ submit: 'a', ...more }] : []
+function transactionOf(chain: ChainDeclaration, more: WorldCommand): WorldCommand[] {
+  const submit = chainStateOf(chain)?.exampleTransaction(0) ?? 'a'
+  return chain.requests.submit ? [{ submit, ...more }] : []
 }

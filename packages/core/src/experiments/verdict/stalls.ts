@@ -144,7 +144,8 @@ export class StallDetector {
         (micros, client) => !Number.isFinite(micros) || mustWait(client),
       ) && unanswered.sinceMicros.some(Number.isFinite)
     return {
-      examined: examined(unanswered.ended, 'answer'),
+      examined:
+        this.#clients.transactions?.examinedIfRefused ?? examined(unanswered.ended, 'answer'),
       stall: stall && !isExcused() ? withWaitingClient(stall, clients, this.#roles) : undefined,
     }
   }

@@ -1,5 +1,6 @@
 import type { Random } from '../../base/random.ts'
 import { standardPropertiesOf } from '../../checkers/standard-properties.ts'
+import { chainStateOf } from '../../model/chain-state.ts'
 import type { CheckWorld, Protocol, WorldCommand } from '../../model/index.ts'
 import { type ClusterSizes, maxSearchedNodes } from '../../system-model/cluster-sizes.ts'
 import { hasNodesThat } from '../../system-model/node-faults.ts'
@@ -157,10 +158,13 @@ function nameOf({ nodes, twins = [], ...kind }: ChainWorldKind): string {
 /** A transaction that only one copy of a twin has makes the two copies' blocks differ. */
 function transactionsOf(protocol: Protocol, twins: readonly number[]): WorldCommand[] {
   if (!protocol.requests.submit) return []
+  const example = (index: number) => chainStateOf(protocol)?.exampleTransaction(index)
   return [
-    { submit: 'a', awaits: 'included' },
-    { submit: 'b', awaits: longestWaitOf(protocol) },
-    ...twins.map((node): WorldCommand => ({ submit: `c${node}`, node, copy: 'second' })),
+    { submit: example(0) ?? 'a', awaits: 'included' },
+    { submit: example(1) ?? 'b', awaits: longestWaitOf(protocol) },
+    ...twins.map(
+      (node): WorldCommand => ({ submit: example(2 + node) ?? `c${node}`, node, copy: 'second' }),
+    ),
   ]
 }
 

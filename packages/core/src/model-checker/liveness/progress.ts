@@ -7,6 +7,7 @@ import {
   standardPropertiesOf,
 } from '../../checkers/standard-properties.ts'
 import { isBuiltIn } from '../../model/built-in-parts.ts'
+import { refusalReasonOf } from '../../model/chain-state.ts'
 import type { AnyNode, NodeId, Protocol } from '../../model/index.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import type { Setting } from '../setup/setting.ts'
@@ -68,7 +69,9 @@ const heightIn = ({ outputs }: Results, kind: 'adopted' | 'finalised') =>
 const heightOf = (results: Results) => heightIn(results, 'adopted')
 
 const answeredClients = ({ replies }: Results) =>
-  replies.flatMap(({ request, outcome }) => (outcome.kind === 'done' ? request.client : []))
+  replies.flatMap(({ request, outcome }) =>
+    outcome.kind === 'done' || refusalReasonOf(outcome) !== undefined ? request.client : [],
+  )
 
 const committedClients = ({ outputs }: Results) =>
   outputs.flatMap((one) => (one.kind === 'committed' && one.request ? one.request.client : []))

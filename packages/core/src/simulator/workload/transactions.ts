@@ -2,6 +2,7 @@ import { utf8Bytes } from '../../base/utf8.ts'
 import { Waits } from '../../checkers/waits.ts'
 import { type ChainStateAccess, refusalReasonOf } from '../../model/chain-state.ts'
 import type { Awaited, Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
+import { type Examined, examined } from '../../model/verdict.ts'
 import type { Workload, World } from '../world.ts'
 
 interface TransactionSettings {
@@ -40,15 +41,13 @@ export class TransactionWorkload implements Workload {
   readonly unanswered: Waits
   /** @internal Once it is set, clients submit no new transaction. */
   isStopping = false
-  /** @internal How many transactions got a receipt. */
-  receipts = 0
-  /** @internal How many transactions the chain's rules refused, and the first of them. */
-  refusals = 0
-  /** @internal */
-  firstRefusal: { readonly transaction: string; readonly reason: string } | undefined = undefined
   readonly #settings: TransactionSettings
   readonly #submit: NonNullable<RequestForms['submit']>
   readonly #clients: ClientState[]
+  #receipts = 0
+  #refusals = 0
+  /** The first transaction that the chain's rules refused, with their reason. */
+  #firstRefusal: string | undefined
   #trusted: readonly NodeId[] = []
 
   constructor(settings: TransactionSettings, submit: NonNullable<RequestForms['submit']>) {
@@ -92,19 +91,32 @@ export class TransactionWorkload implements Workload {
     const { calledMicros } = state
     if (calledMicros === undefined || request.sequence !== state.sequence) return
     if (outcome.kind === 'done') {
-      this.receipts += 1
+      this.#receipts += 1
       this.onLatency?.(world.nowMicros - calledMicros)
       this.onReply?.(client, from, world.nowMicros - calledMicros)
     } else {
       const reason = refusalReasonOf(outcome)
       if (reason === undefined) return
-      this.refusals += 1
-      this.firstRefusal ??= { transaction: state.transaction, reason }
+      this.#refusals += 1
+      this.#firstRefusal ??= `'${state.transaction}' (${reason})`
     }
     this.completedSinceMark[client] = (this.completedSinceMark[client] as number) + 1
     this.unanswered.end(client, world.nowMicros)
     state.calledMicros = undefined
     this.#think(world, client)
+  }
+
+  /**
+   * @internal The evidence for progress, if the chain's rules have refused a transaction. Refusals alone do not show that
+   * a transaction ever gets into a block.
+   */
+  get examinedIfRefused(): Examined | undefined {
+    if (this.#refusals === 0) return undefined
+    const receipts = examined(this.#receipts, 'receipt')
+    const text = `${receipts.text} and ${examined(this.#refusals, 'refused transaction').text}`
+    if (receipts.count > 0) return { count: receipts.count + this.#refusals, text }
+    const advice = "list some valid ones in the chain's member transactions"
+    return { count: 0, text: `${text}, such as ${this.#firstRefusal}: ${advice}` }
   }
 
   markProgress(): void {

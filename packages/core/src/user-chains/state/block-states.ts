@@ -9,6 +9,18 @@ import { jsonOf } from './stored-value.ts'
 /** The values are JSON. */
 export type State = PersistentMap<string>
 
+/** A large genesis state takes long to build, and every run of a chain starts from the same one. */
+const genesisStates = new WeakMap<object, State>()
+
+export function genesisStateOf({ declared }: Rules): State {
+  let state = genesisStates.get(declared)
+  if (state) return state
+  for (const [key, value] of Object.entries((declared as StateRules).state ?? {}))
+    state = withEntry(state, key, jsonOf(key, value))
+  genesisStates.set(declared, state)
+  return state
+}
+
 /**
  * The state after each block. It follows from the block's id, so the nodes of a simulation share it. A reorg or a side
  * branch needs no undoing, because the states of earlier blocks stay as they are.
@@ -21,10 +33,7 @@ export class BlockStates {
 
   constructor(rules: Rules) {
     this.#rules = rules
-    let genesis: State
-    for (const [key, value] of Object.entries((rules.declared as StateRules).state ?? {}))
-      genesis = withEntry(genesis, key, jsonOf(key, value))
-    this.#states.set(genesisBlock.id, genesis)
+    this.#states.set(genesisBlock.id, genesisStateOf(rules))
   }
 
   /** The state after a block for which `execute` has succeeded. */

@@ -4,11 +4,16 @@ import { ProtocolError, thrownText } from '../../model/protocol-error.ts'
 import { isOnChain } from '../../protocols/chains/active-chain.ts'
 import { transactionIdOf } from '../../protocols/chains/mempool.ts'
 import type { ChainDeclaration } from '../declaration.ts'
-import { wrongResult } from '../rules.ts'
+import { type Rules, wrongResult } from '../rules.ts'
+import { exampleTransaction } from './example-transaction.ts'
 import { entriesFrom, valueAt } from './persistent-map.ts'
 import type { StateNode } from './state-node.ts'
 
-export function stateAccessOf(chain: ChainDeclaration): ChainStateAccess<StateNode> {
+export function stateAccessOf(
+  chain: ChainDeclaration,
+  defaultRules: Rules,
+): ChainStateAccess<StateNode> {
+  const draw = chain.transactions && ((context: ClientContext) => drawTransaction(chain, context))
   return {
     stateAfter(node, id) {
       if (!node.blockOf(id)) return undefined
@@ -28,7 +33,8 @@ export function stateAccessOf(chain: ChainDeclaration): ChainStateAccess<StateNo
       const block = node.blockOf(node.undoneIn.get(transactionIdOf(node, transaction)) ?? '')
       return block && !isOnChain(node, block) ? { id: block.id, height: block.height } : undefined
     },
-    drawTransaction: chain.transactions && ((context) => drawTransaction(chain, context)),
+    drawTransaction: draw,
+    exampleTransaction: (index) => draw && exampleTransaction(defaultRules, draw, index),
   }
 }
 

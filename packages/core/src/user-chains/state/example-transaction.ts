@@ -1,0 +1,37 @@
+import { Random } from '../../base/random.ts'
+import { utf8Bytes } from '../../base/utf8.ts'
+import type { ClientContext } from '../../model/index.ts'
+import type { Rules } from '../rules.ts'
+import { genesisStateOf } from './block-states.ts'
+import { valueAt } from './persistent-map.ts'
+import { StateTransition } from './state-transition.ts'
+
+const maxDraws = 100
+
+/**
+ * A world has only a few transactions, so one that is refused at once would leave the receipts unchecked. The nonce
+ * makes the transactions of different indexes differ.
+ */
+export function exampleTransaction(
+  rules: Rules,
+  draw: (context: ClientContext) => string,
+  index: number,
+): string {
+  const nodes = Array.from({ length: rules.nodes }, (_, node) => node)
+  const context = { client: index, sequence: 1, nodes, random: new Random(index + 1) }
+  for (let draws = 1; ; draws += 1) {
+    const text = `${draw(context)} #${index + 1}`
+    if (draws === maxDraws || !isRefusedAtGenesis(rules, text)) return text
+  }
+}
+
+/** A transaction that makes the rule fail is kept, so that the search reports the failure. */
+function isRefusedAtGenesis(rules: Rules, text: string): boolean {
+  const state = genesisStateOf(rules)
+  const target = { before: (key: string) => valueAt(state, key), changes: new Map() }
+  let hasFailed = false
+  const transition = new StateTransition(rules, { height: 1, maker: 0 }, target, () => {
+    hasFailed = true
+  })
+  return transition.apply(utf8Bytes(text)) !== undefined && !hasFailed
+}
