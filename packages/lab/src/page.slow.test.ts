@@ -190,12 +190,14 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.traceHash()).toBe(hashHere(address))
   })
 
-  test('the blocks of a user’s own chain show their difficulty and timestamp', async () => {
+  test('the blocks of a user’s own chain show their difficulty, timestamp and state', async () => {
     const user = await open('#map')
     // This is the module as `quorate lab` serves it, with its import already resolved.
     const body = `export default quorateLibrary('').defineChain({
       name: 'mine',
       difficulty: (parent) => parent.height + 2,
+      apply: () => undefined,
+      applyReward: (state) => state.set('coins', (state.get('coins') ?? 0) + 5),
     })`
     await user.page
       .context()
@@ -209,6 +211,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.read('.block-details')).toMatch(
       /Block 2,.*difficulty\s+3\s+timestamp\s+\d+\.\d s\s/s,
     )
+    expect(await user.read('.state-table')).toMatch(/after block 2,.*coins\s+10\s+15/s)
   })
 
   test('a user’s protocol shows its fields, clients and monitors, and its violation is explained', async () => {

@@ -215,7 +215,19 @@ export interface BlockSummary {
     /** The timestamp that the block's maker claims, in milliseconds since the start of the run. */
     readonly timeMs: number
     readonly uncles: readonly Pick<BlockSummary, 'id' | 'height'>[]
+    /** Only a chain with a state has it. */
+    readonly contents?: BlockContents
   }
+}
+
+/** A block's transactions, and the chain's state after the block. */
+export interface BlockContents {
+  /** The text of the first transactions. */
+  readonly transactions: readonly string[]
+  readonly transactionCount: number
+  /** The first keys in their order, each with its value as JSON. */
+  readonly state: readonly (readonly [key: string, value: string])[]
+  readonly hasMoreKeys: boolean
 }
 
 /** The measured chances that an attacker reverses a payment. */

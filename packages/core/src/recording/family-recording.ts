@@ -1,5 +1,5 @@
 import type { Micros, NodeId, PictureItems, PictureKind, VotesSummary } from '../model/index.ts'
-import type { ReversalSummary } from '../model/presentation.ts'
+import type { BlockContents, ReversalSummary } from '../model/presentation.ts'
 
 /** The data that only some families of protocols have. A part is undefined if the presentation does not declare it. */
 export interface FamilyRecording {
@@ -109,6 +109,7 @@ export interface RecordedBlock {
     /** The timestamp that its maker claims. */
     readonly timeMs: number
     readonly uncles: readonly Pick<RecordedBlock, 'name' | 'height'>[]
+    readonly contents?: BlockContents
   }
 }
 

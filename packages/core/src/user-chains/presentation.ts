@@ -10,6 +10,8 @@ import { reversalSummaryOf } from './double-spend/reversal-summary.ts'
 import { type ChainMessage, idOf, type NodeBlock } from './messages.ts'
 import { Miner } from './miner.ts'
 import type { RulesNode } from './rules-node.ts'
+import { contentsOf } from './state/block-contents.ts'
+import type { StateNode } from './state/state-node.ts'
 
 export const chainPresentation: Presentation<RulesNode> = {
   summary(node) {
@@ -20,7 +22,10 @@ export const chainPresentation: Presentation<RulesNode> = {
     const period = { name: 'block', number: block.height, hue: Number.parseInt(value, 16) || 1 }
     return { role: `${verb} block ${block.height}`, period, value }
   },
-  chain: (node) => ({ tip: summaryOf(node.head), minesOn: summaryOf(extendedBy(node)) }),
+  chain: (node) => ({
+    tip: summaryOf(node, node.head),
+    minesOn: summaryOf(node, extendedBy(node)),
+  }),
   // A signed chain has no hash power, and an attacker with all of it has nobody to race.
   reversal: (node, hashShare) =>
     node instanceof Miner && hashShare < 0.999
@@ -40,7 +45,7 @@ function blockName(id: string): string {
 /** The lab takes a new summary for a new block. */
 const summaries = new WeakMap<NodeBlock, BlockSummary>()
 
-function summaryOf(block: NodeBlock): BlockSummary {
+function summaryOf(node: RulesNode, block: NodeBlock): BlockSummary {
   const summary = summaries.get(block) ?? {
     id: idOf(block),
     height: block.height,
@@ -48,9 +53,10 @@ function summaryOf(block: NodeBlock): BlockSummary {
       difficulty: block.difficulty,
       timeMs: block.timeMs,
       uncles: block.uncles.map((uncle) => ({ id: idOf(uncle), height: uncle.height })),
+      ...('stateAfter' in node && { contents: contentsOf(node as StateNode, block) }),
     },
     get parent() {
-      return block.height > 0 ? summaryOf(block.parent) : undefined
+      return block.height > 0 ? summaryOf(node, block.parent) : undefined
     },
   }
   summaries.set(block, summary)

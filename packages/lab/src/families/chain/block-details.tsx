@@ -1,8 +1,9 @@
 import { durationText } from '@quorate/core/base/quantity'
+import type { BlockContents } from '@quorate/core/model/presentation'
 import { seconds } from '../../ui/time-text.ts'
 import type { BlockAt } from './chain-at.ts'
 
-// What a block of a user's chain declares: its difficulty, its timestamp and its uncles.
+// What a block of a user's chain declares: its difficulty, its timestamp, its uncles and its transactions.
 
 const words = {
   chain: 'in the chain',
@@ -33,11 +34,12 @@ function difficultyText(difficulty: number, digits: number): string {
 /** The lines under a block in the tree. */
 export function BlockFacts({ block }: { readonly block: BlockAt }) {
   if (!block.shownFields) return null
-  const { difficulty, uncles } = block.shownFields
+  const { difficulty, uncles, contents } = block.shownFields
   const offsetMs = offsetMsOf(block)
   return (
     <span class="facts" aria-hidden="true">
       <span>d {difficultyText(difficulty, 3)}</span>
+      {contents && contents.transactionCount > 0 && <span>{contents.transactionCount} tx</span>}
       {offsetMs !== 0 && (
         <span class="fault">
           {offsetMs > 0 ? '+' : '−'}
@@ -56,14 +58,15 @@ export function BlockFacts({ block }: { readonly block: BlockAt }) {
 /** Everything that the chosen block declares. */
 export function BlockDetails({ block }: { readonly block: BlockAt }) {
   if (!block.shownFields) return null
-  const { difficulty, timeMs, uncles } = block.shownFields
+  const { difficulty, timeMs, uncles, contents } = block.shownFields
   const offsetMs = offsetMsOf(block)
   const offset = `${durationText(Math.abs(offsetMs), { maxDecimals: 0 })} ${offsetMs > 0 ? 'after' : 'before'} it was found`
   const cited = uncles.map(({ name, height }) => `${name} at height ${height}`)
   return (
     <section class="block-details" aria-labelledby="block-details-title">
       <p class="key">
-        Under each block: its difficulty d, the error of its timestamp, and its uncles.
+        Under each block: its difficulty d, {contents && 'its transactions (tx), '}the error of its
+        timestamp, and its uncles.
       </p>
       <h3 id="block-details-title">{blockText(block).replace('block', 'Block')}</h3>
       <dl>
@@ -77,7 +80,21 @@ export function BlockDetails({ block }: { readonly block: BlockAt }) {
         </dd>
         <dt>uncles</dt>
         <dd>{cited.join(', ') || 'none'}</dd>
+        {contents && <Transactions contents={contents} />}
       </dl>
     </section>
+  )
+}
+
+function Transactions({ contents }: { readonly contents: BlockContents }) {
+  const { transactions, transactionCount } = contents
+  const more = transactionCount - transactions.length
+  return (
+    <>
+      <dt>transactions</dt>
+      <dd class="transactions">
+        {[...transactions, ...(more > 0 ? [`and ${more} more`] : [])].join('\n') || 'none'}
+      </dd>
+    </>
   )
 }

@@ -6,6 +6,7 @@ import './chain.css'
 import { BlockDetails, BlockFacts, blockText } from './block-details.tsx'
 import { type BlockAt, type ChainAt, chainAt } from './chain-at.ts'
 import { Reversal } from './reversal.tsx'
+import { StateTable } from './state-table.tsx'
 
 const columnWidth = 74
 const plainRowHeight = 66
@@ -84,6 +85,7 @@ export default function BlockTree({ playback }: FamilyProps) {
         <Notes at={at} layout={layout} />
       </div>
       <BlockDetails block={detailed} />
+      <StateTable heads={at.heads} chosen={detailed} />
       <Reversal playback={playback} at={at} paid={paid} />
     </section>
   )

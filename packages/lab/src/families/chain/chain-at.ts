@@ -39,6 +39,8 @@ export interface ChainAt {
   readonly blocks: readonly BlockAt[]
   /** The tip of the longest public chain. Ties go to the one that more nodes follow. */
   readonly tip: BlockAt
+  /** The nodes' heads, even those that are below the levels that are shown. */
+  readonly heads: readonly BlockAt[]
   readonly works: readonly Work[]
   readonly privateBranches: readonly PrivateBranch[]
   readonly rows: number
@@ -96,6 +98,7 @@ export function chainAt(
     blocks: [...all.values()],
     // A private branch may be so far ahead that the tip is not among the levels that are shown.
     tip: blockAt(best[0]),
+    heads: [...tipOf.keys()].map(blockAt),
     works: worksOf(positions, hashShares, all),
     privateBranches: minedOn
       .filter((index) => stateOf(index) === 'hidden')

@@ -1,0 +1,44 @@
+import type { BlockContents } from '../../model/presentation.ts'
+import { type NodeBlock, sealedOf } from '../messages.ts'
+import { RuleError } from '../rules.ts'
+import type { State } from './block-states.ts'
+import { entriesFrom } from './persistent-map.ts'
+import type { StateNode } from './state-node.ts'
+import { textOf } from './state-transition.ts'
+
+// A recording has these for every block, so they are limited.
+const maxShownTransactions = 16
+const maxShownKeys = 24
+const maxShownCharacters = 80
+
+/** What the lab shows of a block's transactions, and of the state after it. */
+export function contentsOf(node: StateNode, block: NodeBlock): BlockContents {
+  const { transactions } = sealedOf(block)
+  const entries: [string, string][] = []
+  for (const [key, json] of entriesFrom(stateIfAny(node, block), '')) {
+    entries.push([key, clipped(json)])
+    if (entries.length > maxShownKeys) break
+  }
+  return {
+    transactions: transactions
+      .slice(0, maxShownTransactions)
+      .map((one) => clipped(textOf(one) ?? '')),
+    transactionCount: transactions.length,
+    state: entries.slice(0, maxShownKeys),
+    hasMoreKeys: entries.length > maxShownKeys,
+  }
+}
+
+/** An attacker's secret block may make a rule fail. The run reports that once an honest node has the block. */
+function stateIfAny(node: StateNode, block: NodeBlock): State {
+  try {
+    return node.stateAfter(block)
+  } catch (error) {
+    if (error instanceof RuleError) return undefined
+    throw error
+  }
+}
+
+function clipped(text: string): string {
+  return text.length > maxShownCharacters ? `${text.slice(0, maxShownCharacters)}…` : text
+}
