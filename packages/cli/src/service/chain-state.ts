@@ -22,7 +22,7 @@ export async function printState(client: Client, key: string, flags: StateFlags)
   const { entries, ...where } = reading
   if (entries.length === 0 && !flags.prefix) {
     print(flags, null, '')
-    process.stderr.write(`quorate: there is no key '${oneLine(key)}' ${placeOf(reading)}\n`)
+    process.stderr.write(`quorate: there is no key '${oneLine(key)}' ${originOf(reading)}\n`)
     return false
   }
   for (const entry of entries) {
@@ -31,11 +31,11 @@ export async function printState(client: Client, key: string, flags: StateFlags)
     print(flags, { ...entry, ...where }, flags.prefix ? `${oneLine(entry.key)}\t${text}` : text)
   }
   // As for a store, a pipe gets only the values.
-  if (!flags.json) process.stderr.write(`Read ${placeOf(reading)}.\n`)
+  if (!flags.json) process.stderr.write(`Read ${originOf(reading)}.\n`)
   return true
 }
 
-function placeOf({ node, block, isFinal }: StateReading): string {
+function originOf({ node, block, isFinal }: StateReading): string {
   const name = `block ${oneLine(block.id.slice(-12))}, ${isFinal ? 'final' : 'not final'}`
   return `on node ${node} at height ${formatInteger(block.height)} (${name})`
 }

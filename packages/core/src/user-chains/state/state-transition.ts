@@ -13,7 +13,7 @@ const maxReasonCharacters = 300
 const nonce = / #\d+$/
 
 /** The block that a transaction is in, or would be in. */
-type Place = Pick<Block, 'height' | 'maker'>
+type BlockPosition = Pick<Block, 'height' | 'maker'>
 
 /** Calls the rules that change the state. A call takes effect as a whole, or not at all. */
 export class StateTransition {
@@ -26,7 +26,7 @@ export class StateTransition {
   /** @param onFailure called if a rule throws, or returns or stores a wrong value */
   constructor(
     rules: Rules,
-    { height, maker }: Place,
+    { height, maker }: BlockPosition,
     target: ChangedState,
     onFailure: (error: RuleError) => void,
   ) {
