@@ -1,3 +1,4 @@
+import type { WorldCommand } from './check-world.ts'
 import type { AnyNode } from './machine.ts'
 import type { Outcome } from './output.ts'
 import type { ClientContext } from './specification.ts'
@@ -25,13 +26,29 @@ export interface ChainStateAccess<N = AnyNode> {
   undoneBlockOf(node: N, transaction: Uint8Array): BlockAtHeight | undefined
   /** Draws a simulated client's next transaction. Undefined if the chain declares no transactions. */
   readonly drawTransaction: ((context: ClientContext) => string) | undefined
-  /** A transaction for the model checker's worlds, if possible one that is valid at genesis. Each index gives another. */
+  /** A transaction that is valid at genesis, if one is found. Each index gives another. */
   exampleTransaction(index: number): string | undefined
 }
 
 /** Undefined unless the protocol is a chain with a state. `defineChain` sets the member on the node's class. */
 export function chainStateOf({ node }: { readonly node: object }): ChainStateAccess | undefined {
   return (node as { readonly chainState?: ChainStateAccess }).chainState
+}
+
+/**
+ * A world's command that submits a transaction, or none if the chain would only refuse it. Refusals alone would count as
+ * evidence for progress.
+ * @param command it submits opaque text, and stays as it is for a chain without a state
+ */
+export function submissionFor(
+  protocol: { readonly node: object },
+  command: WorldCommand,
+  index: number,
+): WorldCommand[] {
+  const state = chainStateOf(protocol)
+  if (!state) return [command]
+  const submit = state.exampleTransaction(index)
+  return submit === undefined ? [] : [{ ...command, submit }]
 }
 
 const refusalPrefix = 'the chain refuses the transaction: '

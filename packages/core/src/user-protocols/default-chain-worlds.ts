@@ -1,4 +1,4 @@
-import { chainStateOf } from '../model/chain-state.ts'
+import { submissionFor } from '../model/chain-state.ts'
 import type { CheckWorld, WorldCommand } from '../model/index.ts'
 import type { ClusterSizes } from '../system-model/cluster-sizes.ts'
 import { worldFaultsOf } from '../system-model/world-faults.ts'
@@ -60,6 +60,5 @@ function worldsWithSigners(chain: ChainDeclaration, sizes: ClusterSizes): CheckW
 }
 
 function transactionOf(chain: ChainDeclaration, more: WorldCommand): WorldCommand[] {
-  const submit = chainStateOf(chain)?.exampleTransaction(0) ?? 'a'
-  return chain.requests.submit ? [{ submit, ...more }] : []
+  return chain.requests.submit ? submissionFor(chain, { submit: 'a', ...more }, 0) : []
 }

@@ -1,6 +1,6 @@
 import type { Random } from '../../base/random.ts'
 import { standardPropertiesOf } from '../../checkers/standard-properties.ts'
-import { chainStateOf } from '../../model/chain-state.ts'
+import { submissionFor } from '../../model/chain-state.ts'
 import type { CheckWorld, Protocol, WorldCommand } from '../../model/index.ts'
 import { type ClusterSizes, maxSearchedNodes } from '../../system-model/cluster-sizes.ts'
 import { hasNodesThat } from '../../system-model/node-faults.ts'
@@ -158,14 +158,12 @@ function nameOf({ nodes, twins = [], ...kind }: ChainWorldKind): string {
 /** A transaction that only one copy of a twin has makes the two copies' blocks differ. */
 function transactionsOf(protocol: Protocol, twins: readonly number[]): WorldCommand[] {
   if (!protocol.requests.submit) return []
-  const example = (index: number) => chainStateOf(protocol)?.exampleTransaction(index)
-  return [
-    { submit: example(0) ?? 'a', awaits: 'included' },
-    { submit: example(1) ?? 'b', awaits: longestWaitOf(protocol) },
-    ...twins.map(
-      (node): WorldCommand => ({ submit: example(2 + node) ?? `c${node}`, node, copy: 'second' }),
-    ),
+  const commands: WorldCommand[] = [
+    { submit: 'a', awaits: 'included' },
+    { submit: 'b', awaits: longestWaitOf(protocol) },
+    ...twins.map((node): WorldCommand => ({ submit: `c${node}`, node, copy: 'second' })),
   ]
+  return commands.flatMap((command, index) => submissionFor(protocol, command, index))
 }
 
 /** An invariant may rest on the same assumption as finality, as a common prefix does. Simulations check it. */

@@ -1,7 +1,14 @@
 import { utf8Bytes } from '../../base/utf8.ts'
 import { Waits } from '../../checkers/waits.ts'
-import { type ChainStateAccess, refusalReasonOf } from '../../model/chain-state.ts'
-import type { Awaited, Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
+import { refusalReasonOf } from '../../model/chain-state.ts'
+import type {
+  Awaited,
+  ClientContext,
+  Micros,
+  NodeId,
+  Reply,
+  RequestForms,
+} from '../../model/index.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
 import type { Workload, World } from '../world.ts'
 
@@ -13,7 +20,7 @@ interface TransactionSettings {
   /** After this time without a reply, a client submits the same transaction to another node. */
   readonly timeoutMicros: Micros
   /** Draws a transaction that a chain with a state understands (default: opaque text). */
-  readonly draw?: ChainStateAccess['drawTransaction']
+  readonly draw?: ((context: ClientContext) => string) | undefined
 }
 
 interface ClientState {

@@ -16,13 +16,14 @@ export function exampleTransaction(
   rules: Rules,
   draw: (context: ClientContext) => string,
   index: number,
-): string {
+): string | undefined {
   const nodes = Array.from({ length: rules.nodes }, (_, node) => node)
   const context = { client: index, sequence: 1, nodes, random: new Random(index + 1) }
-  for (let draws = 1; ; draws += 1) {
+  for (let draws = 0; draws < maxDraws; draws += 1) {
     const text = `${draw(context)} #${index + 1}`
-    if (draws === maxDraws || !isRefusedAtGenesis(rules, text)) return text
+    if (!isRefusedAtGenesis(rules, text)) return text
   }
+  return undefined
 }
 
 /** A transaction that makes the rule fail is kept, so that the search reports the failure. */

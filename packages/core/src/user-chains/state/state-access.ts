@@ -34,7 +34,7 @@ export function stateAccessOf(
       return block && !isOnChain(node, block) ? { id: block.id, height: block.height } : undefined
     },
     drawTransaction: draw,
-    exampleTransaction: (index) => draw && exampleTransaction(defaultRules, draw, index),
+    exampleTransaction: (index) => exampleTransaction(defaultRules, draw ?? (() => 'tx'), index),
   }
 }
 

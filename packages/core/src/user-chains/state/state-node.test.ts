@@ -169,11 +169,14 @@ test('refusals alone are no evidence for progress', () => {
 test("the model checker's worlds get a transaction that is valid at genesis", () => {
   const { worlds } = chainOf({ ...coin, transactions: ['b c 1', 'c d 1', 'd b 1', 'alice b 1'] })
   expect(worlds?.[0]?.commands?.[0]?.submit).toBe('alice b 1 #1')
+  expect(chainOf({ apply: () => 'no' }).worlds?.[0]?.commands).toEqual([])
 })
 
 test('a block calls the rules only for its own transactions, even on a deep side branch', () => {
   const calls: string[] = []
   const lone = new LoneNode(chainOf({ apply: (_: unknown, text: string) => void calls.push(text) }))
+  // `defineChain` has tried the rule too.
+  calls.length = 0
   const blocks = [genesisBlock]
   for (const parent of Array.from({ length: 300 }, (_, height) => height).concat(150)) {
     const block = lone.blockOn(blocks[parent] ?? genesisBlock, [`${blocks.length}`])
