@@ -28,14 +28,13 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed
 }
 
-const rows = [['accounts', 'height', 'median time per block', 'memory per block']]
-for (const accounts of sized([0, 1_000, 100_000], [0, 10])) {
+/** Grows a node's chain to this height. The result adds one more block, and returns the node's time for it. */
+function nodeAt(height: number, accounts: number): () => number {
   const lone = new LoneNode(accounts > 0 ? coinWith(accounts) : defineChain({ name: 'opaque' }))
   const random = new Random(1)
   const account = () => `account${random.below(accounts || 1_000)}`
   let [block, nonce] = [genesisBlock, 0]
-  /** Returns the time that the node took for the block, in milliseconds. */
-  const grow = () => {
+  const addBlockMs = () => {
     const payments = Array.from(
       { length: paymentsPerBlock },
       () => `${account()} ${account()} #${nonce++}`,
@@ -45,18 +44,32 @@ for (const accounts of sized([0, 1_000, 100_000], [0, 10])) {
     if (!lone.deliver(block)) throw new Error(lone.warnings.join())
     return performance.now() - startMs
   }
-  for (const height of [lowHeight, 10 * lowHeight]) {
-    while (block.height < height) grow()
-    const beforeBytes = heapBytes()
-    const timesMs = Array.from({ length: measuredBlocks }, grow).sort((left, right) => left - right)
-    const kilobytes = (heapBytes() - beforeBytes) / measuredBlocks / 1_000
-    const medianMs = timesMs[measuredBlocks >> 1] as number
-    rows.push([
-      `${accounts || 'no state'}`,
-      `${height}`,
-      `${medianMs.toFixed(2)} ms`,
-      `${kilobytes.toFixed(0)} kB`,
-    ])
-  }
+  while (block.height < height) addBlockMs()
+  return addBlockMs
 }
-console.log(inColumns(rows))
+
+const heights = [lowHeight, 10 * lowHeight]
+
+function rowFor(accounts: number): string[] {
+  const nodes = heights.map((height) => ({
+    addBlockMs: nodeAt(height, accounts),
+    timesMs: [] as number[],
+  }))
+  const beforeBytes = heapBytes()
+  // The nodes take turns, so that other load on the machine slows both alike.
+  for (let i = 0; i < measuredBlocks; i += 1)
+    for (const { addBlockMs, timesMs } of nodes) timesMs.push(addBlockMs())
+  const kilobytes = (heapBytes() - beforeBytes) / (nodes.length * measuredBlocks) / 1_000
+  const times = nodes.flatMap(({ timesMs }) => {
+    timesMs.sort((left, right) => left - right)
+    return [0.1, 0.5].map(
+      (share) => `${timesMs[Math.floor(share * measuredBlocks)]?.toFixed(2)} ms`,
+    )
+  })
+  return [`${accounts || 'no state'}`, ...times, `${kilobytes.toFixed(0)} kB`]
+}
+
+// On a busy machine, most blocks are interrupted, and only the 10th percentile shows the node's own work.
+const timeColumns = heights.flatMap((height) => [`p10 at height ${height}`, 'p50'])
+const rows = sized([0, 1_000, 100_000], [0, 10]).map(rowFor)
+console.log(inColumns([['accounts', ...timeColumns, 'memory per block'], ...rows]))
