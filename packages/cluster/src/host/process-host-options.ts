@@ -10,6 +10,7 @@ import type { NodeKeys } from '../network/node-keys.ts'
 import type { Disk } from '../storage/disk.ts'
 import type { FileOwner } from '../storage/file-label.ts'
 import type { SnapshotGuard, StorageEvent } from '../storage/snapshot-files.ts'
+import type { FinalityReversal } from './output-summary.ts'
 
 /** The network interface that a host needs. In a cluster it is a `Transport`. */
 export interface Network {
@@ -44,6 +45,8 @@ export interface ProcessHostOptions {
   output?(event: Output): void
   /** Called with the protocol's warnings, at a limited rate. It must not call the node. */
   warn?(message: string): void
+  /** @internal Called when a reorg has undone final blocks. It must not call the node. */
+  finalityReversed?(reversal: FinalityReversal): void
   /** Called when the node has found damage that it can handle. */
   report?(event: StorageEvent): void
   /** Called when the node has stopped because of an error: of the disk, or an assertion of the protocol. */

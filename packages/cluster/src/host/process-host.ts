@@ -54,7 +54,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   readonly snapshots: SnapshotStore
   readonly application: StateMachine
   readonly arena = new Map<string, unknown>()
-  readonly outputs = new OutputSummary()
+  readonly outputs = new OutputSummary((reversal) => this.#options.finalityReversed?.(reversal))
   /** The peer that served the last forwarded request. It stands in for the leader if there is no `statusOf`. */
   presumedLeader: NodeId | undefined
   /** @internal If set, only the messages that it accepts are delivered. */

@@ -7,6 +7,7 @@ import type { NodeId, Output, ParameterValues } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { checkNotCorrupt } from '../etcd/comparison/corrupt-file.ts'
 import type { ComparisonEvent } from '../etcd/comparison/store-comparison.ts'
+import type { FinalityReversal } from '../host/output-summary.ts'
 import { ProcessHost } from '../host/process-host.ts'
 import type { Network } from '../host/process-host-options.ts'
 import {
@@ -56,6 +57,8 @@ export interface NodeEvents {
   progress?(event: ProgressEvent): void
   /** The members have compared their stores. */
   comparison?(event: ComparisonEvent): void
+  /** @internal A reorg has undone final blocks. */
+  finalityReversed?(reversal: FinalityReversal): void
   /** The node has stopped because of a fatal error. */
   failed(error: Error): void
 }
@@ -279,6 +282,7 @@ function countingDamage(listener: NodeEvents): { events: NodeEvents; damagedFile
     clientWarning: (message) => listener.clientWarning?.(message),
     peerWarning: (message) => listener.peerWarning?.(message),
     progress: (event) => listener.progress?.(event),
+    finalityReversed: (reversal) => listener.finalityReversed?.(reversal),
     failed: (error) => listener.failed(error),
     storage: (event) => {
       if (event.kind === 'damaged' || event.kind === 'rejoined') count += 1
@@ -358,6 +362,7 @@ async function startHost(
     },
     warn,
     report: (event) => events.storage?.(event),
+    finalityReversed: (reversal) => events.finalityReversed?.(reversal),
     failed: events.failed,
   })
   return { host, transport }

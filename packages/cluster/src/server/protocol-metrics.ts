@@ -12,7 +12,7 @@ export function protocolMetrics(host: ProcessHost): string {
 }
 
 function chainMetrics({ protocol, node, outputs }: ProcessHost): string[] {
-  const { head, finalised, reorgs } = outputs
+  const { head, finalised, reorgs, undoneFinalBlocks } = outputs
   const mempoolSize = protocol.mempoolSizeOf?.(node)
   return [
     gauge('quorate_chain_height', 'The height of the head.', head?.height ?? 0),
@@ -22,6 +22,11 @@ function chainMetrics({ protocol, node, outputs }: ProcessHost): string[] {
       finalised?.height ?? 0,
     ),
     counter('quorate_chain_reorgs_total', 'Changes of the head that undid blocks.', reorgs),
+    counter(
+      'quorate_chain_undone_final_blocks_total',
+      'Final blocks that reorgs undid.',
+      undoneFinalBlocks,
+    ),
     mempoolSize === undefined
       ? ''
       : gauge(
