@@ -29,7 +29,7 @@ export function addStatus(program: Command): void {
 
 async function status(client: Client, flags: StatusFlags): Promise<boolean> {
   const nodes = await client.status()
-  const { document, text } = chainStatus(nodes) ?? {
+  const { document, text } = (await chainStatus(client, nodes)) ?? {
     document: { nodes },
     text: statusTable(['endpoint', 'role', 'member', 'term', 'revision', 'bytes'], nodes, rowOf),
   }

@@ -1,28 +1,95 @@
-import type { EndpointStatus } from '@quorate/cluster'
-import { formatInteger } from '@quorate/core/experiments'
+import type { Client, EndpointStatus } from '@quorate/cluster'
+import { formatInteger, pluralize } from '@quorate/core/base/quantity'
+import { type ChainComparison, compareChains } from '@quorate/engines/service/compare-chains'
 import { statusTable } from './status-table.ts'
 
 /** The ids of mined blocks begin with zeros, so their ends tell them apart. */
 const idLength = 12
 
+/** A reorg between two requests spoils a comparison, so it is tried again. */
+const maxComparisons = 3
+
+type Chain = ReturnType<typeof chainsOf>[number]
+
 /** The status of a chain as JSON and as text; undefined unless a node of a chain has answered. */
-export function chainStatus(nodes: readonly EndpointStatus[]) {
-  const chains = nodes.flatMap((node) => (node.error === undefined && node.chain) || [])
+export async function chainStatus(
+  client: Client,
+  nodes: readonly EndpointStatus[],
+  comparisonsLeft = maxComparisons,
+): Promise<{ document: object; text: string } | undefined> {
+  const chains = chainsOf(nodes)
   if (chains.length === 0) return undefined
+  const comparison = await compareChains(
+    chains.map(({ endpoint, head }) => ({
+      name: endpoint,
+      head: head ?? undefined,
+      idsAt: (heights) => client.blockIdsAt(endpoint, heights),
+    })),
+  )
+  if (comparison === undefined && comparisonsLeft > 1) {
+    const again = await chainStatus(client, await client.status(), comparisonsLeft - 1)
+    if (again) return again
+  }
   const agree = new Set(chains.map(({ head }) => head?.id)).size === 1
+  const lines = [
+    statusTable(['endpoint', 'height', 'head', 'finalised'], nodes, rowOf),
+    ...(agree ? [agreement(chains, nodes.length)] : disagreement(chains, comparison)),
+    ...chains.flatMap(warningsOf),
+  ]
+  return { document: { nodes, agree, ...comparison }, text: lines.join('\n') }
+}
+
+function chainsOf(nodes: readonly EndpointStatus[]) {
+  return nodes.flatMap((node) =>
+    node.error === undefined && node.chain ? { endpoint: node.endpoint, ...node.chain } : [],
+  )
+}
+
+function agreement(chains: readonly Chain[], nodes: number): string {
+  if (chains[0]?.head === null) return 'There is no block yet.'
+  if (chains.length === 1) return 'Only one node answers.'
+  return `${chains.length === nodes ? 'All nodes' : 'The nodes that answer'} agree on the head.`
+}
+
+function disagreement(chains: readonly Chain[], comparison: ChainComparison | undefined): string[] {
+  if (comparison === undefined) return [unexplainedDisagreement(chains)]
+  const { fork, behind } = comparison
+  if (fork === null) {
+    const top = chains.reduce((max, { head }) => Math.max(max, head?.height ?? 0), 0)
+    const lags = chains
+      .filter(({ endpoint }) => behind.includes(endpoint))
+      .map(
+        ({ endpoint, head }) =>
+          `${endpoint} is ${pluralize(top - (head?.height ?? 0), 'block')} behind.`,
+      )
+    return ['All heads are on one chain.', ...lags]
+  }
+  const sides = fork.sides.map(({ head, nodes }) => {
+    const finalHeight = chains
+      .filter(({ endpoint }) => nodes.includes(endpoint))
+      .reduce((max, { finalised }) => Math.max(max, finalised?.height ?? 0), fork.height)
+    const final =
+      finalHeight > fork.height ? ` (${formatInteger(finalHeight - fork.height)} final)` : ''
+    return `  a branch of ${pluralize(head.height - fork.height, 'block')}${final}: ${nodes.join(', ')}`
+  })
+  return [`The chain has forked after height ${formatInteger(fork.height)}:`, ...sides]
+}
+
+/** What the status alone says, if the chains cannot be compared. */
+function unexplainedDisagreement(chains: readonly Chain[]): string {
   const finalised = chains.flatMap((chain) => chain.finalised ?? [])
   const conflict = finalised.find((one) =>
     finalised.some(({ id, height }) => height === one.height && id !== one.id),
   )
-  const subject = chains.length === nodes.length ? 'All nodes' : 'The nodes that answer'
-  const summary = () => {
-    if (conflict) return `Nodes have finalised different blocks at height ${conflict.height}.`
-    if (!agree) return 'The heads differ: a node is behind, or the chain has forked.'
-    if (chains[0]?.head === null) return 'There is no block yet.'
-    return chains.length === 1 ? 'Only one node answers.' : `${subject} agree on the head.`
-  }
-  const table = statusTable(['endpoint', 'height', 'head', 'finalised'], nodes, rowOf)
-  return { document: { nodes, agree }, text: `${table}\n${summary()}` }
+  return conflict
+    ? `Nodes have finalised different blocks at height ${conflict.height}.`
+    : 'The heads differ: a node is behind, or the chain has forked.'
+}
+
+function warningsOf({ endpoint, undoneFinalBlocks }: Chain): string[] {
+  return undoneFinalBlocks
+    ? [`${endpoint} has undone ${pluralize(undoneFinalBlocks, 'final block')} since it started.`]
+    : []
 }
 
 function rowOf(node: EndpointStatus): string[] {

@@ -52,6 +52,15 @@ export class Client extends StoreWithMembers {
   }
 
   /**
+   * @internal The ids of the blocks that the chain of one endpoint has at these heights, by height. It is empty if the
+   * node does not answer, or is of an older release.
+   */
+  async blockIdsAt(endpoint: string, heights: readonly number[]): Promise<Map<number, string>> {
+    const node = this.#endpoints.find(({ name }) => name === endpoint)
+    return (await node?.blockIdsAt(heights).catch(() => undefined)) ?? new Map()
+  }
+
+  /**
    * Sends a transaction to a chain, and waits for the block that includes it. If a node fails, the client asks another
    * node. A chain identifies a transaction by its bytes, so if you submit the same bytes again, the call only reports
    * the block that already includes them.

@@ -1,5 +1,5 @@
 import type { ConnectionOptions } from 'node:tls'
-import { chainStatus } from '../wire/chain-status.ts'
+import { chainStatus, chainStatusRequest } from '../wire/chain-status.ts'
 import { headerOnly, methods, statusResponse } from '../wire/etcd-api.ts'
 import { CallError, codes } from '../wire/method.ts'
 import type { EndpointAddress } from './endpoint-address.ts'
@@ -31,6 +31,8 @@ export interface NodeStatus {
   readonly chain?: {
     readonly head: { readonly id: string; readonly height: number } | null
     readonly finalised: { readonly id: string; readonly height: number } | null
+    /** How many final blocks reorgs have undone since the node started. A node of an older release omits it. */
+    readonly undoneFinalBlocks?: number
   }
 }
 
@@ -64,10 +66,21 @@ export class Endpoint {
 
   /** @throws CallError */
   async status(): Promise<NodeStatus> {
+    return statusOf(await this.#callStatus(new Uint8Array()))
+  }
+
+  /** The ids of the blocks that the node's chain has at these heights, by height. @throws CallError */
+  async blockIdsAt(heights: readonly number[]): Promise<Map<number, string>> {
+    const response = await this.#callStatus(chainStatusRequest.encode({ heights }))
+    const blocks = chainStatus.decode(response).chain?.blocks ?? []
+    return new Map(blocks.map(({ height, id }) => [height, id]))
+  }
+
+  async #callStatus(request: Uint8Array): Promise<Uint8Array> {
     const { attemptTimeoutMs } = this.#options
     const link = await this.link()
     try {
-      return statusOf(await link.call(methods.status, new Uint8Array(), attemptTimeoutMs))
+      return await link.call(methods.status, request, attemptTimeoutMs)
     } catch (error) {
       if (link.silentMs >= attemptTimeoutMs) link.close('no answer in time')
       throw error
@@ -106,6 +119,8 @@ export function statusOf(response: Uint8Array): NodeStatus {
     appliedIndex: raftAppliedIndex,
     sizeBytes: dbSize,
     ...(nodeName && { nodeName }),
-    ...(chain && { chain: { head: chain.head ?? null, finalised: chain.finalised ?? null } }),
+    ...(chain && {
+      chain: { head: chain.head ?? null, finalised: chain.finalised ?? null, ...chain.counts },
+    }),
   }
 }

@@ -4,7 +4,7 @@ import { chainStateOf } from '@quorate/core/model/chain-state'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
-import { chainStatus } from '../wire/chain-status.ts'
+import { chainStatus, chainStatusRequest, maxRequestedHeights } from '../wire/chain-status.ts'
 import { headerOnly, methods, statusResponse } from '../wire/etcd-api.ts'
 import type { Methods } from '../wire/method.ts'
 import { readStateMethod } from '../wire/state-messages.ts'
@@ -33,7 +33,9 @@ export function chainMethods(
   const submitter = new TransactionSubmitter(host, intervalMs)
   const noUsers = `${protocol.title} is a chain, and has no users: connect without a user and a password`
   const state = chainStateOf(protocol)
-  return statusOnly(chainRefusal(protocol), members, host.self, () => statusOf(host, members))
+  return statusOnly(chainRefusal(protocol), members, host.self, (request) =>
+    statusOf(host, members, request),
+  )
     .set(methods.authenticate, refusing(noUsers))
     .set(
       readStateMethod,
@@ -47,8 +49,10 @@ export function chainMethods(
     )
 }
 
-function statusOf(host: ProcessHost, members: Membership): Uint8Array {
-  const { head, finalised } = host.outputs
+function statusOf(host: ProcessHost, members: Membership, request: Uint8Array): Uint8Array {
+  const { head, finalised, undoneFinalBlocks } = host.outputs
+  const heights = chainStatusRequest.decode(request).heights.slice(0, maxRequestedHeights)
+  const blocks = heights.flatMap((height) => host.outputs.blockAt(height) ?? [])
   const header = {
     clusterId: members.clusterId,
     memberId: members.idOf(host.self),
@@ -58,6 +62,6 @@ function statusOf(host: ProcessHost, members: Membership): Uint8Array {
   return Buffer.concat([
     headerOnly.encode({ header }),
     statusResponse.encode({ nodeName: host.nodeName }),
-    chainStatus.encode({ chain: { head, finalised } }),
+    chainStatus.encode({ chain: { head, finalised, counts: { undoneFinalBlocks }, blocks } }),
   ])
 }

@@ -10,7 +10,7 @@ export function statusOnly(
   refusal: string,
   members: Membership,
   self: NodeId,
-  status: () => Uint8Array,
+  status: (request: Uint8Array) => Uint8Array,
 ): Map<string, Method> {
   const closed = refusing(refusal)
   const closedStream: Method = {
@@ -34,7 +34,7 @@ export function statusOnly(
     .set(methods.ownPeerUrl, peerUrl)
     .set(
       methods.status,
-      unary(() => Promise.resolve(status())),
+      unary((request) => Promise.resolve(status(request))),
     )
 }
 

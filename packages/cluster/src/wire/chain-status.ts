@@ -1,8 +1,24 @@
-import { int64, message, nested, text } from '@quorate/core/machines/etcd'
+import { int64, list, message, nested, text } from '@quorate/core/machines/etcd'
 
 export const block = message({ id: text(1), height: int64(2) })
 
+/** A node ignores the heights of a request after this many. */
+export const maxRequestedHeights = 64
+
+/** What a client may append to etcd's empty `StatusRequest`: the heights whose blocks it wants to know. */
+export const chainStatusRequest = message({ heights: list(int64(1_000)) })
+
 /** What a node of a chain appends to etcd's `StatusResponse`. The field number is far above etcd's own. */
 export const chainStatus = message({
-  chain: nested(1_000, message({ head: nested(1, block), finalised: nested(2, block) })),
+  chain: nested(
+    1_000,
+    message({
+      head: nested(1, block),
+      finalised: nested(2, block),
+      // In a message of their own, so that a client can tell a count of 0 from an older node that does not count.
+      counts: nested(3, message({ undoneFinalBlocks: int64(1) })),
+      /** The blocks of the active chain at the requested heights. An older node sends none. */
+      blocks: list(nested(4, block)),
+    }),
+  ),
 })
