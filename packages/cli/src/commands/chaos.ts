@@ -23,6 +23,7 @@ import { requireEmptyFolder } from '@quorate/engines/service/empty-folder'
 import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { chaosText } from '../chaos/chaos-text.ts'
+import { partitionByHand } from '../chaos/manual-partition.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { collect, integerFlag, joinLists } from '../run/run-flags.ts'
@@ -47,6 +48,8 @@ interface ChaosFlags {
   readonly data?: string
   readonly param?: readonly string[]
   readonly json?: boolean
+  readonly partition?: string
+  readonly heal?: boolean
 }
 
 /** A longer history could be too large for the checker. */
@@ -60,6 +63,23 @@ const frequentSnapshots = { snapshotEntries: 200, trailingEntries: 50, snapshotS
 
 /** A small session table, so that a burst exceeds it quickly. */
 const fewSessions = { maxSessions: 400 }
+
+const help = `
+The command starts its own cluster, and injects random faults. It runs in real
+time, so two runs with the same seed differ. The temporary folder is deleted
+only if every property held.
+
+Only --partition and --heal touch another cluster: the chain that quorate up
+runs in quorate-data, or in the folder that you give with --data.
+
+Examples:
+  quorate chaos --for 60s
+  quorate chaos multi-paxos --nodes 5
+  quorate chaos --faults kill-all --rounds 100
+  quorate chaos raft+read-without-quorum --faults cut
+  quorate chaos ./fixed-leader.ts --for 30s
+  quorate chaos --partition '0|1,2'
+  quorate chaos --heal`
 
 export function addChaos(program: Command): void {
   program
@@ -98,26 +118,35 @@ export function addChaos(program: Command): void {
     )
     .option('--param <name=value>', 'set a protocol parameter (repeatable)', collect)
     .option('--json', 'print the result as JSON')
-    .addHelpText(
-      'after',
-      `
-The command starts its own cluster, and does not touch any other cluster. It
-runs in real time, so two runs with the same seed differ. The temporary folder
-is deleted only if every property held.
-
-Examples:
-  quorate chaos --for 60s
-  quorate chaos multi-paxos --nodes 5
-  quorate chaos --faults kill-all --rounds 100
-  quorate chaos raft+read-without-quorum --faults cut
-  quorate chaos ./fixed-leader.ts --for 30s`,
+    .optionsGroup('A chain that quorate up runs:')
+    .option(
+      '--partition <sides>',
+      "cut the links between these sides, such as '0|1,2', until --heal",
     )
-    .action(async (name: string, flags: ChaosFlags) => {
-      process.exitCode = await untilInterrupted(async ({ signal }) => {
-        const exitCode = await chaos(await chaosOptions(name, flags, signal), flags)
-        return signal.aborted ? exitCodes.interrupted : exitCode
-      })
-    })
+    .option('--heal', 'end the partition')
+    .addHelpText('after', help)
+    .action(act)
+}
+
+async function act(name: string, flags: ChaosFlags, command: Command): Promise<void> {
+  if (flags.partition !== undefined || flags.heal) {
+    refuseRunFlags(command, flags.heal ? '--heal' : '--partition')
+    return await partitionByHand(flags)
+  }
+  process.exitCode = await untilInterrupted(async ({ signal }) => {
+    const exitCode = await chaos(await chaosOptions(name, flags, signal), flags)
+    return signal.aborted ? exitCodes.interrupted : exitCode
+  })
+}
+
+/** @throws UsageError if the command has a protocol or a flag that only a run with random faults can use */
+function refuseRunFlags(command: Command, flag: string): void {
+  const other = command.options
+    .filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
+    .find(({ long }) => ![flag, '--data', '--json'].includes(long ?? ''))
+  const extra = command.args[0] ?? other?.long
+  if (extra !== undefined)
+    throw new UsageError(`${flag} acts on a chain that quorate up runs already: leave out ${extra}`)
 }
 
 async function chaosOptions(

@@ -6,6 +6,7 @@ import { hasRestoreMarker } from '@quorate/cluster/storage/restore-marker'
 import { shellWord } from '@quorate/core/experiments'
 import { nodeName } from '@quorate/core/model/roles'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
+import type { ProxiedLinks } from '@quorate/engines/chaos/proxied-links'
 import {
   type ClusterSettings,
   defaultFolder,
@@ -36,6 +37,7 @@ import {
 } from '../service/cluster-flags.ts'
 import { checkListenSecurity, insecureFlag } from '../service/exposure.ts'
 import { asOwnerOf, keepRunning, restartSeconds } from '../service/local-cluster.ts'
+import { withPartitionRequests } from '../service/partition-requests.ts'
 import { portsOf, refuseOverlappingPorts, refuseUnrecordedMove } from '../service/ports.ts'
 
 interface UpFlags {
@@ -101,7 +103,8 @@ nodes, ports, parameters and security settings, so --data is enough to start
 the same cluster again.
 
 A log protocol serves a key-value store. A chain protocol makes blocks: use
-quorate status to see them, and quorate submit to send a transaction.
+quorate status to see them, and quorate submit to send a transaction. To make
+the chain fork, use quorate chaos --partition.
 
 Examples:
   quorate up --detach
@@ -138,26 +141,30 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
     refuseUnrecordedMove(folder, settings)
     const ports = await portsOf(settings)
     writeClusterSettings(folder, { ...settings, peerPorts: ports.peerPorts })
-    await untilInterrupted(async ({ signal }) => {
-      const cluster = await Supervisor.start({
-        ...supervisedNodes(loaded, [...nodeFlags, ...hashRateFlags(options)]),
-        nodes: settings.nodes,
-        directory: folder,
-        ...ports,
-      }).catch((error: unknown) => {
-        // A file or parameters that do not fit the data must not replace those that do.
-        if (saved) writeClusterSettings(folder, saved)
-        throw error
+    const run = (links?: ProxiedLinks) =>
+      untilInterrupted(async ({ signal }) => {
+        const cluster = await Supervisor.start({
+          ...supervisedNodes(loaded, [...nodeFlags, ...hashRateFlags(options)], links),
+          nodes: settings.nodes,
+          directory: folder,
+          ...ports,
+        }).catch((error: unknown) => {
+          // A file or parameters that do not fit the data must not replace those that do.
+          if (saved) writeClusterSettings(folder, saved)
+          throw error
+        })
+        const running = keepRunning(cluster, { folder, restart: flags.restart, signal })
+        process.stdout.write(announcement(cluster, settings, options, flags))
+        try {
+          await running
+        } finally {
+          await cluster.stop()
+        }
+        process.exitCode = signal.aborted ? exitCodes.held : exitCodes.violated
       })
-      const running = keepRunning(cluster, { folder, restart: flags.restart, signal })
-      process.stdout.write(announcement(cluster, settings, options, flags))
-      try {
-        await running
-      } finally {
-        await cluster.stop()
-      }
-      process.exitCode = signal.aborted ? exitCodes.held : exitCodes.violated
-    })
+    // A store gets no proxies, since they would slow down every write.
+    if (loaded.protocol.shape === 'chain') await withPartitionRequests(folder, ports.peerPorts, run)
+    else await run()
   })
 }
 

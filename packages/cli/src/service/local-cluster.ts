@@ -65,7 +65,8 @@ export async function stopOwnerOf(folder: string): Promise<boolean> {
   return true
 }
 
-function hasOwner(folder: string): boolean {
+/** Whether a process runs the cluster of this folder. */
+export function hasOwner(folder: string): boolean {
   try {
     lockOf(folder, (path) => DirectoryLock.acquireIfWritable(path))?.release()
     return false

@@ -5,7 +5,7 @@ import type { NodeId, Protocol } from '@quorate/core/model'
 import type { ProtocolReference } from '../service/cluster-protocol.ts'
 import { maxSessionsOf } from '../service/max-sessions.ts'
 import type { NodeCommand } from './chaos-node-worker.ts'
-import { LinkProxy } from './link-proxy.ts'
+import { ProxiedLinks } from './proxied-links.ts'
 
 export interface ChaosClusterOptions {
   readonly protocol: Protocol
@@ -18,17 +18,11 @@ export interface ChaosClusterOptions {
   readonly flags: readonly string[]
 }
 
-interface Link {
-  readonly from: NodeId
-  readonly to: NodeId
-  readonly proxy: LinkProxy
-}
-
 /** Flags that override those of a node for one start. */
 type Overrides = Map<NodeId, readonly string[]>
 
 interface Wiring {
-  readonly links: readonly Link[]
+  readonly links: ProxiedLinks
   readonly peerPorts: readonly number[]
   readonly overrides: Overrides
 }
@@ -38,8 +32,8 @@ export class ChaosCluster {
   readonly processes: Supervisor
   /** The addresses at which the nodes listen for peers, as `HOST:PORT`. */
   readonly peerAddresses: readonly string[]
+  readonly links: ProxiedLinks
   readonly #options: ChaosClusterOptions
-  readonly #links: readonly Link[]
   readonly #overrides: Overrides
   readonly #clients: Client[] = []
 
@@ -47,18 +41,7 @@ export class ChaosCluster {
   static async start(options: ChaosClusterOptions): Promise<ChaosCluster> {
     const { protocol, reference, nodes, directory, flags } = options
     const peerPorts = await freePorts(nodes)
-    const links: Link[] = []
-    for (const from of peerPorts.keys()) {
-      for (const [to, port] of peerPorts.entries())
-        if (from !== to) links.push({ from, to, proxy: await LinkProxy.to(port) })
-    }
-    // By port, and not by node number, which changes when a damaged node rejoins.
-    const proxiesOf = (node: NodeId) =>
-      Object.fromEntries(
-        links
-          .filter(({ from }) => from === node)
-          .map(({ to, proxy }) => [peerPorts[to], proxy.port]),
-      )
+    const links = await ProxiedLinks.between(peerPorts)
     const overrides: Overrides = new Map()
     try {
       const processes = await Supervisor.start({
@@ -70,13 +53,12 @@ export class ChaosCluster {
         flags: (node) => [
           ...flags,
           ...(overrides.get(node) ?? []),
-          JSON.stringify(proxiesOf(node)),
-          JSON.stringify(reference),
+          JSON.stringify({ reference, proxyPorts: links.proxyPortsOf(node) }),
         ],
       })
       return new ChaosCluster(options, processes, { links, peerPorts, overrides })
     } catch (error) {
-      for (const { proxy } of links) proxy.close()
+      links.close()
       throw error
     }
   }
@@ -88,7 +70,7 @@ export class ChaosCluster {
   ) {
     this.#options = options
     this.processes = processes
-    this.#links = links
+    this.links = links
     this.#overrides = overrides
     this.peerAddresses = peerPorts.map((port) => `127.0.0.1:${port}`)
   }
@@ -146,17 +128,9 @@ export class ChaosCluster {
     this.processes.writeStdin(node, JSON.stringify(command))
   }
 
-  cut(isCut: (from: NodeId, to: NodeId) => boolean): void {
-    for (const { from, to, proxy } of this.#links) if (isCut(from, to)) proxy.cut()
-  }
-
-  heal(): void {
-    for (const { proxy } of this.#links) proxy.heal()
-  }
-
   async stop(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close()))
     await this.processes.stop()
-    for (const { proxy } of this.#links) proxy.close()
+    this.links.close()
   }
 }

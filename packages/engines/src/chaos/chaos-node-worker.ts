@@ -3,6 +3,7 @@
 import { createInterface } from 'node:readline'
 import { runNode } from '@quorate/cluster/run-node'
 import { loadReferenced } from '../service/cluster-protocol.ts'
+import type { WorkerSettings } from '../service/supervised-nodes.ts'
 import { FaultyDisk } from './faulty-disk.ts'
 
 export type NodeCommand =
@@ -22,14 +23,13 @@ createInterface({ input: process.stdin })
   })
   .on('close', disk.cutPower)
 
-// The last two words are the proxy's port for each peer's port, and the `ProtocolReference`.
-const proxies = JSON.parse(process.argv.at(-2) as string) as Record<number, number>
-const { protocol, node } = await loadReferenced(JSON.parse(process.argv.at(-1) as string))
-await runNode(process.argv.slice(2, -2), {
+const { reference, proxyPorts } = JSON.parse(process.argv.at(-1) as string) as WorkerSettings
+const { protocol, node } = await loadReferenced(reference)
+await runNode(process.argv.slice(2, -1), {
   protocol: { ...protocol, node },
   disk,
   // Frequent comparisons, so that faults hit them.
   corruptionChecks: { intervalMs: 500 },
-  proxyFor: ({ host, port }) => ({ host, port: proxies[port] ?? port }),
+  proxyFor: ({ host, port }) => ({ host, port: proxyPorts[port] ?? port }),
   clockOffsetMicros: () => offsetSeconds * 1e6,
 })

@@ -61,11 +61,11 @@ export const faults = {
     const side = [victim, ...others.slice(0, Math.floor((random.next() * others.length) / 2))]
     const isOneWay = random.bernoulli(0.25)
     note(`nothing ${isOneWay ? 'reaches' : 'reaches or leaves'} node ${side.join(' and ')}`)
-    cluster.cut(
+    cluster.links.cut(
       (from, to) => side.includes(from) !== side.includes(to) && (side.includes(to) || !isOneWay),
     )
     await waitForFaultDuration()
-    cluster.heal()
+    cluster.links.heal()
   },
 
   async 'full-disk'({ cluster, victim, note, waitForFaultDuration }) {

@@ -1,16 +1,29 @@
 import { extname } from 'node:path'
 import type { SupervisorOptions } from '@quorate/cluster'
-import type { ClusterProtocol } from './cluster-protocol.ts'
+import type { NodeId } from '@quorate/core/model'
+import type { ClusterProtocol, ProtocolReference } from './cluster-protocol.ts'
+
+/** What a node's process needs besides the flags of `quorate node`. */
+export interface WorkerSettings {
+  readonly reference: ProtocolReference
+  /** For the port of each peer, the port of the proxy to dial instead. */
+  readonly proxyPorts: Readonly<Record<number, number>>
+}
 
 /** The options with which a supervisor starts nodes of this protocol, with these flags. */
 export function supervisedNodes(
   { protocol, file, reference }: ClusterProtocol,
   flags: readonly string[],
+  links?: { proxyPortsOf(node: NodeId): WorkerSettings['proxyPorts'] },
 ): Pick<SupervisorOptions, 'protocol' | 'program' | 'flags'> {
-  if (file === undefined) return { protocol: protocol.name, flags: () => flags }
+  if (file === undefined && !links) return { protocol: protocol.name, flags: () => flags }
+  const settingsOf = (node: NodeId): WorkerSettings => ({
+    reference,
+    proxyPorts: links?.proxyPortsOf(node) ?? {},
+  })
   return {
     protocol: protocol.name,
-    program: new URL(`./file-node-worker${extname(import.meta.url)}`, import.meta.url),
-    flags: () => [...flags, JSON.stringify(reference)],
+    program: new URL(`./supervised-node-worker${extname(import.meta.url)}`, import.meta.url),
+    flags: (node) => [...flags, JSON.stringify(settingsOf(node))],
   }
 }

@@ -1,0 +1,11 @@
+// The entry point of a supervised node whose protocol is in a user's file, or whose links pass through proxies. The
+// last word is its `WorkerSettings`.
+import { runNode } from '@quorate/cluster/run-node'
+import { loadReferenced } from './cluster-protocol.ts'
+import type { WorkerSettings } from './supervised-nodes.ts'
+
+const { reference, proxyPorts } = JSON.parse(process.argv.at(-1) as string) as WorkerSettings
+await loadReferenced(reference)
+await runNode(process.argv.slice(2, -1), {
+  proxyFor: ({ host, port }) => ({ host, port: proxyPorts[port] ?? port }),
+})
