@@ -1,12 +1,16 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { NodeOptions } from '@quorate/cluster'
 import { secondsText } from '@quorate/core/base/quantity'
 import { shellWord } from '@quorate/core/experiments'
+import type { Protocol } from '@quorate/core/model'
 import { channelFaultsOf } from '@quorate/core/model/channels'
 import type { Variant } from '@quorate/core/protocols'
 import { randomFaultKinds } from '@quorate/core/simulator/faults/fault-names'
 import { hasNodesThat } from '@quorate/core/system-model/node-faults'
+import { chainChaosReport } from '@quorate/engines/chaos/chain-report'
+import { type ChainChaosOptions, runChainChaos } from '@quorate/engines/chaos/chain-run'
 import { chaosReport } from '@quorate/engines/chaos/chaos-report'
 import { type ChaosOptions, runChaos } from '@quorate/engines/chaos/chaos-run'
 import {
@@ -22,12 +26,14 @@ import { loadClusterProtocol } from '@quorate/engines/service/cluster-protocol'
 import { requireEmptyFolder } from '@quorate/engines/service/empty-folder'
 import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
+import { chainChaosText } from '../chaos/chain-chaos-text.ts'
 import { chaosText } from '../chaos/chaos-text.ts'
 import { partitionByHand } from '../chaos/manual-partition.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { collect, integerFlag, joinLists } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
+import { hashRateFlags } from '../service/chain-pace.ts'
 import {
   checkNeeds,
   checkNodeFlags,
@@ -64,6 +70,9 @@ const frequentSnapshots = { snapshotEntries: 200, trailingEntries: 50, snapshotS
 /** A small session table, so that a burst exceeds it quickly. */
 const fewSessions = { maxSessions: 400 }
 
+/** Short block intervals, so that a fault of a few seconds lasts for many blocks. */
+const shortIntervals = { intervalMs: 250, targetSpacingSeconds: 1 }
+
 const help = `
 The command starts its own cluster, and injects random faults. It runs in real
 time, so two runs with the same seed differ. The temporary folder is deleted
@@ -78,6 +87,7 @@ Examples:
   quorate chaos --faults kill-all --rounds 100
   quorate chaos raft+read-without-quorum --faults cut
   quorate chaos ./fixed-leader.ts --for 30s
+  quorate chaos ./my-chain.ts --faults partition,kill
   quorate chaos --partition '0|1,2'
   quorate chaos --heal`
 
@@ -86,13 +96,13 @@ export function addChaos(program: Command): void {
     .command('chaos')
     .argument(
       '[protocol]',
-      'a log protocol, by name or as a file, optionally with a planted bug',
+      'a log or chain protocol, by name or as a file, optionally with a planted bug',
       'raft',
     )
     .option(...nodesFlag)
     .option(
       '--clients <n>',
-      'number of busy clients that use all nodes. Each node also has two clients of its own',
+      'number of busy clients. For a log, they use all nodes, and each node also has two clients of its own',
       integerFlag('clients', 1, maxClients),
       3,
     )
@@ -134,7 +144,11 @@ async function act(name: string, flags: ChaosFlags, command: Command): Promise<v
     return await partitionByHand(flags)
   }
   process.exitCode = await untilInterrupted(async ({ signal }) => {
-    const exitCode = await chaos(await chaosOptions(name, flags, signal), flags)
+    const options = await chaosOptions(name, flags, signal)
+    const exitCode = await (options.protocol.shape === 'chain' ? testChain : testStore)(
+      options,
+      flags,
+    )
     return signal.aborted ? exitCodes.interrupted : exitCode
   })
 }
@@ -153,25 +167,17 @@ async function chaosOptions(
   name: string,
   flags: ChaosFlags,
   signal: AbortSignal,
-): Promise<ChaosOptions> {
+): Promise<ChaosOptions & ChainChaosOptions> {
   const kinds = flags.faults === undefined ? undefined : kindsIn(flags.faults)
   const loaded = await loadClusterProtocol(name, printNotice)
   const { protocol, file, reference } = loaded
-  requireLog(name, protocol)
-  const { lose } = channelFaultsOf(protocol)
-  if (!lose || protocol.synchrony === 'synchronous') {
-    throw new UsageError(
-      `${name} assumes that messages arrive${lose ? ' in time' : ''}, and these faults lose them: test it with quorate sweep --chaos, which keeps its assumptions`,
-    )
-  }
-  if (hasNodesThat('never', protocol)) {
-    throw new UsageError(
-      `${name} has a role that never crashes, and these faults kill any node: test it with quorate sweep --chaos, which keeps its assumptions`,
-    )
-  }
+  const isChain = protocol.shape === 'chain'
+  if (!isChain) requireLog(name, protocol)
+  refuseBrokenAssumptions(name, protocol)
   const nodes = flags.nodes ?? defaultNodes(loaded)
   const nodeFlags = parameterFlags(loaded, nodes, [...parametersOf(loaded), ...(flags.param ?? [])])
-  await checkNeeds(loaded, checkNodeFlags(protocol, nodes, nodeFlags))
+  const nodeOptions = checkNodeFlags(protocol, nodes, nodeFlags)
+  await checkNeeds(loaded, nodeOptions)
   for (const kind of kinds ?? []) {
     const requirement = unmetRequirement(kind, protocol, nodes)
     if (requirement) throw new UsageError(`--faults ${kind} is for ${requirement}`)
@@ -184,7 +190,8 @@ async function chaosOptions(
     reference,
     nodes,
     directory,
-    flags: nodeFlags,
+    flags: isChain ? [...nodeFlags, ...newChainFlags(nodeOptions)] : nodeFlags,
+    parameters: nodeOptions.parameters,
     historyPath: join(directory, 'history.jsonl'),
     seed: flags.seed,
     clients: flags.clients,
@@ -201,7 +208,23 @@ async function chaosOptions(
   }
 }
 
-async function chaos(options: ChaosOptions, flags: ChaosFlags): Promise<number> {
+/** @throws UsageError if the faults would break what the protocol assumes */
+function refuseBrokenAssumptions(name: string, protocol: Protocol): void {
+  const { lose } = channelFaultsOf(protocol)
+  // A synchronous chain must still converge after a partition, though it may undo final blocks.
+  if (!lose || (protocol.synchrony === 'synchronous' && protocol.shape !== 'chain')) {
+    throw new UsageError(
+      `${name} assumes that messages arrive${lose ? ' in time' : ''}, and these faults lose them: test it with quorate sweep --chaos, which keeps its assumptions`,
+    )
+  }
+  if (hasNodesThat('never', protocol)) {
+    throw new UsageError(
+      `${name} has a role that never crashes, and these faults kill any node: test it with quorate sweep --chaos, which keeps its assumptions`,
+    )
+  }
+}
+
+async function testStore(options: ChaosOptions, flags: ChaosFlags): Promise<number> {
   const { directory, historyPath } = options
   const result = await runChaos(options)
   const history = await checkHistoryFile(historyPath, defaultCheck, untilInterrupted)
@@ -220,10 +243,37 @@ async function chaos(options: ChaosOptions, flags: ChaosFlags): Promise<number> 
   return exitCodes[report.verdict]
 }
 
+async function testChain(options: ChainChaosOptions, flags: ChaosFlags): Promise<number> {
+  const { directory } = options
+  const report = chainChaosReport(options, await runChainChaos(options))
+  const isKept = flags.data !== undefined || report.verdict !== 'held'
+  process.stdout.write(
+    flags.json
+      ? jsonOf({ ...report, ...(isKept && { directory }) })
+      : chainChaosText(report, columnsOf(process.stdout)),
+  )
+  if (!isKept) rmSync(directory, { recursive: true })
+  else if (!flags.json) process.stderr.write(`Data and logs are in ${directory}.\n`)
+  return exitCodes[report.verdict]
+}
+
+/** As under `quorate up`, the chain begins at time 0, and its miners keep the declared interval. */
+function newChainFlags(options: NodeOptions): string[] {
+  return [
+    '--clock-origin-seconds',
+    String(Math.floor(Date.now() / 1_000)),
+    ...hashRateFlags(options),
+  ]
+}
+
 function parametersOf({ protocol, mutant }: Variant): string[] {
+  const ofStore = { ...frequentSnapshots, ...(!protocol.clients?.signs && fewSessions) }
+  const ofChain = Object.entries(shortIntervals).filter(([name, value]) => {
+    const declared = protocol.node.schema.parameters[name]
+    return declared !== undefined && declared.minimum <= value && value < declared.initial
+  })
   return Object.entries({
-    ...frequentSnapshots,
-    ...(!protocol.clients?.signs && fewSessions),
+    ...(protocol.shape === 'chain' ? Object.fromEntries(ofChain) : ofStore),
     ...mutant?.parameters,
   })
     .filter(([name]) => name in protocol.node.schema.parameters)

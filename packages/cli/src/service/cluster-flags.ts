@@ -47,9 +47,7 @@ const delayBoundMicros = 50_000
 export function requireLog(name: string, { shape }: Protocol): void {
   if (shape === 'log') return
   if (shape === 'chain') {
-    throw new UsageError(
-      `${name} is a chain, and has no key-value store: run it with quorate up, and test it with quorate sweep --chaos`,
-    )
+    throw new UsageError(`${name} is a chain, and has no key-value store: run it with quorate up`)
   }
   const names = catalogue.filter((known) => known.shape === 'log').map((known) => known.name)
   throw new UsageError(

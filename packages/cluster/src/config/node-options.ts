@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util'
 import type { NodeId } from '@quorate/core'
 import {
   type Micros,
+  type Output,
   type ParameterValues,
   type Protocol,
   parameterValues,
@@ -53,6 +54,8 @@ export interface NodeOptions extends ClientOptions {
   readonly proxyFor?: (peer: Address) => Address
   /** Added to the clock that the protocol reads, to test it with a clock that jumps. */
   readonly clockOffsetMicros?: () => Micros
+  /** @internal Gets the outputs of a node that `runNode` runs, to check them. It must not call the node. */
+  readonly onOutput?: (output: Output) => void
 }
 
 /** What only etcd's flags can say. The listeners replace `bind` and `clientPort`, and `tls` is then for peers only. */

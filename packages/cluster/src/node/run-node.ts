@@ -32,6 +32,7 @@ async function start(log: Logger, options: NodeOptions): Promise<ClusterNode> {
     peerWarning: (message) => log.warn(message),
     progress: ({ level, message }) => (level === 'info' ? log.info(message) : log.warn(message)),
     comparison: ({ level, message }) => (level === 'info' ? log.info(message) : log.warn(message)),
+    output: (event) => options.onOutput?.(event),
     finalityReversed: (reversal) => log.warn(reversal, 'a reorg undid final blocks'),
     failed: (error) => fail(log, error, options),
   })

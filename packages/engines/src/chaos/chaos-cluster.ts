@@ -1,10 +1,10 @@
-import { extname } from 'node:path'
+import { extname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Client, freePorts, Supervisor } from '@quorate/cluster'
 import type { NodeId, Protocol } from '@quorate/core/model'
 import type { ProtocolReference } from '../service/cluster-protocol.ts'
 import { maxSessionsOf } from '../service/max-sessions.ts'
-import type { NodeCommand } from './chaos-node-worker.ts'
+import type { ChaosWorkerSettings, NodeCommand } from './chaos-node-worker.ts'
 import { ProxiedLinks } from './proxied-links.ts'
 
 export interface ChaosClusterOptions {
@@ -25,6 +25,11 @@ interface Wiring {
   readonly links: ProxiedLinks
   readonly peerPorts: readonly number[]
   readonly overrides: Overrides
+}
+
+/** The file to which a node of a chain appends its outputs. */
+export function outputsPathOf(directory: string, node: NodeId): string {
+  return join(directory, `node-${node}.outputs.jsonl`)
 }
 
 /** Node processes on this machine whose links, disks and clocks can be made to fail. */
@@ -53,7 +58,11 @@ export class ChaosCluster {
         flags: (node) => [
           ...flags,
           ...(overrides.get(node) ?? []),
-          JSON.stringify({ reference, proxyPorts: links.proxyPortsOf(node) }),
+          JSON.stringify({
+            reference,
+            proxyPorts: links.proxyPortsOf(node),
+            outputsPath: outputsPathOf(directory, node),
+          } satisfies ChaosWorkerSettings),
         ],
       })
       return new ChaosCluster(options, processes, { links, peerPorts, overrides })
@@ -116,6 +125,13 @@ export class ChaosCluster {
     )
     const role = `role=${this.#options.protocol.leader}`
     return this.nodes.find((node) => statuses[node]?.split(' ').includes(role))
+  }
+
+  /** For the time between faults, when every node must run: which node does not, and why. */
+  unexpectedExit(): string | undefined {
+    const ended = this.nodes.find((node) => this.processes.processOf(node) === undefined)
+    if (ended === undefined) return undefined
+    return `node ${ended} ended by itself: ${this.processes.lastLogLineOf(ended)}`
   }
 
   /** Starts a node with flags that override its own. @throws NodeStartError */

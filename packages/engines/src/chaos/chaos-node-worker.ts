@@ -1,10 +1,18 @@
 // The entry point of a node under fault injection: a normal node whose disk and clock are controlled
 // through standard input.
+import { appendFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { runNode } from '@quorate/cluster/run-node'
+import { isChainOutput } from '@quorate/core/checkers/chain/reported-chain'
 import { loadReferenced } from '../service/cluster-protocol.ts'
 import type { WorkerSettings } from '../service/supervised-nodes.ts'
+import type { OutputLine } from './chain-outputs.ts'
 import { FaultyDisk } from './faulty-disk.ts'
+
+/** The last word of the command line, as JSON. */
+export interface ChaosWorkerSettings extends WorkerSettings {
+  readonly outputsPath: string
+}
 
 export type NodeCommand =
   | { readonly kind: 'fill' }
@@ -23,13 +31,20 @@ createInterface({ input: process.stdin })
   })
   .on('close', disk.cutPower)
 
-const { reference, proxyPorts } = JSON.parse(process.argv.at(-1) as string) as WorkerSettings
+const { reference, proxyPorts, outputsPath } = JSON.parse(
+  process.argv.at(-1) as string,
+) as ChaosWorkerSettings
 const { protocol, node } = await loadReferenced(reference)
+const record = (line: OutputLine) => appendFileSync(outputsPath, `${JSON.stringify(line)}\n`)
+if (protocol.shape === 'chain') record({ kind: 'started' })
 await runNode(process.argv.slice(2, -1), {
   protocol: { ...protocol, node },
   disk,
   // Frequent comparisons, so that faults hit them.
   corruptionChecks: { intervalMs: 500 },
   proxyFor: ({ host, port }) => ({ host, port: proxyPorts[port] ?? port }),
+  onOutput: (output) => {
+    if (isChainOutput(output)) record(output)
+  },
   clockOffsetMicros: () => offsetSeconds * 1e6,
 })

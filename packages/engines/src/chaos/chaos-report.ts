@@ -1,15 +1,9 @@
 import { formatInteger } from '@quorate/core/experiments'
-import { type Examined, examined, type Finding, judge, statusOf } from '@quorate/core/model/verdict'
+import { examined } from '@quorate/core/model/verdict'
 import type { HistoryReport } from '../linearizable/history-report.ts'
 import { linearizableDocument } from '../linearizable/linearizable-document.ts'
 import type { ChaosOptions, ChaosResult } from './chaos-run.ts'
-
-interface Property extends Finding {
-  readonly name: string
-  readonly examined: Examined
-  /** What the report says if the property holds. */
-  readonly evidence: string
-}
+import { type Property, propertyVerdicts } from './property-verdicts.ts'
 
 export type ChaosReport = ReturnType<typeof chaosReport>
 
@@ -27,17 +21,11 @@ export function chaosReport(
     ...(result.bursts ? [exactlyOnce(result.bursts)] : []),
     ...(result.stores ? [equalStores(result.stores)] : []),
   ]
-  const properties = findings.map((one) => {
-    const { verdict, because } = judge([one], `not exercised: ${one.examined.text}`)
-    const { name, evidence, examined } = one
-    return { name, verdict, status: statusOf(one), evidence: because ?? evidence, examined }
-  })
   return {
     protocol: variant,
     nodes,
     seed,
-    verdict: judge(findings).verdict,
-    properties,
+    ...propertyVerdicts(findings),
     faults,
     requests,
     pinnedRequests,

@@ -5,6 +5,7 @@ import { Random } from '@quorate/core/model'
 import { sleepUnlessAborted } from '../process/sleep.ts'
 import { Bursts } from './bursts.ts'
 import { ChaosCluster, type ChaosClusterOptions } from './chaos-cluster.ts'
+import { faultDeck } from './fault-deck.ts'
 import { type FaultKind, faults } from './faults.ts'
 import { LeasesAndCompactions } from './leases-and-compactions.ts'
 import type { Round } from './round.ts'
@@ -24,7 +25,7 @@ export interface ChaosOptions extends ChaosClusterOptions {
   readonly onFault: (fault: InjectedFault) => void
 }
 
-type InjectedFault = {
+export type InjectedFault = {
   readonly seconds: number
   readonly kind: FaultKind
   readonly text: string
@@ -149,12 +150,10 @@ class ChaosRun {
   async #injectFaults(): Promise<void> {
     const { kinds, rounds, durationMs } = this.#options
     const random = this.#random.split('faults')
-    // Every kind of fault is used once before any is repeated.
-    let deck: FaultKind[] = []
+    const deck = faultDeck(kinds, random)
     for (let round = 0; await this.#servesAgain(); round++) {
       if (round === rounds || performance.now() - this.#startedMs > durationMs) return
-      if (deck.length === 0) deck = random.shuffle([...kinds])
-      const chosen = new Set(deck.splice(0, 1))
+      const chosen = new Set([deck.next().value])
       // A repair needs the other nodes, and a recovery needs to know the leader.
       const needsPeers = (['bit-rot', 'disk-loss', 'lost-majority'] as const).some((kind) =>
         chosen.has(kind),
@@ -228,10 +227,7 @@ class ChaosRun {
 
   /** For the time between faults, when every node must run. */
   #hasNodeFailed(): boolean {
-    const { processes, nodes } = this.#cluster
-    const ended = nodes.find((node) => processes.processOf(node) === undefined)
-    if (ended !== undefined)
-      this.#result.nodeFailure ??= `node ${ended} ended by itself: ${processes.lastLogLineOf(ended)}`
+    this.#result.nodeFailure ??= this.#cluster.unexpectedExit()
     return this.#result.nodeFailure !== undefined
   }
 

@@ -12,24 +12,24 @@ import {
   restartWithoutSurvivor,
   startUntilRefused,
 } from './emptied-members.ts'
-import type { Round } from './round.ts'
+import type { ProcessRound, Round } from './round.ts'
 
 /** The faults to inject. Each one also heals, so that all nodes are running afterwards. */
 export const faults = {
-  async kill({ cluster: { processes }, victim, note, waitForFaultDuration }) {
+  async kill({ cluster: { processes }, victim, note, waitForFaultDuration }: ProcessRound) {
     note(`node ${victim} is killed`)
     await processes.kill(victim)
     await waitForFaultDuration()
     await processes.startNode(victim)
   },
 
-  async 'kill-all'({ cluster: { processes, nodes }, note }) {
+  async 'kill-all'({ cluster: { processes, nodes }, note }: ProcessRound) {
     note('all nodes are killed')
     await Promise.all(nodes.map((node) => processes.kill(node)))
     await Promise.all(nodes.map((node) => processes.startNode(node)))
   },
 
-  async restart({ cluster: { processes, nodes }, note }) {
+  async restart({ cluster: { processes, nodes }, note }: ProcessRound) {
     note('the nodes are restarted one by one')
     for (const node of nodes) {
       await processes.stopNode(node)
@@ -37,7 +37,7 @@ export const faults = {
     }
   },
 
-  async pause({ cluster: { processes }, victim, note, waitForFaultDuration }) {
+  async pause({ cluster: { processes }, victim, note, waitForFaultDuration }: ProcessRound) {
     note(`node ${victim} is paused`)
     processes.signal(victim, 'SIGSTOP')
     await waitForFaultDuration()
@@ -56,7 +56,7 @@ export const faults = {
     await Promise.all([bursts.send(), stall()])
   },
 
-  async cut({ cluster, victim, random, note, waitForFaultDuration }) {
+  async cut({ cluster, victim, random, note, waitForFaultDuration }: ProcessRound) {
     const others = random.shuffle(cluster.nodes.filter((node) => node !== victim))
     const side = [victim, ...others.slice(0, Math.floor((random.next() * others.length) / 2))]
     const isOneWay = random.bernoulli(0.25)
@@ -68,14 +68,14 @@ export const faults = {
     cluster.links.heal()
   },
 
-  async 'full-disk'({ cluster, victim, note, waitForFaultDuration }) {
+  async 'full-disk'({ cluster, victim, note, waitForFaultDuration }: ProcessRound) {
     note(`the disk of node ${victim} is full`)
     cluster.command(victim, { kind: 'fill' })
     await waitForFaultDuration()
     await cluster.processes.restart(victim)
   },
 
-  async 'torn-write'({ cluster, victim, random, note, waitForFaultDuration }) {
+  async 'torn-write'({ cluster, victim, random, note, waitForFaultDuration }: ProcessRound) {
     note(`node ${victim} loses power in the middle of a write`)
     cluster.command(victim, { kind: 'tear', share: random.next() })
     await waitForFaultDuration()
@@ -174,6 +174,22 @@ function maxJumpSeconds(protocol: Protocol): number {
 
 export type FaultKind = keyof typeof faults
 
+const chainFaultKinds = [
+  'kill',
+  'kill-all',
+  'restart',
+  'pause',
+  'cut',
+  'full-disk',
+  'torn-write',
+] as const
+
+export type ChainFaultKind = (typeof chainFaultKinds)[number]
+
+export function isChainFault(kind: FaultKind): kind is ChainFaultKind {
+  return chainFaultKinds.some((known) => known === kind)
+}
+
 /** Windows has no signals that pause a process or stop it cleanly. */
 export const faultKinds = (Object.keys(faults) as FaultKind[]).filter(
   (kind) => process.platform !== 'win32' || !['pause', 'burst', 'restart'].includes(kind),
@@ -190,6 +206,10 @@ export function unmetRequirement(
   protocol: Protocol,
   nodes: number,
 ): string | undefined {
+  if (protocol.shape === 'chain')
+    return isChainFault(kind)
+      ? undefined
+      : `logs. The faults of a chain are ${chainFaultKinds.join(', ')}`
   if (kind === 'lost-majority' && !(protocol.storedLogOf && protocol.bootstrapRecords))
     return 'raft and multi-paxos, and other logs that declare storedLogOf and bootstrapRecords'
   const hasSessionLimit = 'maxSessions' in protocol.node.schema.parameters

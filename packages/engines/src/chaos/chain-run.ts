@@ -1,0 +1,217 @@
+import { NodeStartError } from '@quorate/cluster'
+import { durationText, formatInteger } from '@quorate/core/base/quantity'
+import {
+  microsPerMillisecond,
+  microsPerSecond,
+  type ParameterValues,
+  Random,
+} from '@quorate/core/model'
+import { blockIntervalOf } from '@quorate/core/model/block-interval'
+import { longestWaitOf } from '@quorate/core/user-protocols/chain-assumptions'
+import { sleepUnlessAborted } from '../process/sleep.ts'
+import { maxOutageMs, whyFinalityMayFail } from './chain-model.ts'
+import { ChainOutputs, type NodeReversal } from './chain-outputs.ts'
+import { ChainWorkload } from './chain-workload.ts'
+import { ChaosCluster, outputsPathOf } from './chaos-cluster.ts'
+import type { ChaosOptions, InjectedFault } from './chaos-run.ts'
+import { faultDeck } from './fault-deck.ts'
+import { type ChainFaultKind, faults, isChainFault } from './faults.ts'
+import type { RequestCounts } from './workload.ts'
+
+export interface ChainChaosOptions extends Omit<ChaosOptions, 'historyPath'> {
+  readonly parameters: ParameterValues
+}
+
+export interface ChainChaosResult {
+  readonly intervalMs: number
+  readonly faults: InjectedFault[]
+  /** The number of faults after which all nodes adopted the same new block. */
+  readonly convergences: number
+  /** How the chains differed when the time to converge had passed. */
+  readonly divergence: string | undefined
+  /** Why a node ended by itself, or did not start again. */
+  readonly nodeFailure: string | undefined
+  readonly isInterrupted: boolean
+  /** The longest fault, including the restart of its nodes. */
+  readonly longestFaultMs: number
+  readonly height: number
+  readonly finalisedHeight: number
+  readonly finalityCheckers: ChainOutputs['finalityCheckers']
+  readonly reversals: readonly NodeReversal[]
+  readonly requests: RequestCounts
+  /** The transactions that a node reported as final, and how many of their blocks no node had in the end. */
+  readonly finalTransactions: { readonly count: number; readonly undone: number }
+}
+
+/** How long a fault lasts, in block intervals. A partition often lets a minority of the miners finalise a block. */
+const faultIntervals = { cut: [4, 40], other: [1, 8] } as const
+/** The nodes have the longer of these times to converge after a fault. */
+const recovery = { minMs: 60_000, intervals: 100 }
+const pollMs = 50
+
+/**
+ * Starts the nodes of a chain, puts them under load and faults, waits after each fault until they converge, and stops
+ * them.
+ * @throws NodeStartError if they do not start at all
+ */
+export async function runChainChaos(options: ChainChaosOptions): Promise<ChainChaosResult> {
+  const cluster = await ChaosCluster.start(options)
+  let outputs: ChainOutputs | undefined
+  try {
+    outputs = new ChainOutputs(cluster.nodes.map((node) => outputsPathOf(options.directory, node)))
+    return await new ChainRun(options, cluster, outputs).complete()
+  } finally {
+    await cluster.stop()
+    outputs?.close()
+  }
+}
+
+class ChainRun {
+  readonly #options: ChainChaosOptions
+  readonly #cluster: ChaosCluster
+  readonly #outputs: ChainOutputs
+  readonly #workload = new ChainWorkload()
+  readonly #random: Random
+  readonly #intervalMs: number
+  readonly #startedMs = performance.now()
+  readonly #faults: InjectedFault[] = []
+  #convergences = 0
+  #longestFaultMs = 0
+  #divergence: string | undefined
+  #nodeFailure: string | undefined
+
+  constructor(options: ChainChaosOptions, cluster: ChaosCluster, outputs: ChainOutputs) {
+    this.#options = options
+    this.#cluster = cluster
+    this.#outputs = outputs
+    this.#random = new Random(options.seed)
+    this.#intervalMs = (blockIntervalOf(options) ?? microsPerSecond) / microsPerMillisecond
+  }
+
+  async complete(): Promise<ChainChaosResult> {
+    const end = new AbortController()
+    const parts = [...this.#startClients(end.signal), this.#injectFaults()].map((part) =>
+      part.finally(() => end.abort()),
+    )
+    // No part may outlive the cluster, even if another part has failed.
+    await Promise.allSettled(parts)
+    await Promise.all(parts)
+    const [outputs, { requests, finalBlocks }] = [this.#outputs, this.#workload]
+    outputs.update()
+    const isInterrupted = this.#options.signal.aborted
+    const undone = finalBlocks.filter(({ id, height }) => !outputs.idsAt(height).includes(id))
+    return {
+      intervalMs: this.#intervalMs,
+      faults: this.#faults,
+      convergences: this.#convergences,
+      divergence: this.#divergence,
+      // Ctrl-C in a terminal also ends the nodes, which does not count as a node failure.
+      nodeFailure: isInterrupted ? undefined : this.#nodeFailure,
+      isInterrupted,
+      longestFaultMs: this.#longestFaultMs,
+      height: this.#greatestHeight,
+      finalisedHeight: outputs.finalisedHeight,
+      finalityCheckers: outputs.finalityCheckers,
+      reversals: outputs.reversals,
+      requests,
+      finalTransactions: { count: finalBlocks.length, undone: undone.length },
+    }
+  }
+
+  get #greatestHeight(): number {
+    return this.#outputs.heights.reduce((max, height) => Math.max(max, height), 0)
+  }
+
+  /** Each client uses one node, so that both sides of a partition get transactions. */
+  #startClients(signal: AbortSignal): Promise<void>[] {
+    const { protocol, clients, nodes } = this.#options
+    if (protocol.requests.submit === undefined) return []
+    return Array.from({ length: clients }, (_, client) =>
+      this.#workload.keepSubmitting(this.#cluster.client(recovery.minMs, [client % nodes]), {
+        awaits: longestWaitOf(protocol),
+        maxThinkMs: this.#intervalMs,
+        random: this.#random.split(`client ${client}`),
+        signal,
+      }),
+    )
+  }
+
+  async #injectFaults(): Promise<void> {
+    const { kinds, rounds, durationMs, protocol, parameters } = this.#options
+    const random = this.#random.split('faults')
+    const deck = faultDeck(kinds.filter(isChainFault), random)
+    const mustKeepFinality = whyFinalityMayFail(protocol, parameters) === undefined
+    for (let round = 0; await this.#converges(); round++) {
+      this.#convergences = round
+      if (round === rounds || performance.now() - this.#startedMs > durationMs) return
+      if (mustKeepFinality && this.#outputs.finalityCheckers.some(({ violation }) => violation))
+        return
+      const kind = deck.next().value
+      await this.#inject(kind, random.split(`${round} ${kind}`))
+    }
+  }
+
+  async #inject(kind: ChainFaultKind, random: Random): Promise<void> {
+    const { protocol, parameters, durationMs, signal, onFault } = this.#options
+    const [min, max] = faultIntervals[kind === 'cut' ? kind : 'other']
+    // The other half of a declared outage is left for restarts and new connections.
+    const limitMs = Math.min(durationMs, maxOutageMs(protocol, parameters) / 2)
+    const faultMs = Math.min(random.uniform(min, max) * this.#intervalMs, limitMs)
+    const beganMs = performance.now()
+    try {
+      await faults[kind]({
+        cluster: this.#cluster,
+        victim: random.pick(this.#cluster.nodes),
+        random,
+        note: (text) => {
+          const fault = { seconds: Math.round(beganMs - this.#startedMs) / 1_000, kind, text }
+          this.#faults.push(fault)
+          onFault(fault)
+        },
+        waitForFaultDuration: () => sleepUnlessAborted(faultMs, signal),
+      })
+    } catch (error) {
+      if (!(error instanceof NodeStartError)) throw error
+      this.#nodeFailure = error.message
+    }
+    this.#longestFaultMs = Math.max(this.#longestFaultMs, performance.now() - beganMs)
+  }
+
+  /**
+   * Waits until all nodes have the same block at a height that no node has reached yet. Their heads need not be equal
+   * at any moment, since new blocks keep coming.
+   */
+  async #converges(): Promise<boolean> {
+    const { protocol, parameters, nodes, signal } = this.#options
+    const declaredMs =
+      (protocol.recoveryMicros?.(parameters, nodes, delayBoundMicros) ?? 0) / microsPerMillisecond
+    const timeoutMs = Math.max(recovery.minMs, recovery.intervals * this.#intervalMs, declaredMs)
+    const deadlineMs = performance.now() + timeoutMs
+    this.#outputs.update()
+    const height = this.#greatestHeight + 1
+    while (!signal.aborted) {
+      this.#nodeFailure ??= this.#cluster.unexpectedExit()
+      if (this.#nodeFailure !== undefined) break
+      this.#outputs.update()
+      const ids = this.#outputs.idsAt(height)
+      if (ids.every((id) => id !== undefined && id === ids[0])) return true
+      if (performance.now() > deadlineMs) {
+        this.#divergence = `after ${durationText(timeoutMs)} without a fault, ${differenceAt(height, ids)}`
+        break
+      }
+      await sleepUnlessAborted(pollMs, signal)
+    }
+    return false
+  }
+}
+
+/** @param ids the block of each node at this height */
+function differenceAt(height: number, ids: readonly (string | undefined)[]): string {
+  const where = `height ${formatInteger(height)}`
+  const first = ids.findIndex((id) => id !== undefined)
+  if (first === -1) return `no node has reached ${where}`
+  const other = ids.findIndex((id) => id !== ids[first])
+  return ids[other] === undefined
+    ? `node ${first} has reached ${where}, but node ${other} has not`
+    : `nodes ${first} and ${other} have different blocks at ${where}`
+}

@@ -1,0 +1,6 @@
+import type { Random } from '@quorate/core/model'
+
+/** Draws kinds of fault for ever. Every kind is drawn once before any is repeated. */
+export function* faultDeck<Kind>(kinds: readonly Kind[], random: Random): Generator<Kind, never> {
+  for (;;) yield* random.shuffle([...kinds])
+}
