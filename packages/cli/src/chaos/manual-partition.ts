@@ -35,7 +35,7 @@ export async function partitionByHand(flags: PartitionFlags): Promise<void> {
         `  ${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(', ')} at ${endpoints.join(', ')}`,
     ),
     '',
-    'To talk to one node, give its port to submit, get or status with --port.',
+    'To reach one side, give submit or get one of its nodes with --node.',
     `Heal the partition: ${asTyped(`quorate chaos --heal${where}`)}`,
   ]
   const text = sides.length > 0 ? lines.join('\n') : 'All nodes can reach each other.'

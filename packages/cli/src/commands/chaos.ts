@@ -71,7 +71,7 @@ const frequentSnapshots = { snapshotEntries: 200, trailingEntries: 50, snapshotS
 const fewSessions = { maxSessions: 400 }
 
 /** Short block intervals, so that a fault of a few seconds lasts for many blocks. */
-const shortIntervals = { intervalMs: 250, targetSpacingSeconds: 1 }
+const shortIntervals = { intervalMs: 250, targetSpacingSeconds: 1, slotMs: 1_000 }
 
 const help = `
 The command starts its own cluster, and injects random faults. It runs in real

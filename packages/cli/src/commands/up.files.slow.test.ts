@@ -197,7 +197,7 @@ test.each([
   ['up ./v.ts', "name: 'raft'", 'give yours another name'],
   ['up praos', '', 'needs a verifiable lottery'],
   ['chaos ./v.ts', "channels: 'reliable'", 'assumes that messages arrive'],
-  ['chaos ./clique.ts', '', 'is a chain'],
+  ['chaos ./clique.ts --faults bit-rot', '', 'The faults of a chain are kill, '],
   ['restore saved --protocol ./v.ts', '', 'declares bootstrapRecords'],
 ])('quorate %s with { %s } is refused, and writes nothing', async (command, members, reason) => {
   const { folder, refuse } = project({ 'v.ts': variant(members) })

@@ -16,7 +16,7 @@ export function chainChaosReport(subject: Subject, result: ChainChaosResult) {
   const isFinalityChecked = exemption === undefined && protocol.finality !== 'none'
   const ofChain = [convergence(result, nodes), ...(isFinalityChecked ? finality(result) : [])]
   const limitMs = maxOutageMs(protocol, parameters)
-  const findings = ofChain.map((one) => withinOutageLimit(one, result.longestFaultMs, limitMs))
+  const findings = ofChain.map((one) => withinOutageLimit(one, result.maxFaultMs, limitMs))
   return {
     protocol: variant,
     nodes,

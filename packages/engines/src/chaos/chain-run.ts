@@ -1,13 +1,14 @@
 import { NodeStartError } from '@quorate/cluster'
 import { durationText, formatInteger } from '@quorate/core/base/quantity'
 import {
+  type Checker,
   microsPerMillisecond,
   microsPerSecond,
   type ParameterValues,
   Random,
 } from '@quorate/core/model'
 import { blockIntervalOf } from '@quorate/core/model/block-interval'
-import { longestWaitOf } from '@quorate/core/user-protocols/chain-assumptions'
+import type { Examined } from '@quorate/core/model/verdict'
 import { sleepUnlessAborted } from '../process/sleep.ts'
 import { maxOutageMs, whyFinalityMayFail } from './chain-model.ts'
 import { ChainOutputs, type NodeReversal } from './chain-outputs.ts'
@@ -22,6 +23,8 @@ export interface ChainChaosOptions extends Omit<ChaosOptions, 'historyPath'> {
   readonly parameters: ParameterValues
 }
 
+type FinalityChecker = Pick<Checker, 'property' | 'violation'> & { readonly examined: Examined }
+
 export interface ChainChaosResult {
   readonly intervalMs: number
   readonly faults: InjectedFault[]
@@ -33,10 +36,10 @@ export interface ChainChaosResult {
   readonly nodeFailure: string | undefined
   readonly isInterrupted: boolean
   /** The longest fault, including the restart of its nodes. */
-  readonly longestFaultMs: number
+  readonly maxFaultMs: number
   readonly height: number
   readonly finalisedHeight: number
-  readonly finalityCheckers: ChainOutputs['finalityCheckers']
+  readonly finalityCheckers: readonly FinalityChecker[]
   readonly reversals: readonly NodeReversal[]
   readonly requests: RequestCounts
   /** The transactions that a node reported as final, and how many of their blocks no node had in the end. */
@@ -70,13 +73,13 @@ class ChainRun {
   readonly #options: ChainChaosOptions
   readonly #cluster: ChaosCluster
   readonly #outputs: ChainOutputs
-  readonly #workload = new ChainWorkload()
+  readonly #workload: ChainWorkload
   readonly #random: Random
   readonly #intervalMs: number
   readonly #startedMs = performance.now()
   readonly #faults: InjectedFault[] = []
   #convergences = 0
-  #longestFaultMs = 0
+  #maxFaultMs = 0
   #divergence: string | undefined
   #nodeFailure: string | undefined
 
@@ -84,6 +87,7 @@ class ChainRun {
     this.#options = options
     this.#cluster = cluster
     this.#outputs = outputs
+    this.#workload = new ChainWorkload(options.protocol, cluster.nodes)
     this.#random = new Random(options.seed)
     this.#intervalMs = (blockIntervalOf(options) ?? microsPerSecond) / microsPerMillisecond
   }
@@ -108,7 +112,7 @@ class ChainRun {
       // Ctrl-C in a terminal also ends the nodes, which does not count as a node failure.
       nodeFailure: isInterrupted ? undefined : this.#nodeFailure,
       isInterrupted,
-      longestFaultMs: this.#longestFaultMs,
+      maxFaultMs: this.#maxFaultMs,
       height: this.#greatestHeight,
       finalisedHeight: outputs.finalisedHeight,
       finalityCheckers: outputs.finalityCheckers,
@@ -128,7 +132,7 @@ class ChainRun {
     if (protocol.requests.submit === undefined) return []
     return Array.from({ length: clients }, (_, client) =>
       this.#workload.keepSubmitting(this.#cluster.client(recovery.minMs, [client % nodes]), {
-        awaits: longestWaitOf(protocol),
+        index: client,
         maxThinkMs: this.#intervalMs,
         random: this.#random.split(`client ${client}`),
         signal,
@@ -174,7 +178,7 @@ class ChainRun {
       if (!(error instanceof NodeStartError)) throw error
       this.#nodeFailure = error.message
     }
-    this.#longestFaultMs = Math.max(this.#longestFaultMs, performance.now() - beganMs)
+    this.#maxFaultMs = Math.max(this.#maxFaultMs, performance.now() - beganMs)
   }
 
   /**
@@ -183,8 +187,9 @@ class ChainRun {
    */
   async #converges(): Promise<boolean> {
     const { protocol, parameters, nodes, signal } = this.#options
+    const sinceMicros = Math.round((performance.now() - this.#startedMs) * microsPerMillisecond)
     const declaredMs =
-      (protocol.recoveryMicros?.(parameters, nodes, delayBoundMicros) ?? 0) / microsPerMillisecond
+      (protocol.recoveryMicros?.(parameters, nodes, sinceMicros) ?? 0) / microsPerMillisecond
     const timeoutMs = Math.max(recovery.minMs, recovery.intervals * this.#intervalMs, declaredMs)
     const deadlineMs = performance.now() + timeoutMs
     this.#outputs.update()
