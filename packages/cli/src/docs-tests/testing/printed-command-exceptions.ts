@@ -30,6 +30,7 @@ const elsewhere = [
   /^bitcoin(d|-cli) -regtest -datadir=node/,
   // chain-tutorial.slow.test.ts runs these in a shell.
   /my-chain/,
+  /^(submit |chaos --(partition|heal))/,
   // lease-lock-tutorial.slow.test.ts runs these.
   /lease-lock\.ts/,
   // check.deep.long.test.ts and check.simulations.slow.test.ts run these in the repository.
