@@ -42,7 +42,7 @@ const stubbornness: readonly Choice[] = [
 ].map((options) => ({ options, margins: slightLeadMargins }))
 
 /** A second start, since the kinds of stubbornness may help only together. */
-const allStubborn = { attackEqualFork: 1, attackLeadStubborn: 1, attackTrail: 1 }
+const allStubborn = withChoices(selfishMining, { attackEqualFork: 1, attackLeadStubborn: 1, attackTrail: 1 })
 
 /** The lies that the rules react to, with those that `valid` has failed to reject. */
 function liesOf(study: Study, patterns: readonly Partial<PolicyChoices>[]): Choice[] {
@@ -101,16 +101,17 @@ export class StrategySearch {
   /**
    * The best strategy of each kind. Gains that are safe but small would lose to noise beside those of selfish mining,
    * so each kind has its own search. The kinds that matter most come first, in case the budget ends.
-   * @param isThorough whether to try the kinds of stubbornness, which move a threshold only a little
+   * @param isThorough whether to try each kind of stubbornness by itself, which moves a threshold only a little
    */
   finalists(metrics: readonly Metric[], isThorough = true): Strategy[] {
     const climb = (starts: readonly Strategy[], choices: readonly Choice[]) =>
       distinct(metrics.flatMap((metric) => starts.map((one) => this.#climb(one, choices, metric))))
     const lies = this.#lies
-    const selfish = climb([selfishMining], lies)
+    // The best lie for selfish mining may spoil stubborn mining, so the two have separate starts.
+    const isStubbornGood = metrics.some((metric) => !this.#beats(selfishMining, allStubborn, metric, clearLeadMargins))
+    const selfish = climb(isStubbornGood ? [selfishMining, allStubborn] : [selfishMining], lies)
     const others = climb([honestMining, ...this.#cautious(), ...this.#optimal()], lies)
-    const together = { options: [allStubborn], margins: clearLeadMargins }
-    const stubborn = isThorough ? climb(climb(selfish, [together]), stubbornness) : []
+    const stubborn = isThorough ? climb(selfish, [...stubbornness, ...lies]) : []
     // A stubborn strategy may look best in its samples, and break the chain only in the longer runs that confirm it.
     return distinct([...selfish, ...stubborn, ...others, ...this.#breaking]).filter(
       (one) => keyOf(one) !== keyOf(honestMining),

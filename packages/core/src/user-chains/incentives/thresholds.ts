@@ -86,6 +86,9 @@ export function measure(
 const pays = (result: Measurement | Unmeasured): result is Measurement & { pays: true } =>
   typeof result === 'object' && result.pays
 
+/** A strategy that gains this part of its hash share may well pay for the smallest miner too. */
+const largeGainShare = 0.5
+
 /** The share of what is left that one measurement may use, while the search is coarse and while it bisects. */
 const [coarseBudgetShare, fineBudgetShare] = [1 / 8, 1 / 3]
 
@@ -121,6 +124,10 @@ function leastPayingFrom(
     const result = at(share)
     if (pays(result)) least = result
     else if (result !== 'breaks the chain') break
+    // Costly rules cannot afford every share on the way down.
+    const isLarge = pays(result) && result.gain.value > largeGainShare * share
+    const lowest = isLarge ? at(shares[0] as number) : result
+    if (isLarge && pays(lowest)) return lowest
   }
   for (const share of shares.slice(start + 1)) {
     const result = least ?? at(share)

@@ -18,6 +18,8 @@ const minRetargets = 8
 const remainingPower = 0.6
 /** The difficulty has settled once it stays within this share of its final range. */
 const settledTolerance = 0.003
+/** The same if the waits are uneven, which leaves some noise in each retarget. */
+const unevenTolerance = 0.015
 /** The same for a young chain, whose waits are not quite even. */
 const startUpTolerance = 0.1
 /** If the work of the last two quarters differs by more than this share, the difficulty is still drifting. */
@@ -53,7 +55,8 @@ export function settlingOf(rules: Rules, budget: Budget): Settling {
       chain.mine(miners, rules.hasReadTimestamp ? evenEffortAt(chain.head.height) : 1)
     const followedBlocks = followed()
     const isOff = chain.hasRunAway || isDrifting(chain, followedBlocks)
-    const settlingBlocks = isOff ? null : blocksUntilSteady(chain, followedBlocks, settledTolerance)
+    const tolerance = rules.hasReadTimestamp ? unevenTolerance : settledTolerance
+    const settlingBlocks = isOff ? null : blocksUntilSteady(chain, followedBlocks, tolerance)
     const isLast = followedBlocks >= maxFollowedBlocks || budget.isSpent || chain.hasRunAway
     if (isLast || (settlingBlocks !== null && settlingBlocks <= followedBlocks / 4))
       return { settlingBlocks, followedBlocks, startUpBlocks }
