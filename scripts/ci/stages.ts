@@ -217,7 +217,7 @@ export const stages: { readonly [name: string]: Stage } = {
   },
   incentives: {
     description: "the search for attacks on users' chains",
-    owns: incentivesCode,
+    owns: [...incentivesCode, 'tests/chains/'],
     uses: [...designCommands, ...compareCommand, ...core('reproduction'), 'examples/chains/'],
   },
   comparison: {

@@ -1,0 +1,22 @@
+// No attack that `quorate run` can carry out may contradict the report of `quorate incentives`.
+import { expect, test } from 'vitest'
+import { carryOutAttacks } from './testing/attacks.ts'
+import { contradictions } from './testing/contradictions.ts'
+import { reportOn } from './testing/subject.ts'
+import { subjects } from './testing/subjects.ts'
+
+const counts = { pace: 40, payments: 16, rewards: 20 }
+/** A long window needs long runs. */
+const countsForLongWindows = { pace: 8, payments: 4, rewards: 4 }
+
+test.each(Object.entries(subjects))(
+  'no random attack contradicts the report on %s',
+  async (_, subject) => {
+    const attacks = await carryOutAttacks(
+      subject,
+      subject.windowBlocks > 500 ? countsForLongWindows : counts,
+      1,
+    )
+    expect(contradictions(attacks, await reportOn(subject))).toEqual([])
+  },
+)

@@ -1,0 +1,22 @@
+// No attack that `quorate run` can carry out may contradict the report of `quorate incentives`.
+import { expect, test } from 'vitest'
+import { carryOutAttacks } from './testing/attacks.ts'
+import { contradictions } from './testing/contradictions.ts'
+import { reportOn } from './testing/subject.ts'
+import { subjects } from './testing/subjects.ts'
+
+test('the report on Horizen’s rules allows for the final blocks that random attackers undo', async () => {
+  const attacks = await carryOutAttacks(subjects.horizen, { pace: 0, payments: 4, rewards: 0 }, 1)
+  expect(attacks.doubleSpends.some(({ wins }) => wins >= 10)).toBe(true)
+  expect(contradictions(attacks, await reportOn(subjects.horizen))).toEqual([])
+})
+
+test('the report on Dark Gravity Wave has the time warp that random attackers find', async () => {
+  const attacks = await carryOutAttacks(
+    subjects['dgw-24'],
+    { pace: 16, payments: 0, rewards: 0 },
+    1,
+  )
+  expect(attacks.failures.map(({ failure }) => failure)).toContain('fast')
+  expect(contradictions(attacks, await reportOn(subjects['dgw-24']))).toEqual([])
+})
