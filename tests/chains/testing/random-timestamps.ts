@@ -16,7 +16,7 @@ interface Pattern {
 /** Quorate moves an invalid timestamp to the nearest valid one, so these two reach the limits of `valid`. */
 const earliest: Stamp = { timeMs: () => 0, description: 'earliest' }
 const latest: Stamp = {
-  timeMs: (_, { nowMs, parameters }) => nowMs + 1_000 * parameters.intervalMs,
+  timeMs: (_, { nowMs, parameters }) => nowMs + 1_000 * (parameters.intervalMs as number),
   description: 'latest',
 }
 
@@ -41,7 +41,7 @@ function offsetStamp(random: Random, sign: 1 | -1): Stamp {
   const isFromParent = random.bernoulli(0.75)
   return {
     timeMs: (parent, { nowMs, parameters }) =>
-      (isFromParent ? parent.timeMs : nowMs) + intervals * parameters.intervalMs,
+      (isFromParent ? parent.timeMs : nowMs) + intervals * (parameters.intervalMs as number),
     description: `${intervals} intervals from the ${isFromParent ? 'parent' : 'clock'}`,
   }
 }

@@ -64,7 +64,7 @@ export function leastSoloDifficulty(
   while (chain.length <= blocks && least > minDifficulty) {
     const block = new SoloBlock(chain)
     const { parent } = block
-    view.nowMs += Math.ceil(parent.difficulty * parameters.intervalMs)
+    view.nowMs += Math.ceil(parent.difficulty * (parameters.intervalMs as number))
     stampNear(block, policy.timeMs?.(parent, view) ?? view.nowMs, rules, view)
     block.difficulty = rules.difficulty?.(parent, { ...view, timeMs: block.timeMs }) ?? 1
     if (!(block.difficulty > 0 && block.difficulty < maxDifficulty)) break
@@ -90,7 +90,7 @@ function stampNear(
   if (isValidAt(wantedMs)) return
   let validMs = isValidAt(view.nowMs) ? view.nowMs : block.parent.timeMs + 1
   let invalidMs = wantedMs
-  while (Math.abs(invalidMs - validMs) > view.parameters.intervalMs / 100) {
+  while (Math.abs(invalidMs - validMs) > (view.parameters.intervalMs as number) / 100) {
     const middleMs = Math.round((validMs + invalidMs) / 2)
     if (isValidAt(middleMs)) validMs = middleMs
     else invalidMs = middleMs
