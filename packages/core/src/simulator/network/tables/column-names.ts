@@ -3,14 +3,25 @@ const endNamed = (words: string, ordinals: string) =>
   new RegExp(
     `^(?:(?:${location} ?)?(?:${words})(?: ?${location}){0,2}|${location} ?(?:${ordinals}))$`,
   )
-const source = endNamed('from|source|src|origin|client|sender|local', 'a|1')
-const destination = endNamed('to|destination|dest|dst|target|server|receiver|remote|peer', 'b|2')
+const source = endNamed('from|source|src|origin|client|sender|sending|local', 'a|1')
+const destination = endNamed(
+  'to|destination|dest|dst|target|server|receiver|receiving|remote|peer',
+  'b|2',
+)
 const anyLocation = new RegExp(`^${location}$`)
 
 const latency =
   /\b(?:rtt\w*|laten\w+|ping|delay|round ?trip\w*|one ?way|owd|ms|msecs?|milli\w+|avg|average|mean|median|min|max|p ?\d+)\b/
 const otherFigure =
   /\b(?:jitter|std\w*|[ms]?dev|deviation|variance|loss|lost|count|samples|timestamp|date|interval|timeout|bandwidth|throughput|[kmg]?bps|distance|km|cost)\b/
+
+const statistic = 'avg|average|mean|median|min|max|std|mdev|p\\d+'
+const quantity = 'rtt|latency|ping|delay'
+/** The places where a name such as `avgrtt` or `rttms` joins two words without a separator. */
+const joinedWords = new RegExp(
+  `(?<=\\b(?:${statistic}))(?=${quantity})|(?<=\\b(?:${statistic})?(?:${quantity}))(?=${statistic}|[mun]s\\b)`,
+  'g',
+)
 
 /** The words of a column's name in lower case: `rttMs`, `rtt_ms` and `RTT (ms)` all give `rtt ms`. */
 export function wordsOf(name: string): string {
@@ -19,6 +30,7 @@ export function wordsOf(name: string): string {
     .replace(/(?<=\p{Ll})(?=\p{Lu})/gu, ' ')
     .toLowerCase()
     .replace(/[^\p{L}\d]+/gu, ' ')
+    .replace(joinedWords, ' ')
     .trim()
 }
 
