@@ -3,6 +3,10 @@ import { compareAll, prepareComparison } from '@quorate/engines/comparison/compa
 import { comparisonCsv } from '@quorate/engines/comparison/comparison-csv'
 import { comparisonPage } from '@quorate/engines/comparison/comparison-page'
 import { comparisonOptions } from '@quorate/engines/comparison/comparison-table'
+import {
+  roundTripWarnings,
+  systemDefaultsSentences,
+} from '@quorate/engines/comparison/system-sentences'
 import { OutputFile } from '@quorate/engines/output/output-file'
 import { columnsOf } from '@quorate/engines/output/text-layout'
 import { loadedFiles } from '@quorate/engines/user-files/user-protocol'
@@ -38,7 +42,7 @@ A scenario file may give every setting above, except --clients, --risk and
 --attacker. Flags override the file.
 
 You may name a real system, such as etcd, cockroachdb or consul, instead of the
-protocol that it uses.`
+protocol that it uses. The name sets that system's default timeouts and reads.`
 
 const helpLayout = {
   examples: `\
@@ -121,9 +125,14 @@ async function compare(
     )
     process.stdout.write(resultOf(comparison, output))
     file?.write(Buffer.from(comparisonPage(comparison, comparisonCommand(words, flags))))
-    if (output.csv)
+    if (output.csv) {
       for (const why of Object.values(prepared.leftOut)) printNotice(`${why}, so it is left out`)
-    else if (!output.json) {
+      for (const sentence of [
+        ...systemDefaultsSentences(comparison),
+        ...roundTripWarnings(comparison),
+      ])
+        printNotice(sentence)
+    } else if (!output.json) {
       if (file) process.stderr.write(`The page is in ${output.html}\n`)
       process.stderr.write(
         `\nWatch such runs in the browser, and break them: ${asTyped('quorate lab')}\n`,

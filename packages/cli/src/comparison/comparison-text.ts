@@ -12,7 +12,9 @@ import {
 } from '@quorate/engines/comparison/comparison-rows'
 import { conclusions, leftOutSentences } from '@quorate/engines/comparison/conclusions'
 import { nodesText, placedNodesOf } from '@quorate/engines/comparison/placed-nodes'
+import { placementAdvice } from '@quorate/engines/comparison/placement-advice'
 import { isAboutPlacement, regionWarnings } from '@quorate/engines/comparison/region-sentences'
+import { systemDefaultsSentences } from '@quorate/engines/comparison/system-sentences'
 import { labelled, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs } from '@quorate/engines/output/verdict-style'
 import { placementParagraphs } from './placement-text.ts'
@@ -74,15 +76,18 @@ function briefPlacementText(comparison: Comparison, width: number): string {
   ])
 }
 
-function footerOf({ assumptions, seed }: Comparison, width: number): string {
+function footerOf(comparison: Comparison, width: number): string {
+  const { assumptions, seed } = comparison
   const { requestBytes, readShare, readFrom, cores } = assumptions
   const reads =
     readShare > 0 ? `, ${percentText(readShare)} ${readNames[readFrom ?? 'quorum']}` : ''
   const load = `writes of ${byteCount(requestBytes)}${reads}, ${pluralize(cores, 'core')}`
-  return wrapped(
-    `Simulated with ${load} and seed ${seed}. --details has all figures and assumptions, such as the timeouts.`,
-    width,
-  ).join('\n')
+  const sentences = [
+    `Simulated with ${load} and seed ${seed}.`,
+    ...systemDefaultsSentences(comparison),
+    '--details has all figures and assumptions, such as the timeouts.',
+  ]
+  return wrapped(sentences.join(' '), width).join('\n')
 }
 
 const readNames = {
@@ -138,13 +143,8 @@ const bulletsOf = (sentences: readonly string[], width: number) =>
 function warningOf(comparison: Comparison, width: number): string[] {
   const warnings = regionWarnings(comparison)
   if (warnings.length === 0) return []
-  const halted = comparison.protocols.find(({ losses }) =>
-    losses.some(({ continues }) => !continues),
-  )
-  const first = halted === comparison.protocols[0] ? '' : `name ${halted?.protocol} first, and `
-  const hasRoles = comparison.assumptions.witnesses ?? comparison.assumptions.nonVoters
-  const advice = `To find a placement that survives, ${first}give --place N instead of ${hasRoles ? 'the regions, the witnesses and the non-voters' : 'the nodes or their regions'}.`
-  return [styledAs('violated', labelled('!', 2, `${warnings.join(' ')} ${advice}`, width))]
+  const sentences = [...warnings, ...placementAdvice(comparison)]
+  return [styledAs('violated', labelled('!', 2, sentences.join(' '), width))]
 }
 
 /** As many tables as it takes to fit all protocols into the width. */

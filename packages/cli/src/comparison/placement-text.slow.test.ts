@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util'
+import type { Compared } from '@quorate/core/experiments'
 import type { ComparisonOptions } from '@quorate/engines'
 import { comparisonPage } from '@quorate/engines/comparison/comparison-page'
 import { expect, test } from 'vitest'
@@ -81,4 +82,46 @@ test('local reads do not hide the writes, and the page says what is not modelled
   expect(comparisonPage(comparison, '')).toMatch(
     /consul uses raft.*Not modelled.*median time of a write/s,
   )
+})
+
+const threeZones = {
+  regions: ['az1', 'az2', 'az3'],
+  roundTripMs: [
+    [0.2, 1, 9],
+    [1, 0.2, 9],
+    [9, 9, 0.2],
+  ],
+}
+
+test('a system’s name sets its pause and its reads, and the report says so', async () => {
+  const { comparison, text } = await reportOf({
+    protocols: ['yugabytedb'],
+    network: threeZones,
+    regions: 'az1=1,az2=1,az3=1',
+    clientsIn: 'az3',
+    reads: 0.5,
+    clients: [1],
+  })
+  const [{ leaderCrash, readLatencyByRegionMs }] = comparison.protocols as [Compared]
+  expect(leaderCrash.secondsWithoutProgress).toBeGreaterThan(2.5)
+  expect(readLatencyByRegionMs?.az3?.p50).toBeLessThan(1)
+  expect(text).toContain('Keep the leader in az3. To do that, run yb-admin set_preferred_zones.')
+  const defaults =
+    'The name yugabytedb sets electionTimeoutMs=3000, heartbeatMs=500 and lease reads.'
+  expect(text).toContain(defaults)
+  expect(comparisonPage(comparison, '')).toContain(defaults)
+})
+
+test('in one region, the advice leads to a placement across zones', async () => {
+  const options = { network: threeZones, zones: 'home=az1+az2+az3', clients: [1] }
+  const given = await reportOf({ ...options, protocols: ['vault'], regions: 'az1=2,az3=1' })
+  expect(given.text).toContain('Raft needs 3 regions, but the network has 1 region.')
+  expect(given.text).toContain('survives the loss of a zone, give --place N')
+  expect(given.text).toMatch(
+    /below 8 ms between the nodes, but the round trip between az1 and az3 takes 9/,
+  )
+  const placed = await reportOf({ ...options, protocols: ['nomad'], place: 3 })
+  expect(placed.text).toContain('so the nodes were placed to survive the loss of a zone')
+  expect(placed.text).toContain('survives the loss of any one node or zone.')
+  expect(placed.text).not.toContain('does not support')
 })

@@ -45,7 +45,7 @@ export interface Assumptions {
   readonly signatureBytes: number
   /** The processor time of each operation, on one core. */
   readonly costs: Costs
-  /** For each protocol, the parameters that the user gave. */
+  /** For each protocol, the parameters that the user gave, or that the name of a system has set. */
   readonly parameters: { readonly [protocol: string]: { readonly [name: string]: number } }
 }
 

@@ -28,7 +28,8 @@ export interface ComparisonSettings {
   readonly regions?: Scenario['regions']
   /**
    * Chooses regions for this many nodes of the first protocol. Among the placements that survive the loss of any one
-   * region, it picks the placement with the lowest mean latency.
+   * region, it picks the placement with the lowest mean latency. If there is no such placement, surviving the loss of
+   * any one zone is enough.
    */
   readonly place?: number | undefined
   /** The regions that `place` may choose (default: all). */
@@ -49,7 +50,8 @@ export interface ComparisonSettings {
   readonly nonVoters?: Scenario['regions']
   /**
    * How reads are served. With `quorum` (the default), the leader answers after it has asked a quorum. With `lease`,
-   * the leader answers under its lease. With `nearest`, the nearest replica answers.
+   * the leader answers under its lease. With `nearest`, the nearest replica answers. The name of a system may set
+   * another default.
    */
   readonly readFrom?: 'quorum' | 'lease' | 'nearest' | undefined
   /** The number of cores per node (default: 1). A node spreads the work on signatures over its cores. */

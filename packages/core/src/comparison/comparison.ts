@@ -18,7 +18,23 @@ import { lossesOf } from './losses.ts'
 import type { PlacedSettings, SimulatedPlacement } from './place.ts'
 import { hasStableLeader } from './placed-leader.ts'
 import { worstOf } from './run-verdict.ts'
-import { zonesAmong, zonesOf } from './zones.ts'
+import { regionCountOf, zonesAmong, zonesOf } from './zones.ts'
+
+/** A real system, such as etcd, that was named in place of its protocol. */
+export interface NamedSystem {
+  readonly name: string
+  /** The protocol that was simulated for it. */
+  readonly protocol: string
+  /** The settings that its name has set, because the options left them out. */
+  readonly defaults: {
+    readonly parameters: { readonly [name: string]: number }
+    readonly readFrom?: 'lease'
+  }
+  /** How to make the system keep its leader in one location. Absent if no such setting is known. */
+  readonly leaderPreference?: string
+  /** The system's vendor requires the round trips between its nodes to be shorter than this. */
+  readonly maxRoundTripMs?: number
+}
 
 /** The output of `quorate compare --json`. */
 export interface Comparison {
@@ -26,6 +42,8 @@ export interface Comparison {
   readonly nodes: number
   /** The name of the network, or of its file. */
   readonly network: string
+  /** The number of regions in the whole network, including those without nodes. The zones of a region count as one. */
+  readonly networkRegions: number
   /** Each node's region. */
   readonly placement: readonly string[]
   /** The zones that have nodes or clients, by region. Absent unless `zones` was given. */
@@ -37,6 +55,8 @@ export interface Comparison {
    * leave out.
    */
   readonly notes?: readonly string[]
+  /** The real systems that were named in place of their protocols. */
+  readonly systems?: readonly NamedSystem[]
   /** The default protocols that were left out because they do not fit this cluster, each with the reason. */
   readonly leftOut?: { readonly [protocol: string]: string }
   readonly seed: number
@@ -122,6 +142,7 @@ export function comparisonOf(
       typeof network === 'string'
         ? network
         : (sourceOf(network) ?? (network.name as string | undefined) ?? 'custom'),
+    networkRegions: regionCountOf(settings),
     placement,
     ...(zones && { zones: zonesAmong(zones, [...placement, ...clientRegionsOf(deployment)]) }),
     seed,

@@ -169,11 +169,42 @@ test('two regions with only clients need no measurement, whatever their names', 
   expect(placements[0]?.regions).toEqual({ x: 1, y: 1, z: 1 })
 })
 
+describe('on three zones and two distant regions', () => {
+  const regions = ['az1', 'az2', 'az3', 'far', 'further']
+  const roundTripMs = regions.map((_, from) =>
+    regions.map((_, to) => (from === to ? 0.2 : Math.max(from, to) < 3 ? 1.5 : 30)),
+  )
+  const settings = {
+    ...defaultComparison,
+    protocols: ['raft'],
+    network: { regions, roundTripMs },
+    zones: 'home=az1+az2+az3',
+    clientsIn: 'az1,far',
+  }
+  const vault = { name: 'vault', maxRoundTripMs: 8 }
+  const acrossZones = { az1: 1, az2: 1, az3: 1 }
+
+  test('the nodes go across regions if they can, and otherwise across zones', () => {
+    expect(place(settings, 3).placements[0]?.regions).toMatchObject({ far: 1, further: 1 })
+    const [best] = place({ ...settings, candidates: 'az1,az2,az3' }, 3).placements
+    expect(best?.regions).toEqual(acrossZones)
+    expect(best?.worstCase).toEqual({ lostRegion: 'home', meanLatencyMs: Number.POSITIVE_INFINITY })
+    expect(best?.worstZoneLoss?.meanLatencyMs).toBeLessThan(20)
+  })
+
+  test('a system’s limit on round trips applies to its nodes, and not to its clients', () => {
+    expect(place(settings, 3, undefined, vault).placements[0]?.regions).toEqual(acrossZones)
+    expect(() =>
+      place({ ...settings, candidates: 'az1,far,further' }, 3, undefined, vault),
+    ).toThrow('vault requires round trips below 8 ms')
+  })
+})
+
 test.each<[Partial<ComparisonSettings>, string]>([
   [{ place: 5, candidates: 'London,Tokyo' }, 'it needs 3 regions, but only 2 can be chosen'],
   [
-    { place: 5, candidates: 'London,Tokyo,Osaka', zones: 'Japan=Tokyo+Osaka' },
-    'it needs 3 regions, but the 3 locations that can be chosen are in only 2',
+    { place: 5, candidates: 'Tokyo,Osaka', zones: 'Japan=Tokyo+Osaka' },
+    'it needs 3 zones, but only 2 can be chosen',
   ],
   [{ place: 2 }, 'tolerates no fault among 2 nodes'],
   [{ place: 5, protocols: ['nakamoto'] }, 'name a log first'],

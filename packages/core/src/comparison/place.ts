@@ -6,6 +6,7 @@ import { type LossCase, lossCasesOf } from './loss-cases.ts'
 import { type LatencyAfterLoss, latenciesAfter } from './loss-latency.ts'
 import { hasStableLeader } from './placed-leader.ts'
 import { optimalPlacements } from './placement-exact-search.ts'
+import type { PlacementFormula } from './placement-formula.ts'
 import {
   bestAfterLosses,
   equallyFastGroups,
@@ -16,7 +17,10 @@ import { placementProblemOf } from './placement-problem.ts'
 import { rankPlacements } from './placement-search.ts'
 import { type Zones, zonesOf } from './zones.ts'
 
-/** A placement that survives the loss of any one node, zone or region, with its simulated latencies. */
+/**
+ * A placement that survives the loss of any one node, zone or region, with its simulated latencies. If no placement
+ * survives the loss of a region, the latency of `worstCase` is infinite, which is null in JSON.
+ */
 export interface SimulatedPlacement {
   /** The number of nodes in each region that has any. */
   readonly regions: { readonly [region: string]: number }
@@ -49,6 +53,12 @@ interface Candidate
   readonly deployment: Deployment
 }
 
+/** What a real system requires of its placement. */
+interface PlacedSystem {
+  readonly name: string
+  readonly maxRoundTripMs?: number
+}
+
 const shownPlacements = 3
 /** Where the formula is only a rough guide, more are simulated. */
 const roughPlacements = 6
@@ -56,6 +66,7 @@ const roughPlacements = 6
 /**
  * Ranks the placements of the first protocol by a formula, and simulates the best few. Where the formula is exact, its
  * order stands, whatever the noise of the simulation.
+ * @param system the real system that the protocol stands for
  * @returns those, best first, and the settings with the best as their regions
  * @throws ScenarioError
  */
@@ -63,16 +74,13 @@ export function place(
   settings: ComparisonSettings,
   size: number,
   progress?: (part: string) => void,
+  system?: PlacedSystem,
 ) {
-  const { protocol, regions, formula, candidates, clientsIn } = placementProblemOf(settings, size)
+  const problem = placementProblemOf(settings, size, system?.maxRoundTripMs)
+  const { protocol, regions, clientsIn } = problem
   const isExact = protocol.family === 'crash' && hasStableLeader(protocol)
-  const ranked: readonly { nodes: Placement; leader?: number; isOptimal?: boolean }[] = isExact
-    ? optimalPlacements(formula, candidates, size, shownPlacements)
-    : rankPlacements(formula, candidates, size, roughPlacements)
-  if (ranked.length === 0)
-    throw new ScenarioError(
-      `place: too few pairs of these regions are measured to place ${size} nodes: add round trips, or place fewer`,
-    )
+  const ranked = rankedPlacements(problem, size, isExact)
+  if (ranked.length === 0) throw noPlacementError(size, system)
   const placed = (counts: SimulatedPlacement['regions']): ComparisonSettings => ({
     ...settings,
     place: undefined,
@@ -110,6 +118,29 @@ export function place(
   return { placements, settings: chosen }
 }
 
+/** The best placements that survive the loss of a region. If there are none, those that survive the loss of a zone. */
+function rankedPlacements(
+  { formula, zoneFormula, candidates }: ReturnType<typeof placementProblemOf>,
+  size: number,
+  isExact: boolean,
+): readonly { nodes: Placement; leader?: number; isOptimal?: boolean }[] {
+  const rank = (one: PlacementFormula) =>
+    isExact
+      ? optimalPlacements(one, candidates, size, shownPlacements)
+      : rankPlacements(one, candidates, size, roughPlacements)
+  const regions = new Set(candidates.map((location) => formula.regionOf[location])).size
+  const acrossRegions = regions * formula.maxFaulty >= size ? rank(formula) : []
+  return acrossRegions.length === 0 && zoneFormula ? rank(zoneFormula) : acrossRegions
+}
+
+function noPlacementError(size: number, system: PlacedSystem | undefined): ScenarioError {
+  return new ScenarioError(
+    system?.maxRoundTripMs === undefined
+      ? `place: too few pairs of these regions are measured to place ${size} nodes: add round trips, or place fewer`
+      : `place: ${system.name} requires round trips below ${system.maxRoundTripMs} ms between its nodes, but too few of these locations are so close: give a table of the zones of one region with --network`,
+  )
+}
+
 function faultFreeLatencyOf(deployment: Deployment, leaderIn: string | undefined) {
   if (!hasStableLeader(deployment.protocol))
     return {
@@ -139,9 +170,11 @@ function withLosses(
   { deployment, ...figures }: Candidate,
   zones: Zones | undefined,
 ): SimulatedPlacement {
+  const maxFaulty = deployment.protocol.resilience.maximumFaulty(deployment.scenario.nodes)
   // A node, its zone and its region may be the same loss.
   const measured = new Map<string, LatencyAfterLoss[]>()
   const cases = lossCasesOf(deployment, zones).map(({ kind, name, lost }) => {
+    if (lost.length > maxFaulty) return { kind, name, meanLatencyMs: Number.POSITIVE_INFINITY }
     const latencies = measured.get(lost.join()) ?? latenciesAfter(deployment, lost)
     measured.set(lost.join(), latencies)
     const { meanLatencyMs } = latencies.at(kind === 'node' ? 0 : -1) as LatencyAfterLoss

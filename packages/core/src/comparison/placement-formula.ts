@@ -22,6 +22,7 @@ export class PlacementFormula {
   readonly #clients: readonly ClientShare[]
   readonly #oneWayMs: readonly (readonly number[])[]
   readonly #reachMs: readonly number[]
+  readonly #maxRoundTripMs: number
 
   constructor(
     protocol: Protocol,
@@ -29,6 +30,7 @@ export class PlacementFormula {
     network: NetworkProfile,
     clients: readonly ClientShare[],
     zones: Zones | undefined,
+    maxRoundTripMs: number,
   ) {
     const msOf = (model: LatencyModel) =>
       Number.isNaN(meanLatency(model)) ? Number.POSITIVE_INFINITY : meanLatency(model) / 1_000
@@ -39,14 +41,17 @@ export class PlacementFormula {
     this.regionOf = regionNames.map((name) => regionNames.indexOf(name))
     this.hasZones = this.regionOf.some((region, location) => region !== location)
     this.#clients = clients
+    this.#maxRoundTripMs = maxRoundTripMs
     this.#oneWayMs = network.latency.map((row) => row.map(msOf))
     this.#reachMs = network.regions.map((_, to) =>
-      clients.reduce((sum, { region, share }) => sum + share * this.roundTripMs(region, to), 0),
+      clients.reduce((sum, { region, share }) => sum + share * this.#bothWaysMs(region, to), 0),
     )
   }
 
+  /** The round trip between two nodes. It is infinite if nodes must not be so far apart, so that no search pairs them. */
   roundTripMs(one: number, other: number): number {
-    return this.#delayMs(one, other) + this.#delayMs(other, one)
+    const timeMs = this.#bothWaysMs(one, other)
+    return timeMs < this.#maxRoundTripMs ? timeMs : Number.POSITIVE_INFINITY
   }
 
   /** The clients' mean round trip to this location. */
@@ -123,6 +128,10 @@ export class PlacementFormula {
       nodes.map((region, i) => (i === own ? 0 : this.roundTripMs(sender, region))),
       this.quorum,
     )
+  }
+
+  #bothWaysMs(one: number, other: number): number {
+    return this.#delayMs(one, other) + this.#delayMs(other, one)
   }
 
   #delayMs(from: number, to: number): number {

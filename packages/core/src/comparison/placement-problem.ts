@@ -5,13 +5,20 @@ import { variantNamed } from '../protocols/catalogue.ts'
 import { parseRegionList } from './client-regions.ts'
 import type { ComparisonSettings } from './comparison-settings.ts'
 import { PlacementFormula } from './placement-formula.ts'
-import { zonesOf } from './zones.ts'
+import { type Zones, zonesOf } from './zones.ts'
 
 /** Every run has clients in each of their regions, and a placement takes dozens of runs. */
 const maxClientRegions = 100
 
-/** @throws ScenarioError if the settings do not fit together, or no placement survives */
-export function placementProblemOf(settings: ComparisonSettings, size: number) {
+/**
+ * `formula` allows only placements that survive the loss of a region. `zoneFormula` treats each zone as a region.
+ * @throws ScenarioError if the settings do not fit together, or no placement survives
+ */
+export function placementProblemOf(
+  settings: ComparisonSettings,
+  size: number,
+  maxRoundTripMs = Number.POSITIVE_INFINITY,
+) {
   const { protocol } = within('', () => variantNamed(settings.protocols[0] ?? ''))
   checkPlaceable(protocol, settings)
   const network = wholeNetworkOf({ protocol: protocol.name, network: settings.network }, protocol)
@@ -35,7 +42,10 @@ export function placementProblemOf(settings: ComparisonSettings, size: number) {
     throw new ScenarioError(
       `place: clients in ${clients.length} regions are too many to simulate: name at most ${maxClientRegions} with --clients-in`,
     )
-  const formula = new PlacementFormula(protocol, size, network, clients, zones)
+  const formulaWith = (grouped: Zones | undefined) =>
+    new PlacementFormula(protocol, size, network, clients, grouped, maxRoundTripMs)
+  const formula = formulaWith(zones)
+  const zoneFormula = formula.hasZones ? formulaWith(undefined) : undefined
   const candidates = allowed
     .map(({ region }) => region)
     .filter((region) => Number.isFinite(formula.reachMs(region)))
@@ -44,7 +54,7 @@ export function placementProblemOf(settings: ComparisonSettings, size: number) {
   const weights = Object.fromEntries(
     clients.map(({ region, share }) => [regions[region] as string, share]),
   )
-  return { protocol, regions, formula, candidates, clientsIn: weights }
+  return { protocol, regions, formula, zoneFormula, candidates, clientsIn: weights }
 }
 
 function checkPlaceable(protocol: Protocol, settings: ComparisonSettings): void {
@@ -64,7 +74,7 @@ function checkPlaceable(protocol: Protocol, settings: ComparisonSettings): void 
 function checkSurvivable(
   { title, resilience }: Protocol,
   size: number,
-  { maxFaulty, regionOf }: PlacementFormula,
+  { maxFaulty, hasZones }: PlacementFormula,
   candidates: readonly number[],
   allowed: number,
 ): void {
@@ -73,17 +83,13 @@ function checkSurvivable(
       `place: ${title} (${resilience.bound}) tolerates no fault among ${size} nodes, so no placement survives: place more`,
     )
   const needed = Math.ceil(size / maxFaulty)
-  const regions = new Set(candidates.map((location) => regionOf[location])).size
-  if (regions >= needed) return
+  if (candidates.length >= needed) return
+  const kind = hasZones ? 'zone' : 'region'
   const measured =
     candidates.length < allowed
       ? ` of ${allowed} have a measured round trip to all clients: say where those are with --clients-in`
       : ' can be chosen'
-  const available =
-    regions < candidates.length
-      ? `the ${candidates.length} locations that can be chosen are in only ${regions}: add a candidate in another region`
-      : `only ${regions}${measured}`
   throw new ScenarioError(
-    `place: no placement survives the loss of a region. ${title} tolerates ${maxFaulty} of ${size} nodes down, so it needs ${needed} regions, but ${available}`,
+    `place: no placement survives the loss of a ${kind}. ${title} tolerates ${maxFaulty} of ${size} nodes down, so it needs ${needed} ${kind}s, but only ${candidates.length}${measured}`,
   )
 }

@@ -15,11 +15,22 @@ const example = 'such as Seattle=az1+az2,Oregon=az3+az4'
  * @returns undefined if the settings have no zones
  * @throws ScenarioError with a one-line message that says how to fix the setting
  */
-export function zonesOf({ zones, protocols, network }: ComparisonSettings): Zones | undefined {
+export function zonesOf(settings: ComparisonSettings): Zones | undefined {
+  const { zones } = settings
   if (zones === undefined) return undefined
-  const { protocol } = within('', () => variantNamed(protocols[0] ?? ''))
-  const { regions: locations } = wholeNetworkOf({ protocol: protocol.name, network }, protocol)
+  const locations = locationsOf(settings)
   return within('zones: ', () => parseZones(zones, locations))
+}
+
+/** The number of regions in the whole network. */
+export function regionCountOf(settings: ComparisonSettings): number {
+  const zones = zonesOf(settings)
+  return new Set(locationsOf(settings).map((location) => regionOfLocation(zones, location))).size
+}
+
+function locationsOf({ protocols, network }: ComparisonSettings): readonly string[] {
+  const { protocol } = within('', () => variantNamed(protocols[0] ?? ''))
+  return wholeNetworkOf({ protocol: protocol.name, network }, protocol).regions
 }
 
 /** A location that is no zone of any region is a region of its own. */

@@ -10,6 +10,7 @@ import {
 import { listText } from '@quorate/core/model/caption-text'
 import { isChain } from './comparison-rows.ts'
 import { countsText, nodesText, placedNodesOf } from './placed-nodes.ts'
+import { systemDefaultsSentences } from './system-sentences.ts'
 
 const maxNamed = 12
 const readTexts = {
@@ -41,6 +42,7 @@ export function assumptionRows(comparison: Comparison): Labelled[] {
   const given = Object.entries(assumptions.parameters)
     .filter(([, values]) => Object.keys(values).length > 0)
     .map(([protocol, values]) => `${protocol}: ${parametersText(values)}`)
+  const ofSystems = systemDefaultsSentences(comparison)
   const rows: (Labelled | false)[] = [
     ...nodeRows(comparison),
     ['clients', clientsText(assumptions)],
@@ -63,6 +65,7 @@ export function assumptionRows(comparison: Comparison): Labelled[] {
       `${timeSpan(costs.messageMicros)} per message or request, on one core; ${timeSpan(costs.signMicros)} to sign and ${timeSpan(costs.verifyMicros)} to verify a signature of ${signatureBytes} bytes, on ${pluralize(cores, 'core')}. Byzantine protocols verify every request’s signature on every node`,
     ],
     given.length > 0 && ['parameters', given.join('; ')],
+    ofSystems.length > 0 && ['systems', ofSystems.join(' ')],
     hasLogs && ['latency', latencyText(logs)],
     hasLogs && [
       'costs',

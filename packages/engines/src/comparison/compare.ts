@@ -32,6 +32,7 @@ interface PreparedComparison {
   readonly settings: ComparisonSettings
   readonly leftOut: NonNullable<Comparison['leftOut']>
   readonly notes?: Comparison['notes']
+  readonly systems?: Comparison['systems']
 }
 
 /** Does all that can refuse a comparison, so that the command can wait with its files until then. */
@@ -47,14 +48,15 @@ export async function prepareComparison(
 
 /** Runs a comparison, as many protocols at once as there are cores. */
 export async function compareAll(
-  { settings: given, leftOut, notes = [] }: PreparedComparison,
+  { settings: given, leftOut, notes = [], systems = [] }: PreparedComparison,
   job: Job,
   measurements: Measurements = 'all',
 ): Promise<Comparison> {
+  const placedSystem = systems.find(({ protocol }) => protocol === given.protocols[0])
   const placed =
     given.place === undefined
       ? undefined
-      : place(given, given.place, (part) => job.progress(() => part))
+      : place(given, given.place, (part) => job.progress(() => part), placedSystem)
   const settings = placed?.settings ?? given
   const tasks = settings.protocols.map((name): ColumnTask => ({ name, settings, measurements }))
   const file = workerFile('comparison-worker', import.meta.url)
@@ -63,6 +65,7 @@ export async function compareAll(
     ...comparisonOf(settings, protocols, job.wallSeconds),
     ...(placed && { placements: placed.placements }),
     ...(notes.length > 0 && { notes }),
+    ...(systems.length > 0 && { systems }),
     ...(Object.keys(leftOut).length > 0 && { leftOut }),
   }
 }

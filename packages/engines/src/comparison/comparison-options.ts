@@ -13,6 +13,7 @@ import { withNetworkFile } from '../run/scenario-file.ts'
 import { protocolsNamed } from '../run/system-names.ts'
 import { UsageError } from '../usage-error.ts'
 import { comparisonOptions } from './comparison-table.ts'
+import { withSystemDefaults } from './system-defaults.ts'
 
 /**
  * The settings of a comparison. Each setting may also be written in the format of its flag, such as `reads: '90%'` or
@@ -27,7 +28,7 @@ export interface ComparisonOptions
 }
 
 /**
- * Completes the options. A default protocol that does not fit the cluster is left out.
+ * Completes the options, also with the defaults of the systems that they name. A default protocol that does not fit the cluster is left out.
  * @throws UsageError for an option of the wrong type. `checkSettings` checks the rest, once the protocols are loaded.
  */
 export function settingsOf(options: ComparisonOptions, notify: (sentence: string) => void) {
@@ -35,8 +36,7 @@ export function settingsOf(options: ComparisonOptions, notify: (sentence: string
   if (given.place !== undefined && given.nodes !== undefined)
     throw new UsageError('place: it gives the number of nodes, so leave the other number out')
   const settings: ComparisonSettings = withNetworkFile({ ...defaultComparison, ...given }, notify)
-  const { protocols, notes } = protocolsNamed(settings.protocols)
-  for (const note of notes) notify(note)
+  const { protocols, systems, notes } = protocolsNamed(settings.protocols)
   const misfits = given.protocols
     ? []
     : protocols.flatMap((name) => {
@@ -45,11 +45,10 @@ export function settingsOf(options: ComparisonOptions, notify: (sentence: string
       })
   // If nothing fits, or not the protocol to be placed, the error says so.
   const leftOut = misfits.some(([name]) => name === protocols[0]) ? {} : Object.fromEntries(misfits)
-  return {
-    settings: { ...settings, protocols: protocols.filter((name) => !(name in leftOut)) },
-    leftOut,
-    notes,
-  }
+  const fitting = { ...settings, protocols: protocols.filter((name) => !(name in leftOut)) }
+  const completed = withSystemDefaults(fitting, systems)
+  for (const note of notes) notify(note)
+  return { ...completed, leftOut, notes }
 }
 
 function nodesOf({ place, regions, nodes }: ComparisonSettings): number {

@@ -12,6 +12,7 @@ import { bytesText, comparisonRows, isChain } from './comparison-rows.ts'
 import { conclusions } from './conclusions.ts'
 import { placementSections } from './placement-sections.ts'
 import { isAboutPlacement, placementHeadline, regionWarnings } from './region-sentences.ts'
+import { systemDefaultsSentences } from './system-sentences.ts'
 
 /**
  * The comparison as a page with plots, which opens from a file.
@@ -21,7 +22,9 @@ export function comparisonPage(comparison: Comparison, command: string): string 
   const { nodes, seed, protocols } = comparison
   // A page is forwarded, so it should not show the folders of its author.
   const network = basename(comparison.network)
-  const notes = (comparison.notes ?? []).map((note) => ` ${note}`).join('')
+  const notes = [...(comparison.notes ?? []), ...systemDefaultsSentences(comparison)]
+    .map((note) => ` ${note}`)
+    .join('')
   const titles = protocols.map(({ title }) => title)
   const isPlacement = isAboutPlacement(comparison)
   const groups = comparisonRows(comparison)

@@ -94,7 +94,7 @@ export const comparisonOptions = {
   place: {
     type: wholeNumber(1, 100),
     flag: '--place <n>',
-    help: 'choose regions for n nodes of the first protocol. The chosen placement survives the loss of any one region, and has the lowest mean latency of all such placements',
+    help: 'choose regions for n nodes of the first protocol. The chosen placement survives the loss of any one region, or else of any one zone, and has the lowest mean latency of all such placements',
   },
   zones: {
     type: parsedByJob({
@@ -155,7 +155,7 @@ export const comparisonOptions = {
   readFrom: {
     type: oneOf(['quorum', 'lease', 'nearest']),
     flag: '--read-from <how>',
-    help: 'how reads are served. With quorum (the default), the leader asks a quorum. With lease, the leader answers at once. With nearest, the nearest replica answers, and its answer may be stale',
+    help: 'how reads are served. With quorum (the default, unless a named system has another), the leader asks a quorum. With lease, the leader answers at once. With nearest, the nearest replica answers, and its answer may be stale',
   },
   bandwidth: {
     type: text,

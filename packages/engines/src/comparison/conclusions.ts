@@ -8,6 +8,7 @@ import {
   survivalSentence,
   worstLossSentence,
 } from './region-sentences.ts'
+import { roundTripWarnings } from './system-sentences.ts'
 
 /** A factor in words, with two digits: `3.9 times`, `4.5 million times`, or `about` for 1. */
 function times(factor: number): string {
@@ -51,11 +52,12 @@ export function leftOutSentences({ leftOut = {} }: Comparison): string[] {
   return Object.values(leftOut).map((why) => `${why}, so it is left out.`)
 }
 
-/** Why a protocol's verdict is not `held`. */
-export function doubtsOf({ protocols }: Comparison): string[] {
-  return protocols.flatMap(({ title, verdict, because }) =>
+/** Why a protocol's verdict is not `held`, or why a system should not be deployed like this. */
+export function doubtsOf(comparison: Comparison): string[] {
+  const ofVerdicts = comparison.protocols.flatMap(({ title, verdict, because }) =>
     because ? [`${title} is ${verdict}: ${because}.`] : [],
   )
+  return [...ofVerdicts, ...roundTripWarnings(comparison)]
 }
 
 function costOfByzantine(bft: Compared, crash: Compared): string {

@@ -117,7 +117,9 @@ export function runnerUpTable({ placements: all = [], protocols }: Comparison): 
         // The choice has had a longer run, and one figure must not appear with two values.
         durationText((rank === 0 ? protocols[0]?.meanLatencyMs : undefined) ?? meanLatencyMs),
         ...[worstNodeLoss, ...(hasZones ? [worstZoneLoss] : []), worstCase].map((loss) =>
-          durationText(loss?.meanLatencyMs ?? Number.NaN),
+          loss?.meanLatencyMs === Number.POSITIVE_INFINITY
+            ? 'halts'
+            : durationText(loss?.meanLatencyMs ?? Number.NaN),
         ),
       ],
     ),
