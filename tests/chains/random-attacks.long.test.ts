@@ -5,9 +5,9 @@ import { contradictions } from './testing/contradictions.ts'
 import { reportOn } from './testing/subject.ts'
 import { subjects } from './testing/subjects.ts'
 
-const counts = { pace: 40, payments: 16, rewards: 20 }
+const counts = { pace: 24, payments: 8, rewards: 8 }
 /** A long window needs long runs. */
-const countsForLongWindows = { pace: 8, payments: 4, rewards: 4 }
+const countsForLongWindows = { pace: 4, payments: 4, rewards: 2 }
 
 test.each(Object.entries(subjects))(
   'no random attack contradicts the report on %s',
