@@ -1,5 +1,5 @@
 /**
- * `quorate incentives` on the example chains, beside published thresholds and losses to a hopping miner, and how the
+ * `quorate incentives` on the example chains and on the rules of real chains, beside published thresholds and losses to a hopping miner, and how the
  * lottery loop and the simulator scale with the length of a chain.
  */
 
@@ -19,15 +19,34 @@ import { sized } from './size.ts'
 
 type Search = readonly [chain: string, options: IncentivesOptions, published?: string]
 
-const fileOf = (chain: string) =>
-  new URL(`../examples/chains/${chain}.ts`, import.meta.url).pathname
+const examples = ['heaviest', 'bitcoin', 'ghost', 'ethereum', 'per-block', 'cw-144', 'asert']
+const realRules = [
+  'dgw',
+  'zcash',
+  'lwma',
+  'lwma-2018',
+  'monero',
+  'growing',
+  'eda',
+  'horizen',
+  'mess',
+  'testnet',
+]
+
+function fileOf(chain: string): string {
+  const folder = examples.includes(chain) ? 'examples/chains' : 'tests/chains/rules'
+  return new URL(`../${folder}/${chain}.ts`, import.meta.url).pathname
+}
+
 const policy = 'selfish-mining'
 const searches: readonly Search[] = [
   ['heaviest', { policy }, 'Eyal and Sirer: 33.3%'],
   ['heaviest', { policy, gamma: 0.5 }, 'Eyal and Sirer: 25%'],
   ['ethereum', { policy, gamma: 0.5, parameters: { eip100: 0 } }, 'Niu and Feng: income 5.4%'],
   ['ethereum', { policy, gamma: 0.5 }, 'Niu and Feng: income 27.0%'],
-  ...['heaviest', 'bitcoin', 'ghost', 'ethereum', 'per-block'].map((chain): Search => [chain, {}]),
+  ...[...examples, ...realRules].map((chain): Search => [chain, {}]),
+  ['lwma', { parameters: { window: 576 } }],
+  ['testnet', { parameters: { bip94: 1 } }],
 ]
 
 function processorSeconds(): number {

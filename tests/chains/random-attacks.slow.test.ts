@@ -5,10 +5,13 @@ import { contradictions } from './testing/contradictions.ts'
 import { reportOn } from './testing/subject.ts'
 import { subjects } from './testing/subjects.ts'
 
+/** The long tests use the whole budget. */
+const budgetFactor = 0.25
+
 test('the report on Horizen’s rules allows for the final blocks that random attackers undo', async () => {
   const attacks = await carryOutAttacks(subjects.horizen, { pace: 0, payments: 4, rewards: 0 }, 1)
   expect(attacks.doubleSpends.some(({ wins }) => wins >= 10)).toBe(true)
-  expect(contradictions(attacks, await reportOn(subjects.horizen))).toEqual([])
+  expect(contradictions(attacks, await reportOn(subjects.horizen, budgetFactor))).toEqual([])
 })
 
 test('the report on Dark Gravity Wave has the time warp that random attackers find', async () => {
@@ -18,5 +21,5 @@ test('the report on Dark Gravity Wave has the time warp that random attackers fi
     1,
   )
   expect(attacks.failures.map(({ failure }) => failure)).toContain('fast')
-  expect(contradictions(attacks, await reportOn(subjects['dgw-24']))).toEqual([])
+  expect(contradictions(attacks, await reportOn(subjects['dgw-24'], budgetFactor))).toEqual([])
 })

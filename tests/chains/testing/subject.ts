@@ -31,6 +31,10 @@ export async function loadSubject(subject: Subject): Promise<LoadedSubject> {
 }
 
 /** The report that `quorate incentives` gives for the subject's file. */
-export function reportOn(subject: Subject): Promise<IncentivesReport> {
-  return incentives(pathOf(subject), { parameters: subject.parameters ?? {}, threads: 1 })
+export function reportOn(subject: Subject, budgetFactor = 1): Promise<IncentivesReport> {
+  return incentives(pathOf(subject), {
+    parameters: subject.parameters ?? {},
+    budgetFactor,
+    threads: 1,
+  })
 }

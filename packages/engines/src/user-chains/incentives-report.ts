@@ -39,7 +39,7 @@ export interface IncentivesReport {
   readonly pace: PaceReport
   /** The attacks that tried to change the time between blocks. Null if honest mining could not be measured. */
   readonly paceAttacks: {
-    /** The number of strategies that were tried. It is 0 if the rules do not react to timestamps, and have no policies. */
+    /** The number of strategies that were tried. It is 0 if the chain has no policies, and no rule that reads a timestamp. */
     readonly tried: number
     /**
      * The attack that sped the chain up most without breaking it, if its blocks came over 1.5 times too fast. `speed`
@@ -146,7 +146,7 @@ export function reportOf(asked: Asked, found: Found, wallSeconds: number): Incen
     violation: violations[0] ?? null,
     violations,
     unconfirmed: violationsThatAre(false),
-    accepted: calibration ? acceptedOf(calibration) : [],
+    accepted: calibration ? acceptedOf(calibration, found) : [],
     ...limitsOf(found),
     notTried: calibration ? notTried(asked, calibration, found) : [],
     blocks: (paceAttacks?.blocks ?? 0) + (cheating?.blocks ?? 0),
@@ -224,11 +224,16 @@ function revenuesOf(asked: Asked, { calibration, cheating }: Found) {
   }
 }
 
-function acceptedOf({ accepted, readsTimestamps }: Calibration): IncentivesReport['accepted'] {
+function acceptedOf(
+  { accepted, readsTimestamps }: Calibration,
+  { paceAttacks }: Found,
+): IncentivesReport['accepted'] {
+  const mayHarm =
+    readsTimestamps || Boolean(paceAttacks?.violations.length || paceAttacks?.lies.alone.length)
   return accepted.map((kind) => ({
     kind,
     what: dishonestBlocks[kind],
-    isHarmless: (kind === 'future' || kind === 'past') && !readsTimestamps,
+    isHarmless: (kind === 'future' || kind === 'past') && !mayHarm,
   }))
 }
 

@@ -1,11 +1,10 @@
-import { durationText, percentText } from '@quorate/core/base/quantity'
+import { durationText, formatNumber, percentText } from '@quorate/core/base/quantity'
 import { pluralize } from '@quorate/core/experiments'
 import { maxAttackShare } from '@quorate/core/user-chains/incentives/pace-attacks'
 import type { Measured } from '@quorate/core/user-chains/measured'
 import { type Hopping, hopperPower, steadyPower } from '@quorate/core/user-chains/pace/hopping'
 import {
   difficultyRangeText,
-  difficultyText,
   intervalText,
   steadyFlawText,
 } from '@quorate/core/user-chains/pace/pace-text'
@@ -54,7 +53,8 @@ function hoppingSentence(hopping: Hopping | null, unfinished: PaceReport['unfini
   return ` A hopping miner swings the difficulty by a factor of ${swingText(hopping)}, and costs the steady miners ${loss}.`
 }
 
-const swingText = ({ swing }: Hopping) => difficultyText(swing.max / swing.min)
+const swingText = ({ swing }: Hopping) =>
+  formatNumber(Number((swing.max / swing.min).toPrecision(3)))
 
 /** What the attacks on the pace have achieved, if none has broken it. */
 export function paceAttacksText({ paceAttacks, policy }: IncentivesReport): string {

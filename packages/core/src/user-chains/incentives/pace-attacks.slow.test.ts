@@ -73,3 +73,12 @@ test('without a limit on timestamps, one date from a small miner slows the chain
     explanation: expect.stringContaining('as far ahead as the rule valid allows'),
   })
 })
+
+test('a rule that reacts only to a long gap between timestamps is attacked too', () => {
+  const difficulty: ChainRules['difficulty'] = ({ difficulty: last, timeMs, parent }) =>
+    timeMs - parent.timeMs > 1_000_000 ? last / 2 : last
+  expect(studyOf({ difficulty, valid: afterMedian }).calibration.settlingBlocks).toBe(0)
+  expect(violationsOf({ difficulty, valid: afterMedian })).toContainEqual(
+    expect.objectContaining({ failure: 'fast' }),
+  )
+})

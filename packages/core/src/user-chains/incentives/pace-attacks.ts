@@ -67,7 +67,9 @@ export function attackPace(study: Study, only?: Strategy): PaceAttacks {
   const { budget, calibration, rules } = study
   const search = new PaceSearch(study)
   const given = only ? [only] : authorsStrategies(rules.declared as ChainDeclaration)
-  const isSearched = !only && calibration.readsTimestamps
+  // The calibration's short runs may have missed a rule that reacts only to a long gap between timestamps.
+  const { difficulty, valid } = rules.declared
+  const isSearched = !only && Boolean(calibration.readsTimestamps || difficulty || valid)
   const givenBudget = budget.part(isSearched ? 1 / 3 : 1)
   const overBudget = given.filter((strategy, i) => {
     const part = givenBudget.part(1 / (given.length - i))

@@ -1,0 +1,46 @@
+// What the rules of real chains are known to do. The attacks on the pace have their default budget.
+
+import { Budget, budgets } from '@quorate/core/user-chains/budget'
+import { calibrate } from '@quorate/core/user-chains/incentives/calibration'
+import { attackPace } from '@quorate/core/user-chains/incentives/pace-attacks'
+import { rulesOf, Study } from '@quorate/core/user-chains/incentives/study'
+import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
+import { paceAnswer } from '@quorate/engines/user-chains/pace-report'
+import { expect, test } from 'vitest'
+import { loadSubject } from './testing/subject.ts'
+import { subjects } from './testing/subjects.ts'
+
+async function paceOf(name: keyof typeof subjects, seed = 1) {
+  const { rules: chain, parameterValues } = await loadSubject(subjects[name])
+  const settings = { parameters: parameterValues, gamma: 0, seed, budgetFactor: 1 }
+  return { chain, settings, ...studyPace(rulesOf(chain, settings), seed) }
+}
+
+test.each([
+  ['lwma-2018', ['fast']],
+  ['lwma', []],
+] as const)('the attacks on the pace of %s cause the failures %j', async (name, failures) => {
+  const { chain, settings, settling } = await paceOf(name)
+  const calibration = settling && calibrate(chain, settings, settling)
+  if (!calibration) throw new Error('honest mining was not measured')
+  const study = new Study(chain, settings, calibration, new Budget(budgets.paceAttacks))
+  expect(attackPace(study).isCutShort).toBe(false)
+  expect([...new Set(study.violations.map(({ failure }) => failure))]).toEqual(failures)
+})
+
+test('a window that grows with a young chain recovers within its full length', async () => {
+  const { pace } = await paceOf('growing')
+  for (const { recovery } of pace.steps) {
+    expect(recovery?.blocks).toBeGreaterThan(500)
+    expect(recovery?.blocks).toBeLessThanOrEqual(720)
+  }
+  expect(paceAnswer(pace)).toMatch(/^With honest miners, blocks come every 120 s/)
+})
+
+test.each([1, 2])('the emergency adjustment swings widely at seed %d', async (seed) => {
+  const { pace } = await paceOf('eda', seed)
+  const { swing, steadyLoss } = pace.hopping ?? {}
+  expect((swing?.max ?? 0) / (swing?.min ?? 1)).toBeGreaterThan(4)
+  expect(steadyLoss?.value).toBeCloseTo(0.32, 1)
+  expect(paceAnswer(pace)).toMatch(/swings the difficulty .* costs the steady miners \d\d%\.$/)
+})
