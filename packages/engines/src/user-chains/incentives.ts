@@ -116,7 +116,10 @@ async function searchAll(
     ? Promise.all([search.run('confirmLostPace', asked, pace.steady)])
     : confirmAll(search, asked, early.filter(isAboutPace), () => 'pace')
   const cheatingSearch = calibration && search.run('cheating', calibration, lies.minority, only)
-  const paymentSearch = settling && search.run('payments', lies.alone)
+  const searchPayments = () => settling && search.run('payments', lies.alone)
+  // With cheap rules, starting a second thread would take longer than this search.
+  const isCheap = cheatingSearch && (paceAttacks?.operations ?? 0) < minOperationsForThread
+  const paymentSearch = isCheap ? cheatingSearch.then(searchPayments) : searchPayments()
   // If an earlier step fails, nobody waits for these two, which then fail as well.
   void Promise.allSettled([cheatingSearch, paymentSearch])
   const first = { pace, calibration, paceAttacks, confirmations: await confirmPace }
@@ -137,6 +140,9 @@ async function searchAll(
   answer('payments', found)
   return found
 }
+
+/** Of the attacks on the pace. */
+const minOperationsForThread = 15e6
 
 const isAboutPace = ({ failure }: AttackViolation) =>
   failure !== 'split' && failure !== 'failed rule'

@@ -156,7 +156,7 @@ class Lottery {
     let attackerRewards = 0
     let allRewards = 0
     let before = last
-    for (let i = 0; i < blocks; i += 1, before = before.parent) {
+    for (let i = 0; i < blocks; i += 1, before = before.ancestor(1)) {
       for (const payment of this.#rules.reward(before)) {
         allRewards += payment[1]
         if (payment[0] === attackerNode) attackerRewards += payment[1]

@@ -89,7 +89,7 @@ export function studyCheating(
   const shown = Object.fromEntries(
     metrics.map((metric) => [metric, shownOf(study, thresholds[metric], metric)]),
   )
-  if (nearShare < lastHashShare) searchAt(lastHashShare, budgetShares.lastSearch)
+  if (nearShare < lastHashShare) searchAt(lastHashShare, budgetShares.lastSearch, false)
   const winners = Object.values(thresholds).flatMap((one) => one?.strategy ?? [])
   const points = hashShareGrid.toReversed().map((hashShare) => {
     const searched = [...finalists.keys()].filter((share) => share <= hashShare)
