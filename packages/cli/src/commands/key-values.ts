@@ -3,6 +3,7 @@ import type { Client, Entry } from '@quorate/cluster'
 import { visibleLines } from '@quorate/core/settings'
 import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
+import { layOutHelp } from '../input/help-layout.ts'
 import { readerCaughtUp } from '../output/standard-streams.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { integerFlag } from '../run/run-flags.ts'
@@ -29,11 +30,15 @@ export function addGet(program: Command): void {
     .action((key: string, flags: KeyFlags) =>
       withClient(flags, (client) => read(client, key, flags)),
     )
-  addConnectionFlags(command, [
-    'quorate get greeting',
-    'quorate get config/ --prefix --json',
-    "quorate get '' --prefix --node 2",
-  ])
+  addConnectionFlags(command, [])
+  layOutHelp(command, {
+    examples: `\
+quorate get greeting
+quorate get config/ --prefix --json
+quorate get '' --prefix --node 2`,
+    main: ['--prefix', '--revision', '--stale', '--final', '--node', '--json'],
+    groups: {},
+  })
 }
 
 export function addPut(program: Command): void {

@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import { type NodeOptions, Supervisor } from '@quorate/cluster'
 import { hasRestoreMarker } from '@quorate/cluster/storage/restore-marker'
 import { shellWord } from '@quorate/core/experiments'
+import { chainStateOf } from '@quorate/core/model/chain-state'
 import { nodeName } from '@quorate/core/model/roles'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import type { ProxiedLinks } from '@quorate/engines/chaos/proxied-links'
@@ -261,7 +262,9 @@ function announcement(
   const isChain = options.protocol.shape === 'chain'
   const isOpen = !(isChain || cluster.keysDirectory || certificates || rootPasswordFile)
   const roles = rolesOfNodes(options.protocol, nodes.length)
-  const ofChain = options.protocol.requests.submit ? ['submit hello'] : []
+  // A chain with a state would refuse most texts.
+  const submit = options.protocol.requests.submit ? ['submit hello'] : []
+  const ofChain = chainStateOf(options.protocol) ? ["get '' --prefix"] : submit
   return [
     `${protocol} is ready, with its data in ${data}`,
     ...nodes.map(

@@ -56,6 +56,7 @@ export function addConnectionFlags(
   examples: readonly string[],
   terms = storeTerms,
 ): Command {
+  const lines = examples.map((example) => `\n  ${example}`).join('')
   return command
     .option('--json', 'print JSON')
     .optionsGroup('Connection:')
@@ -73,14 +74,7 @@ export function addConnectionFlags(
         .env('QUORATE_TIMEOUT')
         .argParser(durationMs('timeout', terms.maxTimeoutMinutes)),
     )
-    .addHelpText(
-      'after',
-      `
-${terms.exitCodes}
-
-Examples:
-${examples.map((example) => `  ${example}`).join('\n')}`,
-    )
+    .addHelpText('after', `\n${terms.exitCodes}${lines.length > 0 ? `\n\nExamples:${lines}` : ''}`)
 }
 
 /** For a command whose answer depends on the node that it asks. */

@@ -1,7 +1,9 @@
 import { percentText } from '@quorate/core/base/quantity'
+import { pluralize } from '@quorate/core/experiments'
+import { maxAttackShare } from '@quorate/core/user-chains/incentives/pace-attacks'
 import type { IncentivesReport } from './incentives-report.ts'
 import { cheatingAnswer } from './incentives-wording.ts'
-import { paceAnswer, paceAttacksText } from './pace-report.ts'
+import { paceAnswer } from './pace-report.ts'
 import { paymentsAnswer } from './payments-report.ts'
 import type { ChainViolation, Question } from './violations.ts'
 
@@ -64,6 +66,22 @@ function paceSentences(
   if (!finding) return [honest, isUnanswered ? overBudget : paceAttacksText(report)]
   // If honest miners are already far off, the rule is more to blame than the attacker.
   return pace.steady.outcome === 'kept' ? [finding] : [honest, finding]
+}
+
+/** What the attacks on the pace have achieved, if none has broken it. */
+function paceAttacksText({ paceAttacks, policy }: IncentivesReport): string {
+  const { tried = 0, fastest } = paceAttacks ?? {}
+  const only = policy === null ? '' : ` Only the policy ${policy} was tried, and no time warp.`
+  if (fastest)
+    return `The best attack that we found makes blocks come ${fastest.speed.toFixed(1)} times too fast, with ${percentText(fastest.hashShare)} of the hash power.${only}`
+  if (tried === 0) return 'The rules did not react to false timestamps.'
+  if (policy !== null)
+    return `The policy ${policy} did not break the pace. The time warp was not tried.`
+  const attacks =
+    tried === 1
+      ? 'The one attack that we tried did not break'
+      : `None of the ${pluralize(tried, 'attack')} that we tried broke`
+  return `${attacks} the pace, with up to ${percentText(maxAttackShare)} of the hash power.`
 }
 
 function measuredText(question: Question, report: IncentivesReport): string {

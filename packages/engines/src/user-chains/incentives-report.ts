@@ -6,12 +6,12 @@ import { paceProperty } from '@quorate/core/user-chains/pace/pace-limit'
 import { maxKeptFactor } from '@quorate/core/user-chains/pace/steady-pace'
 import { isAuthors, withChoices } from '@quorate/core/user-chains/strategy'
 import { strategyText } from '@quorate/core/user-chains/strategy-text'
+import type { Found } from './found.ts'
 import { notTried } from './not-tried.ts'
 import type { PaceReport } from './pace-report.ts'
 import { finalUndoerOf, type PaymentsReport } from './payments-report.ts'
 import { type Asked, type ShownAttack, shownAttack } from './shown-attack.ts'
-import type { StepResult } from './tasks.ts'
-import type { ChainViolation, Confirmation, Question } from './violations.ts'
+import type { ChainViolation, Question } from './violations.ts'
 
 /** The revenue of the best strategy that was found, with its 95% confidence interval. */
 export interface BestRevenue {
@@ -110,16 +110,6 @@ export interface IncentivesReport {
   readonly notTried: readonly string[]
   readonly blocks: number
   readonly wallSeconds: number
-}
-
-/** What the steps have found so far. A step is missing if honest miners lose the pace, or could not be measured. */
-export interface Found {
-  readonly pace: PaceReport
-  readonly calibration?: Calibration | undefined
-  readonly paceAttacks?: StepResult<'attackPace'> | undefined
-  readonly cheating?: StepResult<'cheating'> | undefined
-  readonly payments?: PaymentsReport | undefined
-  readonly confirmations: readonly Confirmation[]
 }
 
 export function reportOf(asked: Asked, found: Found, wallSeconds: number): IncentivesReport {

@@ -14,7 +14,8 @@ import { ThreadPool, ThreadsStopped, workerFile } from '../process/thread-pool.t
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { loadForThreads, loadProtocols } from '../user-files/user-protocol.ts'
 import { type Answer, answerTo } from './answers.ts'
-import { type Found, type IncentivesReport, reportOf } from './incentives-report.ts'
+import type { Found } from './found.ts'
+import { type IncentivesReport, reportOf } from './incentives-report.ts'
 import type { Asked } from './shown-attack.ts'
 import { chainNamed, strategyNamed } from './subject.ts'
 import type { Step, StepArguments, StepResult, Task, TaskResult } from './tasks.ts'
@@ -113,7 +114,7 @@ async function searchAll(
   const lies = paceAttacks?.lies ?? { minority: [], alone: [] }
   const early = paceAttacks?.violations ?? []
   const confirmPace = pace.steady.lost
-    ? Promise.all([search.run('confirmLostPace', asked, pace.steady)])
+    ? search.run('confirmLostPace', asked, pace.steady).then((one) => [one])
     : confirmAll(search, asked, early.filter(isAboutPace), () => 'pace')
   const cheatingSearch = calibration && search.run('cheating', calibration, lies.minority, only)
   const searchPayments = () => settling && search.run('payments', lies.alone)

@@ -2,7 +2,7 @@ import { percentText } from '@quorate/core/base/quantity'
 import type { Calibration } from '@quorate/core/user-chains/incentives/calibration'
 import { maxAttackShare } from '@quorate/core/user-chains/incentives/pace-attacks'
 import { isAuthors } from '@quorate/core/user-chains/strategy'
-import type { Found } from './incentives-report.ts'
+import type { Found } from './found.ts'
 import type { Asked } from './shown-attack.ts'
 
 /** What the search leaves out, as far as it could matter under these rules. */

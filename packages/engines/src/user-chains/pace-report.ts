@@ -1,6 +1,5 @@
 import { durationText, formatNumber, percentText } from '@quorate/core/base/quantity'
 import { pluralize } from '@quorate/core/experiments'
-import { maxAttackShare } from '@quorate/core/user-chains/incentives/pace-attacks'
 import type { Measured } from '@quorate/core/user-chains/measured'
 import { type Hopping, hopperPower, steadyPower } from '@quorate/core/user-chains/pace/hopping'
 import {
@@ -10,7 +9,6 @@ import {
 } from '@quorate/core/user-chains/pace/pace-text'
 import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
 import { recoveryTolerance, type StepResponse } from '@quorate/core/user-chains/pace/step-response'
-import type { IncentivesReport } from './incentives-report.ts'
 
 /**
  * How well a chain's difficulty keeps the time between blocks on target if all miners are honest. The nodes have equal
@@ -55,22 +53,6 @@ function hoppingSentence(hopping: Hopping | null, unfinished: PaceReport['unfini
 
 const swingText = ({ swing }: Hopping) =>
   formatNumber(Number((swing.max / swing.min).toPrecision(3)))
-
-/** What the attacks on the pace have achieved, if none has broken it. */
-export function paceAttacksText({ paceAttacks, policy }: IncentivesReport): string {
-  const { tried = 0, fastest } = paceAttacks ?? {}
-  const only = policy === null ? '' : ` Only the policy ${policy} was tried, and no time warp.`
-  if (fastest)
-    return `The best attack that we found makes blocks come ${fastest.speed.toFixed(1)} times too fast, with ${percentText(fastest.hashShare)} of the hash power.${only}`
-  if (tried === 0) return 'The rules did not react to false timestamps.'
-  if (policy !== null)
-    return `The policy ${policy} did not break the pace. The time warp was not tried.`
-  const attacks =
-    tried === 1
-      ? 'The one attack that we tried did not break'
-      : `None of the ${pluralize(tried, 'attack')} that we tried broke`
-  return `${attacks} the pace, with up to ${percentText(maxAttackShare)} of the hash power.`
-}
 
 /** The figures for a terminal. */
 export function paceRows(pace: PaceReport): [label: string, text: string][] {

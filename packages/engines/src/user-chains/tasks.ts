@@ -37,7 +37,12 @@ function studied<Result>(
 ) {
   const budget = new Budget(settings.budgetFactor * operations)
   const study = new Study(chainNamed(protocol), settings, calibration, budget)
-  return { ...run(study), violations: study.violations, blocks: study.blocks, operations: budget.used }
+  return {
+    ...run(study),
+    violations: study.violations,
+    blocks: study.blocks,
+    operations: budget.used,
+  }
 }
 
 export const steps = {

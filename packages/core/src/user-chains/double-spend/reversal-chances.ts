@@ -29,7 +29,10 @@ export interface ReversalChances {
    */
   readonly split: Chance
   /** The best attack on a final block, as `quorate run` names it: the value for `--byzantine`, and its parameters. */
-  readonly strategy: Strategy
+  readonly strategy: {
+    readonly attack: string
+    readonly parameters: { readonly [name: string]: number }
+  }
   /**
    * The kind of false timestamp that raised one of the attacker's chances. Null if false timestamps did not help the
    * attacker.

@@ -42,7 +42,11 @@ const stubbornness: readonly Choice[] = [
 ].map((options) => ({ options, margins: slightLeadMargins }))
 
 /** A second start, since the kinds of stubbornness may help only together. */
-const allStubborn = withChoices(selfishMining, { attackEqualFork: 1, attackLeadStubborn: 1, attackTrail: 1 })
+const allStubborn = withChoices(selfishMining, {
+  attackEqualFork: 1,
+  attackLeadStubborn: 1,
+  attackTrail: 1,
+})
 
 /** The lies that the rules react to, with those that `valid` has failed to reject. */
 function liesOf(study: Study, patterns: readonly Partial<PolicyChoices>[]): Choice[] {
@@ -108,7 +112,9 @@ export class StrategySearch {
       distinct(metrics.flatMap((metric) => starts.map((one) => this.#climb(one, choices, metric))))
     const lies = this.#lies
     // The best lie for selfish mining may spoil stubborn mining, so the two have separate starts.
-    const isStubbornGood = metrics.some((metric) => !this.#beats(selfishMining, allStubborn, metric, clearLeadMargins))
+    const isStubbornGood = metrics.some(
+      (metric) => !this.#beats(selfishMining, allStubborn, metric, clearLeadMargins),
+    )
     const selfish = climb(isStubbornGood ? [selfishMining, allStubborn] : [selfishMining], lies)
     const others = climb([honestMining, ...this.#cautious(), ...this.#optimal()], lies)
     const stubborn = isThorough ? climb(selfish, [...stubbornness, ...lies]) : []
