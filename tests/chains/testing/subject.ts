@@ -1,7 +1,7 @@
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { planOf } from '@quorate/core/experiments'
-import type { ChainContext, ChainDeclaration, DefinedProtocol } from 'quorate'
+import { loadProtocols } from '@quorate/engines/user-files/user-protocol'
+import type { ChainContext, ChainDeclaration } from 'quorate'
 import { type IncentivesReport, incentives } from 'quorate/engines'
 
 /** A chain whose report is checked. */
@@ -23,9 +23,9 @@ export interface LoadedSubject extends Subject {
 const pathOf = ({ file }: Subject) => join(import.meta.dirname, '../../..', file)
 
 export async function loadSubject(subject: Subject): Promise<LoadedSubject> {
-  const exported: { default: DefinedProtocol } = await import(pathToFileURL(pathOf(subject)).href)
-  const { name, node } = exported.default
-  const { parameters } = planOf({ protocol: name, parameters: subject.parameters ?? {} })
+  const path = pathOf(subject)
+  await loadProtocols([path])
+  const { node, parameters } = planOf({ protocol: path, parameters: subject.parameters ?? {} })
   const parameterValues = parameters as ChainContext['parameters']
   return { ...subject, rules: Reflect.get(node, 'chain'), parameterValues }
 }
