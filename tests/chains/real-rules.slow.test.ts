@@ -1,7 +1,7 @@
 // What the rules of real chains are known to do. The attacks on the pace have their default budget.
 
 import { Budget, budgets } from '@quorate/core/user-chains/budget'
-import { calibrate } from '@quorate/core/user-chains/incentives/calibration'
+import { calibrate } from '@quorate/core/user-chains/incentives/calibrate'
 import { attackPace } from '@quorate/core/user-chains/incentives/pace-attacks'
 import { rulesOf, Study } from '@quorate/core/user-chains/incentives/study'
 import { studyPace } from '@quorate/core/user-chains/pace/study-pace'

@@ -1,6 +1,7 @@
 import { Budget, budgets } from '@quorate/core/user-chains/budget'
 import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
-import { type Calibration, calibrate } from '@quorate/core/user-chains/incentives/calibration'
+import { calibrate } from '@quorate/core/user-chains/incentives/calibrate'
+import type { Calibration } from '@quorate/core/user-chains/incentives/calibration'
 import { attackPace } from '@quorate/core/user-chains/incentives/pace-attacks'
 import {
   type AttackViolation,

@@ -15,13 +15,22 @@ import {
   selfishMining,
   withChoices,
 } from '../strategy.ts'
-import type { PaymentsReport, PaymentsScope } from './payment-study.ts'
 import type { RaceSettings } from './race.ts'
 import { type ReversalChances, reversalChances } from './reversal-chances.ts'
 import type { Chance } from './sampling.ts'
 
 // The family of attacks on a payment: which timestamps the attacker uses, and when it begins to publish its branch.
 // Each attack gets a short trial, and those that help are then measured with every share of the hash power.
+
+/** What to study. */
+export interface PaymentsScope {
+  readonly hashShares: readonly number[]
+  /** The blocks of all races with one attack and one share, if the budget allows them. */
+  readonly blocks: number
+  readonly budgetFactor: number
+  /** More false timestamps to try. */
+  readonly lies: readonly Partial<PolicyChoices>[]
+}
 
 type Settings = Omit<RaceSettings, 'policy' | 'hashShare'>
 
@@ -45,7 +54,7 @@ export function searchPaymentAttacks(
   scope: PaymentsScope,
   random: Random,
   budget: Budget,
-): Pick<PaymentsReport, 'attackers' | 'isCutShort'> {
+): { readonly attackers: readonly ReversalChances[]; readonly isCutShort: boolean } {
   const { declared } = settings.history.rules
   const search = new PaymentSearch(settings, scope, random)
   search.measure([secretBranch], budget.part(budgetShares.secretBranch))

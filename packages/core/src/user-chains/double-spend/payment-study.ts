@@ -1,9 +1,8 @@
 import { Random } from '../../model/index.ts'
 import { Budget, budgets } from '../budget.ts'
-import type { PolicyChoices } from '../built-in-policies.ts'
 import type { Rules } from '../rules.ts'
 import { type History, mineHistory } from './history.ts'
-import { searchPaymentAttacks } from './payment-attacks.ts'
+import { type PaymentsScope, searchPaymentAttacks } from './payment-attacks.ts'
 import { runRace } from './race.ts'
 import type { ReversalChances } from './reversal-chances.ts'
 
@@ -27,16 +26,6 @@ export interface PaymentsReport {
   readonly attackers: readonly ReversalChances[]
   /** Whether the budget has ended a measurement early, which widens its confidence intervals. */
   readonly isCutShort: boolean
-}
-
-/** What to study. */
-export interface PaymentsScope {
-  readonly hashShares: readonly number[]
-  /** The blocks of all races with one attack and one share, if the budget allows them. */
-  readonly blocks: number
-  readonly budgetFactor: number
-  /** More false timestamps to try. */
-  readonly lies: readonly Partial<PolicyChoices>[]
 }
 
 const wholeReport: PaymentsScope = {

@@ -11,7 +11,7 @@ import {
   selfishMining,
   withChoices,
 } from '../strategy.ts'
-import { fingerprintOf } from './calibration.ts'
+import { fingerprintOf } from './calibrate.ts'
 import type { Metric } from './revenue.ts'
 import { negligible, type Study } from './study.ts'
 

@@ -3,7 +3,8 @@ import type { ChainDeclaration } from '../../declaration.ts'
 import type { Measured } from '../../measured.ts'
 import { settlingOf } from '../../pace/settling.ts'
 import type { Strategy } from '../../strategy.ts'
-import { type Calibration, calibrate, plainCalibration } from '../calibration.ts'
+import { calibrate } from '../calibrate.ts'
+import { type Calibration, plainCalibration } from '../calibration.ts'
 import { rulesOf, type Sample, Study } from '../study.ts'
 
 type Members = Omit<ChainDeclaration, 'name'>
