@@ -17,7 +17,7 @@ async function paceOf(name: keyof typeof subjects, seed = 1) {
 }
 
 test.each([
-  ['lwma-2018', ['fast']],
+  ['lwma-2018', ['fast', 'slow']],
   ['lwma', []],
 ] as const)('the attacks on the pace of %s cause the failures %j', async (name, failures) => {
   const { chain, settings, settling } = await paceOf(name)

@@ -26,7 +26,9 @@ export function contradictions(attacks: Attacks, report: IncentivesReport): stri
 }
 
 function unreportedFailure({ attacker, failure, message }: ChainFailure, report: IncentivesReport) {
-  if (failuresIn(report).some((one) => one.failure === failure)) return []
+  // If the difficulty soars, chance decides whether a run sees one long wait or a hundred slow blocks first.
+  const kindOf = (name: string) => (name === 'stopped' ? 'slow' : name)
+  if (failuresIn(report).some((one) => kindOf(one.failure) === kindOf(failure))) return []
   return [`The report has no violation '${failure}', but ${message}. ${attackerText(attacker)}`]
 }
 

@@ -25,7 +25,7 @@ export const knownAnswers: { readonly [name in keyof typeof subjects]: KnownAnsw
   growing: {},
   horizen: {},
   lwma: { threshold: 0.255 },
-  'lwma-2018': { failures: ['fast'] },
+  'lwma-2018': { failures: ['fast', 'slow'] },
   mess: { undoesFinal: false },
   monero: { failures: ['fast'] },
   testnet3: { failures: ['fast'], undoesFinal: false },
@@ -35,6 +35,8 @@ export const knownAnswers: { readonly [name in keyof typeof subjects]: KnownAnsw
 
 /** A report's answers, in the same form. */
 export function answersIn({ violations, unconfirmed, payments }: IncentivesReport) {
-  const failures = [...new Set([...violations, ...unconfirmed].map(({ failure }) => failure))]
+  const failures = [
+    ...new Set([...violations, ...unconfirmed].map(({ failure }) => failure)),
+  ].sort()
   return { failures, undoesFinal: (payments?.attackers.at(-1)?.final?.low ?? 0) > 0.5 }
 }

@@ -48,7 +48,7 @@ export const budgets = {
   /** The steps in the hash power, and the hopping miner. */
   changingHashPower: 40e6,
   calibration: 12e6,
-  paceAttacks: 100e6,
+  paceAttacks: 140e6,
   cheating: 320e6,
   payments: 90e6,
   /** The simulated runs that confirm one kind of violation. */

@@ -40,8 +40,8 @@ export function answersOf(report: IncentivesReport): Answer[] {
 /** An answer depends only on the steps up to its own, so it can be printed before the report is complete. */
 export function answerTo(question: Question, report: IncentivesReport): Answer {
   const isMeant = (one: ChainViolation) => one.question === question
-  const [violation, doubt] = [report.violations.find(isMeant), report.unconfirmed.find(isMeant)]
-  const finding = violation ? violationText(violation) : doubt && unconfirmedText(doubt)
+  const [violations, doubt] = [report.violations.filter(isMeant), report.unconfirmed.find(isMeant)]
+  const finding = violations.map(violationText).join(' ') || (doubt && unconfirmedText(doubt))
   const isUnanswered = report.unanswered.includes(question)
   const sentences =
     question === 'pace'
@@ -50,7 +50,8 @@ export function answerTo(question: Question, report: IncentivesReport): Answer {
   return {
     question: questionTexts[question],
     answer: sentences.filter(Boolean).join(' '),
-    verdict: violation ? 'violated' : doubt || isUnanswered ? 'inconclusive' : undefined,
+    verdict:
+      violations.length > 0 ? 'violated' : doubt || isUnanswered ? 'inconclusive' : undefined,
   }
 }
 

@@ -17,7 +17,7 @@ import { firstLies, type Lie, namedLies, neighbourOf, randomLie } from './timest
 // Attacks whose aim is to change the chain's pace, and not to earn more. Many lies get a short run, and the few that
 // changed the pace most get a long one. The study notes those that break the chain.
 
-/** Each side searches with its last share, and then finds the least of its shares with which an attack works. */
+/** Each kind of attacker searches with its last share, and then finds the least of its shares with which an attack works. */
 const minorityShares = [0.05, 0.25, 0.45]
 /** With less than 60%, the honest miners now and then win a long race, and their timestamps end a time warp. */
 const majorityShares = [0.6, 0.9]
@@ -26,10 +26,8 @@ export const maxAttackShare = majorityShares.at(-1) as number
 /** Lengths of runs, as multiples of the warm-up and as limits. Bitcoin's time warp takes seven periods to break the chain. */
 const shortRun = { warmUps: 2, minBlocks: 600, maxBlocks: 15_000 }
 const longRun = { warmUps: 10, minBlocks: 4_000, maxBlocks: 60_000 }
-/** After the first lies, a side tries this many random ones, and as many changes to the best one so far. */
-const searchedLies = { minority: 15, majority: 40 }
 const longRunLies = 3
-/** The share of a side's budget for its short runs. */
+/** The share of an attacker's budget for its short runs. */
 const shortRunsShare = 0.65
 /** A lie that speeds the chain up by this factor may raise a minority's income, or help a branch to get ahead. */
 const minUsefulSpeed = { minority: 1.02, alone: 1.5 }
@@ -57,7 +55,20 @@ export interface PaceAttacks {
 }
 
 const publishing = (lie: Lie) => withChoices(honestMining, lie)
+const withholding = (lie: Lie) => withChoices(selfishMining, lie)
 const excluding = (lie: Lie) => withChoices(selfishMining, { ...lie, attackExcludes: 1 })
+
+/**
+ * The kinds of attacker, in the order in which they search. Each may use `budgetShare` of what is left. After the first
+ * lies, it tries `searchedLies` random ones, and as many changes to the best one so far.
+ */
+const attackers = {
+  majority: { strategyOf: excluding, shares: majorityShares, searchedLies: 40, budgetShare: 0.45 },
+  // With 45% of the hash power, a selfish miner makes two thirds of the blocks, and so of the timestamps.
+  selfish: { strategyOf: withholding, shares: minorityShares, searchedLies: 10, budgetShare: 0.5 },
+  minority: { strategyOf: publishing, shares: minorityShares, searchedLies: 10, budgetShare: 0.85 },
+}
+type AttackerKind = keyof typeof attackers
 
 /**
  * @param only the one strategy to try
@@ -78,8 +89,9 @@ export function attackPace(study: Study, only?: Strategy): PaceAttacks {
   })
   const lies = { minority: [] as Lie[], alone: [] as Lie[] }
   if (isSearched) {
-    const alone = search.side('majority', budget.part(0.55))
-    const minority = search.side('minority', budget.part(0.85))
+    const alone = search.searchAs('majority')
+    search.searchAs('selfish')
+    const minority = search.searchAs('minority')
     lies.alone = fastestLie(alone, minUsefulSpeed.alone)
     lies.minority = fastestLie(minority, minUsefulSpeed.minority)
     // If the fork choice counts blocks, a minority can win with a branch whose difficulty it has lowered.
@@ -113,16 +125,15 @@ class PaceSearch {
   }
 
   /** @returns the lies that were tried, beginning with those that changed the pace most */
-  side(side: 'minority' | 'majority', budget: Budget): Trial[] {
-    const isMajority = side === 'majority'
-    const [shares, strategyOf] = isMajority
-      ? [majorityShares, excluding]
-      : [minorityShares, publishing]
+  searchAs(kind: AttackerKind): Trial[] {
+    const { strategyOf, shares, budgetShare } = attackers[kind]
+    const budget = this.#study.budget.part(budgetShare)
     const hashShare = shares.at(-1) as number
-    const trials = this.#shortRuns(side, hashShare, strategyOf, budget.part(shortRunsShare))
+    const trials = this.#shortRuns(kind, hashShare, budget.part(shortRunsShare))
     // One lie that breaks the chain in each direction is enough.
     const breaking = [Number.POSITIVE_INFINITY, 0].flatMap(
-      (speed) => trials.find((one) => one.speed === speed && (speed > 0 || !isMajority)) ?? [],
+      (speed) =>
+        trials.find((one) => one.speed === speed && (speed > 0 || kind !== 'majority')) ?? [],
     )
     for (const { lie } of breaking) this.#weaken(strategyOf(lie), shares, budget)
     const promising = breaking.length > 0 ? [] : trials.slice(0, longRunLies)
@@ -158,21 +169,17 @@ class PaceSearch {
         this.#run(strategy, hashShare, longRun, budget.part(1 / (smaller.length - i)))
   }
 
-  #shortRuns(
-    side: 'minority' | 'majority',
-    hashShare: number,
-    strategyOf: (lie: Lie) => Strategy,
-    budget: Budget,
-  ): Trial[] {
+  #shortRuns(kind: AttackerKind, hashShare: number, budget: Budget): Trial[] {
+    const { strategyOf, searchedLies } = attackers[kind]
     const { calibration, settings, violations } = this.#study
     const attackMaxLie = Math.max(
       calibration.maxAheadIntervals,
       policyParameters.attackMaxLie.initial,
     )
-    const random = new Random(settings.seed).split(side)
+    const random = new Random(settings.seed).split(kind)
     const first = firstLies(Math.min(calibration.settlingBlocks ?? 0, shortRun.maxBlocks))
-    const searched = Math.ceil(searchedLies[side] * settings.budgetFactor)
-    const scoreOf = ({ speed }: Trial) => (side === 'majority' ? speed : Math.max(speed, 1 / speed))
+    const searched = Math.ceil(searchedLies * settings.budgetFactor)
+    const scoreOf = ({ speed }: Trial) => (kind === 'majority' ? speed : Math.max(speed, 1 / speed))
     const trials: Trial[] = []
     for (let i = 0; i < first.length + 2 * searched; i += 1) {
       const [best] = trials
