@@ -79,6 +79,17 @@ test.each([
   expect(shown.stdout).toMatch(new RegExp(`^× violated: (.* ‘)?${violation?.property}`, 'm'))
 })
 
+test('a rule that reads the whole chain many times ends within the budget, without an answer', async () => {
+  const folder = folderWith(`difficulty(parent) {
+    for (let i = 0; i < 2_000; i += 1) parent.latest(parent.height)
+    return 1
+  }`)
+  const words = ['incentives', './chain.ts', '--budget-factor', '0.01', '--threads', '1']
+  const { exitCode, stdout } = await quorateIn(folder, ...words)
+  expect(stdout).toMatch(/^When does cheating pay\? +… The rules are too costly/m)
+  expect(exitCode).toBe(3)
+})
+
 test.each([
   ['nakamoto', '', 'write its rules with defineChain'],
   ['raft', '', 'raft is not a mined chain'],

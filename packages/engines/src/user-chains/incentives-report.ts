@@ -174,6 +174,7 @@ function paceAttacksOf(asked: Asked, { paceAttacks }: Found): IncentivesReport['
 
 /** A run repeats the attack, so it shows even one with this chance. */
 const minShownChance = 0.5
+const minShownBlocks = 2_000
 
 function doubleSpendOf(asked: Asked, payments: PaymentsReport): ShownAttack | null {
   const { finalDepth, maxRaceBlocks } = payments
@@ -183,7 +184,10 @@ function doubleSpendOf(asked: Asked, payments: PaymentsReport): ShownAttack | nu
   const due = isAuthors(strategy)
     ? strategy
     : withChoices(strategy, { attackConfirmations: finalDepth })
-  const run = { until: 4 * maxRaceBlocks, properties: ['the head extends the finalised block'] }
+  const run = {
+    until: Math.max(minShownBlocks, 4 * maxRaceBlocks),
+    properties: ['the head extends the finalised block'],
+  }
   return shownAttack({ ...asked, gamma: 0 }, due, hashShare, run)
 }
 

@@ -15,7 +15,9 @@ export function isMeasured(chance: Chance): chance is Chance & { readonly value:
 /** `0.059%`, `<1.5%` or `>99%`. Races can show neither that something is impossible, nor that it is certain. */
 export function chanceText(chance: Chance): string {
   if (!isMeasured(chance)) return `<${roundedUp(100 * Math.max(minShownChance, chance.high))}%`
-  if (chance.value > 0.99) return `>${Math.min(99, Math.floor(100 * chance.low))}%`
+  // An interval that reaches 100% may owe that to races which the budget has ended, so its estimate may be too low.
+  if (chance.high > 0.99 && chance.low >= 0.01)
+    return `>${Math.min(99, Math.floor(100 * chance.low))}%`
   return percentText(chance.value, { significantDigits: 2 })
 }
 

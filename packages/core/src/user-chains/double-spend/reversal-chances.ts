@@ -99,7 +99,9 @@ function chancesOf({ hashShare, depths, history }: RaceSettings, races: Races) {
       const ratios = eventOf(race)
       if (ratios) return { ratios, value: 1, open: 0 }
       if (race.isNegligible) return { ratios: race.end, value: 0, open: 1 }
-      if (race.isUnfinished) return { ratios: race.end, value: 0, open: race.catchUpChance }
+      // A majority gets the most work in the end, however early the budget has ended its race.
+      if (race.isUnfinished && (wasRefused || hashShare < 0.5))
+        return { ratios: race.end, value: 0, open: race.catchUpChance }
       const rest = race.wasRefused ? 0 : race.catchUpChance
       if (wasRefused) return { ratios: race.end, value: 0, open: rest }
       return { ratios: race.end, value: isReversal ? rest : 0, open: 0 }
