@@ -1,4 +1,4 @@
-import { percentText } from '../base/quantity.ts'
+import { percentText, pluralize } from '../base/quantity.ts'
 import { policyParameters } from './built-in-policies.ts'
 import { uncleChoices } from './chosen-uncles.ts'
 import { patternDigits, timestampLies } from './false-timestamps.ts'
@@ -60,23 +60,25 @@ function doubleSpendText(publishesAt = 0): string {
   return `publishes its branch ${when} although it loses, and goes on mining it in public`
 }
 
-/** `dates its blocks in a cycle (1 as late as is valid, then 4 as early as is valid)`. */
+/** `dates its blocks in a cycle (1 block as late as is valid, then 4 blocks as early as is valid)`. */
 function patternText(parameters: Strategy['parameters']): string {
   const {
     attackPattern = policyParameters.attackPattern.initial,
     attackStep = policyParameters.attackStep.initial,
     attackRepeat = 1,
   } = parameters
-  const step = `${attackStep} interval${attackStep === 1 ? '' : 's'}`
+  const step = pluralize(attackStep, 'interval')
   const texts: { readonly [digit: string]: string } = {
     [patternDigits.earliest]: 'as early as is valid',
     [patternDigits.afterParent]: 'just after the parent',
-    [patternDigits.clock]: 'truthfully',
-    [patternDigits.stepAhead]: `${step} after the parent`,
-    [patternDigits.stepBack]: `${step} before the parent`,
+    [patternDigits.clock]: 'at the true time',
+    [patternDigits.stepAhead]: `at ${step} after the parent`,
+    [patternDigits.stepBack]: `at ${step} before the parent`,
     [patternDigits.latest]: 'as late as is valid',
   }
   const runs = String(attackPattern).match(/(\d)\1*/g) ?? []
-  const parts = runs.map((run) => `${run.length * attackRepeat} ${texts[run.charAt(0)]}`)
+  const parts = runs.map(
+    (run) => `${pluralize(run.length * attackRepeat, 'block')} ${texts[run.charAt(0)]}`,
+  )
   return `dates its blocks in a cycle (${parts.join(', then ')})`
 }

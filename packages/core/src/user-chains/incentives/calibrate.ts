@@ -51,6 +51,7 @@ export function calibrate(
     return Math.abs(value - hashShare) <= unfairMargins * margin + negligible
   }
   const { rules } = study
+  const isRetargeted = settling.settlingBlocks !== 0 || settling.startUpBlocks > 0
   return {
     ...probeRules(rules),
     ...settling,
@@ -58,7 +59,7 @@ export function calibrate(
     isFair: !rules.hasReadMaker && isFairTo(largeShare, large) && isFairTo(smallShare, small),
     rewardsVary,
     // A retarget reads only a few timestamps, and in a short run none of those may be the attacker's.
-    readsTimestamps: reactsToLies || settling.settlingBlocks !== 0 || rules.hasReadTimestamp,
+    readsTimestamps: reactsToLies || isRetargeted || rules.hasReadTimestamp,
     readsMaker: rules.hasReadMaker,
   }
 }

@@ -62,7 +62,8 @@ test.each<[string, ChainRules]>([
     },
   ],
 ])('the time warp fails against %s', (_, rules) => {
-  expect(violationsOf(rules)).toEqual([])
+  // With so short a period, a selfish miner can slow the chain down. That is no time warp.
+  expect(violationsOf(rules).filter(({ failure }) => failure !== 'slow')).toEqual([])
 })
 
 test('without a limit on timestamps, one date from a small miner slows the chain', () => {

@@ -64,9 +64,9 @@ const excluding = (lie: Lie) => withChoices(selfishMining, { ...lie, attackExclu
  */
 const attackers = {
   majority: { strategyOf: excluding, shares: majorityShares, searchedLies: 40, budgetShare: 0.45 },
+  minority: { strategyOf: publishing, shares: minorityShares, searchedLies: 10, budgetShare: 0.45 },
   // With 45% of the hash power, a selfish miner makes two thirds of the blocks, and so of the timestamps.
-  selfish: { strategyOf: withholding, shares: minorityShares, searchedLies: 10, budgetShare: 0.5 },
-  minority: { strategyOf: publishing, shares: minorityShares, searchedLies: 10, budgetShare: 0.85 },
+  selfish: { strategyOf: withholding, shares: minorityShares, searchedLies: 10, budgetShare: 0.85 },
 }
 type AttackerKind = keyof typeof attackers
 
@@ -90,8 +90,8 @@ export function attackPace(study: Study, only?: Strategy): PaceAttacks {
   const lies = { minority: [] as Lie[], alone: [] as Lie[] }
   if (isSearched) {
     const alone = search.searchAs('majority')
-    search.searchAs('selfish')
     const minority = search.searchAs('minority')
+    if (!study.violations.some(({ hashShare }) => hashShare < 0.5)) search.searchAs('selfish')
     lies.alone = fastestLie(alone, minUsefulSpeed.alone)
     lies.minority = fastestLie(minority, minUsefulSpeed.minority)
     // If the fork choice counts blocks, a minority can win with a branch whose difficulty it has lowered.

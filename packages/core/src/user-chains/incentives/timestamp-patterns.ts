@@ -10,9 +10,9 @@ export type Lie = Partial<PolicyChoices>
 const { earliest, afterParent, stepAhead, latest } = patternDigits
 const allDigits = Object.values(patternDigits)
 
-/** The lies that are no cycle of digits. */
+/** The lies that are no cycle of digits, with the simplest first, since a report shows the first that works. */
 export const namedLies: readonly Lie[] = (
-  ['timeWarp', 'inTurn', 'latest', 'once', 'earliest'] as const
+  ['once', 'latest', 'timeWarp', 'inTurn', 'earliest'] as const
 ).map((name) => ({ attackTimestamps: timestampLies[name] }))
 
 /** Real rules limit a solve time to six or seven intervals. */
