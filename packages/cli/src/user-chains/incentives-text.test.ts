@@ -85,7 +85,7 @@ test('it gives the lowest threshold, and the gain of an attack only where it pay
     ],
   })
   expect(linesOf(text)[1]).toContain(
-    'The best attack that we found pays from 25% of the hash power (it loses at 24%).',
+    'The best attack that we found pays from 25% of the hash power (and loses at 24%).',
   )
   expect(text).toMatch(/^ +40% +40% +49\.00% \(\+2[23]%\) +no gain$/m)
 })

@@ -20,6 +20,8 @@ export interface Call {
   readonly isLocal?: boolean
   /** Replaces the client's timeout for this call. */
   readonly timeoutMs?: number | undefined
+  /** Called for each attempt that has failed but may have had an effect. */
+  readonly onUnknownAttempt?: () => void
   /** For error messages: `put handshake`. */
   readonly what: string
 }

@@ -84,7 +84,7 @@ export class RetryingChannel implements Channel {
    * @returns undefined if the session has expired, and no attempt can have been applied
    */
   async #retry(
-    { method, request, effect, what, isLocal }: Call,
+    { method, request, effect, what, isLocal, onUnknownAttempt }: Call,
     deadlineMs: number,
     nextId?: () => RequestId,
   ): Promise<Uint8Array | undefined> {
@@ -106,7 +106,10 @@ export class RetryingChannel implements Channel {
       } catch (error) {
         if (!(error instanceof CallError)) throw error
         const failure = target ? this.#route.failed(target, error) : failureOf(error)
-        if (target && failure === 'unknown' && effect !== 'read') mayHaveApplied = true
+        if (target && failure === 'unknown' && effect !== 'read') {
+          mayHaveApplied = true
+          onUnknownAttempt?.()
+        }
         const isUnsafe = mayHaveApplied && (!isRetryable || failure === 'session expired')
         if (isUnsafe || !(await this.#pause(failure, attempt, deadlineMs))) {
           throw finalError(what, error, mayHaveApplied)

@@ -66,6 +66,8 @@ export async function submitTransaction(
 ): Promise<TransactionReceipt> {
   if (awaits !== 'included' && awaits !== 'final')
     throw new BadRequestError("awaits must be 'included' or 'final'")
+  // After an attempt with an unknown outcome, a node may know the transaction from this very call.
+  let mayBeOwn = false
   const call: Call = {
     method: submitMethod,
     request: submitRequest.encode({
@@ -75,6 +77,9 @@ export async function submitTransaction(
     }),
     effect: 'idempotent',
     isLocal: true,
+    onUnknownAttempt() {
+      mayBeOwn = true
+    },
     what: 'submit',
   }
   const startMs = performance.now()
@@ -94,8 +99,10 @@ export async function submitTransaction(
       })
     const { block, isFinal, intervalMs, refusal, undoneBlock, wasKnown } =
       submitResponse.decode(response)
+    // A node that had the block would name it as undone. So this is another node, and its branch may lose.
+    if (refusal && receipt && !undoneBlock) throw disputedError(receipt, refusal)
     if (refusal) throw new TransactionRefusedError(refusal, undoneBlock)
-    if (!isAccepted) isRepeat = wasKnown
+    if (!isAccepted) isRepeat = wasKnown && !mayBeOwn
     receipt = block && {
       block,
       isFinal,
@@ -127,4 +134,10 @@ function unfinishedError(
   return new UnknownOutcomeError(`${state}: submit the same transaction again to keep waiting`, {
     cause,
   })
+}
+
+function disputedError({ block }: TransactionReceipt, refusal: string): UnknownOutcomeError {
+  return new UnknownOutcomeError(
+    `one node has included the transaction at height ${block.height}, but another node refuses it (${refusal}): it may still become final, so submit the same text again later`,
+  )
 }

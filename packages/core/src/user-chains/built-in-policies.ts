@@ -3,7 +3,7 @@ import {
   optimalSelfishMining,
   type SelfishMiningPolicy,
 } from '../protocols/nakamoto/checks/attacks/selfish-mining-policy.ts'
-import type { Race } from './attacker.ts'
+import { completeBlock, Race } from './attacker.ts'
 import { chosenUncles } from './chosen-uncles.ts'
 import type { MiningPolicy, MiningRace } from './declaration.ts'
 import { falseTimestamps } from './false-timestamps.ts'
@@ -44,6 +44,11 @@ export const policyParameters = {
     'probability',
   ),
   attackExcludes: choice('1 never to mine on an honest block, which takes a majority', 0, 1),
+  attackReplaces: choice(
+    '1 to mine a sibling of the latest honest block, if the sibling would replace it',
+    0,
+    1,
+  ),
   attackConfirmations: choice(
     'double spend: win no race before the honest branch is this long; 0: no double spend',
     0,
@@ -72,6 +77,13 @@ export const policyParameters = {
     ...choice('how long each digit of attackPattern lasts', 1, 1e6, 'blocks'),
     minimum: 1,
   },
+  attackPeriod: choice(
+    'the length of the cycle, which the last digit of attackPattern fills; 0: as long as the digits',
+    0,
+    1e6,
+    'blocks',
+  ),
+  attackPhase: choice('a height at which the cycle of attackPeriod begins', 0, 1e6, 'blocks'),
   attackUncles: choice(
     '0 to cite all uncles, 1 for only its own, 2 for none, 3 for any of its blocks that valid accepts',
     0,
@@ -85,8 +97,8 @@ export type PolicyChoices = ParameterValues<typeof policyParameters>
 const maxBranchBlocks = 60
 
 export function builtInPolicy(rules: Rules, choices: PolicyChoices): MiningPolicy {
-  const act = actionsOf(rules, choices)
   const timeMs = falseTimestamps(rules, choices)
+  const act = choices.attackReplaces ? replacingActions(rules, timeMs) : actionsOf(rules, choices)
   const uncles = chosenUncles(rules, choices.attackUncles)
   return { ...(act && { act }), ...(timeMs && { timeMs }), ...(uncles && { uncles }) }
 }
@@ -98,6 +110,19 @@ function actionsOf(rules: Rules, choices: PolicyChoices): MiningPolicy['act'] {
   if (attackOptimalFor > 0)
     return optimalActions(attackOptimalFor, rules.parameters.attackGamma ?? 0)
   return attackWithholds ? (race) => withhold(race as Race, choices) : undefined
+}
+
+/** Withholds nothing. In Ethereum, this was the attack Uncle Maker (Yaish, Stern and Zohar 2023). */
+function replacingActions(rules: Rules, timeMs: MiningPolicy['timeMs']): MiningPolicy['act'] {
+  return (race) => {
+    const { own, others, tip, head, view } = race as Race
+    if (own > 0) return race.canOverride ? 'override' : 'adopt'
+    if (others > 1) return 'adopt'
+    const sibling = rules.newBlock(tip, 0, view.nowMs, 0.5)
+    completeBlock(rules, timeMs ? { timeMs } : {}, sibling, view)
+    const withSibling = new Race(rules, { tip: sibling, secret: [sibling] }, head, view, true)
+    return withSibling.canOverride ? 'wait' : 'adopt'
+  }
 }
 
 function doubleSpend(race: MiningRace, { attackConfirmations, attackPublishesAt }: PolicyChoices) {

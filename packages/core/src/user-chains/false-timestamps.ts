@@ -31,6 +31,8 @@ interface TimestampChoices {
   readonly attackPattern: number
   readonly attackStep: number
   readonly attackRepeat: number
+  readonly attackPeriod: number
+  readonly attackPhase: number
 }
 
 /** The attacker asks for the time of the genesis block, and gets the earliest valid timestamp. */
@@ -64,8 +66,14 @@ export function falseTimestamps(rules: Rules, choices: TimestampChoices): Mining
 function patternTimestamps(choices: TimestampChoices, intervalMs: number): MiningPolicy['timeMs'] {
   const digits = Array.from(String(choices.attackPattern), Number)
   const [lieMs, stepMs] = [choices.attackMaxLie * intervalMs, choices.attackStep * intervalMs]
+  const { attackRepeat: repeat, attackPeriod: period, attackPhase: phase } = choices
+  const indexAt = (height: number) => {
+    if (period === 0) return Math.floor((height - 1) / repeat) % digits.length
+    const position = (height + period - (phase % period)) % period
+    return Math.min(Math.floor(position / repeat), digits.length - 1)
+  }
   return ({ height, timeMs }, { nowMs }) => {
-    switch (digits[Math.floor(height / choices.attackRepeat) % digits.length]) {
+    switch (digits[indexAt(height + 1)]) {
       case patternDigits.earliest:
         return heldBackMs
       case patternDigits.afterParent:

@@ -45,6 +45,8 @@ export function strategyText({ attack, parameters }: Strategy): string {
 function withholdingText(parameters: Strategy['parameters']): string {
   const { attackExcludes, attackOptimalFor, attackWithholds = 1, attackTieOdds } = parameters
   if (parameters.attackConfirmations) return doubleSpendText(parameters.attackPublishesAt)
+  if (parameters.attackReplaces)
+    return 'mines a sibling of the latest honest block whenever the sibling would replace it'
   if (attackExcludes) return 'mines only on its own blocks'
   if (attackOptimalFor)
     return 'mines selfishly, with the policy that is optimal under Bitcoin’s rules'
@@ -66,6 +68,7 @@ function patternText(parameters: Strategy['parameters']): string {
     attackPattern = policyParameters.attackPattern.initial,
     attackStep = policyParameters.attackStep.initial,
     attackRepeat = 1,
+    attackPeriod = 0,
   } = parameters
   const step = pluralize(attackStep, 'interval')
   const texts: { readonly [digit: string]: string } = {
@@ -77,8 +80,11 @@ function patternText(parameters: Strategy['parameters']): string {
     [patternDigits.latest]: 'as late as is valid',
   }
   const runs = String(attackPattern).match(/(\d)\1*/g) ?? []
-  const parts = runs.map(
-    (run) => `${pluralize(run.length * attackRepeat, 'block')} ${texts[run.charAt(0)]}`,
-  )
+  const lengths = runs.map((run) => run.length * attackRepeat)
+  const filling = Math.max(0, attackPeriod - lengths.reduce((sum, length) => sum + length))
+  const parts = runs.map((run, i) => {
+    const blocks = (lengths[i] as number) + (i === runs.length - 1 ? filling : 0)
+    return `${pluralize(blocks, 'block')} ${texts[run.charAt(0)]}`
+  })
   return `dates its blocks in a cycle (${parts.join(', then ')})`
 }

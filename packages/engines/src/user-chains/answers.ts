@@ -88,7 +88,8 @@ function paceAttacksText({ paceAttacks, policy }: IncentivesReport): string {
 function measuredText(question: Question, report: IncentivesReport): string {
   if (report.pace.steady.lost) return lostPace
   if (question === 'cheating') return cheatingAnswer(report)
-  return report.payments ? paymentsAnswer(report.payments) : ''
+  const ties = report.gamma > 0 ? ' These chances are for γ = 0.' : ''
+  return report.payments ? paymentsAnswer(report.payments) + ties : ''
 }
 
 /** The violation in one sentence. */

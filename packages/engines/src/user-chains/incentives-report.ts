@@ -157,7 +157,7 @@ function limitsOf({ pace, calibration, paceAttacks, cheating, payments }: Found)
       payments: payments?.isCutShort,
     }),
     unanswered: where({
-      pace: isUncalibrated || (paceAttacks?.isCutShort && paceAttacks.tried === 0),
+      pace: isUncalibrated || (paceAttacks?.isUnanswered && paceAttacks.violations.length === 0),
       cheating: isUncalibrated || (hasGaps && thresholds.length === 0),
     }),
   }

@@ -43,7 +43,7 @@ const isChainIntact = ({ violations, unconfirmed }: IncentivesReport) =>
 function precisionText({ thresholds, attacks }: IncentivesReport, metric: Metric): string {
   if (thresholds[metric] === minHashShare) return ' (the least that was tried)'
   const losesAt = attacks[metric]?.losesAt
-  return losesAt ? ` (it loses at ${shareText(losesAt)})` : ' (and perhaps with less)'
+  return losesAt ? ` (and loses at ${shareText(losesAt)})` : ' (and perhaps with less)'
 }
 
 /** What the search assumed about the network. */
@@ -60,7 +60,8 @@ export function thresholdText(report: IncentivesReport, metric: Metric): string 
   const result =
     found === null ? nothing : `pays from ${shareText(found)}${precisionText(report, metric)}`
   if (metric === 'share') return result
-  if (settlingBlocks === null) return 'not measured, because the difficulty did not settle'
+  if (settlingBlocks === null)
+    return 'not measured, because the difficulty did not settle within the budget'
   if (settlingBlocks === 0)
     return `${result}; the difficulty does not react to the time between blocks`
   const time = settlingBlocks === 1 ? 'one block' : `about ${formatInteger(settlingBlocks)} blocks`

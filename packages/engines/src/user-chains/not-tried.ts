@@ -32,6 +32,7 @@ export function notTried(
       'choosing by its reward which block to withhold or to fork, as in fee sniping: write that as a policy',
     rules.readsMaker &&
       `an attacker that mines under several names, and other sizes of honest miners: here there are ${nodes - 1}, with equal hash power`,
+    gamma > 0 && 'double spending by an attacker that wins ties, whose chances are higher',
     'double spending with more than one block mined in advance',
     'several attackers at once',
   ]

@@ -48,7 +48,12 @@ export function paceAnswer({ steady, steps, hopping, unfinished }: PaceReport): 
 function hoppingSentence(hopping: Hopping | null, unfinished: PaceReport['unfinished']): string {
   if (!hopping) return unfinished.includes('hopping') ? '' : ` With a hopping miner, ${runsAway}.`
   const loss = percentText(hopping.steadyLoss.value, { significantDigits: 2 })
-  return ` A hopping miner swings the difficulty by a factor of ${swingText(hopping)}, and costs the steady miners ${loss}.`
+  const factor = swingText(hopping)
+  const swings =
+    factor === '1'
+      ? 'hardly moves the difficulty'
+      : `swings the difficulty by a factor of ${factor}`
+  return ` A hopping miner ${swings}, and costs the steady miners ${loss}.`
 }
 
 const swingText = ({ swing }: Hopping) =>

@@ -58,6 +58,10 @@ export function searchPaymentAttacks(
   const { declared } = settings.history.rules
   const search = new PaymentSearch(settings, scope, random)
   search.measure([secretBranch], budget.part(budgetShares.secretBranch))
+  const finalIndex = settings.depths.indexOf(settings.history.finalDepth ?? 0)
+  const isFinalByDepth = search.best.every(
+    ({ final, byDepth }) => final && final.value === byDepth[finalIndex]?.value,
+  )
   const { latest, earliest, timeWarp } = timestampLies
   const lies: Partial<PolicyChoices>[] = [latest, earliest, timeWarp].map((attackTimestamps) => ({
     attackTimestamps,
@@ -77,10 +81,11 @@ export function searchPaymentAttacks(
     const later = laterMomentsOf(settings).flatMap(publishing)
     search.measure(search.helpful(later, budget.part(budgetShares.trials)), budget.part(1))
   }
-  return {
-    attackers: withOrderedBounds(search.best),
-    isCutShort: search.isCutShort,
-  }
+  const attackers = search.best.map((one) => {
+    const byDepth = inOrder(one.byDepth)
+    return { ...one, byDepth, final: isFinalByDepth ? (byDepth[finalIndex] as Chance) : one.final }
+  })
+  return { attackers: withOrderedBounds(attackers), isCutShort: search.isCutShort }
 }
 
 /** In confirmations: early, half-way to the final block, when that is due, and at the greatest depth. */
@@ -183,7 +188,7 @@ function greaterOf(before: ReversalChances, added: ReversalChances): ReversalCha
   const isBetter = judged(added).low > minTrialGain * (judged(before).value ?? 0)
   return {
     hashShare: before.hashShare,
-    byDepth: inOrder(before.byDepth.map((one, i) => greater(one, added.byDepth[i] as Chance))),
+    byDepth: before.byDepth.map((one, i) => greater(one, added.byDepth[i] as Chance)),
     final: before.final && greater(before.final, added.final as Chance),
     split: greater(before.split, added.split),
     strategy: isBetter ? added.strategy : before.strategy,

@@ -141,3 +141,24 @@ test('a fork choice that reads the whole tree gets shorter races', () => {
 test('a mistake in a rule is a RuleError', () => {
   expect(() => study({ head: (current) => current }, [0.1])).toThrow(RuleError)
 })
+
+test('if uncles add weight, the attacker cites the honest blocks', () => {
+  const weightOf = (tip: Block, fork: Block) =>
+    tip.latest(tip.height - fork.height).reduce((sum, { uncles }) => sum + 1 + uncles.length, 0)
+  const rules: ChainRules = {
+    uncles(parent, { children }) {
+      const chain = parent.latest(12)
+      const known = [...chain, ...chain.flatMap(({ uncles }) => uncles)]
+      const stale = known.flatMap((one) => [...children(one.parent), ...children(one)])
+      return [...new Set(stale)].filter(
+        (one) => !known.includes(one) && one.height > parent.height - 6,
+      )
+    },
+    head(current, added) {
+      const fork = current.commonAncestor(added)
+      return weightOf(added, fork) > weightOf(current, fork) ? added : current
+    },
+  }
+  const [attacker] = study(rules, [0.1], 1, 3_000).attackers
+  expect(attacker?.at(6).low).toBeGreaterThan(3 * rosenfeldProbability(0.1, 6))
+})

@@ -10,6 +10,7 @@ import {
   nextFindMs,
   steadyMiners,
 } from '../miner-group.ts'
+import { ViewOfMaker } from '../rule-arguments.ts'
 import { BranchMiners } from './branch-miners.ts'
 import { drawBase, type History } from './history.ts'
 import { allOf, type Fork, type FoundBlock, Observer } from './observer.ts'
@@ -97,7 +98,9 @@ class PaymentRace {
     const others = equalMiners(rules, 1 - hashShare, firstHonestNode)
     this.#honest = new BranchMiners(fork, fork.honest, others, { other: this.#published })
     const own = steadyMiners([hashShare], attackerNode)
-    this.#attacker = new BranchMiners(fork, fork.secret, own, { policy })
+    this.#attacker = new BranchMiners(fork, fork.secret, own, {
+      policy: citingBothBranches(fork, policy),
+    })
     this.#atMs = base.data as number
     this.outcome = {
       undone: [],
@@ -254,6 +257,21 @@ class PaymentRace {
     const chance = pow(hashShare / (1 - hashShare), Math.floor(behind + workTolerance) + 1)
     return chance * maxRatio > 1 ? chance : 0
   }
+}
+
+/**
+ * The attacker may cite honest blocks as uncles, which matters if uncles add weight. Its other rules see only its own
+ * branch, since a checkpoint in the rule `valid` would keep it from mining at all.
+ */
+function citingBothBranches(fork: Fork, policy: MiningPolicy): MiningPolicy {
+  const { rules } = fork
+  if (!rules.declared.uncles) return policy
+  const observer = new Observer(fork, [allOf(fork.secret), allOf(fork.honest)])
+  const uncles: MiningPolicy['uncles'] = (parent, { nowMs, maker }) => {
+    const view = new ViewOfMaker(observer.viewAt(nowMs), maker)
+    return policy.uncles ? policy.uncles(parent, view) : rules.uncles(parent as FoundBlock, view)
+  }
+  return { ...policy, uncles }
 }
 
 /** @throws RuleError */

@@ -22,6 +22,7 @@ export function plainCalibration(intervalMs: number): Calibration {
     settlingBlocks: 0,
     followedBlocks: 0,
     startUpBlocks: 0,
+    retargets: null,
     honestRate: { value: 1 / intervalMs, margin: 0 },
     isFair: true,
     rewardsVary: false,

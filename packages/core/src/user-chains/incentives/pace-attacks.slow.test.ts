@@ -83,3 +83,33 @@ test('a rule that reacts only to a long gap between timestamps is attacked too',
     expect.objectContaining({ failure: 'fast' }),
   )
 })
+
+test.each<[string, (last: Block) => number]>([
+  ['lags by seven blocks', (last) => last.ancestor(7).timeMs],
+  [
+    'takes the median of three',
+    (last) =>
+      last
+        .latest(3)
+        .map(({ timeMs }) => timeMs)
+        .sort((a, b) => a - b)[1] ?? 0,
+  ],
+])('the time warp finds the end of a period that %s', (_, endMsOf) => {
+  const difficulty: ChainRules['difficulty'] = (parent) => {
+    if ((parent.height + 1) % 200 !== 0) return parent.difficulty
+    const tookMs = Math.max(1, endMsOf(parent) - endMsOf(parent.ancestor(197)))
+    return parent.difficulty * Math.min(4, Math.max(1 / 4, 1_970_000 / tookMs))
+  }
+  // This budget ends the search after the time warp.
+  const study = studyOf({ difficulty, valid: afterMedian }, 0, 3e6)
+  attackPace(study)
+  expect(study.violations[0]).toMatchObject({
+    failure: 'fast',
+    strategy: { parameters: { attackPeriod: 200 } },
+  })
+})
+
+test('there is no answer if the budget ends the run of the time warp', () => {
+  const study = studyOf({ difficulty: retarget(1), valid: afterMedian }, 0, 10_000)
+  expect(attackPace(study)).toMatchObject({ tried: 0, isUnanswered: true })
+})

@@ -2,6 +2,7 @@ import { Random } from '../../model/index.ts'
 import { Budget } from '../budget.ts'
 import { policyParameters } from '../built-in-policies.ts'
 import type { ChainDeclaration } from '../declaration.ts'
+import { maxKeptFactor } from '../pace/steady-pace.ts'
 import {
   authorsStrategies,
   honestMining,
@@ -12,7 +13,14 @@ import {
 } from '../strategy.ts'
 import { type Batch, blocksOf } from './lottery.ts'
 import type { Study } from './study.ts'
-import { firstLies, type Lie, namedLies, neighbourOf, randomLie } from './timestamp-patterns.ts'
+import {
+  firstLies,
+  type Lie,
+  namedLies,
+  neighbourOf,
+  randomLie,
+  timeWarpFor,
+} from './timestamp-patterns.ts'
 
 // Attacks whose aim is to change the chain's pace, and not to earn more. Many lies get a short run, and the few that
 // changed the pace most get a long one. The study notes those that break the chain.
@@ -25,6 +33,8 @@ export const maxAttackShare = majorityShares.at(-1) as number
 
 /** Lengths of runs, as multiples of the warm-up and as limits. Bitcoin's time warp takes seven periods to break the chain. */
 const shortRun = { warmUps: 2, minBlocks: 600, maxBlocks: 15_000 }
+/** A rule without retarget periods shows a trend long before it has settled. */
+const trendRun = { ...shortRun, maxBlocks: 2_500 }
 const longRun = { warmUps: 10, minBlocks: 4_000, maxBlocks: 60_000 }
 const longRunLies = 3
 /** The share of an attacker's budget for its short runs. */
@@ -42,10 +52,12 @@ export interface PaceAttack {
 }
 
 export interface PaceAttacks {
-  /** The number of different strategies that were tried. */
+  /** The number of different strategies whose runs were long enough to show a trend. */
   readonly tried: number
   /** Whether the budget ended the search early. */
   readonly isCutShort: boolean
+  /** Whether it has even ended the run of the time warp, or of the one strategy that was asked for. */
+  readonly isUnanswered: boolean
   /** The strategies that were asked for by name, but for which the budget was too small. */
   readonly overBudget: readonly Strategy[]
   /** The fastest of the long runs. */
@@ -98,7 +110,8 @@ export function attackPace(study: Study, only?: Strategy): PaceAttacks {
     for (const lie of lies.alone) search.runLong(excluding(lie), minorityShares.slice(-1), budget)
   }
   const { tried, isCutShort, fastest } = search
-  return { tried: tried.size, isCutShort, overBudget, fastest, lies }
+  const isUnanswered = isSearched ? !search.hasTriedTimeWarp : overBudget.length > 0
+  return { tried: tried.size, isCutShort, isUnanswered, overBudget, fastest, lies }
 }
 
 /** A lie with the speed of its short run. The speed is infinite or 0 if the lie broke the chain. */
@@ -116,6 +129,7 @@ function fastestLie(trials: readonly Trial[], minSpeed: number): Lie[] {
 
 class PaceSearch {
   readonly tried = new Set<string>()
+  hasTriedTimeWarp = false
   isCutShort = false
   fastest: PaceAttack | undefined = undefined
   readonly #study: Study
@@ -137,10 +151,15 @@ class PaceSearch {
     )
     for (const { lie } of breaking) this.#weaken(strategyOf(lie), shares, budget)
     const promising = breaking.length > 0 ? [] : trials.slice(0, longRunLies)
-    for (const [i, { lie }] of promising.entries()) {
+    for (const [i, { lie, speed }] of promising.entries()) {
       const found = this.#study.violations.length
-      // The most promising lie must get a whole run, even if the others then get none.
-      this.runLong(strategyOf(lie), [hashShare], budget.part(i === 0 ? 1 : 1 / 2))
+      // A lie that already speeds the chain up must get a whole run, even if all other attacks then get none.
+      const isWorking = i === 0 && speed > maxKeptFactor
+      this.runLong(
+        strategyOf(lie),
+        [hashShare],
+        isWorking ? this.#study.budget.part(1) : budget.part(1 / 2),
+      )
       if (this.#study.violations.length === found) continue
       this.#weaken(strategyOf(lie), shares, budget)
       break
@@ -155,7 +174,7 @@ class PaceSearch {
       if (typeof run === 'string') return run
       const [blocks, speed] = [blocksOf(run), this.#speedOf(run)]
       if (speed > (this.fastest?.speed ?? 0)) this.fastest = { strategy, hashShare, speed, blocks }
-      return 'measured'
+      return blocks < this.#lengthOf(this.#trendRun) ? 'over budget' : 'measured'
     })
     return !results.includes('over budget')
   }
@@ -171,15 +190,19 @@ class PaceSearch {
 
   #shortRuns(kind: AttackerKind, hashShare: number, budget: Budget): Trial[] {
     const { strategyOf, searchedLies } = attackers[kind]
-    const { calibration, settings, violations } = this.#study
+    const { calibration, settings, rules } = this.#study
     const attackMaxLie = Math.max(
       calibration.maxAheadIntervals,
       policyParameters.attackMaxLie.initial,
     )
     const random = new Random(settings.seed).split(kind)
-    const first = firstLies(Math.min(calibration.settlingBlocks ?? 0, shortRun.maxBlocks))
+    const isMajority = kind === 'majority'
+    const first = [
+      ...(isMajority ? [timeWarpFor(rules, calibration.retargets)] : []),
+      ...firstLies(Math.min(calibration.settlingBlocks ?? 0, shortRun.maxBlocks)),
+    ]
     const searched = Math.ceil(searchedLies * settings.budgetFactor)
-    const scoreOf = ({ speed }: Trial) => (kind === 'majority' ? speed : Math.max(speed, 1 / speed))
+    const scoreOf = ({ speed }: Trial) => (isMajority ? speed : Math.max(speed, 1 / speed))
     const trials: Trial[] = []
     for (let i = 0; i < first.length + 2 * searched; i += 1) {
       const [best] = trials
@@ -187,40 +210,62 @@ class PaceSearch {
       const isRandom = !best || i < first.length + searched
       const next = first[i] ?? (isRandom ? randomLie(random) : neighbourOf(best.lie, random))
       const lie = { ...next, attackMaxLie }
-      if (this.tried.has(keyOf(strategyOf(lie)))) continue
+      const key = keyOf(strategyOf(lie))
+      if (this.tried.has(key)) continue
       this.isCutShort ||= budget.isSpent
       if (budget.isSpent) break
-      const found = violations.length
-      const part = new Budget(Math.min(budget.left, budget.operations / namedLies.length))
-      const run = this.#run(strategyOf(lie), hashShare, shortRun, part)
-      if (run === 'over budget') continue
-      const isFast = violations.length > found && violations.at(-1)?.failure === 'fast'
-      // The second half shows the trend. The batches are in reverse order.
-      const speed =
-        typeof run === 'object'
-          ? this.#speedOf(run.slice(0, 1))
-          : isFast
-            ? Number.POSITIVE_INFINITY
-            : 0
-      trials.push({ lie, speed })
-      trials.sort(
-        (left, right) =>
-          Number(scoreOf(right) > scoreOf(left)) - Number(scoreOf(right) < scoreOf(left)),
+      const isTimeWarp = isMajority && i === 0
+      const operations = Math.min(budget.left, budget.operations / namedLies.length)
+      const part = isTimeWarp ? this.#study.budget.part(1 / 2) : new Budget(operations)
+      const speed = this.#trendOf(
+        strategyOf(lie),
+        hashShare,
+        isTimeWarp ? shortRun : this.#trendRun,
+        part,
       )
+      if (isTimeWarp) this.hasTriedTimeWarp = speed !== undefined && !part.isSpent
+      if (speed === undefined) continue
+      const better = trials.filter((one) => scoreOf(one) >= scoreOf({ lie, speed }))
+      trials.splice(better.length, 0, { lie, speed })
     }
     return trials
   }
 
+  /** The speed in the second half of a short run. Undefined if the budget is too small. */
+  #trendOf(
+    strategy: Strategy,
+    hashShare: number,
+    length: typeof longRun,
+    budget: Budget,
+  ): number | undefined {
+    const { violations } = this.#study
+    const found = violations.length
+    const run = this.#run(strategy, hashShare, length, budget)
+    if (run === 'over budget') return undefined
+    // The batches are in reverse order.
+    if (typeof run === 'object') return this.#speedOf(run.slice(0, 1))
+    return violations[found]?.failure === 'fast' ? Number.POSITIVE_INFINITY : 0
+  }
+
   #run(strategy: Strategy, hashShare: number, length: typeof longRun, budget: Budget) {
-    const { warmUps, minBlocks, maxBlocks } = length
-    const { warmUpBlocks, calibration } = this.#study
-    const wanted = calibration.settlingBlocks === null ? maxBlocks : warmUps * warmUpBlocks
-    const blocks = 2 * Math.ceil(Math.min(maxBlocks, Math.max(minBlocks, wanted)) / 2)
+    const blocks = this.#lengthOf(length)
     const shape = { warmUpBlocks: 0, blocks, batches: 2 }
     const run = this.#study.mine(strategy, hashShare, shape, 'pace', budget)
-    if (run !== 'over budget') this.tried.add(keyOf(strategy))
-    this.isCutShort ||= run === 'over budget' || (typeof run === 'object' && blocksOf(run) < blocks)
+    const reached = run === 'breaks the chain' ? blocks : run === 'over budget' ? 0 : blocksOf(run)
+    if (reached >= this.#lengthOf(this.#trendRun)) this.tried.add(keyOf(strategy))
+    this.isCutShort ||= reached < blocks
     return run
+  }
+
+  get #trendRun(): typeof longRun {
+    const { retargets, startUpBlocks } = this.#study.calibration
+    return retargets || startUpBlocks > trendRun.minBlocks ? shortRun : trendRun
+  }
+
+  #lengthOf({ warmUps, minBlocks, maxBlocks }: typeof longRun): number {
+    const { warmUpBlocks, calibration } = this.#study
+    const wanted = calibration.settlingBlocks === null ? maxBlocks : warmUps * warmUpBlocks
+    return 2 * Math.ceil(Math.min(maxBlocks, Math.max(minBlocks, wanted)) / 2)
   }
 
   #speedOf(batches: readonly Batch[]): number {

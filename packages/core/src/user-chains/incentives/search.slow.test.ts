@@ -158,3 +158,13 @@ test('a small budget gives a wider bracket around the same threshold, and says s
   expect(share?.hashShare).toBeGreaterThan(0.33)
   expect(share?.hashShare).toBeLessThan(0.38)
 })
+
+test('if an earlier timestamp gives a block more work, the attacker replaces honest blocks', () => {
+  const study = studyOf({
+    difficulty: (parent, { timeMs }) => (timeMs - parent.timeMs < 9_000 ? 1.001 : 1),
+    valid: ({ timeMs, parent }, { nowMs }) => timeMs > parent.timeMs && timeMs <= nowMs + 15_000,
+  })
+  const { pays, strategy } = bestOf(study, 0.1, 'share')
+  expect(pays).toBe(true)
+  expect(strategyText(strategy)).toMatch(/mines a sibling .* the earliest valid timestamp/)
+})

@@ -59,6 +59,8 @@ function liesOf(study: Study, patterns: readonly Partial<PolicyChoices>[]): Choi
     attackPattern: attackPattern.initial,
     attackStep: attackStep.initial,
     attackRepeat: attackRepeat.initial,
+    attackPeriod: 0,
+    attackPhase: 0,
   }
   const timestamps: Partial<PolicyChoices>[] = [0, earliest, latest].map((attackTimestamps) => ({
     attackTimestamps,
@@ -111,16 +113,42 @@ export class StrategySearch {
     const climb = (starts: readonly Strategy[], choices: readonly Choice[]) =>
       distinct(metrics.flatMap((metric) => starts.map((one) => this.#climb(one, choices, metric))))
     const lies = this.#lies
+    // Without withholding, a lie may pay for the smallest miner.
+    const open = climb([honestMining], lies)
+    const replacing = this.#replacing(metrics)
     // The best lie for selfish mining may spoil stubborn mining, so the two have separate starts.
     const isStubbornGood = metrics.some(
       (metric) => !this.#beats(selfishMining, allStubborn, metric, clearLeadMargins),
     )
     const selfish = climb(isStubbornGood ? [selfishMining, allStubborn] : [selfishMining], lies)
-    const others = climb([honestMining, ...this.#cautious(), ...this.#optimal()], lies)
+    const others = [
+      ...open,
+      ...replacing,
+      ...climb([...this.#cautious(), ...this.#optimal()], lies),
+    ]
     const stubborn = isThorough ? climb(selfish, [...stubbornness, ...lies]) : []
     // A stubborn strategy may look best in its samples, and break the chain only in the longer runs that confirm it.
     return distinct([...selfish, ...stubborn, ...others, ...this.#breaking]).filter(
       (one) => keyOf(one) !== keyOf(honestMining),
+    )
+  }
+
+  /** The best way to replace honest blocks by their siblings, if the rules ever let a sibling win. */
+  #replacing(metrics: readonly Metric[]): Strategy[] {
+    const study = this.#study
+    const lies = study.calibration.readsTimestamps
+      ? [timestampLies.earliest, timestampLies.latest]
+      : []
+    const working = [0, ...lies].flatMap((attackTimestamps) => {
+      const plain = withChoices(honestMining, { attackTimestamps })
+      const replacing = withChoices(plain, { attackReplaces: 1 })
+      return fingerprintOf(study, replacing) === fingerprintOf(study, plain) ? [] : [replacing]
+    })
+    return metrics.map((metric) =>
+      working.reduce(
+        (best, one) => (this.#beats(one, best, metric, clearLeadMargins) ? one : best),
+        honestMining,
+      ),
     )
   }
 

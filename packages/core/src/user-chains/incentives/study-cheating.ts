@@ -39,7 +39,7 @@ const lastHashShare = hashShareGrid.at(-1) as number
 
 /** The share of the remaining budget that each step may use, in the order of the steps. */
 const budgetShares = {
-  firstSearch: 0.2,
+  firstSearch: 0.25,
   coarseThresholds: 0.15,
   secondSearch: 0.2,
   thresholds: 0.7,

@@ -30,6 +30,7 @@ export interface AttackViolation {
 /** Independent runs of one strategy with one hash share. */
 export interface Sample {
   readonly runs: readonly (readonly Batch[])[]
+  readonly purpose: Purpose
   /** What all of them have cost. */
   readonly operations: number
 }
@@ -55,6 +56,8 @@ export type Purpose = keyof typeof runBlocks
 const minWarmUpsPerRun = 4
 /** Even at a constant difficulty, the first blocks are special: no race is under way. */
 const minWarmUpBlocks = 100
+/** To compare strategies, a run need not wait until a slow difficulty has settled. The budget then allows more of them. */
+const maxSearchSettlingBlocks = 1_000
 /** A run is shortened to this share of the budget, and given up at the greater share. */
 const [runBudgetShare, maxRunBudgetShare] = [1 / 64, 1 / 6]
 /** A loss so rare that a sample has not seen it can still cost about this many blocks (the rule of three). */
@@ -97,9 +100,14 @@ export class Study {
    */
   sample(strategy: Strategy, hashShare: number, purpose: Purpose, count = 1): Sample | Unmeasured {
     const key = `${keyOf(strategy)} ${hashShare} ${purpose}`
-    let sample = this.#samples.get(key) ?? { runs: [], operations: 0 }
+    let sample = this.#samples.get(key) ?? { runs: [], purpose, operations: 0 }
     while (typeof sample === 'object' && sample.runs.length < count) {
-      const { budget, warmUpBlocks } = this
+      const { budget, calibration } = this
+      const maxWarmUp =
+        purpose === 'search'
+          ? calibration.startUpBlocks + maxSearchSettlingBlocks
+          : this.warmUpBlocks
+      const warmUpBlocks = Math.min(this.warmUpBlocks, maxWarmUp)
       const part = new Budget(Math.min(budget.left, maxRunBudgetShare * budget.operations))
       const shape = {
         warmUpBlocks,
@@ -111,7 +119,8 @@ export class Study {
       const run = this.mine(strategy, hashShare, shape, stream, part)
       if (run === 'over budget' && sample.runs.length > 0) break
       if (typeof run === 'string') sample = run
-      else sample = { runs: [...sample.runs, run], operations: sample.operations + part.used }
+      else
+        sample = { runs: [...sample.runs, run], purpose, operations: sample.operations + part.used }
     }
     if (sample === 'over budget') this.overBudget.push(strategy)
     this.#samples.set(key, sample)
@@ -160,11 +169,13 @@ export class Study {
     })
   }
 
-  rewardsPerMs({ runs }: Sample, whose: 'attackerRewards' | 'allRewards'): Measured {
+  rewardsPerMs({ runs, purpose }: Sample, whose: 'attackerRewards' | 'allRewards'): Measured {
     const { settlingBlocks, rewardsVary } = this.calibration
     const batches = independentBatches(runs)
     // The difficulty makes up for a slow batch. If it does so in later batches, the control would hide that noise.
-    const controlsTime = (batches[0] as Batch).blocks >= 2 * (settlingBlocks ?? 0)
+    // The search only chooses strategies, so it can afford margins that are too narrow.
+    const controlsTime =
+      purpose === 'search' || (batches[0] as Batch).blocks >= 2 * (settlingBlocks ?? 0)
     return ratioOfSums(batches, whose, 'elapsedMs', { rewardsVary, controlsTime })
   }
 

@@ -1,6 +1,9 @@
 import type { Random } from '../../model/index.ts'
 import type { PolicyChoices } from '../built-in-policies.ts'
 import { maxPatternLength, patternDigits, timestampLies } from '../false-timestamps.ts'
+import type { Retargets } from '../pace/settling.ts'
+import type { Rules } from '../rules.ts'
+import { lateBlocksOf } from './retarget-probe.ts'
 
 // The family of false timestamps that the attacks on the pace search. A difficulty rule that limits or reorders what
 // it reads can be fooled by a cycle of early and late timestamps, whose length suits the rule's window.
@@ -14,6 +17,17 @@ const allDigits = Object.values(patternDigits)
 export const namedLies: readonly Lie[] = (
   ['once', 'latest', 'timeWarp', 'inTurn', 'earliest'] as const
 ).map((name) => ({ attackTimestamps: timestampLies[name] }))
+
+/** The time warp that suits a rule. A retarget may read other blocks than the last of its period. */
+export function timeWarpFor(rules: Rules, retargets: Retargets | null): Lie {
+  const classic = { attackTimestamps: timestampLies.timeWarp }
+  const late = retargets && lateBlocksOf(rules, retargets)
+  if (!late) return classic
+  const { periodBlocks, height } = retargets
+  if (late.count === 1 && late.phase === height % periodBlocks) return classic
+  const digits = cycleOf(latest, late.count, earliest, late.count + 1)
+  return { ...patternOf(digits), attackPeriod: periodBlocks, attackPhase: late.phase }
+}
 
 /** Real rules limit a solve time to six or seven intervals. */
 const firstStep = 6
@@ -70,10 +84,10 @@ export function randomLie(random: Random): Lie {
   return patternOf(digits, random.pick([2, 3, firstStep, 12, 30]), random.pick([1, 1, 1, 2, 5, 20]))
 }
 
-/** A pattern with one change. A lie that is no pattern gives a random one. */
+/** A pattern with one change. A lie that is no short cycle gives a random one. */
 export function neighbourOf(lie: Lie, random: Random): Lie {
   const { attackPattern, attackStep = firstStep, attackRepeat = 1 } = lie
-  if (attackPattern === undefined) return randomLie(random)
+  if (attackPattern === undefined || lie.attackPeriod) return randomLie(random)
   const digits = Array.from(String(attackPattern), Number)
   const at = random.below(digits.length)
   const scaled = (value: number) =>

@@ -25,6 +25,13 @@ const startUpTolerance = 0.1
 /** If the work of the last two quarters differs by more than this share, the difficulty is still drifting. */
 const maxDrift = 0.02
 
+/** The schedule of a rule that changes the difficulty once per period. */
+export interface Retargets {
+  readonly periodBlocks: number
+  /** The height of the last block of some period. */
+  readonly height: number
+}
+
 /** How long a chain takes to reach its steady state. */
 export interface Settling {
   /** The blocks after a loss of hash power. 0 if the difficulty does not react, and null if it did not settle. */
@@ -33,6 +40,8 @@ export interface Settling {
   readonly followedBlocks: number
   /** The blocks from the genesis block until the difficulty has begun to change, and is near its steady value. */
   readonly startUpBlocks: number
+  /** Null unless the difficulty has changed at regular heights, and not after every block. */
+  readonly retargets: Retargets | null
 }
 
 /**
@@ -44,7 +53,7 @@ export interface Settling {
 export function settlingOf(rules: Rules, budget: Budget): Settling {
   const chain = new HonestChain(rules, new Random(1))
   const maker = Math.min(1, rules.nodes - 1)
-  const { startUpBlocks, periodBlocks } = growToRetarget(chain, maker, budget.part(1 / 2))
+  const { periodBlocks, ...start } = growToRetarget(chain, maker, budget.part(1 / 2))
   const miners = steadyMiners([remainingPower], maker)
   const dropHeight = chain.head.height
   const followed = () => chain.head.height - dropHeight
@@ -59,7 +68,7 @@ export function settlingOf(rules: Rules, budget: Budget): Settling {
     const settlingBlocks = isOff ? null : blocksUntilSteady(chain, followedBlocks, tolerance)
     const isLast = followedBlocks >= maxFollowedBlocks || budget.isSpent || chain.hasRunAway
     if (isLast || (settlingBlocks !== null && settlingBlocks <= followedBlocks / 4))
-      return { settlingBlocks, followedBlocks, startUpBlocks }
+      return { settlingBlocks, followedBlocks, ...start }
   }
 }
 
@@ -79,7 +88,11 @@ function growToRetarget(chain: HonestChain, maker: number, budget: Budget) {
   }
   const { height } = chain.head
   const [first] = retargets
+  const [before = 0, last = 0] = retargets.slice(-2)
+  const isRegular =
+    last - before > 1 && retargets.slice(1).every((one) => (last - one) % (last - before) === 0)
   return {
+    retargets: isRegular ? { periodBlocks: last - before, height: last } : null,
     startUpBlocks: Math.max(first ?? 0, blocksUntilSteady(chain, height, startUpTolerance)),
     periodBlocks: first === undefined ? undefined : Math.ceil(height / retargets.length),
   }

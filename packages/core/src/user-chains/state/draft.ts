@@ -64,6 +64,17 @@ export class Draft {
 }
 
 // `state.alice` would silently be undefined, and a comparison with that is always false.
-const statePrototype = prototypeThatRefuses(
-  (name, known) => `the state has only the methods ${known}: read a key with state.get('${name}')`,
+const refusesReads = prototypeThatRefuses((name, known) =>
+  name in Map.prototype
+    ? `the state has no method ${name}, but only ${known}: keep a total or a list under a key of its own`
+    : `the state has only the methods ${known}: read a key with state.get('${name}')`,
 )
+
+const statePrototype = new Proxy(refusesReads, {
+  set(target, name, value, state) {
+    if (Object.isExtensible(state)) return Reflect.set(target, name, value, state)
+    throw new RangeError(
+      `the state has no members: write a key with state.set('${String(name)}', …)`,
+    )
+  },
+})

@@ -185,3 +185,19 @@ test('a block calls the rules only for its own transactions, even on a deep side
   }
   expect(calls).toHaveLength(301)
 })
+
+test('a rule that is not pure refuses the transaction on a real node, and is a violation in a run', () => {
+  let serial = 0
+  const rules: StateRules<never, number> = { apply: (state, name) => state.set(name, ++serial) }
+  expect(reasonIn(new LoneNode(chainOf(rules)).submit('a'))).toContain(
+    'two calls with the same state',
+  )
+  expect(reportOf(rules).verdict).toBe('violated')
+})
+
+test.each<[(state: object) => unknown, string]>([
+  [(state) => Reflect.set(state, 'bob', 1), "write a key with state.set('bob', …)"],
+  [(state) => Reflect.get(state, 'values'), 'the state has no method values'],
+])('a rule that takes the state for an object or a Map is told what to do', (apply, advice) => {
+  expect(reasonIn(new LoneNode(chainOf({ apply })).submit('a'))).toContain(advice)
+})

@@ -35,7 +35,7 @@ export interface StateNode extends RulesNode, FieldValues<typeof stateFields> {
 export function withState<Class extends typeof RulesNode>(base: Class): Class {
   return class NodeWithState extends withFields(base as typeof RulesNode, stateFields) {
     override propose(command: ChainCommand, request: RequestId): void {
-      const reason = admitIfValid(this, command.transaction)
+      const reason = admitIfValid(this, command.transaction, true)
       if (reason === undefined) super.propose(command, request)
       else this.host.reply(request, transactionRefusal(reason))
     }

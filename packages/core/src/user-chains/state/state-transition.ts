@@ -58,6 +58,31 @@ export class StateTransition {
     }
   }
 
+  /**
+   * Tries a transaction twice without applying it. Nodes do not compare their states, so a rule that is not pure would
+   * make them differ silently.
+   * @returns a reason to refuse the transaction if the two results differ
+   */
+  impurityOf(transaction: Uint8Array): string | undefined {
+    const { before, changes } = this.#target
+    const [first, second] = [0, 1].map(() => {
+      const trial = { before: (key: string) => changes.get(key) ?? before(key), changes: new Map() }
+      const reason = new StateTransition(this.#rules, this.#context, trial, () => {}).apply(
+        transaction,
+      )
+      return JSON.stringify([reason, ...trial.changes])
+    })
+    if (first === second) return undefined
+    const problem =
+      'two calls with the same state had different results, so it uses Math.random, Date or a variable that changes'
+    return shortened(
+      this.#fail(
+        `the rule apply, given ${quoted(textOf(transaction) ?? '')},`,
+        new RangeError(problem),
+      ),
+    )
+  }
+
   /** A payment for which the rule `applyReward` fails is left out, since an invalid block would stop the chain. */
   payRewards(block: Block): void {
     if (!this.#declared.applyReward) return

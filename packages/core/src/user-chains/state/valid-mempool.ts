@@ -17,11 +17,17 @@ interface MempoolNode extends RulesNode {
 }
 
 /** @returns why the rules refuse the transaction. A known transaction and a full mempool are no such reasons. */
-export function admitIfValid(node: MempoolNode, transaction: Uint8Array): string | undefined {
+export function admitIfValid(
+  node: MempoolNode,
+  transaction: Uint8Array,
+  isFromClient = false,
+): string | undefined {
   const { arrivals } = node
   const id = addToMempool(node, transaction)
   if (id === undefined || node.arrivals === arrivals) return undefined
-  const reason = nextTransition(node).apply(transaction)
+  const transition = nextTransition(node)
+  const impurity = isFromClient ? transition.impurityOf(transaction) : undefined
+  const reason = impurity ?? transition.apply(transaction)
   if (reason === undefined) return undefined
   node.mempool.delete(id)
   node.arrivals = arrivals
