@@ -45,6 +45,8 @@ const attackMaxLie = 1_000
 const [trialShare, trialStride] = [0.1, 3]
 /** A trial has many depths at which to be ahead by chance, so it must beat the best attack so far by this factor. */
 const minTrialGain = 1.25
+/** With less than this share of its blocks, a measurement has clearly wider intervals. */
+const cutShortShare = 0.25
 /** The share of the remaining budget for each step. */
 const budgetShares = { secretBranch: 0.45, trials: 0.4, liesThatHelp: 0.5 }
 
@@ -157,9 +159,15 @@ class PaymentSearch {
     const random = this.#random.split(`${keyOf(strategy)} ${hashShare} ${blocks}`)
     try {
       const settings = { ...this.#settings, hashShare, policy }
-      const { chances, hasReadView } = reversalChances(settings, strategy, blocks, random, budget)
+      const { chances, hasReadView, minedBlocks } = reversalChances(
+        settings,
+        strategy,
+        blocks,
+        random,
+        budget,
+      )
       this.hasReadView ||= hasReadView
-      this.isCutShort ||= budget.isSpent && blocks === this.#scope.blocks
+      this.isCutShort ||= blocks === this.#scope.blocks && minedBlocks < cutShortShare * blocks
       return chances
     } catch (error) {
       // A lie that makes a rule fail undoes no payment. The search for cheating reports such a failure.

@@ -66,7 +66,11 @@ export function reversalChances(
   blocks: number,
   random: Random,
   budget: Budget,
-): { readonly chances: ReversalChances; readonly hasReadView: boolean } {
+): {
+  readonly chances: ReversalChances
+  readonly hasReadView: boolean
+  readonly minedBlocks: number
+} {
   const maxRaceOperations = budget.operations / (2 * minRaces)
   const run = (sampler: Sampler) => {
     const part = new Budget(samplerShares[sampler] * budget.operations)
@@ -87,6 +91,9 @@ export function reversalChances(
   return {
     chances: { ...chancesOf(settings, races), strategy, falseTimestamps: lie ?? null },
     hasReadView: races.even.some((race) => race.hasReadView),
+    minedBlocks: Object.values(races)
+      .flat()
+      .reduce((sum, race) => sum + race.blocks + 1, 0),
   }
 }
 

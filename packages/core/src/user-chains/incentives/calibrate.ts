@@ -7,10 +7,10 @@ import { honestMining, type Strategy, selfishMining, withChoices } from '../stra
 import { type Calibration, plainCalibration } from './calibration.ts'
 import type { Batch } from './lottery.ts'
 import { probeRules } from './probe.ts'
-import { negligible, type Sample, Study, type StudySettings } from './study.ts'
+import { negligible, rateHashShare, type Sample, Study, type StudySettings } from './study.ts'
 
 /** The hash shares of the honest miner that is measured. */
-const [largeShare, smallShare] = [0.3, 0.05]
+const [largeShare, smallShare] = [rateHashShare, 0.05]
 /** This relative error of the honest rate moves a threshold of income by less than a tenth of a point. */
 const enoughRateMargin = 0.002
 const maxRuns = 16

@@ -60,6 +60,10 @@ const minWarmUpBlocks = 100
 const maxSearchSettlingBlocks = 1_000
 /** A run is shortened to this share of the budget, and given up at the greater share. */
 const [runBudgetShare, maxRunBudgetShare] = [1 / 64, 1 / 6]
+/** The hash share of node 0 while the rate of all honest rewards is measured. */
+export const rateHashShare = 0.3
+/** The calibration has already measured that rate on a few runs. */
+const minRateRuns = 4
 /** A loss so rare that a sample has not seen it can still cost about this many blocks (the rule of three). */
 const unseenLossBlocks = 3
 
@@ -160,13 +164,27 @@ export class Study {
   }
 
   revenue(sample: Sample, metric: Metric): Measured {
-    const { honestRate, rewardsVary } = this.calibration
-    if (metric === 'income') return ratio(this.rewardsPerMs(sample, 'attackerRewards'), honestRate)
+    const { rewardsVary } = this.calibration
+    if (metric === 'income') {
+      const rate = this.rewardsPerMs(sample, 'attackerRewards')
+      return ratio(rate, this.#honestRateBeside(rate, sample.runs.length))
+    }
     const batches = independentBatches(sample.runs)
     return ratioOfSums(batches, 'attackerRewards', 'allRewards', {
       rewardsVary,
       controlsTime: true,
     })
+  }
+
+  /** The calibration's rate, or one from as many runs as the attacker's if it would otherwise cause most of the noise. */
+  #honestRateBeside(rate: Measured, count: number): Measured {
+    const { honestRate } = this.calibration
+    const isPrecise = honestRate.margin / honestRate.value <= rate.margin / rate.value
+    if (isPrecise || count < minRateRuns) return honestRate
+    const sample = this.sample(honestMining, rateHashShare, 'rate', count)
+    const measured =
+      typeof sample === 'object' ? this.rewardsPerMs(sample, 'allRewards') : honestRate
+    return measured.margin < honestRate.margin ? measured : honestRate
   }
 
   rewardsPerMs({ runs, purpose }: Sample, whose: 'attackerRewards' | 'allRewards'): Measured {
