@@ -1,6 +1,5 @@
 import { percentText } from '@quorate/core/base/quantity'
 import { pluralize } from '@quorate/core/experiments'
-import { maxAttackShare } from '@quorate/core/user-chains/incentives/pace-attacks'
 import type { IncentivesReport } from './incentives-report.ts'
 import { cheatingAnswer } from './incentives-wording.ts'
 import { paceAnswer } from './pace-report.ts'
@@ -82,7 +81,7 @@ function paceAttacksText({ paceAttacks, policy }: IncentivesReport): string {
     tried === 1
       ? 'The one attack that we tried did not break'
       : `None of the ${pluralize(tried, 'attack')} that we tried broke`
-  return `${attacks} the pace, with up to ${percentText(maxAttackShare)} of the hash power.`
+  return `${attacks} the pace, except that a majority can slow any chain down.`
 }
 
 function measuredText(question: Question, report: IncentivesReport): string {
