@@ -6,6 +6,7 @@ import { answerWords, faultEventOf, storeResultWords } from '../experiments/word
 import { displayName } from '../model/display-name.ts'
 import { maxOf } from '../model/index.ts'
 import type { Reply } from '../model/output.ts'
+import { ProtocolError } from '../model/protocol-error.ts'
 import type { NodeRoles } from '../model/roles.ts'
 import type { Type } from '../model/schema/type.ts'
 import { noEvent } from '../simulator/causes.ts'
@@ -68,7 +69,12 @@ export function diagramOfRun(
     const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
     return effects.addedTo(diagramOfWatched(watched, selection, broken))
   }
-  const { diagram, selection, diagramOf } = drawnViolation(experiment.plan, world, broken)
+  const violation = drawnViolation(experiment.plan, world, broken)
+  if (!violation)
+    throw new ProtocolError(
+      'the run does not repeat, so it cannot be drawn: take time and randomness from the host',
+    )
+  const { diagram, selection, diagramOf } = violation
   if (diagram.moments.length <= defaultMaxEvents) return diagram
   const events = relevantEvents(diagram, world, selection.events)
   const omitted = `${events.length} of ${(events.at(-1) ?? 0) + 1} events: those that say most about the violation.`
@@ -78,11 +84,13 @@ export function diagramOfRun(
 /**
  * Replays a run, and draws the events that may explain a violation.
  * @param world the same run, with its trace and causes
+ * @returns undefined if the replay ends early, as it may if the protocol is not deterministic
  */
 export function drawnViolation(plan: Plan, world: World, broken: PropertyReport) {
   const requests = requestEventsOf(world, broken.witness)
   const selection = candidateEvents(world, broken.witness?.events ?? [], requests)
   const watched = new WatchedRun(plan, selection.events)
+  if (watched.experiment.world.trace.length <= (selection.events.at(-1) ?? -1)) return undefined
   const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
   if (broken.kind === 'liveness') noteTimers(effects, watched.experiment)
   const diagramOf = (chosen: Selection) =>

@@ -50,7 +50,9 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
   const history = name === 'linearizability' ? historyEvidence(experiment, world) : undefined
   const steps = history?.steps ?? (monitored.length > 0 ? monitored.map(stepOf) : witness.events)
   const shown: PropertyReport = { ...broken, witness: { ...witness, events: steps } }
-  const { diagram, replayed } = drawnViolation(plan, world, shown)
+  const drawn = drawnViolation(plan, world, shown)
+  if (!drawn) return undefined
+  const { diagram, replayed } = drawn
   const invariant = protocol.invariants.find(({ property }) => property === name)
   const correct = replayed.world.correct()
   const states = invariant

@@ -3,7 +3,7 @@ import type { Retargets } from '../pace/settling.ts'
 import { RuleError, type Rules } from '../rules.ts'
 
 /** A retarget may read a block that lags this far, and the median of a few blocks. More late blocks would move the median time. */
-const [maxLagBlocks, maxLateBlocks] = [100, 5]
+const [maxLagBlocks, maxLateBlocks] = [300, 5]
 /** More late blocks, or a greater lag, must lower the difficulty by this further factor. */
 const minGain = 1.02
 

@@ -114,8 +114,11 @@ function shownOf(study: Study, threshold: Threshold | undefined, metric: Metric)
   if (!threshold || threshold.hashShare > lastHashShare) return undefined
   const wanted = Math.max(minShownShare, threshold.hashShare + minShownLead)
   const hashShare = hashShareGrid.find((share) => share >= wanted) ?? lastHashShare
-  const result = measure(study, threshold.strategy, hashShare, metric, study.budget.part(0))
-  return typeof result === 'object' ? result : undefined
+  // If the budget is spent, the coarse search may still have measured the strategy with its first share.
+  return [hashShare, firstHashShare]
+    .filter((share) => share >= threshold.hashShare)
+    .map((share) => measure(study, threshold.strategy, share, metric, study.budget.part(0)))
+    .find((result) => typeof result === 'object')
 }
 
 function pointAt(

@@ -62,7 +62,8 @@ export function studyPace(
   )
   const stepSettings = {
     warmUpBlocks,
-    blocks: 2 * settlingBlocks + minSettlingBlocks,
+    // A step must be followed beyond the next retarget, however far away that is.
+    blocks: Math.max(2 * settlingBlocks, settling.settlingBlocks ?? 0) + minSettlingBlocks,
     steadyIntervalMs: steady.meanIntervalMs,
     operationsPerBlock,
   }

@@ -1,6 +1,10 @@
 import type { StateRules } from '../declaration.ts'
 import { checkKey, isPlainObject, jsonOf } from './stored-value.ts'
 
+/** Two calls in a row often give the same result, so trying the rule twice may not notice these. */
+const impureCall = /\b(Math\.random|Date\.now|performance\.now|new Date)\(\)/
+const commentOrString = /\/\/.*|\/\*[\s\S]*?\*\/|'[^'\n]*'|"[^"\n]*"/g
+
 /** @throws RangeError with a one-line message */
 export function checkStateRules(chain: StateRules): void {
   const { state = {}, transactions } = chain
@@ -9,9 +13,15 @@ export function checkStateRules(chain: StateRules): void {
     throw new RangeError(
       `${needsApply} needs the rule apply(state, transaction), which applies a transaction or refuses it`,
     )
-  for (const rule of ['apply', 'applyReward'] as const)
+  for (const rule of ['apply', 'applyReward'] as const) {
     if (chain[rule]?.constructor.name === 'AsyncFunction')
       throw new RangeError(`the rule ${rule} must not be async: a node cannot wait for a rule`)
+    const [call] = impureCall.exec(String(chain[rule]).replaceAll(commentOrString, '')) ?? []
+    if (call)
+      throw new RangeError(
+        `the rule ${rule} calls ${call}, so each node would get another state: use only the rule's arguments`,
+      )
+  }
   if (!isPlainObject(state))
     throw new RangeError(
       'state must be a plain object with the first keys and values, such as { alice: 100 }',
