@@ -45,10 +45,7 @@ test.each<[object, string]>([
   [{ ...coin, state: new Map() }, 'state must be a plain object'],
   [{ ...coin, state: { a: 1n } }, 'the value of "a" has the BigInt 1n'],
   [{ ...coin, transactions: [] }, 'transactions must be a list of examples'],
-  [
-    { apply: new Function('state', 'state.set("a", Date.now())') },
-    'the rule apply calls Date.now()',
-  ],
+  [{ apply: () => String(Date.now()) }, 'the rule apply calls Date.now()'],
   [{ apply: async () => undefined }, 'must not be async'],
 ])('the declaration %o is refused', (members, message) => {
   expect(() => chainOf(members)).toThrow(message)
