@@ -83,6 +83,8 @@ const serviceCommands = [
   ...everyCommand,
   ...sources('cluster'),
   ...engines('etcd-snapshot', 'service'),
+  'packages/engines/src/chaos/link-proxy.ts',
+  'packages/engines/src/chaos/proxied-links.ts',
   ...cli('service', 'etcd'),
   ...commands('up', 'down', 'node', 'status', 'members', 'submit', 'key-values'),
   ...commands('backup', 'restore', 'recover', 'certificates', 'etcd'),

@@ -90,8 +90,8 @@ export function drawnViolation(plan: Plan, world: World, broken: PropertyReport)
   const requests = requestEventsOf(world, broken.witness)
   const selection = candidateEvents(world, broken.witness?.events ?? [], requests)
   const watched = new WatchedRun(plan, selection.events)
-  if (watched.experiment.world.trace.length <= (selection.events.at(-1) ?? -1)) return undefined
   const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
+  if (watched.experiment.world.trace.length <= (selection.events.at(-1) ?? -1)) return undefined
   if (broken.kind === 'liveness') noteTimers(effects, watched.experiment)
   const diagramOf = (chosen: Selection) =>
     withRequests(effects.addedTo(diagramOfWatched(watched, chosen, broken)), requests)
