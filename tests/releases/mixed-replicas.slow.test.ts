@@ -113,6 +113,11 @@ describe.runIf(releases.every(({ commit }) => hasCommit(commit))).for(releases)(
       for (const flawed of [lone, 0]) {
         const healthy = all.filter((index) => index !== flawed)
         await restart(flawed, { version: 2, isFlawed: true })
+        // A replica that is still catching up could get the command in a snapshot, and never run it.
+        // The read fails if the replica has already diverged while it replayed its log.
+        await at(flawed)
+          .call('read')
+          .catch(() => {})
         await at(1).call('add', 1_000)
         total += 1_000
         await eventually(async () =>
