@@ -62,8 +62,8 @@ export function studyPace(
   )
   const stepSettings = {
     warmUpBlocks,
-    // A step must be followed beyond the next retarget, however far away that is.
-    blocks: Math.max(2 * settlingBlocks, settling.settlingBlocks ?? 0) + minSettlingBlocks,
+    // A step in the middle of a period takes two retargets to correct, however long the period is.
+    blocks: 2 * Math.max(settlingBlocks, settling.settlingBlocks ?? 0) + minSettlingBlocks,
     steadyIntervalMs: steady.meanIntervalMs,
     operationsPerBlock,
   }
