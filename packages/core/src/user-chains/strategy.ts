@@ -26,8 +26,10 @@ export function withChoices(strategy: Strategy, choices: Partial<PolicyChoices>)
 
 export const isAuthors = ({ attack }: Strategy) => attack !== 'cheating'
 
-export function authorsStrategies(chain: Pick<ChainDeclaration, 'policies'>): Strategy[] {
-  return Object.keys(chain.policies ?? {}).map((attack) => ({ attack, parameters: {} }))
+const policiesOf = ({ declared }: Rules) => (declared as ChainDeclaration).policies ?? {}
+
+export function authorsStrategies(rules: Rules): Strategy[] {
+  return Object.keys(policiesOf(rules)).map((attack) => ({ attack, parameters: {} }))
 }
 
 export const keyOf = (strategy: Strategy) => JSON.stringify(strategy)
@@ -37,6 +39,7 @@ export function distinct(all: readonly Strategy[]): Strategy[] {
 }
 
 export function policyOf(rules: Rules, { attack, parameters }: Strategy): MiningPolicy {
-  const { policies } = rules.declared as ChainDeclaration
-  return policies?.[attack] ?? builtInPolicy(rules, parameterValues(policyParameters, parameters))
+  return (
+    policiesOf(rules)[attack] ?? builtInPolicy(rules, parameterValues(policyParameters, parameters))
+  )
 }

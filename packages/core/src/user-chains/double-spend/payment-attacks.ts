@@ -2,7 +2,6 @@ import type { Random } from '../../model/index.ts'
 import { PolicyError } from '../attacker.ts'
 import type { Budget } from '../budget.ts'
 import { type PolicyChoices, policyParameters } from '../built-in-policies.ts'
-import type { ChainDeclaration } from '../declaration.ts'
 import { timestampLies } from '../false-timestamps.ts'
 import { RuleError } from '../rules.ts'
 import {
@@ -34,7 +33,7 @@ export interface PaymentsScope {
 
 type Settings = Omit<RaceSettings, 'policy' | 'hashShare'>
 
-/** A race asks for itself when the branch would win, so the strategy never ends it. */
+/** The race itself checks when the branch would win, so this strategy must never end the race. */
 const secretBranch = withChoices(selfishMining, {
   attackConfirmations: policyParameters.attackConfirmations.maximum,
 })
@@ -48,7 +47,7 @@ const minTrialGain = 1.25
 /** With less than this share of its blocks, a measurement has clearly wider intervals. */
 const cutShortShare = 0.25
 /** The share of the remaining budget for each step. */
-const budgetShares = { secretBranch: 0.45, trials: 0.4, liesThatHelp: 0.5 }
+const budgetShares = { secretBranch: 0.45, trials: 0.4, liesThatHelp: 0.5, publishingAtOnce: 0.7 }
 
 /** @throws RuleError */
 export function searchPaymentAttacks(
@@ -57,7 +56,8 @@ export function searchPaymentAttacks(
   random: Random,
   budget: Budget,
 ): { readonly attackers: readonly ReversalChances[]; readonly isCutShort: boolean } {
-  const { declared } = settings.history.rules
+  const { rules } = settings.history
+  const { declared } = rules
   const search = new PaymentSearch(settings, scope, random)
   search.measure([secretBranch], budget.part(budgetShares.secretBranch))
   const finalIndex = settings.depths.indexOf(settings.history.finalDepth ?? 0)
@@ -74,11 +74,14 @@ export function searchPaymentAttacks(
   const helpful = readsTimestamps ? search.helpful(lying, budget.part(budgetShares.trials)) : []
   // The moment of publishing matters only to rules that look at more than the branch's work.
   const mayPublish = search.best.some((one) => !one.followsMostWork) || search.hasReadView
-  const own = authorsStrategies(declared as ChainDeclaration)
+  const own = authorsStrategies(rules)
   search.measure(helpful, budget.part(mayPublish || own.length > 0 ? budgetShares.liesThatHelp : 1))
   const publishing = (attackPublishesAt: number) =>
     [secretBranch, ...helpful.slice(0, 1)].map((one) => withChoices(one, { attackPublishesAt }))
-  search.measure([...own, ...(mayPublish ? publishing(1) : [])], budget.part(mayPublish ? 0.7 : 1))
+  search.measure(
+    [...own, ...(mayPublish ? publishing(1) : [])],
+    budget.part(mayPublish ? budgetShares.publishingAtOnce : 1),
+  )
   if (mayPublish) {
     const later = laterMomentsOf(settings).flatMap(publishing)
     search.measure(search.helpful(later, budget.part(budgetShares.trials)), budget.part(1))

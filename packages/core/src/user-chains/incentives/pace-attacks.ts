@@ -1,7 +1,6 @@
 import { Random } from '../../model/index.ts'
 import { Budget } from '../budget.ts'
 import { policyParameters } from '../built-in-policies.ts'
-import type { ChainDeclaration } from '../declaration.ts'
 import { maxKeptFactor } from '../pace/steady-pace.ts'
 import {
   authorsStrategies,
@@ -56,7 +55,7 @@ export interface PaceAttacks {
   readonly tried: number
   /** Whether the budget ended the search early. */
   readonly isCutShort: boolean
-  /** Whether it has even ended the run of the time warp, or of the one strategy that was asked for. */
+  /** Whether the budget was too small for the time warp. If no timestamps are searched, for one of the named strategies. */
   readonly isUnanswered: boolean
   /** The strategies that were asked for by name, but for which the budget was too small. */
   readonly overBudget: readonly Strategy[]
@@ -89,7 +88,7 @@ type AttackerKind = keyof typeof attackers
 export function attackPace(study: Study, only?: Strategy): PaceAttacks {
   const { budget, calibration, rules } = study
   const search = new PaceSearch(study)
-  const given = only ? [only] : authorsStrategies(rules.declared as ChainDeclaration)
+  const given = only ? [only] : authorsStrategies(rules)
   // The calibration's short runs may have missed a rule that reacts only to a long gap between timestamps.
   const { difficulty, valid } = rules.declared
   const isSearched = !only && Boolean(calibration.readsTimestamps || difficulty || valid)

@@ -1,5 +1,4 @@
 import type { PolicyChoices } from '../built-in-policies.ts'
-import type { ChainDeclaration } from '../declaration.ts'
 import { authorsStrategies, distinct, type Strategy } from '../strategy.ts'
 import { metrics as allMetrics, type Metric } from './revenue.ts'
 import { StrategySearch } from './search.ts'
@@ -62,16 +61,15 @@ export function studyCheating(
   const { budget, calibration, rules } = study
   const metrics = calibration.settlingBlocks === null ? (['share'] as const) : allMetrics
   const finalists = new Map<number, Strategy[]>()
-  let isSearchCutShort = false
   const searchAt = (hashShare: number, budgetShare: number, isThorough = true) => {
     if (only) return false
     const search = new StrategySearch(study, hashShare, budget.part(budgetShare), patterns)
     finalists.set(hashShare, search.finalists(metrics, isThorough))
     return search.isCutShort
   }
-  const given = only ? [only] : authorsStrategies(rules.declared as ChainDeclaration)
+  const given = only ? [only] : authorsStrategies(rules)
   const candidates = () => distinct([...[...finalists.values()].flat(), ...given])
-  isSearchCutShort = searchAt(firstHashShare, budgetShares.firstSearch, false)
+  let isSearchCutShort = searchAt(firstHashShare, budgetShares.firstSearch, false)
   const coarse = budget.part(budgetShares.coarseThresholds)
   const nearShare = metrics
     .flatMap((metric) => leastPayingOnGrid(study, candidates(), metric, coarse))

@@ -49,7 +49,7 @@ export function rulesOf(chain: ChainDeclaration, { parameters, gamma }: StudySet
 export const negligible = 1e-6
 
 const batchesPerRun = 16
-/** The blocks of one run, by its purpose. They die young, which the garbage collector rewards. */
+/** The blocks of one run, by its purpose. Short runs keep garbage collection cheap. */
 const runBlocks = { search: 12_000, confirm: 24_000, honest: 24_000, rate: 24_000 }
 export type Purpose = keyof typeof runBlocks
 /** A run of a slowly settling chain measures at least this many times the blocks of its warm-up. */
