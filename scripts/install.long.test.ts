@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { describe, test } from 'vitest'
 import { packBeforeAll } from './testing/pack.ts'
 import { installBeforeAll, projectWith, root } from './testing/project.ts'
-import { testNestStarter, testPnpmWorkspace } from './testing/real-projects.ts'
+import { testNestStarter, testPnpmWorkspace, testYarnProject } from './testing/real-projects.ts'
 import { runStarters } from './testing/starters.ts'
 import { testWithRunners } from './testing/test-runners.ts'
 import { usePackage } from './testing/use-package.ts'
@@ -54,6 +54,10 @@ describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 1
 
   test('a pnpm workspace with path aliases runs from its source', async () => {
     await testPnpmWorkspace(await projectWith([], { node: nodeOf('24') }), packed())
+  })
+
+  test('a project with Yarn’s Plug’n’Play runs from its source', async () => {
+    await testYarnProject(await projectWith([], { node: nodeOf('24') }), packed())
   })
 
   describe('in a test suite on Node.js 26', () => {

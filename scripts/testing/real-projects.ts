@@ -82,3 +82,31 @@ export async function testPnpmWorkspace(project: Project, packed: string): Promi
   const command = `../../node_modules/.bin/${testWithRestart}`
   expect(await succeed(project, command, 'mono/apps/server')).toMatch(/held: app\.system\.ts/)
 }
+
+/** Yarn's Plug'n'Play installs no `node_modules`. The server's `tsconfig.json` extends a package, which has its aliases. */
+export async function testYarnProject(project: Project, packed: string): Promise<void> {
+  const devDependencies = { quorate: `file:${packed}`, '@acme/tsconfig': 'file:./tsconfig' }
+  const compilerOptions = { module: 'commonjs', paths: { '~/*': [`\${configDir}/src/*`] } }
+  const settings = {
+    globalFolder: './.yarn/global',
+    enableImmutableInstalls: false,
+    enableTelemetry: false,
+  }
+  write(project, {
+    'app/package.json': JSON.stringify({ name: 'app', devDependencies }),
+    'app/.yarnrc.yml': JSON.stringify(settings),
+    'app/yarn.lock': '',
+    'app/tsconfig/package.json': '{ "name": "@acme/tsconfig", "version": "1.0.0" }',
+    'app/tsconfig/node.json': JSON.stringify({ compilerOptions }),
+    'app/tsconfig.json': '{ "extends": "@acme/tsconfig/node.json" }',
+    'app/src/greeting.ts': "export default 'Hello World!'",
+    'app/src/main.ts': `import { createServer } from 'node:http'
+      import greeting from '~/greeting'
+      createServer((_, response) => response.end(greeting)).listen(Number(process.env.PORT))`,
+    'app/app.system.ts': system('./src/main.ts'),
+  })
+  const yarn = 'npx --yes --package @yarnpkg/cli-dist@4 yarn'
+  await succeed(project, `${yarn} install`, 'app')
+  const withPowerLoss = `${yarn} ${testWithRestart} --fault power-loss:0@1s+0.2s`
+  expect(await succeed(project, withPowerLoss, 'app')).toMatch(/held: app\.system\.ts/)
+}

@@ -154,16 +154,24 @@ test('a workload takes its types from the node without starting it', async () =>
   expect(await testNode(files, 'main.ts', '-w', './w.ts')).toMatchObject({ exitCode: 0 })
 })
 
-test('a test says that dotenv does not find the .env of the project', async () => {
+test('a test warns of the project’s files that a server looks for, unless it creates them', async () => {
   const folder = systemWith(['main.ts'], {
-    'package.json': '{ "dependencies": { "dotenv": "*" } }',
     '.env': 'A=1',
-    'main.ts': `import './server'; ${setAnswer}`,
+    'src/a.entity.ts': '',
+    'data/log': '',
+    'main.ts': `import './server'; import fs from 'node:fs'; ${setAnswer}
+      for (const name of ['.env', 'absent', 'package.json']) fs.readFile(name, () => {})
+      fs.readdir(process.cwd() + '/src/entities', () => {})
+      if (!fs.existsSync('data')) setTimeout(() => fs.mkdirSync('data'), 1_000)`,
   })
-  const { stderr } = await quorateIn(folder, ...withoutFaults)
-  expect(stderr).toMatch(
-    /^dotenv does not find app\/\.env .* put --env-file=\.env before the script/,
-  )
+  const { stdout } = await quorateIn(folder, ...withoutFaults, '--json')
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: 'held',
+    warnings: [
+      expect.stringMatching(/looked for '\.env' .* --env-file before the script/),
+      expect.stringMatching(/looked for 'src' .* its absolute path/),
+    ],
+  })
 })
 
 test('a home folder that cannot be written only costs time', async () => {
@@ -179,7 +187,7 @@ describe('a program that cannot be loaded gets exit code 2, the cause and the re
     ["import '~/absent'", /Cannot find module '.*app\/src\/absent'.*\. Check the path/],
     ["import '@/absent'", /'@\/absent'.*\. Check the alias/],
     ["import { absent } from 'node:fs'; absent()", /export named 'absent'.*\. Check the name/],
-    ['let a = (;', /could not be compiled: Expression expected, at main\.ts:1/],
+    ['let a = (;', /could not be compiled: Expression expected, at main\.ts:1\. Correct/],
     [
       'export {}\nlet a; let a',
       /'a' has already been declared, at main\.ts:2\. Correct the syntax/,
@@ -214,7 +222,7 @@ describe('a program that cannot be loaded gets exit code 2, the cause and the re
     const folder = systemWith(['main.ts'], files, "client: () => import('absent')")
     expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({
       exitCode: 2,
-      stderr: expect.stringMatching(/n1 could not load its program: .*'absent'/),
+      stderr: expect.stringMatching(/client could not load its program: .*'absent'/),
     })
   })
 
@@ -237,6 +245,50 @@ describe('a program that cannot be loaded gets exit code 2, the cause and the re
       exitCode: 2,
       stderr: expect.stringMatching(message),
     })
+  })
+})
+
+const database = `import { once } from 'node:events'; import fs from 'node:fs'; import http from 'node:http'; import net from 'node:net'
+  import { setTimeout as sleep } from 'node:timers/promises'
+  const connect = (host = 'localhost') => once(net.connect(5432, host), 'connect')
+  const retry = (left, host) => connect(host).catch((error) => left ? sleep(3_000).then(() => retry(left - 1, host)) : Promise.reject(error))
+  const listen = (handle = () => {}) =>
+    http.createServer(async (_, response) => { await handle(response); response.end('42') }).listen(Number(process.argv[2]))\n`
+
+function testWithDatabase(main: string, ...faults: string[]) {
+  const folder = systemWith(['main.mjs'], { 'main.mjs': database + main, 'config.json': '{}' })
+  const flags = (faults.length > 0 ? faults : ['loss:0%@0s']).flatMap((one) => ['--fault', one])
+  return quorateIn(folder, ...oneRun, '--for', '8s', ...flags)
+}
+
+describe('a server that lacks what it needs gets exit code 2, the cause and the remedy', () => {
+  const noDatabase = /server tried port 5432, on which no host ever listened.* add a role/
+  test.for<[string, RegExp, ...string[]]>([
+    ['await connect(); listen()', noDatabase],
+    ['await retry(3); listen()', noDatabase],
+    ['await retry(1); listen()', noDatabase, 'kill:0@0s+0.1s'],
+    ['listen(() => connect())', noDatabase],
+    ['await retry(Infinity); listen()', /^quorate: no request succeeds.* tried port 5432/],
+    [
+      "listen(); retry(2, 'db').catch(() => process.exit(1))",
+      /without any request or fault, and printed nothing\. server looked up db,/,
+    ],
+    [
+      "await sleep(7_000); throw new Error('no key')",
+      /without any request or fault: Error: no key/,
+    ],
+    ["listen(() => fs.promises.readFile('config.json'))", /looked for 'config\.json' .* absolute/],
+    [
+      "listen(() => import('absent').catch((error) => { console.error(error); process.exit(1) }))",
+      /could not load its program: .*'absent'.* install/,
+    ],
+    [
+      "listen((response) => import('absent').catch((error) => { console.error(error); response.destroy() }))",
+      /^quorate: no request succeeds.*'absent'.* install/,
+    ],
+  ])('%s', async ([main, message, ...faults]) => {
+    const result = await testWithDatabase(main, ...faults)
+    expect(result).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringMatching(message) })
   })
 })
 
@@ -267,6 +319,20 @@ describe('a failure that the test has caused stays a violation', () => {
       expect(await testNode({ 'main.ts': main }, ...bin.split(' '))).toMatchObject({ exitCode: 1 })
     },
   )
+
+  const telemetry = "await connect('telemetry').catch(console.error); let count = 0"
+  test.for<[string, string, ...string[]]>([
+    ['exits after some requests', `${telemetry}; listen(() => ++count === 20 && process.exit(1))`],
+    ['has a mistake in a timer', `${telemetry}; listen(); await sleep(1_000); null.x`],
+    [
+      'needs a database only after a restart',
+      "if (fs.existsSync('started')) await connect(); fs.writeFileSync('started', ''); listen()",
+      'kill:0@1s+0.1s',
+    ],
+    ['answers no request', 'listen((response) => response.destroy())', 'pause:0@3s+1s'],
+  ])('a server that %s', async ([, main, ...faults]) => {
+    expect(await testWithDatabase(main, ...faults)).toMatchObject({ exitCode: 1 })
+  })
 
   test('a server whose start fails only for some seeds', async () => {
     const main = `import './server'; ${setAnswer}; if (Math.random() < 0.2) throw new Error('a race')`

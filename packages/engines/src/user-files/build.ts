@@ -1,4 +1,5 @@
 /** A build is the JavaScript for one of the user's files, and for all the TypeScript that it imports. */
+import type { PathAliases } from './path-aliases.ts'
 
 export type ModuleFormat = 'module' | 'commonjs'
 
@@ -39,6 +40,8 @@ export interface CompiledFile {
   readonly error?: string
   /** By specifier: the paths of the imports that `tsconfig.json` decides. */
   readonly imports: { readonly [specifier: string]: string }
+  /** For a file that computes a specifier: the aliases of its project. */
+  readonly aliases?: PathAliases | undefined
   /** For an ES module: whether it imports only installed packages, and so runs without our loader. */
   readonly importsOnlyPackages?: boolean
   /** For CommonJS: the names that an ES module can import. */

@@ -1,6 +1,6 @@
 /** The files in which compiled TypeScript is cached. A cache that cannot be used only costs time. */
 import { createHash, randomUUID } from 'node:crypto'
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync, renameSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheFolder, cacheFolderPath } from './cache-folder.ts'
 
@@ -14,11 +14,16 @@ export class CachedFile {
   }
 
   read(): Buffer | undefined {
+    let data: Buffer | undefined
     try {
-      return readFileSync(join(cacheFolderPath('typescript'), this.#name))
+      const path = join(cacheFolderPath('typescript'), this.#name)
+      data = readFileSync(path)
+      // Only the files that were not used for a day are removed.
+      utimesSync(path, new Date(), new Date())
     } catch {
-      return undefined
+      // There is no such file, or it belongs to another user.
     }
+    return data
   }
 
   write(data: string | Buffer, { flush = false } = {}): void {

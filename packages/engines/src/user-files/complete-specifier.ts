@@ -47,7 +47,7 @@ function completePackagePath(specifier: string, parent: string): string {
   return (path && candidates.find((candidate) => resolved(candidate) === path)) || specifier
 }
 
-function isFile(path: string): boolean {
+export function isFile(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false
   } catch {

@@ -17,6 +17,7 @@ import { completeSpecifier, isRelative } from './complete-specifier.ts'
 import { formatBySyntax, hasFormatBySyntax, isTypeScript } from './file-kinds.ts'
 import { isCheckout, isLibraryFile, libraryName } from './library-name.ts'
 import { copyOf, copyQuery } from './module-copies.ts'
+import { aliasedFile } from './path-aliases.ts'
 import type { ProgramScope } from './program-files.ts'
 
 /**
@@ -139,7 +140,8 @@ export function completeImport(
 
 function mappedImport(importer: CompiledFile | undefined, specifier: string): string | undefined {
   const imports = importer?.imports ?? {}
-  return Object.hasOwn(imports, specifier) ? imports[specifier] : undefined
+  if (Object.hasOwn(imports, specifier)) return imports[specifier]
+  return importer?.aliases && aliasedFile(specifier, importer.aliases)
 }
 
 /**

@@ -10,13 +10,13 @@ import {
 } from '@quorate/core/user-systems/index'
 import { UsageError } from '../usage-error.ts'
 import { ProgramBuilds } from '../user-files/program-builds.ts'
-import { envFileWarning } from './env-file-warning.ts'
 import { exitsWithoutInput } from './exits-without-input.ts'
+import { forgetCreatedFiles } from './missing-resources.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
-import { hasBegun, setupErrorOf } from './setup-error.ts'
+import { hasBegun, type SetupError, setupErrorOf } from './setup-error.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
-import { launchOf, type NativeCommand, type ScriptLaunch } from './virtual/launch/launch.ts'
+import type { NativeCommand } from './virtual/launch/launch.ts'
 import { asNodeCommand } from './virtual/launch/node-options.ts'
 import {
   lockstepProgramOf,
@@ -37,7 +37,7 @@ export interface RunnerOptions {
 
 /** How often a run in virtual time lets signals be handled. */
 const sliceMs = 50
-/** How many other seeds are tried after a program has failed to start. */
+/** How many other seeds are tried before a failure counts as a setup error. */
 const maxOtherSeeds = 3
 
 /** Runs plans with one program: in virtual time if an adapter can control it, and otherwise in real time. */
@@ -83,8 +83,6 @@ export class ProgramRunner {
 
   async prepare(): Promise<void> {
     const { program, signal, notify } = this.#options
-    for (const warning of new Set(this.#scripts().flatMap((one) => envFileWarning(one) ?? [])))
-      notify(warning)
     if (this.#options.isRealTime) return
     const adapter =
       typeof program === 'string'
@@ -98,7 +96,7 @@ export class ProgramRunner {
   /**
    * Runs a plan, again in real time if the program escapes its adapter.
    * @param planOf may depend on `isVirtual`
-   * @throws UsageError if the program cannot be loaded, or never gets through its start
+   * @throws UsageError if the program cannot be loaded, never gets through its start, or lacks what it needs
    */
   async run(
     planOf: () => TestPlan,
@@ -107,10 +105,43 @@ export class ProgramRunner {
   ): Promise<TestRun> {
     const run = await this.#runInEitherTime(planOf, listeners, onProgress)
     this.#hasStarted ||= hasBegun(run)
-    const error = setupErrorOf(run, this.#command.directory)
-    if (error && (error.isCertain || (await this.#failsAtEveryStart(run))))
-      throw new UsageError(error.message)
+    const error = await this.#confirmedSetupError(run)
+    if (error) throw new UsageError(error.message)
     return run
+  }
+
+  async #confirmedSetupError(run: TestRun): Promise<SetupError | undefined> {
+    const error = this.#setupErrorOf(run)
+    if (this.#options.signal.aborted && error?.confirmation !== 'none') return undefined
+    if (error === undefined || error.confirmation === 'none') return error
+    if (error.confirmation === 'start')
+      return (await this.#failsAtEveryStart(run)) ? error : undefined
+    return await this.#errorWithoutFaults(run, error.confirmation === 'idle')
+  }
+
+  #setupErrorOf(run: TestRun): SetupError | undefined {
+    const { program } = this.#options
+    const hosts = typeof program === 'string' ? [] : [...program.hosts.values()]
+    const ports = hosts.map(({ settings }) => settings.context.port)
+    return setupErrorOf(run, { directory: this.#command.directory, ports })
+  }
+
+  /** The setup error that a system has with each of several seeds, although no fault strikes it. */
+  async #errorWithoutFaults(failed: TestRun, isIdle: boolean): Promise<SetupError | undefined> {
+    const endMicros = Math.max(
+      failed.plan.endMicros,
+      failed.failure ? failed.timeline.testMicros : 0,
+    )
+    let error: SetupError | undefined
+    for (const plan of plansWithoutFaults(failed.plan)) {
+      const requests = isIdle ? [] : plan.requests
+      const run = await this.runVirtually({ ...plan, requests, endMicros }, {}, () => {})
+      error = this.#setupErrorOf(run)
+      // Even an idle run ends with the final requests.
+      const needsRequest = isIdle && run.clients.history.length > 0
+      if (!error || needsRequest || this.#options.signal.aborted) return undefined
+    }
+    return error
   }
 
   /** A failure that depends on the seed is a race, and one that needs `init` is a bug in its handler. Both are violations. */
@@ -120,17 +151,9 @@ export class ProgramRunner {
       const withinMs = 1_000 + timeline.nowMicros / 1_000
       return exitsWithoutInput(await this.#nativeCommand(), this.#emptyDirectory(), withinMs)
     }
-    // Without delays, a node's asynchronous start ends before its first message arrives.
-    const { delays: _delays, ...withoutDelays } = plan
-    for (let offset = 1; offset <= maxOtherSeeds; offset++) {
-      const other = {
-        ...withoutDelays,
-        seed: plan.seed + offset,
-        requests: [],
-        faults: [],
-        endMicros: 0,
-      }
-      const run = await this.runVirtually(other, {}, () => {}, hasBegun)
+    for (const other of plansWithoutFaults(plan)) {
+      const start = { ...other, requests: [], endMicros: 0 }
+      const run = await this.runVirtually(start, {}, () => {}, hasBegun)
       const hadMessage = run.nodes.get(run.failure?.node ?? '')?.step !== undefined
       if (!run.failure || hasBegun(run) || (hadMessage && !run.connections)) return false
     }
@@ -187,24 +210,15 @@ export class ProgramRunner {
     if (!this.#virtual) throw new Error('the program has no adapter')
     this.#emptyDirectory()
     const proceed = this.#proceeding(onProgress, mustEnd)
-    return await runInVirtualTime(plan, this.#virtual.program, { ...listeners, proceed })
+    const run = await runInVirtualTime(plan, this.#virtual.program, { ...listeners, proceed })
+    forgetCreatedFiles(run, this.#command.directory)
+    return run
   }
 
   close(): void {
     this.#virtual?.close()
     this.#builds.close()
     rmSync(this.#command.directory, removal)
-  }
-
-  /** The user's scripts that Node.js runs. */
-  #scripts(): ScriptLaunch[] {
-    const { program } = this.#options
-    if (typeof program !== 'string')
-      return [...program.hosts.values()].flatMap(({ launch, settings }) =>
-        settings.hasScript ? launch : [],
-      )
-    const launch = launchOf(this.#command)
-    return launch.kind === 'javascript' ? [launch] : []
   }
 
   async #nativeCommand(): Promise<NativeCommand> {
@@ -240,6 +254,12 @@ export class ProgramRunner {
     emptyDirectory(this.#command.directory)
     return this.#command.directory
   }
+}
+
+/** They have no delays either, so that a node's asynchronous start ends before its first message arrives. */
+function plansWithoutFaults({ delays: _delays, ...plan }: TestPlan): TestPlan[] {
+  const seeds = Array.from({ length: maxOtherSeeds }, (_, index) => plan.seed + index + 1)
+  return seeds.map((seed) => ({ ...plan, seed, faults: [] }))
 }
 
 /** A file, or else a program on the `PATH`. */

@@ -1,7 +1,10 @@
 /** Tells a program that cannot be loaded or started from one that fails its test. Only the second gets a verdict. */
+import type { NodeUnderTest } from '@quorate/core/user-systems/harness/node-under-test'
 import type { TestRun } from '@quorate/core/user-systems/index'
+import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { adviceFor } from '../user-files/load-error.ts'
 import { type LastError, lastErrorOf } from './last-error.ts'
+import { type MissingResource, missingResourcesOf } from './missing-resources.ts'
 
 /** Errors that no fault can cause, whenever they occur. */
 const loadErrors = [
@@ -13,31 +16,63 @@ const loadErrors = [
   /^(ModuleNotFoundError|ImportError|IndentationError): /,
   /: error while loading shared libraries: /,
 ]
+const absenceCodes = /\b(ECONNREFUSED|ENOTFOUND|ENETUNREACH|ENOENT)\b/
+const programmingErrors = /^(Type|Range|Reference|Assertion)Error/
+/** A program that gives up may close its servers before it exits. */
+const maxShutdownMicros = 1_000_000
 
 export interface SetupError {
   readonly message: string
-  /** False for a failure at the start, which is a violation if a seed or the first message has caused it. */
-  readonly isCertain: boolean
+  /**
+   * The runs in which it must occur again, since a seed, a fault or a request may have caused it.
+   *
+   * - `none`: it is certain.
+   * - `start`: the start of the nodes, with other seeds.
+   * - `idle`: runs without faults and without requests.
+   * - `requests`: runs without faults.
+   */
+  readonly confirmation: 'none' | 'start' | 'idle' | 'requests'
 }
 
-/** @param directory the parent of the nodes' working directories */
-export function setupErrorOf(run: TestRun, directory: string): SetupError | undefined {
+export interface Setup {
+  /** The parent of the nodes' working directories. */
+  readonly directory: string
+  /** The ports that a system has given to its hosts. */
+  readonly ports: readonly number[]
+}
+
+export function setupErrorOf(run: TestRun, setup: Setup): SetupError | undefined {
   const { failure } = run
-  const node = failure && run.nodes.get(failure.node)
-  const what = failure?.text.slice(failure.node.length + 1) ?? ''
+  if (!failure) return unservedError(run, setup)
+  const node = run.nodes.get(failure.node)
+  const what = failure.text.slice(failure.node.length + 1)
   if (!node || !/^(exited|could not start|could not be started)/.test(what)) return undefined
   const error = lastErrorOf(node.log)
-  // A file in a node's own directory may be missing because of a fault.
-  const isLoadError =
-    loadErrors.some((one) => one.test(error.text)) && !error.text.includes(`'${directory}`)
-  const isCertain = isLoadError && hasEndedProcess(run, error)
-  const isAtStart = !hasBegun(run) && node.starts === 1 && node.peerMessages === 0
-  if (!isCertain && !isAtStart) return undefined
-  const summary = isLoadError
+  const cannotLoad = isLoadError(error, setup)
+  // A peer that is not listening yet is part of the system, and a node has to tolerate its absence.
+  const missing = missingResourcesOf(run).filter(
+    (one) => one.node === node.name && !isHostPort(one, setup),
+  )
+  const confirmation =
+    cannotLoad && hasEndedProcess(run, node, error)
+      ? 'none'
+      : confirmationOf(run, node, error, missing)
+  if (confirmation === undefined) return undefined
+  const when = whenText[confirmation]
+  const summary = cannotLoad
     ? `could not load its program${causeText(error)}`
-    : what.replace(/^exited.*/, (exit) => `${exit} while it was starting${causeText(error)}`)
-  const advice = adviceFor(error.text) ?? startAdvice(run, what)
-  return { message: `${node.name} ${summary.replace(/\.$/, '')}. ${advice}`, isCertain }
+    : what.replace(/^exited.*/, (exit) => `${exit} ${when}${causeText(error)}`)
+  const advice =
+    adviceFor(error.text) ?? missingAdvice(run, missing, error) ?? startAdvice(run, what)
+  const name = new HostNames(run).of(node.name)
+  return { message: `${name} ${summary.replace(/\.$/, '')}. ${advice}`, confirmation }
+}
+
+const whenText = {
+  none: '',
+  start: 'while it was starting',
+  idle: 'even without any request or fault',
+  requests: 'even without any fault',
 }
 
 /** The time of a test counts from when all its nodes are ready. */
@@ -45,19 +80,91 @@ export function hasBegun(run: TestRun): boolean {
   return run.timeline.testMicros > 0
 }
 
+function confirmationOf(
+  run: TestRun,
+  node: NodeUnderTest,
+  error: LastError,
+  missing: readonly MissingResource[],
+): SetupError['confirmation'] | undefined {
+  const lacksService = missing.some(({ kind }) => kind === 'service')
+  const isAlone = node.peerMessages === 0
+  if (!hasBegun(run) && node.starts === 1 && (isAlone || lacksService)) return 'start'
+  if (!run.connections) return undefined
+  const isRecent = error.isUncaught || hasJustLogged(run, node)
+  if (isRecent && missing.some((one) => isAbout(error, one))) return 'requests'
+  return isAlone || (lacksService && !programmingErrors.test(error.text)) ? 'idle' : undefined
+}
+
+/** A system that serves no request has a violation, unless it lacks something that it needs. */
+function unservedError(run: TestRun, setup: Setup): SetupError | undefined {
+  const { history } = run.clients
+  const first = history.find(({ type }) => type !== 'invoke')
+  if (!run.connections || !first || history.some(({ type }) => type === 'ok')) return undefined
+  const missing = missingResourcesOf(run)
+  // A server that waits for a service does not listen, so its own port is missing only as a consequence.
+  const outside = missing.filter((one) => !isHostPort(one, setup))
+  const errors = [...run.nodes.values()].map(({ log }) => lastErrorOf(log))
+  const loadError = errors.find((error) => isLoadError(error, setup))
+  const advice = loadError
+    ? `A host could not load its program${causeText(loadError)}. ${adviceFor(loadError.text) ?? ''}`
+    : missingAdvice(run, outside.length > 0 ? outside : missing, ...errors)
+  if (advice === undefined) return undefined
+  const summary = `no request succeeds, ${whenText.requests}: the first ${first.f} ended with ${first.error}`
+  return { message: `${summary.replace(/\.$/, '')}. ${advice.trim()}`, confirmation: 'requests' }
+}
+
+/** A file in a node's own directory may be missing because of a fault. */
+function isLoadError({ text }: LastError, { directory }: Setup): boolean {
+  return loadErrors.some((one) => one.test(text)) && !text.includes(`'${directory}`)
+}
+
+function isHostPort({ name }: MissingResource, { ports }: Setup): boolean {
+  return ports.includes(Number(name))
+}
+
+function isAbout({ text }: LastError, { name }: MissingResource): boolean {
+  return absenceCodes.test(text) && text.includes(name)
+}
+
+function hasJustLogged({ timeline }: TestRun, { loggedMicros }: NodeUnderTest): boolean {
+  return timeline.nowMicros - loggedMicros <= Math.min(maxShutdownMicros, timeline.testMicros)
+}
+
 /** A program may only log an error, such as that of an optional package, and fail later for another reason. */
-function hasEndedProcess(run: TestRun, { text, isUncaught }: LastError): boolean {
-  if (/Cannot find (package|module)|\[ERR_|^(Compile|Syntax|Reference)Error/.test(text))
-    return isUncaught
-  // Other runtimes do not mark an uncaught error. But if it has occurred before, a node has survived it.
+function hasEndedProcess(run: TestRun, node: NodeUnderTest, error: LastError): boolean {
+  const { text, isUncaught } = error
   const logs = [...run.nodes.values()].map(({ log }) => log).join('')
-  return logs.split(text).length === 2
+  // If the error has occurred before, a node has survived it.
+  const isFirst = logs.split(text).length === 2
+  // Only Node.js marks an uncaught error.
+  if (!/Cannot find (package|module)|\[ERR_|^(Compile|Syntax|Reference)Error/.test(text))
+    return isFirst
+  return isUncaught || (isFirst && hasBegun(run) && node.starts === 1 && hasJustLogged(run, node))
 }
 
 function causeText({ text, location }: LastError): string {
   if (text === '') return ', and printed nothing'
   const hasLocation = location === undefined || /, at \S+:\d+$|imported from/.test(text)
   return `: ${text.replace(/^CompileError: /, '')}${hasLocation ? '' : `, at ${location}`}`
+}
+
+/** Names what an error is about, or else the first few things that were missing. */
+function missingAdvice(
+  run: TestRun,
+  missing: readonly MissingResource[],
+  ...errors: LastError[]
+): string | undefined {
+  const named = missing.find((one) => errors.some((error) => isAbout(error, one)))
+  const distinct = missing.filter((one, i) => missing.findIndex((o) => o.name === one.name) === i)
+  const shown = named ? [named] : distinct.slice(0, 3)
+  if (shown.length === 0) return undefined
+  const names = new HostNames(run)
+  // The advice in a warning is about the names of hosts, such as n0, which must stay.
+  const sentences = shown.map(({ node, warning }) => names.of(node) + warning.slice(node.length))
+  const remedy =
+    "Only the system's own hosts take part in a test: correct the address, or add a role for that service"
+  if (shown.some(({ kind }) => kind === 'service')) sentences.push(remedy)
+  return sentences.join('. ')
 }
 
 function startAdvice({ connections }: TestRun, what: string): string {

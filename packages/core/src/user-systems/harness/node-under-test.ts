@@ -64,6 +64,8 @@ export class NodeUnderTest {
   hasHeardPeer = false
   /** When it got the first client request after which it has printed nothing. */
   silentSinceMicros: Micros | undefined
+  /** @internal When it last wrote to its log, on the timeline's own clock. */
+  loggedMicros: Micros = 0
   /** Since when, on the timeline's own clock, it has been neither down nor paused nor waiting for its disk. */
   runningSinceMicros: Micros | undefined
 
@@ -291,6 +293,7 @@ export class NodeUnderTest {
     this.#context.logged?.(this.name, text)
     if (!this.#context.isService(this)) this.#context.trace.log(this.name, text)
     this.#log += text
+    if (text !== '') this.loggedMicros = this.#context.timeline.nowMicros
     this.#readFacts(text)
     if (this.#log.length <= 2 * maxLogLength) return
     this.#log = this.#log.slice(-maxLogLength)

@@ -29,7 +29,8 @@ export function compile(request: BuildRequest, inputs: Inputs): Build {
     const imports = Object.fromEntries(
       mapped.map(([specifier, target]) => [specifier, target.path]),
     )
-    const file = { format: formats.of(source), ...emitted.get(source), imports }
+    const aliases = source.computesSpecifier ? source.project.aliases : undefined
+    const file = { format: formats.of(source), ...emitted.get(source), imports, aliases }
     if (file.format === 'module')
       return [path, { ...file, importsOnlyPackages: importsOnlyPackages(source) }]
     if (!codes.has(path)) return [path, file]

@@ -7,6 +7,8 @@ export interface ModuleSyntax {
   readonly specifiers: ReadonlySet<string>
   /** Those of them that are in a call of `import()`. */
   readonly dynamicSpecifiers: ReadonlySet<string>
+  /** Whether it imports or resolves something that is not among them. */
+  readonly computesSpecifier: boolean
   /** Whether it has `import` or `export` declarations, and whether any of them is about a value. */
   readonly declarations: 'none' | 'types' | 'values'
   readonly hasTopLevelAwait: boolean
@@ -28,6 +30,7 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
   const dynamicSpecifiers = new Set<string>()
   const uses = { used: new Set<string>(), notNeeded: new Set<string>() }
   const found = {
+    computesSpecifier: false,
     hasTopLevelAwait: false,
     hasImportMeta: false,
     usesCommonJs: false,
@@ -39,7 +42,7 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
     if (specifier && ts.isStringLiteralLike(specifier)) {
       specifiers.add(specifier.text)
       if (isImportCall(ts, node)) dynamicSpecifiers.add(specifier.text)
-    }
+    } else found.computesSpecifier ||= specifier !== undefined || isResolver(ts, node)
     found.hasTopLevelAwait ||= isTopLevel && awaits(ts, node)
     found.hasImportMeta ||= ts.isMetaProperty(node) && node.name.text === 'meta'
     found.usesCommonJs ||= isCommonJsDeclaration(ts, node)
@@ -120,6 +123,13 @@ function specifierOf(ts: Compiler, node: Node): Node | undefined {
 
 function isImportCall(ts: Compiler, node: Node): boolean {
   return ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword
+}
+
+/** Whether this is `require.resolve` or `import.meta.resolve`. */
+function isResolver(ts: Compiler, node: Node): boolean {
+  if (!ts.isPropertyAccessExpression(node) || node.name.text !== 'resolve') return false
+  const owner = node.expression
+  return ts.isMetaProperty(owner) || (ts.isIdentifier(owner) && owner.text === 'require')
 }
 
 function awaits(ts: Compiler, node: Node): boolean {

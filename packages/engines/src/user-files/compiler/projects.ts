@@ -1,14 +1,18 @@
 /** Finds and reads the `tsconfig.json` of each file. */
 import { dirname, join, relative, resolve } from 'node:path'
 import type { CompilerOptions, ParsedCommandLine } from 'typescript'
+import type { PathAliases } from '../path-aliases.ts'
 import { installedTypeScript } from './choose-compiler.ts'
 import type { Inputs } from './inputs.ts'
 import type { Compiler } from './load-compiler.ts'
+import { withPlugAndPlay } from './plug-n-play.ts'
 
 export interface Project {
   /** Absent for the files that have no `tsconfig.json`. */
   readonly tsconfig?: string
   readonly options: CompilerOptions
+  /** Absent if it has neither `paths` nor `baseUrl`. */
+  readonly aliases?: PathAliases | undefined
   /** The paths of the `tsconfig.json` files that it refers to. */
   readonly references: readonly string[]
 }
@@ -28,6 +32,18 @@ function earlierDefaults(
   const isModern = isNodeKind(ts, module)
   const target = isModern ? ts.ScriptTarget.ESNext : ts.ScriptTarget.ES5
   return { target, esModuleInterop: isModern, strict, alwaysStrict: strict }
+}
+
+function aliasesOf(options: CompilerOptions): PathAliases | undefined {
+  const baseUrl = Reflect.get(options, 'baseUrl') as string | undefined
+  if (options.paths === undefined && baseUrl === undefined) return undefined
+  const base = baseUrl ?? (options.pathsBasePath as string)
+  // TypeScript only reports an entry that is not a list of paths.
+  const paths = Object.entries(options.paths ?? {}).map(([pattern, locations]) => [
+    pattern,
+    [locations].flat().map((location) => resolve(base, String(location))),
+  ])
+  return { paths: Object.fromEntries(paths), baseUrl }
 }
 
 export class Projects {
@@ -100,6 +116,7 @@ export class Projects {
     return {
       tsconfig,
       options: { ...(isEarlier && earlierDefaults(ts, options)), ...options },
+      aliases: aliasesOf(options),
       references: references.filter(this.#inputs.fileExists),
     }
   }
@@ -108,7 +125,10 @@ export class Projects {
     tsconfig: string,
     readDirectory: Compiler['sys']['readDirectory'],
   ): ParsedCommandLine | undefined {
-    const { readFile, fileExists, directoryExists, realpath } = this.#inputs
+    const { readFile, fileExists, directoryExists, realpath } = withPlugAndPlay(
+      this.#inputs,
+      tsconfig,
+    )
     const host = { readFile, fileExists, directoryExists, realpath, readDirectory }
     return this.#ts.getParsedCommandLineOfConfigFile(tsconfig, undefined, {
       ...host,

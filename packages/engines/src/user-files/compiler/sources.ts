@@ -7,6 +7,7 @@ import type { BuildRequest } from '../build.ts'
 import { completeSpecifier, isRelative, pathOf } from '../complete-specifier.ts'
 import { isInstalled, isSourceCode, isTypeScript } from '../file-kinds.ts'
 import { isLibraryFile, libraryName } from '../library-name.ts'
+import { aliasOf } from '../path-aliases.ts'
 import type { Inputs } from './inputs.ts'
 import type { Compiler } from './load-compiler.ts'
 import { type ModuleSyntax, moduleSyntaxOf } from './module-syntax.ts'
@@ -121,7 +122,7 @@ function targetOf(
   if (isRelative(specifier)) return path && isTypeScript(path) ? { path, isMapped: true } : beside
   const isAlias = path && !resolved.isExternalLibraryImport
   // JavaScript below `baseUrl` is often a tool's configuration, such as `newrelic.js`, which must not replace its package.
-  const isChosen = isAlias && (isTypeScript(path) || pathsEntryOf(specifier, options))
+  const isChosen = isAlias && (isTypeScript(path) || aliasIn(project, specifier))
   if (isChosen && path !== importer) return { path, isMapped: true }
   try {
     return { path: createRequire(importer).resolve(specifier) }
@@ -133,24 +134,15 @@ function targetOf(
 }
 
 /** The file that a mistyped alias stands for. The error then names that file, instead of a package to install. */
-function missingAlias(specifier: string, { options }: Project): Resolved | undefined {
-  const [pattern = '*', [first] = []] = pathsEntryOf(specifier, options) ?? []
-  if (pattern === '*' || first === undefined) return undefined
-  const [start = '', end = ''] = pattern.split('*')
-  const name = first.replace('*', () =>
-    specifier.slice(start.length, specifier.length - end.length),
-  )
-  const base = (Reflect.get(options, 'baseUrl') ?? options.pathsBasePath) as string
-  return { path: resolve(base, name), isMapped: true, isMissing: true }
+function missingAlias(specifier: string, project: Project): Resolved | undefined {
+  const { pattern = '*', locations: [path] = [] } = aliasIn(project, specifier) ?? {}
+  return pattern === '*' || path === undefined
+    ? undefined
+    : { path, isMapped: true, isMissing: true }
 }
 
-function pathsEntryOf(specifier: string, { paths = {} }: CompilerOptions) {
-  return Object.entries(paths).find(([pattern]) => {
-    const [start = '', end] = pattern.split('*')
-    return end === undefined
-      ? specifier === start
-      : specifier.startsWith(start) && specifier.endsWith(end)
-  })
+function aliasIn({ aliases }: Project, specifier: string) {
+  return aliases && aliasOf(specifier, aliases)
 }
 
 function fileBeside(

@@ -197,12 +197,8 @@ test('a search finds a server that has no listener for the errors of its sockets
 test('a wrong port is named, and the faults are not blamed', async () => {
   const members =
     "client: () => ({ add: () => call(3000, '/add'), read: () => call(3000, '/read') })"
-  const { properties, warnings } = await run(counter({ members }), { fault: ['pause:0@2s+1s'] })
-  expect(properties).toMatchObject([
-    { detail: expect.stringContaining('no request ever succeeded') },
-  ])
-  expect(warnings[0]).toMatch(
-    /tried port 3000, on which no host ever listened. The listeners are n0 on 8000/,
+  await expect(run(counter({ members }), { fault: ['pause:0@2s+1s'] })).rejects.toThrow(
+    /^no request succeeds.* tried port 3000, on which no host ever listened. The listeners are n0 on 8000/,
   )
 })
 

@@ -1,4 +1,5 @@
-import { extname } from 'node:path'
+import { existsSync } from 'node:fs'
+import { dirname, extname, join } from 'node:path'
 import { ProgramBuilds } from '../../../user-files/program-builds.ts'
 import { ProcessGroups } from '../../process-groups.ts'
 import type { HostLaunch } from '../../systems/system-file.ts'
@@ -51,7 +52,8 @@ function adapterOf(
   let first: LinkedProcess | undefined
   let hasCheckedFileHooks = false
   const program = remoteProgram((node, receive, name) => {
-    const { command, spares, host, launch } = common ?? (programs.get(name) as Program)
+    const { command, spares, host, launch, projectFolders } =
+      common ?? (programs.get(name) as Program)
     const boot = () => new LinkedProcess(groups, command, settings.directory)
     const started = spares.shift() ?? boot()
     first ??= started
@@ -59,7 +61,7 @@ function adapterOf(
     const checksFileHooks = node.reportsFiles && !hasCheckedFileHooks
     hasCheckedFileHooks ||= checksFileHooks
     const threadPoolSize = launch.env.UV_THREADPOOL_SIZE ?? process.env.UV_THREADPOOL_SIZE
-    const whole = { ...node, checksFileHooks, host, threadPoolSize }
+    const whole = { ...node, checksFileHooks, host, threadPoolSize, projectFolders }
     const link = started.start(whole, receive, 'bypassed process.stdout', encodeWholeStep)
     return { ...link, isCompiling: () => builds.isCompiling }
   }, settings)
@@ -75,6 +77,7 @@ interface Program {
   readonly host: HostSettings | undefined
   readonly command: NativeCommand
   readonly spares: LinkedProcess[]
+  readonly projectFolders: readonly string[]
 }
 
 function programOf(builds: ProgramBuilds, launch: ScriptLaunch, host?: HostSettings): Program {
@@ -87,5 +90,13 @@ function programOf(builds: ProgramBuilds, launch: ScriptLaunch, host?: HostSetti
     // With one real thread, work finishes in the order in which it began. The simulated pool decides the rest.
     UV_THREADPOOL_SIZE: '1',
   }
-  return { command: { ...command, env }, spares: [], launch, host }
+  const projectFolders = [launch.folder, process.cwd(), ...packageFolderOf(launch.script)]
+  return { command: { ...command, env }, spares: [], launch, host, projectFolders }
+}
+
+/** The folder of the nearest `package.json`, if there is one. */
+function packageFolderOf(path: string): string[] {
+  const folder = dirname(path)
+  if (folder === path) return []
+  return existsSync(join(folder, 'package.json')) ? [folder] : packageFolderOf(folder)
 }

@@ -120,7 +120,8 @@ function add(builds: ProgramBuilds, request: BuildRequest): string {
   const { name, build } = builds.add(request)
   const error = Object.values(build.files).find((file) => file.error)?.error
   if (error === undefined) return name
-  throw new UsageError(`${relative('.', request.entry)} could not be compiled: ${error}`)
+  const advice = /:\d+$/.test(error) ? '. Correct the syntax' : ''
+  throw new UsageError(`${relative('.', request.entry)} could not be compiled: ${error}${advice}`)
 }
 
 /** The file of a preload, as far as it can be found without Node.js's loader of ES modules. */

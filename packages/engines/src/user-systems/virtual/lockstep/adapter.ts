@@ -52,6 +52,8 @@ export interface NodeSettings {
   readonly threadPoolSize?: string | undefined
   /** For JavaScript: whether the node first tries the hooks by which it reports files. */
   readonly checksFileHooks?: boolean
+  /** For JavaScript: the folders from which the user may start the program outside a test. */
+  readonly projectFolders?: readonly string[]
   /** For JavaScript: present if the node is a host of a system. */
   readonly host?: HostSettings | undefined
 }

@@ -5,6 +5,7 @@ import { scheduleFileWork } from '../thread-pool/file-work.ts'
 import { intercept, native, wrap } from './binding.ts'
 import { replaceFileTimes } from './file-times.ts'
 import { guardWrites } from './outside-writes.ts'
+import { warnOfProjectFiles } from './project-files.ts'
 import { splitJobs } from './split-jobs.ts'
 import { giveTemporaryDirectory, seedTemporaryNames } from './temporary-files.ts'
 import { replaceWatchers } from './watchers.ts'
@@ -20,6 +21,7 @@ export async function replaceFiles(node: NodeState, settings: NodeSettings): Pro
   replaceFileTimes(node.fileTimes)
   if (node.threadPool.delays('files')) scheduleFileWork(node.threadPool, node.link.reporter)
   replaceWatchers(node)
+  warnOfProjectFiles(node, settings.directory, settings.projectFolders ?? [])
   if (!settings.host) return
   guardWrites(node)
   giveTemporaryDirectory(node.directories)

@@ -1,0 +1,55 @@
+// A program that runs in its project's folder may read files by relative paths. A node's working directory lacks them.
+
+import type { NodeState } from '../node-state.ts'
+import { wrapFunction } from '../wrapping.ts'
+import { binding, native, type Path, textOf } from './binding.ts'
+
+const fs = process.getBuiltinModule('node:fs')
+const { isAbsolute, join, normalize, relative, sep } = process.getBuiltinModule('node:path')
+
+const lookups =
+  'open openFileHandle readFileUtf8 stat lstat access existsSync readdir readdirRecursive realpath'
+/** Many libraries look for these, and do the same without them. */
+const unimportant = ['node_modules', 'package.json', '.git', '..', '.', '']
+
+/** Warns if the program looks in its working directory for a file or a folder that only its project has. */
+export function warnOfProjectFiles(
+  { link }: NodeState,
+  directory: string,
+  projectFolders: readonly string[],
+): void {
+  const known = new Set(unimportant)
+  const check = (path: Path) => {
+    const name = topName(directory, textOf(path))
+    if (known.has(name)) return
+    known.add(name)
+    const isIn = (folder: string) => native.existsSync!(join(folder, name))
+    if (isIn(directory) || !projectFolders.some(isIn)) return
+    const remedy = name.startsWith('.env')
+      ? 'name it with --env-file before the script'
+      : 'give the program its absolute path'
+    link.warn(
+      `looked for '${name}' in its own working directory, which starts empty. If it needs that of your project, ${remedy}`,
+    )
+  }
+  const watch = (owner: object, name: string) =>
+    wrapFunction(owner, name, (real, args) => {
+      const [path] = args
+      if (typeof path === 'string' || path instanceof Uint8Array) check(path as Path)
+      return real(...args)
+    })
+  for (const name of lookups.split(' ')) watch(binding, name)
+  watch(binding.ReadFileJob?.prototype ?? {}, 'run')
+  // The native layer of directories is out of reach.
+  watch(fs, 'opendir')
+  watch(fs, 'opendirSync')
+}
+
+/** The first name of a path within a directory. It is empty for a path outside. */
+function topName(directory: string, path: string): string {
+  // Windows prefixes most paths with a namespace.
+  const plain = path.replace(/^\\\\\?\\/, '')
+  if (isAbsolute(plain) && !plain.startsWith(directory)) return ''
+  const within = isAbsolute(plain) ? relative(directory, plain) : normalize(plain)
+  return within.split(sep, 1)[0] ?? ''
+}
