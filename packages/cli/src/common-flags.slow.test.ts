@@ -50,6 +50,14 @@ test('a run with some kinds of fault is shrunk, and repeated by its commands and
   expect(called.traceHash).toBe(found.traceHash)
 })
 
+test('a scenario and --vary name kinds of fault as --faults does', async () => {
+  const { traceHash } = await run({ protocol: 'raft', faults: ['crash'], for: '2s' })
+  const scenario = '{"protocol":"raft","faults":["crash"],"for":"2s"}'
+  expect(await resultOf(`run ${scenario}`)).toMatchObject({ traceHash })
+  const swept = await resultOf('sweep paxos --vary faults=crash;partition,loss --runs 2')
+  expect(swept).toMatchObject({ exitCode: 0, doneRuns: 4 })
+})
+
 test('the function sweep takes a number of runs', async () => {
   const scenario = { protocol: 'paxos' }
   expect(await sweep({ scenario, runs: 3 }, { threads: 1 })).toMatchObject({ doneRuns: 3 })

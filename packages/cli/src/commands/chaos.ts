@@ -7,7 +7,7 @@ import { shellWord } from '@quorate/core/experiments'
 import type { Protocol } from '@quorate/core/model'
 import { channelFaultsOf } from '@quorate/core/model/channels'
 import type { Variant } from '@quorate/core/protocols'
-import { randomFaultKinds } from '@quorate/core/simulator/faults/fault-names'
+import { randomFaultKinds, randomFaultNames } from '@quorate/core/simulator/faults/fault-names'
 import { hasNodesThat } from '@quorate/core/system-model/node-faults'
 import { chainChaosReport } from '@quorate/engines/chaos/chain-report'
 import { type ChainChaosOptions, runChainChaos } from '@quorate/engines/chaos/chain-run'
@@ -60,6 +60,11 @@ interface ChaosFlags {
 
 /** A longer history could be too large for the checker. */
 const maxMinutes = 30
+
+/** Windows lacks some of the kinds. */
+const faultNames = Object.entries(randomFaultNames).flatMap(([name, { cluster }]) =>
+  faultKinds.some((kind) => kind === cluster) ? name : [],
+)
 
 /** The checker's work grows exponentially with the number of concurrent operations. */
 const maxClients = 16
@@ -118,7 +123,7 @@ export function addChaos(program: Command): void {
     )
     .option(
       '--faults <kinds>',
-      `kinds of random fault, separated by commas: ${faultKinds.join(', ')} (default: all)`,
+      `kinds of random fault, separated by commas: ${faultNames.join(', ')} (default: all)`,
       joinLists,
     )
     .option('--seed <n>', 'random seed for faults and requests', integerFlag('seed'), 1)

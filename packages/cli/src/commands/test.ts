@@ -147,6 +147,10 @@ function checkFlags(given: TestOptions): void {
   const firstFlag = (names: readonly (keyof TestOptions)[]) =>
     givenFlagNames(Object.fromEntries(names.map((name) => [name, testOptions[name]])), given)[0]
   const ofNodes = firstFlag(optionsReplacedBySystem(given))
+  if (ofNodes === '--nodes' || ofNodes === '--node-count')
+    throw new UsageError(
+      `${ofNodes} does not apply to a system: set the count of a role in ${given.system}. If that file is a node that speaks Maelstrom's protocol, put --bin before it`,
+    )
   if (ofNodes !== undefined)
     throw new UsageError(
       `${ofNodes} does not apply to a system. If ${given.system} is a node that speaks Maelstrom's protocol, put --bin before it`,

@@ -8,9 +8,11 @@ import { displayNameIn } from '@quorate/engines/output/display-names'
  * @param given the scenario without the settings that the seed drew
  */
 export function libraryCall(given: Scenario, drawsSettings: boolean): string {
-  const { protocol, network } = given
+  const { randomFaults, ...others } = given
+  const { protocol, network, faults = [] } = given
   const scenario = {
-    ...given,
+    ...others,
+    ...(randomFaults && { faults: [...randomFaults.split(','), ...faults] }),
     protocol: displayNameIn(protocol, protocol),
     network: sourceOf(network) ?? network,
   }

@@ -2,6 +2,7 @@ import { dirname } from 'node:path'
 import { defaultSeeds, type Scenario, type Sweep, sweepFrom } from '@quorate/core/experiments'
 import { protocolNamed } from '@quorate/core/protocols'
 import { fieldNamed, isDecimal, type SettingField, settings } from '@quorate/core/settings'
+import { isFaultKind } from '@quorate/engines/input/flag-values'
 import { looksLikeFile, readDataFile, settingsIn } from '@quorate/engines/run/scenario-file'
 import { withVariedNetworkFiles } from '@quorate/engines/sweep/sweep'
 import { UsageError } from '@quorate/engines/usage-error'
@@ -24,8 +25,11 @@ export async function sweepOf(subject: string, flags: SweepFlags): Promise<Sweep
     throw new UsageError('give either --seeds or --runs, not both')
   const base = baseOf(subject)
   if (base) await loadNamedProtocols([base.scenario.protocol])
-  const scenario = base ? withFlags(base.scenario, flags) : await givenScenario(subject, flags)
-  const varied = (flags.vary ?? []).map((text) => variationOf(text, scenario))
+  const fixed = base ? withFlags(base.scenario, flags) : await givenScenario(subject, flags)
+  const varied = (flags.vary ?? []).map((text) => variationOf(text, fixed))
+  // Like --faults, varying the kinds of fault switches chaos on.
+  const variesKinds = varied.some(([field]) => field === 'randomFaults')
+  const scenario = variesKinds ? { ...fixed, chaos: true } : fixed
   const [twice] = varied.map(([field]) => field).filter((field, i, all) => all.indexOf(field) < i)
   if (twice !== undefined)
     throw new UsageError(`--vary has ${twice} twice: give all its values at once`)
@@ -62,8 +66,9 @@ function variationOf(text: string, scenario: Scenario): [string, unknown[]] {
     throw new UsageError(
       `--vary '${text}': expected a value like nodes=3,5,7 or param.heartbeatMs=20,50`,
     )
-  // `faults` is the key of one setting and the flag of another. The key came first.
-  const key = Object.hasOwn(settings, name) ? name : (fieldNamed(name) ?? name)
+  // `faults` is the key of the timed faults, and the flag of the kinds of random fault.
+  const hasKinds = name === 'faults' && values.split(/[,;]/).every((one) => isFaultKind(one.trim()))
+  const key = Object.hasOwn(settings, name) && !hasKinds ? name : (fieldNamed(name) ?? name)
   const field = key.replace(/^param\./, 'parameters.')
   const parameters = protocolNamed(scenario.protocol.split('+')[0] ?? '')?.node.schema.parameters
   if (!Object.hasOwn(settings, field) && Object.hasOwn(parameters ?? {}, name))

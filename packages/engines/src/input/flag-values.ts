@@ -31,16 +31,20 @@ export function parseFlagValues<Given extends { readonly protocol: unknown }>(
   return withRandomFaults(Object.fromEntries(entries))
 }
 
-/** Among a scenario's `faults`, a program may name kinds of random fault, as `--faults` does. A kind has no target or time. */
-function withRandomFaults(given: Scenario): Scenario {
+/** A kind of random fault has no target or time. */
+export function isFaultKind(fault: string): boolean {
+  return fault === allFaults || Object.hasOwn(randomFaultNames, fault)
+}
+
+/** Among a scenario's `faults`, a program or a file may name kinds of random fault, as `--faults` does. */
+export function withRandomFaults(given: Scenario): Scenario {
   const { faults, ...others } = given
   if (!Array.isArray(faults)) return given
-  const isKind = (fault: string) => fault === allFaults || Object.hasOwn(randomFaultNames, fault)
-  const kinds = faults.filter(isKind)
+  const kinds = faults.filter(isFaultKind)
   if (kinds.length === 0) return given
   if (given.randomFaults !== undefined)
     throw new UsageError('faults and randomFaults both name kinds of fault: give only one of them')
-  const timed = faults.filter((fault) => !isKind(fault))
+  const timed = faults.filter((fault) => !isFaultKind(fault))
   return {
     chaos: true,
     ...others,

@@ -17,6 +17,7 @@ import {
 import { protocolFile } from '@quorate/core/user-protocols'
 import { stringify } from 'yaml'
 import { dataIn, lineMeant } from '../input/data-text.ts'
+import { withRandomFaults } from '../input/flag-values.ts'
 import { isTable } from '../input/network-format.ts'
 import { otherFile } from '../input/other-files.ts'
 import { canBeReadAgain, readText } from '../input/text-file.ts'
@@ -74,7 +75,8 @@ function isValid(scenarioOf: () => Scenario): boolean {
  * @param folders where that file may be, in order of preference
  */
 export function settingsIn(data: unknown, folders: readonly string[], notify?: Notify): unknown {
-  const settings = normalizeSettings(data)
+  const normal = normalizeSettings(data)
+  const settings = Object(normal) === normal ? withRandomFaults(normal as Scenario) : normal
   // The name is taken as it was typed, since normalizing would change the capitals of a file's name.
   const [, typed] = Object.entries(data ?? {}).find(([key]) => plainName(key) === 'network') ?? []
   if (typeof typed !== 'string') return settings

@@ -1,8 +1,8 @@
 import { seedRangeIn } from '@quorate/core/settings/seed-range'
+import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
 import { fileSystems } from '@quorate/core/user-systems/harness/settings'
 import {
   latencyDistributions,
-  nemeses,
   type TestSettings,
   workloads,
 } from '@quorate/core/user-systems/index'
@@ -304,7 +304,7 @@ export const testOptions = {
   faults: {
     type: faultList,
     flag: '--faults <kinds>',
-    help: `kinds of random fault, separated by commas: ${nemeses.join(', ')}. With all, the test draws the kinds that a search draws`,
+    help: `kinds of random fault, separated by commas: ${randomFaultsOf('harness').join(', ')}. With all, the test draws the kinds that a search draws`,
     default: [],
     setting: 'nemeses',
     toSetting: (names: readonly string[], flag: string) => nemesesNamed(names, flag) ?? [],

@@ -29,6 +29,12 @@ test('all faults are those of plain chaos', () => {
   )
 })
 
+test('chaos that is limited to some kinds draws no Byzantine node', () => {
+  const given = { protocol: 'nakamoto', chaos: true, seed: 1 }
+  expect(withDrawnSettings(given).byzantine).toHaveLength(1)
+  expect(withDrawnSettings({ ...given, randomFaults: 'partition' }).byzantine).toBeUndefined()
+})
+
 test.for([3, 14, 15, 16])('the command that repeats seed %i names the kinds', (seed) => {
   expect(replayCommand(withDrawnSettings({ ...chaos, randomFaults: 'crash', seed }))).toBe(
     `quorate run raft --seed ${seed} --chaos --faults crash`,

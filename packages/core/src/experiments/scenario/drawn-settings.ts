@@ -115,12 +115,13 @@ export function withDrawnSettings(given: Scenario): Scenario {
   }
 }
 
-/** Besides the faults of chaos, a seed draws faults that are written out, such as those that wait for triggers. */
+/** Besides the faults of chaos, a seed draws Byzantine nodes, and faults that are written out, such as those with triggers. */
 function withChosenFaults(drawn: Partial<Scenario>, given: Scenario): Partial<Scenario> {
   const kinds = chosenFaultKinds(given)
-  if (kinds === undefined || drawn.faults === undefined) return drawn
-  const faults = drawn.faults.filter((spec) => kinds.includes(spec.split(/[:@]/)[0] as string))
-  return { ...drawn, faults }
+  if (kinds === undefined) return drawn
+  const faults = drawn.faults?.filter((spec) => kinds.includes(spec.split(/[:@]/)[0] as string))
+  const { byzantine: _, ...others } = drawn
+  return { ...others, ...(faults && { faults }) }
 }
 
 /** Removes the network faults that last to the end of the run, since progress could not be checked with them. */

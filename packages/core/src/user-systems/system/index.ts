@@ -160,7 +160,7 @@ export interface SystemDefinition<Client extends SystemClient = SystemClient, St
     readonly leaseMs: number
   }
   /** The faults that the system must tolerate (default: `partition`, `kill`, `pause`, `power-loss` and `reset`). */
-  readonly faults?: TestSettings['nemeses']
+  readonly faults?: readonly (TestSettings['nemeses'][number] | 'crash')[]
   /** Another name for `faults`. */
   readonly nemeses?: TestSettings['nemeses']
   /**

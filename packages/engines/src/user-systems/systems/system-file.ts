@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { checkDeclared, type JsonShape } from '@quorate/core/base/json-shape'
 import { didYouMean } from '@quorate/core/base/nearest-name'
+import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
 import type { Host, HostContext, Role, SystemDefinition } from '@quorate/core/system'
 import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
 import { nemeses } from '@quorate/core/user-systems/index'
@@ -11,6 +12,7 @@ import { UsageError, withUsageErrors } from '../../usage-error.ts'
 import { defaultExportOf } from '../../user-files/default-export.ts'
 import { isSourceCode } from '../../user-files/file-kinds.ts'
 import { exportsOf } from '../../user-files/user-protocol.ts'
+import { nemesesNamed } from '../fault-list.ts'
 import { guardOf } from '../user-workload.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
 import { asNodeCommand, scriptIndexIn } from '../virtual/launch/node-options.ts'
@@ -85,7 +87,7 @@ const systemShape: JsonShape = {
       properties: { leaseMs, eventuallyAcquired: { type: 'boolean' } },
     },
     election: { ...closed, required: ['leaseMs'], properties: { leaseMs } },
-    faults: { type: 'array', items: { enum: nemeses } },
+    faults: { type: 'array', items: { enum: randomFaultsOf('harness') } },
     nemeses: { type: 'array', items: { enum: nemeses } },
     timeoutMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
   } satisfies { [Name in keyof SystemDefinition]-?: JsonShape },
@@ -144,7 +146,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
       return [context.name, { launch: launchOf(file, role, context), settings }]
     })
   return {
-    nemeses: system.faults ?? system.nemeses,
+    nemeses: system.faults ? nemesesNamed(system.faults, 'faults') : system.nemeses,
     hosts: new Map(launches),
     redisHosts: new Map(redisHosts),
     notes: Object.values(system.roles).some(({ service }) => service === 'etcd') ? [etcdNote] : [],
