@@ -41,6 +41,88 @@ describe('a node that held with release 0.5', () => {
   })
 })
 
+describe('a node that Node.js runs by itself', () => {
+  const echoes = (answer: string) =>
+    `${serve}handlers.echo = ({ echo }: any) => ({ echo: ${answer} }); serve()`
+  const project = (manifest: object, compilerOptions: object) => ({
+    'package.json': JSON.stringify(manifest),
+    'tsconfig.json': JSON.stringify({ compilerOptions }),
+  })
+  const stores = { 'real.ts': "export const suffix = ''", 'mock.ts': "export const suffix = '!'" }
+  const fromStore = `import { suffix } from '#store'\n${echoes('echo + suffix')}`
+  const withImports = (store: object, options = {}) =>
+    project({ type: 'module', imports: { '#store': store } }, options)
+
+  test.for<[string, string, Files, ...string[]]>([
+    [
+      'follows --conditions',
+      fromStore,
+      { ...stores, ...withImports({ production: './real.ts', default: './mock.ts' }) },
+      '--conditions=production',
+    ],
+    [
+      'does not follow customConditions',
+      fromStore,
+      {
+        ...stores,
+        ...withImports({ test: './mock.ts', default: './real.ts' }, { customConditions: ['test'] }),
+      },
+    ],
+    [
+      'has the condition require',
+      `import './echo.ts'; import { suffix } from './store.cts'\n${echoes('echo + suffix')}`,
+      {
+        ...stores,
+        'store.cts': "exports.suffix = require('#store').suffix",
+        ...withImports({ import: './mock.ts', require: './real.ts' }),
+      },
+    ],
+    [
+      'has native class fields',
+      `class A { suffix? = '!' }\nclass B extends A { suffix?: string }\n${echoes("echo + (new B().suffix ?? '')")}`,
+      project({ type: 'module' }, { module: 'nodenext', target: 'es2020', noEmit: true }),
+    ],
+    [
+      'sees the updates of a module that tries an optional require',
+      `import { last, set } from './state.ts'; await 0\n${echoes('(set(echo), last)')}`,
+      {
+        ...project({}, { module: 'nodenext', noEmit: true }),
+        'state.ts':
+          "try { require('absent') } catch {}\nexport let last; export const set = (one) => { last = one }",
+      },
+    ],
+    [
+      'imports a package with top-level await',
+      `import { suffix } from 'later'\n${echoes('echo + suffix')}`,
+      {
+        ...project({}, { module: 'nodenext' }),
+        'node_modules/later/package.json': '{ "type": "module", "exports": "./index.js" }',
+        'node_modules/later/index.js': "export const suffix = await ''",
+      },
+    ],
+    [
+      'has a constant called exports',
+      `const exports = ''\n${echoes('echo + exports')}`,
+      project({}, { module: 'commonjs' }),
+    ],
+    [
+      'runs the import of a type beside an enum',
+      `import { type Echo } from './echo.ts'\n${serve}enum Kind { Echo }\nserve()`,
+      {},
+      '--experimental-transform-types',
+    ],
+  ])('%s', async ([, main, files, ...options]) => {
+    const result = await testNode(
+      { ...files, 'main.ts': main },
+      'node',
+      '--',
+      ...options,
+      'main.ts',
+    )
+    expect(result).toMatchObject({ exitCode: 0 })
+  })
+})
+
 test.for([
   'tsx -- main.ts',
   'node -- --import tsx main.ts',
@@ -205,11 +287,16 @@ describe('a program that cannot be loaded gets exit code 2, the cause and the re
       "import './server'; setTimeout(() => import('./bro' + 'ken'), 1_000)",
       /expected, at broken\.ts:1/,
     ],
+    [
+      "import './server'; setTimeout(() => import('./bro' + 'ken.mjs'), 1_000)",
+      /Unexpected token ';', at broken\.mjs:1\. Correct the syntax/,
+    ],
   ])('a server: %s', async ([main, message]) => {
     const files = {
       'main.ts': main,
       'tsconfig.json': '{ "compilerOptions": { "paths": { "~/*": ["./src/*"] } } }',
       'broken.ts': 'let a = (;',
+      'broken.mjs': 'let a = (;',
       'server.ts': `${server}\n${setAnswer}`,
     }
     const result = await quorateIn(systemWith(['main.ts'], files), ...withoutFaults)
@@ -223,6 +310,15 @@ describe('a program that cannot be loaded gets exit code 2, the cause and the re
     expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({
       exitCode: 2,
       stderr: expect.stringMatching(/client could not load its program: .*'absent'/),
+    })
+  })
+
+  test('a function of a client', async () => {
+    const files = { 'main.ts': "import './server'" }
+    const folder = systemWith(['main.ts'], files, "client: () => ({ get: () => import('absent') })")
+    expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(/in the client's get\(\): Cannot find package 'absent'/),
     })
   })
 
@@ -293,9 +389,13 @@ describe('a server that lacks what it needs gets exit code 2, the cause and the 
 })
 
 describe('a failure that the test has caused stays a violation', () => {
-  test('a server that cannot load its own data after a restart', async () => {
+  test.for([
+    "require(process.cwd() + '/state.json')",
+    "require('node:module').createRequire(process.cwd() + '/')('./state.json')",
+    "JSON.parse('state.json')",
+  ])('a server that cannot load its own data after a restart: %s', async (load) => {
     const main = `import './server'; import fs from 'node:fs'; ${setAnswer}
-      if (fs.existsSync('started')) require(process.cwd() + '/state.json')
+      if (fs.existsSync('started')) ${load}
       fs.writeFileSync('started', '')`
     const folder = systemWith(['main.ts'], { 'main.ts': main })
     const result = await quorateIn(folder, ...oneRun, '--fault', 'kill:0@0.5s+0.1s')
@@ -332,6 +432,12 @@ describe('a failure that the test has caused stays a violation', () => {
     ['answers no request', 'listen((response) => response.destroy())', 'pause:0@3s+1s'],
   ])('a server that %s', async ([, main, ...faults]) => {
     expect(await testWithDatabase(main, ...faults)).toMatchObject({ exitCode: 1 })
+  })
+
+  test('nodes of which one fails at nearly every start', async () => {
+    const main = `${serve}if (Math.random() < 0.4) throw new Error('a race'); serve()`
+    const result = await testNode({ 'main.ts': main }, 'main.ts', '--nodes', '9', '--no-shrink')
+    expect(result).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('a race') })
   })
 
   test('a server whose start fails only for some seeds', async () => {

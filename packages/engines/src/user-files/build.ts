@@ -18,6 +18,10 @@ export interface BuildRequest {
   readonly unusedImports: UnusedImports
   /** Whether `package.json` alone decides the module format, as it does for tsx. */
   readonly followsManifest?: boolean
+  /** Whether Node.js was told to compile enums and namespaces too. */
+  readonly transformsTypes?: boolean
+  /** Those of `--conditions`. */
+  readonly conditions?: readonly string[] | undefined
   /** The path of a file to use instead of the nearest `tsconfig.json`. */
   readonly tsconfig?: string | undefined
   /** The format of every file that can have it. */
@@ -40,6 +44,8 @@ export interface CompiledFile {
   readonly error?: string
   /** By specifier: the paths of the imports that `tsconfig.json` decides. */
   readonly imports: { readonly [specifier: string]: string }
+  /** The same for the specifiers that lead `require` to another file. */
+  readonly requires?: { readonly [specifier: string]: string }
   /** For a file that computes a specifier: the aliases of its project. */
   readonly aliases?: PathAliases | undefined
   /** For an ES module: whether it imports only installed packages, and so runs without our loader. */

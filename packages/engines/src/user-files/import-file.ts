@@ -9,6 +9,7 @@ import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
 import { type UnusedImports, useSourceMapsOf } from './build.ts'
 import { buildOf, type CachedBuild } from './cached-build.ts'
 import { changedInput } from './compiler/inputs.ts'
+import { ownConditions } from './conditions.ts'
 import { isInstalled, isSourceCode } from './file-kinds.ts'
 import { beginCopy, jobFiles, queryOfCommonJs } from './job-files.ts'
 import { isLibraryFile, libraryName } from './library-name.ts'
@@ -131,7 +132,9 @@ async function loadCopy(path: string, unusedImports: UnusedImports): Promise<Loa
 }
 
 function compileCopy(query: string, entry: string, unusedImports: UnusedImports) {
-  const build = needsCompiler(entry) ? buildOf({ entry, unusedImports }) : undefined
+  const build = needsCompiler(entry)
+    ? buildOf({ entry, unusedImports, conditions: ownConditions })
+    : undefined
   if (build) useSourceMapsOf(build)
   beginCopy({ query, build })
   if (!hasSynchronousHooks()) imports.port1.postMessage({ query, build })

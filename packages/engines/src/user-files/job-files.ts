@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import { type CompiledFile, type CompiledFiles, codeOf } from './build.ts'
 import { buildOf, type CachedBuild } from './cached-build.ts'
 import { changedInput } from './compiler/inputs.ts'
+import { ownConditions } from './conditions.ts'
 import { isTypeScript } from './file-kinds.ts'
 
 /** A copy of a user's file that is about to be loaded. */
@@ -35,7 +36,7 @@ export const jobFiles: CompiledFiles = {
   get(path, format) {
     const known = format === undefined && find(path)
     if (known) return known
-    const build = buildOf({ entry: path, unusedImports: 'node', format })
+    const build = buildOf({ entry: path, unusedImports: 'node', conditions: ownConditions, format })
     const copy = { query: latestQuery, build }
     for (const one of Object.keys(build.files)) if (!builds.has(one)) builds.set(one, copy)
     return build.files[path] as CompiledFile

@@ -245,7 +245,9 @@ function required(
   // `"module": "commonjs"` turns `import(url)` into `require(url)`.
   if (specifier.startsWith('file:')) return resolve(fileURLToPath(specifier))
   try {
-    return resolve(mappedImport(files.find(importer), specifier) ?? specifier)
+    const file = files.find(importer)
+    const imports = { ...file?.imports, ...file?.requires }
+    return resolve(mappedImport(file && { ...file, imports }, specifier) ?? specifier)
   } catch (error) {
     if (!isRelative(specifier) && !isAbsolute(specifier)) throw error
     return resolve(completePath(specifier, importer))

@@ -9,6 +9,10 @@ export interface LastError {
   readonly location: string | undefined
   /** Whether Node.js has printed it, and has ended the process for it. */
   readonly isUncaught: boolean
+  /** Whether it is about the syntax of a program's file, and not about that of its data. */
+  readonly isOfSource: boolean
+  /** For a missing module: the path from which it was required. */
+  readonly requiredFrom?: string | undefined
 }
 
 const maxLines = 200
@@ -17,6 +21,9 @@ const maxLength = 300
 /** A logger may put a time before the name, and Node.js puts an error without a stack in brackets. */
 const errorName = /(?<=^|^\S.*\s|^\[)[\w.]*(Error|Exception)( \[\w+\])?: .*/
 const endOfMessage = /^\s+at |^Require stack:$|^Node\.js v/
+/** The functions in which Node.js parses a module. */
+const compilingFrame =
+  /^ +at (compileSourceTextModule|wrapSafe|internalCompileFunction|loadESMFromCJS|ModuleLoader\.moduleStrategy) /
 /** After a message, Node.js prints the stack, the error's members, and the files that have required a missing module. */
 const detail = /^(\s|[}\]]$|$|Require stack:$|- |Node\.js v)/
 
@@ -28,11 +35,30 @@ export function lastErrorOf(log: string): LastError {
   const rest = lines.slice(end)
   if (start < 0 || end < 0 || !rest.every((line) => detail.test(line))) {
     const text = lines.findLast((line) => !detail.test(line)) ?? ''
-    return { text: shortened(text), location: pythonLocationIn(lines), isUncaught }
+    return {
+      text: shortened(text),
+      location: pythonLocationIn(lines),
+      isUncaught,
+      isOfSource: isOfPythonSource(lines),
+    }
   }
   const [first = '', ...more] = lines.slice(start, end)
-  const message = [errorName.exec(first.replace(/^\[(.*)\]$/, '$1'))?.[0], ...more].join(' ')
-  return { text: shortened(message), location: locationIn(lines.slice(0, start), rest), isUncaught }
+  // The members of an error without a stack follow its brackets.
+  const [, bracketed] = /^\[(.*)\]( \{)?$/.exec(first) ?? []
+  const message = [errorName.exec(bracketed ?? first)?.[0], ...(bracketed ? [] : more)].join(' ')
+  return {
+    text: shortened(message),
+    location: locationIn(lines.slice(0, start), rest),
+    isUncaught,
+    isOfSource: message.startsWith('SyntaxError') && compilingFrame.test(rest[0] ?? ''),
+    requiredFrom: rest[0] === 'Require stack:' ? rest[1]?.slice('- '.length) : undefined,
+  }
+}
+
+/** Python names no function in the frame of a file that it could not compile. */
+function isOfPythonSource(lines: readonly string[]): boolean {
+  const frame = lines.findLast((line) => /^ +File "/.test(line)) ?? ''
+  return /^(Syntax|Tab)Error: /.test(lines.at(-1) ?? '') && /\.py", line \d+$/.test(frame)
 }
 
 function shortened(text: string): string {

@@ -38,7 +38,9 @@ export interface RunnerOptions {
 /** How often a run in virtual time lets signals be handled. */
 const sliceMs = 50
 /** How many other seeds are tried before a failure counts as a setup error. */
-const maxOtherSeeds = 3
+const seedsOfRun = 3
+/** A start is short, so more seeds can be tried for it. */
+const seedsOfStart = 6
 
 /** Runs plans with one program: in virtual time if an adapter can control it, and otherwise in real time. */
 export class ProgramRunner {
@@ -133,7 +135,7 @@ export class ProgramRunner {
       failed.failure ? failed.timeline.testMicros : 0,
     )
     let error: SetupError | undefined
-    for (const plan of plansWithoutFaults(failed.plan)) {
+    for (const plan of plansWithoutFaults(failed.plan, seedsOfRun)) {
       const requests = isIdle ? [] : plan.requests
       const run = await this.runVirtually({ ...plan, requests, endMicros }, {}, () => {})
       error = this.#setupErrorOf(run)
@@ -151,11 +153,16 @@ export class ProgramRunner {
       const withinMs = 1_000 + timeline.nowMicros / 1_000
       return exitsWithoutInput(await this.#nativeCommand(), this.#emptyDirectory(), withinMs)
     }
-    for (const other of plansWithoutFaults(plan)) {
+    const failedNodes = new Map<number, string>()
+    for (const other of plansWithoutFaults(plan, seedsOfStart)) {
       const start = { ...other, requests: [], endMicros: 0 }
       const run = await this.runVirtually(start, {}, () => {}, hasBegun)
       const hadMessage = run.nodes.get(run.failure?.node ?? '')?.step !== undefined
       if (!run.failure || hasBegun(run) || (hadMessage && !run.connections)) return false
+      // Nodes that are due at the same time run in a fixed order, so only the seed can choose which one fails.
+      const { nowMicros } = run.timeline
+      if ((failedNodes.get(nowMicros) ?? run.failure.node) !== run.failure.node) return false
+      failedNodes.set(nowMicros, run.failure.node)
     }
     return true
   }
@@ -257,8 +264,8 @@ export class ProgramRunner {
 }
 
 /** They have no delays either, so that a node's asynchronous start ends before its first message arrives. */
-function plansWithoutFaults({ delays: _delays, ...plan }: TestPlan): TestPlan[] {
-  const seeds = Array.from({ length: maxOtherSeeds }, (_, index) => plan.seed + index + 1)
+function plansWithoutFaults({ delays: _delays, ...plan }: TestPlan, length: number): TestPlan[] {
+  const seeds = Array.from({ length }, (_, index) => plan.seed + index + 1)
   return seeds.map((seed) => ({ ...plan, seed, faults: [] }))
 }
 

@@ -92,7 +92,16 @@ function confirmationOf(
   if (!run.connections) return undefined
   const isRecent = error.isUncaught || hasJustLogged(run, node)
   if (isRecent && missing.some((one) => isAbout(error, one))) return 'requests'
-  return isAlone || (lacksService && !programmingErrors.test(error.text)) ? 'idle' : undefined
+  const isIdle =
+    isAlone || hasOnlyConnected(run, node) || (lacksService && !programmingErrors.test(error.text))
+  return isIdle ? 'idle' : undefined
+}
+
+/** Whether a host has spoken only to ready roles, and no host has got as far as a lock or an election. */
+function hasOnlyConnected({ workload, holders }: TestRun, { senders }: NodeUnderTest): boolean {
+  const { locks = 0, elections = 0 } = holders?.counts ?? {}
+  const services = workload.system?.services ?? []
+  return locks + elections === 0 && [...senders].every((one) => services.includes(one))
 }
 
 /** A system that serves no request has a violation, unless it lacks something that it needs. */
@@ -114,8 +123,11 @@ function unservedError(run: TestRun, setup: Setup): SetupError | undefined {
 }
 
 /** A file in a node's own directory may be missing because of a fault. */
-function isLoadError({ text }: LastError, { directory }: Setup): boolean {
-  return loadErrors.some((one) => one.test(text)) && !text.includes(`'${directory}`)
+function isLoadError({ text, isOfSource, requiredFrom }: LastError, { directory }: Setup): boolean {
+  const isData =
+    text.includes(`'${directory}`) ||
+    (text.includes("module '.") && requiredFrom?.startsWith(directory))
+  return (isOfSource || loadErrors.some((one) => one.test(text))) && !isData
 }
 
 function isHostPort({ name }: MissingResource, { ports }: Setup): boolean {
@@ -137,8 +149,8 @@ function hasEndedProcess(run: TestRun, node: NodeUnderTest, error: LastError): b
   // If the error has occurred before, a node has survived it.
   const isFirst = logs.split(text).length === 2
   // Only Node.js marks an uncaught error.
-  if (!/Cannot find (package|module)|\[ERR_|^(Compile|Syntax|Reference)Error/.test(text))
-    return isFirst
+  const isOfNode = /Cannot find (package|module)|\[ERR_|^(Compile|Syntax|Reference)Error/.test(text)
+  if (!isOfNode || error.location?.includes('.py:')) return isFirst
   return isUncaught || (isFirst && hasBegun(run) && node.starts === 1 && hasJustLogged(run, node))
 }
 

@@ -60,6 +60,8 @@ export class NodeUnderTest {
   starts = 0
   /** How many messages it has got from other nodes and from services. */
   peerMessages = 0
+  /** @internal The names of those who have sent them. */
+  readonly senders = new Set<string>()
   /** Whether its current process has got any of them. */
   hasHeardPeer = false
   /** When it got the first client request after which it has printed nothing. */
@@ -257,6 +259,7 @@ export class NodeUnderTest {
     if (isClient(message.from)) this.silentSinceMicros ??= this.#context.timeline.testMicros
     else {
       this.peerMessages += 1
+      this.senders.add(message.from)
       this.hasHeardPeer = true
     }
     this.step = { sender: message.from, hasWritten: false }

@@ -218,3 +218,18 @@ test.for([
   writeFileSync(join(folder, name), text)
   expect(changedInput(inputs.recorded)).toContain(folder)
 })
+
+test('a build from the source of a package is outdated once the package is built', () => {
+  const exports = { source: './src/index.ts', default: './dist/index.js' }
+  const { first, folder, inputs } = built({
+    'main.ts': "import 'log'",
+    ...tsconfig({ module: 'nodenext', customConditions: ['source'] }),
+    'node_modules/log/package.json': JSON.stringify({ exports }),
+    'node_modules/log/src/index.ts': '',
+    'node_modules/log/dist/README.md': '',
+  })
+  expect(first.imports).toEqual({ log: join(folder, 'node_modules/log/src/index.ts') })
+  const output = join(folder, 'node_modules/log/dist/index.js')
+  writeFileSync(output, '')
+  expect(changedInput(inputs.recorded)).toBe(output)
+})

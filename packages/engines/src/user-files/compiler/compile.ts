@@ -29,8 +29,11 @@ export function compile(request: BuildRequest, inputs: Inputs): Build {
     const imports = Object.fromEntries(
       mapped.map(([specifier, target]) => [specifier, target.path]),
     )
+    const requires = Object.fromEntries(
+      mapped.flatMap(([specifier, { required }]) => (required ? [[specifier, required]] : [])),
+    )
     const aliases = source.computesSpecifier ? source.project.aliases : undefined
-    const file = { format: formats.of(source), ...emitted.get(source), imports, aliases }
+    const file = { format: formats.of(source), ...emitted.get(source), imports, requires, aliases }
     if (file.format === 'module')
       return [path, { ...file, importsOnlyPackages: importsOnlyPackages(source) }]
     if (!codes.has(path)) return [path, file]

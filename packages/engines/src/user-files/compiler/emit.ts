@@ -6,10 +6,12 @@ import type { CompiledFile, UnusedImports } from '../build.ts'
 import { isTypeScript } from '../file-kinds.ts'
 import { libraryName } from '../library-name.ts'
 import { keepImports, unusedImportsOf } from './kept-imports.ts'
+import type { Compiler } from './load-compiler.ts'
 import { type Formats, moduleKindOf } from './module-formats.ts'
 import { plainNamespaceImports } from './namespace-imports.ts'
 import { isNodeKind, type Project } from './projects.ts'
 import { retainLines } from './retain-lines.ts'
+import { hasNoCompiler, runsOnNode } from './runs-on-node.ts'
 import { type Compilation, resolveAsTypeScript, type Source } from './sources.ts'
 
 export type Emitted = Pick<CompiledFile, 'code' | 'hasSourceMap' | 'error'>
@@ -33,7 +35,7 @@ export function emitterOf(
   sources: ReadonlyMap<string, Source>,
   formats: Formats,
 ): (source: Source) => Emitted {
-  const { ts, projects } = compilation
+  const { ts, projects, request } = compilation
   const { CommonJS, NodeNext } = ts.ModuleKind
   // With `NodeNext`, the host tells the format of each file, and CommonJS keeps `import()`.
   const kindOf = (source: Source) =>
@@ -43,10 +45,16 @@ export function emitterOf(
       ? CommonJS
       : NodeNext
   const unusedImportsIn = unusedImportsOf(compilation, sources)
+  const mayRunOnNode = request.unusedImports !== 'tsc' && runsOnNode(compilation, sources)
   const programs = new Map<string, Program>()
   const programOf = (source: Source): Program => {
     const { project } = source
-    const options = optionsOf(compilation, project, kindOf(source))
+    const isErased = mayRunOnNode && hasNoCompiler(compilation, project)
+    const options = optionsOf(
+      compilation,
+      isErased ? asOnNode(ts, project) : project,
+      kindOf(source),
+    )
     const rootNames = [...sources.values()]
       .filter((one) => one.project === project && one.isCompiled)
       .map(({ path }) => path)
@@ -62,6 +70,12 @@ export function emitterOf(
     programs.set(key, program)
     return emit(compilation, program, source, unusedImportsIn(source))
   }
+}
+
+/** Node.js has native class fields, whatever `tsconfig.json` says. */
+function asOnNode(ts: Compiler, project: Project): Project {
+  const native = { target: ts.ScriptTarget.ESNext, useDefineForClassFields: true }
+  return { ...project, options: { ...project.options, ...native } }
 }
 
 function isDeclaration(path: string): boolean {

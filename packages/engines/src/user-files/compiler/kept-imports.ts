@@ -12,17 +12,20 @@ import { isRelative } from '../complete-specifier.ts'
 import { isTypeScript } from '../file-kinds.ts'
 import type { Compiler } from './load-compiler.ts'
 import { isOnlyTypes } from './module-syntax.ts'
-import type { Compilation, Source, Target } from './sources.ts'
+import { runsOnNode } from './runs-on-node.ts'
+import type { Compilation, Source } from './sources.ts'
 
 type Declaration = ImportDeclaration | ExportDeclaration
 
 /** Makes the function that says which rule applies to a file. */
 export function unusedImportsOf(
-  { request }: Compilation,
+  compilation: Compilation,
   sources: ReadonlyMap<string, Source>,
 ): (source: Source) => UnusedImports {
+  const { request } = compilation
   if (request.unusedImports !== 'drop') {
-    const rule = request.unusedImports === 'node' && runsOnNode(sources) ? 'node' : 'tsc'
+    const rule =
+      request.unusedImports === 'node' && runsOnNode(compilation, sources) ? 'node' : 'tsc'
     return () => rule
   }
   // What a system imports only later, in `start`, is the user's server and not part of the test.
@@ -33,18 +36,6 @@ export function unusedImportsOf(
       if (!source?.dynamicSpecifiers.has(specifier)) paths.add(target.realPath)
   }
   return ({ path }) => (paths.has(path) ? 'drop' : 'tsc')
-}
-
-/** Whether Node.js can run a program by itself. It only erases types, and completes no specifier. */
-function runsOnNode(sources: ReadonlyMap<string, Source>): boolean {
-  const isExact = ([specifier, { path, isMapped }]: [string, Target]) =>
-    isRelative(specifier) ? path.endsWith(specifier.replace(/.*\//, '')) : !isMapped
-  return [...sources.values()].every(
-    ({ isErasable, targets, declarations, project }) =>
-      isErasable &&
-      !project.options.rewriteRelativeImportExtensions &&
-      (declarations === 'none' || [...targets].every(isExact)),
-  )
 }
 
 /** Makes a transformer that puts `import 'module'` before each import that has to run. */

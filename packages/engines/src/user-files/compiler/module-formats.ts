@@ -4,12 +4,13 @@
  * The formats are those that the project's own tools would give, if all of the program's files can have them. A
  * program that would fail with them, for example for its top-level `await`, gets the formats that its syntax suggests.
  */
-import { dirname } from 'node:path'
 import type { ModuleFormat } from '../build.ts'
-import { formatBySyntax } from '../file-kinds.ts'
+import { formatBySyntax, isInstalled, isSourceCode } from '../file-kinds.ts'
 import type { Compiler } from './load-compiler.ts'
+import { moduleSyntaxOf, parse } from './module-syntax.ts'
 import { isNodeKind, type Project } from './projects.ts'
-import type { Compilation, Source } from './sources.ts'
+import { hasNoCompiler } from './runs-on-node.ts'
+import type { Compilation, Source, Target } from './sources.ts'
 
 /** Gives the format of a `.ts` file that has `import` or `export`. */
 type Rule = (source: Source) => ModuleFormat
@@ -44,15 +45,10 @@ export function moduleKindOf(ts: Compiler, { options }: Project): number {
   return options.module ?? (isEs5 ? ts.ModuleKind.CommonJS : ts.ModuleKind.ESNext)
 }
 
-function isAlwaysEsModule({ ts, inputs }: Compilation, project: Project): boolean {
-  const { tsconfig, options } = project
+function isAlwaysEsModule(compilation: Compilation, project: Project): boolean {
+  const { ts } = compilation
   // With `verbatimModuleSyntax`, `tsc` refuses to turn `import` and `export` into CommonJS.
-  if (tsconfig === undefined || options.verbatimModuleSyntax) return true
-  // If neither `tsc` nor one of these compiles the project, Node.js runs its sources.
-  const has = (tool: string) =>
-    inputs.findUp(dirname(tsconfig), `node_modules/${tool}/package.json`)
-  const mayRunOnNode = options.noEmit && options.module !== ts.ModuleKind.CommonJS
-  if (mayRunOnNode && !['tsx', 'ts-node', '@swc/core'].some(has)) return true
+  if (project.options.verbatimModuleSyntax || hasNoCompiler(compilation, project)) return true
   const kind = moduleKindOf(ts, project)
   return kind >= ts.ModuleKind.ES2015 && !isNodeKind(ts, kind)
 }
@@ -60,6 +56,7 @@ function isAlwaysEsModule({ ts, inputs }: Compilation, project: Project): boolea
 /** The only format in which a file can run, if there is just one. */
 function neededFormat(source: Source): ModuleFormat | undefined {
   if (source.hasTopLevelAwait || source.hasImportMeta) return 'module'
+  if (source.redeclaresCommonJs && source.declarations === 'values') return 'module'
   const isModuleAnyway = source.isInModulePackage && source.declarations === 'values'
   return source.usesCommonJs && !isModuleAnyway ? 'commonjs' : undefined
 }
@@ -104,7 +101,20 @@ function canUseRule(
     if (hasFixedFormat || source.declarations === 'none') return true
     const format = rule(source)
     if (format !== (neededFormat(source) ?? format)) return false
-    const refusesRequire = [...source.targets.values()].some((one) => one.isOnlyForImport)
-    return format === 'module' || (!refusesRequire && importsOf(source).every(canBeRequired))
+    if (format === 'module') return true
+    const refusesRequire = [...source.targets].some(
+      ([specifier, target]) =>
+        target.isOnlyForImport ||
+        (!source.dynamicSpecifiers.has(specifier) && isAsyncPackage(compilation, target)),
+    )
+    return !refusesRequire && importsOf(source).every(canBeRequired)
   })
+}
+
+/** Whether the entry of an installed package has a top-level `await`. Parsing all its files would take too long. */
+function isAsyncPackage({ ts, inputs }: Compilation, { realPath }: Target): boolean {
+  const text = (isInstalled(realPath) && isSourceCode(realPath) && inputs.readFile(realPath)) || ''
+  const mayAwait =
+    /^(await|[^\s/*].*\bawait)\b/m.test(text) && /^(import|export)\b|;\s*export\b/m.test(text)
+  return mayAwait && moduleSyntaxOf(ts, parse(ts, realPath, text)).hasTopLevelAwait
 }

@@ -13,8 +13,10 @@ export interface ModuleSyntax {
   readonly declarations: 'none' | 'types' | 'values'
   readonly hasTopLevelAwait: boolean
   readonly hasImportMeta: boolean
-  /** Whether it uses a variable such as `require` or `__dirname`, or has `export =` or `import x = require()`. */
+  /** Whether it needs a variable such as `require` or `__dirname`, or has `export =` or `import x = require()`. */
   readonly usesCommonJs: boolean
+  /** Whether it has a top-level `const` or `let` with the name of such a variable, which CommonJS does not allow. */
+  readonly redeclaresCommonJs: boolean
   /** Whether it may export a `let` or a `var` of its own, whose importers see each new value. */
   readonly mayExportVariable: boolean
   /** Whether it has `export {` or `export *`, with which it can pass on what it imports. */
@@ -24,6 +26,14 @@ export interface ModuleSyntax {
 }
 
 const commonJsVariables = ['require', 'module', 'exports', '__dirname', '__filename']
+
+export function parse(ts: Compiler, path: string, text: string): SourceFile {
+  return ts.createSourceFile(path, text, {
+    languageVersion: ts.ScriptTarget.Latest,
+    // `await (x)` at the top level is a call in a script.
+    setExternalModuleIndicator: (parsed) => Reflect.set(parsed, 'externalModuleIndicator', true),
+  })
+}
 
 export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
   const specifiers = new Set<string>()
@@ -36,8 +46,12 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
     usesCommonJs: false,
     isErasable: true,
   }
+  const tryBlocks: Node[] = []
+  // An ES module may try an optional `require`, and catch the error.
+  const isCaught = ({ pos }: Node) => tryBlocks.some((one) => one.pos <= pos && pos < one.end)
   const visit = (node: Node, parent: Node, isTopLevel: boolean): void => {
     if (isOnlyTypes(ts, node)) return
+    if (ts.isTryStatement(node) && node.catchClause) tryBlocks.push(node.tryBlock)
     const specifier = specifierOf(ts, node)
     if (specifier && ts.isStringLiteralLike(specifier)) {
       specifiers.add(specifier.text)
@@ -47,8 +61,10 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
     found.hasImportMeta ||= ts.isMetaProperty(node) && node.name.text === 'meta'
     found.usesCommonJs ||= isCommonJsDeclaration(ts, node)
     found.isErasable &&= !needsTransform(ts, node, parent)
-    const use = ts.isIdentifier(node) && commonJsUse(ts, node, parent)
-    if (use) uses[use].add(node.text)
+    if (ts.isIdentifier(node)) {
+      const use = commonJsUse(ts, node, parent)
+      if (use === 'notNeeded' || (use && !isCaught(node))) uses[use].add(node.text)
+    }
     ts.forEachChild(node, (child) => visit(child, node, isTopLevel && !ts.isFunctionLike(node)))
   }
   for (const statement of file.statements) visit(statement, file, true)
@@ -60,6 +76,7 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
     specifiers,
     dynamicSpecifiers,
     hasExportList,
+    redeclaresCommonJs: file.statements.some((one) => redeclaresCommonJs(ts, one)),
     mayExportVariable: (hasExportList ? [...file.statements] : declared).some((one) =>
       isVariable(ts, one),
     ),
@@ -95,6 +112,18 @@ function isModuleDeclaration(ts: Compiler, node: Node): boolean {
 function isCommonJsDeclaration(ts: Compiler, node: Node): boolean {
   return (
     ts.isExternalModuleReference(node) || (ts.isExportAssignment(node) && !!node.isExportEquals)
+  )
+}
+
+function redeclaresCommonJs(ts: Compiler, node: Node): boolean {
+  if (!ts.isVariableStatement(node) || isOnlyTypes(ts, node)) return false
+  // `tsc` turns an exported variable into a member of `exports`.
+  if (hasModifier(ts, node, ts.SyntaxKind.ExportKeyword)) return false
+  const { flags, declarations } = node.declarationList
+  const names = declarations.flatMap(({ name }) => (ts.isIdentifier(name) ? name.text : []))
+  return (
+    Boolean(flags & ts.NodeFlags.BlockScoped) &&
+    names.some((name) => commonJsVariables.includes(name))
   )
 }
 

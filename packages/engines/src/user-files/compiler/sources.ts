@@ -2,7 +2,7 @@
 import { createRequire, isBuiltin } from 'node:module'
 import { dirname, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { CompilerOptions, ResolvedModuleFull } from 'typescript'
+import type { CompilerOptions, ResolutionMode, ResolvedModuleFull } from 'typescript'
 import type { BuildRequest } from '../build.ts'
 import { completeSpecifier, isRelative, pathOf } from '../complete-specifier.ts'
 import { isInstalled, isSourceCode, isTypeScript } from '../file-kinds.ts'
@@ -10,7 +10,7 @@ import { isLibraryFile, libraryName } from '../library-name.ts'
 import { aliasOf } from '../path-aliases.ts'
 import type { Inputs } from './inputs.ts'
 import type { Compiler } from './load-compiler.ts'
-import { type ModuleSyntax, moduleSyntaxOf } from './module-syntax.ts'
+import { type ModuleSyntax, moduleSyntaxOf, parse } from './module-syntax.ts'
 import type { Project, Projects } from './projects.ts'
 
 /** What the steps of one build share. */
@@ -37,6 +37,8 @@ interface Resolved {
   readonly path: string
   /** Whether Node.js would not find it by itself, so that the loader needs its path. */
   readonly isMapped?: boolean
+  /** The file that `require` gets, if the conditions of a `package.json` make that another one. */
+  readonly required?: string | undefined
   /** Whether it is in a package that refuses `require`. */
   readonly isOnlyForImport?: boolean
   /** Whether there is no such file. That is harmless if the import only takes types from a declaration file. */
@@ -76,12 +78,7 @@ function sourceAt(
   entryProject = project,
 ): Source {
   const { ts, inputs, request } = compilation
-  const file = ts.createSourceFile(path, inputs.readFile(path) ?? '', {
-    languageVersion: ts.ScriptTarget.Latest,
-    // `await (x)` at the top level is a call in a script.
-    setExternalModuleIndicator: (parsed) => Reflect.set(parsed, 'externalModuleIndicator', true),
-  })
-  const syntax = moduleSyntaxOf(ts, file)
+  const syntax = moduleSyntaxOf(ts, parse(ts, path, inputs.readFile(path) ?? ''))
   const targets = new Map<string, Target>()
   for (const specifier of syntax.specifiers) {
     if (isBuiltin(specifier) || libraryName(specifier)) continue
@@ -117,13 +114,18 @@ function targetOf(
   const beside = isRelative(specifier) ? fileBeside(compilation, specifier, importer) : undefined
   if (beside && !prefersSource) return beside
   const options = { ...project.options, noDtsResolution: true, allowJs: true }
-  const resolved = resolveAsTypeScript(compilation, specifier, importer, options)
+  const resolveAs = (mode: 'import' | 'require') =>
+    resolveAsAtRunTime(compilation, specifier, importer, options, mode)
+  const resolved = resolveAs('import') ?? (isRelative(specifier) ? undefined : resolveAs('require'))
   const path = resolved && resolve(resolved.resolvedFileName)
   if (isRelative(specifier)) return path && isTypeScript(path) ? { path, isMapped: true } : beside
   const isAlias = path && !resolved.isExternalLibraryImport
   // JavaScript below `baseUrl` is often a tool's configuration, such as `newrelic.js`, which must not replace its package.
   const isChosen = isAlias && (isTypeScript(path) || aliasIn(project, specifier))
-  if (isChosen && path !== importer) return { path, isMapped: true }
+  if (isChosen && path !== importer) {
+    const required = resolve(resolveAs('require')?.resolvedFileName ?? path)
+    return { path, isMapped: true, required: required === path ? undefined : required }
+  }
   try {
     return { path: createRequire(importer).resolve(specifier) }
   } catch (error) {
@@ -156,12 +158,30 @@ function fileBeside(
   return inputs.fileExists(path) ? { path } : undefined
 }
 
+/** Node.js does not know the `customConditions` of a project, so they count only if its own conditions lead to no file. */
+function resolveAsAtRunTime(
+  compilation: Compilation,
+  specifier: string,
+  importer: string,
+  options: CompilerOptions,
+  mode: 'import' | 'require',
+): ResolvedModuleFull | undefined {
+  const { ts, request } = compilation
+  const kind = mode === 'import' ? ts.ModuleKind.ESNext : ts.ModuleKind.CommonJS
+  const resolveWith = (customConditions: string[]) =>
+    resolveAsTypeScript(compilation, specifier, importer, { ...options, customConditions }, kind)
+  const given = [...(request.conditions ?? [])]
+  const custom = options.customConditions
+  return resolveWith(given) ?? (custom && resolveWith([...given, ...custom]))
+}
+
 /** Resolves with the rules for bundlers, which accept whatever the other values of `moduleResolution` do. */
 export function resolveAsTypeScript(
   { ts, inputs }: Compilation,
   specifier: string,
   importer: string,
   options: CompilerOptions,
+  mode?: ResolutionMode,
 ): ResolvedModuleFull | undefined {
   const lenient = {
     ...options,
@@ -170,5 +190,6 @@ export function resolveAsTypeScript(
     customConditions: [...(options.customConditions ?? []), 'node'],
     resolveJsonModule: true,
   }
-  return ts.resolveModuleName(specifier, importer, lenient, inputs).resolvedModule
+  return ts.resolveModuleName(specifier, importer, lenient, inputs, undefined, undefined, mode)
+    .resolvedModule
 }

@@ -7,6 +7,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { UsageError } from '../../../usage-error.ts'
 import type { BuildRequest } from '../../../user-files/build.ts'
 import { completeSpecifier, isRelative } from '../../../user-files/complete-specifier.ts'
+import { conditionsIn } from '../../../user-files/conditions.ts'
 import { isTypeScript } from '../../../user-files/file-kinds.ts'
 import { isCheckout, programPreload } from '../../../user-files/library-name.ts'
 import { filesNamedBy, needsCompiler } from '../../../user-files/needs-compiler.ts'
@@ -33,12 +34,16 @@ const replacedOptions = /^--(tsconfig|(no-)?(experimental-)?(strip|transform)-ty
 
 /** @throws UsageError if the program's TypeScript does not compile */
 export function nodeCommandOf(launch: ScriptLaunch, settings: CommandSettings): NativeCommand {
-  const inherited = splitNodeOptions(launch.env.NODE_OPTIONS ?? process.env.NODE_OPTIONS)
+  const nodeOptions = launch.env.NODE_OPTIONS ?? process.env.NODE_OPTIONS
+  const inherited = splitNodeOptions(nodeOptions, launch.env.NODE_OPTIONS === undefined)
   const given = [...inherited.preloads, ...nodeOptionsOf(launch.options)]
   const own = given.filter((one) => !typeScriptLoaderOf(one) && !replacedOptions.test(one.name))
   const project = pathToFileURL(join(launch.folder, sep)).href
   const loader = loaderOptions(launch, settings, {
-    request: requestOf(given, launch.folder),
+    request: {
+      ...requestOf(given, launch.folder),
+      conditions: conditionsIn(launch.options, nodeOptions),
+    },
     preloads: own.filter(isPreload),
     project,
   })
@@ -55,9 +60,15 @@ export function nodeCommandOf(launch: ScriptLaunch, settings: CommandSettings): 
   }
 }
 
-/** Takes out of `NODE_OPTIONS` what a node could not load. An absolute path stays, since Yarn's loader has to run first. */
-function splitNodeOptions(text = ''): { preloads: NodeOption[]; rest: string } {
-  const words = (text.match(/(?:[^\s"]|"(?:\\.|[^"\\])*")+/g) ?? []).map((word) =>
+/**
+ * Takes out of `NODE_OPTIONS` what a node could not load. An absolute path stays, since Yarn's loader has to run first.
+ * @param isInherited whether this process has the variable too, and so has found its files from the working directory
+ */
+function splitNodeOptions(
+  text: string | undefined,
+  isInherited: boolean,
+): { preloads: NodeOption[]; rest: string } {
+  const words = (text?.match(/(?:[^\s"]|"(?:\\.|[^"\\])*")+/g) ?? []).map((word) =>
     word.replace(/"((?:\\.|[^"\\])*)"/g, (_, quoted: string) => quoted.replace(/\\(.)/g, '$1')),
   )
   const options = nodeOptionsOf(words)
@@ -67,7 +78,11 @@ function splitNodeOptions(text = ''): { preloads: NodeOption[]; rest: string } {
   )
   const quoted = (one: NodeOption) => `"${plainWordOf(one).replace(/["\\]/g, '\\$&')}"`
   const others = options.filter((one) => !preloads.includes(one))
-  return { preloads, rest: others.map(quoted).join(' ') }
+  const rooted = ({ name, value = '' }: NodeOption) => ({
+    name,
+    value: isInherited && isRelative(value) ? resolve(value) : value,
+  })
+  return { preloads: preloads.map(rooted), rest: others.map(quoted).join(' ') }
 }
 
 function requestOf(options: readonly NodeOption[], folder: string): ProgramScope['request'] {
@@ -75,7 +90,9 @@ function requestOf(options: readonly NodeOption[], folder: string): ProgramScope
   const named = options.findLast(({ name }) => name === '--tsconfig')?.value
   const tsconfig = named === undefined ? undefined : existingFile('--tsconfig', named, folder)
   const followsManifest = loaders.includes('tsx')
-  return { unusedImports: loaders.length === 0 ? 'node' : 'tsc', followsManifest, tsconfig }
+  const transformsTypes = options.some(({ name }) => name === '--experimental-transform-types')
+  const unusedImports = loaders.length === 0 ? 'node' : 'tsc'
+  return { unusedImports, followsManifest, transformsTypes, tsconfig }
 }
 
 function existingFile(option: string, name: string, folder: string): string {
@@ -107,7 +124,13 @@ function loaderOptions(
     ...entries.map((path) => ({ ...request, entry: realpathSync(path) })),
     ...(system === undefined
       ? []
-      : [{ entry: realpathSync(system), unusedImports: 'drop' } as const]),
+      : [
+          {
+            entry: realpathSync(system),
+            unusedImports: 'drop',
+            conditions: request.conditions,
+          } as const,
+        ]),
   ]
   const names = requests.filter(({ entry }) => needsCompiler(entry)).map((one) => add(builds, one))
   const scope = { kind: 'program', folder: builds.folder, builds: names, request, project } as const

@@ -80,6 +80,7 @@ export class SystemHost {
       const result = request ? await this.#call(type, request) : await this.#start()
       body = { type: `${type}_ok`, result }
     } catch (error) {
+      if (request) this.#stopIfUnloadable(error, type)
       // The stack of a failed start, or of a mistake in the client, is needed to find its cause.
       if (!request || this.#isFirstMistake(error)) console.error(error)
       const isDefinite = Object(error).name === 'DefiniteFailure'
@@ -94,6 +95,18 @@ export class SystemHost {
     }
     const reply = { src: this.#settings.context.name, dest, body: { ...body, in_reply_to: id } }
     this.#link.send(`${this.#jsonOf(reply, type)}\n`)
+  }
+
+  /** No fault can remove a package, so such an error must not count as a failed request. */
+  #stopIfUnloadable(error: unknown, type: string): void {
+    const { code, message } = Object(error)
+    if (code !== 'ERR_MODULE_NOT_FOUND' && code !== 'MODULE_NOT_FOUND') return
+    const [reason = ''] = String(message).split('\n')
+    // But it can remove a file of the host's own.
+    if (String(message).includes(process.cwd())) return
+    this.#link.stop(
+      `could not load a module in the client's ${type}(): ${reason}. Check the path, or install the package in your project`,
+    )
   }
 
   /** `fetch` throws a `TypeError` too, but with a cause. */
