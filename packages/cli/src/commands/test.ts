@@ -116,7 +116,7 @@ With --budget, each seed has its own latency and mix of faults. Every fifth seed
 also has a long outage, whose length is added to the default of --for. The
 defaults are then --for ${defaultsWithBudget.for}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds}, and all kinds of
 fault except disk-loss, clock and reset. The echo workload gets no faults by
-default.
+default. A system keeps its own defaults for --for, --rate and --faults.
 
 Systems run in virtual time, and so do nodes in JavaScript, Python, Go and Rust.
 In virtual time, the same seed gives the same run, a power loss discards

@@ -141,9 +141,9 @@ const server = `import { createServer } from 'node:http'
   createServer((_, response) => response.end(String(Reflect.get(globalThis, 'answer')))).listen(Number(process.argv[2]))`
 
 /** The system is in a folder of its own, so that its folder is not the working directory. */
-function systemWith(command: readonly string[], files: Files, more = ''): string {
+function systemWith(command: readonly string[], files: Files, more = '', ofRole = ''): string {
   const system = `export default {
-    roles: { server: { command: ({ port }) => [...${JSON.stringify(command)}, port] } },
+    roles: { server: { command: ({ port }) => [...${JSON.stringify(command)}, port], ${ofRole} } },
     clients: 1,
     client: ({ server }) => ({ get: async () => (await fetch('http://127.0.0.1:' + server.port)).text() }),
     requests: () => () => ({ type: 'get' }),
@@ -185,6 +185,42 @@ test.for<[string, Files]>([
       'other.json': '{ "compilerOptions": { "paths": { "answer": ["./answer.ts"] } } }',
       'answer.ts': setAnswer,
       'setup.ts': "import 'answer'",
+    },
+  ],
+  [
+    'ANSWER=42 tsx watch main',
+    { 'main.ts': "import './server'; globalThis.answer = process.env.ANSWER" },
+  ],
+  [
+    'node --watch .',
+    {
+      'package.json': '{ "main": "main.mjs" }',
+      'main.mjs': `${setAnswer}; await import('./server.ts')`,
+    },
+  ],
+  [
+    'ts-node --transpileOnly -O {"useDefineForClassFields":false} server.ts',
+    {
+      'tsconfig.json': JSON.stringify({
+        compilerOptions: { target: 'es2022' },
+        'ts-node': { require: ['./setup.ts'], compilerOptions: { experimentalDecorators: true } },
+      }),
+      'setup.ts': `const set = (_: object, name: string) => void Reflect.set(globalThis, name, 42 + Object.keys(new B()).length)
+        class B { field?: number }
+        class A { @set answer() {} }`,
+    },
+  ],
+  [
+    'TSX_TSCONFIG_PATH=other.json tsx main.ts',
+    {
+      'package.json': '{ "type": "module", "answer": 42 }',
+      'other.json':
+        '{ "compilerOptions": { "experimentalDecorators": true, "emitDecoratorMetadata": true } }',
+      'main.ts': `import { answer } from './package.json'
+        class A { @(() => {}) later!: Later }
+        class Later {}
+        globalThis.answer = answer
+        await import(new URL('./server.js', import.meta.url).href)`,
     },
   ],
 ])('the command %s finds its files from the folder of the system', async ([command, files]) => {
@@ -250,9 +286,55 @@ test('a test warns of the project’s files that a server looks for, unless it c
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: 'held',
     warnings: [
-      expect.stringMatching(/looked for '\.env' .* --env-file before the script/),
-      expect.stringMatching(/looked for 'src' .* its absolute path/),
+      expect.stringMatching(/looked for '\.env' .* add it to the role's files/),
+      expect.stringMatching(/looked for 'src' /),
     ],
+  })
+})
+
+describe('the files of a role', () => {
+  const files = (main: string) => ({
+    'config/answer': '42',
+    '.env': '',
+    'main.ts': `import './server'; import fs from 'node:fs'\n${main}`,
+  })
+
+  test('are in its working directory, also after a power loss', async () => {
+    const main = `fs.readFileSync('.env'); fs.writeFileSync('log', 'never synced')
+      globalThis.answer = fs.readFileSync('config/' + fs.readdirSync('config')[0])`
+    const folder = systemWith(['main.ts'], files(main), '', "files: ['config', './.env']")
+    const { stdout } = await quorateIn(
+      folder,
+      ...oneRun,
+      '--json',
+      '--fault',
+      'power-loss:0@0.5s+0.1s',
+    )
+    expect(JSON.parse(stdout)).toMatchObject({
+      verdict: 'held',
+      warnings: [],
+      lostWrites: [expect.anything()],
+    })
+    expect(readFileSync(join(folder, 'app/config/answer'), 'utf8')).toBe('42')
+  })
+
+  test.for<[string, string, RegExp]>([
+    [
+      'config',
+      "fs.writeFileSync('config/answer', '')",
+      /was about to change .*app\/config\/answer/,
+    ],
+    ['config', "fs.unlinkSync('config/answer')", /was about to change .*app\/config\/answer/],
+    ['absent', '', /files of server: there is no 'absent'/],
+    ['config/answer', '', /name a folder such as 'config' as a whole/],
+    ['.', '', /not at the top of your project/],
+  ])('%s with %j is refused', async ([name, main, message]) => {
+    const folder = systemWith(['main.ts'], files(main), '', `files: ['${name}']`)
+    expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(message),
+    })
+    expect(readFileSync(join(folder, 'app/config/answer'), 'utf8')).toBe('42')
   })
 })
 
@@ -313,6 +395,24 @@ describe('a program that cannot be loaded gets exit code 2, the cause and the re
     })
   })
 
+  test('a mistyped name in a client, also in the JUnit report', async () => {
+    const files = { 'main.ts': "import './server'", 'junit.xml': 'the report of an earlier run' }
+    const folder = systemWith(['main.ts'], files, 'client: () => ({ get: () => mistyped })')
+    const { exitCode, stderr } = await quorateIn(
+      folder,
+      ...withoutFaults,
+      '--junit',
+      'app/junit.xml',
+    )
+    expect([exitCode, stderr]).toEqual([
+      2,
+      expect.stringMatching(/mistyped is not defined, at a\.system\.mjs:7/),
+    ])
+    expect(readFileSync(join(folder, 'app/junit.xml'), 'utf8')).toMatch(
+      /errors="1".*mistyped is not defined/s,
+    )
+  })
+
   test('a function of a client', async () => {
     const files = { 'main.ts': "import './server'" }
     const folder = systemWith(['main.ts'], files, "client: () => ({ get: () => import('absent') })")
@@ -364,6 +464,10 @@ describe('a server that lacks what it needs gets exit code 2, the cause and the 
     ['await retry(3); listen()', noDatabase],
     ['await retry(1); listen()', noDatabase, 'kill:0@0s+0.1s'],
     ['listen(() => connect())', noDatabase],
+    [
+      "listen((response) => { console.error('\\x1b[31m[App] ERROR [Api] \\x1b[39m' + new TypeError('no key').stack); response.destroy() })",
+      /^quorate: no request succeeds.* server logged TypeError: no key\. Check the client/,
+    ],
     ['await retry(Infinity); listen()', /^quorate: no request succeeds.* tried port 5432/],
     [
       "listen(); retry(2, 'db').catch(() => process.exit(1))",
@@ -373,7 +477,7 @@ describe('a server that lacks what it needs gets exit code 2, the cause and the 
       "await sleep(7_000); throw new Error('no key')",
       /without any request or fault: Error: no key/,
     ],
-    ["listen(() => fs.promises.readFile('config.json'))", /looked for 'config\.json' .* absolute/],
+    ["listen(() => fs.promises.readFile('config.json'))", /looked for 'config\.json' .* files/],
     [
       "listen(() => import('absent').catch((error) => { console.error(error); process.exit(1) }))",
       /could not load its program: .*'absent'.* install/,
@@ -429,9 +533,19 @@ describe('a failure that the test has caused stays a violation', () => {
       "if (fs.existsSync('started')) await connect(); fs.writeFileSync('started', ''); listen()",
       'kill:0@1s+0.1s',
     ],
-    ['answers no request', 'listen((response) => response.destroy())', 'pause:0@3s+1s'],
   ])('a server that %s', async ([, main, ...faults]) => {
     expect(await testWithDatabase(main, ...faults)).toMatchObject({ exitCode: 1 })
+  })
+
+  test('a server that answers no request with some seeds', async () => {
+    const main =
+      'const isStuck = Math.random() < 0.3; listen((response) => isStuck && response.destroy())'
+    const folder = systemWith(['main.mjs'], { 'main.mjs': database + main })
+    const result = await quorateIn(folder, ...oneRun, '--runs', '10', '--fault', 'pause:0@1s+0.1s')
+    expect(result).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining('no request ever succeeded'),
+    })
   })
 
   test('nodes of which one fails at nearly every start', async () => {

@@ -16,8 +16,10 @@ export interface BuildRequest {
   /** The real path of the file at which the program begins. */
   readonly entry: string
   readonly unusedImports: UnusedImports
-  /** Whether `package.json` alone decides the module format, as it does for tsx. */
-  readonly followsManifest?: boolean
+  /** The program that the user's command runs TypeScript with. Each reads `tsconfig.json` in its own way. */
+  readonly runner?: 'tsx' | 'ts-node' | undefined
+  /** Options that override those of `tsconfig.json`, as they are written there. */
+  readonly compilerOptions?: object | undefined
   /** Whether Node.js was told to compile enums and namespaces too. */
   readonly transformsTypes?: boolean
   /** Those of `--conditions`. */
@@ -32,6 +34,8 @@ export interface Build {
   /** By real path. */
   readonly files: { readonly [path: string]: CompiledFile }
   readonly warnings: readonly string[]
+  /** The modules that ts-node would load first. */
+  readonly preloads?: readonly string[] | undefined
 }
 
 export interface CompiledFile {

@@ -4,12 +4,13 @@ import { fileURLToPath } from 'node:url'
 
 /**
  * Completes an import as TypeScript does: `./log` may mean `./log.ts`, `./log.js` or `./log/index.ts`, and
- * `./log.js` may mean `./log.ts`. A file in a package, such as `lodash/uniq`, gets its extension too.
+ * `./log.js` may mean `./log.ts`. So may an absolute path or a URL. A file in a package, such as `lodash/uniq`, gets its extension too.
  * @param parent the URL of the importing file
  */
 export function completeSpecifier(specifier: string, parent: string, exists = isFile): string {
   if (!parent.startsWith('file:')) return specifier
-  if (!isRelative(specifier)) return completePackagePath(specifier, parent)
+  const isPath = isRelative(specifier) || /^(file:|\/)/.test(specifier)
+  if (!isPath) return completePackagePath(specifier, parent)
   const folder = specifier.replace(/\/?$/, '/')
   const files = /(^|\/)\.{0,2}$/.test(specifier)
     ? []

@@ -4,6 +4,7 @@ import { thrownText } from '@quorate/core/model'
 
 /** What to do about errors whose own message does not say. */
 const advice: readonly (readonly [RegExp, string])[] = [
+  [/\.json' does not provide an export/, 'Import a JSON file by its default export'],
   [
     /Named export .* not found|does not provide an export/,
     "Check the name. Import a type with 'import type', and a CommonJS package by its default export",

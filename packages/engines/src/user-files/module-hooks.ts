@@ -151,6 +151,14 @@ function mappedImport(importer: CompiledFile | undefined, specifier: string): st
 export function load({ scope, files }: Loader, url: string): LoadFnOutput | undefined {
   if (!isInScope(scope, url)) return undefined
   const path = fileURLToPath(url)
+  if (scope.kind === 'program' && scope.request.runner === 'tsx' && path.endsWith('.json')) {
+    const exportNames = Object.keys(Object(createRequire(url)(path))).filter(
+      (name) => name !== 'default',
+    )
+    // tsx lets a program import the members of a JSON file by name.
+    const source = esModuleFor(path, { exportNames, defaultIsExports: true })
+    return { format: 'module', source, shortCircuit: true }
+  }
   const file = fileAt(files, path)
   const code = file && codeOf(file)
   if (file === undefined || code === undefined) return file && { format: file.format }
@@ -168,7 +176,10 @@ function fileAt(files: CompiledFiles, path: string): CompiledFile | undefined {
 }
 
 /** An ES module with the exports of a compiled CommonJS file. Node.js would look for their names in the source. */
-function esModuleFor(path: string, { exportNames = [], defaultIsExports }: CompiledFile): string {
+function esModuleFor(
+  path: string,
+  { exportNames = [], defaultIsExports }: Pick<CompiledFile, 'exportNames' | 'defaultIsExports'>,
+): string {
   const hasDefault = defaultIsExports ? 'false' : "all?.__esModule && 'default' in all"
   const names = exportNames.map((name) => JSON.stringify(name))
   return [

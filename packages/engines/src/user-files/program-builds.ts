@@ -14,10 +14,10 @@ export function writeBuild(folder: string, request: BuildRequest): Build {
   const unfinished = `${path}.${process.pid}${unfinishedSuffix}`
   writeFileSync(unfinished, '')
   try {
-    const { files, warnings } = buildOf(request)
-    writeFileSync(unfinished, JSON.stringify({ files, warnings }))
+    const { inputs: _, ...build } = buildOf(request)
+    writeFileSync(unfinished, JSON.stringify(build))
     renameSync(unfinished, path)
-    return { files, warnings }
+    return build
   } finally {
     rmSync(unfinished, { force: true })
   }

@@ -33,3 +33,26 @@ export function checkFaultsOfSystem(kinds: readonly string[]): void {
       `${request} does not apply to a system: make it a request of the system's client`,
     )
 }
+
+/**
+ * @param roles the role of each host of a system
+ * @throws RangeError that names the hosts, if a fault aims at one of these roles
+ */
+export function checkNamesNoRole(spec: string, roles: ReadonlyMap<string, string>): void {
+  const [, target = ''] = spec.split(/[:@]/)
+  const hosts = [...roles].filter(([, role]) => role === target).map(([host]) => host)
+  // A target such as `leader` has a meaning of its own, whatever the roles are called.
+  if (hosts.length === 0 || isValid(spec, [...roles.keys()])) return
+  throw new RangeError(
+    `fault '${spec}': name a host instead of its role. The role ${target} has ${hosts.join(', ')}`,
+  )
+}
+
+function isValid(spec: string, nodeIds: readonly string[]): boolean {
+  try {
+    parseTestFault(spec, nodeIds)
+    return true
+  } catch {
+    return false
+  }
+}

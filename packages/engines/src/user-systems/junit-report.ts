@@ -55,6 +55,21 @@ export function junitReport(finding: Finding, replayOf: (seed: number) => string
     errors: count('inconclusive'),
     time: wallSeconds,
   }
+  return documentOf(totals, cases)
+}
+
+/** The report of a test that could not run. */
+export function junitReportOfError(message: string): string {
+  const name = 'quorate test'
+  const error = element('error', { type: 'setup', message }, escaped(message))
+  const testCase = element('testcase', { classname: name, name: 'setup', time: 0 }, error)
+  return documentOf({ name, tests: 1, failures: 0, errors: 1, time: 0 }, [testCase])
+}
+
+function documentOf(
+  totals: { readonly [name: string]: string | number },
+  cases: readonly string[],
+): string {
   const suite = element('testsuite', totals, `\n${cases.join('\n')}\n`)
   return `<?xml version="1.0" encoding="UTF-8"?>\n${element('testsuites', totals, `\n${suite}\n`)}\n`
 }

@@ -1,5 +1,4 @@
 /** Reads from a node's log why its process has ended. */
-import { stripVTControlCharacters } from 'node:util'
 import { lastLines } from '@quorate/core/user-systems/results/log-excerpt'
 
 export interface LastError {
@@ -28,7 +27,7 @@ const compilingFrame =
 const detail = /^(\s|[}\]]$|$|Require stack:$|- |Node\.js v)/
 
 export function lastErrorOf(log: string): LastError {
-  const lines = lastLines(log, maxLines).map(stripVTControlCharacters)
+  const lines = lastLines(log, maxLines)
   const isUncaught = lines.at(-1)?.startsWith('Node.js v') ?? false
   const start = lines.findLastIndex((line) => errorName.test(line))
   const end = lines.findIndex((line, index) => index > start && endOfMessage.test(line))

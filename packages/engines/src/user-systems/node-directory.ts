@@ -1,10 +1,15 @@
 import {
+  copyFileSync,
+  type Dirent,
+  existsSync,
   linkSync,
   lstatSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs'
@@ -15,22 +20,28 @@ import type { FileTree, NodeFiles } from '@quorate/core/user-systems/protocol/fi
 /** The working directory of one node. */
 export class NodeDirectory implements NodeFiles {
   readonly path: string
+  readonly #links: ReadonlyMap<string, string>
 
-  constructor(parent: string, name: string) {
+  /** @param links the project's files that it shows, by name. They are no part of the node's disk. */
+  constructor(parent: string, name: string, links: ReadonlyMap<string, string> = new Map()) {
     this.path = join(parent, name)
+    this.#links = links
     mkdirSync(this.path, { recursive: true })
+    this.#addLinks()
   }
 
   /** A path as the simulated disk takes it: relative if it is inside this directory, and else absolute. */
   pathOf(absolute: string): string {
     const inside = relative(toNamespacedPath(this.path), toNamespacedPath(absolute))
     const names = inside.split(sep)
+    const linked = this.#links.get(names[0] ?? '')
+    if (linked !== undefined) return join(linked, ...names.slice(1))
     return names[0] === '..' || isAbsolute(inside) ? resolve(absolute) : names.join('/')
   }
 
   read(): FileTree {
     const tree: FileTree = new Map()
-    for (const entry of readdirSync(this.path, { recursive: true, withFileTypes: true })) {
+    for (const entry of this.#entries()) {
       const path = join(entry.parentPath, entry.name)
       // A link or a pipe is not read. That it exists is enough to differ from the simulated disk.
       const contents = entry.isFile() ? readFileSync(path) : new Uint8Array(0)
@@ -42,6 +53,7 @@ export class NodeDirectory implements NodeFiles {
   replace(tree: FileTree): void {
     const times = this.#modificationSeconds()
     emptyDirectory(this.path)
+    this.#addLinks()
     // Paths that share an array are hard links, and a write to one must still show in the others.
     const written = new Map<Uint8Array | 'directory', string>()
     for (const [name, contents] of tree) {
@@ -61,11 +73,29 @@ export class NodeDirectory implements NodeFiles {
     }
   }
 
+  #entries(): Dirent[] {
+    const own = readdirSync(this.path, { withFileTypes: true }).filter(
+      ({ name }) => !this.#links.has(name),
+    )
+    const below = ({ name }: Dirent) =>
+      readdirSync(join(this.path, name), { recursive: true, withFileTypes: true })
+    return [...own, ...own.filter((entry) => entry.isDirectory()).flatMap(below)]
+  }
+
+  #addLinks(): void {
+    for (const [name, target] of this.#links) {
+      const path = join(this.path, name)
+      if (existsSync(path)) continue
+      // On Windows, only a link to a folder needs no privileges.
+      if (process.platform === 'win32' && statSync(target).isFile()) copyFileSync(target, path)
+      else symlinkSync(target, path, 'junction')
+    }
+  }
+
   /** The times that an adapter or the node has set. Any other is real, and equals the time of the last change. */
   #modificationSeconds(): Map<string, number> {
-    const paths = readdirSync(this.path, { recursive: true, encoding: 'utf8' })
-    const entries = paths.flatMap((name) => {
-      const path = join(this.path, name)
+    const entries = this.#entries().flatMap(({ parentPath, name }) => {
+      const path = join(parentPath, name)
       const { mtimeMs, ctimeMs } = lstatSync(path)
       return mtimeMs === ctimeMs ? [] : [[this.pathOf(path), mtimeMs / 1000] as const]
     })

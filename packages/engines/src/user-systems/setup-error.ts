@@ -1,6 +1,7 @@
 /** Tells a program that cannot be loaded or started from one that fails its test. Only the second gets a verdict. */
 import type { NodeUnderTest } from '@quorate/core/user-systems/harness/node-under-test'
 import type { TestRun } from '@quorate/core/user-systems/index'
+import { exceptionsIn, type LoggedException } from '@quorate/core/user-systems/results/exceptions'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { adviceFor } from '../user-files/load-error.ts'
 import { type LastError, lastErrorOf } from './last-error.ts'
@@ -92,6 +93,8 @@ function confirmationOf(
   if (!run.connections) return undefined
   const isRecent = error.isUncaught || hasJustLogged(run, node)
   if (isRecent && missing.some((one) => isAbout(error, one))) return 'requests'
+  const hasServed = run.clients.history.some(({ type }) => type === 'ok')
+  if (!hasServed && missing.some(({ kind }) => kind === 'file')) return 'requests'
   const isIdle =
     isAlone || hasOnlyConnected(run, node) || (lacksService && !programmingErrors.test(error.text))
   return isIdle ? 'idle' : undefined
@@ -104,26 +107,45 @@ function hasOnlyConnected({ workload, holders }: TestRun, { senders }: NodeUnder
   return locks + elections === 0 && [...senders].every((one) => services.includes(one))
 }
 
-/** A system that serves no request has a violation, unless it lacks something that it needs. */
+/**
+ * A system is not set up for its test if it serves no request at all. If only one type of request always fails, that
+ * is a violation, unless the system lacks something that it needs.
+ */
 function unservedError(run: TestRun, setup: Setup): SetupError | undefined {
-  const { history } = run.clients
-  const first = history.find(({ type }) => type !== 'invoke')
-  if (!run.connections || !first || history.some(({ type }) => type === 'ok')) return undefined
+  const completions = run.clients.history.filter(({ type }) => type !== 'invoke')
+  const served = new Set(completions.filter(({ type }) => type === 'ok').map(({ f }) => f))
+  const first = completions.find(({ f }) => !served.has(f))
+  if (!run.connections || !first) return undefined
+  const names = new HostNames(run)
+  const logged = [...run.nodes.values()].flatMap(({ name, log }) =>
+    exceptionsIn(names.of(name), log),
+  )
+  const loadError = logged.find((one) => isLoadError(one, setup))
   const missing = missingResourcesOf(run)
   // A server that waits for a service does not listen, so its own port is missing only as a consequence.
   const outside = missing.filter((one) => !isHostPort(one, setup))
-  const errors = [...run.nodes.values()].map(({ log }) => lastErrorOf(log))
-  const loadError = errors.find((error) => isLoadError(error, setup))
-  const advice = loadError
-    ? `A host could not load its program${causeText(loadError)}. ${adviceFor(loadError.text) ?? ''}`
-    : missingAdvice(run, outside.length > 0 ? outside : missing, ...errors)
-  if (advice === undefined) return undefined
-  const summary = `no request succeeds, ${whenText.requests}: the first ${first.f} ended with ${first.error}`
-  return { message: `${summary.replace(/\.$/, '')}. ${advice.trim()}`, confirmation: 'requests' }
+  const cause = loadError
+    ? [loggedText(loadError), adviceFor(loadError.text)].filter(Boolean).join('. ')
+    : missingAdvice(run, outside.length > 0 || served.size > 0 ? outside : missing, ...logged)
+  if (cause === undefined && served.size > 0) return undefined
+  const advice = cause ?? [...logged.slice(0, 1).map(loggedText), unservedAdvice].join('. ')
+  const what = served.size > 0 ? `no ${first.f}` : 'no request'
+  const summary = `${what} succeeds, ${whenText.requests}: the first ${first.f} ended with ${first.error}`
+  return { message: `${summary.replace(/\.$/, '')}. ${advice}`, confirmation: 'requests' }
+}
+
+const unservedAdvice =
+  'Check the client and how the servers start. --log-stderr shows all that they print'
+
+function loggedText({ node, text }: LoggedException): string {
+  return `${node} logged ${text.replace(/\.$/, '')}`
 }
 
 /** A file in a node's own directory may be missing because of a fault. */
-function isLoadError({ text, isOfSource, requiredFrom }: LastError, { directory }: Setup): boolean {
+function isLoadError(
+  { text, isOfSource, requiredFrom }: Pick<LastError, 'text'> & Partial<LastError>,
+  { directory }: Setup,
+): boolean {
   const isData =
     text.includes(`'${directory}`) ||
     (text.includes("module '.") && requiredFrom?.startsWith(directory))
@@ -134,7 +156,7 @@ function isHostPort({ name }: MissingResource, { ports }: Setup): boolean {
   return ports.includes(Number(name))
 }
 
-function isAbout({ text }: LastError, { name }: MissingResource): boolean {
+function isAbout({ text }: Pick<LastError, 'text'>, { name }: MissingResource): boolean {
   return absenceCodes.test(text) && text.includes(name)
 }
 
@@ -164,7 +186,7 @@ function causeText({ text, location }: LastError): string {
 function missingAdvice(
   run: TestRun,
   missing: readonly MissingResource[],
-  ...errors: LastError[]
+  ...errors: Pick<LastError, 'text'>[]
 ): string | undefined {
   const named = missing.find((one) => errors.some((error) => isAbout(error, one)))
   const distinct = missing.filter((one, i) => missing.findIndex((o) => o.name === one.name) === i)
@@ -185,5 +207,7 @@ function startAdvice({ connections }: TestRun, what: string): string {
       ? 'A server has to keep running: check that the script starts it'
       : 'A node has to keep reading its standard input'
   }
-  return 'Check that it starts by itself in an empty working directory. --log-stderr shows all that it prints'
+  const check = 'Check that it starts by itself in an empty working directory'
+  const remedy = connections ? ", or give it what it needs with the role's env and files" : ''
+  return `${check}${remedy}. --log-stderr shows all that it prints`
 }

@@ -378,7 +378,7 @@ export const testOptions = {
   budget: {
     type: timeBudget,
     flag: '--budget <time>',
-    help: 'search on all cores until a seed fails, for at most this long, such as 10m',
+    help: 'search on all cores until a seed fails, and begin no seed after this long, such as 10m',
   },
   threads: {
     type: wholeNumber(1, 1_024),

@@ -8,7 +8,8 @@ import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { budgetSecondsOf } from '../input/time-budget.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
 import { OutputFile } from '../output/output-file.ts'
-import { junitReport } from './junit-report.ts'
+import { UsageError } from '../usage-error.ts'
+import { junitReport, junitReportOfError } from './junit-report.ts'
 import { optionWarnings } from './option-warnings.ts'
 import { planText } from './plan-file.ts'
 import { ProgramRunner } from './program-runner.ts'
@@ -61,9 +62,30 @@ export interface TestCaller {
  */
 export async function testProgram(
   written: TestOptions,
+  caller: TestCaller,
+  job: Job,
+): Promise<Tested | undefined> {
+  const junit = written.junit === undefined ? undefined : junitFile(written.junit)
+  try {
+    return await runProgram(written, caller, job, junit)
+  } catch (error) {
+    // CI must not publish the report of an earlier run.
+    if (error instanceof UsageError) junit?.write(Buffer.from(junitReportOfError(error.message)))
+    throw error
+  }
+}
+
+interface Tested {
+  readonly finding: Finding
+  store(): void
+}
+
+async function runProgram(
+  written: TestOptions,
   { replayOf, listeners = {} }: TestCaller,
   job: Job,
-): Promise<{ readonly finding: Finding; store(): void } | undefined> {
+  junit: OutputFile | undefined,
+): Promise<Tested | undefined> {
   const given = primaryOptions(written)
   const options = withDefaults(given)
   const { bin = '', args = [], realTime: isRealTime = false } = options
@@ -79,7 +101,6 @@ export async function testProgram(
   const firstPlan = planOf(0, true)
   for (const warning of optionWarnings(given, firstPlan)) notify(warning)
   const workload = workloadNamed(firstPlan.settings.workload).name
-  const junit = given.junit === undefined ? undefined : junitFile(given.junit)
   const runner = new ProgramRunner({ program: system ?? bin, args, isRealTime, signal, notify })
   try {
     const store =

@@ -1,6 +1,7 @@
 import { type Micros, mixText } from '../../model/index.ts'
 import { eventCode, Trace } from '../../simulator/trace.ts'
 import type { WorkKind } from '../protocol/lockstep.ts'
+import { withoutColours } from './colours.ts'
 import { type Message, shortened } from './message.ts'
 import type { TestFault } from './test-fault.ts'
 import type { Timeline } from './timeline.ts'
@@ -104,6 +105,6 @@ export class TestTrace {
 
   log(node: string, text: string): void {
     const event = this.events[this.latestOf(node)]
-    if (event) event.log = shortened((event.log ?? '') + text)
+    if (event) event.log = shortened((event.log ?? '') + withoutColours(text))
   }
 }

@@ -1,3 +1,4 @@
+import { withoutColours } from '../harness/colours.ts'
 import { shortened } from '../harness/message.ts'
 
 /** An exception in a node's log, whether or not it ended the node. */
@@ -13,6 +14,9 @@ const patterns = [
   /^Traceback \(most recent call last\):\r?\n(?:[ \t].*\n)*(\S.*)/gm,
   // JavaScript and Java
   /^(?:Exception in thread "[^"\n]*" )?([\w.$]*(?:Error|Exception)\b.*)\r?\n[ \t]+at /gm,
+  // JavaScript, after a logger's prefix in brackets, or before the files that have required a missing module
+  /^\[.{0,200}?\] (\w*(?:Error|Exception)(?: \[\w+\])?: .*)\r?\n(?:[ \t]+at |Require stack:)/gm,
+  /^(Error: .*)\r?\nRequire stack:/gm,
   // Go
   /^(panic: .*)/gm,
   // Rust
@@ -21,8 +25,9 @@ const patterns = [
 
 export function exceptionsIn(node: string, log: string): LoggedException[] {
   const counts = new Map<string, number>()
+  const plain = withoutColours(log)
   for (const pattern of patterns) {
-    for (const [, message = ''] of log.matchAll(pattern)) {
+    for (const [, message = ''] of plain.matchAll(pattern)) {
       const text = shortened(message.replace(/\s+/g, ' ').trim())
       counts.set(text, (counts.get(text) ?? 0) + 1)
     }

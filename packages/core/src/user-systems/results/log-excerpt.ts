@@ -1,3 +1,5 @@
+import { withoutColours } from '../harness/colours.ts'
+
 const lastLogLines = 12
 
 /** Node.js's own stack frames, and those of the adapter, would push the cause of a crash out of a short excerpt. */
@@ -10,8 +12,7 @@ export function withoutRuntimeFrames(log: string): string {
 export function lastLines(log: string, max = lastLogLines): string[] {
   return log.trim() === ''
     ? []
-    : log
-        .slice(-500 * max)
+    : withoutColours(log.slice(-500 * max))
         .trimEnd()
         .split('\n')
         .slice(-max)

@@ -52,6 +52,11 @@ export interface Role {
   command?(host: HostContext): readonly (string | number)[]
   /** Variables that are added to the environment. */
   env?(host: HostContext): { readonly [name: string]: string | number }
+  /**
+   * Files and folders of your project that the program reads by relative paths, such as `config`. Each host has them in
+   * its working directory, and may not change them. The paths are relative to the file that describes the system.
+   */
+  readonly files?: readonly string[]
   /** An alternative to `command`. This function runs in the host's process each time the process starts. */
   start?(host: HostContext): unknown
   /**

@@ -109,7 +109,7 @@ describe('the module format', () => {
 
   test('follows package.json alone for tsx', () => {
     const files = { 'a.ts': 'export const a = 1', ...tsconfig({ module: 'esnext' }) }
-    expect(built(files, { followsManifest: true }).first.format).toBe('commonjs')
+    expect(built(files, { runner: 'tsx' }).first.format).toBe('commonjs')
   })
 })
 

@@ -15,7 +15,7 @@ import { type Compilation, type Source, sourcesOf } from './sources.ts'
 export function compile(request: BuildRequest, inputs: Inputs): Build {
   const tsconfig = request.tsconfig ?? inputs.findUp(dirname(request.entry), 'tsconfig.json')
   const { ts, saveCodeCache } = loadCompiler(compilerPath(tsconfig, inputs))
-  const compilation = { ts, inputs, request, projects: new Projects(ts, inputs) }
+  const compilation = { ts, inputs, request, projects: new Projects(ts, inputs, request) }
   const sources = sourcesOf(compilation)
   const formats = formatsOf(compilation, sources)
   const emit = emitterOf(compilation, sources, formats)
@@ -41,7 +41,8 @@ export function compile(request: BuildRequest, inputs: Inputs): Build {
     return [path, { ...file, exportNames, defaultIsExports: imported.has(path) }]
   })
   saveCodeCache()
-  return { files: Object.fromEntries(files), warnings: compilation.projects.warnings }
+  const { preloads } = (sources.get(request.entry) as Source).project
+  return { files: Object.fromEntries(files), warnings: compilation.projects.warnings, preloads }
 }
 
 function importsOnlyPackages({ specifiers, targets }: Source): boolean {

@@ -27,7 +27,8 @@ export function formatsOf(compilation: Compilation, sources: ReadonlyMap<string,
   const bySyntax: Rule = () => 'module'
   const byTsconfig: Rule = (source) =>
     isAlwaysEsModule(compilation, source.project) ? 'module' : byManifest(source)
-  const rules = request.followsManifest ? [byManifest] : [byTsconfig, byManifest]
+  // For tsx, `package.json` alone decides.
+  const rules = request.runner === 'tsx' ? [byManifest] : [byTsconfig, byManifest]
   const rule = request.format
     ? undefined
     : rules.find((one) => canUseRule(compilation, sources, one))

@@ -1,6 +1,8 @@
 /** Finds and reads the `tsconfig.json` of each file. */
 import { dirname, join, relative, resolve } from 'node:path'
 import type { CompilerOptions, ParsedCommandLine } from 'typescript'
+import type { BuildRequest } from '../build.ts'
+import { isRelative } from '../complete-specifier.ts'
 import type { PathAliases } from '../path-aliases.ts'
 import { installedTypeScript } from './choose-compiler.ts'
 import type { Inputs } from './inputs.ts'
@@ -13,6 +15,8 @@ export interface Project {
   readonly options: CompilerOptions
   /** Absent if it has neither `paths` nor `baseUrl`. */
   readonly aliases?: PathAliases | undefined
+  /** The modules that it tells ts-node to load first, if ts-node runs it. */
+  readonly preloads?: readonly string[]
   /** The paths of the `tsconfig.json` files that it refers to. */
   readonly references: readonly string[]
 }
@@ -51,10 +55,12 @@ export class Projects {
   readonly none: Project = { options: {}, references: [] }
   readonly #ts: Compiler
   readonly #inputs: Inputs
+  readonly #request: BuildRequest
   readonly #byPath = new Map<string, Project>()
   readonly #files = new Map<Project, readonly string[]>()
 
-  constructor(ts: Compiler, inputs: Inputs) {
+  constructor(ts: Compiler, inputs: Inputs, request: BuildRequest) {
+    this.#request = request
     this.#ts = ts
     this.#inputs = inputs
   }
@@ -111,12 +117,23 @@ export class Projects {
     const references = (parsed?.projectReferences ?? []).map(({ path }) =>
       resolve(path.endsWith('.json') ? path : join(path, 'tsconfig.json')),
     )
-    const options = parsed?.options ?? {}
+    const { runner, compilerOptions } = this.#request
+    const folder = dirname(tsconfig)
+    const section = Object(runner === 'ts-node' && parsed?.raw?.['ts-node'])
+    const overrides = { ...section.compilerOptions, ...compilerOptions }
+    const options: CompilerOptions = {
+      ...parsed?.options,
+      ...ts.convertCompilerOptionsFromJson(overrides, folder).options,
+      // tsx knows no types, and so emits no metadata.
+      ...(runner === 'tsx' && { emitDecoratorMetadata: false }),
+    }
+    const preloads = [section.require ?? []].flat().map(String)
     const isEarlier = (installedTypeScript(tsconfig, this.#inputs)?.major ?? 6) < 6
     return {
       tsconfig,
       options: { ...(isEarlier && earlierDefaults(ts, options)), ...options },
       aliases: aliasesOf(options),
+      preloads: preloads.map((one) => (isRelative(one) ? resolve(folder, one) : one)),
       references: references.filter(this.#inputs.fileExists),
     }
   }

@@ -45,7 +45,7 @@ export function readyRoleProblem({ roles, clients }: SystemDefinition): string |
     if (config && service !== 'redis')
       return `the role ${name} has config, which only the service redis takes`
     if (!service) continue
-    const own = (['command', 'start', 'env'] as const).find((member) => role[member])
+    const own = (['command', 'start', 'env', 'files'] as const).find((member) => role[member])
     if (own) return `the role ${name} has both service and ${own}: Quorate starts a service itself`
     if (clients === name)
       return `clients is '${name}', but no client can run inside ${service}: name a role of your own`

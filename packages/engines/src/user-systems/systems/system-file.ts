@@ -1,4 +1,3 @@
-import { existsSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { checkDeclared, type JsonShape } from '@quorate/core/base/json-shape'
 import { didYouMean } from '@quorate/core/base/nearest-name'
@@ -9,16 +8,18 @@ import { nemeses } from '@quorate/core/user-systems/index'
 import type { Leases } from '@quorate/core/user-systems/protocol/workload'
 import { readText } from '../../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../../usage-error.ts'
+import { isFile } from '../../user-files/complete-specifier.ts'
 import { defaultExportOf } from '../../user-files/default-export.ts'
 import { isSourceCode } from '../../user-files/file-kinds.ts'
 import { exportsOf } from '../../user-files/user-protocol.ts'
 import { nemesesNamed } from '../fault-list.ts'
 import { guardOf } from '../user-workload.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
-import { asNodeCommand, scriptIndexIn } from '../virtual/launch/node-options.ts'
 import type { HostSettings } from '../virtual/lockstep/adapter.ts'
 import { importWithoutWrites } from './guarded-import.ts'
 import { etcdCommandOf, etcdNote, readyRoleProblem, servicePortOf } from './ready-roles.ts'
+import { parseRoleCommand } from './role-command.ts'
+import { linkedFilesOf } from './role-files.ts'
 import { systemWorkload } from './system-workload.ts'
 
 /** A system's file, once it is loaded and checked. */
@@ -40,6 +41,8 @@ export interface RedisHost {
 export interface HostLaunch {
   readonly launch: ScriptLaunch
   readonly settings: HostSettings
+  /** The project's files that its working directory has, by name. */
+  readonly links: ReadonlyMap<string, string>
 }
 
 const defaultClients = 3
@@ -64,6 +67,7 @@ const systemShape: JsonShape = {
           command: callback,
           env: callback,
           start: callback,
+          files: { type: 'array', items: { type: 'string' } },
           service: { enum: ['etcd', 'redis'] },
           config: { type: 'object', additionalProperties: { type: ['string', 'number'] } },
         },
@@ -100,6 +104,8 @@ const systemShape: JsonShape = {
 export async function loadSystem(file: string): Promise<LoadedSystem> {
   const advice =
     "export default defineSystem({ ... }). A node that speaks Maelstrom's protocol goes after --bin"
+  if (!isSourceCode(file) && !isFile(file))
+    throw new UsageError(`there is no file '${file}': give the system's file with its extension`)
   // Importing a server by mistake would start it for real.
   if (!isSourceCode(file) || !/\bdefault\b|module\.exports/.test(readText(file)))
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
@@ -143,7 +149,10 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
         leasesMs: { lock: system.lock?.leaseMs, election: system.election?.leaseMs },
         readyPort: role.service && context.port,
       }
-      return [context.name, { launch: launchOf(file, role, context), settings }]
+      const links = guardOf(file)(`files of ${context.role}`, () =>
+        linkedFilesOf(role.files ?? [], dirname(settings.file)),
+      )
+      return [context.name, { launch: launchOf(file, role, context), settings, links }]
     })
   return {
     nemeses: system.faults ? nemesesNamed(system.faults, 'faults') : system.nemeses,
@@ -281,37 +290,10 @@ function launchOf(file: string, role: Role, context: HostContext): ScriptLaunch 
     const given = command.call(role, context)
     if (!Array.isArray(given))
       throw new Error("it must return a list, such as ['./server.js', port]")
-    const words = argumentsOfNode(
-      given.map((word, index) => wordOf(word, `item ${index}`)),
-      folder,
-    )
-    const at = scriptIndexIn(words)
-    const inspect = words.slice(0, at).find((word) => word.startsWith('--inspect'))
-    if (inspect) throw new Error(`${inspect} is not supported, since it opens a real socket`)
-    const name = words[at] ?? ''
-    const script = resolve(folder, name)
-    if (!existsSync(script) || !statSync(script).isFile()) {
-      throw new Error(`there is no script '${name}': ${hintFor(name)}`)
-    }
-    return { ...launch, options: words.slice(0, at), script, args: words.slice(at + 1) }
+    const words = given.map((word, index) => wordOf(word, `item ${index}`))
+    const parsed = parseRoleCommand(words, folder)
+    return { ...launch, ...parsed, env: { ...parsed.env, ...env } }
   })
-}
-
-/** A command may begin with `node`, `tsx` or `ts-node`, unless that is the name of the user's script. */
-function argumentsOfNode(words: readonly string[], folder: string): readonly string[] {
-  const [first = ''] = words
-  const isScript = statSync(resolve(folder, first), { throwIfNoEntry: false })?.isFile()
-  if (isScript && !first.includes('node_modules')) return words
-  const [program, ...rest] = asNodeCommand(words)
-  return program === 'node' || program === process.execPath ? rest : words
-}
-
-function hintFor(script: string): string {
-  if (/^(node|npx|tsx) /.test(script))
-    return "give the script and each of its arguments as an item, as in ['./server.ts', port]"
-  if (/^(npm|npx|pnpm|yarn|nest|nodemon|watch)( |$)/.test(script))
-    return "name the file at which your program begins, as in ['./src/main.ts', port]"
-  return "its path is relative to the system's file, and an option of Node.js before it is written as --name=value"
 }
 
 function wordOf(value: unknown, name: string): string {

@@ -52,7 +52,12 @@ function forbid(link: HarnessLink, action: string, owner: object, names: readonl
 function refuseWorkers(link: HarnessLink): void {
   const { EventEmitter } = process.getBuiltinModule('node:events')
   function Worker(): object {
-    if (!/^ in @nestjs[\\/]observe[\\/]/.test(callSite())) link.escape('started a worker thread')
+    const site = callSite()
+    if (link.isHost && site.startsWith(' in thread-stream'))
+      link.stop(
+        "started a worker thread for pino's option transport, which Quorate does not support in a system: leave that option out in the test",
+      )
+    if (!/^ in @nestjs[\\/]observe[\\/]/.test(site)) link.escape('started a worker thread')
     link.warn('ran without the worker thread of @nestjs/observe, which only sends telemetry')
     return Object.assign(new EventEmitter(), { terminate: () => Promise.resolve(0) })
   }

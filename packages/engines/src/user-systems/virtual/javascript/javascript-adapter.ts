@@ -86,6 +86,9 @@ function programOf(builds: ProgramBuilds, launch: ScriptLaunch, host?: HostSetti
   const env = {
     // A node reaches no real server, and loading the user's certificates can double the start-up time.
     NODE_EXTRA_CA_CERTS: undefined,
+    // Without a terminal, some libraries start a process to ask for its size.
+    COLUMNS: '80',
+    LINES: '24',
     ...command.env,
     // With one real thread, work finishes in the order in which it began. The simulated pool decides the rest.
     UV_THREADPOOL_SIZE: '1',

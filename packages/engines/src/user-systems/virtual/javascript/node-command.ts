@@ -29,24 +29,21 @@ export interface CommandSettings {
   readonly system?: string | undefined
 }
 
-/** Our loader replaces these, and older versions of Node.js refuse them. */
-const replacedOptions = /^--(tsconfig|(no-)?(experimental-)?(strip|transform)-types)$/
+/** Our loader replaces these, and older versions of Node.js refuse them. No file changes that `--watch` would see. */
+const replacedOptions =
+  /^--(tsconfig|compiler-options|(no-)?(experimental-)?(strip|transform)-types|watch(-.+)?)$/
 
 /** @throws UsageError if the program's TypeScript does not compile */
 export function nodeCommandOf(launch: ScriptLaunch, settings: CommandSettings): NativeCommand {
-  const nodeOptions = launch.env.NODE_OPTIONS ?? process.env.NODE_OPTIONS
-  const inherited = splitNodeOptions(nodeOptions, launch.env.NODE_OPTIONS === undefined)
+  const env = { ...process.env, ...launch.env }
+  const inherited = splitNodeOptions(env.NODE_OPTIONS, launch.env.NODE_OPTIONS === undefined)
   const given = [...inherited.preloads, ...nodeOptionsOf(launch.options)]
-  const own = given.filter((one) => !typeScriptLoaderOf(one) && !replacedOptions.test(one.name))
+  const request = requestOf(launch, given, env)
+  const all = [...preloadsOfTsNode(launch, request, settings.builds), ...given]
+  const own = all.filter((one) => !typeScriptLoaderOf(one) && !replacedOptions.test(one.name))
   const project = pathToFileURL(join(launch.folder, sep)).href
-  const loader = loaderOptions(launch, settings, {
-    request: {
-      ...requestOf(given, launch.folder),
-      conditions: conditionsIn(launch.options, nodeOptions),
-    },
-    preloads: own.filter(isPreload),
-    project,
-  })
+  const preloads = own.filter(isPreload)
+  const loader = loaderOptions(launch, settings, { request, preloads, project })
   const adapter = settings.adapter === undefined ? [] : ['--import', settings.adapter]
   // Node.js runs every `--require` before the first `--import`.
   const inOrder = own.toSorted(
@@ -85,14 +82,50 @@ function splitNodeOptions(
   return { preloads: preloads.map(rooted), rest: others.map(quoted).join(' ') }
 }
 
-function requestOf(options: readonly NodeOption[], folder: string): ProgramScope['request'] {
+function requestOf(
+  launch: ScriptLaunch,
+  options: readonly NodeOption[],
+  env: NodeJS.ProcessEnv,
+): ProgramScope['request'] {
+  const optionValue = (name: string) => options.findLast((one) => one.name === name)?.value
   const loaders = options.flatMap((one) => typeScriptLoaderOf(one) ?? [])
-  const named = options.findLast(({ name }) => name === '--tsconfig')?.value
-  const tsconfig = named === undefined ? undefined : existingFile('--tsconfig', named, folder)
-  const followsManifest = loaders.includes('tsx')
-  const transformsTypes = options.some(({ name }) => name === '--experimental-transform-types')
-  const unusedImports = loaders.length === 0 ? 'node' : 'tsc'
-  return { unusedImports, followsManifest, transformsTypes, tsconfig }
+  const runner = (['tsx', 'ts-node'] as const).find((name) =>
+    loaders.some((one) => one.startsWith(name)),
+  )
+  const variable = runner === 'tsx' ? env.TSX_TSCONFIG_PATH : runner && env.TS_NODE_PROJECT
+  const named = optionValue('--tsconfig') ?? (variable || undefined)
+  const overrides =
+    optionValue('--compiler-options') ??
+    (runner === 'ts-node' ? env.TS_NODE_COMPILER_OPTIONS : undefined)
+  return {
+    unusedImports: loaders.length === 0 ? 'node' : 'tsc',
+    runner,
+    transformsTypes: options.some(({ name }) => name === '--experimental-transform-types'),
+    conditions: conditionsIn(launch.options, env.NODE_OPTIONS),
+    tsconfig: named === undefined ? undefined : existingFile('--tsconfig', named, launch.folder),
+    compilerOptions: overrides ? compilerOptionsIn(overrides) : undefined,
+  }
+}
+
+function compilerOptionsIn(text: string): object {
+  try {
+    return Object(JSON.parse(text))
+  } catch {
+    throw new UsageError(
+      `ts-node's compiler options are ${text}: write them as JSON, without a shell's quotes`,
+    )
+  }
+}
+
+/** ts-node also loads the modules that `tsconfig.json` lists for it. */
+function preloadsOfTsNode(
+  { script }: ScriptLaunch,
+  request: ProgramScope['request'],
+  builds: ProgramBuilds,
+): NodeOption[] {
+  if (request.runner !== 'ts-node' || !needsCompiler(script)) return []
+  const { preloads = [] } = builds.add({ ...request, entry: realpathSync(script) }).build
+  return preloads.map((value) => ({ name: '--require', value }))
 }
 
 function existingFile(option: string, name: string, folder: string): string {
@@ -141,10 +174,11 @@ function loaderOptions(
 
 function add(builds: ProgramBuilds, request: BuildRequest): string {
   const { name, build } = builds.add(request)
-  const error = Object.values(build.files).find((file) => file.error)?.error
+  const [path = '', { error } = {}] =
+    Object.entries(build.files).find(([, file]) => file.error) ?? []
   if (error === undefined) return name
   const advice = /:\d+$/.test(error) ? '. Correct the syntax' : ''
-  throw new UsageError(`${relative('.', request.entry)} could not be compiled: ${error}${advice}`)
+  throw new UsageError(`${relative('.', path)} could not be compiled: ${error}${advice}`)
 }
 
 /** The file of a preload, as far as it can be found without Node.js's loader of ES modules. */

@@ -8,6 +8,7 @@ import { HostSockets } from './sockets/host-sockets.ts'
 import type { ThreadPool } from './thread-pool/thread-pool.ts'
 import type { Timers } from './time/timers.ts'
 
+const { basename } = process.getBuiltinModule('node:path')
 const { pathToFileURL } = process.getBuiltinModule('node:url')
 
 /** A message of one of the harness's clients. */
@@ -80,7 +81,10 @@ export class SystemHost {
       const result = request ? await this.#call(type, request) : await this.#start()
       body = { type: `${type}_ok`, result }
     } catch (error) {
-      if (request) this.#stopIfUnloadable(error, type)
+      if (request) {
+        this.#stopIfUnloadable(error, type)
+        this.#stopIfUndefinedName(error, type)
+      }
       // The stack of a failed start, or of a mistake in the client, is needed to find its cause.
       if (!request || this.#isFirstMistake(error)) console.error(error)
       const isDefinite = Object(error).name === 'DefiniteFailure'
@@ -107,6 +111,18 @@ export class SystemHost {
     this.#link.stop(
       `could not load a module in the client's ${type}(): ${reason}. Check the path, or install the package in your project`,
     )
+  }
+
+  /** A mistyped name in the system's file would make each such request an unknown outcome, which any model allows. */
+  #stopIfUndefinedName(error: unknown, type: string): void {
+    if (!(error instanceof ReferenceError)) return
+    const { file } = this.#settings
+    const [, path = '', line] = /^ +at (?:.*? \()?(.+):(\d+):\d+\)?$/m.exec(error.stack ?? '') ?? []
+    const name = basename(file)
+    if (basename(path) === name || basename(path) === encodeURI(name))
+      this.#link.stop(
+        `has a mistake in the client's ${type}(): ${error.message}, at ${name}:${line}`,
+      )
   }
 
   /** `fetch` throws a `TypeError` too, but with a cause. */

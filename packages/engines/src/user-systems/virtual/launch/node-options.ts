@@ -11,17 +11,19 @@ const longNames: { readonly [name: string]: string } = {
   '-r': '--require',
   '-C': '--conditions',
   '-P': '--tsconfig',
+  '-O': '--compiler-options',
+  '--compilerOptions': '--compiler-options',
   '--project': '--tsconfig',
   '--experimental-loader': '--loader',
 }
 
-/** The options that take the next word as their value. `--tsconfig` and its other names are those of tsx and ts-node. */
+/** The options that take the next word as their value. Those about `tsconfig.json` belong to tsx and ts-node. */
 export const nodeOptionWithValue =
-  /^(-[rCP]|--(require|import|conditions|env-file(-if-exists)?|(experimental-)?loader|tsconfig|project))$/
+  /^(-[rCOP]|--(require|import|conditions|env-file(-if-exists)?|(experimental-)?loader|tsconfig|project|compiler(-o|O)ptions|watch-path))$/
 
 /** Packages that only make Node.js run TypeScript, which Quorate does in their place. */
 const typeScriptLoader =
-  /(?:^|node_modules[\\/])(tsx|ts-node|tsconfig-paths|esbuild-register|@swc-node[\\/]register|@esbuild-kit[\\/]\w+-loader)(?:$|[\\/])/
+  /(?:^|node_modules[\\/])(tsx|ts-node|ts-node-maintained|@poppinss[\\/]ts-exec|tsconfig-paths|esbuild-register|@swc-node[\\/]register|@esbuild-kit[\\/]\w+-loader)(?:$|[\\/])/
 
 export function nodeOptionsOf(words: readonly string[]): NodeOption[] {
   const options: NodeOption[] = []
@@ -57,13 +59,17 @@ export function typeScriptLoaderOf(option: NodeOption): string | undefined {
  */
 export function asNodeCommand(words: readonly string[]): readonly string[] {
   const nameOf = (word = '') => basename(word).replace(/\.(cmd|exe)$/i, '')
-  const [runner, ...rest] = nameOf(words[0]) === 'npx' ? words.slice(1) : words
-  const [, loader] = /^(tsx|ts-node)(-esm|-script|-transpile-only)?$/.exec(nameOf(runner)) ?? []
+  const [runner, ...after] = nameOf(words[0]) === 'npx' ? words.slice(1) : words
+  const [, loader] =
+    /^(tsx|ts-node)(-esm|-script|-transpile-only|-dev)?$/.exec(nameOf(runner)) ?? []
   if (loader === undefined) return words
+  const rest = loader === 'tsx' && after[0] === 'watch' ? after.slice(1) : after
   const end = scriptIndexIn(rest)
   // These options of tsx and ts-node do not change what a program does, and Node.js would refuse them.
   const isOwnOption = (word: string) =>
-    /^(-T|--(transpile-only|no-cache|esm|swc|files))$/.test(word)
+    /^(-T|--(transpile(-o|O)nly|log(-e|E)rror|prefer(-ts-exts|TsExts)|no-cache|esm|swc|files|respawn|clear-screen(=.*)?))$/.test(
+      word,
+    )
   const options = rest.slice(0, end).filter((word) => !isOwnOption(word))
   return [process.execPath, `--import=${loader}`, ...options, ...rest.slice(end)]
 }

@@ -21,6 +21,8 @@ export interface Unsupported {
 export interface AdapterSettings {
   /** It has each node's working directory, under the node's name. */
   readonly directory: string
+  /** The project's files that a node's working directory has, by name. */
+  linksOf?(node: string): ReadonlyMap<string, string> | undefined
   /** How much real time one step may take. */
   readonly stepTimeoutMs: number
 }

@@ -39,7 +39,8 @@ type Connect = (
 
 /** The program whose nodes `connect` starts, each in a working directory of its own. */
 export function remoteProgram(connect: Connect, settings: AdapterSettings): LockstepProgram {
-  const filesOf = (name: string) => new NodeDirectory(settings.directory, name)
+  const filesOf = (name: string) =>
+    new NodeDirectory(settings.directory, name, settings.linksOf?.(name))
   return {
     filesOf,
     start(seed, { name, reportsFiles, workDelays } = { name: '', reportsFiles: false }) {

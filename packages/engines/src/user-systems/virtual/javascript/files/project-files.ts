@@ -25,9 +25,7 @@ export function warnOfProjectFiles(
     known.add(name)
     const isIn = (folder: string) => native.existsSync!(join(folder, name))
     if (isIn(directory) || !projectFolders.some(isIn)) return
-    const remedy = name.startsWith('.env')
-      ? 'name it with --env-file before the script'
-      : 'give the program its absolute path'
+    const remedy = link.isHost ? "add it to the role's files" : remedyOfNode(name)
     link.warn(
       `looked for '${name}' in its own working directory, which starts empty. If it needs that of your project, ${remedy}`,
     )
@@ -43,6 +41,12 @@ export function warnOfProjectFiles(
   // The native layer of directories is out of reach.
   watch(fs, 'opendir')
   watch(fs, 'opendirSync')
+}
+
+function remedyOfNode(name: string): string {
+  return name.startsWith('.env')
+    ? 'name it with --env-file before the script'
+    : 'give the program its absolute path'
 }
 
 /** The first name of a path within a directory. It is empty for a path outside. */

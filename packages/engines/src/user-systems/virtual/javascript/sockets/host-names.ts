@@ -74,7 +74,7 @@ function findByName(link: SocketLink, name: string): string | undefined {
   const host = hostNamed(name, link.hosts)
   if (host === undefined)
     link.warn(
-      `looked up ${name}, which is not a host of the system. Use 127.0.0.1, or a name such as n0`,
+      `looked up ${name}, which is not a host of the system. Use 127.0.0.1, or a name such as 'n0'`,
     )
   return host
 }
