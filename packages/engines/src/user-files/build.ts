@@ -1,5 +1,4 @@
 /** A build is the JavaScript for one of the user's files, and for all the TypeScript that it imports. */
-import type { PathAliases } from './path-aliases.ts'
 
 export type ModuleFormat = 'module' | 'commonjs'
 
@@ -58,6 +57,12 @@ export interface CompiledFile {
   readonly exportNames?: readonly string[]
   /** For CommonJS: whether the default import is all of `module.exports`, even if that has a member `default`. */
   readonly defaultIsExports?: boolean
+}
+
+export interface PathAliases {
+  /** The option `paths`, with absolute locations. */
+  readonly paths: { readonly [pattern: string]: readonly string[] }
+  readonly baseUrl?: string | undefined
 }
 
 /** The files that a loader knows. */

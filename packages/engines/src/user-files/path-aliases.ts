@@ -2,14 +2,9 @@
 import { isBuiltin } from 'node:module'
 import { basename, isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import type { PathAliases } from './build.ts'
 import { completeSpecifier, isFile, isRelative, pathOf } from './complete-specifier.ts'
 import { isTypeScript } from './file-kinds.ts'
-
-export interface PathAliases {
-  /** The option `paths`, with absolute locations. */
-  readonly paths: { readonly [pattern: string]: readonly string[] }
-  readonly baseUrl?: string | undefined
-}
 
 /** The entry of `paths` that applies: an exact pattern, or else the one with the longest prefix. */
 export function aliasOf(

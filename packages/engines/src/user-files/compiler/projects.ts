@@ -1,9 +1,8 @@
 /** Finds and reads the `tsconfig.json` of each file. */
 import { dirname, join, relative, resolve } from 'node:path'
 import type { CompilerOptions, ParsedCommandLine } from 'typescript'
-import type { BuildRequest } from '../build.ts'
+import type { BuildRequest, PathAliases } from '../build.ts'
 import { isRelative } from '../complete-specifier.ts'
-import type { PathAliases } from '../path-aliases.ts'
 import { installedTypeScript } from './choose-compiler.ts'
 import type { Inputs } from './inputs.ts'
 import type { Compiler } from './load-compiler.ts'
