@@ -57,7 +57,10 @@ describe('a node that Node.js runs by itself', () => {
     [
       'follows --conditions',
       fromStore,
-      { ...stores, ...withImports({ production: './real.ts', default: './mock.ts' }) },
+      {
+        ...stores,
+        ...withImports({ production: { 'module-sync': './real.ts' }, default: './mock.ts' }),
+      },
       '--conditions=production',
     ],
     [
@@ -203,8 +206,10 @@ test.for<[string, Files]>([
     {
       'tsconfig.json': JSON.stringify({
         compilerOptions: { target: 'es2022' },
-        'ts-node': { require: ['./setup.ts'], compilerOptions: { experimentalDecorators: true } },
+        extends: './base/tsconfig.json',
+        'ts-node': { compilerOptions: { experimentalDecorators: true } },
       }),
+      'base/tsconfig.json': '{ "ts-node": { "require": ["../setup.ts"] } }',
       'setup.ts': `const set = (_: object, name: string) => void Reflect.set(globalThis, name, 42 + Object.keys(new B()).length)
         class B { field?: number }
         class A { @set answer() {} }`,
@@ -325,6 +330,11 @@ describe('the files of a role', () => {
       /was about to change .*app\/config\/answer/,
     ],
     ['config', "fs.unlinkSync('config/answer')", /was about to change .*app\/config\/answer/],
+    [
+      '.env',
+      "fs.writeFileSync('new', ''); fs.renameSync('new', '.env')",
+      /change \.env, which is one of its role's files/,
+    ],
     ['absent', '', /files of server: there is no 'absent'/],
     ['config/answer', '', /name a folder such as 'config' as a whole/],
     ['.', '', /not at the top of your project/],
@@ -492,6 +502,41 @@ describe('a server that lacks what it needs gets exit code 2, the cause and the 
   })
 })
 
+test('a final request that lacks a package gets exit code 2, although earlier requests succeeded', async () => {
+  const main = `let count = 0
+    listen((response) => ++count > 3 && import('absent').catch((error) => { console.error(error); response.destroy() }))`
+  const folder = systemWith(
+    ['main.mjs'],
+    { 'main.mjs': database + main },
+    "finalRequests: [{ type: 'get' }]",
+  )
+  expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringMatching(/the final get fails.*'absent'/),
+  })
+})
+
+test.for<[string, number, RegExp]>([
+  ["await connect('etcd').catch(() => sleep(1e6))", 2, /no host is elected.* looked up etcd,/],
+  ["await ping(); throw new Error('QUEUE_NAME is not set')", 2, /QUEUE_NAME is not set/],
+  ["await ping(); throw new Error('id 0 was given twice')", 1, /given twice/],
+])('a worker beside a ready role that does %s', async ([main, exitCode, message]) => {
+  const ping = "const ping = () => fetch('http://127.0.0.1:2379/health')\n"
+  const folder = folderWith({
+    'worker.mjs': database + ping + main,
+    'a.system.mjs': `export default {
+      roles: { etcd: { service: 'etcd' }, worker: { command: () => ['worker.mjs'] } },
+      election: { leaseMs: 100 },
+    }`,
+  })
+  const result = await quorateIn(
+    folder,
+    ...'test a.system.mjs --for 1s --no-shrink --fault loss:0%@0s'.split(' '),
+  )
+  expect(result.stdout + result.stderr).toMatch(message)
+  expect(result.exitCode).toBe(exitCode)
+})
+
 describe('a failure that the test has caused stays a violation', () => {
   test.for([
     "require(process.cwd() + '/state.json')",
@@ -527,6 +572,7 @@ describe('a failure that the test has caused stays a violation', () => {
   const telemetry = "await connect('telemetry').catch(console.error); let count = 0"
   test.for<[string, string, ...string[]]>([
     ['exits after some requests', `${telemetry}; listen(() => ++count === 20 && process.exit(1))`],
+    ['misses an optional file, and throws', "fs.existsSync('config.json'); listen(() => null.x)"],
     ['has a mistake in a timer', `${telemetry}; listen(); await sleep(1_000); null.x`],
     [
       'needs a database only after a restart',
@@ -546,6 +592,36 @@ describe('a failure that the test has caused stays a violation', () => {
       exitCode: 1,
       stdout: expect.stringContaining('no request ever succeeded'),
     })
+  })
+
+  test('wrong replies, although another request lacks its database', async () => {
+    const main = `http.createServer((request, response) => {
+        if (request.url === '/') return response.end('41')
+        connect().catch((error) => { console.error(new Error('connect ECONNREFUSED 127.0.0.1:5432')); response.destroy() })
+      }).listen(Number(process.argv[2]))`
+    const members = `client: ({ server }) => {
+        const get = (path) => async () => (await fetch('http://127.0.0.1:' + server.port + path)).text()
+        return { get: get('/'), stats: get('/stats') }
+      },
+      requests: (random) => () => ({ type: random.pick(['get', 'stats']) }),`
+    const testWith = (code: string) =>
+      quorateIn(
+        systemWith(['main.mjs'], { 'main.mjs': database + code }, members),
+        ...withoutFaults,
+      )
+    expect(await testWith(main)).toMatchObject({ exitCode: 1 })
+    expect(await testWith(main.replace('41', '42'))).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(/no stats succeeds.* tried port 5432/),
+    })
+  })
+
+  test('peers that miss their telemetry, and fail once they have met', async () => {
+    const main = `${telemetry}; const port = Number(process.argv[2])
+      listen(() => { throw new Error('two leaders') })
+      await sleep(100); await fetch('http://127.0.0.1:' + (port ^ 1))`
+    const folder = systemWith(['main.mjs'], { 'main.mjs': database + main }, '', 'count: 2')
+    expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({ exitCode: 1 })
   })
 
   test('nodes of which one fails at nearly every start', async () => {

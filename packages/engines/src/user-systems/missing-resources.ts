@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TestRun } from '@quorate/core/user-systems/index'
+import { HostNames } from '@quorate/core/user-systems/results/host-names'
 
 export interface MissingResource {
   /** A service is outside the system. A file is in the user's project, but not in the node's working directory. */
@@ -25,6 +26,31 @@ export function missingResourcesOf({ warnings, connections }: TestRun): MissingR
       return node === undefined || name === undefined ? [] : { kind, node, name, warning }
     }),
   )
+}
+
+export function isAbout(error: { readonly text: string }, { name }: MissingResource): boolean {
+  return (
+    /\b(ECONNREFUSED|ENOTFOUND|ENETUNREACH|ENOENT)\b/.test(error.text) && error.text.includes(name)
+  )
+}
+
+/** Names what an error is about, or else the first few things that were missing. */
+export function missingAdvice(
+  run: TestRun,
+  missing: readonly MissingResource[],
+  errors: readonly { readonly text: string }[],
+): string | undefined {
+  const named = missing.find((one) => errors.some((error) => isAbout(error, one)))
+  const distinct = missing.filter((one, i) => missing.findIndex((o) => o.name === one.name) === i)
+  const shown = named ? [named] : distinct.slice(0, 3)
+  if (shown.length === 0) return undefined
+  const names = new HostNames(run)
+  // The advice in a warning is about the names of hosts, such as n0, which must stay.
+  const sentences = shown.map(({ node, warning }) => names.of(node) + warning.slice(node.length))
+  const remedy =
+    "Only the system's own hosts take part in a test: correct the address, or add a role for that service"
+  if (shown.some(({ kind }) => kind === 'service')) sentences.push(remedy)
+  return sentences.join('. ')
 }
 
 /**

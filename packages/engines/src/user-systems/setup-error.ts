@@ -1,11 +1,16 @@
 /** Tells a program that cannot be loaded or started from one that fails its test. Only the second gets a verdict. */
 import type { NodeUnderTest } from '@quorate/core/user-systems/harness/node-under-test'
-import type { TestRun } from '@quorate/core/user-systems/index'
+import { type TestRun, testReportOf } from '@quorate/core/user-systems/index'
 import { exceptionsIn, type LoggedException } from '@quorate/core/user-systems/results/exceptions'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { adviceFor } from '../user-files/load-error.ts'
 import { type LastError, lastErrorOf } from './last-error.ts'
-import { type MissingResource, missingResourcesOf } from './missing-resources.ts'
+import {
+  isAbout,
+  type MissingResource,
+  missingAdvice,
+  missingResourcesOf,
+} from './missing-resources.ts'
 
 /** Errors that no fault can cause, whenever they occur. */
 const loadErrors = [
@@ -17,8 +22,14 @@ const loadErrors = [
   /^(ModuleNotFoundError|ImportError|IndentationError): /,
   /: error while loading shared libraries: /,
 ]
-const absenceCodes = /\b(ECONNREFUSED|ENOTFOUND|ENETUNREACH|ENOENT)\b/
-const programmingErrors = /^(Type|Range|Reference|Assertion)Error/
+/** Errors about a missing setting, in the words of the common libraries. */
+const configurationErrors = [
+  /Configuration (key|property) /,
+  /environment variable/i,
+  /: [A-Z][A-Z\d]*(_[A-Z\d]+)+ (is not set|is required|is missing|must be set)/,
+]
+/** The properties that a request violates merely by never succeeding. */
+const progressProperties = /succeeds at least once|is served after the faults/
 /** A program that gives up may close its servers before it exits. */
 const maxShutdownMicros = 1_000_000
 
@@ -43,30 +54,13 @@ export interface Setup {
 }
 
 export function setupErrorOf(run: TestRun, setup: Setup): SetupError | undefined {
-  const { failure } = run
-  if (!failure) return unservedError(run, setup)
-  const node = run.nodes.get(failure.node)
-  const what = failure.text.slice(failure.node.length + 1)
-  if (!node || !/^(exited|could not start|could not be started)/.test(what)) return undefined
-  const error = lastErrorOf(node.log)
-  const cannotLoad = isLoadError(error, setup)
-  // A peer that is not listening yet is part of the system, and a node has to tolerate its absence.
-  const missing = missingResourcesOf(run).filter(
-    (one) => one.node === node.name && !isHostPort(one, setup),
-  )
-  const confirmation =
-    cannotLoad && hasEndedProcess(run, node, error)
-      ? 'none'
-      : confirmationOf(run, node, error, missing)
-  if (confirmation === undefined) return undefined
-  const when = whenText[confirmation]
-  const summary = cannotLoad
-    ? `could not load its program${causeText(error)}`
-    : what.replace(/^exited.*/, (exit) => `${exit} ${when}${causeText(error)}`)
-  const advice =
-    adviceFor(error.text) ?? missingAdvice(run, missing, error) ?? startAdvice(run, what)
-  const name = new HostNames(run).of(node.name)
-  return { message: `${name} ${summary.replace(/\.$/, '')}. ${advice}`, confirmation }
+  if (run.failure) return exitError(run, run.failure, setup)
+  return run.connections && (unservedError(run, setup) ?? noHolderError(run, setup))
+}
+
+/** The time of a test counts from when all its nodes are ready. */
+export function hasBegun(run: TestRun): boolean {
+  return run.timeline.testMicros > 0
 }
 
 const whenText = {
@@ -76,11 +70,35 @@ const whenText = {
   requests: 'even without any fault',
 }
 
-/** The time of a test counts from when all its nodes are ready. */
-export function hasBegun(run: TestRun): boolean {
-  return run.timeline.testMicros > 0
+function exitError(
+  run: TestRun,
+  failure: NonNullable<TestRun['failure']>,
+  setup: Setup,
+): SetupError | undefined {
+  const node = run.nodes.get(failure.node)
+  const what = failure.text.slice(failure.node.length + 1)
+  if (!node || !/^(exited|could not start|could not be started)/.test(what)) return undefined
+  const error = lastErrorOf(node.log)
+  const cannotLoad = isLoadError(error, setup)
+  const missing = missingOutside(run, setup).filter((one) => one.node === node.name)
+  const confirmation =
+    cannotLoad && hasEndedProcess(run, node, error)
+      ? 'none'
+      : confirmationOf(run, node, error, missing)
+  if (confirmation === undefined) return undefined
+  const summary = cannotLoad
+    ? `could not load its program${causeText(error)}`
+    : what.replace(/^exited.*/, (exit) => `${exit} ${whenText[confirmation]}${causeText(error)}`)
+  const advice =
+    adviceFor(error.text) ?? missingAdvice(run, missing, [error]) ?? startAdvice(run, what)
+  const name = new HostNames(run).of(node.name)
+  return { message: `${name} ${summary.replace(/\.$/, '')}. ${advice}`, confirmation }
 }
 
+/**
+ * Many programs miss an optional file or a service for telemetry. So an exit is a violation, unless its error names what
+ * is missing, or the node has not yet worked with any other.
+ */
 function confirmationOf(
   run: TestRun,
   node: NodeUnderTest,
@@ -88,57 +106,88 @@ function confirmationOf(
   missing: readonly MissingResource[],
 ): SetupError['confirmation'] | undefined {
   const lacksService = missing.some(({ kind }) => kind === 'service')
-  const isAlone = node.peerMessages === 0
-  if (!hasBegun(run) && node.starts === 1 && (isAlone || lacksService)) return 'start'
+  const isAlone = node.peerMessages === 0 || (lacksService && hasHeardNobody(node))
+  if (!hasBegun(run) && node.starts === 1 && isAlone) return 'start'
   if (!run.connections) return undefined
-  const isRecent = error.isUncaught || hasJustLogged(run, node)
-  if (isRecent && missing.some((one) => isAbout(error, one))) return 'requests'
-  const hasServed = run.clients.history.some(({ type }) => type === 'ok')
-  if (!hasServed && missing.some(({ kind }) => kind === 'file')) return 'requests'
-  const isIdle =
-    isAlone || hasOnlyConnected(run, node) || (lacksService && !programmingErrors.test(error.text))
-  return isIdle ? 'idle' : undefined
-}
-
-/** Whether a host has spoken only to ready roles, and no host has got as far as a lock or an election. */
-function hasOnlyConnected({ workload, holders }: TestRun, { senders }: NodeUnderTest): boolean {
-  const { locks = 0, elections = 0 } = holders?.counts ?? {}
-  const services = workload.system?.services ?? []
-  return locks + elections === 0 && [...senders].every((one) => services.includes(one))
+  const isNamed =
+    missing.some((one) => isAbout(error, one)) ||
+    (!hasWorked(run) && configurationErrors.some((one) => one.test(error.text)))
+  if (isNamed && (error.isUncaught || hasJustLogged(run, node))) return 'requests'
+  // A run without requests will show whether the node is alone.
+  const mayBeAlone =
+    lacksService &&
+    run.clients.history.length > 0 &&
+    !/^(Type|Range|Reference|Assertion)Error/.test(error.text)
+  return isAlone || mayBeAlone ? 'idle' : undefined
 }
 
 /**
- * A system is not set up for its test if it serves no request at all. If only one type of request always fails, that
- * is a violation, unless the system lacks something that it needs.
+ * A system is not set up for its test if it serves no request at all. If only one type of request or a final request
+ * fails, an error must name what is missing, and the other requests must have violated nothing.
  */
 function unservedError(run: TestRun, setup: Setup): SetupError | undefined {
   const completions = run.clients.history.filter(({ type }) => type !== 'invoke')
   const served = new Set(completions.filter(({ type }) => type === 'ok').map(({ f }) => f))
-  const first = completions.find(({ f }) => !served.has(f))
-  if (!run.connections || !first) return undefined
+  const unserved = completions.find(({ f }) => !served.has(f))
+  const first = unserved ?? completions.find(({ type, isFinal }) => isFinal && type !== 'ok')
+  if (!first) return undefined
   const names = new HostNames(run)
   const logged = [...run.nodes.values()].flatMap(({ name, log }) =>
     exceptionsIn(names.of(name), log),
   )
+  const errors = [{ text: first.error ?? '' }, ...logged]
   const loadError = logged.find((one) => isLoadError(one, setup))
-  const missing = missingResourcesOf(run)
+  const outside = missingOutside(run, setup)
+  const isNamed = loadError || outside.some((one) => errors.some((error) => isAbout(error, one)))
+  if (served.size > 0 && (!isNamed || violatesMoreThanProgress(run))) return undefined
   // A server that waits for a service does not listen, so its own port is missing only as a consequence.
-  const outside = missing.filter((one) => !isHostPort(one, setup))
-  const cause = loadError
-    ? [loggedText(loadError), adviceFor(loadError.text)].filter(Boolean).join('. ')
-    : missingAdvice(run, outside.length > 0 || served.size > 0 ? outside : missing, ...logged)
-  if (cause === undefined && served.size > 0) return undefined
-  const advice = cause ?? [...logged.slice(0, 1).map(loggedText), unservedAdvice].join('. ')
-  const what = served.size > 0 ? `no ${first.f}` : 'no request'
-  const summary = `${what} succeeds, ${whenText.requests}: the first ${first.f} ended with ${first.error}`
-  return { message: `${summary.replace(/\.$/, '')}. ${advice}`, confirmation: 'requests' }
+  const missing = outside.length > 0 ? outside : missingResourcesOf(run)
+  const check = 'Check the client and how the servers start. --log-stderr shows all that they print'
+  const sentences = loadError
+    ? [loggedText(loadError), adviceFor(loadError.text) ?? check]
+    : [...logged.slice(0, 1).map(loggedText), missingAdvice(run, missing, errors) ?? check]
+  const summary = unserved
+    ? `no ${served.size > 0 ? first.f : 'request'} succeeds, ${whenText.requests}: the first ${first.f} ended with ${first.error}`
+    : `the final ${first.f} fails, ${whenText.requests}: it ended with ${first.error}`
+  return {
+    message: [summary.replace(/\.$/, ''), ...sentences].join('. '),
+    confirmation: 'requests',
+  }
 }
 
-const unservedAdvice =
-  'Check the client and how the servers start. --log-stderr shows all that they print'
+/** Nobody has acquired a lock or has been elected, and some hosts have reached nothing but a wrong address. */
+function noHolderError(run: TestRun, setup: Setup): SetupError | undefined {
+  if (!run.holders || hasWorked(run)) return undefined
+  const missing = missingOutside(run, setup).filter(({ kind, node }) => {
+    const host = run.nodes.get(node)
+    return kind === 'service' && host && hasHeardNobody(host)
+  })
+  const advice = missingAdvice(run, missing, [])
+  const what = run.holders.leases.lock ? 'acquires a lock' : 'is elected'
+  const message = `no host ${what}, ${whenText.requests}. ${advice}`
+  return advice === undefined ? undefined : { message, confirmation: 'requests' }
+}
 
-function loggedText({ node, text }: LoggedException): string {
-  return `${node} logged ${text.replace(/\.$/, '')}`
+/** A peer that is not listening yet is part of the system, and a node has to tolerate its absence. */
+function missingOutside(run: TestRun, { ports }: Setup): MissingResource[] {
+  return missingResourcesOf(run).filter(({ name }) => !ports.includes(Number(name)))
+}
+
+/** The refusal of a port on which nobody listens comes from the caller's own host. */
+function hasHeardNobody({ name, senders }: NodeUnderTest): boolean {
+  return [...senders].every((sender) => sender === name)
+}
+
+function hasWorked({ clients, holders }: TestRun): boolean {
+  const { locks = 0, elections = 0 } = holders?.counts ?? {}
+  return locks + elections > 0 || clients.history.some(({ type }) => type === 'ok')
+}
+
+function violatesMoreThanProgress(run: TestRun): boolean {
+  const { properties } = testReportOf(run)
+  return properties.some(
+    ({ name, verdict }) => verdict === 'violated' && !progressProperties.test(name),
+  )
 }
 
 /** A file in a node's own directory may be missing because of a fault. */
@@ -150,14 +199,6 @@ function isLoadError(
     text.includes(`'${directory}`) ||
     (text.includes("module '.") && requiredFrom?.startsWith(directory))
   return (isOfSource || loadErrors.some((one) => one.test(text))) && !isData
-}
-
-function isHostPort({ name }: MissingResource, { ports }: Setup): boolean {
-  return ports.includes(Number(name))
-}
-
-function isAbout({ text }: Pick<LastError, 'text'>, { name }: MissingResource): boolean {
-  return absenceCodes.test(text) && text.includes(name)
 }
 
 function hasJustLogged({ timeline }: TestRun, { loggedMicros }: NodeUnderTest): boolean {
@@ -182,23 +223,8 @@ function causeText({ text, location }: LastError): string {
   return `: ${text.replace(/^CompileError: /, '')}${hasLocation ? '' : `, at ${location}`}`
 }
 
-/** Names what an error is about, or else the first few things that were missing. */
-function missingAdvice(
-  run: TestRun,
-  missing: readonly MissingResource[],
-  ...errors: Pick<LastError, 'text'>[]
-): string | undefined {
-  const named = missing.find((one) => errors.some((error) => isAbout(error, one)))
-  const distinct = missing.filter((one, i) => missing.findIndex((o) => o.name === one.name) === i)
-  const shown = named ? [named] : distinct.slice(0, 3)
-  if (shown.length === 0) return undefined
-  const names = new HostNames(run)
-  // The advice in a warning is about the names of hosts, such as n0, which must stay.
-  const sentences = shown.map(({ node, warning }) => names.of(node) + warning.slice(node.length))
-  const remedy =
-    "Only the system's own hosts take part in a test: correct the address, or add a role for that service"
-  if (shown.some(({ kind }) => kind === 'service')) sentences.push(remedy)
-  return sentences.join('. ')
+function loggedText({ node, text }: LoggedException): string {
+  return `${node} logged ${text.replace(/\.$/, '')}`
 }
 
 function startAdvice({ connections }: TestRun, what: string): string {

@@ -48,6 +48,12 @@ describe('the module format', () => {
       {},
       'module',
     ],
+    [
+      'a script within try',
+      'try { require("b") } catch {}; import type { A } from "a"',
+      {},
+      'commonjs',
+    ],
     ['a member called module', 'export const a = { module: 1 }.module', {}, 'module'],
     ['an export in a project of CommonJS', 'export const a = 1', commonJs, 'commonjs'],
     [

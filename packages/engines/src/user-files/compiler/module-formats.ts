@@ -27,8 +27,10 @@ export function formatsOf(compilation: Compilation, sources: ReadonlyMap<string,
   const bySyntax: Rule = () => 'module'
   const byTsconfig: Rule = (source) =>
     isAlwaysEsModule(compilation, source.project) ? 'module' : byManifest(source)
-  // For tsx, `package.json` alone decides.
-  const rules = request.runner === 'tsx' ? [byManifest] : [byTsconfig, byManifest]
+  // For tsx, `package.json` alone decides. So it does for ts-node, if there is no `tsconfig.json`.
+  const hasTsconfig = sources.get(request.entry)?.project.tsconfig !== undefined
+  const followsManifest = request.runner === 'tsx' || (request.runner && !hasTsconfig)
+  const rules = followsManifest ? [byManifest] : [byTsconfig, byManifest]
   const rule = request.format
     ? undefined
     : rules.find((one) => canUseRule(compilation, sources, one))

@@ -38,7 +38,7 @@ export function parse(ts: Compiler, path: string, text: string): SourceFile {
 export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
   const specifiers = new Set<string>()
   const dynamicSpecifiers = new Set<string>()
-  const uses = { used: new Set<string>(), notNeeded: new Set<string>() }
+  const uses = { used: new Set<string>(), caught: new Set<string>(), notNeeded: new Set<string>() }
   const found = {
     computesSpecifier: false,
     hasTopLevelAwait: false,
@@ -47,7 +47,6 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
     isErasable: true,
   }
   const tryBlocks: Node[] = []
-  // An ES module may try an optional `require`, and catch the error.
   const isCaught = ({ pos }: Node) => tryBlocks.some((one) => one.pos <= pos && pos < one.end)
   const visit = (node: Node, parent: Node, isTopLevel: boolean): void => {
     if (isOnlyTypes(ts, node)) return
@@ -63,7 +62,7 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
     found.isErasable &&= !needsTransform(ts, node, parent)
     if (ts.isIdentifier(node)) {
       const use = commonJsUse(ts, node, parent)
-      if (use === 'notNeeded' || (use && !isCaught(node))) uses[use].add(node.text)
+      if (use) uses[use === 'used' && isCaught(node) ? 'caught' : use].add(node.text)
     }
     ts.forEachChild(node, (child) => visit(child, node, isTopLevel && !ts.isFunctionLike(node)))
   }
@@ -71,6 +70,8 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
   const declared = file.statements.filter((one) => isModuleDeclaration(ts, one))
   const hasExportList = declared.some((one) => ts.isExportDeclaration(one))
   const hasValues = declared.some((one) => !isOnlyTypes(ts, one))
+  // An ES module may try an optional `require`, and catch the error.
+  const used = [...uses.used, ...(hasValues ? [] : uses.caught)]
   return {
     ...found,
     specifiers,
@@ -81,7 +82,7 @@ export function moduleSyntaxOf(ts: Compiler, file: SourceFile): ModuleSyntax {
       isVariable(ts, one),
     ),
     declarations: declared.length === 0 ? 'none' : hasValues ? 'values' : 'types',
-    usesCommonJs: found.usesCommonJs || [...uses.used].some((name) => !uses.notNeeded.has(name)),
+    usesCommonJs: found.usesCommonJs || used.some((name) => !uses.notNeeded.has(name)),
   }
 }
 

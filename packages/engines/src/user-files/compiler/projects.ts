@@ -1,6 +1,6 @@
 /** Finds and reads the `tsconfig.json` of each file. */
 import { dirname, join, relative, resolve } from 'node:path'
-import type { CompilerOptions, ParsedCommandLine } from 'typescript'
+import type { CompilerOptions, ParsedCommandLine, TsConfigSourceFile } from 'typescript'
 import type { BuildRequest, PathAliases } from '../build.ts'
 import { isRelative } from '../complete-specifier.ts'
 import { installedTypeScript } from './choose-compiler.ts'
@@ -51,7 +51,8 @@ function aliasesOf(options: CompilerOptions): PathAliases | undefined {
 
 export class Projects {
   readonly warnings: string[] = []
-  readonly none: Project = { options: {}, references: [] }
+  /** For the files that have no `tsconfig.json`. */
+  readonly none: Project
   readonly #ts: Compiler
   readonly #inputs: Inputs
   readonly #request: BuildRequest
@@ -59,6 +60,11 @@ export class Projects {
   readonly #files = new Map<Project, readonly string[]>()
 
   constructor(ts: Compiler, inputs: Inputs, request: BuildRequest) {
+    const { options } = ts.convertCompilerOptionsFromJson(
+      request.compilerOptions,
+      dirname(request.entry),
+    )
+    this.none = { options, references: [] }
     this.#request = request
     this.#ts = ts
     this.#inputs = inputs
@@ -118,7 +124,7 @@ export class Projects {
     )
     const { runner, compilerOptions } = this.#request
     const folder = dirname(tsconfig)
-    const section = Object(runner === 'ts-node' && parsed?.raw?.['ts-node'])
+    const section = runner === 'ts-node' ? this.#tsNodeSection(tsconfig, parsed) : {}
     const overrides = { ...section.compilerOptions, ...compilerOptions }
     const options: CompilerOptions = {
       ...parsed?.options,
@@ -126,15 +132,33 @@ export class Projects {
       // tsx knows no types, and so emits no metadata.
       ...(runner === 'tsx' && { emitDecoratorMetadata: false }),
     }
-    const preloads = [section.require ?? []].flat().map(String)
     const isEarlier = (installedTypeScript(tsconfig, this.#inputs)?.major ?? 6) < 6
     return {
       tsconfig,
       options: { ...(isEarlier && earlierDefaults(ts, options)), ...options },
       aliases: aliasesOf(options),
-      preloads: preloads.map((one) => (isRelative(one) ? resolve(folder, one) : one)),
+      preloads: section.require ?? [],
       references: references.filter(this.#inputs.fileExists),
     }
+  }
+
+  /** ts-node also takes its settings from the files that a `tsconfig.json` extends. */
+  #tsNodeSection(
+    tsconfig: string,
+    parsed: ParsedCommandLine | undefined,
+  ): { readonly compilerOptions?: object; readonly require?: readonly string[] } {
+    const { extendedSourceFiles = [] } = Object(parsed?.options.configFile) as TsConfigSourceFile
+    const sections = [tsconfig, ...extendedSourceFiles].map((path) => {
+      const section = Object(
+        this.#ts.readConfigFile(path, this.#inputs.readFile).config?.['ts-node'],
+      )
+      const rooted = (one: string) => (isRelative(one) ? resolve(dirname(path), one) : one)
+      return {
+        ...section,
+        ...(section.require && { require: [section.require].flat().map(String).map(rooted) }),
+      }
+    })
+    return Object.assign({}, ...sections.toReversed())
   }
 
   #parse(

@@ -187,7 +187,7 @@ export function resolveAsTypeScript(
     ...options,
     module: ts.ModuleKind.ESNext,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
-    customConditions: [...(options.customConditions ?? []), 'node'],
+    customConditions: [...(options.customConditions ?? []), 'node', 'node-addons', 'module-sync'],
     resolveJsonModule: true,
   }
   return ts.resolveModuleName(specifier, importer, lenient, inputs, undefined, undefined, mode)

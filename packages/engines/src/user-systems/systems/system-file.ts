@@ -41,8 +41,6 @@ export interface RedisHost {
 export interface HostLaunch {
   readonly launch: ScriptLaunch
   readonly settings: HostSettings
-  /** The project's files that its working directory has, by name. */
-  readonly links: ReadonlyMap<string, string>
 }
 
 const defaultClients = 3
@@ -143,16 +141,16 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
         context,
         hosts: contexts.map(({ name }) => name),
         file: resolve(file),
+        links: guardOf(file)(`files of ${context.role}`, () =>
+          Object.fromEntries(linkedFilesOf(role.files ?? [], dirname(resolve(file)))),
+        ),
         hasStart: role.start !== undefined,
         hasScript: role.command !== undefined,
         isClient: isClient(context),
         leasesMs: { lock: system.lock?.leaseMs, election: system.election?.leaseMs },
         readyPort: role.service && context.port,
       }
-      const links = guardOf(file)(`files of ${context.role}`, () =>
-        linkedFilesOf(role.files ?? [], dirname(settings.file)),
-      )
-      return [context.name, { launch: launchOf(file, role, context), settings, links }]
+      return [context.name, { launch: launchOf(file, role, context), settings }]
     })
   return {
     nemeses: system.faults ? nemesesNamed(system.faults, 'faults') : system.nemeses,

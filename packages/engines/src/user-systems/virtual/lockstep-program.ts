@@ -27,7 +27,8 @@ export async function systemProgramOf(
   directory: string,
   signal: AbortSignal,
 ): Promise<Prepared> {
-  const linksOf = (name: string) => system.hosts.get(name)?.links
+  const linksOf = (name: string) =>
+    new Map(Object.entries(system.hosts.get(name)?.settings.links ?? {}))
   const settings = { directory, linksOf, stepTimeoutMs: defaultStepTimeoutMs }
   if (system.redisHosts.size === 0)
     return named('JavaScript', javaScriptAdapter(system.hosts, settings))

@@ -45,7 +45,7 @@ test.for<[string, Files, string[], boolean]>([
 
 test('a syntax error in an imported file is bad input, not a failure of the node', () => {
   const files = { 'a.ts': "import { b } from './b'", 'b.ts': '\nexport const b = (;' }
-  expect(() => commandFor(files)).toThrow(/a\.ts could not be compiled: .*, at b\.ts:2$/)
+  expect(() => commandFor(files)).toThrow(/b\.ts could not be compiled: .*, at b\.ts:2\. Correct/)
 })
 
 test('NODE_OPTIONS keeps all but the preloads that only the project can resolve', () => {

@@ -22,7 +22,7 @@ export interface AdapterSettings {
   /** It has each node's working directory, under the node's name. */
   readonly directory: string
   /** The project's files that a node's working directory has, by name. */
-  linksOf?(node: string): ReadonlyMap<string, string> | undefined
+  linksOf?(node: string): ReadonlyMap<string, string>
   /** How much real time one step may take. */
   readonly stepTimeoutMs: number
 }
@@ -34,6 +34,8 @@ export interface HostSettings {
   readonly hosts: readonly string[]
   /** The absolute path of the system's file. */
   readonly file: string
+  /** The project's files that its working directory has, by name. */
+  readonly links: { readonly [name: string]: string }
   readonly hasScript: boolean
   readonly hasStart: boolean
   readonly isClient: boolean

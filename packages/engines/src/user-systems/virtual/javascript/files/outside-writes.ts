@@ -1,11 +1,25 @@
 // A file outside a host's directories would outlast the run and mislead the next, and it may be part of the user's project.
 
 import type { NodeState } from '../node-state.ts'
+import { absolute } from './node-directories.ts'
 import { beforeEachChange, isDevice, realPathOf } from './path-changes.ts'
 
-/** Ends the test before a host changes such a file through `node:fs`. */
-export function guardWrites(node: NodeState): void {
-  beforeEachChange((path) => stopUnlessOwn(node, path))
+const { basename } = process.getBuiltinModule('node:path')
+
+/**
+ * Ends the test before a host changes such a file through `node:fs`.
+ * @param links the names of the role's files in the working directory
+ */
+export function guardWrites(node: NodeState, links: readonly string[]): void {
+  const linked = links.map(absolute)
+  beforeEachChange((path) => {
+    // A power loss would bring the link back, in place of what the host has synced.
+    if (linked.includes(absolute(path)))
+      node.link.stop(
+        `was about to change ${basename(path)}, which is one of its role's files. Let the program keep its data under another name`,
+      )
+    stopUnlessOwn(node, path)
+  })
 }
 
 /** The same for native code that is about to write to this path. */

@@ -8,7 +8,7 @@ const fs = process.getBuiltinModule('node:fs')
 const { isAbsolute, join, normalize, relative, sep } = process.getBuiltinModule('node:path')
 
 const lookups =
-  'open openFileHandle readFileUtf8 stat lstat access existsSync readdir readdirRecursive realpath'
+  'open openFileHandle readFileUtf8 stat lstat access existsSync readdir readdirRecursive realpath copyFile'
 /** Many libraries look for these, and do the same without them. */
 const unimportant = ['node_modules', 'package.json', '.git', '..', '.', '']
 
@@ -19,6 +19,8 @@ export function warnOfProjectFiles(
   projectFolders: readonly string[],
 ): void {
   const known = new Set(unimportant)
+  // dotenv still looks for the file that Node.js has already read.
+  if (process.execArgv.some((option) => option.startsWith('--env-file'))) known.add('.env')
   const check = (path: Path) => {
     const name = topName(directory, textOf(path))
     if (known.has(name)) return
@@ -41,6 +43,10 @@ export function warnOfProjectFiles(
   // The native layer of directories is out of reach.
   watch(fs, 'opendir')
   watch(fs, 'opendirSync')
+  wrapFunction(process, 'loadEnvFile', (real, args) => {
+    check(typeof args[0] === 'string' ? args[0] : '.env')
+    return real(...args)
+  })
 }
 
 function remedyOfNode(name: string): string {

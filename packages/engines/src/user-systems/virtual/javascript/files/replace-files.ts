@@ -23,7 +23,7 @@ export async function replaceFiles(node: NodeState, settings: NodeSettings): Pro
   replaceWatchers(node)
   warnOfProjectFiles(node, settings.directory, settings.projectFolders ?? [])
   if (!settings.host) return
-  guardWrites(node)
+  guardWrites(node, Object.keys(settings.host.links))
   giveTemporaryDirectory(node.directories)
 }
 
