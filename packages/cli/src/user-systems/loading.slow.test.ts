@@ -474,6 +474,7 @@ describe('a server that lacks what it needs gets exit code 2, the cause and the 
     ['await retry(3); listen()', noDatabase],
     ['await retry(1); listen()', noDatabase, 'kill:0@0s+0.1s'],
     ['listen(() => connect())', noDatabase],
+    ["listen(() => fetch('http://localhost:5432'))", noDatabase],
     [
       "listen((response) => { console.error('\\x1b[31m[App] ERROR [Api] \\x1b[39m' + new TypeError('no key').stack); response.destroy() })",
       /^quorate: no request succeeds.* server logged TypeError: no key\. Check the client/,
@@ -573,6 +574,10 @@ describe('a failure that the test has caused stays a violation', () => {
   test.for<[string, string, ...string[]]>([
     ['exits after some requests', `${telemetry}; listen(() => ++count === 20 && process.exit(1))`],
     ['misses an optional file, and throws', "fs.existsSync('config.json'); listen(() => null.x)"],
+    [
+      'misses a folder, and loses a file of a similar name',
+      "fs.existsSync('config.json'); listen(() => fs.renameSync('config.json.tmp', 'a'))",
+    ],
     ['has a mistake in a timer', `${telemetry}; listen(); await sleep(1_000); null.x`],
     [
       'needs a database only after a restart',
@@ -614,6 +619,17 @@ describe('a failure that the test has caused stays a violation', () => {
       exitCode: 2,
       stderr: expect.stringMatching(/no stats succeeds.* tried port 5432/),
     })
+  })
+
+  test('a server that has logged a missing package at its start, and stops serving', async () => {
+    const main = `await import('absent').catch(console.error); let count = 0
+      listen((response) => ++count > 3 && response.destroy())`
+    const folder = systemWith(
+      ['main.mjs'],
+      { 'main.mjs': database + main },
+      "finalRequests: [{ type: 'get' }]",
+    )
+    expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({ exitCode: 1 })
   })
 
   test('peers that miss their telemetry, and fail once they have met', async () => {

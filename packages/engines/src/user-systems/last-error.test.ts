@@ -28,6 +28,12 @@ test.for<[string, string, string, string?]>([
     'KeyError: 1',
     'main.py:3',
   ],
+  [
+    'the cause of a failed fetch',
+    '[TypeError: fetch failed] {\n  [cause]: Error: connect ECONNREFUSED 127.0.0.1:9200\n}\n\nNode.js v24.0.0\n',
+    'TypeError: fetch failed: connect ECONNREFUSED 127.0.0.1:9200',
+  ],
+  ['a table of settings', '=====\n Missing:\n    KV_URL: undefined\n=====\n', 'KV_URL: undefined'],
   ['an empty log', '', ''],
 ])('%s', ([, log, text, location]) => {
   expect(lastErrorOf(log)).toMatchObject({ text, location })

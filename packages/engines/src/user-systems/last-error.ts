@@ -20,6 +20,7 @@ const maxLength = 300
 /** A logger may put a time before the name, and Node.js puts an error without a stack in brackets. */
 const errorName = /(?<=^|^\S.*\s|^\[)[\w.]*(Error|Exception)( \[\w+\])?: .*/
 const endOfMessage = /^\s+at |^Require stack:$|^Node\.js v/
+const networkError = /\b(?:connect|getaddrinfo) E[A-Z]+ \S+/
 /** The functions in which Node.js parses a module. */
 const compilingFrame =
   /^ +at (compileSourceTextModule|wrapSafe|internalCompileFunction|loadESMFromCJS|ModuleLoader\.moduleStrategy) /
@@ -33,7 +34,10 @@ export function lastErrorOf(log: string): LastError {
   const end = lines.findIndex((line, index) => index > start && endOfMessage.test(line))
   const rest = lines.slice(end)
   if (start < 0 || end < 0 || !rest.every((line) => detail.test(line))) {
-    const text = lines.findLast((line) => !detail.test(line)) ?? ''
+    const index = lines.findLastIndex((line) => !detail.test(line))
+    const last = lines[index] ?? ''
+    // A table of settings may end with a rule.
+    const text = /^[=-]+$/.test(last) ? (lines[index - 1] ?? '') : last
     return {
       text: shortened(text),
       location: pythonLocationIn(lines),
@@ -44,7 +48,8 @@ export function lastErrorOf(log: string): LastError {
   const [first = '', ...more] = lines.slice(start, end)
   // The members of an error without a stack follow its brackets.
   const [, bracketed] = /^\[(.*)\]( \{)?$/.exec(first) ?? []
-  const message = [errorName.exec(bracketed ?? first)?.[0], ...(bracketed ? [] : more)].join(' ')
+  const own = [errorName.exec(bracketed ?? first)?.[0], ...(bracketed ? [] : more)].join(' ')
+  const message = withCause(own, lines.slice(start))
   return {
     text: shortened(message),
     location: locationIn(lines.slice(0, start), rest),
@@ -52,6 +57,12 @@ export function lastErrorOf(log: string): LastError {
     isOfSource: message.startsWith('SyntaxError') && compilingFrame.test(rest[0] ?? ''),
     requiredFrom: rest[0] === 'Require stack:' ? rest[1]?.slice('- '.length) : undefined,
   }
+}
+
+/** `fetch` names the address only in the cause of its error. */
+function withCause(text: string, after: readonly string[]): string {
+  const [cause] = networkError.test(text) ? [] : (networkError.exec(after.join('\n')) ?? [])
+  return cause ? `${text.trimEnd()}: ${cause}` : text
 }
 
 /** Python names no function in the frame of a file that it could not compile. */

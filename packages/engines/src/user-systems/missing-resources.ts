@@ -28,10 +28,14 @@ export function missingResourcesOf({ warnings, connections }: TestRun): MissingR
   )
 }
 
-export function isAbout(error: { readonly text: string }, { name }: MissingResource): boolean {
-  return (
-    /\b(ECONNREFUSED|ENOTFOUND|ENETUNREACH|ENOENT)\b/.test(error.text) && error.text.includes(name)
-  )
+/** Whether an error says that this port, address or file is absent. */
+export function isAbout(
+  { text }: { readonly text: string },
+  { kind, name }: MissingResource,
+): boolean {
+  if (kind === 'file') return text.includes('ENOENT') && text.split(/['"\\/]/).includes(name)
+  const [, target = ''] = /\b(?:ECONNREFUSED|ENOTFOUND|ENETUNREACH) (\S*\w)/.exec(text) ?? []
+  return target === name || target.endsWith(`:${name}`)
 }
 
 /** Names what an error is about, or else the first few things that were missing. */

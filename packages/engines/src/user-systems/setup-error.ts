@@ -3,6 +3,7 @@ import type { NodeUnderTest } from '@quorate/core/user-systems/harness/node-unde
 import { type TestRun, testReportOf } from '@quorate/core/user-systems/index'
 import { exceptionsIn, type LoggedException } from '@quorate/core/user-systems/results/exceptions'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
+import { lastLines } from '@quorate/core/user-systems/results/log-excerpt'
 import { adviceFor } from '../user-files/load-error.ts'
 import { type LastError, lastErrorOf } from './last-error.ts'
 import {
@@ -26,7 +27,8 @@ const loadErrors = [
 const configurationErrors = [
   /Configuration (key|property) /,
   /environment variable/i,
-  /: [A-Z][A-Z\d]*(_[A-Z\d]+)+ (is not set|is required|is missing|must be set)/,
+  /\b[A-Z][A-Z\d]*(_[A-Z\d]+)+ (is not set|is required|is missing|must be set)/,
+  /\bMissing [A-Z][A-Z\d]*(_[A-Z\d]+)+/,
 ]
 /** The properties that a request violates merely by never succeeding. */
 const progressProperties = /succeeds at least once|is served after the faults/
@@ -55,7 +57,9 @@ export interface Setup {
 
 export function setupErrorOf(run: TestRun, setup: Setup): SetupError | undefined {
   if (run.failure) return exitError(run, run.failure, setup)
-  return run.connections && (unservedError(run, setup) ?? noHolderError(run, setup))
+  if (!run.connections) return undefined
+  if (run.clients.history.some(({ type }) => type === 'ok')) return failedRequestError(run, setup)
+  return unservedError(run, setup) ?? noHolderError(run, setup)
 }
 
 /** The time of a test counts from when all its nodes are ready. */
@@ -109,9 +113,11 @@ function confirmationOf(
   const isAlone = node.peerMessages === 0 || (lacksService && hasHeardNobody(node))
   if (!hasBegun(run) && node.starts === 1 && isAlone) return 'start'
   if (!run.connections) return undefined
+  // A library that checks the settings prints a table of them, and exits.
+  const lastOutput = error.isUncaught ? error.text : lastLines(node.log).join('\n')
   const isNamed =
     missing.some((one) => isAbout(error, one)) ||
-    (!hasWorked(run) && configurationErrors.some((one) => one.test(error.text)))
+    (!hasWorked(run) && configurationErrors.some((one) => one.test(lastOutput)))
   if (isNamed && (error.isUncaught || hasJustLogged(run, node))) return 'requests'
   // A run without requests will show whether the node is alone.
   const mayBeAlone =
@@ -121,47 +127,82 @@ function confirmationOf(
   return isAlone || mayBeAlone ? 'idle' : undefined
 }
 
-/**
- * A system is not set up for its test if it serves no request at all. If only one type of request or a final request
- * fails, an error must name what is missing, and the other requests must have violated nothing.
- */
+/** A system is not set up for its test if it serves no request at all. */
 function unservedError(run: TestRun, setup: Setup): SetupError | undefined {
-  const completions = run.clients.history.filter(({ type }) => type !== 'invoke')
-  const served = new Set(completions.filter(({ type }) => type === 'ok').map(({ f }) => f))
-  const unserved = completions.find(({ f }) => !served.has(f))
-  const first = unserved ?? completions.find(({ type, isFinal }) => isFinal && type !== 'ok')
+  const first = run.clients.history.find(({ type }) => type !== 'invoke')
   if (!first) return undefined
-  const names = new HostNames(run)
-  const logged = [...run.nodes.values()].flatMap(({ name, log }) =>
-    exceptionsIn(names.of(name), log),
-  )
-  const errors = [{ text: first.error ?? '' }, ...logged]
-  const loadError = logged.find((one) => isLoadError(one, setup))
+  const logged = exceptionsOf(run, ({ log }) => log)
   const outside = missingOutside(run, setup)
-  const isNamed = loadError || outside.some((one) => errors.some((error) => isAbout(error, one)))
-  if (served.size > 0 && (!isNamed || violatesMoreThanProgress(run))) return undefined
   // A server that waits for a service does not listen, so its own port is missing only as a consequence.
   const missing = outside.length > 0 ? outside : missingResourcesOf(run)
-  const check = 'Check the client and how the servers start. --log-stderr shows all that they print'
-  const sentences = loadError
-    ? [loggedText(loadError), adviceFor(loadError.text) ?? check]
-    : [...logged.slice(0, 1).map(loggedText), missingAdvice(run, missing, errors) ?? check]
-  const summary = unserved
-    ? `no ${served.size > 0 ? first.f : 'request'} succeeds, ${whenText.requests}: the first ${first.f} ended with ${first.error}`
-    : `the final ${first.f} fails, ${whenText.requests}: it ended with ${first.error}`
-  return {
-    message: [summary.replace(/\.$/, ''), ...sentences].join('. '),
-    confirmation: 'requests',
-  }
+  const summary = `no request succeeds, ${whenText.requests}: the first ${first.f} ended with ${first.error}`
+  return { message: withCause(summary, run, logged, missing, setup), confirmation: 'requests' }
 }
 
-/** Nobody has acquired a lock or has been elected, and some hosts have reached nothing but a wrong address. */
+/**
+ * One type of request always fails, or a final request does. An error during such a request must name what is missing,
+ * and the other requests must have violated nothing.
+ */
+function failedRequestError(run: TestRun, setup: Setup): SetupError | undefined {
+  const { history } = run.clients
+  const served = new Set(history.filter(({ type }) => type === 'ok').map(({ f }) => f))
+  // Until a timeout, a server has time to log errors that have nothing to do with the request.
+  const failed = history.findLast(
+    ({ type, f, isFinal, error }) =>
+      type !== 'invoke' && type !== 'ok' && error !== 'timeout' && (isFinal || !served.has(f)),
+  )
+  const invoked =
+    failed &&
+    history.findLast(({ process, index }) => process === failed.process && index < failed.index)
+  if (!failed || !invoked) return undefined
+  const isDuring = ({ micros }: { micros: number }) =>
+    invoked.timeMicros <= micros && micros <= failed.timeMicros
+  const logged = exceptionsOf(run, ({ loggedErrors }) =>
+    loggedErrors
+      .filter(isDuring)
+      .map(({ text }) => text)
+      .join(''),
+  )
+  const errors = [{ text: failed.error ?? '' }, ...logged]
+  const named = missingOutside(run, setup).filter((one) =>
+    errors.some((error) => isAbout(error, one)),
+  )
+  const isNamed = named.length > 0 || logged.some((one) => isLoadError(one, setup))
+  if (!isNamed || violatesMoreThanProgress(run)) return undefined
+  const what = served.has(failed.f) ? `the final ${failed.f} fails` : `no ${failed.f} succeeds`
+  const summary = `${what}, ${whenText.requests}: it ended with ${failed.error}`
+  return { message: withCause(summary, run, logged, named, setup), confirmation: 'requests' }
+}
+
+function exceptionsOf(run: TestRun, logOf: (node: NodeUnderTest) => string): LoggedException[] {
+  const names = new HostNames(run)
+  return [...run.nodes.values()].flatMap((node) => exceptionsIn(names.of(node.name), logOf(node)))
+}
+
+function withCause(
+  summary: string,
+  run: TestRun,
+  logged: readonly LoggedException[],
+  missing: readonly MissingResource[],
+  setup: Setup,
+): string {
+  const loadError = logged.find((one) => isLoadError(one, setup))
+  const shown = loadError ?? logged[0]
+  const advice = loadError ? adviceFor(loadError.text) : missingAdvice(run, missing, logged)
+  const sentences = [
+    summary,
+    ...(shown ? [`${shown.node} logged ${shown.text}`] : []),
+    advice ?? 'Check the client and how the servers start. --log-stderr shows all that they print',
+  ]
+  return sentences.map((sentence) => sentence.replace(/\.$/, '')).join('. ')
+}
+
+/** Nobody has acquired a lock or has been elected, since the hosts have reached nothing but a wrong address. */
 function noHolderError(run: TestRun, setup: Setup): SetupError | undefined {
-  if (!run.holders || hasWorked(run)) return undefined
-  const missing = missingOutside(run, setup).filter(({ kind, node }) => {
-    const host = run.nodes.get(node)
-    return kind === 'service' && host && hasHeardNobody(host)
-  })
+  const services = run.workload.system?.services ?? []
+  const hosts = [...run.nodes.values()].filter(({ name }) => !services.includes(name))
+  if (!run.holders || hasWorked(run) || !hosts.every(hasHeardNobody)) return undefined
+  const missing = missingOutside(run, setup).filter(({ kind }) => kind === 'service')
   const advice = missingAdvice(run, missing, [])
   const what = run.holders.leases.lock ? 'acquires a lock' : 'is elected'
   const message = `no host ${what}, ${whenText.requests}. ${advice}`
@@ -221,10 +262,6 @@ function causeText({ text, location }: LastError): string {
   if (text === '') return ', and printed nothing'
   const hasLocation = location === undefined || /, at \S+:\d+$|imported from/.test(text)
   return `: ${text.replace(/^CompileError: /, '')}${hasLocation ? '' : `, at ${location}`}`
-}
-
-function loggedText({ node, text }: LoggedException): string {
-  return `${node} logged ${text.replace(/\.$/, '')}`
 }
 
 function startAdvice({ connections }: TestRun, what: string): string {

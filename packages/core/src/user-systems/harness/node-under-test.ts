@@ -48,6 +48,8 @@ export interface NodeContext {
 const maxLineLength = 64 << 20
 /** Of a longer log, only the end is kept. */
 const maxLogLength = 8 << 20
+const maxLoggedErrors = 100
+const maxErrorLength = 8_192
 const maxFactLength = 4_096
 const maxMessagesPerSecond = 50_000
 /** After a long pause, a node answers minutes' worth of messages at once. That is no flood. */
@@ -68,6 +70,8 @@ export class NodeUnderTest {
   silentSinceMicros: Micros | undefined
   /** @internal When it last wrote to its log, on the timeline's own clock. */
   loggedMicros: Micros = 0
+  /** @internal The latest parts of its log that may have an exception, with the times of the test. */
+  readonly loggedErrors: { readonly micros: Micros; readonly text: string }[] = []
   /** Since when, on the timeline's own clock, it has been neither down nor paused nor waiting for its disk. */
   runningSinceMicros: Micros | undefined
 
@@ -296,7 +300,7 @@ export class NodeUnderTest {
     this.#context.logged?.(this.name, text)
     if (!this.#context.isService(this)) this.#context.trace.log(this.name, text)
     this.#log += text
-    if (text !== '') this.loggedMicros = this.#context.timeline.nowMicros
+    this.#noteTimeOfLog(text)
     this.#readFacts(text)
     if (this.#log.length <= 2 * maxLogLength) return
     this.#log = this.#log.slice(-maxLogLength)
@@ -307,6 +311,14 @@ export class NodeUnderTest {
   onFailure(why: string): void {
     // Any other failure is that of a process that spins, blocks or floods.
     this.#context.failed(this, why, !/^(exited|was ended)/.test(why))
+  }
+
+  #noteTimeOfLog(text: string): void {
+    const { nowMicros, testMicros } = this.#context.timeline
+    if (text !== '') this.loggedMicros = nowMicros
+    if (!text.includes('Error')) return
+    if (this.loggedErrors.length === maxLoggedErrors) this.loggedErrors.shift()
+    this.loggedErrors.push({ micros: testMicros, text: text.slice(0, maxErrorLength) })
   }
 
   #readFacts(text: string): void {

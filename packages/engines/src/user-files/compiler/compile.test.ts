@@ -239,3 +239,11 @@ test('a build from the source of a package is outdated once the package is built
   writeFileSync(output, '')
   expect(changedInput(inputs.recorded)).toBe(output)
 })
+
+test('ts-node without a tsconfig.json has no native class fields', () => {
+  const files = { 'main.ts': 'export class A { size = 1 }' }
+  expect(built(files).first.code).not.toContain('this.size')
+  expect(built(files, { runner: 'ts-node', unusedImports: 'tsc' }).first.code).toContain(
+    'this.size = 1',
+  )
+})

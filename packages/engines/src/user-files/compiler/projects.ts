@@ -64,7 +64,9 @@ export class Projects {
       request.compilerOptions,
       dirname(request.entry),
     )
-    this.none = { options, references: [] }
+    // The default target of ts-node has no native class fields.
+    const defaults = request.runner === 'ts-node' && { target: ts.ScriptTarget.ES2021 }
+    this.none = { options: { ...defaults, ...options }, references: [] }
     this.#request = request
     this.#ts = ts
     this.#inputs = inputs
