@@ -1,10 +1,11 @@
 import { statSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 
 /**
  * Completes an import as TypeScript does: `./log` may mean `./log.ts`, `./log.js` or `./log/index.ts`, and
- * `./log.js` may mean `./log.ts`. So may an absolute path or a URL. A file in a package, such as `lodash/uniq`, gets its extension too.
+ * `./log.js` may mean `./log.ts`. Absolute paths and `file:` URLs are completed in the same way. A file in a package,
+ * such as `lodash/uniq`, gets its extension too.
  * @param parent the URL of the importing file
  */
 export function completeSpecifier(specifier: string, parent: string, exists = isFile): string {
@@ -17,6 +18,13 @@ export function completeSpecifier(specifier: string, parent: string, exists = is
     : [specifier, specifier.replace(/\.([cm]?)js$/, '.$1ts'), `${specifier}.ts`, `${specifier}.js`]
   const candidates = [...files, `${folder}index.ts`, `${folder}index.js`]
   return candidates.find((candidate) => exists(pathOf(candidate, parent))) ?? specifier
+}
+
+/** The file that an import of this absolute path would load, if there is one. */
+export function completedFile(path: string): string | undefined {
+  const url = pathToFileURL(path).href
+  const completed = pathOf(completeSpecifier(url, url), url)
+  return isFile(completed) ? completed : undefined
 }
 
 export function isRelative(specifier: string): boolean {

@@ -139,9 +139,12 @@ export function completeImport(
 }
 
 function mappedImport(importer: CompiledFile | undefined, specifier: string): string | undefined {
-  const imports = importer?.imports ?? {}
-  if (Object.hasOwn(imports, specifier)) return imports[specifier]
-  return importer?.aliases && aliasedFile(specifier, importer.aliases)
+  const { imports, aliases } = importer ?? {}
+  return pathIn(imports, specifier) ?? (aliases && aliasedFile(specifier, aliases))
+}
+
+function pathIn(paths: CompiledFile['imports'] | undefined, specifier: string): string | undefined {
+  return paths && Object.hasOwn(paths, specifier) ? paths[specifier] : undefined
 }
 
 /**
@@ -257,8 +260,7 @@ function required(
   if (specifier.startsWith('file:')) return resolve(fileURLToPath(specifier))
   try {
     const file = files.find(importer)
-    const imports = { ...file?.imports, ...file?.requires }
-    return resolve(mappedImport(file && { ...file, imports }, specifier) ?? specifier)
+    return resolve(pathIn(file?.requires, specifier) ?? mappedImport(file, specifier) ?? specifier)
   } catch (error) {
     if (!isRelative(specifier) && !isAbsolute(specifier)) throw error
     return resolve(completePath(specifier, importer))

@@ -1,9 +1,8 @@
 /** The aliases of a `tsconfig.json`, for the specifiers that TypeScript does not resolve. */
 import { isBuiltin } from 'node:module'
-import { basename, isAbsolute } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { isAbsolute } from 'node:path'
 import type { PathAliases } from './build.ts'
-import { completeSpecifier, isFile, isRelative, pathOf } from './complete-specifier.ts'
+import { completedFile, isRelative } from './complete-specifier.ts'
 import { isTypeScript } from './file-kinds.ts'
 
 /** The entry of `paths` that applies: an exact pattern, or else the one with the longest prefix. */
@@ -28,14 +27,8 @@ export function aliasOf(
 export function aliasedFile(specifier: string, aliases: PathAliases): string | undefined {
   const isPath = isRelative(specifier) || isAbsolute(specifier) || specifier.startsWith('file:')
   if (isPath || isBuiltin(specifier)) return undefined
-  const aliased = aliasOf(specifier, aliases)?.locations.map(fileAt).find(Boolean)
+  const aliased = aliasOf(specifier, aliases)?.locations.map(completedFile).find(Boolean)
   if (aliased || aliases.baseUrl === undefined) return aliased
-  const belowBase = fileAt(`${aliases.baseUrl}/${specifier}`)
+  const belowBase = completedFile(`${aliases.baseUrl}/${specifier}`)
   return belowBase && isTypeScript(belowBase) ? belowBase : undefined
-}
-
-function fileAt(location: string): string | undefined {
-  const url = pathToFileURL(location).href
-  const path = pathOf(completeSpecifier(`./${encodeURIComponent(basename(location))}`, url), url)
-  return isFile(path) ? path : undefined
 }

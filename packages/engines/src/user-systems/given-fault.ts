@@ -3,13 +3,24 @@ import { parseTestFault } from '@quorate/core/user-systems/index'
 
 /**
  * Parses a fault that the user has written. The simulator's parser sees `kill:n1` as `crash:1`, and its errors say so.
+ * @param roles the role of each host, if the test is of a system
  * @throws RangeError that quotes the fault as it was written
  */
-export function parseGivenFault(spec: string, nodeIds: readonly string[]): TestFault {
+export function parseGivenFault(
+  spec: string,
+  nodeIds: readonly string[],
+  roles?: ReadonlyMap<string, string>,
+): TestFault {
   try {
     return parseTestFault(spec, nodeIds)
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
+    const [, target] = spec.split(/[:@]/)
+    const hosts = nodeIds.filter((host) => target !== undefined && roles?.get(host) === target)
+    if (hosts.length > 0)
+      throw new RangeError(
+        `fault '${spec}': name a host instead of its role. The role ${target} has ${hosts.join(', ')}`,
+      )
     const kind = /^(kill|power-loss|snapshot|transfer|remove|disk-stall)\b/.exec(spec)?.[1]
     const why = error.message
       .replace(/^fault '.*?': /s, '')
@@ -32,27 +43,4 @@ export function checkFaultsOfSystem(kinds: readonly string[]): void {
     throw new RangeError(
       `${request} does not apply to a system: make it a request of the system's client`,
     )
-}
-
-/**
- * @param roles the role of each host of a system
- * @throws RangeError that names the hosts, if a fault aims at one of these roles
- */
-export function checkNamesNoRole(spec: string, roles: ReadonlyMap<string, string>): void {
-  const [, target = ''] = spec.split(/[:@]/)
-  const hosts = [...roles].filter(([, role]) => role === target).map(([host]) => host)
-  // A target such as `leader` has a meaning of its own, whatever the roles are called.
-  if (hosts.length === 0 || isValid(spec, [...roles.keys()])) return
-  throw new RangeError(
-    `fault '${spec}': name a host instead of its role. The role ${target} has ${hosts.join(', ')}`,
-  )
-}
-
-function isValid(spec: string, nodeIds: readonly string[]): boolean {
-  try {
-    parseTestFault(spec, nodeIds)
-    return true
-  } catch {
-    return false
-  }
 }

@@ -13,7 +13,7 @@ import {
 import { oneOf, onOrOff, repeatedText, text, wholeNumber } from '../input/option-types.ts'
 import { readText } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
-import { checkFaultsOfSystem, checkNamesNoRole, parseGivenFault } from './given-fault.ts'
+import { checkFaultsOfSystem, parseGivenFault } from './given-fault.ts'
 import { maxNodes } from './test-options.ts'
 import { storedSettingsShape, withDefaultSettings } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
@@ -56,8 +56,7 @@ const planShape: JsonShape = {
 /** @throws RangeError for a fault that cannot be parsed, or that names a node which does not exist */
 export function checkGivenFaults({ faults, nodeIds, nemeses, workload }: TestSettings): void {
   const { system } = workloadNamed(workload)
-  if (system) for (const spec of faults) checkNamesNoRole(spec, system.roles)
-  const kinds = faults.map((spec) => parseGivenFault(spec, nodeIds).action.kind)
+  const kinds = faults.map((spec) => parseGivenFault(spec, nodeIds, system?.roles).action.kind)
   if (system) checkFaultsOfSystem([...kinds, ...nemeses])
   const aimed = faults.find((spec) => needsHolders(parseGivenFault(spec, nodeIds)))
   if (aimed !== undefined && !system?.leases)

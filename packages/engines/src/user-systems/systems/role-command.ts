@@ -1,15 +1,14 @@
 /** Finds the script in the command of a role, which users often copy from a script of their `package.json`. */
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { completeSpecifier, isFile, pathOf } from '../../user-files/complete-specifier.ts'
+import { completedFile, isFile } from '../../user-files/complete-specifier.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
 import { asNodeCommand, scriptIndexIn } from '../virtual/launch/node-options.ts'
 
 const assignment = /^\w+=/
 
 /**
- * @param folder that of the system's file
+ * @param folder the folder of the system's file
  * @throws Error that says how to write the command
  */
 export function parseRoleCommand(
@@ -45,12 +44,10 @@ function argumentsOfNode(words: readonly string[], folder: string): readonly str
 function scriptNamed(name: string, folder: string): string | undefined {
   const path = resolve(folder, name)
   if (isFile(path)) return path
-  const url = pathToFileURL(path).href
   try {
-    return createRequire(url).resolve(path)
+    return createRequire(path).resolve(path)
   } catch {
-    const completed = pathOf(completeSpecifier(url, url), url)
-    return isFile(completed) ? completed : undefined
+    return completedFile(path)
   }
 }
 
