@@ -1,0 +1,316 @@
+// Which failures of `quorate test` are setup errors, and which are violations.
+
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { folderWith } from '@quorate/engines/testing/folder-with'
+import { describe, expect, test } from 'vitest'
+import { quorateIn } from '../testing/command.ts'
+import {
+  oneRun,
+  serve,
+  server,
+  setAnswer,
+  systemWith,
+  testNode,
+  withoutFaults,
+} from './testing/small-programs.ts'
+
+describe('a program that cannot be loaded gets exit code 2, the cause and the remedy', () => {
+  test.for<[string, RegExp]>([
+    ["import 'absent'", /Cannot find package 'absent'.*\. Check the name, and install/],
+    ["require('./absent')", /Cannot find module '\.\/absent', at main\.ts(:1)?\. Check the path/],
+    ["import '~/absent'", /Cannot find module '.*app\/src\/absent'.*\. Check the path/],
+    ["import '@/absent'", /'@\/absent'.*\. Check the alias/],
+    ["import { absent } from 'node:fs'; absent()", /export named 'absent'.*\. Check the name/],
+    ['let a = (;', /could not be compiled: Expression expected, at main\.ts:1\. Correct/],
+    [
+      'export {}\nlet a; let a',
+      /'a' has already been declared, at main\.ts:2\. Correct the syntax/,
+    ],
+    [
+      "\nthrow new Error('PORT is not set')",
+      /PORT is not set, at main\.ts:2\. Check that it starts/,
+    ],
+    ['', /exited with code 0 while it was starting.* has to keep running/],
+    [
+      "import './server'; setTimeout(() => import('abs' + 'ent'), 1_000)",
+      /Cannot find package 'absent'/,
+    ],
+    [
+      "import './server'; setTimeout(() => import('./bro' + 'ken'), 1_000)",
+      /expected, at broken\.ts:1/,
+    ],
+    [
+      "import './server'; setTimeout(() => import('./bro' + 'ken.mjs'), 1_000)",
+      /Unexpected token ';', at broken\.mjs:1\. Correct the syntax/,
+    ],
+  ])('a server: %s', async ([main, message]) => {
+    const files = {
+      'main.ts': main,
+      'tsconfig.json': '{ "compilerOptions": { "paths": { "~/*": ["./src/*"] } } }',
+      'broken.ts': 'let a = (;',
+      'broken.mjs': 'let a = (;',
+      'server.ts': `${server}\n${setAnswer}`,
+    }
+    const result = await quorateIn(systemWith(['main.ts'], files), ...withoutFaults)
+    expect(result).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringMatching(message) })
+    expect(result.stderr).toMatch(/^quorate: .*\n$/)
+  })
+
+  test('a client', async () => {
+    const files = { 'main.ts': "import './server'" }
+    const folder = systemWith(['main.ts'], files, "client: () => import('absent')")
+    expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(/client could not load its program: .*'absent'/),
+    })
+  })
+
+  test('a mistyped name in a client, also in the JUnit report', async () => {
+    const files = { 'main.ts': "import './server'", 'junit.xml': 'the report of an earlier run' }
+    const folder = systemWith(['main.ts'], files, 'client: () => ({ get: () => mistyped })')
+    const { exitCode, stderr } = await quorateIn(
+      folder,
+      ...withoutFaults,
+      '--junit',
+      'app/junit.xml',
+    )
+    expect([exitCode, stderr]).toEqual([
+      2,
+      expect.stringMatching(/mistyped is not defined, at a\.system\.mjs:7/),
+    ])
+    expect(readFileSync(join(folder, 'app/junit.xml'), 'utf8')).toMatch(
+      /errors="1".*mistyped is not defined/s,
+    )
+  })
+
+  test('a function of a client', async () => {
+    const files = { 'main.ts': "import './server'" }
+    const folder = systemWith(['main.ts'], files, "client: () => ({ get: () => import('absent') })")
+    expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(/in the client's get\(\): Cannot find package 'absent'/),
+    })
+  })
+
+  test.for<[string, string, RegExp]>([
+    ['main.ts', "import 'absent'", /Cannot find package 'absent'/],
+    ['main.ts --real-time', "import 'absent'", /Cannot find package 'absent'/],
+    ['main.ts --real-time', "throw new Error('no key')", /no key, at main\.ts:1/],
+    [
+      'main.ts',
+      "import fs from 'node:fs'; await fs.promises.readFile('config')",
+      /ENOENT.*'config'/,
+    ],
+    ['main.py --real-time', 'import os; os.environ["ABSENT"]', /KeyError: 'ABSENT', at main\.py:1/],
+    ['main.sh', '#!/bin/sh\necho no key >&2; exit 3', /code 3 while it was starting: no key/],
+    ['main.py', 'import absent', /No module named 'absent'.*\. Check the name, and install/],
+    ['main.py --real-time', 'def f(:', /SyntaxError/],
+  ])('--bin %s: %s', async ([bin, text, message]) => {
+    const words = bin.split(' ')
+    expect(await testNode({ [words[0] as string]: text }, ...words)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(message),
+    })
+  })
+})
+
+const database = `import { once } from 'node:events'; import fs from 'node:fs'; import http from 'node:http'; import net from 'node:net'
+  import { setTimeout as sleep } from 'node:timers/promises'
+  const connect = (host = 'localhost') => once(net.connect(5432, host), 'connect')
+  const retry = (left, host) => connect(host).catch((error) => left ? sleep(3_000).then(() => retry(left - 1, host)) : Promise.reject(error))
+  const listen = (handle = () => {}) =>
+    http.createServer(async (_, response) => { await handle(response); response.end('42') }).listen(Number(process.argv[2]))\n`
+
+function testWithDatabase(main: string, ...faults: string[]) {
+  const folder = systemWith(['main.mjs'], { 'main.mjs': database + main, 'config.json': '{}' })
+  const flags = (faults.length > 0 ? faults : ['loss:0%@0s']).flatMap((one) => ['--fault', one])
+  return quorateIn(folder, ...oneRun, '--for', '8s', ...flags)
+}
+
+describe('a server that lacks what it needs gets exit code 2, the cause and the remedy', () => {
+  const noDatabase = /server tried port 5432, on which no host ever listened.* add a role/
+  test.for<[string, RegExp, ...string[]]>([
+    ['await connect(); listen()', noDatabase],
+    ['await retry(3); listen()', noDatabase],
+    ['await retry(1); listen()', noDatabase, 'kill:0@0s+0.1s'],
+    ['listen(() => connect())', noDatabase],
+    ["listen(() => fetch('http://localhost:5432'))", noDatabase],
+    [
+      "listen((response) => { console.error('\\x1b[31m[App] ERROR [Api] \\x1b[39m' + new TypeError('no key').stack); response.destroy() })",
+      /^quorate: no request succeeds.* server logged TypeError: no key\. Check the client/,
+    ],
+    ['await retry(Infinity); listen()', /^quorate: no request succeeds.* tried port 5432/],
+    [
+      "listen(); retry(2, 'db').catch(() => process.exit(1))",
+      /without any request or fault, and printed nothing\. server looked up db,/,
+    ],
+    [
+      "await sleep(7_000); throw new Error('no key')",
+      /without any request or fault: Error: no key/,
+    ],
+    ["listen(() => fs.promises.readFile('config.json'))", /looked for 'config\.json' .* files/],
+    [
+      "listen(() => import('absent').catch((error) => { console.error(error); process.exit(1) }))",
+      /could not load its program: .*'absent'.* install/,
+    ],
+    [
+      "listen((response) => import('absent').catch((error) => { console.error(error); response.destroy() }))",
+      /^quorate: no request succeeds.*'absent'.* install/,
+    ],
+  ])('%s', async ([main, message, ...faults]) => {
+    const result = await testWithDatabase(main, ...faults)
+    expect(result).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringMatching(message) })
+  })
+})
+
+test('a final request that lacks a package gets exit code 2, although earlier requests succeeded', async () => {
+  const main = `let count = 0
+    listen((response) => ++count > 3 && import('absent').catch((error) => { console.error(error); response.destroy() }))`
+  const folder = systemWith(
+    ['main.mjs'],
+    { 'main.mjs': database + main },
+    "finalRequests: [{ type: 'get' }]",
+  )
+  expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringMatching(/the final get fails.*'absent'/),
+  })
+})
+
+test.for<[string, number, RegExp]>([
+  ["await connect('etcd').catch(() => sleep(1e6))", 2, /no host is elected.* looked up etcd,/],
+  ["await ping(); throw new Error('QUEUE_NAME is not set')", 2, /QUEUE_NAME is not set/],
+  ["await ping(); throw new Error('id 0 was given twice')", 1, /given twice/],
+])('a worker beside a ready role that does %s', async ([main, exitCode, message]) => {
+  const ping = "const ping = () => fetch('http://127.0.0.1:2379/health')\n"
+  const folder = folderWith({
+    'worker.mjs': database + ping + main,
+    'a.system.mjs': `export default {
+      roles: { etcd: { service: 'etcd' }, worker: { command: () => ['worker.mjs'] } },
+      election: { leaseMs: 100 },
+    }`,
+  })
+  const result = await quorateIn(
+    folder,
+    ...'test a.system.mjs --for 1s --no-shrink --fault loss:0%@0s'.split(' '),
+  )
+  expect(result.stdout + result.stderr).toMatch(message)
+  expect(result.exitCode).toBe(exitCode)
+})
+
+describe('a failure that the test has caused stays a violation', () => {
+  test.for([
+    "require(process.cwd() + '/state.json')",
+    "require('node:module').createRequire(process.cwd() + '/')('./state.json')",
+    "JSON.parse('state.json')",
+  ])('a server that cannot load its own data after a restart: %s', async (load) => {
+    const main = `import './server'; import fs from 'node:fs'; ${setAnswer}
+      if (fs.existsSync('started')) ${load}
+      fs.writeFileSync('started', '')`
+    const folder = systemWith(['main.ts'], { 'main.ts': main })
+    const result = await quorateIn(folder, ...oneRun, '--fault', 'kill:0@0.5s+0.1s')
+    expect(result).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('state.json') })
+  })
+
+  test('a server that has logged a missing optional package', async () => {
+    const main = `import './server'; import fs from 'node:fs'; ${setAnswer}
+      try { require('metrics') } catch (error) { console.warn(error) }
+      if (fs.existsSync('lock')) process.exit(1)
+      fs.writeFileSync('lock', '')`
+    const folder = systemWith(['main.ts'], { 'main.ts': main })
+    const result = await quorateIn(folder, ...oneRun, '--fault', 'kill:0@0.5s+0.1s')
+    expect(result).toMatchObject({ exitCode: 1 })
+  })
+
+  test.for(['main.ts', 'main.ts --real-time'])(
+    '--bin %s that throws in its handler of init',
+    async (bin) => {
+      const main = `${serve}handlers.init = () => (null as any).x; serve()`
+      expect(await testNode({ 'main.ts': main }, ...bin.split(' '))).toMatchObject({ exitCode: 1 })
+    },
+  )
+
+  const telemetry = "await connect('telemetry').catch(console.error); let count = 0"
+  test.for<[string, string, ...string[]]>([
+    ['exits after some requests', `${telemetry}; listen(() => ++count === 20 && process.exit(1))`],
+    ['misses an optional file, and throws', "fs.existsSync('config.json'); listen(() => null.x)"],
+    [
+      'misses a folder, and loses a file of a similar name',
+      "fs.existsSync('config.json'); listen(() => fs.renameSync('config.json.tmp', 'a'))",
+    ],
+    ['has a mistake in a timer', `${telemetry}; listen(); await sleep(1_000); null.x`],
+    [
+      'needs a database only after a restart',
+      "if (fs.existsSync('started')) await connect(); fs.writeFileSync('started', ''); listen()",
+      'kill:0@1s+0.1s',
+    ],
+  ])('a server that %s', async ([, main, ...faults]) => {
+    expect(await testWithDatabase(main, ...faults)).toMatchObject({ exitCode: 1 })
+  })
+
+  test('a server that answers no request with some seeds', async () => {
+    const main =
+      'const isStuck = Math.random() < 0.3; listen((response) => isStuck && response.destroy())'
+    const folder = systemWith(['main.mjs'], { 'main.mjs': database + main })
+    const result = await quorateIn(folder, ...oneRun, '--runs', '10', '--fault', 'pause:0@1s+0.1s')
+    expect(result).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining('no request ever succeeded'),
+    })
+  })
+
+  test('wrong replies, although another request lacks its database', async () => {
+    const main = `http.createServer((request, response) => {
+        if (request.url === '/') return response.end('41')
+        connect().catch((error) => { console.error(new Error('connect ECONNREFUSED 127.0.0.1:5432')); response.destroy() })
+      }).listen(Number(process.argv[2]))`
+    const members = `client: ({ server }) => {
+        const get = (path) => async () => (await fetch('http://127.0.0.1:' + server.port + path)).text()
+        return { get: get('/'), stats: get('/stats') }
+      },
+      requests: (random) => () => ({ type: random.pick(['get', 'stats']) }),`
+    const testWith = (code: string) =>
+      quorateIn(
+        systemWith(['main.mjs'], { 'main.mjs': database + code }, members),
+        ...withoutFaults,
+      )
+    expect(await testWith(main)).toMatchObject({ exitCode: 1 })
+    expect(await testWith(main.replace('41', '42'))).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(/no stats succeeds.* tried port 5432/),
+    })
+  })
+
+  test('a server that has logged a missing package at its start, and stops serving', async () => {
+    const main = `await import('absent').catch(console.error); let count = 0
+      listen((response) => ++count > 3 && response.destroy())`
+    const folder = systemWith(
+      ['main.mjs'],
+      { 'main.mjs': database + main },
+      "finalRequests: [{ type: 'get' }]",
+    )
+    expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({ exitCode: 1 })
+  })
+
+  test('peers that miss their telemetry, and fail once they have met', async () => {
+    const main = `${telemetry}; const port = Number(process.argv[2])
+      listen(() => { throw new Error('two leaders') })
+      await sleep(100); await fetch('http://127.0.0.1:' + (port ^ 1))`
+    const folder = systemWith(['main.mjs'], { 'main.mjs': database + main }, '', 'count: 2')
+    expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({ exitCode: 1 })
+  })
+
+  test('nodes of which one fails at nearly every start', async () => {
+    const main = `${serve}if (Math.random() < 0.4) throw new Error('a race'); serve()`
+    const result = await testNode({ 'main.ts': main }, 'main.ts', '--nodes', '9', '--no-shrink')
+    expect(result).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('a race') })
+  })
+
+  test('a server whose start fails only for some seeds', async () => {
+    const main = `import './server'; ${setAnswer}; if (Math.random() < 0.2) throw new Error('a race')`
+    const folder = systemWith(['main.ts'], { 'main.ts': main })
+    const result = await quorateIn(folder, ...withoutFaults, '--runs', '20')
+    expect(result).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('a race') })
+  })
+})
