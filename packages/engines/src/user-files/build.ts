@@ -21,7 +21,7 @@ export interface BuildRequest {
   readonly compilerOptions?: object | undefined
   /** Whether Node.js was told to compile enums and namespaces too. */
   readonly transformsTypes?: boolean
-  /** Those of `--conditions`. */
+  /** The values of `--conditions`. */
   readonly conditions?: readonly string[] | undefined
   /** The path of a file to use instead of the nearest `tsconfig.json`. */
   readonly tsconfig?: string | undefined

@@ -11,5 +11,5 @@ export function conditionsIn(options: readonly string[], nodeOptions = ''): stri
   return names.length > 0 ? names : undefined
 }
 
-/** Those of this process. */
+/** The conditions with which this process runs. */
 export const ownConditions = conditionsIn(process.execArgv, process.env.NODE_OPTIONS)

@@ -22,7 +22,7 @@ export class NodeDirectory implements NodeFiles {
   readonly path: string
   readonly #links: ReadonlyMap<string, string>
 
-  /** @param links the project's files that it shows, by name. They are no part of the node's disk. */
+  /** @param links the project's files to link into it, by name. The simulated disk ignores them. */
   constructor(parent: string, name: string, links: ReadonlyMap<string, string> = new Map()) {
     this.path = join(parent, name)
     this.#links = links

@@ -264,7 +264,7 @@ export class ProgramRunner {
   }
 }
 
-/** They have no delays either, so that a node's asynchronous start ends before its first message arrives. */
+/** Plans for the next seeds. They also have no delays, so that a node's asynchronous start ends before its first message. */
 function plansWithoutFaults({ delays: _delays, ...plan }: TestPlan, length: number): TestPlan[] {
   const seeds = Array.from({ length }, (_, index) => plan.seed + index + 1)
   return seeds.map((seed) => ({ ...plan, seed, faults: [] }))

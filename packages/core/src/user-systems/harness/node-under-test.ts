@@ -62,7 +62,7 @@ export class NodeUnderTest {
   starts = 0
   /** How many messages it has got from other nodes and from services. */
   peerMessages = 0
-  /** @internal The names of those who have sent them. */
+  /** @internal The nodes and services from which it has got messages. */
   readonly senders = new Set<string>()
   /** Whether its current process has got any of them. */
   hasHeardPeer = false

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 
 /**
- * The files of a role's `files`, by the names that they have in a host's working directory.
- * @param folder that of the system's file
+ * Maps each name in a host's working directory to the project's file that it links to.
+ * @param folder the folder of the system's file
  * @throws Error for a file that cannot be put there
  */
 export function linkedFilesOf(files: readonly string[], folder: string): Map<string, string> {

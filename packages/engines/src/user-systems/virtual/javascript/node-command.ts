@@ -29,7 +29,7 @@ export interface CommandSettings {
   readonly system?: string | undefined
 }
 
-/** Our loader replaces these, and older versions of Node.js refuse them. No file changes that `--watch` would see. */
+/** Our loader replaces these, and older versions of Node.js refuse them. `--watch` has no use in a test. */
 const replacedOptions =
   /^--(tsconfig|compiler-options|(no-)?(experimental-)?(strip|transform)-types|watch(-.+)?)$/
 

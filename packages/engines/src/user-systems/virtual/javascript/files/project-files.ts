@@ -9,7 +9,7 @@ const { isAbsolute, join, normalize, relative, sep } = process.getBuiltinModule(
 
 const lookups =
   'open openFileHandle readFileUtf8 stat lstat access existsSync readdir readdirRecursive realpath copyFile'
-/** Many libraries look for these, and do the same without them. */
+/** Many libraries look for these, but do not need them. */
 const unimportant = ['node_modules', 'package.json', '.git', '..', '.', '']
 
 /** Warns if the program looks in its working directory for a file or a folder that only its project has. */
@@ -29,7 +29,7 @@ export function warnOfProjectFiles(
     if (isIn(directory) || !projectFolders.some(isIn)) return
     const remedy = link.isHost ? "add it to the role's files" : remedyOfNode(name)
     link.warn(
-      `looked for '${name}' in its own working directory, which starts empty. If it needs that of your project, ${remedy}`,
+      `looked for '${name}' in its own working directory, which starts empty. If it needs your project's copy, ${remedy}`,
     )
   }
   const watch = (owner: object, name: string) =>
@@ -55,7 +55,7 @@ function remedyOfNode(name: string): string {
     : 'give the program its absolute path'
 }
 
-/** The first name of a path within a directory. It is empty for a path outside. */
+/** The first segment of a path, relative to a directory. It is empty for a path outside the directory. */
 function topName(directory: string, path: string): string {
   // Windows prefixes most paths with a namespace.
   const plain = path.replace(/^\\\\\?\\/, '')
