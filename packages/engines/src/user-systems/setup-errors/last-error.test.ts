@@ -34,6 +34,12 @@ test.for<[string, string, string, string?]>([
     'TypeError: fetch failed: connect ECONNREFUSED 127.0.0.1:9200',
   ],
   ['a table of settings', '=====\n Missing:\n    KV_URL: undefined\n=====\n', 'KV_URL: undefined'],
+  [
+    'an error event without a listener',
+    `Error: connect ECONNREFUSED 127.0.0.1:5432\n${frames}Emitted 'error' event on Socket instance at:\n${frames}\nNode.js v24.0.0\n`,
+    'Error: connect ECONNREFUSED 127.0.0.1:5432',
+    'config.ts:2',
+  ],
   ['an empty log', '', ''],
 ])('%s', ([, log, text, location]) => {
   expect(lastErrorOf(log)).toMatchObject({ text, location })

@@ -25,7 +25,7 @@ const networkError = /\b(?:connect|getaddrinfo) E[A-Z]+ \S+/
 const compilingFrame =
   /^ +at (compileSourceTextModule|wrapSafe|internalCompileFunction|loadESMFromCJS|ModuleLoader\.moduleStrategy) /
 /** After a message, Node.js prints the stack, the error's members, and the files that have required a missing module. */
-const detail = /^(\s|[}\]]$|$|Require stack:$|- |Node\.js v)/
+const detail = /^(\s|[}\]]$|$|Require stack:$|- |Emitted 'error' event |Node\.js v)/
 
 export function lastErrorOf(log: string): LastError {
   const lines = lastLines(log, maxLines)
