@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { methods } from './rpc/methods/index.ts'
 import { missingClients } from './testing/installed-client.ts'
 
-const guide = readFileSync(new URL('../../../docs/bitcoin.md', import.meta.url), 'utf8')
+const guide = readFileSync(new URL('../../../docs/test/bitcoin-wallet.md', import.meta.url), 'utf8')
 const libraries = ['bitcoinjs-lib', 'ecpair', 'tiny-secp256k1']
 const missing = missingClients(...libraries)
 

@@ -83,7 +83,10 @@ test('npm start prints the overview of the manual, in at most 30 lines of 80 col
   const lines = screen.trimEnd().split('\n')
   expect([overview.exitCode, lines.filter((line) => line.length > 80)]).toEqual([0, []])
   expect(lines.length).toBeLessThanOrEqual(30)
-  const manual = readFileSync(new URL('../../../../docs/comparing.md', import.meta.url), 'utf8')
+  const manual = readFileSync(
+    new URL('../../../../docs/design/compare.md', import.meta.url),
+    'utf8',
+  )
   expect(manual).toContain(`text\n${screen}\`\`\``)
 })
 

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
 const root = join(import.meta.dirname, '../../../..')
-const page = readFileSync(join(root, 'docs/testing/your-lock.md'), 'utf8')
+const page = readFileSync(join(root, 'docs/test/locks.md'), 'utf8')
 const blocksOf = (language: string) =>
   Array.from(
     page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')),
@@ -43,7 +43,8 @@ test('the starter pays an invoice twice, as the page shows', async () => {
   // A slow machine must not cut the shrinking short.
   const { exitCode, stdout } = await run(testCommand, '--shrink-seconds', '600')
   expect(exitCode).toBe(1)
-  expect(unwrapped(stdout)).toContain(unwrapped(report))
+  // The page marks the steps that it leaves out with `...`.
+  for (const part of report.split('...\n')) expect(unwrapped(stdout)).toContain(unwrapped(part))
   expect(stdout).toContain("Quorate's own store, not etcd's code")
 })
 

@@ -9,10 +9,7 @@ import {
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
-const page = readFileSync(
-  new URL('../../../../docs/testing/your-own-server.md', import.meta.url),
-  'utf8',
-)
+const page = readFileSync(new URL('../../../../docs/test/node-server.md', import.meta.url), 'utf8')
 const blocksOf = (language: string) =>
   Array.from(
     page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')),
@@ -21,9 +18,9 @@ const blocksOf = (language: string) =>
 
 const [newCommand = '', testCommand = ''] = blocksOf('sh')
 const [report = ''] = blocksOf('text')
-const [flaw = '', fix = ''] = blocksOf('ts').slice(4)
+const [flaw = '', fix = ''] = blocksOf('ts')
 /** The earlier seeds hold, and would only take time. */
-const failingSeed = ['--seed', /seed (\d+) found it/.exec(page)?.[1] ?? '', '--runs', '1']
+const failingSeed = ['--seed', /seed\s(\d+)\sfound\sit/.exec(page)?.[1] ?? '', '--runs', '1']
 
 async function starter() {
   const folder = temporaryFolder()
@@ -36,7 +33,7 @@ async function starter() {
 test('the page shows the starter’s file, whose test finds and shrinks the flaw', async () => {
   const { run, pathOf } = await starter()
   const system = readFileSync(pathOf('store.system.ts'), 'utf8')
-  for (const block of blocksOf('ts').slice(0, 4)) expect(system).toContain(block)
+  for (const block of blocksOf('ts').slice(2, 6)) expect(system).toContain(block)
   const { exitCode, stdout } = await run(testCommand, ...failingSeed)
   expect(exitCode).toBe(1)
   // The page wraps a long line.

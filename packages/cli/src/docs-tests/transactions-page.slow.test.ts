@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -14,21 +14,16 @@ import {
   unlessPostgres,
 } from './testing/postgres-server.ts'
 
-/** The programs of the page on transactions, run as printed in a project that has the bundle installed. */
+/** The examples of checking transactions, run in a project that has the bundle installed. */
 
 const root = new URL('../../../../', import.meta.url)
-const page = readFileSync(
-  new URL('docs/questions/are-these-transactions-isolated.md', root),
-  'utf8',
-)
+const page = readFileSync(new URL('docs/test/histories.md', root), 'utf8')
 const project = mkdtempSync(join(tmpdir(), 'quorate-pages-'))
 
 beforeAll(() => {
   installBundle(project)
   symlinkSync(new URL('node_modules/pg', root), join(project, 'node_modules/pg'))
-  for (const [, code = '', name = ''] of page.matchAll(/```js\n(\/\/ (\S+)\n.*?)\n```/gs)) {
-    writeFileSync(join(project, name), code)
-  }
+  cpSync(new URL('examples/postgres-history/record.mjs', root), join(project, 'record.mjs'))
 })
 
 afterAll(() => rmSync(project, { recursive: true, force: true }))
@@ -38,16 +33,31 @@ async function outputOf(words: readonly string[], env: NodeJS.ProcessEnv = {}): 
   return (await promisify(execFile)(process.execPath, words, options)).stdout
 }
 
-test('the page shows what the command prints for its first history', async () => {
-  writeFileSync(join(project, 'write-skew.jsonl'), /<< END\n(.*?)END/s.exec(page)?.[1] ?? '')
+test('the page shows what the command prints for write skew', async () => {
+  writeFileSync(
+    join(project, 'write-skew.jsonl'),
+    /write-skew.jsonl << END\n(.*?)END/s.exec(page)?.[1] ?? '',
+  )
   const { stdout } = await quorateIn(project, 'transactions', 'write-skew.jsonl')
   expect(page).toContain(`\`\`\`text\n${stdout}\`\`\``)
 })
 
-test('the example of the library prints what its comment says', async () => {
-  const printed = await outputOf(['check.mjs'])
-  expect(printed).toMatch(/^violated /)
-  expect(page).toContain(`// ${printed}`)
+test('the installed library explains an aborted read', async () => {
+  writeFileSync(
+    join(project, 'check.mjs'),
+    `import { TransactionChecker } from 'quorate/transactions'
+
+const checker = new TransactionChecker({ consistencyModels: ['read-committed'] })
+checker.add({ process: 0, type: 'invoke', value: [['append', 'x', 1]] })
+checker.add({ process: 1, type: 'invoke', value: [['r', 'x', null]] })
+checker.add({ process: 1, type: 'ok', value: [['r', 'x', [1]]] })
+checker.add({ process: 0, type: 'fail' })
+const { verdict, anomalies } = checker.finish()
+console.log(verdict, anomalies[0].examples[0].explanation)`,
+  )
+  expect(await outputOf(['check.mjs'])).toBe(
+    'violated T3 appended 1 to key x and aborted, but T2 read key x as [1].\n',
+  )
 })
 
 describe.skipIf(!postgresFound)(`a history recorded from PostgreSQL${unlessPostgres}`, () => {

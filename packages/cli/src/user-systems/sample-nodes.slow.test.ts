@@ -134,13 +134,13 @@ describe.each(samples)('$workload', ({ workload, flags, bugs }) => {
   })
 })
 
-test("the manual's Raft node is linearizable under partitions", async () => {
+test('the example of a Raft node is linearizable under partitions', async () => {
   const root = new URL('../../../../', import.meta.url)
-  const page = readFileSync(new URL('docs/testing/raft-node.md', root), 'utf8')
+  const source = readFileSync(new URL('examples/raft-node/raft-node.mjs', root), 'utf8')
   const project = temporaryFolder()
   installBundle(project)
   const bin = join(project, 'raft-node.mjs')
-  writeFileSync(bin, /```js\n(.*?)```/s.exec(page)![1]!)
-  const flags = /^\$ quorate test --bin raft-node.mjs (.*)$/m.exec(page)![1]!
+  writeFileSync(bin, source)
+  const flags = /npx quorate test --bin raft-node.mjs (.*)$/m.exec(source)![1]!
   expect(await outcomeOf(bin, flags)).toEqual({ time: 'virtual', verdict: 'held' })
 })

@@ -46,7 +46,7 @@ test('a search stops at the first seed that fails, and its commands repeat the f
 
 test('a file defines a workload, and an assertion that no seed reaches leaves no verdict', async () => {
   const folder = temporaryFolder()
-  const page = readFileSync(join(root, 'docs/testing/searching.md'), 'utf8')
+  const page = readFileSync(join(root, 'docs/reference/programs.md'), 'utf8')
   writeFileSync(join(folder, 'bank.ts'), /```ts\n(.*?)```/s.exec(page)?.[1] ?? '')
   writeFileSync(
     join(folder, 'bank.mjs'),

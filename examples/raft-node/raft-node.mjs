@@ -1,24 +1,25 @@
-# Quorate's Raft as a node
-
-<!-- questions: Is there a working Raft example for Maelstrom's lin-kv workload? How do I run Quorate's Raft over my own
-transport? How do I write a host for the Raft class? -->
-
-This page turns Quorate's own Raft into a [node for `quorate test`](workloads.md), which serves the `lin-kv` workload.
-
-The Raft class does no I/O. It sends messages and sets timers through an object called its
-[host](../protocol-reference.md). The program below gives it a host that uses standard input and output. Save the
-program as `raft-node.mjs`, in a project that has [the library](../library.md) installed.
-
-```js
-// raft-node.mjs
+// Quorate's own Raft as a node for `quorate test`, which serves the `lin-kv` workload. The Raft class does no I/O,
+// so this program gives it a host that uses standard input and output. Copy it into a project that has Quorate:
+//
+//   npx quorate test --bin raft-node.mjs -w lin-kv --nodes 3 --for 30s --rate 30 --faults partition --fault-interval 3s
+//
+// The node does not survive `--faults kill`. Raft assumes that a node remembers its vote and its log after a crash,
+// but this host keeps nothing on disk.
 import { createInterface } from 'node:readline'
 import { decode, encode } from 'quorate'
 import { decodeResult, encodeCommand, KeyValueStore } from 'quorate/machines'
 import { loadProtocol } from 'quorate/protocols'
 
 const { node: Raft, requests } = await loadProtocol('raft')
-const defaults = Object.entries(Raft.schema.parameters).map(([name, { initial }]) => [name, initial])
-const parameters = { ...Object.fromEntries(defaults), electionTimeoutMs: 500, electionSpreadMs: 500 }
+const defaults = Object.entries(Raft.schema.parameters).map(([name, { initial }]) => [
+  name,
+  initial,
+])
+const parameters = {
+  ...Object.fromEntries(defaults),
+  electionTimeoutMs: 500,
+  electionSpreadMs: 500,
+}
 
 const timers = new Map()
 const waiting = new Map() // Clients' messages, by Raft's client number.
@@ -32,7 +33,10 @@ const answer = ({ src, body }, reply) => send(self, src, { ...reply, in_reply_to
 // The host has no disk, so a record counts as durable as soon as the step that wrote it ends.
 function step(handle) {
   handle()
-  while (durable < written) raft.durable((durable = written))
+  while (durable < written) {
+    durable = written
+    raft.durable(durable)
+  }
 }
 
 function sendToPeer(to, message) {
@@ -44,7 +48,8 @@ function reply({ client }, outcome) {
   const message = waiting.get(client)
   if (!waiting.delete(client)) return
   if (outcome.kind === 'done') answer(message, replyTo(decodeResult(outcome.result)))
-  else if (outcome.leader === undefined) answer(message, { type: 'error', code: 11, text: outcome.reason })
+  else if (outcome.leader === undefined)
+    answer(message, { type: 'error', code: 11, text: outcome.reason })
   // The sender stays the same, so the leader answers the client directly.
   else send(message.src, names[outcome.leader], message.body)
 }
@@ -52,11 +57,15 @@ function reply({ client }, outcome) {
 function replyTo({ kind, value, swapped }) {
   if (kind === 'put') return { type: 'write_ok' }
   if (kind === 'compareAndSwap') return swapped ? { type: 'cas_ok' } : { type: 'error', code: 22 }
-  return value === undefined ? { type: 'error', code: 20 } : { type: 'read_ok', value: JSON.parse(value) }
+  return value === undefined
+    ? { type: 'error', code: 20 }
+    : { type: 'read_ok', value: JSON.parse(value) }
 }
 
 function commandOf(body) {
-  const [key, value, from, to] = [body.key, body.value, body.from, body.to].map((one) => JSON.stringify(one))
+  const [key, value, from, to] = [body.key, body.value, body.from, body.to].map((one) =>
+    JSON.stringify(one),
+  )
   if (body.type === 'read') return requests.read(encodeCommand({ kind: 'get', key }), false)
   if (body.type === 'write') return requests.write(encodeCommand({ kind: 'put', key, value }))
   return requests.write(encodeCommand({ kind: 'compareAndSwap', key, expected: from, value: to }))
@@ -80,7 +89,10 @@ const newHost = () => ({
   cancelTimer: (timer) => clearTimeout(timers.get(timer)),
   setTimer(timer, micros) {
     clearTimeout(timers.get(timer))
-    timers.set(timer, setTimeout(() => step(() => raft.timeout(timer)), micros / 1000))
+    timers.set(
+      timer,
+      setTimeout(() => step(() => raft.timeout(timer)), micros / 1000),
+    )
   },
 })
 
@@ -96,7 +108,12 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   } else if (!raft) {
     // Raft tolerates lost messages, so those that arrive before init can be dropped.
   } else if (body.data !== undefined) {
-    step(() => raft.receive(names.indexOf(src), decode(Raft.schema.message, Buffer.from(body.data, 'base64'))))
+    step(() =>
+      raft.receive(
+        names.indexOf(src),
+        decode(Raft.schema.message, Buffer.from(body.data, 'base64')),
+      ),
+    )
   } else {
     // Each request is a session of its own, so Raft executes it at most once.
     const client = Number(src.slice(1)) * 2 ** 24 + body.msg_id
@@ -104,13 +121,3 @@ createInterface({ input: process.stdin }).on('line', (line) => {
     step(() => raft.propose(commandOf(body), { client, sequence: 1 }))
   }
 })
-```
-
-The node stays linearizable under partitions:
-
-```console
-$ quorate test --bin raft-node.mjs -w lin-kv --nodes 3 --for 30s --rate 30 --faults partition --fault-interval 3s
-```
-
-The node does not survive `--faults kill`. Raft assumes that a node remembers its vote and its log after a crash, but
-this host keeps nothing on disk. Try that flag, and the report shows which write is lost.
