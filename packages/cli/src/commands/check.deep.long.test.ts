@@ -12,8 +12,8 @@ test("plain check finds Zyzzyva's bug, as the manual prints it", async () => {
     './bench/bugs/tuning/zyzzyva.ts',
   )
   const [printed = 'missing'] =
-    /^× violated: .*/m.exec(
-      readFileSync(join(repository, 'docs/checking/deep-search.md'), 'utf8'),
+    /^× violated: zyzzyva .*/m.exec(
+      readFileSync(join(repository, 'docs/design/check.md'), 'utf8'),
     ) ?? []
   expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([1, expect.stringContaining(printed)])
 })

@@ -13,7 +13,7 @@ import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
 import { firstOfFreePorts } from '../testing/consecutive-ports.ts'
 
 const root = join(import.meta.dirname, '../../../..')
-const reference = readFileSync(join(root, 'docs/protocol-reference.md'), 'utf8')
+const reference = readFileSync(join(root, 'docs/reference/protocol-definition.md'), 'utf8')
 const fixedLeader = /```ts\n(.*?)```/s.exec(reference)?.[1] as string
 const eventually = { timeout: 120_000, interval: 300 }
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { runInShell, shellBlocksOf } from '../testing/page-shell.ts'
 
-const page = readFileSync(new URL('../../../../docs/your-own-chain.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../../../docs/design/blockchain.md', import.meta.url), 'utf8')
 const [mining = '', coin = ''] = page.split('\n## Spend a coin twice\n')
 const blocksOf = (language: string, text = mining) =>
   Array.from(
@@ -17,8 +17,9 @@ const agreeAt = (height: number) =>
   waitFor(`agree && nodes.every((one) => one.chain?.head.height >= ${height})`)
 
 test('the tutorial prints what it says, and its nodes agree again after kill -9', async () => {
-  const [create, run, search, searchAgain, up = '', kill = ''] =
-    shellBlocksOf('docs/your-own-chain.md')
+  const [create, run, search, searchAgain, up = '', kill = ''] = shellBlocksOf(
+    'docs/design/blockchain.md',
+  )
   const [starter = '', rule = ''] = blocksOf('ts')
   const printed = await runInShell(`${create}cat my-chain.ts
 ${run}${search}cp my-chain.ts starter.ts

@@ -6,7 +6,9 @@ import { quorateIn, temporaryFolder } from '../testing/command.ts'
 const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), 'utf8')
 const blocksOf = (language: string) =>
   Array.from(
-    read('docs/lease-lock.md').matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')),
+    read('docs/design/lease-lock.md').matchAll(
+      new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms'),
+    ),
     ([, code = '']) => code,
   )
 

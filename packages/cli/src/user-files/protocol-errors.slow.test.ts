@@ -3,7 +3,10 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
-const page = readFileSync(new URL('../../../../docs/your-own-protocol.md', import.meta.url), 'utf8')
+const page = readFileSync(
+  new URL('../../../../docs/design/first-protocol.md', import.meta.url),
+  'utf8',
+)
 const [, correct = ''] = [...page.matchAll(/```ts\n(.*?)```/gs)].map(([, code]) => code)
 
 type Edit = readonly [from: string, to: string]

@@ -3,7 +3,10 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { quorate, quorateIn, quorateJson, temporaryFolder } from '../testing/command.ts'
 
-const page = readFileSync(new URL('../../../../docs/your-own-protocol.md', import.meta.url), 'utf8')
+const page = readFileSync(
+  new URL('../../../../docs/design/first-protocol.md', import.meta.url),
+  'utf8',
+)
 const [start = '', mended = ''] = [...page.matchAll(/```ts\n(.*?)```/gs)].map(([, code]) => code)
 const chaosRuns = (runs: number) => ['--chaos', '--runs', `${runs}`, '--threads', '1']
 const shortSearch = ['--steps', '50000']
@@ -40,7 +43,7 @@ describe('the tutorial for protocol authors', () => {
 })
 
 describe('the log protocol of the reference for authors', () => {
-  const url = new URL('../../../../docs/protocol-reference.md', import.meta.url)
+  const url = new URL('../../../../docs/reference/protocol-definition.md', import.meta.url)
   const [, source = ''] = /```ts\n(.*?)```/s.exec(readFileSync(url, 'utf8')) ?? []
 
   test('passes model checking and chaos runs', async () => {

@@ -116,7 +116,7 @@ test('a message kind must belong to the protocol, and is case-insensitive', () =
 })
 
 test('the guide explains every kind of fault, each with an example', () => {
-  const path = new URL('../../../../../docs/questions/what-can-go-wrong.md', import.meta.url)
+  const path = new URL('../../../../../docs/reference/faults.md', import.meta.url)
   const rows = readFileSync(path, 'utf8').match(/^\| [a-z-]+ \| .*`.*$/gm)
   expect(rows).toEqual(
     Object.entries(faultKinds).map(
