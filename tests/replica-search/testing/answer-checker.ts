@@ -13,7 +13,7 @@ const maxSecondsWithWrongAnswers = 4
 type Booking = Omit<Payment, 'cents'>
 
 /**
- * Checks each answer against the promises of docs/service/replicas.md and operating-replicas.md. It runs on the
+ * Checks each answer against the promises of docs/run/replicas.md and operate.md. It runs on the
  * client's host, so a violation ends the run at once. A property of the history would be retried for two minutes.
  */
 export class AnswerChecker {

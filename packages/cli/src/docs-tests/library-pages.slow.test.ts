@@ -13,8 +13,8 @@ import { installBundle } from '../testing/install-bundle.ts'
 const root = new URL('../../../../', import.meta.url)
 const project = mkdtempSync(join(tmpdir(), 'quorate-pages-'))
 const pollOptions = { timeout: 120_000 }
-const programs = ['client', 'replicas', 'byzantine'].flatMap((page) => {
-  const text = readFileSync(new URL(`docs/service/${page}.md`, root), 'utf8')
+const programs = ['store', 'replicas'].flatMap((page) => {
+  const text = readFileSync(new URL(`docs/run/${page}.md`, root), 'utf8')
   return Array.from(
     text.matchAll(/```js\n(\/\/ (\S+)\n.*?)\n```/gs),
     ([, code = '', name = '']) => ({ name, code }),

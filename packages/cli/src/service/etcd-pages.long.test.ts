@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { lacksPrograms, outputOf, page } from './testing/etcd-pages.ts'
+import { lacksPrograms, outputOf } from './testing/etcd-pages.ts'
+import { scriptOfSection } from './testing/page-section.ts'
 
 describe.skipIf(lacksPrograms)('the pages run as printed (needs etcdctl and curl)', () => {
   test('a certificate names its user, and nobody gets in without one', async () => {
@@ -20,14 +21,19 @@ ask --cert tls/client.pem --key tls/client-key.pem`)
     expect(output).toMatch(/permission denied.*\nOK\nrefused\nrefused\nvalue$/s)
   })
 
-  test("the page on etcd's API writes, locks and compacts", async () => {
-    expect(await outputOf(page('etcd'))).toMatch(
+  test("the page on etcd's API writes and locks, and the runbook compacts", async () => {
+    const script =
+      scriptOfSection('reference/etcd.md') + scriptOfSection('run/operate.md', 'The store is full')
+    expect(await outputOf(script)).toMatch(
       /hello\nonly one at a time\n.*3\.6\..*compacted revision 5/s,
     )
   })
 
-  test('the page on HTTP writes, watches and reads the metrics', async () => {
-    expect(await outputOf(page('http'))).toMatch(
+  test('the sections on HTTP write, watch and read the metrics', async () => {
+    const sections = ['HTTP', 'Health and metrics'].map((heading) =>
+      scriptOfSection('reference/etcd.md', heading),
+    )
+    expect(await outputOf(`npx quorate up --detach\n${sections.join('')}`)).toMatch(
       /hello{.*does not hold.*event: delete\nid: 3\n.*"revision":"4".*has_leader 1$/s,
     )
   })

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { runInShell, shellBlocksOf } from '../testing/page-shell.ts'
+import { runInShell } from '../testing/page-shell.ts'
+import { scriptOfSection } from './testing/page-section.ts'
 
 const hasPrograms =
   /^etcd Version: 3\.6.*\nGit SHA/.test(`${spawnSync('etcd', ['--version']).stdout}`) &&
@@ -16,11 +17,12 @@ trap 'kill $server 2> /dev/null || true' EXIT
 `
 
 test.runIf(hasPrograms)(
-  'the page on moving from etcd runs as printed (needs etcd 3.6, etcdctl and curl)',
+  'the section on moving from etcd runs as printed (needs etcd 3.6, etcdctl and curl)',
   async () => {
-    const script = shellBlocksOf('docs/service/moving-from-etcd.md')
-      .join('')
-      .replaceAll(/:(2379|2380|2381)/g, (_, port) => `:$((QUORATE_PORT + ${port - 2379}))`)
+    const script = scriptOfSection('reference/etcd.md', 'Move from etcd').replaceAll(
+      /:(2379|2380|2381)/g,
+      (_, port) => `:$((QUORATE_PORT + ${port - 2379}))`,
+    )
     expect((await runInShell(prelude + script)).join('\n')).toMatch(
       /Restored.*\ngreeting\nhello\n.*, started, a, http.*\netcd_server_has_leader 1\n.*Restored/s,
     )

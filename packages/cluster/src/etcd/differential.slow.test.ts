@@ -11,7 +11,7 @@ import { base64, http, type Json, post } from './testing/http-client.ts'
 import { type RandomCall, RandomCalls } from './testing/random-calls.ts'
 import { protocols, startService } from './testing/service-cluster.ts'
 
-// The same calls go to etcd and to a node of ours. docs/service/etcd.md lists the differences that are known.
+// The same calls go to etcd and to a node of ours. docs/reference/etcd.md lists the known differences.
 
 const seed = Number(process.env.QUORATE_TEST_SEED ?? 1)
 

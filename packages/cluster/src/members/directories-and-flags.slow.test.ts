@@ -1,4 +1,4 @@
-// The table in docs/service/members.md: each kind of data directory, with each way to start it.
+// The table in docs/run/operate.md: each kind of data directory, with each way to start it.
 import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { calls, EtcdStore, encodeCall, putRequest } from '@quorate/core/machines/etcd'
 import type { Protocol } from '@quorate/core/model'

@@ -26,8 +26,11 @@ export interface ReplicaStatus {
   /** The active alarms. The list contains `NOSPACE` while the key-value store is full. */
   readonly alarms: readonly string[]
   readonly machine?: {
+    /** The version of the state machine that the cluster runs. */
     readonly version: number
+    /** The newest version that this program has. It is higher than `version` during an upgrade. */
     readonly newestVersion: number
+    /** Whether this replica still needs the machine's `previous` version. */
     readonly needsPrevious: boolean
     readonly commandsRun: number
     /**
@@ -35,6 +38,10 @@ export interface ReplicaStatus {
      * found to have the same state.
      */
     readonly commandsAgreed: number
+    /**
+     * The result of the latest comparison. `unchecked` means that no majority has answered, or that a part of the state
+     * is not plain data.
+     */
     readonly agreement: 'agreed' | 'unchecked' | 'no majority' | 'differs'
     /**
      * The approximate size of the state in a snapshot. It was measured when the replicas last compared their states.

@@ -1,10 +1,9 @@
 import { spawnSync } from 'node:child_process'
-import { runInShell, shellBlocksOf } from '../../testing/page-shell.ts'
+import { runInShell } from '../../testing/page-shell.ts'
 
 export const lacksPrograms = ['etcdctl', 'curl'].some(
   (program) => spawnSync(program, ['--help']).error,
 )
-export const page = (name: string) => shellBlocksOf(`docs/service/${name}.md`).join('')
 
 /** Runs a script on a free port, with long timeouts. */
 export async function outputOf(script: string): Promise<string> {
