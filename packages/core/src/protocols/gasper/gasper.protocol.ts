@@ -78,7 +78,7 @@ export const gasper = completeProtocol<Gasper>({
     how: 'Ethereum’s capacity in December 2025: a target of 30 million gas every 12 s, in transfers of 21,000 gas',
     // The size of the signed transfer in EIP-155.
     transactionBytes: 110,
-    // The base fee keeps the mean block at half of the gas limit (EIP-1559).
+    // The gas limit is 60 million (EIP-7935), and the base fee keeps the mean block at half of it (EIP-1559).
     capacityParameters: { maxTransactionsPerBlock: Math.floor(30e6 / 21_000), slotMs: 12_000 },
     otherParameters: { slotsPerEpoch: 32 },
   },

@@ -106,6 +106,7 @@ export const nakamoto = completeProtocol<Nakamoto>({
     name: 'Bitcoin',
     how: 'Bitcoin’s capacity since SegWit (2017): 1 million virtual bytes every 10 min, in payments of 250 virtual bytes',
     transactionBytes: 250,
+    // Witness bytes count only a quarter (BIP141), so a real block can be larger than the 1 MB that is sent here.
     capacityParameters: { blockBytes: 1_000_000, targetSpacingSeconds: 600 },
     // Full blocks are sent, which takes as many bytes as relaying their payments one by one.
     otherParameters: { compactBlockUsage: 0 },

@@ -77,8 +77,10 @@ export const praos = completeProtocol<Praos>({
   brokenAssumptions: praosBrokenAssumptions,
   realChain: {
     how: 'Cardano’s capacity since 2022: 90,112 bytes every 20 s, in payments of 200 bytes',
+    // A typical transaction, according to the documentation of Cardano SL ("Transaction Fees").
     transactionBytes: 200,
     capacityParameters: {
+      // Mainnet's `maxBlockBodySize` is 90,112 bytes.
       maxTransactionsPerBlock: Math.floor(90_112 / 200),
       slotMs: 1_000,
       activeSlotCoefficient: 0.05,

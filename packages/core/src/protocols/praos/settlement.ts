@@ -3,7 +3,8 @@ import { ln } from '../../base/exact-math.ts'
 // How likely an attacker can still undo a block if the network has no delay: Blum, Kiayias, Moore, Quader and
 // Russell, "The Combinatorics of the Longest-Chain Rule" (SODA 2020). Only slots with a leader count. Each has
 // one leader, blocks arrive before the next, and the attacker decides ties. The attack is optimal only in this
-// model.
+// model. Two analyses assume a delay of 5 slots: CIP-0161 finds a higher risk at depth 6 against 30% of the stake,
+// and the Peras report finds a lower risk at depth 30 against 20%.
 //
 // The reach ρ is the attacker's lead on its best branch. The margin μ is its lead on the second best of two
 // branches that fork before the block. The block can be undone as long as μ ≥ 0.

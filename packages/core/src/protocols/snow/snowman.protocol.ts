@@ -52,6 +52,7 @@ export const snowman = completeProtocol<Snowman>({
     how: 'the capacity of Avalanche’s C-Chain in 2025: a target of 2.1 million gas per second, in transfers of 21,000 gas',
     // The size of the signed transfer in EIP-155.
     transactionBytes: 110,
+    // Validators vote on the gas target (ACP-176): https://build.avax.network/blog/gas-target-increase
     capacityParameters: { maxTransactionsPerBlock: (2 * 2.1e6) / 21_000, slotMs: 2_000 },
   },
   swarmSettings: snowmanSwarmSettings,

@@ -6,7 +6,7 @@ function captionWith(protocol: string, fault: string): string {
 }
 
 test.for(['snowball', 'snowman'])('the caption of %s explains a stall', (protocol) => {
-  // docs/protocols/snow.md gives 394 polls for this case.
+  // docs/reference/built-in-protocols.md gives 394 polls for this case.
   expect(captionWith(protocol, 'crash:8,9@0s')).toMatch(
     /^Polls keep failing: 20% of the stake does not answer\. At most 81% .* about 390 polls/,
   )
