@@ -61,7 +61,6 @@ const partsOfMain = [
 ]
 
 const options: TypeDocOptions & PluginOptions = {
-  name: 'API reference',
   entryPoints,
   tsconfig: join(root, 'packages/cli/tsconfig.library.json'),
   plugin: [import.meta.resolve('typedoc-plugin-markdown')],
@@ -121,10 +120,16 @@ export async function apiPages(): Promise<Map<string, string>> {
     checkDocumented(project)
     await app.generateOutputs(project)
     return new Map(
-      readdirSync(folder).map((name) => [
-        name,
-        withRealAnchors(readFileSync(join(folder, name), 'utf8')).replace(partName, 'quorate: $1'),
-      ]),
+      readdirSync(folder)
+        // docs/reference/api.md is the index.
+        .filter((name) => name !== 'README.md')
+        .map((name) => [
+          name,
+          withRealAnchors(readFileSync(join(folder, name), 'utf8')).replace(
+            partName,
+            'quorate: $1',
+          ),
+        ]),
     )
   } finally {
     rmSync(folder, { recursive: true })

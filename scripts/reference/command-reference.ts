@@ -9,7 +9,7 @@ export async function commandPage(): Promise<string> {
   const sections = [...groups].map(
     ([group, commands]) => `## ${group}\n\n${commands.flatMap(sectionsOf).join('\n')}`,
   )
-  return `# Command reference
+  return `# Commands
 
 \`npm run reference\` generates this page from the help of each command.
 

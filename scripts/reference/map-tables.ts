@@ -6,10 +6,18 @@ const axes = Object.keys(designAxes) as (keyof DesignAxes)[]
 
 /** The protocols and the real systems on the design axes, from their declarations. */
 export function mapPage(): string {
-  return `# The map of protocols and systems
+  return `# Map: protocols and real systems by their design
 
-Each protocol answers five questions about its design, and the first table has a column for each question. The page
-[Which protocol fits?](../choosing.md#the-map) explains the terms.
+Each protocol answers five questions about its design, and the first table has a column for each question.
+[The lab](../learn/lab.md) draws the same map. Some answers need an explanation:
+
+- A *stable leader* remains the proposer until it fails.
+- If *anyone* proposes, a node proposes whenever it likes.
+- If *everyone* proposes, all nodes propose in every round.
+- *Economic* finality means that a block can be undone only if a third of the stake breaks a rule, and is slashed for
+  breaking it.
+- The two Byzantine generals algorithms *fork* when the network splits. They assume that every message arrives in time,
+  so a partition makes the nodes disagree.
 
 ## Protocols
 

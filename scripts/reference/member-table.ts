@@ -9,26 +9,23 @@ import { worldShape } from '@quorate/core/model/world-shape'
 import { declarationTable } from '@quorate/core/user-protocols/declaration-table'
 import { table, withTable } from './markdown-table.ts'
 
-export const protocolPage = join(import.meta.dirname, '../../docs/protocol-reference.md')
+export const protocolPage = join(import.meta.dirname, '../../docs/reference/protocol-definition.md')
 
-/** The members of a declaration, from the table that validates them. Its links are relative to `docs`. */
+/** The members of a declaration, from the table that validates them. Its links are relative to `docs/reference`. */
 export function declarationPage(): string {
   const rows = Object.entries(declarationTable).map(([member, [shape, meaning, byDefault]]) => {
     return [`\`${member}\``, valueText(shape), meaning, byDefault ?? '']
   })
-  const members = table(['member', 'value', 'meaning', 'default'], rows)
-    .join('\n')
-    .replaceAll('](#', '](protocol-reference.md#')
-    .replaceAll('](', '](../')
-  return `# The members of defineProtocol
+  const members = table(['member', 'value', 'meaning', 'default'], rows).join('\n')
+  return `# defineProtocol: its members
 
-The first four members are required. [\`Protocol\`](quorate.declarations.md#protocol) has the signatures of the functions.
+The first four members are required. [\`Protocol\`](api.md "api:quorate.declarations#protocol") has the signatures of the functions.
 
 ${members}
 `
 }
 
-/** The text of docs/protocol-reference.md, with its table of properties rewritten. */
+/** The text of docs/reference/protocol-definition.md, with its table of properties rewritten. */
 export function withPropertyTable(page: string): string {
   const rows = standardProperties.map(
     ({ shape, name, kind, what, family, request, model, simulatedOnly }: StandardProperty) => {

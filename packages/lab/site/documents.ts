@@ -39,22 +39,27 @@ export interface Sources {
   /** Keyed by source. */
   readonly documents: ReadonlyMap<string, Document>
   /** The images and other files that the documents link to, keyed by source. */
-  readonly attachments: ReadonlyMap<string, Uint8Array>
+  readonly attachments: ReadonlyMap<string, string | Uint8Array>
 }
 
 /**
  * Reads the `first` sources from the repository at `root`, and all that they link to. A missing file is
  * skipped, so that a draft can be viewed; the site's test reports the broken link.
+ * @param generated the text of the sources that are not files
  */
-export function readSources(root: string, first: readonly string[]): Sources {
+export function readSources(
+  root: string,
+  first: readonly string[],
+  generated: ReadonlyMap<string, string>,
+): Sources {
   const documents = new Map<string, Document>()
-  const attachments = new Map<string, Uint8Array>()
+  const attachments = new Map<string, string | Uint8Array>()
   const sources = new Set(first)
   const terms = readBookTerms(root)
   for (const source of sources) {
-    if (!existsSync(join(root, source))) continue
+    if (!generated.has(source) && !existsSync(join(root, source))) continue
     try {
-      const content = readFileSync(join(root, source))
+      const content = generated.get(source) ?? readFileSync(join(root, source))
       if (source.endsWith('.md'))
         documents.set(
           source,

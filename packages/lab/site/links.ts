@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import type MarkdownIt from 'markdown-it'
 import type { Token } from 'markdown-it'
-import { isPublished, labPath, pathOf, urlOf } from './paths.ts'
+import { apiFolder, isPublished, labPath, pathOf, urlOf } from './paths.ts'
 
 /** Where a link leads: its URL on the page, and the source that the site must publish for it. */
 interface Target {
@@ -15,9 +15,12 @@ function targetOf(href: string, from: string): Target | undefined {
     const address = href.slice('lab:'.length)
     return { url: urlOf(labPath, pathOf(from)) + (address && `#${address}`) }
   }
-  if (/^(#|\/\/|[a-z][\w+.-]*:)/i.test(href)) return { url: href }
+  const isToApi = href.startsWith('api:')
+  if (!isToApi && /^(#|\/\/|[a-z][\w+.-]*:)/i.test(href)) return { url: href }
   const [file = '', fragment] = href.split('#')
-  const source = posix.join(posix.dirname(from), decodeURIComponent(file))
+  const source = isToApi
+    ? `${apiFolder}${file.slice('api:'.length)}.md`
+    : posix.join(posix.dirname(from), decodeURIComponent(file))
   if (!isPublished(source)) return undefined
   const url = encodeURI(urlOf(pathOf(source), pathOf(from)))
   return { url: fragment === undefined ? url : `${url}#${fragment}`, source }
@@ -32,11 +35,12 @@ export function siteLinks(
   { from, onLink }: { readonly from: string; readonly onLink: (source: string) => void },
 ): void {
   const rewrite = (token: Token, attribute: string): boolean => {
-    // GitHub cannot open the lab. It follows `[text](lab.md "lab:ADDRESS")` to the manual, and the site follows the title.
-    const title = token.attrGet('title')
-    const isToLab = title?.startsWith('lab:') === true
-    if (isToLab) token.attrs = null
-    const target = targetOf((isToLab ? title : token.attrGet(attribute)) ?? '', from)
+    // GitHub has neither the lab nor the API pages. It follows `[text](lab.md "lab:ADDRESS")` or
+    // `[text](api.md "api:PAGE")` to the manual, and the site follows the title.
+    const title = token.attrGet('title') ?? ''
+    const isOnlyOnSite = /^(lab|api):/.test(title)
+    if (isOnlyOnSite) token.attrs = null
+    const target = targetOf(isOnlyOnSite ? title : (token.attrGet(attribute) ?? ''), from)
     if (!target) return false
     token.attrSet(attribute, target.url)
     token.meta = { source: target.source }

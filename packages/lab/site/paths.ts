@@ -9,7 +9,9 @@ export const labPath = 'lab.html'
 export const landingSource = 'docs/introduction.md'
 export const bookSource = 'docs/book/README.md'
 export const manualSource = 'docs/README.md'
-export const apiSource = 'docs/reference/README.md'
+export const apiSource = 'docs/reference/api.md'
+/** The pages of the API reference are generated with the site, as if they were in this folder. */
+export const apiFolder = 'docs/reference/api/'
 
 /** The pages that every footer links to, keyed by label. */
 export const projectSources = {
@@ -25,22 +27,13 @@ export function isPublished(source: string): boolean {
   return !source.startsWith('../') && (source.endsWith('.md') || source.startsWith('docs/'))
 }
 
-/** Pages that stand beside their code, and whose addresses in the manual have been released. */
-const pathsBesideCode = new Map([
-  ['packages/core/src/simulator/README.md', 'manual/inside/simulator.html'],
-  ['packages/core/src/model-checker/README.md', 'manual/inside/model-checker.html'],
-  ['packages/core/src/checkers/README.md', 'manual/inside/verdicts.html'],
-  ['packages/bitcoin/README.md', 'manual/bitcoin/outside-tests.html'],
-  ['scripts/mutation/README.md', 'manual/checking/mutation-testing.html'],
-])
-
 /** The path at which a source is published. */
 export function pathOf(source: string): string {
   if (source === landingSource) return landingPath
   const page = source.replace(/\bREADME\.md$/, 'index.md').replace(/\.md$/, '.html')
   if (page.startsWith('docs/book/')) return page.slice('docs/'.length)
   if (page.startsWith('docs/')) return `manual/${page.slice('docs/'.length)}`
-  return pathsBesideCode.get(source) ?? `manual/project/${page.toLowerCase()}`
+  return `manual/project/${page.toLowerCase()}`
 }
 
 /** The URL of `to` on the page at `from`. It is relative, so that the site works in any folder. */
@@ -50,5 +43,5 @@ export function urlOf(to: string, from: string): string {
 
 export function areaOf(source: string): 'Book' | 'Manual' | 'API' {
   if (source.startsWith('docs/book/') || source === landingSource) return 'Book'
-  return source.startsWith('docs/reference/quorate') || source === apiSource ? 'API' : 'Manual'
+  return source.startsWith(apiFolder) || source === apiSource ? 'API' : 'Manual'
 }

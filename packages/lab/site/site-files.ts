@@ -8,6 +8,7 @@ import { forwarderPath, landingPage } from './landing-page.ts'
 import { manualPages } from './manual-pages.ts'
 import { type Entry, type Page, pageText } from './page-shell.ts'
 import {
+  apiFolder,
   apiSource,
   bookSource,
   introductionPath,
@@ -16,6 +17,7 @@ import {
   pathOf,
   projectSources,
 } from './paths.ts'
+import { type MovedPages, redirectPages, redirectScriptPath } from './redirect-pages.ts'
 import { searchSections } from './search-sections.ts'
 
 const fontLicenseFile = createRequire(import.meta.url).resolve('@fontsource/charis-sil/LICENSE')
@@ -28,9 +30,18 @@ export interface Scripts {
   readonly introduction: InlineBundle
 }
 
-/** The site's files other than the lab and the scripts, keyed by path. `root` is the repository. */
+/** What the pages are made from. */
+export interface Contents {
+  /** The repository. */
+  readonly root: string
+  /** The Markdown of the API reference, by file name. */
+  readonly apiPages: Readonly<Record<string, string>>
+  readonly movedPages: MovedPages
+}
+
+/** The site's files other than the lab and the scripts, keyed by path. */
 export function siteFiles(
-  root: string,
+  { root, apiPages, movedPages }: Contents,
   { site, book, introduction }: Scripts,
 ): Map<string, string | Uint8Array> {
   const first = [
@@ -40,7 +51,10 @@ export function siteFiles(
     apiSource,
     ...Object.values(projectSources),
   ]
-  const { documents, attachments } = readSources(root, first)
+  const generated = new Map(
+    Object.entries(apiPages).map(([name, text]) => [apiFolder + name, text]),
+  )
+  const { documents, attachments } = readSources(root, first, generated)
   const contents = (source: string) => {
     const document = documents.get(source)
     if (!document) throw new Error(`${source} is missing: the site takes its contents from it`)
@@ -52,6 +66,7 @@ export function siteFiles(
     ['icon.svg', readFileSync(new URL('../icon.svg', import.meta.url))],
     [introductionPath, introductionFile(landing, introduction, fontLicense)],
     [forwarderPath, readFileSync(new URL(forwarderPath, import.meta.url))],
+    [redirectScriptPath, readFileSync(new URL(redirectScriptPath, import.meta.url))],
     ['preview.png', readFileSync(new URL('../../../docs/introduction.png', import.meta.url))],
     ['licenses/font.txt', fontLicense],
     [searchSectionsPath, JSON.stringify(searchSections(documents.values()))],
@@ -62,5 +77,10 @@ export function siteFiles(
   add([landing, ...bookPages(contents(bookSource), documents)], [site, book])
   add(manualPages(contents(manualSource), documents), [site])
   for (const [source, content] of attachments) files.set(pathOf(source), content)
+  for (const [path, text] of redirectPages(movedPages)) {
+    if (files.has(path))
+      throw new Error(`${path} exists, but moved-pages.json says that it has moved`)
+    files.set(path, text)
+  }
   return files
 }

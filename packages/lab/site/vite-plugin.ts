@@ -1,5 +1,8 @@
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
 import type { Plugin, Rolldown } from 'vite'
 import { bundleIntroduction } from './bundle-introduction.ts'
+import movedPages from './moved-pages.json' with { type: 'json' }
 import type { Entry } from './page-shell.ts'
 import { siteFiles } from './site-files.ts'
 
@@ -16,10 +19,17 @@ export function sitePages(root: string): Plugin {
         book: entryOf('book', chunks),
         introduction: await bundleIntroduction(this.environment.getTopLevelConfig()),
       }
-      for (const [fileName, source] of siteFiles(root, scripts))
+      const contents = { root, apiPages: apiPagesOf(root), movedPages }
+      for (const [fileName, source] of siteFiles(contents, scripts))
         this.emitFile({ type: 'asset', fileName, source })
     },
   }
+}
+
+/** TypeDoc needs its own version of TypeScript, so it has its own workspace, and runs in its own process. */
+function apiPagesOf(root: string): Record<string, string> {
+  const script = join(root, 'scripts/reference/print-api-pages.ts')
+  return JSON.parse(execFileSync(process.execPath, [script], { encoding: 'utf8', maxBuffer: 1e8 }))
 }
 
 function entryOf(name: string, chunks: readonly Rolldown.OutputChunk[]): Entry {

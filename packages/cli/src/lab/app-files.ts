@@ -30,7 +30,7 @@ function buildIfOld(folder: string): void {
   const page = statSync(join(folder, 'index.html'), { throwIfNoEntry: false })
   if (page && page.mtimeMs >= maxOf(sourceTimes(root))) return
   process.stderr.write(
-    `The lab is ${page ? 'older than its sources' : 'not built yet'}: building it takes a few seconds.\n`,
+    `The lab is ${page ? 'older than its sources' : 'not built yet'}: building it takes up to half a minute.\n`,
   )
   const vite = join(root, 'node_modules/vite/bin/vite.js')
   const words = [vite, 'build', join(root, 'packages/lab'), '--logLevel', 'error']
@@ -40,7 +40,8 @@ function buildIfOld(folder: string): void {
 
 /** When each file that the site is built from was last changed. */
 function sourceTimes(root: string): number[] {
-  const folders = ['packages/lab', 'packages/core/src', 'packages/core/data', 'docs']
+  const ofApi = ['engines', 'cluster', 'bitcoin'].map((name) => `packages/${name}/src`)
+  const folders = ['packages/lab', 'packages/core/src', 'packages/core/data', 'docs', ...ofApi]
   const pages = readdirSync(root).filter((name) => name.endsWith('.md'))
   return [
     ...folders.flatMap((folder) => timesIn(join(root, folder))),

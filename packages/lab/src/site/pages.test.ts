@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { readBookTerms } from '../../site/book-terms.ts'
 import { projectSources } from '../../site/paths.ts'
+import type { MovedPages } from '../../site/redirect-pages.ts'
 import { siteFiles } from '../../site/site-files.ts'
 import { termDefinitions } from '../../site/term-definitions.ts'
 import { brokenLinks } from '../testing/broken-links.ts'
@@ -20,13 +21,13 @@ function folderWith(files: Iterable<readonly [string, string | Uint8Array]>): st
 }
 
 /** The site of a small repository that also has these files. */
-function siteWith(sources: Record<string, string>) {
+function siteWith(sources: Record<string, string>, movedPages: MovedPages = {}) {
   const repository = {
     ...Object.fromEntries(Object.values(projectSources).map((source) => [source, '# Project'])),
     'docs/introduction.md': '# Introduction',
     'docs/README.md': '# Manual\n## Use\n[A page](page.md)',
     'docs/page.md': '# Page\n## `put`, & more\n## Twice\n## Twice',
-    'docs/reference/README.md': '# API',
+    'docs/reference/api.md': '# API',
     'docs/book/README.md': '# Book\n## Start\n1. [One](one.md)\n## End\n2. [Two](two.md)',
     'docs/book/one.md': '# One',
     'docs/book/two.md': '# Two',
@@ -34,11 +35,12 @@ function siteWith(sources: Record<string, string>) {
   }
   const entry = { script: 'site.js', imports: [], styleSheets: [] }
   const introduction = { script: '"</script>"', style: '', licenses: '' }
-  const files = siteFiles(folderWith(Object.entries(repository)), {
-    site: entry,
-    book: entry,
-    introduction,
-  })
+  const contents = {
+    root: folderWith(Object.entries(repository)),
+    apiPages: { 'quorate.md': '# quorate\n### Node' },
+    movedPages,
+  }
+  const files = siteFiles(contents, { site: entry, book: entry, introduction })
   return {
     text: (path: string) => String(files.get(path)),
     broken: () =>
@@ -61,6 +63,10 @@ describe('the pages', () => {
     ['[a](../../SECURITY.md)', '<a href="../manual/project/security.html">a</a>'],
     ['[a](lab:protocol=raft&for=1s)', '<a href="../lab.html#protocol=raft&amp;for=1s">a</a>'],
     ['[a](../page.md "lab:protocol=raft")', '<a href="../lab.html#protocol=raft">a</a>'],
+    [
+      '[a](../reference/api.md "api:quorate#node")',
+      '<a href="../manual/reference/api/quorate.html#node">a</a>',
+    ],
     ['a\n\n![b](b.png) <!-- not on the site -->\n\nc', '<p>a</p>\n<p>c</p>'],
     [
       '```figure a\nLook.\n\nThe answer: *No.*\n```',
@@ -96,6 +102,21 @@ describe('the pages', () => {
       'manual/page.html links to index.html#no',
       'manual/page.html links to ../lab.html#protocol=moon',
     ])
+  })
+
+  test('the link check reports a redirect to a missing page or anchor', () => {
+    const sections = { a: 'manual/page.html#twice', b: 'manual/page.html#no' }
+    const site = siteWith({}, { 'old/one': { '': 'manual/no.html', ...sections } })
+    expect(site.broken()).toEqual([
+      'manual/old/one.html links to ../no.html',
+      'manual/old/one.html links to ../page.html#no',
+    ])
+  })
+
+  test('a redirect must not replace a page', () => {
+    expect(() => siteWith({}, { page: { '': 'manual/index.html' } })).toThrow(
+      'manual/page.html exists',
+    )
   })
 
   test('the introduction as one file keeps only the links that need no other file, and its script stays whole', () => {

@@ -10,12 +10,15 @@ const maxCandidates = 50
 
 const fieldBoosts = { heading: 3, questions: 3, keywords: 5, page: 1.5 }
 
-/** How much each kind of page counts, for each kind of query. */
+/** How much each kind of page counts, for each kind of query. The book's hidden questions already give it an advantage. */
 const pageBoosts: Record<QueryKind, Record<'book' | 'guide' | 'reference', number>> = {
-  question: { book: 1.8, guide: 1, reference: 0.7 },
-  words: { book: 1.4, guide: 1, reference: 0.8 },
+  question: { book: 0.9, guide: 1, reference: 0.7 },
+  words: { book: 0.9, guide: 1, reference: 0.8 },
   code: { book: 0.7, guide: 1, reference: 1.6 },
 }
+
+/** The generated pages and those for contributors, which a reader wants for a name rather than for a question. */
+const lookupPages = /^manual\/(project\/|reference\/(api|commands|define-protocol|map)\b)/
 
 /** For a section whose heading is the query. */
 const exactHeadingBoost = 1.4
@@ -114,7 +117,7 @@ function scoreOf(id: number, words: readonly Matches[]): number {
 
 function boostOf({ area, url, heading }: SearchSection, kind: QueryKind): number {
   const boosts = pageBoosts[kind]
-  if (area !== 'Book') return url.startsWith('manual/reference/') ? boosts.reference : boosts.guide
+  if (area !== 'Book') return lookupPages.test(url) ? boosts.reference : boosts.guide
   // The contents and a chapter's list of papers are short and full of keywords, but explain nothing.
   return heading === 'Sources' || url.startsWith('book/index.html#') ? 0.5 : boosts.book
 }

@@ -3,6 +3,8 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Browser, BrowserContextOptions } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { landingSource, pathOf } from '../../site/paths.ts'
+import { chapterNames } from '../book/testing/chapter-texts.ts'
 import { operate } from '../book/testing/operate.ts'
 import { brokenLinks } from '../testing/broken-links.ts'
 import { type BuiltPage, buildAndServe } from '../testing/built-page.ts'
@@ -12,6 +14,7 @@ import { searcherOf } from './search-index.ts'
 import { searchSectionsPath } from './search-section.ts'
 import { forumQuestions, furtherQuestions } from './testing/beginners-questions.ts'
 
+const root = join(import.meta.dirname, '../../../..')
 const phone = { viewport: { width: 320, height: 640 }, colorScheme: 'dark' } as const
 
 let site: BuiltPage
@@ -25,25 +28,24 @@ test('no page and no search result has a broken link or anchor', () => {
   expect(brokenLinks(site.files)).toEqual([])
 })
 
-test.each([
-  'inside/simulator',
-  'inside/model-checker',
-  'inside/verdicts',
-  'bitcoin/outside-tests',
-  'checking/mutation-testing',
-])('the page %s keeps its address, although its source is beside the code', (page) => {
-  expect(existsSync(join(site.files, `manual/${page}.html`))).toBe(true)
+test('every page that a release published is still there, or redirects', () => {
+  const released = readFileSync(new URL('testing/released-pages.txt', import.meta.url), 'utf8')
+  const paths = released.trim().split('\n')
+  expect(paths.filter((path) => !existsSync(join(site.files, path)))).toEqual([])
 })
 
-test('each scene of the introduction has a still in its Markdown, which the site leaves out', () => {
-  const docs = join(import.meta.dirname, '../../../../docs')
-  const markdown = readFileSync(join(docs, 'introduction.md'), 'utf8')
-  const page = readFileSync(join(site.files, 'index.html'), 'utf8')
-  const stills = page.match(/(?<=data-figure=")[^"]+/g)?.map((name) => `stills/${name}.webp`) ?? []
-  expect(markdown.match(/stills\/[\w.-]+/g)).toEqual(stills)
-  expect(stills.filter((path) => !existsSync(join(docs, path)))).toEqual([])
-  expect(page).not.toContain('<img')
-})
+test.for([landingSource, ...chapterNames.map((name) => `docs/book/${name}.md`)])(
+  'each figure of %s has a still in the Markdown, which the site leaves out',
+  (source) => {
+    const markdown = readFileSync(join(root, source), 'utf8')
+    const page = readFileSync(join(site.files, pathOf(source)), 'utf8')
+    const stills =
+      page.match(/(?<=data-figure=")[^"]+/g)?.map((name) => `stills/${name}.webp`) ?? []
+    expect(markdown.match(/stills\/[\w.-]+/g)).toEqual(stills)
+    expect(stills.filter((path) => !existsSync(join(root, 'docs', path)))).toEqual([])
+    expect(page).not.toContain('<img')
+  },
+)
 
 describe('the search of the whole site', () => {
   let firstThree: (query: string) => string[]
@@ -75,7 +77,7 @@ describe('the search of the whole site', () => {
     ['orphan block', 'book/longest-chain.html#forks'],
     ['--site-url', 'manual/reference/commands.html#quorate-lab'],
     ['quorate check', 'manual/reference/commands.html#quorate-check'],
-    ['defineProtocol', 'manual/reference/quorate.declarations.html#defineprotocol'],
+    ['defineProtocol', 'manual/reference/api/quorate.declarations.html#defineprotocol'],
   ] as const)('finds %s at %s', ([query, url]) => {
     expect(firstThree(query)).toContain(url)
   })
@@ -115,6 +117,23 @@ describe.skipIf(!chromiumFound)(`the site in a subfolder, in a browser${unlessFo
     },
   )
 
+  test.for([
+    ['protocols/raft.html', 'reference/built-in-protocols.html#raft'],
+    ['protocols/raft.html#no-such-section', 'reference/built-in-protocols.html#raft'],
+    ['service.html#backup-and-restore', 'run/operate.html#take-backups'],
+    ['reference/quorate.diagram.html#svgdiagram', 'reference/api/quorate.diagram.html#svgdiagram'],
+  ])('the released address %s leads to %s', async ([from, to]) => {
+    const { page } = await open(`manual/${from}`)
+    await page.locator(':target').waitFor()
+    expect(page.url()).toBe(`${site.siteUrl}manual/${to}`)
+  })
+
+  test('a released address also redirects without JavaScript', async () => {
+    const { page } = await open('manual/lab.html', { javaScriptEnabled: false })
+    await page.locator('h1').waitFor()
+    expect(page.url()).toBe(`${site.siteUrl}manual/learn/lab.html`)
+  })
+
   test('the landing page keeps the address of one of its figures', async () => {
     const { page } = await open('#figure-scene-sybil')
     await page.getByRole('button', { name: 'Copy me' }).waitFor()
@@ -147,12 +166,12 @@ describe.skipIf(!chromiumFound)(`the site in a subfolder, in a browser${unlessFo
     expect(await follow('[rel=next]')).toBe(titles[1])
     expect(await user.read('.site-chapter')).toMatch(/^Part I: .*Chapter 2$/s)
     await follow('header a:text("Manual")')
-    expect(await follow('main a:text-is("Raft")')).toMatch(/^Raft/)
-    expect(await user.read('#site-sidebar [aria-current]')).toBe('Raft')
+    expect(await follow('main a:text-is("Store")')).toMatch(/^Store/)
+    expect(await user.read('#site-sidebar [aria-current]')).toBe('Store')
   })
 
   test('the search loads on first use, and is operated by keyboard', async () => {
-    const user = await open('manual/protocols/raft.html')
+    const user = await open('manual/design/check.html')
     const { page } = user
     const loaded = () =>
       page.evaluate(() =>
@@ -177,15 +196,15 @@ describe.skipIf(!chromiumFound)(`the site in a subfolder, in a browser${unlessFo
     await page.keyboard.press('ArrowUp')
     await page.locator('#site-result-0[aria-selected=true]').waitFor()
     await page.keyboard.press('Enter')
-    await page.waitForURL(`${site.siteUrl}manual/reference/quorate.diagram.html#svgdiagram`)
+    await page.waitForURL(`${site.siteUrl}manual/reference/api/quorate.diagram.html#svgdiagram`)
   })
 
   test.for([
     '',
     'book/',
     'manual/',
-    'manual/protocols/raft.html',
-    'manual/reference/quorate.diagram.html',
+    'manual/design/check.html',
+    'manual/reference/api/quorate.diagram.html',
   ])("axe finds nothing on '%s', on a desktop and on a phone in the dark", async (path) => {
     for (const options of [{}, phone]) {
       const user = await open(path, options)

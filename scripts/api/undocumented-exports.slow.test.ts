@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { cachedApiPages } from '../reference/cached-api-pages.ts'
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8')
 
@@ -11,9 +12,7 @@ const modules = Array.from(
 
 /** The names that have a heading in the reference. */
 const documented = new Set(
-  Array.from(read('../../docs/reference/README.md').matchAll(/\]\((quorate.*?\.md)\)/g)).flatMap(
-    ([, page]) => read(`../../docs/reference/${page}`).match(/(?<=^### ~*)\w+/gm) ?? [],
-  ),
+  Object.values(await cachedApiPages()).flatMap((page) => page.match(/(?<=^### ~*)\w+/gm) ?? []),
 )
 
 /** Each line has an entry point, and the names that it exported without documentation in version 0.3.0. */
