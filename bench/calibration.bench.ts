@@ -1,6 +1,6 @@
 /**
  * Checks the simulator against reality: runs protocols as real processes behind proxies, and prints their
- * latency and throughput beside what `quorate compare` predicts. docs/inside/calibration.md has the method.
+ * latency and throughput beside what `quorate compare` predicts. docs/evidence.md has the results.
  */
 import { availableParallelism, loadavg } from 'node:os'
 import { variantNamed } from '@quorate/core/protocols'

@@ -137,7 +137,7 @@ async function compare(sides: readonly Side[]): Promise<void> {
 const etcdVersion = installedEtcdVersion()
 const kubernetesVersion = installedKubernetesVersion()
 if (!(etcdVersion?.startsWith('3.6.') && kubernetesVersion && process.platform === 'linux'))
-  print('Skipped: this needs Linux, etcd 3.6 and kube-apiserver. See docs/service/speed.md.')
+  print('Skipped: this needs Linux, etcd 3.6 and kube-apiserver. See bench/README.md.')
 else {
   print(
     `etcd ${etcdVersion}, Kubernetes ${kubernetesVersion}, Node.js ${process.versions.node}, ${objects} objects of 4 kB. CPU: all three nodes of the store.\n`,

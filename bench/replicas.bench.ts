@@ -1,7 +1,7 @@
 /**
  * Measures durable commands of `createReplica` on three processes, beside hashicorp/raft and an earlier commit,
  * then how long a large state blocks the event loop, and then commands during an upgrade.
- * docs/service/speed.md has the method.
+ * README.md has the method.
  * `--callers 1,16,256` and `--rounds N` set the load, `--baseline COMMIT` the earlier commit, and
  * `--parts commands,blocks,upgrade` picks parts. `snapshots` is another name for `blocks`.
  */

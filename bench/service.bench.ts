@@ -121,7 +121,7 @@ async function compareFailover(contenders: readonly Contender[]): Promise<void> 
 
 const version = installedEtcdVersion()
 if (!version?.startsWith('3.6.') || process.platform !== 'linux')
-  print('Skipped: this needs Linux and etcd 3.6. See docs/service/speed.md.')
+  print('Skipped: this needs Linux and etcd 3.6. See bench/README.md.')
 else {
   const wants = (part: string) => process.env.QUORATE_BENCH_PARTS?.includes(part) ?? true
   const started: Contender[] = []

@@ -28,7 +28,7 @@ test.each([
 test('the docs have no retired words, except in the list of old names', () => {
   const pages = globSync(['*.md', 'deploy/*.md', 'docs/**/*.md', 'packages/*/{,src/*/}README.md'], {
     cwd: root,
-    exclude: ['CHANGELOG.md', 'docs/upgrade.md', 'docs/reference/**'],
+    exclude: ['CHANGELOG.md', 'docs/upgrade.md', 'docs/reference/{commands,define-protocol}.md'],
   })
   const found = pages.flatMap((page) =>
     retiredWordsIn(readFileSync(join(root, page), 'utf8')).map(

@@ -1,4 +1,4 @@
-/** Words that the project no longer uses, and what to write instead. docs/glossary.md explains the terms. */
+/** Words that the project no longer uses, and what to write instead. docs/reference/glossary.md explains the terms. */
 const retired: readonly (readonly [pattern: RegExp, instead: string])[] = [
   [/(?<!as )\b(un)?usual\b/, 'default, or standard'],
   [/\bliars?\b/, 'Byzantine node'],

@@ -12,7 +12,7 @@ export const rotationFactor = 4
 export const usage = `usage: npm run bench -- calibration [FLAGS]
 
 Runs protocols as real processes behind proxies that add delay and limit bandwidth, and prints their
-latency and throughput beside what 'quorate compare' predicts. See docs/inside/calibration.md.
+latency and throughput beside what 'quorate compare' predicts. See bench/README.md.
 
   --protocols LIST  the protocols to run (default: ${allProtocols.join(',')})
   --seconds N       the duration of each measurement (default: ${defaultSeconds}); that of latency is

@@ -1,4 +1,4 @@
-/** The rows of the table. docs/questions/how-fast.md says what each measures. */
+/** The rows of the table. docs/evidence.md has their results. */
 import { globSync, statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'

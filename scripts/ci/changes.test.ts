@@ -61,7 +61,7 @@ test('a test file chooses only its own stage', () => {
 test('a page chooses the manual, and the stages whose tests read it', () => {
   expect(stagesFor('CONTRIBUTING.md', 'CHANGELOG.md')).toEqual(['manual'])
   expect(stagesFor('packages/core/src/model/README.md')).toEqual(['manual'])
-  expect(stagesFor('docs/bitcoin.md')).toEqual(['bitcoin', 'lab', 'manual'])
+  expect(stagesFor('docs/test/bitcoin-wallet.md')).toEqual(['bitcoin', 'lab', 'manual'])
 })
 
 test.for([

@@ -144,7 +144,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...core('recording', 'sweep', 'user-chains/testing'),
       ...doubleSpending,
       'docs/scenario.schema.json',
-      'docs/questions/what-can-go-wrong.md',
+      'docs/reference/faults.md',
     ],
   },
   protocols: {
@@ -195,9 +195,9 @@ export const stages: { readonly [name: string]: Stage } = {
       ...commands('lab', 'worker'),
       'bench/bugs/',
       'examples/protocols/',
-      'docs/lease-lock.md',
-      'docs/protocol-reference.md',
-      'docs/your-own-protocol.md',
+      'docs/design/lease-lock.md',
+      'docs/reference/protocol-definition.md',
+      'docs/design/first-protocol.md',
     ],
   },
   exercises: {
@@ -214,7 +214,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...serviceCommands,
       ...incentivesCode,
       'examples/chains/',
-      'docs/your-own-chain.md',
+      'docs/design/blockchain.md',
     ],
   },
   incentives: {
@@ -236,7 +236,7 @@ export const stages: { readonly [name: string]: Stage } = {
       'bench/bugs/',
       'README.md',
       'docs/book/trade-offs.md',
-      'docs/comparing.md',
+      'docs/design/compare.md',
     ],
   },
   'user-systems': {
@@ -258,7 +258,10 @@ export const stages: { readonly [name: string]: Stage } = {
       'packages/cli/src/commands/node-templates/',
       'bench/nodes/',
       'examples/',
-      'docs/testing/',
+      'docs/reference/programs.md',
+      'docs/test/any-language.md',
+      'docs/test/locks.md',
+      'docs/test/node-server.md',
     ],
   },
   locks: {
@@ -274,7 +277,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...commands('linearizable', 'transactions'),
       ...docsTests('transactions-page', 'testing/postgres-server'),
     ],
-    uses: [...everyCommand, ...labAddresses, 'docs/questions/are-these-transactions-isolated.md'],
+    uses: [...everyCommand, ...labAddresses, 'docs/test/histories.md', 'examples/postgres-history/'],
   },
   cluster: {
     description: "real nodes: storage, network, etcd's API and the client library",
@@ -323,8 +326,9 @@ export const stages: { readonly [name: string]: Stage } = {
       'deploy/',
       'examples/chains/',
       'README.md',
-      'docs/service',
-      'docs/protocol-reference.md',
+      'docs/run/',
+      'docs/reference/etcd.md',
+      'docs/reference/protocol-definition.md',
     ],
   },
   bitcoin: {
@@ -336,7 +340,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...cluster('network'),
       ...commands('bitcoin', 'bitcoin-cli'),
       'packages/bitcoin/clients/',
-      'docs/bitcoin.md',
+      'docs/test/bitcoin-wallet.md',
     ],
   },
   lab: {
@@ -374,7 +378,7 @@ export const stages: { readonly [name: string]: Stage } = {
   releases: {
     description: 'the files, names and API of earlier releases',
     owns: ['tests/releases/', 'scripts/api/'],
-    uses: ['docs/reference/'],
+    uses: ['scripts/reference/'],
     usesAllCode: true,
   },
   [packageStage]: {
@@ -397,7 +401,7 @@ export const stages: { readonly [name: string]: Stage } = {
       'packages/cli/src/commands/node-templates/',
       'README.md',
       'docs/install.md',
-      'docs/library.md',
+      'docs/design/simulate.md',
     ],
   },
   benchmarks: {

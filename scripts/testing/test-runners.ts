@@ -128,10 +128,10 @@ async function runManualTests(project: Project, name: RunnerName): Promise<void>
 
 /** The manual's test file, whose imports are replaced with those of the code block that contains `mark`. */
 function manualTests(mark: string): string {
-  const page = readFileSync(join(root, 'docs/library.md'), 'utf8')
+  const page = readFileSync(join(root, 'docs/design/simulate.md'), 'utf8')
   const blocks = [...page.matchAll(/^```js\n(.*?)^```$/gms)].map(([, code = '']) => code)
   const [example = ''] = blocks
   const block = blocks.find((code) => code.includes(mark))
-  if (block === undefined) throw new Error(`docs/library.md has no code block with ${mark}`)
+  if (block === undefined) throw new Error(`docs/design/simulate.md has no code block with ${mark}`)
   return block === example ? example : block + example.replace(/^import .*\n/gm, '')
 }

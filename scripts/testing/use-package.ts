@@ -82,7 +82,7 @@ export async function usePackage({ folder: project, node, env }: Project): Promi
   const tsc = join(root, 'node_modules/typescript/bin/tsc')
   const options = '--strict --noEmit --module nodenext --target es2023 --lib es2023,dom'.split(' ')
   const types = ['--types', 'node', '--typeRoots', join(root, 'node_modules/@types')]
-  const page = readFileSync(join(root, 'docs/library.md'), 'utf8')
+  const page = readFileSync(join(root, 'docs/design/simulate.md'), 'utf8')
   const examples = [...page.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code = ''], i) => {
     writeFileSync(join(project, `example-${i}.ts`), code)
     return `example-${i}.ts`

@@ -44,7 +44,7 @@ function safetyAloneLines(names: string[], typed: readonly string[], columns: nu
 function replacementLines(protocol: Protocol, stalled: string, columns: number): string[] {
   if (!standardPropertiesOf(protocol).some(({ name }) => name === stalled)) return []
   const advice =
-    'If the protocol stalls here by design, declare what it promises instead (see docs/specifications.md):'
+    'If the protocol stalls here by design, declare what it promises instead (see docs/reference/protocol-definition.md):'
   return [
     labelled('', 2, advice, columns),
     `    goals: [{ property, whenever, eventually, replaces: '${stalled}' }]`,

@@ -109,10 +109,10 @@ test('quorate compare --csv has the figures of --json', async () => {
   expect(Number(cell('latencyP50Ms:Tokyo'))).toBeCloseTo(latencyByRegionMs.Tokyo.p50)
 })
 
-test('the README’s comparison runs as printed', async () => {
-  const readme = readFileSync(join(root, 'README.md'), 'utf8')
+test('the manual’s placement runs as printed', async () => {
+  const page = readFileSync(join(root, 'docs/design/compare.md'), 'utf8')
   const [, command = '', shown = ''] =
-    /```sh\nnpx quorate (compare .*)\n```\s+```text\n([^`]+)```/.exec(readme) ?? []
+    /```sh\nnpx quorate (compare raft --place .*)\n```\s+```text\n([^`]+)```/.exec(page) ?? []
   const { exitCode, stdout } = await quorateIn(temporaryFolder(), ...command.split(' '))
   expect(exitCode).toBe(0)
   for (const part of shown.split(/^\.\.\.\n/m)) expect(stdout).toContain(part)

@@ -26,7 +26,7 @@ const elsewhere = [
   /^test \.\/store\.system\.ts/,
   // lock-tutorial.slow.test.ts runs this.
   /^test \.\/billing\//,
-  // readme.slow.test.ts runs these in a shell.
+  // bitcoind-page.slow.test.ts runs these in a shell.
   /^bitcoin(d|-cli) -regtest -datadir=node/,
   // chain-tutorial.slow.test.ts runs these in a shell.
   /my-chain/,
@@ -59,6 +59,8 @@ const violated = [
   'linearizable locks.jsonl',
   'linearizable nil.log',
   'linearizable reads-go-back.jsonl',
+  'replay bug.json',
+  'replay run.trace --diagram',
   'run byzantine-generals --nodes 3',
   'run flp --protocol byzantine-generals',
   'run nakamoto --network lan --fault delay:1s',

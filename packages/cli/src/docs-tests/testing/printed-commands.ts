@@ -7,7 +7,7 @@ const root = fileURLToPath(new URL('../../../../../', import.meta.url))
 
 /** A `quorate` command of a page. */
 export interface PrintedCommand {
-  /** From the root of the repository: `docs/protocols/raft.md`. */
+  /** From the root of the repository: `docs/design/check.md`. */
   readonly page: string
   /** The arguments after `npx quorate`. */
   readonly words: readonly string[]

@@ -5,7 +5,7 @@ import type { NetworkProfile, Placement, Topology } from './profile.ts'
 /** The default share of a mean latency that varies. */
 const defaultJitter = 0.05
 
-/** The keys that a network file may contain. docs/files.md describes them. */
+/** The keys that a network file may contain. docs/reference/files.md describes them. */
 const keys = [
   'name',
   'what',

@@ -4,7 +4,7 @@ import { networkProfiles } from './profiles.ts'
 const maxRegionsShown = 12
 
 const ownTableHint =
-  '. For your own cloud, give --network a table of its round trips, from ping or from the provider: see “A table of your own cloud” in docs/files.md'
+  '. For your own cloud, give --network a table of its round trips, from ping or from the provider: see “A table of your own cloud” in docs/reference/files.md'
 
 /**
  * The index of a region. Case, accents and spacing may differ from the network's name, and some of its words are enough if

@@ -65,7 +65,7 @@ export interface ClientState {
   readonly pending: Map<number, Pending>
 }
 
-/** Clients that send a protocol's own commands, each one at a time. `docs/specifications.md` describes what they do. */
+/** Clients that send a protocol's own commands, each one at a time: see docs/reference/protocol-definition.md. */
 export class CommandWorkload implements Workload {
   /** Undefined if the protocol declares no model. */
   readonly model: CompiledModel | undefined
