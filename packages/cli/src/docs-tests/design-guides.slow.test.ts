@@ -16,6 +16,10 @@ const examples = ['check', 'simulate'].flatMap((name) => {
 /** The pages wrap long lines. */
 const unwrapped = (text: string) => text.replaceAll(/\s+/g, ' ').trim()
 
+test('the guides still have their four examples in this form', () => {
+  expect(examples).toHaveLength(4)
+})
+
 test.for(examples)('$command prints what the guide shows', async ({ command, output }) => {
   // A violation makes the command exit with 1.
   const printed = unwrapped((await runInShell(`${command} || true`)).join('\n'))

@@ -40,7 +40,12 @@ function buildIfOld(folder: string): void {
 
 /** When each file that the site is built from was last changed. */
 function sourceTimes(root: string): number[] {
-  const ofApi = ['engines', 'cluster', 'bitcoin'].map((name) => `packages/${name}/src`)
+  const ofApi = [
+    'packages/engines/src',
+    'packages/cluster/src',
+    'packages/bitcoin/src',
+    'scripts/reference',
+  ]
   const folders = ['packages/lab', 'packages/core/src', 'packages/core/data', 'docs', ...ofApi]
   const pages = readdirSync(root).filter((name) => name.endsWith('.md'))
   return [
