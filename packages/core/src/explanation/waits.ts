@@ -4,7 +4,8 @@ import { listText } from '../model/caption-text.ts'
 
 /**
  * Says what the participants of a stalled run do at its end: who is down, who keeps sending what without getting
- * any further, and who has nothing left to wait for.
+ * any further, and who has nothing left to wait for. A request that is sent to a crashed node leaves no event, so the
+ * explanation cannot show that attempt.
  * @param known what only the engine knows, such as which client waits
  */
 export function waitsAtEnd(diagram: MessageDiagram, known: readonly string[]): string[] {

@@ -49,7 +49,8 @@ export interface WorldClient {
 
 /**
  * A scripted event before the search begins. It does not count against the bounds, and is not a step of a
- * counterexample. Records that it writes are durable at once.
+ * counterexample. Records that it writes are durable at once. A counterexample is the shortest from the end of the
+ * opening, so there may be a shorter one from the very start.
  */
 export type OpeningEvent =
   | { readonly timeout: string; readonly node: NodeId; readonly copy?: 'first' | 'second' }

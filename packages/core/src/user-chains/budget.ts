@@ -1,5 +1,6 @@
 // A user's rules may cost a microsecond or a millisecond per block. So the analyses count operations instead of blocks.
 // Unlike a limit on time, a limit on operations gives the same result on every machine.
+// Work that a rule does without reading blocks is not counted.
 
 /** An operation is the read of one block. A call of a rule takes about as long as this many. */
 export const operationsPerCall = 4

@@ -10,7 +10,8 @@ type Reader = (value: unknown) => Iterable<NodeId> | undefined
 
 /**
  * The sets of nodes that the nodes have on disk. Such a set is nearly always a configuration: the voters, or the
- * replicas that are in sync. Quorums are then taken from it, and not from the whole cluster.
+ * replicas that are in sync. Quorums are then taken from it, and not from the whole cluster. A configuration inside a
+ * log is not seen.
  */
 export class Configurations<N extends AnyNode> {
   readonly #setting: Setting<N>

@@ -18,6 +18,10 @@ export interface HostUse {
   readonly draws: readonly number[] | undefined
 }
 
+/**
+ * The deep search tries only these random numbers, unless the protocol chooses from a list. For a user's protocol, it
+ * also tries `highestDraw`.
+ */
 const builtInDraws = [0, 0.4, 0.75]
 /** Each draw in a step multiplies the times that it is run. */
 const maxDrawsPerStep = 3

@@ -22,7 +22,10 @@ const outlierShare = 0.05
 const maxPoints = 400
 const defaultShownBlocks = 800
 
-/** What happens if a miner leaves while the difficulty is high, and returns when it is low. */
+/**
+ * What happens if a miner leaves while the difficulty is high, and returns when it is low. The measurement counts
+ * blocks, and ignores the rule `reward`.
+ */
 export interface Hopping {
   /** How many fewer blocks per hash the steady miners get than all miners do on average, as a share. */
   readonly steadyLoss: Measured

@@ -108,6 +108,7 @@ function overrideTimeFunctions(
   // Unlike `Date.now`, this never lets time pass, so that all rows of a statement see the same time.
   const now = (): string => new Date(node.link.wallMicros / 1000).toISOString()
   // Indexes and generated columns may only call functions that are marked as deterministic.
+  // As a result, SQLite accepts `'now'` in an index or a `CHECK`, which it would refuse outside a test.
   const options = { varargs: true, useBigIntArguments: true, deterministic: true }
   for (const [name, indexes] of Object.entries(timeArguments)) {
     database.function(name, options, (...args) => {
