@@ -31,7 +31,7 @@ export function printedCommands(folder: string): PrintedCommand[] {
 
 /** Extracts the code that contains such commands: code blocks, and inline code in sentences and tables. */
 function scriptOf(text: string): string {
-  const block = /^```(\w*)\n(.*?)^```$/gms
+  const block = /^```([^\n]*)\n(.*?)^```$/gms
   const blocks = Array.from(text.matchAll(block), ([, language = '', code = '']) =>
     language === '' || language === 'sh' ? code : '',
   )
