@@ -277,7 +277,12 @@ export const stages: { readonly [name: string]: Stage } = {
       ...commands('linearizable', 'transactions'),
       ...docsTests('transactions-page', 'testing/postgres-server'),
     ],
-    uses: [...everyCommand, ...labAddresses, 'docs/test/histories.md', 'examples/postgres-history/'],
+    uses: [
+      ...everyCommand,
+      ...labAddresses,
+      'docs/test/histories.md',
+      'examples/postgres-history/',
+    ],
   },
   cluster: {
     description: "real nodes: storage, network, etcd's API and the client library",

@@ -216,7 +216,7 @@ test.each(['damaged', 'lost'])(
     else damage(2, 'snapshot')
     await run(2)
     expect(await exitOf(2)).toMatch(
-      /^2: .*run 'quorate backup' on the other nodes,? and restore every node/,
+      /^2: .*stop the clients, run 'quorate backup' on the other nodes, and restore every node/,
     )
     const backup = join(folder, 'backup')
     await quorateJson('backup', backup, '--endpoints', endpoint(0), '--timeout', '60s')

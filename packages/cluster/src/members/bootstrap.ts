@@ -23,7 +23,7 @@ import {
 import { nameOf } from './member-table.ts'
 import { checkNotOldCopy } from './old-copy.ts'
 import { checkOwnAddress } from './own-address.ts'
-import { howToJoin, howToRejoin } from './remedies.ts'
+import { howToJoin, howToRejoin, howToRestoreAll } from './remedies.ts'
 import { checkBeforeStart } from './sole-member.ts'
 
 /**
@@ -134,7 +134,7 @@ export function lostDataError(
     : ''
   const remedy = protocol.membershipOf
     ? `or with an empty one and ${howToRejoin(options)}`
-    : "or run 'quorate backup' on the other nodes and restore every node from that file"
+    : `or ${howToRestoreAll}`
   const source = peer === undefined ? '' : ` Its peer, ${nameOf(table, peer)}, has reported this.`
   const start =
     peer !== undefined && initialCluster.backup !== ''

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import type { NodeOptions } from '../config/node-options.ts'
 import { writeMarkerFile } from '../storage/marker-file.ts'
 import { NotAMemberError } from './member-identity.ts'
-import { howToRejoin } from './remedies.ts'
+import { howToRejoin, howToRestoreAll } from './remedies.ts'
 
 export function lastCopyPath(directory: string): string {
   return join(directory, 'last-copy')
@@ -32,7 +32,7 @@ export function lastCopyError(subject: string, options: NodeOptions): NotAMember
   const giveUp =
     protocol.membershipOf && publicKeysPath === undefined
       ? `start this node with an empty directory and ${howToRejoin(options)}`
-      : "run 'quorate backup' on the other nodes, and restore every node from that file"
+      : howToRestoreAll
   return new NotAMemberError(
     `${subject} lacks committed writes that ${directory} holds, probably because a member was started from an old copy of its directory. This node must not run, since it may have the last copy of those writes. To keep the writes, stop the other nodes too, and run 'quorate recover' on all their data directories, including this one. To give the writes up, ${giveUp}. If the other members have their current directories back, delete ${lastCopyPath(directory)}, and start this node again`,
   )

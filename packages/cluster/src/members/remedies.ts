@@ -1,4 +1,4 @@
-// Parts of messages that depend on whether the node was started with etcd's flags.
+// What the messages of a node that cannot run tell the operator to do.
 
 interface Flags {
   readonly etcd?: unknown
@@ -17,3 +17,7 @@ export function howToRejoin({ etcd }: Flags): string {
     ? '--initial-cluster-state existing, with its peers in --initial-cluster'
     : '--join HOST:PORT of a running peer'
 }
+
+/** How to replace a node if the members are fixed. The restore would lose any write that follows the backup. */
+export const howToRestoreAll =
+  "stop the clients, run 'quorate backup' on the other nodes, and restore every node from that file"

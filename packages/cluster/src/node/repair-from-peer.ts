@@ -5,7 +5,7 @@ import { isUnlisted, requestJoin } from '../members/join.ts'
 import { becomeMember, memberFilesIn } from '../members/joined-directory.ts'
 import { NotAMemberError, readableIdentity } from '../members/member-identity.ts'
 import { activeEntries } from '../members/member-table.ts'
-import { howToJoin } from '../members/remedies.ts'
+import { howToJoin, howToRestoreAll } from '../members/remedies.ts'
 import { isSoleMember } from '../members/sole-member.ts'
 import { type Address, parseAddress } from '../network/address.ts'
 import { type DataLossError, LogDamageError } from '../storage/log-format.ts'
@@ -46,7 +46,7 @@ export async function repairFromPeer(
   }
   if (protocol.membershipOf === undefined || options.publicKeysPath !== undefined) {
     throw new LogDamageError(
-      `${damage}, and the members of this cluster are fixed: run 'quorate backup' on the other nodes, and restore every node from that file`,
+      `${damage}, and the members of this cluster are fixed: ${howToRestoreAll}`,
     )
   }
   const cluster = identity?.initialCluster.cluster ?? options.cluster

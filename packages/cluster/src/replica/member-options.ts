@@ -49,12 +49,12 @@ export interface MemberOptions {
   readonly parameters?: { readonly [name: string]: number }
   /**
    * The maximum size of the key-value store, including its history. The default is a third of the heap, but at most 2
-   * GiB.
+   * GiB. Give all replicas the same value.
    */
   readonly quotaBytes?: number
   /**
    * How many revisions of history the store keeps, as long as it has room for them. The default and the maximum are
-   * 100,000.
+   * 100,000. Give all replicas the same value.
    */
   readonly historyRevisions?: number
   /** How long a request may take (default: 10 s). */

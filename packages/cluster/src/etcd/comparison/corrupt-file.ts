@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../../config/node-options.ts'
-import { howToRejoin } from '../../members/remedies.ts'
+import { howToRejoin, howToRestoreAll } from '../../members/remedies.ts'
 import { LogDamageError } from '../../storage/log-format.ts'
 import { writeMarkerFile } from '../../storage/marker-file.ts'
 
@@ -54,7 +54,7 @@ function corruptStoreError(finding: string, options: NodeOptions): CorruptStoreE
   const remedy =
     protocol.membershipOf && publicKeysPath === undefined
       ? `move ${directory} aside, and start this node with an empty directory and ${howToRejoin(options)}`
-      : "run 'quorate backup' on the other nodes, and restore every node from that file"
+      : howToRestoreAll
   return new CorruptStoreError(
     `the store in ${directory} ${finding}, so this node must not serve. Its files are kept. To repair the cluster, ${disarm}${remedy}`,
   )
