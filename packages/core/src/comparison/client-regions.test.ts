@@ -23,7 +23,7 @@ test('names with commas and equals signs may be listed with or without weights',
 test.each([
   ['region=us-eats1', regions, /^unknown region 'region=us-eats1'(?!.*docs)/],
   ['Oslo=many', regions, /^the weight of 'Oslo'/],
-  ['us-east-1', wan.regions, /^unknown region 'us-east-1'.*--network.*docs\/files\.md$/],
+  ['us-east-1', wan.regions, /^unknown region 'us-east-1'.*--network.*docs\/reference\/files\.md$/],
   ['Tokio', wan.regions, /^unknown region 'Tokio'(?!.*docs).*mean Tokyo/],
 ])('%s is refused', (text, known, message) => {
   expect(() => parseRegionList(text, known)).toThrow(message)
