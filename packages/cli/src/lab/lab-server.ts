@@ -11,6 +11,7 @@ export type ServedFiles = Map<string, Uint8Array | (() => Uint8Array | Promise<U
 
 const types: { readonly [extension: string]: string } = {
   '.css': 'text/css; charset=utf-8',
+  '.csv': 'text/csv; charset=utf-8',
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript; charset=utf-8',
   '.json': 'application/json',
