@@ -1,4 +1,4 @@
-// What the messages of a node that cannot run tell the operator to do.
+// Advice for the operator, which several error messages share.
 
 interface Flags {
   readonly etcd?: unknown

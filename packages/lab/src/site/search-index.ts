@@ -17,7 +17,7 @@ const pageBoosts: Record<QueryKind, Record<'book' | 'guide' | 'reference', numbe
   code: { book: 0.7, guide: 1, reference: 1.6 },
 }
 
-/** The generated pages and those for contributors, which a reader wants for a name rather than for a question. */
+/** The generated pages and the pages for contributors. Readers use them to look up a name, and rarely to answer a question. */
 const lookupPages = /^manual\/(project\/|reference\/(api|commands|define-protocol|map)\b)/
 
 /** For a section whose heading is the query. */
