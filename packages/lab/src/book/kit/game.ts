@@ -58,7 +58,7 @@ export interface Rule extends Solution {
   readonly label: string
   /** How hard it is to win without the rule. */
   readonly difficulty: 'easy' | 'medium' | 'hard'
-  /** A reader who follows these hints in order wins. `chapters/hints.test.ts` has the moves for each hint. */
+  /** A reader who follows these hints in order wins. `chapters/hints.slow.test.ts` has the moves for each hint. */
   readonly hints: readonly string[]
   /** Why the rule blocks the attack. It must be true of every attack, not only of the solution. */
   readonly lesson: string
