@@ -48,7 +48,7 @@ spec:
       containers:
         - name: quorate
           # Build it from the Dockerfile, and put its name in your registry here.
-          image: quorate:0.7.0
+          image: quorate:0.8.0
           args:
             - node
             - --protocol=raft
