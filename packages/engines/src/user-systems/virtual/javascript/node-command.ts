@@ -45,6 +45,9 @@ export function nodeCommandOf(launch: ScriptLaunch, settings: CommandSettings): 
   const preloads = own.filter(isPreload)
   const loader = loaderOptions(launch, settings, { request, preloads, project })
   const adapter = settings.adapter === undefined ? [] : ['--import', settings.adapter]
+  const ours = [...loader, ...adapter]
+  // In a checkout, both import our other packages, whose sources Node.js finds only with this condition.
+  const sources = isCheckout && ours.length > 0 ? ['--conditions=quorate-source'] : []
   // Node.js runs every `--require` before the first `--import`.
   const inOrder = own.toSorted(
     (a, b) => Number(b.name === '--require') - Number(a.name === '--require'),
@@ -52,7 +55,7 @@ export function nodeCommandOf(launch: ScriptLaunch, settings: CommandSettings): 
   const options = inOrder.map((option) => wordOf(option, project))
   return {
     executable: process.execPath,
-    args: [...loader, ...adapter, ...options, launch.script, ...launch.args],
+    args: [...sources, ...ours, ...options, launch.script, ...launch.args],
     env: { ...launch.env, ...(inherited.preloads.length > 0 && { NODE_OPTIONS: inherited.rest }) },
   }
 }
@@ -168,8 +171,7 @@ function loaderOptions(
   const names = requests.filter(({ entry }) => needsCompiler(entry)).map((one) => add(builds, one))
   const scope = { kind: 'program', folder: builds.folder, builds: names, request, project } as const
   const query = new URLSearchParams({ scope: JSON.stringify(scope satisfies ProgramScope) })
-  const sources = isCheckout ? ['--conditions=quorate-source'] : []
-  return [...sources, '--import', `${programPreload}?${query.toString()}`]
+  return ['--import', `${programPreload}?${query.toString()}`]
 }
 
 function add(builds: ProgramBuilds, request: BuildRequest): string {
