@@ -23,6 +23,8 @@ const definitions = {
   'duplicate-elements': 'An element that was appended once occurs twice in a list.',
   'cyclic-versions': 'The assumptions about the version order contradict each other.',
   G0: 'Write cycle: transactions overwrote each other, in a cycle of ww edges.',
+  'missed-own-write':
+    'A transaction wrote to a key, and then read the key without seeing that write.',
   G1a: 'Aborted read: a committed transaction read a write of an aborted one.',
   'dirty-update': 'A committed append builds on an aborted one.',
   'incompatible-order': 'Two reads of a list disagree: neither is a prefix of the other.',

@@ -12,6 +12,8 @@ const readUncommitted: Forbidden = [
   'mismatched-completion',
   'garbage-read',
   'duplicate-elements',
+  // Adya's model presupposes that a transaction sees its own writes.
+  'missed-own-write',
   'cyclic-versions',
   'G0',
 ]
@@ -33,20 +35,20 @@ const prefix: Forbidden = [...causal, 'no-prefix-order']
 const consistentView: Forbidden = [
   ...cursorStability,
   'G-single',
+  // A read that changes has both missed and seen another transaction, which is G-single.
+  'internal',
   'non-monotonic-read',
   'fractured-read',
   'causality-violation',
   'no-consistent-view',
 ]
-const snapshotCycles: Forbidden = [
+const snapshotIsolation: Forbidden = [
   ...consistentView,
   'G-nonadjacent',
   'no-prefix-order',
   'no-snapshot-order',
 ]
-const snapshotIsolation: Forbidden = [...snapshotCycles, 'internal']
-const repeatableRead: Forbidden = [...snapshotCycles, 'G2-item', 'no-serial-order']
-const serializable: Forbidden = [...repeatableRead, 'internal']
+const serializable: Forbidden = [...snapshotIsolation, 'G2-item', 'no-serial-order']
 
 /** What each level forbids, and the index in `orders` of the strongest order that its cycles may use. */
 const levels = {
@@ -55,7 +57,8 @@ const levels = {
   'cursor-stability': [cursorStability, 0],
   'consistent-view': [consistentView, 0],
   'snapshot-isolation': [snapshotIsolation, 0],
-  'repeatable-read': [repeatableRead, 0],
+  // It differs from serializable only in predicate reads, which these histories do not have.
+  'repeatable-read': [serializable, 0],
   serializable: [serializable, 0],
   'strong-session-read-uncommitted': [readUncommitted, 1],
   'strong-session-read-committed': [readCommitted, 1],
@@ -85,7 +88,7 @@ const otherModels = {
   'read-atomic': [readAtomic, 0],
   'causal-cerone': [causal, 0],
   prefix: [prefix, 0],
-  'parallel-snapshot-isolation': [[...consistentView, 'internal'], 0],
+  'parallel-snapshot-isolation': [consistentView, 0],
   'strong-session-read-atomic': [readAtomic, 1],
   'strong-session-causal': [causal, 1],
   'strong-session-prefix': [prefix, 1],

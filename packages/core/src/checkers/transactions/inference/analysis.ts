@@ -1,3 +1,4 @@
+import type { AnomalyType } from '../anomalies.ts'
 import type { Findings } from '../findings.ts'
 import { operationKinds, outcomes, type TransactionTable } from '../storage/transaction-table.ts'
 import { Dependencies, edgeKinds } from './dependencies.ts'
@@ -119,8 +120,17 @@ export class Analysis {
 
   /** `earlier` are the micro-operations of the read's own transaction that it contradicts. */
   reportInternal(earlier: readonly number[], read: number): void {
+    this.reportContradiction('internal', earlier, read)
+  }
+
+  /** Such a read is also `internal`, as in Elle. It has a name of its own because no level allows it. */
+  reportMissedOwnWrite(write: number, read: number): void {
+    this.reportContradiction('missed-own-write', [write], read)
+  }
+
+  private reportContradiction(type: AnomalyType, earlier: readonly number[], read: number): void {
     const { findings } = this
-    findings.addAt('internal', [...earlier, read], () => {
+    findings.addAt(type, [...earlier, read], () => {
       const before = earlier.map((operation) => findings.did(operation)).join(' and ')
       return `${findings.name(read)} ${before}, but then ${findings.did(read)}.`
     })

@@ -219,6 +219,18 @@ class ListInference {
       if (at >= 0) contradicted.push(at)
     }
     analysis.reportInternal(contradicted.reverse(), read)
+    this.checkOwnAppends(read)
+  }
+
+  /** At a weak level, a read may have the appends of others anywhere, but it must have those of its transaction. */
+  private checkOwnAppends(read: number): void {
+    const { table, analysis } = this
+    let own = analysis.previousWrite[read] as number
+    if (own < 0) return
+    const elements = new Set(table.elementsOf(read))
+    while (own >= 0 && elements.has(table.value.get(own)))
+      own = analysis.previousWrite[own] as number
+    if (own >= 0) analysis.reportMissedOwnWrite(own, read)
   }
 
   private reportDirtyUpdate(aborted: number, append: number, read: number): void {

@@ -47,7 +47,11 @@ function checkRead(analysis: Analysis, read: number): number {
   const { table } = analysis
   const code = table.value.get(read)
   const previous = analysis.previous[read] as number
-  if (previous >= 0 && table.value.get(previous) !== code) analysis.reportInternal([previous], read)
+  if (previous >= 0 && table.value.get(previous) !== code) {
+    analysis.reportInternal([previous], read)
+    const own = analysis.previousWrite[read] as number
+    if (own >= 0 && table.value.get(own) !== code) analysis.reportMissedOwnWrite(own, read)
+  }
   if (code === nil) return initialVersion
   const write = table.writes.get(table.key.get(read), code)
   if (write < 0) analysis.reportGarbageRead(read, code)

@@ -12,8 +12,8 @@ type Axiom = 'transitive' | 'prefix' | 'noConflict' | 'total'
 
 interface Definition {
   readonly order: Order
-  /** `atomic` and `ignoringOwnWrites` read from one set of transactions. The others judge each read alone. */
-  readonly reads: 'uncommitted' | 'committed' | 'monotonic' | 'ignoringOwnWrites' | 'atomic'
+  /** `atomic` reads from one set of transactions. The others judge each read alone. */
+  readonly reads: 'uncommitted' | 'committed' | 'monotonic' | 'atomic'
   readonly axioms: readonly Axiom[]
 }
 
@@ -38,12 +38,12 @@ export const definitions = {
   'strong-session-causal': level('atomic', 'process', 'transitive'),
   prefix: level('atomic', 'none', 'prefix'),
   'strong-session-prefix': level('atomic', 'process', 'prefix'),
-  'consistent-view': level('ignoringOwnWrites', 'none', 'transitive', 'noConflict'),
+  'consistent-view': level('atomic', 'none', 'transitive', 'noConflict'),
   'parallel-snapshot-isolation': level('atomic', 'none', 'transitive', 'noConflict'),
   'snapshot-isolation': level('atomic', 'none', 'prefix', 'noConflict'),
   'strong-session-snapshot-isolation': level('atomic', 'process', 'prefix', 'noConflict'),
   'strong-snapshot-isolation': level('atomic', 'realtime', 'prefix', 'noConflict'),
-  'repeatable-read': level('ignoringOwnWrites', 'none', 'total'),
+  'repeatable-read': level('atomic', 'none', 'total'),
   serializable: level('atomic', 'none', 'total'),
   'strong-session-serializable': level('atomic', 'process', 'total'),
   'strict-serializable': level('atomic', 'realtime', 'total'),
@@ -67,7 +67,8 @@ export function hasExecution(history: SmallHistory, model: DefinedModel): boolea
     if (isOver && listsFollowOrder(history, done, definition)) return true
     return rest.some((next) => {
       if (rest.some((other) => precedes(other, next, definition.order))) return false
-      if (definition.reads === 'uncommitted') return extend([...done, next])
+      if (definition.reads === 'uncommitted')
+        return seesOwnWrites(history, next) && extend([...done, next])
       if (definition.reads === 'committed' || definition.reads === 'monotonic') {
         return readsCommitted(history, done, next, definition) && extend([...done, next])
       }
@@ -75,7 +76,7 @@ export function hasExecution(history: SmallHistory, model: DefinedModel): boolea
       const visible = subsetsOf(done).find(
         (subset) =>
           obeysAxioms(definition, done, subset, next, visibleTo) &&
-          readsFrom(history, subset, next, definition),
+          readsOf(next).every((read) => returns(history, read, subset)),
       )
       if (visible !== undefined) visibleTo.set(next, visible)
       return visible !== undefined && extend([...done, next])
@@ -128,32 +129,22 @@ function readsOf({ outcome, operations }: SmallTransaction) {
   })
 }
 
-/** Whether a read returns what some transactions wrote, and then at least `minOwn` of its own writes. */
+function seesOwnWrites({ model }: SmallHistory, reader: SmallTransaction): boolean {
+  return readsOf(reader).every(({ seen, own }) =>
+    model === 'list-append'
+      ? own.every((value) => seen.includes(value))
+      : own.length === 0 || own.at(-1) === seen.at(-1),
+  )
+}
+
+/** Whether a read returns what some transactions wrote, and then its own writes. */
 function returns(
   { model }: SmallHistory,
   { key, seen, own }: ReturnType<typeof readsOf>[number],
   writers: Transactions,
-  minOwn: number,
 ): boolean {
-  const before = writers.flatMap((writer) => writesTo(key, writer))
-  for (let count = minOwn; count <= own.length; count++) {
-    const list = [...before, ...own.slice(0, count)]
-    if (model === 'list-append' ? list.join() === seen.join() : list.at(-1) === seen.at(-1)) {
-      return true
-    }
-  }
-  return false
-}
-
-function readsFrom(
-  history: SmallHistory,
-  visible: Transactions,
-  reader: SmallTransaction,
-  { reads }: Definition,
-): boolean {
-  return readsOf(reader).every((read) =>
-    returns(history, read, visible, reads === 'atomic' ? read.own.length : 0),
-  )
+  const list = [...writers.flatMap((writer) => writesTo(key, writer)), ...own]
+  return model === 'list-append' ? list.join() === seen.join() : list.at(-1) === seen.at(-1)
 }
 
 /** Each read sees some prefix of the commit order. A monotonic one includes the writers already read. */
@@ -169,7 +160,7 @@ function readsCommitted(
       const isMissed = (one: SmallTransaction) =>
         observed.has(one) && writesTo(read.key, one).length > 0
       if (reads === 'monotonic' && done.slice(length).some(isMissed)) return false
-      return returns(history, read, done.slice(0, length), 0)
+      return returns(history, read, done.slice(0, length))
     })
     const values = history.model === 'list-append' ? read.seen : read.seen.slice(-1)
     for (const writer of done) {
