@@ -37,7 +37,7 @@ export function addTransactions(program: Command): void {
       'isolation levels that must hold, separated by commas (default: strict-serializable)',
       consistencyModels,
     )
-    .option('-f, --format <format>', 'edn or json (default: detected)', format)
+    .option('-f, --format <format>', 'edn, json or jepsen (default: detected)', format)
     .option(
       '--wfr-keys',
       'for registers: assume that a written version follows the version that the same transaction read',
@@ -63,7 +63,7 @@ export function addTransactions(program: Command): void {
     .addHelpText(
       'after',
       `
-It reads Jepsen's events in EDN, JSON or JSON Lines, gzipped or not:
+It reads Jepsen logs, and events in EDN, JSON or JSON Lines, gzipped or not:
   {"process":0,"type":"invoke","value":[["append",1,5],["r",2,null]]}
   {"process":0,"type":"ok","value":[["append",1,5],["r",2,[3,4]]]}
 
@@ -171,9 +171,9 @@ function consistencyModels(text: string, earlier: readonly string[] = []): strin
 }
 
 function format(text: string): EventFormat {
-  if (text === 'edn') return text
+  if (text === 'edn' || text === 'jepsen') return text
   if (text === 'json' || text === 'jsonl') return 'json'
-  throw new UsageError(`--format is '${text}': it must be edn or json`)
+  throw new UsageError(`--format is '${text}': it must be edn, json or jepsen`)
 }
 
 function maxSearchSteps(text: string): number {

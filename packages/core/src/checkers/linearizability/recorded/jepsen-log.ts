@@ -45,7 +45,7 @@ export function readJepsenLog(text: string): RecordedFile {
   let line = 0
   for (const content of text.split('\n')) {
     line++
-    const event = eventIn(content, line)
+    const event = jepsenEventIn(content, line)
     if (event !== undefined) events.push(event)
   }
   if (!events.some(({ isClient }) => isClient)) {
@@ -56,7 +56,11 @@ export function readJepsenLog(text: string): RecordedFile {
   return { events, operations: [], isTimed: false }
 }
 
-function eventIn(content: string, line: number): RecordedEvent | undefined {
+/**
+ * The event on one line of a log, if there is one.
+ * @throws HistoryError if the line looks like an event but is invalid
+ */
+export function jepsenEventIn(content: string, line: number): RecordedEvent | undefined {
   const [, client, clientType, other, otherType, f, rest] = eventLine.exec(content) ?? []
   const process = client ?? other
   const type = eventTypeOf(clientType ?? otherType ?? '')

@@ -140,7 +140,10 @@ test.each([
   ['[{"type":"ok"}]\n{}', /^line 2 continues after the end/],
   ['{"type":"ok"}\n{"type":ok}\n', /^line 2 is not valid JSON/],
   ['{:type :ok}\n\n{:type :ok :type :fail}', /^line 3 has :type twice/],
-  ['0\t:invoke\t:txn', /^line 1 has "0\\t:invoke\\t:txn"; expected an event in EDN or JSON/],
+  ['\nno history\n{:type :ok}', /^line 2 has "no history"; expected an event in EDN or JSON/],
+  ['{:type :ok}\n0 :ok :txn []', /^line 2 has "0 :ok :txn \[\]"; expected an event in EDN or JSON/],
+  ['0 :invoke :txn []\njepsen.util - 0 :ok', /^line 2: "jepsen.util - 0 :ok" is not an event/],
+  ['0 :invoke :txn []\n0 :ok :txn [[:r 1', /^line 2 /],
 ])('%j is refused with %s', (text, message) => {
   expect(() => read(text)).toThrow(message)
 })
@@ -162,4 +165,29 @@ test('an event after a tag is not taken for a comment', () => {
     { type: 'ok', line: 1 },
     { type: 'info', line: 2 },
   ])
+})
+
+test.each([
+  '',
+  'INFO  jepsen.util - ',
+  '[worker 5] jepsen.util: ',
+  '2026-01-01 12:00:00,970{GMT}\tINFO\t',
+])('a Jepsen log with the prefix %j is read, however the text is cut', (prefix) => {
+  const lines = [
+    'Running test {:name "append"}',
+    '5\t:invoke\t:txn\t[[:append 1 2] [:r 1 nil]]',
+    ':nemesis\t:info\t:start\tnil',
+    '5\t:ok\t:txn\t[[:append 1 2] [:r 1 [2]]]',
+    '6\t:fail\t:txn\t[[:r 1 nil]]\t:conflict',
+  ].map((line) => prefix + line)
+  const text = lines.toSpliced(1, 0, '# 4 :invoke :txn []').join('\r\n')
+  const append = ['append', 1, 2]
+  for (const pieceLength of [1, text.length]) {
+    expect(read(text, pieceLength)).toEqual([
+      { type: 'invoke', process: 5, value: [append, ['r', 1, null]], line: 3 },
+      { type: 'info', process: ':nemesis', value: 'nil', line: 4 },
+      { type: 'ok', process: 5, value: [append, ['r', 1, [2]]], line: 5 },
+      { type: 'fail', process: 6, value: [['r', 1, null]], line: 6 },
+    ])
+  }
 })

@@ -1,6 +1,7 @@
 import { HistoryError } from '../../history.ts'
 import { plainDatum } from '../../linearizability/recorded/datum.ts'
 import { EdnReader } from '../../linearizability/recorded/edn-reader.ts'
+import { jepsenEventIn } from '../../linearizability/recorded/jepsen-log.ts'
 import { parsedOrError } from '../../linearizability/recorded/json-values.ts'
 import type { TransactionEvent } from '../event-recorder.ts'
 import { shortened } from '../wording.ts'
@@ -8,8 +9,8 @@ import { PlainEdn } from './plain-edn.ts'
 import { PlainJson } from './plain-json.ts'
 import { ScannedText } from './scanned-text.ts'
 
-/** The notation of a history. `json` includes JSON Lines. */
-export type EventFormat = 'edn' | 'json'
+/** The notation of a history. `json` includes JSON Lines, and `jepsen` is the log of a Jepsen test. */
+export type EventFormat = 'edn' | 'json' | 'jepsen'
 
 const maxEventLength = 64 * 2 ** 20
 
@@ -20,8 +21,8 @@ const firstField = /\{\s*(\S)/y
 
 /**
  * Parses a history that arrives as pieces of text. A piece may end anywhere, even within an event. The history is a
- * sequence of EDN maps or of JSON objects, with or without brackets around it. A line that begins with `#`, `//` or `;`
- * is a comment.
+ * sequence of EDN maps or of JSON objects, with or without brackets around it, or the log of a Jepsen test. A line
+ * that begins with `#`, `//` or `;` is a comment.
  */
 export class EventReader {
   /** The format of the history. If no format was given, it is undefined until the first event has been read. */
@@ -40,6 +41,8 @@ export class EventReader {
   private stage: 'start' | 'events' | 'closed' = 'start'
   /** The bracket that ends the history, if it began with one. */
   private closing = ''
+  /** Why the text is neither EDN nor JSON. It may still be a log, whose first event can come much later. */
+  private formatError: HistoryError | undefined
 
   /** @param format the format of the history (default: detected from the first event) */
   constructor(onEvent: (event: TransactionEvent, line: number) => void, format?: EventFormat) {
@@ -56,6 +59,7 @@ export class EventReader {
   /** @throws HistoryError if the history is cut off */
   end(): void {
     this.read(true)
+    if (this.formatError && this.format === undefined) throw this.formatError
     if (this.closing !== '' && this.stage !== 'closed') {
       throw this.error(`ends before the history does, with ${this.closing}`)
     }
@@ -75,6 +79,7 @@ export class EventReader {
 
   /** Reads an event or what lies between events. Returns false if it needs more text. */
   private step(isLast: boolean): boolean {
+    if (this.format === 'jepsen' || this.formatError) return this.logLine(isLast)
     const { text, position } = this
     const next = text.charAt(position)
     if (next === '{' && this.stage !== 'closed') return this.event(isLast)
@@ -100,8 +105,35 @@ export class EventReader {
       this.closing = next === '[' ? ']' : ')'
       this.stage = 'events'
     } else if (this.stage === 'events' && next === this.closing) this.stage = 'closed'
-    else if (!/[\s,]/.test(next)) throw this.unexpected()
+    else if (!/[\s,]/.test(next)) return this.tryAsLog()
     this.position++
+    return true
+  }
+
+  private tryAsLog(): true {
+    if (this.format !== undefined) throw this.unexpected()
+    this.formatError = this.unexpected()
+    // An opening bracket belonged to the logger's prefix.
+    this.closing = ''
+    return true
+  }
+
+  private logLine(isLast: boolean): boolean {
+    const end = this.endOfLine()
+    if (end === this.text.length && !isLast) return false
+    const content = this.text.slice(this.position, end).trim()
+    commentStart.lastIndex = 0
+    const event = commentStart.test(content) ? undefined : jepsenEventIn(content, this.line)
+    if (event !== undefined) {
+      const { type, f, isClient, process, value = null } = event
+      this.format = 'jepsen'
+      this.onEvent(
+        { type, f, process: isClient ? Number(process) : process, value: plainDatum(value) },
+        this.line,
+      )
+    }
+    this.position = end + 1
+    this.line++
     return true
   }
 
@@ -159,7 +191,7 @@ export class EventReader {
     if (this.stage === 'closed') return this.error('continues after the end of the history')
     const found = shortened(this.text.slice(this.position, this.endOfLine()).trim(), 30)
     return this.error(
-      `has ${JSON.stringify(found)}; expected an event in EDN or JSON, such as {"type":"invoke","process":0,"value":[["r",1,null]]}`,
+      `has ${JSON.stringify(found)}; expected an event in EDN or JSON, such as {"type":"invoke","process":0,"value":[["r",1,null]]}${this.format === undefined ? ', or a Jepsen log' : ''}`,
     )
   }
 
