@@ -57,6 +57,8 @@ const loading = new Map<string, Sources>()
 
 /** The exports of a file of the user's, in JavaScript or TypeScript, which may import `quorate`. */
 export async function importFile(path: string): Promise<Exports> {
+  // The path must match module URLs and keys of `require.cache`, so it is resolved as Node.js's loader resolves it.
+  // The native realpath may spell it differently on Windows and macOS.
   return (await loadFile(realpathSync(path), 'drop')).exports
 }
 

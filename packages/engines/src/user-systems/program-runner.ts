@@ -71,7 +71,9 @@ export class ProgramRunner {
     this.#command = {
       bin,
       args,
-      directory: mkdtempSync(join(realpathSync(tmpdir()), 'quorate-test-')),
+      // Hosts compare this path with results of the native realpath: see `realPathOf`. The module loader keeps this
+      // spelling too, since no link is left in it.
+      directory: mkdtempSync(join(realpathSync.native(tmpdir()), 'quorate-test-')),
     }
   }
 

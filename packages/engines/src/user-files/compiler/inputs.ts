@@ -12,6 +12,7 @@ const questions = {
   },
   fileExists: (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile(),
   directoryExists: (path: string) => statSync(path, { throwIfNoEntry: false })?.isDirectory(),
+  // Not the native realpath, because the loader looks up compiled files by Node.js's spelling of their paths.
   realpath: (path: string) => realpathSync(path),
   /** The names in a folder that can add global declarations to a project. */
   declarationsIn: (path: string) =>

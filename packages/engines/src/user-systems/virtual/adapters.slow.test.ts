@@ -38,7 +38,7 @@ describe.for([
 
   beforeAll(async () => {
     if (!isAvailable) return
-    const directory = realpathSync(mkdtempSync(join(tmpdir(), 'quorate-adapters-')))
+    const directory = realpathSync.native(mkdtempSync(join(tmpdir(), 'quorate-adapters-')))
     command = { bin: runnable(join(sources, source), directory), args: [], directory }
     const prepared = await lockstepProgramOf(command, neverAborted, 120_000)
     if ('unsupported' in prepared) throw new Error(prepared.unsupported)

@@ -50,7 +50,10 @@ function scriptCommand({ interpreter, options, script, args, env }: ScriptLaunch
 /** A Node.js that the user chose by its path may be too old for our loader, so it runs the program as it is. */
 function javaScriptCommand(launch: ScriptLaunch, builds: ProgramBuilds): NativeCommand {
   const { interpreter } = launch
-  const isThisNode = existsSync(interpreter) && realpathSync(interpreter) === process.execPath
+  // On Windows, `execPath` may have links and short names, and only the native realpath resolves both.
+  const isThisNode =
+    existsSync(interpreter) &&
+    realpathSync.native(interpreter) === realpathSync.native(process.execPath)
   if (isAbsolute(interpreter) && !isThisNode) return scriptCommand(launch)
   return nodeCommandOf(launch, { builds })
 }

@@ -45,7 +45,13 @@ export function beforeEachChange(check: (path: string) => void): void {
   guard('unlink rmdir rmSync lchown lutimes', (path: Path) => hasEntry(path) && ofName(path))
 }
 
-/** Follows the symbolic links in the part of a path that exists. */
+/**
+ * Follows the symbolic links in the part of a path that exists.
+ *
+ * This is the native realpath, which gives a file one spelling however a program names it. Unlike `realpathSync`, it
+ * corrects the case of letters, and on Windows it expands short names such as RUNNER~1 and resolves mapped drives. So
+ * compare the result only with another native result, and never with a module's URL or a key of `require.cache`.
+ */
 export function realPathOf(given: Path, depth = 0): string {
   const path = rooted(textOf(given))
   if (native.existsSync!(path)) return native.realpath!(path, 'utf8') as string

@@ -30,7 +30,7 @@ const root = join(folder, '../../../../../../../..')
 /** Runs the cases of the corpus on real Node.js and under Quorate, one run at a time. */
 export class CorpusRuns {
   readonly #node: string
-  readonly #directory = mkdtempSync(join(realpathSync(tmpdir()), 'quorate-corpus-'))
+  readonly #directory = mkdtempSync(join(realpathSync.native(tmpdir()), 'quorate-corpus-'))
   readonly #env = { ...process.env, CORPUS_PEM: selfSignedPem() }
   readonly #simulation: ChildProcess
   readonly #exited: Promise<unknown>
