@@ -81,6 +81,7 @@ async function bundle() {
   const { sourcesHash } = await import(pathToFileURL(join(target, 'program.js')).href)
   writeFileSync(join(target, 'code-hash'), sourcesHash(pathToFileURL(`${core}/`)))
   if (forTests) return
+  copyJobQueue()
   declareTypes()
   writeCommonJsEntryPoints(root, target)
   const chunks = [...output, ...compiler, ...(await buildLab())]
@@ -107,19 +108,9 @@ async function bundleCompiler(build) {
   return output
 }
 
-/** The files that modules look for beside themselves: the templates of `quorate new`, the job queue, and the adapters for Python, Rust and Redis. */
+/** The files that modules look for beside themselves: the templates of `quorate new`, and the adapters for Python, Rust and Redis. */
 function copyDataFiles() {
   copyFileSync(join(cli, 'src/commands/first-come.ts'), join(target, 'first-come.ts'))
-  for (const folder of ['chains', 'protocols', 'systems/register', 'systems/billing']) {
-    cpSync(join(root, 'examples', folder), join(target, 'examples', folder), {
-      recursive: true,
-      filter: (path) => !path.endsWith('.json'),
-    })
-  }
-  cpSync(join(root, 'examples/job-queue'), join(target, 'job-queue'), {
-    recursive: true,
-    filter: (path) => !path.endsWith('tsconfig.json'),
-  })
   cpSync(join(cli, 'src/commands/node-templates'), join(target, 'node-templates'), {
     recursive: true,
   })
@@ -132,6 +123,14 @@ function copyDataFiles() {
   cpSync(join(engines, 'src/user-systems/virtual/python'), target, {
     recursive: true,
     filter: (path) => !/(\.ts|__pycache__)$/.test(path),
+  })
+}
+
+/** The package has all examples in `examples`, but the manuals of earlier releases say to copy this one from the bundle. */
+function copyJobQueue() {
+  cpSync(join(root, 'examples/job-queue'), join(target, 'job-queue'), {
+    recursive: true,
+    filter: (path) => !path.endsWith('tsconfig.json'),
   })
 }
 

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { entryPointsOf } from './entry-points.js'
@@ -6,7 +6,7 @@ import { packBeforeAll } from './testing/pack.ts'
 import { installBeforeAll, projectWith, root } from './testing/project.ts'
 import { runStarters } from './testing/starters.ts'
 import { testWithRunners } from './testing/test-runners.ts'
-import { usePackage } from './testing/use-package.ts'
+import { run, usePackage } from './testing/use-package.ts'
 import { expectVersion, hasVersions, nodeOf } from './testing/versions.ts'
 import { hasWindowsNode, useUnderWine } from './testing/wine.ts'
 
@@ -45,6 +45,34 @@ describe('in a test suite', { timeout: 300_000 }, () => testWithRunners(newProje
 test.for(['README.md', 'docs/install.md'])('%s installs the file that npm packs', (page) => {
   const named = readFileSync(join(root, page), 'utf8').match(/quorate-[\d.]+tgz/g)
   expect(new Set(named)).toEqual(new Set([basename(packed())]))
+})
+
+describe('the examples', () => {
+  const linesOf = async (command: string, ...words: string[]) =>
+    (await run(command, words, { cwd: root })).stdout.trim().split('\n')
+  const packedFiles = async () =>
+    (await linesOf('tar', '-tzf', packed())).map((path) => path.replace(/^package\//, ''))
+
+  test('every example that the manual links to or names is in the package', async () => {
+    const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
+      .filter((page) => page.endsWith('.md'))
+      .map((page) => readFileSync(join(root, 'docs', page), 'utf8'))
+    const path = /(?:(?<=node_modules\/quorate\/)|\bexamples\/)[\w./-]*\w/g
+    const named = new Set(pages.flatMap((text) => text.match(path) ?? []))
+    expect(named).toContain('examples/systems/bullmq/bullmq.system.ts')
+    // The manuals of earlier releases say to copy this folder.
+    named.add('packages/cli/bundle/job-queue/server.ts')
+    const files = await packedFiles()
+    const isPacked = (name: string) => files.some((file) => `${file}/`.startsWith(`${name}/`))
+    expect([...named].filter((name) => !isPacked(name))).toEqual([])
+  })
+
+  test('the package has their sources once, without build output or the checkout’s tsconfig.json', async () => {
+    const sources = await linesOf('git', 'ls-files', '-co', '--exclude-standard', 'examples')
+    expect((await packedFiles()).filter((file) => /\bexamples\//.test(file)).sort()).toEqual(
+      sources.filter((file) => basename(file) !== 'tsconfig.json').sort(),
+    )
+  })
 })
 
 test('the packed manifest has no script that a package manager would run or warn of', () => {

@@ -244,8 +244,8 @@ function exampleText(folder: 'protocols' | 'chains', example: string, name: stri
 }
 
 function readExample(path: string): string {
-  // The examples are beside the bundle, or at the top of a checkout.
-  const template = ['.', '../../../..']
+  // The examples are at the top of the package. The bundle is three folders below it, and this source file is four.
+  const template = ['../../..', '../../../..']
     .map((root) => new URL(`${root}/examples/${path}`, import.meta.url))
     .find((url) => existsSync(url)) as URL
   return readFileSync(template, 'utf8')
