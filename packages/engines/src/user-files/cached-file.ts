@@ -2,7 +2,7 @@
 import { createHash, randomUUID } from 'node:crypto'
 import { readFileSync, renameSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder, cacheFolderPath } from './cache-folder.ts'
+import { cacheFolderPath, userCacheFolder } from './cache-folder.ts'
 
 export class CachedFile {
   readonly #name: string
@@ -28,7 +28,7 @@ export class CachedFile {
 
   write(data: string | Buffer, { flush = false } = {}): void {
     try {
-      const folder = cacheFolder('typescript')
+      const folder = userCacheFolder('typescript')
       const unfinished = join(folder, randomUUID())
       writeFileSync(unfinished, data, { flush })
       renameSync(unfinished, join(folder, this.#name))

@@ -1,0 +1,61 @@
+import { chmodSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { temporaryFolder } from '../testing/temporary-folder.ts'
+import { UsageError } from '../usage-error.ts'
+import { cacheFolder } from './cache-folder.ts'
+
+const modeOf = (path: string) => statSync(path).mode & 0o777
+
+function folderIn(variable: string): string {
+  const folder = temporaryFolder()
+  vi.stubEnv(variable, folder)
+  return folder
+}
+
+/** Makes the user's cache impossible to create, and returns the temporary folder that takes its place. */
+function withoutCache(): string {
+  const file = join(temporaryFolder(), 'file')
+  writeFileSync(file, '')
+  vi.stubEnv('XDG_CACHE_HOME', file)
+  return join(folderIn('TMPDIR'), `quorate-cache-${process.getuid?.()}`)
+}
+
+afterEach(() => void vi.unstubAllEnvs())
+
+describe.skipIf(process.platform === 'win32')('the cache', () => {
+  test('ignores a relative XDG_CACHE_HOME', () => {
+    const home = folderIn('HOME')
+    vi.stubEnv('XDG_CACHE_HOME', 'node_modules/.cache')
+    expect(cacheFolder('c')).toBe(join(home, '.cache/quorate/c'))
+  })
+
+  test('is private, even if it was readable by all before', () => {
+    const root = join(folderIn('XDG_CACHE_HOME'), 'quorate')
+    const folder = cacheFolder('go')
+    expect([root, folder].map(modeOf)).toEqual([0o700, 0o700])
+    chmodSync(folder, 0o755)
+    expect(modeOf(cacheFolder('go'))).toBe(0o700)
+  })
+
+  test('is in a private temporary folder if it cannot be created', () => {
+    const root = withoutCache()
+    expect([cacheFolder('c'), cacheFolder('c')]).toEqual([join(root, 'c'), join(root, 'c')])
+    expect(modeOf(root)).toBe(0o700)
+  })
+
+  test.each<[string, (root: string) => void]>([
+    ['a link', (root) => symlinkSync(temporaryFolder(), root)],
+    [
+      'open to others',
+      (root) => {
+        mkdirSync(root)
+        chmodSync(root, 0o777)
+      },
+    ],
+  ])('is not in a temporary folder that is %s', (_, create) => {
+    create(withoutCache())
+    expect(() => cacheFolder('c')).toThrow(UsageError)
+    expect(() => cacheFolder('c')).toThrow(/ENOTDIR.*set XDG_CACHE_HOME/)
+  })
+})
