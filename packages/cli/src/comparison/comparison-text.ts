@@ -154,7 +154,7 @@ function tables({ protocols }: Comparison, groups: readonly RowGroup[], width: n
   const across = Math.max(1, Math.floor((width - nameWidth) / minCellWidth))
   return Array.from({ length: Math.ceil(protocols.length / across) }, (_, table) => {
     const shown = <T>(all: readonly T[]) => all.slice(table * across, (table + 1) * across)
-    const names = shown(protocols).map(({ protocol }) => protocol)
+    const names = shown(protocols).map(({ protocol, name = protocol }) => name)
     const cellWidth = Math.min(maxCellWidth, Math.floor((width - nameWidth) / names.length))
     const widths = [nameWidth, ...names.map(() => cellWidth)]
     const groupLines = ({ title, rows }: RowGroup) => [

@@ -25,7 +25,7 @@ export interface Assumptions {
   /** By region: how many of its nodes are witnesses, and how many do not vote. Absent if there are none. */
   readonly witnesses?: { readonly [region: string]: number }
   readonly nonVoters?: { readonly [region: string]: number }
-  /** Absent for the default, in which the leader asks a quorum before each read. */
+  /** Absent for the default, in which the leader asks a quorum before each read, and if the columns differ in this. */
   readonly readFrom?: 'lease' | 'nearest'
   /** The mean round trips between the regions that have nodes or clients. A pair that was not measured is absent. */
   readonly roundTripsMs: { readonly [from: string]: { readonly [to: string]: number } }
@@ -45,7 +45,10 @@ export interface Assumptions {
   readonly signatureBytes: number
   /** The processor time of each operation, on one core. */
   readonly costs: Costs
-  /** For each protocol, the parameters that the user gave, or that the name of a system has set. */
+  /**
+   * For each protocol, the parameters that the user gave, or that the name of a system has set. If several columns have
+   * one protocol, what their names have set is only in the comparison's `systems`.
+   */
   readonly parameters: { readonly [protocol: string]: { readonly [name: string]: number } }
 }
 

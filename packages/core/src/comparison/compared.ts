@@ -155,6 +155,8 @@ export interface PlacedLeader {
 /** One protocol's column of the comparison. */
 export interface Compared extends Figures, FaultFigures {
   readonly protocol: string
+  /** Present if several columns have this protocol: the name that was given for this column, such as `etcd`. */
+  readonly name?: string
   readonly title: string
   readonly family: Protocol['family']
   /** Absent if the protocol declares none. */

@@ -27,7 +27,7 @@ export function throughputRows({ protocols }: Comparison): Labelled[] {
     const { how, parameters, latencyMs } = column.throughput
     const load = latencyMs ? `${how}, at a median latency of ${durationText(latencyMs)}` : how
     const tuned = parametersText(parameters)
-    return [column.protocol, tuned === '' ? load : `${load}; ${tuned}`]
+    return [column.name ?? column.protocol, tuned === '' ? load : `${load}; ${tuned}`]
   })
 }
 
@@ -55,7 +55,7 @@ export function assumptionRows(comparison: Comparison): Labelled[] {
       'requests',
       sentences([
         hasLogs &&
-          `writes of ${formatInteger(requestBytes)} bytes, and ${readShare === 0 ? 'no' : percentText(readShare)} reads${readShare === 0 ? '' : readTexts[assumptions.readFrom ?? 'quorum']}`,
+          `writes of ${formatInteger(requestBytes)} bytes, and ${readShare === 0 ? 'no' : percentText(readShare)} reads${readShare === 0 ? '' : readsText(comparison)}`,
         hasChains && 'a chain has its own system’s payments, whatever the request size',
       ]),
     ],
@@ -85,6 +85,13 @@ export function assumptionRows(comparison: Comparison): Labelled[] {
     ],
   ]
   return rows.filter((row) => row !== false)
+}
+
+function readsText({ assumptions: { readFrom }, systems = [] }: Comparison): string {
+  if (readFrom !== undefined) return readTexts[readFrom]
+  const names = systems.filter(({ defaults }) => defaults.readFrom).map(({ name }) => name)
+  const exception = names.length === 0 ? '' : `, except for the lease reads of ${listText(names)}`
+  return readTexts.quorum + exception
 }
 
 function nodeRows(comparison: Comparison): (Labelled | false)[] {

@@ -5,7 +5,13 @@ import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
 import { inThreads, workerFile } from '../process/thread-pool.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
-import { type ComparisonOptions, checkSettings, settingsOf } from './comparison-options.ts'
+import {
+  type Column,
+  type ComparisonOptions,
+  checkSettings,
+  settingsOf,
+} from './comparison-options.ts'
+import { withSystemDefaults } from './system-defaults.ts'
 
 /** One protocol's column; the columns are computed in parallel. */
 export interface ColumnTask {
@@ -30,6 +36,8 @@ export async function compare(
 /** A comparison whose settings are valid, and whose protocols are loaded. */
 interface PreparedComparison {
   readonly settings: ComparisonSettings
+  /** By default, there is one for each protocol of the settings. */
+  readonly columns?: readonly Column[]
   readonly leftOut: NonNullable<Comparison['leftOut']>
   readonly notes?: Comparison['notes']
   readonly systems?: Comparison['systems']
@@ -43,24 +51,38 @@ export async function prepareComparison(
   const prepared = settingsOf(given, notify)
   await loadForThreads(prepared.settings.protocols, notify)
   checkSettings(prepared.settings)
+  for (const { name, system } of prepared.columns)
+    if (name !== undefined) checkSettings(withSystemDefaults(prepared.settings, system))
   return prepared
 }
 
 /** Runs a comparison, as many protocols at once as there are cores. */
 export async function compareAll(
-  { settings: given, leftOut, notes = [], systems = [] }: PreparedComparison,
+  {
+    settings: given,
+    columns = given.protocols.map((protocol) => ({ protocol })),
+    leftOut,
+    notes = [],
+    systems = [],
+  }: PreparedComparison,
   job: Job,
   measurements: Measurements = 'all',
 ): Promise<Comparison> {
-  const placedSystem = systems.find(({ protocol }) => protocol === given.protocols[0])
   const placed =
     given.place === undefined
       ? undefined
-      : place(given, given.place, (part) => job.progress(() => part), placedSystem)
+      : place(given, given.place, (part) => job.progress(() => part), columns[0]?.system)
   const settings = placed?.settings ?? given
-  const tasks = settings.protocols.map((name): ColumnTask => ({ name, settings, measurements }))
+  const tasks = columns.map(
+    ({ protocol, system }): ColumnTask => ({
+      name: protocol,
+      settings: withSystemDefaults(settings, system),
+      measurements,
+    }),
+  )
   const file = workerFile('comparison-worker', import.meta.url)
-  const protocols = await inThreads<ColumnTask, Compared>(file, tasks, 'protocols', job)
+  const figures = await inThreads<ColumnTask, Compared>(file, tasks, 'protocols', job)
+  const protocols = figures.map((compared, i) => withName(compared, columns[i] as Column))
   return {
     ...comparisonOf(settings, protocols, job.wallSeconds),
     ...(placed && { placements: placed.placements }),
@@ -68,4 +90,9 @@ export async function compareAll(
     ...(systems.length > 0 && { systems }),
     ...(Object.keys(leftOut).length > 0 && { leftOut }),
   }
+}
+
+function withName(compared: Compared, { name, system }: Column): Compared {
+  if (name === undefined) return compared
+  return { ...compared, name, title: system ? `${compared.title} (${name})` : compared.title }
 }

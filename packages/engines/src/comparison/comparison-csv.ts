@@ -3,6 +3,7 @@ import { csvText } from '../output/csv.ts'
 
 /** A row for each protocol. The name of a column says the unit of its times. */
 export function comparisonCsv({ nodes, network, seed, protocols }: Comparison): string {
+  const hasNames = protocols.some(({ name }) => name !== undefined)
   return csvText(
     protocols.map((column) => ({
       protocol: column.protocol,
@@ -53,6 +54,7 @@ export function comparisonCsv({ nodes, network, seed, protocols }: Comparison): 
       splitLargerSideFinalises: column.split.sides[0].finalises,
       splitSmallerSideFinalises: column.split.sides[1].finalises,
       splitUndoneBlocks: column.split.undoneBlocks,
+      ...(hasNames && { name: column.name ?? column.protocol }),
     })),
   )
 }

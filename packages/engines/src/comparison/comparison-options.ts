@@ -1,4 +1,5 @@
 import { misfitOf } from '@quorate/core/comparison/check-comparison'
+import type { NamedSystem } from '@quorate/core/comparison/comparison'
 import {
   type ComparisonSettings,
   checkComparison,
@@ -13,7 +14,7 @@ import { withNetworkFile } from '../run/scenario-file.ts'
 import { protocolsNamed } from '../run/system-names.ts'
 import { UsageError } from '../usage-error.ts'
 import { comparisonOptions } from './comparison-table.ts'
-import { withSystemDefaults } from './system-defaults.ts'
+import { namedSystem, withSystemDefaults } from './system-defaults.ts'
 
 /**
  * The settings of a comparison. Each setting may also be written in the format of its flag, such as `reads: '90%'` or
@@ -25,6 +26,14 @@ export interface ComparisonOptions
   readonly risk?: number | string | undefined
   readonly attackerShare?: number | string | undefined
   readonly clients?: readonly number[] | number | string | undefined
+}
+
+/** What one column of a comparison simulates. */
+export interface Column {
+  readonly protocol: string
+  /** The name that the user gave, if another column has the same protocol. */
+  readonly name?: string
+  readonly system?: NamedSystem
 }
 
 /**
@@ -45,10 +54,42 @@ export function settingsOf(options: ComparisonOptions, notify: (sentence: string
       })
   // If nothing fits, or not the protocol to be placed, the error says so.
   const leftOut = misfits.some(([name]) => name === protocols[0]) ? {} : Object.fromEntries(misfits)
-  const fitting = { ...settings, protocols: protocols.filter((name) => !(name in leftOut)) }
-  const completed = withSystemDefaults(fitting, systems)
+  const fitting = {
+    ...settings,
+    protocols: [...new Set(protocols)].filter((name) => !(name in leftOut)),
+  }
+  const named = systems.map((system) => namedSystem(system, fitting))
+  const columns = columnsOf(settings.protocols, protocols, named).filter(
+    ({ protocol }) => !(protocol in leftOut),
+  )
   for (const note of notes) notify(note)
-  return { ...completed, leftOut, notes }
+  return { settings: withCommonDefaults(fitting, columns), columns, systems: named, leftOut, notes }
+}
+
+function columnsOf(
+  names: readonly string[],
+  protocols: readonly string[],
+  systems: readonly NamedSystem[],
+): Column[] {
+  return names.map((name, i) => {
+    const protocol = protocols[i] as string
+    const system = systems.find((one) => one.name === name)
+    const isShared = protocols.indexOf(protocol) !== protocols.lastIndexOf(protocol)
+    return { protocol, ...(isShared && { name }), ...(system && { system }) }
+  })
+}
+
+/** Adds the defaults of systems, except those that would reach the column of another name. */
+function withCommonDefaults(
+  given: ComparisonSettings,
+  columns: readonly Column[],
+): ComparisonSettings {
+  const settings = columns
+    .filter(({ name }) => name === undefined)
+    .reduce((earlier, { system }) => withSystemDefaults(earlier, system), given)
+  const haveLeaseReads =
+    columns.length > 1 && columns.every(({ system }) => system?.defaults.readFrom === 'lease')
+  return haveLeaseReads ? { ...settings, readFrom: 'lease' } : settings
 }
 
 function nodesOf({ place, regions, nodes }: ComparisonSettings): number {

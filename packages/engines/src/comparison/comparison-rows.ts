@@ -149,7 +149,10 @@ export function loadRows(comparison: Comparison): Row[] {
   const throughput = { name: 'throughput', cells: protocols.map(briefThroughputText) }
   const rate = protocols[0]?.atRate?.perSecond
   // The median of mostly local reads would say nothing about the writes.
-  if (rate !== undefined && comparison.assumptions.readFrom !== undefined) {
+  const hasLocalReads =
+    comparison.assumptions.readFrom !== undefined ||
+    comparison.systems?.some(({ defaults }) => defaults.readFrom)
+  if (rate !== undefined && hasLocalReads) {
     const cells = protocols.map(({ atRate }) =>
       atRate?.latencyMs ? durationText(atRate.meanLatencyMs ?? Number.NaN) : 'overloaded',
     )

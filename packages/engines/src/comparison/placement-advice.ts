@@ -19,7 +19,7 @@ export function placementAdvice(comparison: Comparison): string[] {
   const replaced = hasRoles
     ? 'the regions, the witnesses and the non-voters'
     : 'the nodes or their regions'
-  const how = `${isFirst ? '' : `name ${halted.protocol} first, and `}give --place N instead of ${replaced}`
+  const how = `${isFirst ? '' : `name ${halted.name ?? halted.protocol} first, and `}give --place N instead of ${replaced}`
   // Fewer than half of the nodes may be lost, or fewer than a third if some may be Byzantine.
   const minRegions = halted.family === 'byzantine' ? 4 : 3
   if (networkRegions >= minRegions) return [`To find a placement that survives, ${how}.`]

@@ -95,17 +95,19 @@ const minLeaderFactor = 1.03
 /** Every figure assumes that the leader is where the report has put it. */
 export function leaderSentence(
   { placement, systems }: Comparison,
-  { protocol, title, leader }: Compared,
+  { protocol, name, title, leader }: Compared,
 ): string[] {
   if (!leader) return []
   const tried = Object.entries(leader.meanLatencyByRegionMs).filter(([, meanMs]) =>
     Number.isFinite(meanMs),
   )
-  const preference = systems?.find((system) => system.protocol === protocol)?.leaderPreference
+  const preference = systems?.find((system) =>
+    name === undefined ? system.protocol === protocol : system.name === name,
+  )?.leaderPreference
   const how = preference
     ? `To do that, ${preference}.`
     : `${title} does not do that by itself, so move it back after each election.`
-  const keep = `Keep the leader in ${leader.region}. ${how}`
+  const keep = `Keep the leader${name === undefined ? '' : ` of ${title}`} in ${leader.region}. ${how}`
   if (tried.length < 2 && new Set(placement).size < 2) return []
   if (tried.length < 2)
     return [

@@ -4,36 +4,36 @@ import type { GivenSystem } from '../run/system-names.ts'
 import { UsageError } from '../usage-error.ts'
 
 /**
- * Gives each system's protocol the defaults of that system, where the user has set nothing else.
+ * A system with the defaults that its name sets, where the user has set nothing else.
  * @param given the settings, with protocols in place of the names of systems
- * @throws UsageError if the simulation would give a wrong result for a system
+ * @throws UsageError if the simulation would give a wrong result for the system
  */
-export function withSystemDefaults(
-  given: ComparisonSettings,
-  systems: readonly GivenSystem[],
-): { readonly settings: ComparisonSettings; readonly systems: NamedSystem[] } {
-  let settings = given
-  const named = systems.map((one): NamedSystem => {
-    const { name, protocol, leaderPreference, maxRoundTripMs, whyNoWitnesses } = one
-    if (whyNoWitnesses && given.witnesses !== undefined)
-      throw new UsageError(`witnesses: there is no result for ${name}, because ${whyNoWitnesses}`)
-    const parameters = timeoutsOf(one, given)
-    const reads = readsOf(one, given)
-    const own = Object.entries(parameters).map(([key, value]) => [`${protocol}.${key}`, value])
-    settings = {
-      ...settings,
-      ...reads,
-      parameters: { ...settings.parameters, ...Object.fromEntries(own) },
-    }
-    return {
-      name,
-      protocol,
-      defaults: { parameters, ...reads },
-      ...(leaderPreference && { leaderPreference }),
-      ...(maxRoundTripMs && { maxRoundTripMs }),
-    }
-  })
-  return { settings, systems: named }
+export function namedSystem(system: GivenSystem, given: ComparisonSettings): NamedSystem {
+  const { name, protocol, leaderPreference, maxRoundTripMs, whyNoWitnesses } = system
+  if (whyNoWitnesses && given.witnesses !== undefined)
+    throw new UsageError(`witnesses: there is no result for ${name}, because ${whyNoWitnesses}`)
+  return {
+    name,
+    protocol,
+    defaults: { parameters: timeoutsOf(system, given), ...readsOf(system, given) },
+    ...(leaderPreference && { leaderPreference }),
+    ...(maxRoundTripMs && { maxRoundTripMs }),
+  }
+}
+
+/** Gives a system's protocol the defaults of that system, if there is one. */
+export function withSystemDefaults<Settings extends ComparisonSettings>(
+  settings: Settings,
+  system: NamedSystem | undefined,
+): Settings {
+  if (system === undefined) return settings
+  const { parameters, ...reads } = system.defaults
+  const own = Object.entries(parameters).map(([key, value]) => [`${system.protocol}.${key}`, value])
+  return {
+    ...settings,
+    ...reads,
+    parameters: { ...settings.parameters, ...Object.fromEntries(own) },
+  }
 }
 
 /** The system's timeouts that the user has not set. */

@@ -12,8 +12,7 @@ test('a system leads to its protocol, with a line that says what is not modelled
 
 test.each([
   [['yugabyte'], 'Did you mean the system yugabytedb?'],
-  [['cockroachdb', 'tidb'], "'cockroachdb' and 'tidb' are both simulated as raft"],
-  [['raft', 'consul'], "'raft' and 'consul' are both simulated as raft"],
+  [['etcd', 'raft', 'Etcd'], "'Etcd' is named twice"],
   [['kafka'], 'only for its metadata'],
 ])('%j is refused', (names, message) => {
   expect(() => protocolsNamed(names)).toThrow(message)

@@ -9,7 +9,7 @@ export interface GivenSystem extends System {
 
 /**
  * Replaces the names of systems by their protocols, and says for each what the simulation leaves out.
- * @throws UsageError if two names stand for the same protocol
+ * @throws UsageError if a name occurs twice
  */
 export function protocolsNamed(names: readonly string[]): {
   protocols: string[]
@@ -18,13 +18,9 @@ export function protocolsNamed(names: readonly string[]): {
 } {
   const named = names.map((name) => ({ name, system: systemNamed(name) }))
   const protocols = named.map(({ name, system }) => system?.protocol ?? name)
-  for (const [i, protocol] of protocols.entries()) {
-    const first = names[protocols.indexOf(protocol)]
-    if (first !== names[i])
-      throw new UsageError(
-        `'${first}' and '${names[i]}' are both simulated as ${protocol}, so their figures would be the same: name one of them`,
-      )
-  }
+  const keys = named.map(({ name, system }) => system ?? name)
+  const twice = names.find((_, i) => keys.indexOf(keys[i] as System | string) !== i)
+  if (twice !== undefined) throw new UsageError(`'${twice}' is named twice: name it once`)
   const given = named.flatMap(({ name, system }) => (system ? { name, ...system } : []))
   const notes = given.map(({ name, protocol, relation = `uses ${protocol}`, notModelled }) => {
     return `${name} ${relation}. The figures are those of the simulated protocol, and not of that program. Not modelled: ${notModelled}.`
