@@ -19,6 +19,7 @@ describe('a hand-written scenario', () => {
       { chaos: 'yes', allowExcessFaults: 'Off' },
       { chaos: true, allowExcessFaults: false },
     ],
+    [{ 'random-faults': ['Crash', 'partition'] }, { randomFaults: 'crash,partition' }],
     [{ fault: 'crash:leader@5s' }, { faults: ['crash:leader@5s'] }],
     [
       { faults: [{ crash: 'leader@5s + 3s' }, 'Loss:5 %@0s'] },

@@ -17,7 +17,7 @@ export function normalizeSettings(data: unknown): unknown {
     const name = field ?? key
     if (meant.has(name))
       throw new RangeError(`'${key}' appears twice, also as '${name}': give it once`)
-    const content = field === undefined ? value : normalizeValue(field, value)
+    const content = field === undefined ? value : normalizeValue(field, joinedList(field, value))
     // An empty setting is dropped.
     if (content !== null) meant.set(name, content)
   }
@@ -35,6 +35,12 @@ function normalizeField(key: string): SettingField | undefined {
 /** A key without its case, hyphens and underscores. */
 export function letters(name: string): string {
   return plainWord(name).replace(/[-_]/g, '')
+}
+
+/** The kinds of random fault may be a list, as in a system's `faults`. A scenario has them as the text of their flag. */
+export function joinedList(field: SettingField, value: unknown): unknown {
+  const isList = Array.isArray(value) && value.every((item) => typeof item === 'string')
+  return field === 'randomFaults' && isList ? value.join() : value
 }
 
 function normalizeValue(field: SettingField, value: unknown): unknown {

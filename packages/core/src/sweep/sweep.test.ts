@@ -125,3 +125,8 @@ test('a sweep as data may omit the defaults', () => {
   })
   expect(sweepFrom({ scenario: { protocol: 'raft' }, seeds: 7 }).seeds).toBe('7')
 })
+
+test('each varied set of kinds of random fault may be a list', () => {
+  const vary = { randomFaults: [['crash', 'partition'], 'loss'] }
+  expect(sweepFrom({ ...sweep, vary }).vary).toEqual({ randomFaults: ['crash,partition', 'loss'] })
+})

@@ -12,6 +12,7 @@ import {
   scenarioFrom,
   scenarioSchema,
 } from '../experiments/scenario/scenario.ts'
+import { joinedList } from '../settings/normalize-settings.ts'
 import { seedRangeIn } from '../settings/seed-range.ts'
 import { settingTexts } from '../settings/setting-text.ts'
 
@@ -136,9 +137,10 @@ export function scenarioName({ seed: _, title: __, $schema: ___, ...decides }: S
 export function sweepFrom(data: unknown): Sweep {
   checkData(data, sweepShape, 'the sweep')
   const { scenario, vary = {}, seeds = defaultSeeds, drawSettings } = data as Partial<Sweep>
+  const kinds = vary.randomFaults?.map((value) => joinedList('randomFaults', value))
   return {
     scenario: scenarioFrom(scenario),
-    vary,
+    vary: { ...vary, ...(kinds && { randomFaults: kinds }) },
     seeds: String(seeds),
     ...(drawSettings ? { drawSettings } : {}),
   }

@@ -1,11 +1,12 @@
 import type { Scenario } from '@quorate/core/experiments'
 import { type SettingField, settingFrom, settings } from '@quorate/core/settings'
+import { joinedList } from '@quorate/core/settings/normalize-settings'
 import { allFaults, randomFaultNames } from '@quorate/core/simulator/faults/fault-names'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 
 /** Settings that may also be written as their flags take them: `reads: '90%'`, `parameters: 'heartbeatMs=20'`. */
 export type WithFlagValues<Settings> = {
-  readonly [Name in keyof Settings]: Name extends 'parameters'
+  readonly [Name in keyof Settings]: Name extends 'parameters' | 'randomFaults'
     ? Settings[Name] | string | readonly string[]
     : Settings[Name] | string
 }
@@ -60,7 +61,7 @@ export function parseFlagValue(name: string, value: unknown): unknown {
   const { kind } = settings[field]
   const texts: unknown[] = kind === 'parameters' && Array.isArray(value) ? value : [value]
   if (!kindsWithoutText.includes(kind) || !texts.every((text) => typeof text === 'string'))
-    return value
+    return joinedList(field, value)
   const add = (earlier: unknown, text: string) => settingFrom(field, text, name, earlier)
   return withUsageErrors(() => texts.reduce(add, undefined))
 }

@@ -3,8 +3,14 @@ import { scenarioSchema } from './scenario.ts'
 
 const { required: _, properties, ...rest } = scenarioSchema
 
+const randomFaults = {
+  ...properties.randomFaults,
+  type: ['string', 'array'],
+  items: { type: 'string' },
+}
+
 /** Each setting by its key, and by the spelling with hyphens that the documents use: `clientsIn`, `clients-in`. */
-const spellings = Object.entries({ ...properties, ...comparisonOnlyShapes }).flatMap(
+const spellings = Object.entries({ ...properties, randomFaults, ...comparisonOnlyShapes }).flatMap(
   ([field, shape]) => [
     [field, shape],
     [field.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`), shape],

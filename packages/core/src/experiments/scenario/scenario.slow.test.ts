@@ -121,6 +121,12 @@ test('the copy of the schema in docs is up to date', () => {
   expect(copy, advice).toEqual(JSON.parse(JSON.stringify(scenarioFileSchema)))
 })
 
+test('the published schema accepts the kinds of random fault as a text or as a list', () => {
+  const validateFile = new Ajv2020({ strict: true, strictTypes: false }).compile(scenarioFileSchema)
+  const values = ['crash,partition', ['crash', 'partition'], [1]]
+  expect(values.map((randomFaults) => validateFile({ randomFaults }))).toEqual([true, true, false])
+})
+
 test('the published schema accepts the settings of compare, which a run refuses by name', () => {
   const validateFile = new Ajv2020({ strict: true, strictTypes: false }).compile(scenarioFileSchema)
   const file = {
