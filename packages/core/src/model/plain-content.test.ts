@@ -61,3 +61,9 @@ test('different data give different bytes', () => {
 test('functions and symbols are rejected', () => {
   expect(() => written(() => 1)).toThrow(new RangeError('a function is not plain data'))
 })
+
+test('texts and names with half a surrogate pair are told apart', () => {
+  const texts = ['\ud83d', '\ud83e', '\ude00', '\ufffd', '😀', '"\\ud83d"']
+  const values = texts.flatMap((text) => [text, { [text]: 1 }])
+  expect(new Set(values.map(written)).size).toBe(values.length)
+})

@@ -16,6 +16,9 @@ const kinds = {
   map: 10,
   object: 11,
   natural: 12,
+  // UTF-8 cannot encode a lone surrogate, so such a text, or such a name of a property, is escaped as in JSON.
+  escapedText: 13,
+  escapedObject: 14,
 } as const
 
 const number = new DataView(new ArrayBuffer(8))
@@ -40,9 +43,11 @@ export function writePlain(writer: Writer, value: unknown): void {
       writer.byte(kinds.number)
       number.setFloat64(0, value)
       return writer.raw(new Uint8Array(number.buffer))
-    case 'string':
-      writer.byte(kinds.text)
-      return writer.text(value)
+    case 'string': {
+      const isEscaped = !value.isWellFormed()
+      writer.byte(isEscaped ? kinds.escapedText : kinds.text)
+      return writer.text(isEscaped ? JSON.stringify(value) : value)
+    }
     case 'bigint':
       writer.byte(kinds.bigint)
       return writer.text(value.toString(16))
@@ -68,11 +73,12 @@ function writeObject(writer: Writer, value: object): void {
     writer.byte(kinds.map)
     writeSorted(writer, [...value])
   } else {
-    writer.byte(kinds.object)
     const fields = Object.entries(value).filter(([, content]) => content !== undefined)
+    const isEscaped = fields.some(([name]) => !name.isWellFormed())
+    writer.byte(isEscaped ? kinds.escapedObject : kinds.object)
     writer.natural(fields.length)
     for (const [name, content] of fields.sort(([a], [b]) => (a < b ? -1 : 1))) {
-      writer.text(name)
+      writer.text(isEscaped ? JSON.stringify(name) : name)
       writePlain(writer, content)
     }
   }

@@ -42,3 +42,18 @@ test('a long history is not blamed if another order of the set explains it', () 
   const swapped = [1, 0, ...elements.slice(2)]
   expect(verdictOnRead((set) => [...set], swapped)).not.toBe('violated')
 })
+
+test('a partition key may be half an emoji', () => {
+  const model = new CompiledModel(
+    { initial: 0, step: (count) => [count + 1, count], partition: (command) => command[0] },
+    codec,
+  )
+  const history = ['😀', '😁', 'a'].map((command, i) => ({
+    client: 0,
+    call: 2 * i,
+    return: 2 * i + 1,
+    command: model.commandKey(command),
+    result: command === '😁' ? '1' : '0',
+  }))
+  expect(model.verdictOn(history).verdict).toBe('linearizable')
+})
