@@ -56,6 +56,11 @@ test.for<[string, object, string]>([
     'declare their type, as in result: natural',
   ],
   [
+    'a partition key is a function',
+    { model: { initial: 0, step: () => undefined, partition: () => () => 1 } },
+    'model.partition',
+  ],
+  [
     'a monitor returns its next state',
     { monitors: [{ property: 'p', replied: () => ({ count: 1 }) }] },
     "replied() of the monitor 'p' failed",

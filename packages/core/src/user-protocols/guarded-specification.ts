@@ -4,7 +4,7 @@ import { didYouMean } from '../base/nearest-name.ts'
 import { isPlainObject } from '../base/realms.ts'
 import { standardRowsOf } from '../checkers/standard-properties.ts'
 import type { CommandModel, LivenessGoal, Monitor, Protocol, Type } from '../model/index.ts'
-import { copyPlain } from '../model/plain-content.ts'
+import { copyPlain, plainKey } from '../model/plain-content.ts'
 import { checkMatches, describeValue } from '../model/schema/mismatch.ts'
 import { observerMethods } from '../model/specification.ts'
 import { Guard, isOfType, type ResultCheck, wrongResult } from './guard.ts'
@@ -120,7 +120,9 @@ function guardedModel(model: CommandModel, type: Type<unknown> | undefined, guar
   return {
     ...model,
     step: guard.method(model, 'step', 'model.step', check),
-    ...(model.partition && { partition: guard.method(model, 'partition', 'model.partition') }),
+    ...(model.partition && {
+      partition: guard.method(model, 'partition', 'model.partition', plainKey),
+    }),
   }
 }
 

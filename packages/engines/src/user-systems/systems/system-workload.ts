@@ -3,6 +3,7 @@ import { secondsText } from '@quorate/core/base/quantity'
 import { CompiledModel } from '@quorate/core/checkers/specification/command-model'
 import { plainValueWords } from '@quorate/core/checkers/specification/request-text'
 import { linearizabilityEvidence } from '@quorate/core/explanation/explained-operations'
+import { plainKey } from '@quorate/core/model/plain-content'
 import { examined } from '@quorate/core/model/verdict'
 import type { SystemDefinition } from '@quorate/core/system'
 import { withoutLateReplies } from '@quorate/core/user-systems/harness/late-replies'
@@ -223,7 +224,8 @@ function compiledModel(
       throw new Error('it must return [state, reply], or undefined if the request has to wait')
     })
   const partition: typeof model.partition =
-    model.partition && ((request) => guarded('model.partition', () => model.partition?.(request)))
+    model.partition &&
+    ((request) => guarded('model.partition', () => plainKey(model.partition?.(request))))
   const codec = {
     commandKey: (request: unknown) => canonicalText(request as Json),
     commandWords(request: unknown) {

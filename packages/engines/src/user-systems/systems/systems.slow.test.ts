@@ -238,6 +238,10 @@ test.for([
     "async client() { new (await import('node:worker_threads')).Worker('') }",
     'started a worker thread in counter.system.ts:',
   ],
+  [
+    'model: { initial: 0, step: () => undefined, partition: () => () => 1 }',
+    'model.partition: a function is not plain data',
+  ],
   ['model: { initial: 0, step: () => 1 }', 'model.step: it must return [state, reply]'],
   [
     "async client() { process.dlopen({}, '/x/node_modules/store/a.node') }",
