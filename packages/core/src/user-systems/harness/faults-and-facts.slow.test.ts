@@ -288,7 +288,8 @@ describe('evidence', () => {
   test.each(['txn-rw-register', 'txn-list-append'])(
     'nodes that store nothing are inconclusive for %s, although they are read committed',
     async (workload) => {
-      const settings = { workload, consistencyModels: ['read-committed'] }
+      // A longer transaction could miss its own write, which is a violation.
+      const settings = { workload, consistencyModels: ['read-committed'], maxTxnLength: 1 }
       const { report } = await checked(
         settings,
         programOf(({ body }) => ({ txn: body.txn })),

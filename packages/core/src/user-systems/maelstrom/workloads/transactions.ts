@@ -82,7 +82,7 @@ function isolation(report: TransactionReport, history: readonly HistoryEvent[]):
   const name = `transactions satisfy ${listText(report.consistencyModels)}`
   const anomaly = report.anomalies.find(({ isForbidden }) => isForbidden)
   const example = anomaly?.examples[0]
-  // At most levels, a node that stores nothing may answer every read with null.
+  // At most levels, a node that stores nothing may answer null, unless a transaction reads its own write.
   const reads = history
     .flatMap(({ type, value }) => (type === 'ok' ? (value as Json[][]) : []))
     .filter(
