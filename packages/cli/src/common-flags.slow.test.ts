@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { randomFaultNames } from '@quorate/core/simulator/faults/fault-names'
 import { nemeses } from '@quorate/core/user-systems/index'
@@ -74,6 +74,30 @@ test('a test that is given aliases prints the primary names', async () => {
   )
   const options = { nodeCount: 1, concurrency: '2n', timeLimit: 2, nemesis: ['pause'] } as const
   expect(await testProgram({ bin, workload: 'unique-ids', ...options })).toMatchObject({
+    traceHash: typed.traceHash,
+    replay: expect.stringContaining(flags),
+  })
+})
+
+test('the command that repeats a search with --nemesis partition names its resets', async () => {
+  const system = join(temporaryFolder(), 'idle.system.mjs')
+  writeFileSync(
+    system,
+    `export default {
+      roles: { server: { start: () => void setInterval(() => {}, 1_000) } },
+      clients: 1,
+      client: () => ({ get() {} }),
+      requests: () => () => ({ type: 'get' }),
+      properties: { fine() {} },
+    }`,
+  )
+  const aliases = '--nemesis partition --nemesis pause --time-limit 2 --test-count 1'
+  const typed = await resultOf(`test ${system} ${aliases}`)
+  const flags = '--faults partition,pause,reset --for 2s --seed 1 --runs 1'
+  expect(typed.replay).toBe(`quorate test --json ${system} ${flags}`)
+  expect((await resultOf(`test ${system} ${flags}`)).traceHash).toBe(typed.traceHash)
+  const options = { nemesis: ['partition', 'pause'], timeLimit: 2, testCount: 1 } as const
+  expect(await testProgram({ system, ...options })).toMatchObject({
     traceHash: typed.traceHash,
     replay: expect.stringContaining(flags),
   })

@@ -126,8 +126,8 @@ Exit codes: 0 held, 1 violated, 2 usage error or a program that does not start,
 3 inconclusive.`,
     )
     .action(async (args: string[], output: Output) => {
-      const flags = givenOptions(command, testOptions)
-      const given = { ...flags, ...(flags.bin === undefined ? systemOf(args) : { args }) }
+      const subject = command.getOptionValue('bin') === undefined ? systemOf(args) : { args }
+      const given = givenOptions(command, testOptions, subject)
       checkFlags(given)
       process.exitCode = await test({ store: defaultStore, ...given }, output)
     })
@@ -165,6 +165,7 @@ function checkFlags(given: TestOptions): void {
 async function test(options: TestOptions, output: Output): Promise<number> {
   const replayOf = (seed: number, ...more: string[]) =>
     commandWith(
+      options,
       (flag) => ['--seed', '--seeds', '--runs', '--shard', '--junit'].includes(flag),
       ['--seed', String(seed), ...(isSearch(options) ? ['--runs', '1'] : []), ...more],
     )
@@ -213,10 +214,14 @@ function listenersOf(output: Output): RunListeners {
 }
 
 /** The user's command with some flags removed, and others added before the program's own arguments. */
-function commandWith(isRemoved: (flag: string) => boolean, added: readonly string[]): string {
+function commandWith(
+  options: TestOptions,
+  isRemoved: (flag: string) => boolean,
+  added: readonly string[],
+): string {
   const words = process.argv.slice(2)
   const end = words.includes('--') ? words.indexOf('--') : words.length
-  const kept = primaryWords(testOptions, words.slice(0, end)).filter(
+  const kept = primaryWords(testOptions, words.slice(0, end), options).filter(
     (word, i, all) =>
       !isRemoved(word.split('=')[0] ?? '') &&
       !(isRemoved(all[i - 1] ?? '') && !word.startsWith('-')),

@@ -1,5 +1,7 @@
+import { addAll } from '@quorate/core/model'
 import {
   flagName,
+  flagWords,
   type OptionEntry,
   type OptionTable,
   type ValueOf,
@@ -41,11 +43,13 @@ function commanderOption(flag: string, entry: OptionEntry, table: OptionTable): 
 /**
  * The options that the user gave as flags, by their keys in the table. Defaults are left to the job, because some
  * depend on other options. An alias gives the option that it stands for.
+ * @param fromArguments the options that the command takes as arguments, on which the meaning of an alias may depend
  * @throws UsageError if a flag and its alias have different values
  */
 export function givenOptions<Table extends OptionTable>(
   command: Command,
   table: Table,
+  fromArguments: Partial<GivenOptions<Table>> = {},
 ): GivenOptions<Table> {
   const given = Object.entries(table).flatMap(([name, { flag }]) => {
     if (flag === undefined) return []
@@ -53,17 +57,24 @@ export function givenOptions<Table extends OptionTable>(
     const isGiven = command.getOptionValueSource(attribute) === 'cli'
     return isGiven ? [[name, command.getOptionValue(attribute)]] : []
   })
-  return withUsageErrors(() =>
-    withoutAliases(table, Object.fromEntries(given), (key) => flagOf(table, key)),
-  )
+  const written = { ...Object.fromEntries(given), ...fromArguments }
+  return withUsageErrors(() => withoutAliases(table, written, (key) => flagOf(table, key)))
 }
 
 function flagOf(table: OptionTable, key: string): string {
   return flagName(table[key]?.flag ?? key)
 }
 
-/** The words of a valid command line, in which each alias and its value are replaced by the primary flag's. */
-export function primaryWords(table: OptionTable, words: readonly string[]): string[] {
+/**
+ * The words of a valid command line, in which each alias and its value are replaced by the primary flag's.
+ * @param given the options that these words give
+ */
+export function primaryWords(
+  table: OptionTable,
+  words: readonly string[],
+  given: object,
+): string[] {
+  const unwritten = new Map<string, unknown>(Object.entries(given))
   const rest = [...words]
   const primary: string[] = []
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
@@ -73,9 +84,10 @@ export function primaryWords(table: OptionTable, words: readonly string[]): stri
       primary.push(word)
       continue
     }
-    const text = attached ?? rest.shift() ?? ''
-    const value = entry.convert ? entry.convert(entry.type.parse?.(text, flag)) : text
-    primary.push(flagOf(table, entry.aliasOf), String(value))
+    if (attached === undefined) rest.shift()
+    addAll(primary, flagWords(table, { [entry.aliasOf]: unwritten.get(entry.aliasOf) }))
+    // The value already has what each repetition of the flag gave.
+    unwritten.delete(entry.aliasOf)
   }
   return primary
 }

@@ -15,6 +15,8 @@ export interface OptionEntry<Value = unknown> {
   readonly aliasOf?: string
   /** Converts the value of an alias, if it is not written like that of its option. */
   convert?(value: Value): unknown
+  /** Adds what an alias has always implied beside these options. If its option is given too, that value stands. */
+  withImplied?(value: Value, given: object): Value
 }
 
 /** Options by their keys. */
@@ -69,9 +71,10 @@ export function withoutAliases<Options extends object>(
   const options = new Map<string, unknown>()
   for (const [key, written] of Object.entries(given)) {
     if (written === undefined) continue
-    const { aliasOf, convert } = table[key] ?? {}
-    const value = convert ? convert(written) : written
+    const { aliasOf, convert, withImplied } = table[key] ?? {}
     const other = aliasOf === undefined ? undefined : given[aliasOf as keyof Options]
+    const meant = withImplied && other === undefined ? withImplied(written, given) : written
+    const value = convert ? convert(meant) : meant
     if (aliasOf === undefined || other === undefined) {
       options.set(aliasOf ?? key, value)
       continue

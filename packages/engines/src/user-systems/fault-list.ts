@@ -12,6 +12,14 @@ export function nemesesNamed(names: readonly string[], flag: string): Nemeses | 
   return randomFaultKinds(names, 'harness', flag) as Nemeses | undefined
 }
 
+/**
+ * What a list means to the search of a system, if it is spelled `nemeses` or `--nemesis`. In 0.6, partitions brought
+ * resets with them, and tests that were written then rely on those resets to find their bugs.
+ */
+export function withImpliedResets(kinds: Nemeses): Nemeses {
+  return kinds.includes('partition') && !kinds.includes('reset') ? [...kinds, 'reset'] : kinds
+}
+
 /** The names of random faults. The flag may be repeated. */
 export const faultList: OptionType<readonly string[]> = {
   ...commaSeparated,

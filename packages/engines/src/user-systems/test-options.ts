@@ -30,7 +30,7 @@ import { validOptions } from '../input/options.ts'
 import { timeBudget } from '../input/time-budget.ts'
 import { numberOf, secondsAsTime, timeMicros, timeWithin } from '../input/time-options.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
-import { faultList, nemesesNamed, nemesisList } from './fault-list.ts'
+import { faultList, nemesesNamed, nemesisList, withImpliedResets } from './fault-list.ts'
 
 /** The flags of `quorate test`, in camel case. Latencies are in milliseconds. */
 export interface TestOptions {
@@ -142,7 +142,7 @@ export interface TestOptions {
   readonly timeLimit?: number
   /** Maelstrom's name for `runs`. */
   readonly testCount?: number
-  /** Maelstrom's name for `faults`. */
+  /** Maelstrom's name for `faults`. In the search of a system, its `partition` also means `reset`. */
   readonly nemesis?: TestSettings['nemeses']
   /** Maelstrom's name for `faultInterval`, in seconds. */
   readonly nemesisInterval?: number
@@ -428,7 +428,14 @@ export const testOptions = {
   concurrency: { type: clientCount, flag: '--concurrency <n>', aliasOf: 'clients' },
   timeLimit: { ...inSeconds, flag: '--time-limit <seconds>', aliasOf: 'for' },
   testCount: { type: wholeNumber(1), flag: '--test-count <n>', aliasOf: 'runs', besidePlan: true },
-  nemesis: { type: nemesisList, flag: '--nemesis <kinds>', aliasOf: 'faults' },
+  nemesis: {
+    type: nemesisList,
+    flag: '--nemesis <kinds>',
+    aliasOf: 'faults',
+    help: 'in the search of a system, partition also means reset',
+    withImplied: (kinds: TestSettings['nemeses'], given: TestOptions) =>
+      given.system !== undefined && isSearch(given) ? withImpliedResets(kinds) : kinds,
+  },
   nemesisInterval: { ...inSeconds, flag: '--nemesis-interval <seconds>', aliasOf: 'faultInterval' },
 } as const satisfies TableOf<TestOptions, PlanRole>
 

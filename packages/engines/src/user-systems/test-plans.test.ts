@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { TestOptions } from './test-options.ts'
+import { primaryOptions, type TestOptions } from './test-options.ts'
 import { plansOf } from './test-plans.ts'
 
 async function planWith(options: TestOptions, index = 0) {
@@ -45,6 +45,21 @@ test.for<[TestOptions, string]>([
     name: 'UsageError',
     message: expect.stringContaining(message),
   })
+})
+
+const system = './store.system.ts'
+
+test.for<[TestOptions, string[]]>([
+  [{ system, nemesis: ['partition', 'pause'] }, ['partition', 'pause', 'reset']],
+  [{ system, nemesis: ['reset', 'partition'] }, ['reset', 'partition']],
+  [{ system, nemesis: ['partition'], fault: ['pause:0@1s'], budget: '1m' }, ['partition', 'reset']],
+  [{ system, nemesis: ['pause'] }, ['pause']],
+  [{ system, faults: ['partition'] }, ['partition']],
+  [{ system, faults: ['partition'], nemesis: ['partition'] }, ['partition']],
+  [{ system, nemesis: ['partition'], fault: ['pause:0@1s'] }, ['partition']],
+  [{ bin: 'node.js', nemesis: ['partition'], budget: '1m' }, ['partition']],
+])('%j means the faults %j', ([options, faults]) => {
+  expect(primaryOptions(options).faults).toEqual(faults)
 })
 
 test('all faults are those that a search draws', async () => {

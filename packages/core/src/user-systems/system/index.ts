@@ -166,7 +166,7 @@ export interface SystemDefinition<Client extends SystemClient = SystemClient, St
   }
   /** The faults that the system must tolerate (default: `partition`, `kill`, `pause`, `power-loss` and `reset`). */
   readonly faults?: readonly (TestSettings['nemeses'][number] | 'crash')[]
-  /** Another name for `faults`. */
+  /** The earlier name of `faults`. In a search, its `partition` also means `reset`. */
   readonly nemeses?: TestSettings['nemeses']
   /**
    * How long a client waits for a reply before it goes on (default: 5,000). A later reply still completes its

@@ -5,6 +5,7 @@ import { temporaryFolder } from '../../testing/temporary-folder.ts'
 import { UsageError } from '../../usage-error.ts'
 import { test as testProgram } from '../test.ts'
 import type { TestOptions } from '../test-options.ts'
+import { loadSystem } from './system-file.ts'
 
 /** A valid system, with some of its members replaced. */
 function systemWith(members: string): string {
@@ -23,6 +24,14 @@ function systemWith(members: string): string {
   )
   return file
 }
+
+test.for<[string, string[]]>([
+  ["nemeses: ['partition']", ['partition', 'reset']],
+  ["nemeses: ['pause']", ['pause']],
+  ["faults: ['partition']", ['partition']],
+])('a search of a system with %s draws %j', async ([members, kinds]) => {
+  expect((await loadSystem(systemWith(members))).nemeses).toEqual(kinds)
+})
 
 const withCommand = (words: string) => `roles: { server: { command: () => ${words} } }`
 

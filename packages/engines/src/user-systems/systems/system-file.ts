@@ -12,7 +12,7 @@ import { isFile } from '../../user-files/complete-specifier.ts'
 import { defaultExportOf } from '../../user-files/default-export.ts'
 import { isSourceCode } from '../../user-files/file-kinds.ts'
 import { exportsOf } from '../../user-files/user-protocol.ts'
-import { nemesesNamed } from '../fault-list.ts'
+import { nemesesNamed, withImpliedResets } from '../fault-list.ts'
 import { guardOf } from '../user-workload.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
 import type { HostSettings } from '../virtual/lockstep/adapter.ts'
@@ -24,6 +24,7 @@ import { systemWorkload } from './system-workload.ts'
 
 /** A system's file, once it is loaded and checked. */
 export interface LoadedSystem {
+  /** The kinds of fault that a search draws, if the file lists them. */
   readonly nemeses: SystemDefinition['nemeses']
   /** By name: how the process of each host starts, if Node.js runs it. */
   readonly hosts: ReadonlyMap<string, HostLaunch>
@@ -153,7 +154,9 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
       return [context.name, { launch: launchOf(file, role, context), settings }]
     })
   return {
-    nemeses: system.faults ? nemesesNamed(system.faults, 'faults') : system.nemeses,
+    nemeses: system.faults
+      ? nemesesNamed(system.faults, 'faults')
+      : system.nemeses && withImpliedResets(system.nemeses),
     hosts: new Map(launches),
     redisHosts: new Map(redisHosts),
     notes: Object.values(system.roles).some(({ service }) => service === 'etcd') ? [etcdNote] : [],
