@@ -1,3 +1,4 @@
+import { setProtocolHint } from '@quorate/core/user-protocols/name-hint'
 import { withoutRedisPassword } from '@quorate/engines/input/redis-address'
 import { plainReason } from '@quorate/engines/input/text-file'
 import { oneLine } from '@quorate/engines/usage-error'
@@ -9,6 +10,7 @@ import { withTypedFlag } from './input/typed-flag.ts'
 import { typingHint } from './input/typing-hints.ts'
 import { guardStandardStreams } from './output/standard-streams.ts'
 import { stripControlSequences } from './output/terminal-output.ts'
+import { protocolHint } from './user-files/protocol-hint.ts'
 
 const program = new Command('quorate')
   .description('Learn, simulate, model-check and deploy distributed consensus protocols.')
@@ -33,6 +35,7 @@ Examples:
   quorate list raft`,
   )
 
+setProtocolHint(protocolHint)
 stripControlSequences(process.stdout)
 stripControlSequences(process.stderr)
 guardStandardStreams((error) =>

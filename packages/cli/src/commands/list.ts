@@ -9,7 +9,8 @@ import {
 } from '@quorate/core/model'
 import { channelFaultsOf } from '@quorate/core/model/channels'
 import { catalogue, protocolNamed as knownProtocol } from '@quorate/core/protocols'
-import { didYouMean, plainName } from '@quorate/core/settings'
+import { unknownProtocol } from '@quorate/core/protocols/variant-name'
+import { plainName } from '@quorate/core/settings'
 import { faultKinds, networkProfiles } from '@quorate/core/simulator'
 import { displayedCommand } from '@quorate/engines/output/display-names'
 import { synchronyText } from '@quorate/engines/output/synchrony-text'
@@ -86,8 +87,7 @@ function protocolNamed(name: string): DefinedProtocol {
   const protocol = knownProtocol(word)
   if (protocol) return protocol
   const names = catalogue.map((known) => known.name)
-  const near = didYouMean(name, [...names, 'faults'])
-  throw new UsageError(`unknown protocol '${name}': the protocols are ${names.join(', ')}${near}`)
+  throw new UsageError(unknownProtocol(name, names, ['faults']).message)
 }
 
 function listDocument(protocols: readonly DefinedProtocol[]) {

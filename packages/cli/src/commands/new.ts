@@ -1,26 +1,15 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { didYouMean } from '@quorate/core/base/nearest-name'
 import { UsageError } from '@quorate/engines/usage-error'
-import { type Command, Option } from 'commander'
+import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type ExerciseName, exerciseNames, writeExercise } from '../exercises/write-exercise.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { exampleChains, exampleNames } from '../user-files/example-names.ts'
 
 /** The extension of a node in each language. `.mjs` is a module whatever the nearest package.json says. */
 const nodeExtensions = { python: 'py', js: 'mjs', go: 'go' }
 
 type Language = keyof typeof nodeExtensions
-
-const exampleProtocols = ['register', 'lease-lock', 'broadcast']
-const exampleChains = [
-  'coin',
-  'bitcoin',
-  'ghost',
-  'ethereum',
-  'per-block',
-  'cw-144',
-  'asert',
-  'clique',
-  'aura',
-]
 
 interface NewFlags {
   readonly chain?: boolean
@@ -99,7 +88,7 @@ export function addNew(program: Command): void {
     )
     .addOption(chain.conflicts(['node', 'exercise']))
     .addOption(
-      example.choices([...exampleProtocols, ...exampleChains]).conflicts(['node', 'exercise']),
+      example.choices(exampleNames).argParser(exampleNamed).conflicts(['node', 'exercise']),
     )
     .addOption(system.conflicts(['chain', 'example', 'node', 'exercise']))
     .addOption(lock.conflicts(['system', 'chain', 'example', 'node', 'exercise']))
@@ -120,6 +109,13 @@ export function addNew(program: Command): void {
       else writeNode(name, options.node)
       process.exitCode = exitCodes.held
     })
+}
+
+/** Replaces commander's check of the choices, which suggests no similar name. */
+function exampleNamed(name: string): string {
+  if (exampleNames.includes(name)) return name
+  const near = didYouMean(name, exampleNames)
+  throw new InvalidArgumentError(`Allowed choices are ${exampleNames.join(', ')}${near}`)
 }
 
 function writeProtocol(name: string): void {

@@ -1,3 +1,4 @@
+import { existsSync, statSync } from 'node:fs'
 import {
   type Scenario,
   scenarioFrom,
@@ -24,6 +25,7 @@ import {
 } from '@quorate/engines/run/scenario-file'
 import { checkNotSystemName } from '@quorate/engines/run/system-names'
 import { withUsageErrors } from '@quorate/engines/usage-error'
+import { fileHint } from '@quorate/engines/user-files/file-hint'
 import type { Command } from 'commander'
 import { printNotice } from '../process/terminal-job.ts'
 import { loadNamedProtocols } from '../user-files/named-protocols.ts'
@@ -180,9 +182,15 @@ async function baseOf(subject: string, { regions }: RunFlags): Promise<Scenario>
     : readScenarioFile(subject, { load, complete, notify: printNotice })
 }
 
-/** Whether the subject is the name of a protocol rather than a scenario. */
+/**
+ * Whether the subject is the name of a protocol rather than a scenario. A path that lacks only its ending counts as a
+ * name, so that it gets the hint for an unknown protocol.
+ */
 export function isName(subject: string): boolean {
-  return !isInline(subject) && !looksLikeFile(subject)
+  if (isInline(subject)) return false
+  if (!looksLikeFile(subject)) return true
+  const hasContent = existsSync(subject) && !statSync(subject).isDirectory()
+  return !hasContent && fileHint(subject, 'protocol') !== undefined
 }
 
 /** Whether the subject is a scenario itself, as in the command that repeats a run. */

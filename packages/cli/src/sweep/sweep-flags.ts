@@ -3,11 +3,18 @@ import { defaultSeeds, type Scenario, type Sweep, sweepFrom } from '@quorate/cor
 import { protocolNamed } from '@quorate/core/protocols'
 import { fieldNamed, isDecimal, type SettingField, settings } from '@quorate/core/settings'
 import { isFaultKind } from '@quorate/engines/input/flag-values'
-import { looksLikeFile, readDataFile, settingsIn } from '@quorate/engines/run/scenario-file'
+import { readDataFile, settingsIn } from '@quorate/engines/run/scenario-file'
 import { withVariedNetworkFiles } from '@quorate/engines/sweep/sweep'
 import { UsageError } from '@quorate/engines/usage-error'
 import { printNotice } from '../process/terminal-job.ts'
-import { givenScenario, isName, networkOf, type RunFlags, withFlags } from '../run/run-flags.ts'
+import {
+  givenScenario,
+  isInline,
+  isName,
+  networkOf,
+  type RunFlags,
+  withFlags,
+} from '../run/run-flags.ts'
 import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 /** The flags that say what is swept. */
@@ -50,7 +57,7 @@ export async function sweepOf(subject: string, flags: SweepFlags): Promise<Sweep
 
 /** The sweep in a file; undefined if the subject is not a sweep's file. */
 function baseOf(subject: string): Sweep | undefined {
-  if (!looksLikeFile(subject) || subject.trimStart().startsWith('{')) return undefined
+  if (isName(subject) || isInline(subject)) return undefined
   // Sweep files of earlier releases name their network relative to the working directory.
   const folders = [dirname(subject), '.']
   return readDataFile(subject, (data) => {

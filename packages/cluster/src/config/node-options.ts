@@ -10,6 +10,7 @@ import {
 } from '@quorate/core/model'
 import { catalogue, protocolNamed } from '@quorate/core/protocols'
 import { isBuiltOn } from '@quorate/core/protocols/catalogue'
+import { unknownProtocol } from '@quorate/core/protocols/variant-name'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import type { Address, Listener } from '../network/address.ts'
 import { addressText, parseAddress } from '../network/address.ts'
@@ -185,8 +186,8 @@ function parseFlags(argv: readonly string[]) {
 function parseProtocol(name: string): Protocol {
   const protocol = protocolNamed(name)
   if (protocol === undefined) {
-    const names = catalogue.map((known) => known.name).join(', ')
-    throw new NodeOptionsError(`unknown protocol '${name}': the protocols are ${names}`)
+    const names = catalogue.map((known) => known.name)
+    throw new NodeOptionsError(unknownProtocol(name, names).message)
   }
   return protocol
 }

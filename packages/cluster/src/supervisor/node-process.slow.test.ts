@@ -38,7 +38,7 @@ test('invalid flags exit with code 2 and show the correct usage', async () => {
   const { errors, ended } = startNode(['--protocol', 'rift'])
   expect(await ended).toBe(2)
   expect(await errors).toBe(
-    `unknown protocol 'rift': the protocols are ${catalogue.map(({ name }) => name).join(', ')}\nusage: ${nodeUsage}\n`,
+    `unknown protocol 'rift': the protocols are ${catalogue.map(({ name }) => name).join(', ')} (Did you mean raft?)\nusage: ${nodeUsage}\n`,
   )
 })
 

@@ -3,13 +3,19 @@
  * Case and word separators are ignored.
  */
 export function didYouMean(name: string, known: readonly string[]): string {
+  const nearest = nearestName(name, known)
+  return nearest === undefined ? '' : ` (Did you mean ${nearest}?)`
+}
+
+/** The known name that is most similar, or undefined if none is similar. Ties go to the earlier name. */
+export function nearestName(name: string, known: readonly string[]): string | undefined {
   const given = plain(name)
   const most = Math.min(3, Math.floor(given.length / 3))
   const near = known
     .map((candidate) => ({ candidate, distance: editDistance(given, plain(candidate)) }))
     .filter(({ distance }) => distance <= most)
     .sort((left, right) => left.distance - right.distance)
-  return near[0] ? ` (Did you mean ${near[0].candidate}?)` : ''
+  return near[0]?.candidate
 }
 
 function plain(name: string): string {

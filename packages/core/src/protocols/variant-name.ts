@@ -1,4 +1,5 @@
 import { didYouMean } from '../base/nearest-name.ts'
+import { hintForName } from '../user-protocols/name-hint.ts'
 
 /** Splits `raft+vote-not-persisted` into the names of a protocol and a planted bug. */
 export function partsOf(name: string): {
@@ -10,10 +11,19 @@ export function partsOf(name: string): {
   return { protocolName, mutantName }
 }
 
-/** The error for an unknown protocol, which lists the known ones. */
-export function unknownProtocol(name: string, names: readonly string[]): RangeError {
+/**
+ * The error for an unknown protocol. It gives the hint for that name, or else lists the known protocols.
+ * @param otherWords what the caller accepts besides a protocol
+ */
+export function unknownProtocol(
+  name: string,
+  names: readonly string[],
+  otherWords: readonly string[] = [],
+): RangeError {
   if (name.includes(',') && name.split(',').every((part) => part === '' || names.includes(part)))
     return new RangeError(`unknown protocol '${name}': separate several protocols with spaces`)
-  const near = didYouMean(partsOf(name).protocolName, names)
+  const hint = hintForName(name, names)
+  if (hint !== undefined) return new RangeError(`unknown protocol '${name}'. ${hint}`)
+  const near = didYouMean(partsOf(name).protocolName, [...names, ...otherWords])
   return new RangeError(`unknown protocol '${name}': the protocols are ${names.join(', ')}${near}`)
 }

@@ -10,6 +10,7 @@ import { readText } from '../../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../../usage-error.ts'
 import { isFile } from '../../user-files/complete-specifier.ts'
 import { defaultExportOf } from '../../user-files/default-export.ts'
+import { fileHint } from '../../user-files/file-hint.ts'
 import { isSourceCode } from '../../user-files/file-kinds.ts'
 import { exportsOf } from '../../user-files/user-protocol.ts'
 import { nemesesNamed, withImpliedResets } from '../fault-list.ts'
@@ -103,8 +104,7 @@ const systemShape: JsonShape = {
 export async function loadSystem(file: string): Promise<LoadedSystem> {
   const advice =
     "export default defineSystem({ ... }). A node that speaks Maelstrom's protocol goes after --bin"
-  if (!isSourceCode(file) && !isFile(file))
-    throw new UsageError(`there is no file '${file}': give the system's file with its extension`)
+  if (!isSourceCode(file) && !isFile(file)) throw noSuchFile(file)
   // Importing a server by mistake would start it for real.
   if (!isSourceCode(file) || !/\bdefault\b|module\.exports/.test(readText(file)))
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
@@ -161,6 +161,12 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     redisHosts: new Map(redisHosts),
     notes: Object.values(system.roles).some(({ service }) => service === 'etcd') ? [etcdNote] : [],
   }
+}
+
+function noSuchFile(name: string): UsageError {
+  const hint = fileHint(name, 'system')
+  const advice = hint === undefined ? ": give the system's file with its extension" : `. ${hint}`
+  return new UsageError(`there is no file '${name}'${advice}`)
 }
 
 function leasesOf({ lock, election }: SystemDefinition): Leases | undefined {
