@@ -23,5 +23,6 @@ export function isGiven(value: unknown): boolean {
 
 /** Quotes a text for a POSIX shell. */
 export function shellWord(text: string): string {
-  return /^[\w.,:=@%+/-]+$/.test(text) ? text : `'${text.replaceAll(`'`, `'\\''`)}'`
+  // zsh replaces =name with the path of that program.
+  return /^(?!=)[\w.,:=@%+/-]+$/.test(text) ? text : `'${text.replaceAll(`'`, `'\\''`)}'`
 }
