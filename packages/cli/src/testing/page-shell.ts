@@ -1,13 +1,14 @@
-import { execFile } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { launcher, temporaryFolder } from './command.ts'
 import { firstOfFreePorts } from './consecutive-ports.ts'
 
+const root = new URL('../../../../', import.meta.url)
+
 /** Returns the shell blocks of a page, given its path from the repository root. */
 export function shellBlocksOf(page: string): string[] {
-  const text = readFileSync(new URL(`../../../../${page}`, import.meta.url), 'utf8')
-  return Array.from(text.matchAll(/^```sh\n(.*?)^```$/gms), ([, code = '']) => code)
+  return Array.from(textOf(page).matchAll(/^```sh\n(.*?)^```$/gms), ([, code = '']) => code)
 }
 
 /**
@@ -33,4 +34,19 @@ trap 'for file in */up.pid; do test ! -f $file || npx quorate down --data $(dirn
     env,
   })
   return stdout.trimEnd().split('\n')
+}
+
+/** Returns the commands that a page shows after a `$` prompt. */
+export function promptedCommandsOf(page: string): string[] {
+  return textOf(page).match(/(?<=^\$ )(.*\\\n)*.*\n/gm) ?? []
+}
+
+function textOf(page: string): string {
+  return readFileSync(new URL(page, root), 'utf8')
+}
+
+/** Returns the paths of all Markdown files of the repository. */
+export function allPages(): string[] {
+  const paths = execFileSync('git', ['ls-files', '*.md'], { cwd: root, encoding: 'utf8' })
+  return paths.trimEnd().split('\n')
 }

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest'
+import { allPages, promptedCommandsOf, shellBlocksOf } from '../testing/page-shell.ts'
+
+function commentsIn(script: string): string[] {
+  const commands = script.replaceAll(/(<< ?'?(\w+)'?[^\n]*\n).*?^\2$/gms, '$1')
+  const quotesAndComments = commands.match(/'[^']*'|"[^"]*"|(?<!\S)#.*/g) ?? []
+  return quotesAndComments.filter((text) => text.startsWith('#'))
+}
+
+test('a # begins a comment unless it is in a word, in quotes or in a here-document', () => {
+  const script = `# first\necho a#b ' #' " #" # it's second\ncat <<'END' # third\n# text\nEND\n`
+  expect(commentsIn(script)).toEqual(['# first', "# it's second", '# third'])
+})
+
+// Interactive zsh, the default shell of macOS, takes # for an ordinary word.
+test('no shell block of any page has a comment', () => {
+  const comments = allPages().flatMap((page) =>
+    [...shellBlocksOf(page), ...promptedCommandsOf(page)]
+      .flatMap(commentsIn)
+      .map((comment) => `${page}: ${comment}`),
+  )
+  expect(comments).toEqual([])
+})
