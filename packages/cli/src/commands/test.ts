@@ -133,7 +133,7 @@ Exit codes: 0 held, 1 violated, 2 usage error or a program that does not start,
     })
 }
 
-function systemOf([system, ...more]: readonly string[]): TestOptions {
+function systemOf([system, ...more]: readonly string[]): { system: string } {
   if (system === undefined)
     throw new UsageError(
       "give the file of a system, or a node that speaks Maelstrom's protocol with --bin; see quorate test --help",

@@ -7,7 +7,10 @@ export { temporaryFolder } from '@quorate/engines/testing/temporary-folder'
 /** The bundled entry point, as installed. It starts twice as fast as the sources: see `tests/setup/bundle.ts`. */
 export const launcher = fileURLToPath(new URL('../../bundle-under-test/main.js', import.meta.url))
 
-/** A file of that bundle, such as `cluster.js`. */
+/** The command of a clone, which runs the sources. */
+export const sourceLauncher = fileURLToPath(new URL('../../bin/quorate.js', import.meta.url))
+
+/** A file of the bundle, such as `cluster.js`. */
 export const bundled = (name: string) => new URL(`../../bundle-under-test/${name}`, import.meta.url)
 
 export interface Result {
@@ -34,12 +37,13 @@ export function start(
   args: readonly string[],
   environment: NodeJS.ProcessEnv = {},
   folder = process.cwd(),
+  program = launcher,
 ): Running {
   const env = { ...userEnvironment(), ...environment }
   let child: ChildProcess | undefined
   const result = new Promise<Result>((resolve) => {
     const options = { env, maxBuffer: 1 << 28, cwd: folder }
-    child = execFile(process.execPath, [launcher, ...args], options, (_, stdout, stderr) => {
+    child = execFile(process.execPath, [program, ...args], options, (_, stdout, stderr) => {
       resolve({ exitCode: child?.exitCode ?? null, stdout, stderr })
     })
   })
@@ -57,6 +61,11 @@ const servers = ['up', 'node', 'etcd', 'bitcoind']
 export function quorateIn(folder: string, ...args: readonly string[]): Promise<Result> {
   if (servers.includes(args[0] ?? '')) return start(args, {}, folder).result
   return runInReusedProcess({ args, env: userEnvironment(), folder })
+}
+
+/** Runs the command from the sources, in a process of its own. */
+export function quorateOfClone(folder: string, ...args: readonly string[]): Promise<Result> {
+  return start(args, {}, folder, sourceLauncher).result
 }
 
 /** Runs the command with `--json` and parses its output. */

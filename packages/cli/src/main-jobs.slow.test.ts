@@ -1,0 +1,28 @@
+// The other tests of the command run its bundle. A clone runs the sources, whose threads and processes start differently.
+
+import { spawn } from 'node:child_process'
+import { createInterface } from 'node:readline'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { quorateIn, quorateOfClone, sourceLauncher } from './testing/command.ts'
+import { testDesignJobs, testFirstJobs, testOtherJobs } from './testing/main-jobs.ts'
+
+describe('from the bundle', () => {
+  testDesignJobs(quorateIn)
+  testOtherJobs(quorateIn)
+})
+
+describe('from the sources', () => {
+  test('the lab is built, and serves its page', async () => {
+    const lab = spawn(process.execPath, [sourceLauncher, 'lab', '--no-open'], {
+      stdio: ['ignore', 'pipe', 'ignore'],
+    })
+    onTestFinished(() => void lab.kill('SIGINT'))
+    const lines = createInterface({ input: lab.stdout })[Symbol.asyncIterator]()
+    const { value: address = '' } = await lines.next()
+    expect(await (await fetch(address)).text()).toContain('consensus')
+  })
+
+  testFirstJobs(quorateOfClone)
+  testDesignJobs(quorateOfClone)
+  testOtherJobs(quorateOfClone)
+})
