@@ -59,7 +59,7 @@ function repository() {
       env: { ...process.env, NO_COLOR: '1' },
     })
   const listed = (...words: string[]) => ci('--list', ...words).stdout.match(/^\S+/gm)
-  return { write, git, ci, listed }
+  return { folder, write, git, ci, listed }
 }
 
 const ending = (status: number, lastLine: string) => ({
@@ -73,6 +73,12 @@ test('a whole run calls npm test, which names no passing file, and says why it s
   expect(result.stdout).toContain('Skipped 1 in page.test.js (needs Chromium)\n')
   expect(result.stdout).toContain('npm test took')
   expect(result.stdout).not.toMatch(/noise|answer\.test|Not run/)
+})
+
+test('npm test ends with one line on the skipped tests and the command for the rest', () => {
+  const result = spawnSync('npm', ['test'], { cwd: repository().folder, encoding: 'utf8' })
+  expect(result).toMatchObject(ending(0, 'Skipped 1 that need [^\\n]* \\.ci/run'))
+  expect(result.stdout).not.toContain('Chromium')
 })
 
 test('--since finds an uncommitted break, and --failed repeats its stage until it passes', () => {

@@ -1,6 +1,7 @@
 /**
- * The reporter of `npm test`: failures in full, the totals, and why tests were skipped.
- * With `--outputFile`, it also writes the report that CI reads. Vitest's JSON report omits unhandled errors.
+ * The reporter of `npm test`: failures in full, the totals, and the skipped tests.
+ * With `--outputFile`, it also writes the report that CI reads, since Vitest's JSON report omits unhandled errors.
+ * CI and the other tiers list why each test was skipped.
  */
 import { writeFileSync } from 'node:fs'
 import {
@@ -10,7 +11,8 @@ import {
   type TestSpecification,
 } from 'vitest/node'
 import type { Report } from './results.ts'
-import { skipLines, skipsIn, type Test } from './skips.ts'
+import { quickTierLine, skipLines, skipsIn, type Test } from './skips.ts'
+import { tierOf } from './test-files.ts'
 
 /** A terminal has Vitest's own live summary. A log gets a line at this interval. */
 const progressIntervalMs = 60_000
@@ -63,7 +65,8 @@ export default class SummaryReporter extends DefaultReporter {
     const skips = files
       .filter(({ status }) => status !== 'failed')
       .flatMap(({ path, tests }) => skipsIn(path, tests))
-    for (const line of skipLines(skips)) this.log(line)
+    const isBrief = outputFile === undefined && files.every(({ path }) => tierOf(path) === 'test')
+    for (const line of isBrief ? [quickTierLine(skips)] : skipLines(skips)) this.log(line)
   }
 }
 

@@ -40,6 +40,13 @@ export function isUnexpected({ reason }: Skip, installed: readonly string[]): bo
   )
 }
 
+/** How `npm test` ends. A newcomer has none of the outside tools, and does not need a list of them. */
+export function quickTierLine(skips: readonly Skip[]): string {
+  return skips.length === 0
+    ? 'No test was skipped. To run the slow tests too: .ci/run'
+    : `Skipped ${skips.length} that need outside tools or data. To run those and the slow tests: .ci/run`
+}
+
 /** One line for each reason, with the number of skipped tests and their files. The most frequent is first. */
 export function skipLines(skips: readonly Skip[]): string[] {
   return [...Map.groupBy(skips, ({ reason }) => reason)]

@@ -24,7 +24,7 @@ export function testFiles(): string[] {
   )
 }
 
-function tierOf(testFile: string): Tier {
+export function tierOf(testFile: string): Tier {
   if (testFile.includes('.slow.test.')) return 'test:slow'
   return testFile.includes('.long.test.') ? 'test:long' : 'test'
 }

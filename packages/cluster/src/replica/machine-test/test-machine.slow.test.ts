@@ -220,11 +220,9 @@ test('a machine whose only change is a returned copy of the state does not pass'
   )
 })
 
-test('a reducer beside a working command, and NaN in the state, cause warnings', async () => {
-  const warnings: string[] = []
-  const listener = ({ message }: Error) => void warnings.push(message)
-  process.on('warning', listener)
-  onTestFinished(() => void process.off('warning', listener))
+test('a reducer beside a working command, and NaN in the state, cause warnings', () => {
+  const emitWarning = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  onTestFinished(() => emitWarning.mockRestore())
   const machine = {
     state: { jobs: [] } as Queue,
     commands: {
@@ -235,12 +233,10 @@ test('a reducer beside a working command, and NaN in the state, cause warnings',
     },
   }
   testMachine(machine, { commands, runs: 3 })
-  await expect
-    .poll(() => warnings)
-    .toEqual([
-      expect.stringContaining("'add' has returned a changed copy"),
-      expect.stringContaining('state.taken is NaN'),
-    ])
+  expect(emitWarning.mock.calls.map(([message]) => message)).toEqual([
+    expect.stringContaining("'add' has returned a changed copy"),
+    expect.stringContaining('state.taken is NaN'),
+  ])
 })
 
 test('a migration that reads a misspelt field fails, although no command has changed', () => {
