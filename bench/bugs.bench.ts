@@ -4,6 +4,9 @@
  *
  * npm run bench -- bugs [--part tuning|held-out|fixed|planted|specifications|roles|mutants]... [--only NAME]... [--seeds 5]
  *
+ * The part `fixed` checks the same protocols with their fixes. A violation in a correct protocol is a false alarm, and
+ * makes the benchmark fail.
+ *
  * The part `specifications` checks an election, a set and a transaction commit, which declare their own properties.
  * Each has five one-line mistakes, which were chosen before any run. Never tune the search on them.
  *
@@ -123,14 +126,21 @@ async function measureBugs(folder: string): Promise<void> {
 
 async function measureFixed(): Promise<void> {
   console.log('\nfixed versions: one seed')
-  for (const file of [...filesIn('tuning'), ...filesIn('held-out')]) {
-    const { verdict, violation, seconds } = await timedCheck(file, { parameters: { fixed: 1 } })
-    const alarm = violation ? `  ${violation.because}` : ''
+  await checkCorrect([...filesIn('tuning'), ...filesIn('held-out')], { parameters: { fixed: 1 } })
+}
+
+async function checkCorrect(files: readonly string[], options: CheckOptions): Promise<void> {
+  let falseAlarms = 0
+  for (const file of files) {
+    const { verdict, because = '', seconds } = await timedCheck(file, options)
+    if (verdict === 'violated') falseAlarms += 1
     print(
       basename(file, '.ts'),
-      `${verdict} in ${secondsText(seconds * 1e6, { decimals: 1 })}${alarm}`,
+      `${verdict} in ${secondsText(seconds * 1e6, { decimals: 1 })}  ${because}`.trimEnd(),
     )
   }
+  print('false alarms', `${falseAlarms} of ${files.length}`)
+  if (falseAlarms > 0) process.exitCode = 1
 }
 
 async function measurePlanted(): Promise<void> {
@@ -173,13 +183,7 @@ async function measureMistakes(folder: string, all: readonly Protocol[]): Promis
   print('found', `${times.filter(Number.isFinite).length} of ${times.length}`)
   if (median !== undefined)
     print('median, with a miss as infinite', secondsText(median * 1e6, { decimals: 1 }))
-  for (const file of filesIn(folder)) {
-    const { verdict, because = '', seconds } = await timedCheck(file, {})
-    print(
-      basename(file, '.ts'),
-      `${verdict} in ${secondsText(seconds * 1e6, { decimals: 1 })}  ${because}`,
-    )
-  }
+  await checkCorrect(filesIn(folder), {})
 }
 
 /** The planted bug as a protocol of its own, without worlds and attacks. It keeps its properties. */

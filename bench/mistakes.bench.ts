@@ -58,6 +58,7 @@ function searchAll(): void {
   console.log(
     `\nfound ${found} of ${mistakeCount}, with ${blamed} of ${servers.length} correct servers blamed (${target})`,
   )
+  if (blamed > 0) process.exitCode = 1
 }
 
 function describe(result: SearchResult, ifViolated: string, ifHeld: string): string {
