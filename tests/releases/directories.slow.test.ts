@@ -200,17 +200,29 @@ test.for(released('pbft'))('%s has its keys', async (file) => {
   await expectWritable(client)
 })
 
-test.for(released('user-chain'))('%s has its blocks, and finds its rules', async (file) => {
+/** Starts the only node of a user's chain, and returns its data directory and its client port. */
+async function startChain(file: string) {
   const directory = join(copyOf(file), 'data')
   const [port, peerPort] = await freePorts(2)
   onTestFinished(async () => void (await quorate('down', '--data', directory)))
   const ports = ['--port', `${port}`, '--peer-port', `${peerPort}`]
   const started = await quorate('up', '--detach', '--data', directory, ...ports)
   expect(started.stdout, started.stderr).toMatch(/^coin is ready/)
+  return { directory, port }
+}
+
+test.for(released('user-chain'))('%s has its blocks, and finds its rules', async (file) => {
+  const { port } = await startChain(file)
   const [status] = await clientOf({ endpoints: [at(port)] }).status()
   // The release had made at least this many blocks. The node goes on mining, so the head is not fixed.
   const head = status?.error === undefined ? status?.chain?.head : undefined
   expect(head?.height).toBeGreaterThanOrEqual(25)
+})
+
+test.for(released('coin-chain'))('%s has the balances after its payment', async (file) => {
+  const { directory } = await startChain(file)
+  const balanceOf = async (name: string) => (await quorate('get', name, '--data', directory)).stdout
+  expect([await balanceOf('alice'), await balanceOf('bob')]).toEqual(['63\n', '37\n'])
 })
 
 test.for(released('etcd'))('%s opens with etcd’s flags', async (file) => {

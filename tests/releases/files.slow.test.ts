@@ -1,5 +1,5 @@
-import { readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { expect, test } from 'vitest'
 import {
   quorate,
@@ -7,7 +7,7 @@ import {
   quorateJson,
   withoutProgress,
 } from '../../packages/cli/src/testing/command.ts'
-import { copyOf, released } from './testing/released-files.ts'
+import { copyOf, projectOf, released } from './testing/released-files.ts'
 
 const scenario = '0.1.0/scenario.yaml'
 
@@ -54,24 +54,16 @@ test.for(released('sweep.results'))('a sweep completes %s', async (file) => {
   expectKeys(JSON.parse(stdout), 'sweep.json')
 })
 
-/** A broadcast node that sends each value to its peers only once, so a partition loses it. */
-const nodeWithoutRetries = `import { createInterface } from 'node:readline'
-const seen = new Set()
-let peers = []
-for await (const line of createInterface(process.stdin)) {
-  const { src, dest, body: { type, msg_id, message, node_ids } } = JSON.parse(line)
-  const send = (to, body) => console.log(JSON.stringify({ src: dest, dest: to, body }))
-  if (type === 'init') peers = node_ids.filter((id) => id !== dest)
-  if (message !== undefined) seen.add(message)
-  if (type === 'broadcast') for (const peer of peers) send(peer, { type: 'gossip', message })
-  const messages = type === 'read' ? [...seen] : undefined
-  if (type !== 'gossip') send(src, { type: type + '_ok', in_reply_to: msg_id, messages })
-}`
-
 test.for(released('plan.json'))('%s still loses its message', async (file) => {
   const folder = dirname(copyOf(file))
-  writeFileSync(join(folder, 'node.mjs'), nodeWithoutRetries)
-  const flags = ['--bin', 'node.mjs', '--plan', 'plan.json', '--no-shrink', '--json']
+  const flags = [
+    '--bin',
+    copyOf('0.3.0/programs/no-retries.mjs'),
+    '--plan',
+    'plan.json',
+    '--no-shrink',
+    '--json',
+  ]
   const { exitCode, stdout, stderr } = await quorateIn(folder, 'test', ...flags)
   expect({ exitCode, stderr: withoutProgress(stderr) }).toEqual({ exitCode: 1, stderr: '' })
   expect(JSON.parse(stdout)).toMatchObject({ details: { lost: 1 } })
@@ -92,4 +84,11 @@ test.for(released('programs/plan.json'))('%s still shows its stale read', async 
   expect(JSON.parse(stdout).properties).toContainEqual(
     expect.objectContaining({ name: expect.stringMatching(/lineariz/), verdict: 'violated' }),
   )
+})
+
+test.for(released('programs/billing/plan.json'))('%s still shows two holders', async (file) => {
+  const words = ['test', 'billing.system.ts', '--plan', 'plan.json', '--no-shrink']
+  const { exitCode, stdout, stderr } = await quorateIn(projectOf(dirname(file)), ...words)
+  expect(exitCode, stderr).toBe(1)
+  expect(stdout).toContain('‘one holder at a time’')
 })

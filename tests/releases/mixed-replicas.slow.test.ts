@@ -14,6 +14,7 @@ import type { OpenOptions } from './testing/replica-program.ts'
 const releases = [
   { name: '0.5.0', commit: 'ed16890f' },
   { name: '0.6.0', commit: '25d17db6' },
+  { name: '0.7.0', commit: 'f4c2959b' },
 ]
 
 const eventually = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 60_000 })

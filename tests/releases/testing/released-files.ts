@@ -1,9 +1,9 @@
 /**
- * Each folder here has files that a release wrote. Never change them. A file is left out if an earlier release
- * wrote the same bytes, and the Raft and Multi-Paxos directories of 0.1.0 are in `cluster/src/testing/format-1`.
- * All keys and passwords in them were made for these tests.
+ * Each folder here has files that a release wrote, and in `programs` what its users could write. Never change them.
+ * A file is left out if an earlier release wrote the same bytes, and the Raft and Multi-Paxos directories of 0.1.0 are
+ * in `cluster/src/testing/format-1`. All keys and passwords in them were made for these tests.
  */
-import { cpSync, globSync } from 'node:fs'
+import { cpSync, globSync, symlinkSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { temporaryFolder } from '../../../packages/cli/src/testing/command.ts'
 
@@ -18,5 +18,12 @@ export function released(pattern: string): string[] {
 export function copyOf(file: string): string {
   const copy = join(temporaryFolder(), basename(file))
   cpSync(join(import.meta.dirname, file), copy, { recursive: true })
+  return copy
+}
+
+/** A copy of a folder of programs, which can import libraries such as etcd3. */
+export function projectOf(folder: string): string {
+  const copy = copyOf(folder)
+  symlinkSync(join(import.meta.dirname, '../../../node_modules'), join(copy, 'node_modules'))
   return copy
 }

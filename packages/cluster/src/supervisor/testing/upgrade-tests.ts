@@ -14,8 +14,12 @@ import { Supervisor } from '../supervisor.ts'
 
 /** The commit of version 0.2.0. */
 const firstRelease = '3da3959'
-/** The commits of the oldest and the newest release that have the same cluster version as this one. */
-const laterReleases = { oldest: '74732a22', newest: '25d17db6' }
+/** Releases that have the same cluster version as this one, with the format of their directories. */
+const laterReleases = {
+  '0.3.0': { commit: '74732a22', format: 2 },
+  '0.6.0': { commit: '25d17db6', format: 2 },
+  '0.7.0': { commit: 'f4c2959b', format: 4 },
+}
 
 /** Writes a node program that runs a release if its last word is `old`, and this version otherwise. */
 function programOfBothVersions(release: string): URL {
@@ -113,7 +117,7 @@ export function testRollingUpgrade(protocol: string): void {
 }
 
 export function testMixedVersions(protocol: string, release: keyof typeof laterReleases): void {
-  const commit = laterReleases[release]
+  const { commit, format } = laterReleases[release]
   test.runIf(hasCommit(commit))(
     `a cluster of ${protocol} with nodes of ${commit} applies each write once through a rolling upgrade, whichever version leads (needs the git history)`,
     async () => {
@@ -165,10 +169,11 @@ export function testMixedVersions(protocol: string, release: keyof typeof laterR
       await leadWith('new', 'old')
       // The directories keep their format until the last node is upgraded.
       const formats = () => cluster.nodes.map((node) => logFormatOf(cluster.directoryOf(node)))
-      expect(formats()).toEqual([2, 2, 2])
+      expect(formats()).toEqual([format, format, format])
       await runAs(0, 'new')
       await eventually(() => expect(formats()).toEqual([4, 4, 4]))
-      await expect(runAs(1, 'old')).rejects.toThrow('has format 4')
+      if (format === 4) await runAs(1, 'old')
+      else await expect(runAs(1, 'old')).rejects.toThrow('has format 4')
       await runAs(1, 'new')
       isRunning = false
       await load

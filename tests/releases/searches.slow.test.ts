@@ -1,0 +1,49 @@
+// A stored plan or trace lists its faults, so it cannot show that a search has stopped drawing them. These searches have
+// no such file. Each found its bug with the release that it names, from the same files and flags. Never change a case.
+
+import { expect, test } from 'vitest'
+import { quorateIn, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
+import { projectOf } from './testing/released-files.ts'
+
+const noRetries = 'test -w broadcast --bin no-retries.mjs --node-count 3 --nemesis partition'
+const noErrorHandler = 'test ./no-error-handler.system.mjs --time-limit 10 --test-count 8'
+
+const searches: [release: string, line: string, programs: string | undefined, bug: string][] = [
+  ['0.1.0', 'check raft+two-votes-in-a-term', undefined, 'election safety'],
+  [
+    '0.1.0',
+    'sweep raft+vote-not-persisted --chaos --runs 20 --threads 1',
+    undefined,
+    'vote durability',
+  ],
+  ['0.2.0', 'check ./first-come.ts', '0.2.0/programs', 'agreement'],
+  [
+    '0.3.0',
+    `${noRetries} --time-limit 10 --test-count 5 --no-shrink`,
+    '0.3.0/programs',
+    'no message is lost',
+  ],
+  ['0.4.0', `${noRetries} --budget 1m --no-shrink`, '0.3.0/programs', 'no message is lost'],
+  ['0.5.0', 'check ./aura.ts', '0.5.0/programs', 'finalised blocks agree'],
+  ['0.6.0', `${noErrorHandler} --no-shrink`, '0.6.0/programs', 'read ECONNRESET'],
+  [
+    '0.6.0',
+    `${noErrorHandler} --nemesis partition --no-shrink`,
+    '0.6.0/programs',
+    'read ECONNRESET',
+  ],
+  ['0.6.0', 'test ./register.system.ts --no-shrink', '0.6.0/programs', 'replies are linearizable'],
+  [
+    '0.7.0',
+    'test ./billing.system.ts --no-shrink',
+    '0.7.0/programs/billing',
+    'one holder at a time',
+  ],
+]
+
+test.for(searches)('a search of %s still finds its bug: %s', async ([, line, programs, bug]) => {
+  const folder = programs === undefined ? temporaryFolder() : projectOf(programs)
+  const { exitCode, stdout, stderr } = await quorateIn(folder, ...line.split(' '))
+  expect(exitCode, stdout + stderr).toBe(1)
+  expect(stdout).toContain(bug)
+})
