@@ -1,5 +1,6 @@
-# Runs the stages of CI as parallel jobs on Linux, and the quick tests on macOS and Windows.
-# UNTRIED: actionlint accepts this file, but it has never run on GitHub, and the tests have only run on Linux.
+# Runs the stages of CI as parallel jobs on Linux. On macOS and Windows, it runs the quick tests, and the README's uses
+# from the packed package.
+# UNTRIED: actionlint accepts this file, but we have never seen it run on GitHub, and its steps have only run on Linux.
 # Until they have passed on macOS and Windows, a failure there is allowed.
 name: Test
 
@@ -18,6 +19,7 @@ jobs:
     timeout-minutes: 15
     outputs:
       stages: ${{ steps.list.outputs.stages }}
+      trace-hash: ${{ steps.trace.outputs.hash }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -32,6 +34,12 @@ jobs:
         run: |
           stages=$(.ci/run --list | jq --raw-input --null-input --compact-output '[inputs] - ["lint"]')
           echo "stages=$stages" >> "$GITHUB_OUTPUT"
+      - id: trace
+        name: Simulate a run that the other systems must reproduce
+        shell: bash
+        run: |
+          hash=$(npx quorate run raft --chaos --seed 7 --for 3s --json | jq --raw-output .traceHash)
+          echo "hash=$hash" >> "$GITHUB_OUTPUT"
 
   stage:
     name: ${{ matrix.stage }}
@@ -68,6 +76,9 @@ jobs:
     runs-on: ${{ matrix.os }}
     continue-on-error: true
     timeout-minutes: 35
+    defaults:
+      run:
+        shell: bash
     steps:
       - uses: actions/checkout@v5
         with:
@@ -79,5 +90,24 @@ jobs:
         with:
           path: outside-data
           key: outside-data-${{ hashFiles('scripts/outside-data/manifest.txt') }}
-      - shell: bash
-        run: npm ci && npm run data && npm run check && npm test
+      - run: npm ci && npm start
+      - run: npm run data && npm run check && npm test
+      - id: install
+        name: Pack, and install the package in a new project
+        if: ${{ !cancelled() }}
+        run: |
+          mkdir "$RUNNER_TEMP/project"
+          npm pack --pack-destination "$RUNNER_TEMP/project"
+          cp scripts/testing/use-on-any-system.mjs "$RUNNER_TEMP/project"
+          cd "$RUNNER_TEMP/project"
+          npm init --yes
+          npm install ./quorate-*.tgz
+          npx quorate --version
+      - name: Try the README's uses
+        if: ${{ !cancelled() && steps.install.outcome == 'success' }}
+        working-directory: ${{ runner.temp }}/project
+        env:
+          TRACE_HASH: ${{ needs.lint.outputs.trace-hash }}
+        run: |
+          trap 'cat results.txt' EXIT
+          node use-on-any-system.mjs "$TRACE_HASH" run raft --chaos --seed 7 --for 3s --json

@@ -13,13 +13,13 @@ export const hasWindowsNode =
   existsSync(windowsNode) && spawnSync('wine', ['--version']).status === 0
 
 /**
- * Runs `use-on-windows.mjs` in a project that has the package, with Node.js for Windows under Wine.
+ * Runs `use-on-any-system.mjs` in a project that has the package, with Node.js for Windows under Wine.
  * @returns the program's line for each thing that it tried
  */
 export async function useUnderWine({ folder: project, run }: Project): Promise<string[]> {
   const prefix = temporaryFolder()
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }')
-  copyFileSync(new URL('use-on-windows.mjs', import.meta.url), join(project, 'use.mjs'))
+  copyFileSync(new URL('use-on-any-system.mjs', import.meta.url), join(project, 'use.mjs'))
   const scenario = ['run', 'raft', '--chaos', '--seed', '7', '--for', '3s', '--json']
   const onLinux = await run('quorate', scenario)
   // Wine would offer to download .NET and a browser engine.

@@ -1,9 +1,15 @@
-// Uses the installed package, and writes a line for each thing that it tries to results.txt.
-// Usage: node use-on-windows.mjs TRACE_HASH ARGUMENTS_OF_THAT_RUN...
+// Tries the README's uses of the installed package, and some others. Our tests run it under Wine, and GitHub's workflow
+// on macOS and Windows. It writes a line for each use to results.txt, and exits with 1 if any use has failed.
+// Usage, in a project that has the package: node use-on-any-system.mjs TRACE_HASH_ON_LINUX ARGUMENTS_OF_THAT_RUN...
 
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { get } from 'node:http'
+import { sep } from 'node:path'
+import { createInterface } from 'node:readline'
+import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { startRegtest } from 'quorate/bitcoin'
 import { createReplica, freePorts, Supervisor } from 'quorate/cluster'
@@ -21,9 +27,15 @@ function quorate(...words) {
   return stdout
 }
 
+async function firstOfFreePorts(count) {
+  for (;;) {
+    const ports = await freePorts(count)
+    if (ports.every((port, index) => port === ports[0] + index)) return ports[0]
+  }
+}
+
 const uses = {
   run() {
-    assert.equal(process.platform, 'win32')
     assert.equal(JSON.parse(quorate(...scenario)).traceHash, traceHash)
   },
 
@@ -33,7 +45,7 @@ const uses = {
       'raft',
       'multi-paxos',
       '--network',
-      '.\\rtt.csv',
+      `.${sep}rtt.csv`,
       '--nodes',
       '3',
       '--clients',
@@ -45,12 +57,22 @@ const uses = {
   check() {
     assert.match(quorate('check', 'raft', '--world', '1'), /held/)
     quorate('new', 'mine')
-    assert.equal(exited(['check', '.\\mine.ts']).status, 1)
+    assert.equal(exited(['check', `.${sep}mine.ts`]).status, 1)
   },
 
-  'lab --export'() {
+  async lab() {
     quorate('lab', '--export', 'site')
     assert.ok(existsSync('site/index.html'))
+
+    const server = spawn(process.execPath, [launcher, 'lab', '--no-open'])
+    try {
+      const { value: url } = await createInterface(server.stdout)[Symbol.asyncIterator]().next()
+      // `fetch` cannot connect under Wine 8.
+      const [response] = await once(get(url), 'response')
+      assert.match(await text(response), /<title>.*Quorate/)
+    } finally {
+      server.kill()
+    }
   },
 
   async store() {
@@ -68,17 +90,29 @@ const uses = {
     assert.equal((await client.list('k')).entries.length, 100)
     await client.close()
     await cluster.stop()
+  },
 
-    const [port] = await freePorts(1)
-    quorate('up', 'raft', '--nodes', '1', '--port', `${port}`, '--detach')
-    assert.equal(exited(['up']).status, 2)
-    quorate('put', 'greeting', 'hello', '--timeout', '60s')
-    quorate('backup', 'store.backup')
-    quorate('down')
-    assert.match(readFileSync('quorate-data/node-0.log', 'utf8'), /"msg":"ending"/)
-    quorate('up', '--detach')
-    assert.equal(quorate('get', 'greeting', '--timeout', '60s').trim(), 'hello')
-    quorate('down')
+  async up() {
+    const port = await firstOfFreePorts(3)
+    const patiently = (...words) => quorate(...words, '--timeout', '60s').trim()
+    quorate('up', 'raft', '--nodes', '3', '--port', `${port}`, '--detach')
+    try {
+      assert.equal(exited(['up']).status, 2)
+      patiently('put', 'greeting', 'hello')
+      const leader = patiently('status', '--leader')
+      process.kill(Number(readFileSync(`quorate-data/${leader}.pid`, 'utf8')), 'SIGKILL')
+      assert.equal(patiently('get', 'greeting'), 'hello')
+      quorate('backup', 'store.backup')
+      quorate('down')
+      const survivor = leader === 'node-0' ? 'node-1' : 'node-0'
+      assert.match(readFileSync(`quorate-data/${survivor}.log`, 'utf8'), /"msg":"ending"/)
+      quorate('up', '--detach')
+      assert.equal(patiently('get', 'greeting'), 'hello')
+      quorate('down')
+    } catch (error) {
+      exited(['down'])
+      throw error
+    }
   },
 
   async replica() {
@@ -126,6 +160,7 @@ const uses = {
     ]
     assert.match(quorate(...words), /held: .* in virtual time/)
     assert.match(quorate(...words, '--real-time'), /held/)
+    if (process.platform !== 'win32') return
     const paused = exited([...words, '--real-time', '--nemesis', 'pause'])
     assert.match(paused.stderr, /needs SIGSTOP in real time, which Windows lacks/)
   },
@@ -134,17 +169,34 @@ const uses = {
   'test a system'() {
     quorate('new', 'store', '--system')
     const flags = '--time-limit 5 --test-count 2 --threads 1'.split(' ')
-    assert.match(quorate('test', '.\\store.system.ts', ...flags), /^✓ held.*power-loss/s)
+    assert.match(quorate('test', `.${sep}store.system.ts`, ...flags), /^✓ held.*power-loss/s)
   },
 }
 
-for (const [name, use] of Object.entries(uses)) {
+/** These would double the time of the test under Wine, so they run only on real systems. */
+const slowUses = {
+  'compare as npm start does'() {
+    assert.match(quorate('compare'), /^Four ways .*Nakamoto consensus/s)
+  },
+
+  // docs/test/node-server.md names the seed that fails. The earlier seeds hold, and would only take time.
+  'find the bug of the system'() {
+    const flags = '--seed 8 --runs 1 --no-shrink'.split(' ')
+    const { status, stdout, stderr } = exited(['test', './store.system.ts', ...flags])
+    assert.match(stdout + stderr, /^× violated: .*replies are linearizable/)
+    assert.equal(status, 1)
+  },
+}
+
+const isWine = process.env.WINEPREFIX !== undefined
+for (const [name, use] of Object.entries(isWine ? uses : { ...uses, ...slowUses })) {
   try {
     await use()
     appendFileSync('results.txt', `ok ${name}\n`)
   } catch (error) {
     appendFileSync('results.txt', `failed ${name}: ${JSON.stringify(error.stack)}\n`)
+    process.exitCode = 1
   }
 }
 // A use that failed may have left a server running.
-process.exit(0)
+process.exit()
