@@ -6,7 +6,7 @@ import { quorateIn, temporaryFolder } from '../../packages/cli/src/testing/comma
 import { projectOf } from './testing/released-files.ts'
 
 const noRetries = 'test -w broadcast --bin no-retries.mjs --node-count 3 --nemesis partition'
-const noErrorHandler = 'test ./no-error-handler.system.mjs --time-limit 10 --test-count 8'
+const noErrorHandler = 'test ./no-error-handler.system.mjs --time-limit 10'
 
 const searches: [release: string, line: string, programs: string | undefined, bug: string][] = [
   ['0.1.0', 'check raft+two-votes-in-a-term', undefined, 'election safety'],
@@ -25,10 +25,22 @@ const searches: [release: string, line: string, programs: string | undefined, bu
   ],
   ['0.4.0', `${noRetries} --budget 1m --no-shrink`, '0.3.0/programs', 'no message is lost'],
   ['0.5.0', 'check ./aura.ts', '0.5.0/programs', 'finalised blocks agree'],
-  ['0.6.0', `${noErrorHandler} --no-shrink`, '0.6.0/programs', 'read ECONNRESET'],
+  ['0.6.0', `${noErrorHandler} --test-count 8 --no-shrink`, '0.6.0/programs', 'read ECONNRESET'],
   [
     '0.6.0',
-    `${noErrorHandler} --nemesis partition --no-shrink`,
+    `${noErrorHandler} --test-count 8 --nemesis partition --no-shrink`,
+    '0.6.0/programs',
+    'read ECONNRESET',
+  ],
+  [
+    '0.6.0',
+    `${noErrorHandler} --seed 10 --test-count 1 --no-shrink`,
+    '0.6.0/programs',
+    'read ECONNRESET',
+  ],
+  [
+    '0.6.0',
+    `${noErrorHandler} --seed 7 --test-count 4 --no-shrink`,
     '0.6.0/programs',
     'read ECONNRESET',
   ],

@@ -196,7 +196,7 @@ async function test(options: TestOptions, output: Output): Promise<number> {
       )
     const command =
       shrunk && storePath
-        ? planCommand(options, storePath, '--open')
+        ? planCommand(options, storePath, shrunk, '--open')
         : replayOf(shown.report.seed, '--open')
     await showFound({ command, address }, output)
   }

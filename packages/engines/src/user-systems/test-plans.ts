@@ -1,6 +1,7 @@
 import { allFaults } from '@quorate/core/simulator/faults/fault-names'
 import { defaultNemesesOfSystem } from '@quorate/core/user-systems/harness/settings'
 import { drawSwarmPlan } from '@quorate/core/user-systems/harness/swarm'
+import { parseTestFault } from '@quorate/core/user-systems/harness/test-fault'
 import {
   drawPlan,
   nemeses,
@@ -15,8 +16,8 @@ import { isSearch, primaryOptions, type TestOptions, withDefaults } from './test
 import { settingsBesidePlan, settingsOf } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
 
-/** The plan of the run with this index. */
-export type Plans = (index: number, isVirtual: boolean) => TestPlan
+/** The plan of the run with this index. With `hasResets`, a search draws resets in it, if its faults allow them. */
+export type Plans = (index: number, isVirtual: boolean, hasResets?: boolean) => TestPlan
 
 /** @throws UsageError for a plan or a workload that cannot be read. Bad settings are refused with the first plan. */
 export async function plansOf(written: TestOptions, system?: LoadedSystem): Promise<Plans> {
@@ -37,7 +38,7 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
       'the random fault reset applies only to a system, since other nodes have no connections: use partition, or --fault reset:1@5s to lose the messages in flight',
     )
   if (!system) await loadWorkload(workload)
-  return (index, isVirtual) =>
+  return (index, isVirtual, hasResets) =>
     withUsageErrors(() => {
       const settings = settingsOf(given)
       checkGivenFaults(settings)
@@ -48,10 +49,26 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
         : defaultNemeses(given).filter((name) => isVirtual || worksInRealTime(name))
       const withFaults = isChosen ? settings : { ...settings, nemeses: defaults }
       const plan = isSearch(given)
-        ? drawSwarmPlan(withFaults, ownSeed, fixedSettings(given, settings, isVirtual))
+        ? drawSwarmPlan(withFaults, ownSeed, fixedSettings(given, settings, isVirtual), hasResets)
         : drawPlan(withFaults, ownSeed)
       return isChosen || system ? plan : { ...plan, skipsUnsupported: true }
     })
+}
+
+/**
+ * A short search may draw no reset at all. In 0.6, the seeds 2, 6, 10 and so on always had resets, and tests that name
+ * such a seed rely on them. So a search without any reset runs the first of those seeds once more, with resets. That
+ * run is an addition, because other tests rely on what the same seed draws by itself.
+ * @param count the number of seeds that have run
+ * @returns the index of that seed, or undefined if no further run is needed
+ */
+export function indexToRunWithResets(planOf: Plans, count: number): number | undefined {
+  const hasReset = ({ faults, settings }: TestPlan) =>
+    faults.some((spec) => parseTestFault(spec, settings.nodeIds).action.kind === 'reset')
+  const indexes = Array.from({ length: count }, (_, index) => index)
+  if (indexes.some((index) => hasReset(planOf(index, true)))) return undefined
+  const index = indexes.find((one) => planOf(one, true).seed % 4 === 2)
+  return index !== undefined && hasReset(planOf(index, true, true)) ? index : undefined
 }
 
 /** The settings that the seeds of a search do not draw. */

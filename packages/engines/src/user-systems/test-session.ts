@@ -12,14 +12,14 @@ import {
   type TestRun,
   testReportOf,
 } from '@quorate/core/user-systems/index'
-import { reportOfFaultsAlone, worstVerdict } from '@quorate/core/user-systems/results/report'
+import { reportOfStoredPlan, worstVerdict } from '@quorate/core/user-systems/results/report'
 import type { Job } from '../job.ts'
 import { confirmAndShrink } from './confirm-and-shrink.ts'
 import { runSeedsInThreads } from './parallel-seeds.ts'
 import type { ProgramRunner } from './program-runner.ts'
 import { type SeedResult, seedResultOf } from './seed-result.ts'
 import type { TestOptions } from './test-options.ts'
-import type { Plans } from './test-plans.ts'
+import { indexToRunWithResets, type Plans } from './test-plans.ts'
 
 /** What `quorate test` found. */
 export interface TestOutcome {
@@ -46,6 +46,8 @@ export interface SessionOptions {
   readonly job: Job
 }
 
+type Searched = Pick<TestOutcome, 'seeds' | 'shown'>
+
 /** A seed that only lacks evidence is the least telling, since another may have it. A seed that holds tells more if a request hung in it. */
 function severityOf({ verdict, lacksOnlyEvidence, hasHungRequest }: SeedResult): number {
   const held = hasHungRequest ? 0 : -1
@@ -59,7 +61,7 @@ export async function runTests(
 ): Promise<TestOutcome> {
   const { job } = options
   const { signal } = job
-  const { seeds, shown } = await runSeeds(runner, options)
+  const { seeds, shown } = await withResetsTried(runner, options, await runSeeds(runner, options))
   const outcome = {
     isVirtual: runner.isVirtual,
     seeds,
@@ -83,10 +85,7 @@ function announcer(job: Job): (result: SeedResult | undefined) => void {
   }
 }
 
-async function runSeeds(
-  runner: ProgramRunner,
-  options: SessionOptions,
-): Promise<Pick<TestOutcome, 'seeds' | 'shown'>> {
+async function runSeeds(runner: ProgramRunner, options: SessionOptions): Promise<Searched> {
   const { runs, search, listeners, job, isStoredPlan } = options
   const seeds: SeedResult[] = []
   let shown: CheckedRun | undefined
@@ -133,6 +132,26 @@ async function runSeeds(
   return { seeds, shown: shown && withProperties(shown, unrepeated ? [failureOf(unrepeated)] : []) }
 }
 
+/** Runs one seed of a system's search again with resets, if no seed had any. That run counts only if it fails. */
+async function withResetsTried(
+  runner: ProgramRunner,
+  options: SessionOptions,
+  searched: Searched,
+): Promise<Searched> {
+  const { search, planOf, listeners, job } = options
+  const { seeds, shown } = searched
+  const isOpen = shown?.report.verdict !== 'violated' && !job.signal.aborted
+  if (search?.options.system === undefined || !isOpen) return searched
+  const index = indexToRunWithResets(planOf, seeds.length)
+  if (index === undefined) return searched
+  const withResets = { ...options, planOf: () => planOf(index, true, true) }
+  const ran = await runSeed(runner, withResets, index, listeners)
+  if (ran?.report.verdict !== 'violated') return searched
+  const { run, report, result } = ran
+  announcer(job)(result)
+  return { seeds: seeds.with(index, result), shown: { run, report } }
+}
+
 /**
  * Runs a seed in this thread.
  * @returns undefined if the job is aborted
@@ -148,8 +167,7 @@ async function runSeed(
   const progress = (running: TestRun) => job.progress(() => which + progressText(running))
   const run = await runner.run(() => planOf(index, runner.isVirtual), listeners, progress)
   if (job.signal.aborted) return undefined
-  const hasOnlyFaults = isStoredPlan && run.plan.requests.length === 0
-  const report = hasOnlyFaults ? reportOfFaultsAlone(run) : testReportOf(run)
+  const report = isStoredPlan ? reportOfStoredPlan(run) : testReportOf(run)
   return { run, report, result: seedResultOf(run, report, startMs) }
 }
 

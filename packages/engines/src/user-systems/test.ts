@@ -120,7 +120,7 @@ async function runProgram(
     const { shown, shrunk } = outcome
     if (shown === undefined) return undefined
     const replay = replayOf(shown.report.seed)
-    const shrunkReplay = store && planCommand(given, store.path)
+    const shrunkReplay = store && planCommand(given, store.path, shrunk)
     const subject = given.system ?? [bin, ...args].join(' ')
     const explanation = explainTest(shrunk ?? shown, subject)
     const finding: Finding = {
@@ -165,8 +165,15 @@ function junitFile(path: string): OutputFile {
 }
 
 /** The command that runs the shrunk plan of a stored test. */
-export function planCommand(options: TestOptions, storePath: string, ...flags: string[]): string {
-  return command(['--plan', join(storePath, 'shrunk.json'), ...flags], options)
+export function planCommand(
+  options: TestOptions,
+  storePath: string,
+  shrunk: Finding['shrunk'],
+  ...flags: string[]
+): string {
+  // A plan that is not yet minimal would be shrunk further, and so give another report.
+  const asItIs = shrunk?.isMinimal === false ? ['--no-shrink'] : []
+  return command(['--plan', join(storePath, 'shrunk.json'), ...asItIs, ...flags], options)
 }
 
 /** The command that has these options as its flags, for one seed. */

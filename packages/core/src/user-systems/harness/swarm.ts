@@ -48,11 +48,13 @@ type FixedSettings = Partial<
  * A plan for swarm testing (Groce et al., 2012): each seed has its own latency and its own subset of the nemeses.
  * Some seeds also have a long outage. Some seeds of a system have long pauses, outages that outlast its
  * lease, or bursts of requests.
+ * @param hasResets draws resets even if the seed would have none, provided that the settings allow them
  */
 export function drawSwarmPlan(
   settings: TestSettings,
   seed: number,
   given: FixedSettings,
+  hasResets = false,
 ): TestPlan {
   const random = new Random(seed).split('swarm')
   // The order in which the user has named them must not change the plan.
@@ -81,7 +83,7 @@ export function drawSwarmPlan(
     const ofKind = new Random(seed).split(nemesis)
     const nodes = (nemesis === 'reset' ? own.nodeIds : hostsOf(own).servers).map(numberOf)
     const isChosen = basic.length === 0 || (!isSingleKind && ofKind.bernoulli(0.5))
-    return isChosen
+    return isChosen || (hasResets && nemesis === 'reset')
       ? extraFaults(nemesis, { nodes, nemeses: own.nemeses, others, endMicros }, ofKind)
       : []
   })

@@ -1,4 +1,5 @@
 import { percentText } from '../../base/quantity.ts'
+import { listText } from '../../model/caption-text.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import { examined, judge } from '../../model/verdict.ts'
 import { withoutLateReplies } from '../harness/late-replies.ts'
@@ -6,6 +7,7 @@ import { isAnswerAboutState } from '../harness/minority-outages.ts'
 import type { LostWrite } from '../harness/nemesis.ts'
 import type { TestSettings } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
+import { operationsOf } from '../history/operations.ts'
 import { propertyFinding, propertyResult } from '../history/properties.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
@@ -67,6 +69,10 @@ export interface TestReport extends Omit<WorkloadResult, 'properties'> {
 const maxExceptionsPerNode = 10
 
 export function testReportOf(run: TestRun): TestReport {
+  return reportOf(run, false)
+}
+
+function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
   const { plan, failure, messageCounts, connections } = run
   const ofNodes = connections ? keepsRunning : followsProtocol
   // Probes fail until the cluster has recovered, which says nothing about its availability.
@@ -92,11 +98,11 @@ export function testReportOf(run: TestRun): TestReport {
         propertyResult(ofNodes, examined(messages.clients + messages.servers, 'message')),
         ...result.properties,
         ...holderProperties(run),
-        ...(run.holders && result.properties.length === 0 ? [] : missingEvidence(result)),
+        ...(run.holders && result.properties.length === 0
+          ? []
+          : missingEvidence(result, isStoredPlan)),
         ...availability(timely, plan.settings),
-        ...(plan.settings.concurrency > 0
-          ? [eachFunctionSucceeds(byFunctionOf(timely), run.nemesis.struck.length > 0)]
-          : []),
+        ...(plan.settings.concurrency > 0 ? [eachFunctionSucceeds(run, timely, isStoredPlan)] : []),
         ...runProperties(run),
         ...passMarks(plan.settings, messages.perOperation, result),
       ]
@@ -182,11 +188,13 @@ export function worstVerdict(properties: readonly PropertyResult[]): PropertyRes
 
 const workloadIsExercised = 'the workload is exercised'
 const eachKindSucceeds = 'each kind of operation succeeds at least once'
+/** The flags that make a run longer do not go with a stored plan. */
+const remedyForPlan = 'add requests to the plan, or run the test without --plan'
 
 /** A shrunk plan may need no request to fail. After a fix, it is judged by its faults and final operations alone. */
-export function reportOfFaultsAlone(run: TestRun): TestReport {
-  const report = testReportOf(run)
-  if (firstViolation(report)) return report
+export function reportOfStoredPlan(run: TestRun): TestReport {
+  const report = reportOf(run, true)
+  if (run.plan.requests.length > 0 || firstViolation(report)) return report
   const ofWorkload = run.workload.check(run.clients.history, run.plan.settings).properties
   const needRequests = [
     workloadIsExercised,
@@ -200,9 +208,9 @@ export function reportOfFaultsAlone(run: TestRun): TestReport {
 }
 
 /** Only the workload's properties are evidence: a node that merely acknowledges requests has all the others. */
-function missingEvidence({ properties }: WorkloadResult): TestProperty[] {
-  const detail =
-    'no reply put a property of the workload to the test; check that the nodes store what they acknowledge, or raise --for or --rate'
+function missingEvidence({ properties }: WorkloadResult, isStoredPlan: boolean): TestProperty[] {
+  const remedy = isStoredPlan ? remedyForPlan : 'raise --for or --rate'
+  const detail = `no reply put a property of the workload to the test; check that the nodes store what they acknowledge, or ${remedy}`
   const { verdict, because } = judge(properties.map(propertyFinding), detail)
   return because === detail ? [{ name: workloadIsExercised, verdict, detail }] : []
 }
@@ -220,26 +228,36 @@ function countsOf(events: readonly HistoryEvent[]): OperationCounts {
 
 /** Without this, a node that does nothing would violate nothing. */
 function eachFunctionSucceeds(
-  byFunction: ReadonlyMap<string, readonly HistoryEvent[]>,
-  hasFaults: boolean,
+  run: TestRun,
+  timely: readonly HistoryEvent[],
+  isStoredPlan: boolean,
 ): TestProperty {
   const name = eachKindSucceeds
+  const byFunction = byFunctionOf(timely)
+  const remedy = (flags: string) => (isStoredPlan ? remedyForPlan : `raise ${flags}`)
   if (byFunction.size === 0)
-    return { name, verdict: 'inconclusive', detail: 'no operation was invoked; raise --for' }
+    return { name, verdict: 'inconclusive', detail: `no operation was invoked; ${remedy('--for')}` }
+  const mayExcuse = isStoredPlan && timely.some(({ type }) => type === 'ok')
+  const excused: string[] = []
   for (const [f, events] of byFunction) {
     const { ok, invoked } = countsOf(events)
     const last = events.at(-1)
     if (ok > 0 || !last) continue
-    const detail = `none of ${invoked} ${f} operations succeeded; the last one, on ${last.node}, ended with ${last.error}`
+    const isLate = run.clients.history[last.index]?.type === 'ok'
+    const detail = `none of ${invoked} ${f} operations succeeded${isLate ? ' in time' : ''}; the last one, on ${last.node}, ended with ${last.error}`
     const isRejected =
       last.code === errorCodes['not-supported'] || last.code === errorCodes['malformed-request']
+    if (mayExcuse && !isRejected && hadNoChance(events, run)) {
+      excused.push(f)
+      continue
+    }
     const { length: answered } = events.filter(isAnswerAboutState)
     if (answered > 0 && !isRejected) {
-      const unlucky = `${detail}. ${answered} failed because of what the key held, which may be chance: raise --for or --rate`
+      const unlucky = `${detail}. ${answered} failed because of what the key held, which may be chance: ${remedy('--for or --rate')}`
       return { name, verdict: 'inconclusive', detail: unlucky, needsOneSeed: true }
     }
-    if (hasFaults && !isRejected) {
-      const starved = `${detail}. The faults may have left no time for it: raise --for or --fault-interval`
+    if (run.nemesis.struck.length > 0 && !isRejected) {
+      const starved = `${detail}. The faults may have left no time for it: ${remedy('--for or --fault-interval')}`
       return { name, verdict: 'inconclusive', detail: starved, needsOneSeed: true }
     }
     return {
@@ -251,7 +269,25 @@ function eachFunctionSucceeds(
       isNotShrinkable: true,
     }
   }
-  return { ...propertyResult(name, examined(byFunction.size, 'kind')), needsOneSeed: true }
+  const { count, text } = examined(byFunction.size - excused.length, 'kind')
+  const except =
+    excused.length === 0 ? '' : `; the plan gives ${listText(excused)} no chance to succeed`
+  return { ...propertyResult(name, { count, text: text + except }), needsOneSeed: true }
+}
+
+/**
+ * Whether each of these operations met a fault, or was refused because of what its key held. A shrunk plan often keeps
+ * only one write, which its fault interrupts. That write cannot succeed, even after a fix.
+ */
+function hadNoChance(events: readonly HistoryEvent[], { nemesis }: TestRun): boolean {
+  return operationsOf(events).every(
+    ({ invocation, completion }) =>
+      isAnswerAboutState(completion) ||
+      !nemesis.calmSpans.some(
+        ({ fromMicros, toMicros }) =>
+          fromMicros <= invocation.timeMicros && completion.timeMicros < toMicros,
+      ),
+  )
 }
 
 function availability(

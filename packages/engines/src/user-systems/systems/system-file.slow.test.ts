@@ -4,7 +4,8 @@ import { expect, test } from 'vitest'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
 import { UsageError } from '../../usage-error.ts'
 import { test as testProgram } from '../test.ts'
-import type { TestOptions } from '../test-options.ts'
+import { type TestOptions, withDefaults } from '../test-options.ts'
+import { indexToRunWithResets, plansOf } from '../test-plans.ts'
 import { loadSystem } from './system-file.ts'
 
 /** A valid system, with some of its members replaced. */
@@ -33,6 +34,21 @@ test.for<[string, string[]]>([
   expect((await loadSystem(systemWith(members))).nemeses).toEqual(kinds)
 })
 
+test.for<[string, string, number | undefined]>([
+  ["nemeses: ['partition']", '7-10', 3],
+  ['', '10-10', 0],
+  ["nemeses: ['partition']", '7-9', undefined],
+  ["nemeses: ['partition']", '1-10', undefined],
+  ["faults: ['partition']", '7-10', undefined],
+])(
+  'with %j, the seeds %s get a further run with resets at the index %s',
+  async ([members, seeds, index]) => {
+    const system = systemWith(members)
+    const planOf = await plansOf({ system, seeds }, await loadSystem(system))
+    expect(indexToRunWithResets(planOf, withDefaults({ system, seeds }).runs)).toBe(index)
+  },
+)
+
 const withCommand = (words: string) => `roles: { server: { command: () => ${words} } }`
 
 test.for<[string, string, TestOptions?]>([
@@ -50,7 +66,7 @@ test.for<[string, string, TestOptions?]>([
   ["nemeses: ['crash']", 'nemeses[0]'],
   ["requests: () => ({ type: 'get' })", 'requests must return a function'],
   [withCommand("'./server.js 80'"), 'it must return a list'],
-  ["faults: ['kill'], nemeses: ['kill']", 'nemeses is another name for faults'],
+  ["faults: ['kill'], nemeses: ['kill']", 'so add reset to faults'],
   [withCommand("['npm', 'start']"), 'name the file at which your program begins'],
   [withCommand("['./sever.js']"), "its path is relative to the system's file"],
   [withCommand("['./server.js', {}]"), 'must be a string or a number'],

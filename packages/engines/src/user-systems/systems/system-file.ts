@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path'
 import { checkDeclared, type JsonShape } from '@quorate/core/base/json-shape'
 import { didYouMean } from '@quorate/core/base/nearest-name'
+import { catalogue } from '@quorate/core/protocols'
 import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
 import type { Host, HostContext, Role, SystemDefinition } from '@quorate/core/system'
 import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
@@ -164,7 +165,9 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
 }
 
 function noSuchFile(name: string): UsageError {
-  const hint = fileHint(name, 'system')
+  const ofProtocol = `To check the built-in protocol, write quorate check ${name}`
+  const isBuiltIn = catalogue.some((protocol) => protocol.name === name)
+  const hint = fileHint(name, 'system') ?? (isBuiltIn ? ofProtocol : undefined)
   const advice = hint === undefined ? ": give the system's file with its extension" : `. ${hint}`
   return new UsageError(`there is no file '${name}'${advice}`)
 }
@@ -219,7 +222,9 @@ function checkSystem(file: string, system: SystemDefinition): void {
   if (problem) refuse(problem)
   if (names.length === 0) refuse('roles is empty: say how to start at least one server')
   if (system.faults && system.nemeses)
-    refuse('nemeses is another name for faults: give only one of them')
+    refuse(
+      'nemeses is the earlier name of faults: give only one of them. Only in nemeses does partition also mean reset, so add reset to faults',
+    )
   if (names.includes('client'))
     refuse("the role 'client' is that of the clients' own hosts: choose another name")
   if (typeof clients === 'string' && !names.includes(clients))

@@ -2,9 +2,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
+import { planText } from '../plan-file.ts'
 import { test as testProgram } from '../test.ts'
 import type { TestResult } from '../test-document.ts'
 import type { TestOptions } from '../test-options.ts'
+import { plansOf } from '../test-plans.ts'
+import { loadSystem } from './system-file.ts'
 
 /**
  * A counter on one server, which syncs each increment unless `sync` is replaced. `handle` runs before each request.
@@ -96,6 +99,46 @@ describe('a power loss', () => {
     })
     expect(again.traceHash).toBe(result.shrunk?.traceHash)
   })
+})
+
+describe('a stored plan whose only write cannot succeed', () => {
+  const fault = ['kill:0@1s+1s']
+
+  /** Runs a plan with that fault, and with one `add` at this time. */
+  async function runWithAddAt(system: string, atMicros: number): Promise<TestResult> {
+    const planOf = await plansOf({ system, fault, for: '4s' }, await loadSystem(system))
+    const requests = [{ atMicros, client: 0, f: 'add', value: {} }]
+    const plan = join(temporaryFolder(), 'plan.json')
+    writeFileSync(plan, planText({ ...planOf(0, true), requests }))
+    return await testProgram({ system, plan, runs: 1 })
+  }
+
+  test('holds if its fault hits the write, and says so', async () => {
+    const { verdict, properties } = await runWithAddAt(counter(), 1_500_000)
+    expect(verdict).toBe('held')
+    expect(JSON.stringify(properties)).toContain('the plan gives add no chance to succeed')
+  })
+
+  test('is inconclusive if the write fails after the fault, and advises no refused flag', async () => {
+    const system = counter({ handle: "if (request.url === '/add') return request.destroy()" })
+    const { verdict, properties } = await runWithAddAt(system, 3_500_000)
+    expect(verdict).toBe('inconclusive')
+    expect(properties.find((one) => one.verdict === verdict)?.detail).toMatch(/without --plan$/)
+  })
+})
+
+test('a reply after the timeout is not reported as a failure', async () => {
+  const handle = "if (request.url === '/add') return setTimeout(() => response.end('1'), 6_000)"
+  const members = 'model: undefined, properties: { fine() {} }'
+  const { properties } = await run(counter({ handle, members }), { timeLimit: 2 })
+  expect(JSON.stringify(properties)).toContain('add operations succeeded in time')
+})
+
+test('the command for a plan that is not yet minimal does not shrink it further', async () => {
+  const fault = [1, 2, 3].map((second) => `power-loss:0@${second - 0.2}s+100ms`)
+  const options = { fault, store: temporaryFolder(), shrink: true, shrinkSeconds: 0.001 }
+  const { explanation } = await run(counter({ sync: '' }), options)
+  expect(explanation?.command).toMatch(/--plan \S+ --no-shrink$/)
 })
 
 test('a client is cut off, while the other is served', async () => {
