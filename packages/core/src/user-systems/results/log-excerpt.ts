@@ -19,6 +19,8 @@ export function lastLines(log: string, max = lastLogLines): string[] {
 }
 
 const maxLogColumns = 300
+/** Node.js prints an uncaught error with all its fields, which can push the message out of an excerpt. */
+const maxErrorLines = 200
 
 /**
  * The end of a node's log under a heading, as lines.
@@ -27,17 +29,19 @@ const maxLogColumns = 300
 export function logExcerpt(name: string, log: string, isSystem: boolean): string[] {
   const lines = lastLines(withoutRuntimeFrames(log))
   if (lines.length === 0) return [`${name} wrote nothing${isSystem ? '' : ' to standard error'}.`]
+  const error = errorIn(log, maxErrorLines)
+  const cutOff = error === undefined || errorIn(log) === error ? [] : [error, '…']
   const shortened = (line: string) =>
     line.length > maxLogColumns ? `${line.slice(0, maxLogColumns)}…` : line
   return [
     `The end of ${name}’s ${isSystem ? 'output' : 'standard error'}:`,
-    ...lines.map((line) => `│ ${shortened(line)}`),
+    ...[...cutOff, ...lines].map((line) => `│ ${shortened(line)}`),
   ]
 }
 
 /** The uncaught error with which a log ends, as Node.js and Python print it. Only its stack may follow it. */
-export function errorIn(log: string): string | undefined {
-  const last = lastLines(withoutRuntimeFrames(log)).findLast(
+export function errorIn(log: string, maxLines = lastLogLines): string | undefined {
+  const last = lastLines(withoutRuntimeFrames(log), maxLines).findLast(
     (line) => !/^(\s|}$|Node\.js v|$)/.test(line),
   )
   return last && /^[\w.]*(Error|Exception)\b.*: /.test(last)
