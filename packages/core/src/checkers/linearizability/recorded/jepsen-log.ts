@@ -21,7 +21,7 @@ const eventLine =
 const nearlyEvents = [
   /(?:^|\bjepsen\.util\b.*)\s*\b\d+\s+:[a-zA-Z]\S*(?:\s|$)/,
   // The type is unknown, or a colon is missing.
-  /(?:^|\s)\d+\s+(?::[a-z]\S*|invoke|ok|fail|info)\s+:?(?:read|write|cas|get|put|append|delete)(?:\s|$)/,
+  /(?:^|\s)\d+\s+(?::[a-z]\S*|invoke|ok|fail|info)\s+:?(?:read|write|cas|get|put|append|delete|txn)(?:\s|$)/,
   // The process is not a number.
   /\S(?<!:type)\s+:(?:invoke|ok|fail)\s+:[a-z]/,
   // The line is cut off after the type.

@@ -144,6 +144,10 @@ test.each([
   ['{:type :ok}\n0 :ok :txn []', /^line 2 has "0 :ok :txn \[\]"; expected an event in EDN or JSON/],
   ['0 :invoke :txn []\njepsen.util - 0 :ok', /^line 2: "jepsen.util - 0 :ok" is not an event/],
   ['0 :invoke :txn []\n0 :ok :txn [[:r 1', /^line 2 /],
+  ['log: 0 :invoke :txn []\nlog: 0 ok :txn []', /^line 2: .* is not an event/],
+  ['log: 0 :invoke :txn []\nlog: 0 :okay :txn []', /^line 2: .* is not an event/],
+  ['log: 0 :invoke :txn []\nlog: 0 :ok txn []', /^line 2: .* is not an event/],
+  ['run 3\n{:process 0 :type :info :f :txn}', /^line 1 has "run 3"; expected an event/],
 ])('%j is refused with %s', (text, message) => {
   expect(() => read(text)).toThrow(message)
 })

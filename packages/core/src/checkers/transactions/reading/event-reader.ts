@@ -126,7 +126,8 @@ export class EventReader {
     const event = commentStart.test(content) ? undefined : jepsenEventIn(content, this.line)
     if (event !== undefined) {
       const { type, f, isClient, process, value = null } = event
-      this.format = 'jepsen'
+      // Part of an EDN event, such as `:type :info :f`, can look like an event of the nemesis.
+      if (isClient) this.format = 'jepsen'
       this.onEvent(
         { type, f, process: isClient ? Number(process) : process, value: plainDatum(value) },
         this.line,
