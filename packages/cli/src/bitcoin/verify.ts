@@ -12,7 +12,7 @@ import { secondsText } from '@quorate/core/base/quantity'
 import type { ChainParameters } from '@quorate/core/bitcoin-rules'
 import { formatInteger } from '@quorate/core/experiments'
 import { readFileOrStdin } from '@quorate/engines/input/file-or-stdin'
-import { plainReason } from '@quorate/engines/input/text-file'
+import { unreadableFile } from '@quorate/engines/input/text-file'
 import { columnsOf } from '@quorate/engines/output/text-layout'
 import { UsageError } from '@quorate/engines/usage-error'
 import { exitCodes } from '../exit-codes.ts'
@@ -91,6 +91,6 @@ async function readBytes(file: string): Promise<Uint8Array> {
   try {
     return await readFileOrStdin(file)
   } catch (error) {
-    throw new UsageError(`cannot read '${file}': ${plainReason(error)}`)
+    throw unreadableFile(file, error)
   }
 }

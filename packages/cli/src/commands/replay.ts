@@ -10,7 +10,7 @@ import { scenarioAsRecorded } from '@quorate/core/experiments/trace-file/earlier
 import { maxOf } from '@quorate/core/model'
 import { looksLikeCounterexample } from '@quorate/core/model-checker'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
-import { plainReason } from '@quorate/engines/input/text-file'
+import { unreadableFile } from '@quorate/engines/input/text-file'
 import { columnsOf } from '@quorate/engines/output/text-layout'
 import { explainUnshrunk } from '@quorate/engines/run/explained-run'
 import { toVerdict } from '@quorate/engines/run/run-to-end'
@@ -106,7 +106,7 @@ function open(path: string): TraceSource {
   try {
     return openSource(path)
   } catch (error) {
-    throw new UsageError(`cannot read '${path}': ${plainReason(error)}`)
+    throw unreadableFile(path, error)
   }
 }
 

@@ -1,3 +1,4 @@
+import { didYouMean } from '@quorate/core/base/nearest-name'
 import { decidedModels } from '@quorate/core/checkers/transactions/isolation-levels'
 import { maxOf } from '@quorate/core/model'
 import { findingOf, judge } from '@quorate/core/model/verdict'
@@ -166,7 +167,7 @@ function consistencyModels(text: string, earlier: readonly string[] = []): strin
   const unknown = names.find((name) => consistencyModelOf(name) === undefined)
   if (unknown === undefined) return [...earlier, ...names]
   throw new UsageError(
-    `--consistency-models has '${unknown}': it must be one of ${decidedModels.join(', ')}`,
+    `--consistency-models has '${unknown}': it must be one of ${decidedModels.join(', ')}${didYouMean(unknown, decidedModels)}`,
   )
 }
 

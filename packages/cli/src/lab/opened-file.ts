@@ -3,7 +3,7 @@ import { basename } from 'node:path'
 import { guessedFormat, HistoryError, readHistory } from '@quorate/core/checkers'
 import { decodeTraceFile } from '@quorate/core/experiments'
 import { decodeCounterexample, looksLikeCounterexample } from '@quorate/core/model-checker'
-import { plainReason } from '@quorate/engines/input/text-file'
+import { unreadableFile } from '@quorate/engines/input/text-file'
 import { historyText } from '@quorate/engines/linearizable/history-file'
 import { MemoryLimit } from '@quorate/engines/linearizable/memory-limit'
 import { UsageError } from '@quorate/engines/usage-error'
@@ -40,7 +40,7 @@ function bytesOf(path: string): Buffer {
     const { size } = statSync(path)
     if (size <= maxBytes) return readFileSync(path)
   } catch (error) {
-    throw new UsageError(`cannot read '${path}': ${plainReason(error)}`)
+    throw unreadableFile(path, error)
   }
   throw new UsageError(
     `${path} is too large for the browser, which opens ${maxBytes / 1e6} MB: use quorate replay`,

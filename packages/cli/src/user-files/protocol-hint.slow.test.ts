@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
-/** The protocols and systems are empty, since no command may load them. */
+/** Most of these are empty, since no command may load a file that it was not given. */
 const files = {
   'mine.ts': '',
   'My_Lock.mjs': '',
@@ -11,6 +11,7 @@ const files = {
   'my-raft/stages.ts': '',
   'store.system.ts': '',
   'billing/billing.system.ts': '',
+  'queue.mjs': 'export default { roles: {} }',
   'outage.yaml': 'protocol: mine\nnodes: 3\n',
 }
 
@@ -35,6 +36,17 @@ test.for([
   ['check store', 'To test your system, write quorate test ./store.system.ts'],
   ['test store', 'To test your system, write quorate test ./store.system.ts'],
   ['test billing', 'write quorate test ./billing/billing.system.ts'],
+  ['check billing', 'write quorate test ./billing/billing.system.ts'],
+  ['check ./queue.mjs', 'describes a system. To test it, write quorate test ./queue.mjs'],
+  ['test raft', 'To check the built-in protocol, write quorate check raft'],
+  ['test ./store.sytem.ts', '(Did you mean store.system.ts?)'],
+  ['check ./mime.ts', '(Did you mean mine.ts?)'],
+  ...['linearizable', 'transactions', 'replay'].map((name) => [
+    `${name} outgae.yaml`,
+    '(Did you mean outage.yaml?)',
+  ]),
+  ['run outgae.yaml', '(Did you mean outage.yaml?)'],
+  ['transactions outage.yaml --consistency-models read-commited', '(Did you mean read-committed?)'],
   ['chaos coin', `unknown protocol 'coin'. ${coin}`],
   ['compare bitcoin', 'The built-in protocol for bitcoin is nakamoto. To use the example bitcoin'],
   ['run ethereum', 'The built-in protocol for ethereum is gasper.'],

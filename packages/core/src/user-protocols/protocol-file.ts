@@ -13,6 +13,8 @@ export function registerProtocolFile(
 ): string {
   const protocol = declaredIn(exported)
   if (protocol === undefined) {
+    if ('roles' in Object(exported.default))
+      throw new RangeError(`${file} describes a system. To test it, write quorate test ${file}`)
     const example = 'export default defineProtocol({ name, family, shape, node })'
     throw new RangeError(`${file} exports no protocol: write ${example}`)
   }

@@ -5,6 +5,7 @@ import type { AnyNode, CheckWorld } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import type { SearchOptions } from '../check/search-choice.ts'
 import { UsageError } from '../usage-error.ts'
+import { fileHint } from '../user-files/file-hint.ts'
 import { exportsOf, loadProtocols } from '../user-files/user-protocol.ts'
 
 /** What the file `stages.ts` of an exercise exports besides its protocol. */
@@ -87,8 +88,11 @@ export async function loadExercise(
 ): Promise<Exercise> {
   const protocol = `${folder.replace(/[\\/]+$/, '')}/stages.ts`
   const advice = 'create an exercise with quorate new NAME --exercise raft'
-  if (!existsSync(protocol))
-    throw new UsageError(`${folder} is a folder without a file stages.ts: ${advice}`)
+  if (!existsSync(protocol)) {
+    const hint = fileHint(folder, 'protocol')
+    const remedy = hint === undefined ? `: ${advice}` : `. ${hint}`
+    throw new UsageError(`${folder} is a folder without a file stages.ts${remedy}`)
+  }
   await loadProtocols([protocol], notify)
   const exported = (await exportsOf(protocol)) as Partial<Exercise>
   const { stages, rules = [], explanations, describeNode } = exported

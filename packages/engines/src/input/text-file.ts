@@ -1,4 +1,6 @@
-import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
+import { didYouMean } from '@quorate/core/base/nearest-name'
 import { UsageError } from '../usage-error.ts'
 
 /** More than any useful file has: a network of 1,000 regions takes 7 MB. */
@@ -24,9 +26,28 @@ function readBytes(path: string): Uint8Array {
       statSync(path).size > maxFileBytes ? undefined : readAtMost(path, maxFileBytes + 1)
     if (bytes && bytes.length <= maxFileBytes) return bytes
   } catch (error) {
-    throw new UsageError(`cannot read '${path}': ${plainReason(error)}`)
+    throw unreadableFile(path, error)
   }
   throw new UsageError(`${path} is too large: such a file may have ${maxFileBytes / 1e6} MB`)
+}
+
+/** The error for a file that the user has named, and that cannot be read. */
+export function unreadableFile(path: string, error: unknown): UsageError {
+  return new UsageError(`cannot read '${path}': ${plainReason(error)}${similarFile(path)}`)
+}
+
+/** Suggests the file that a misspelt path may mean. */
+export function similarFile(path: string): string {
+  return existsSync(path) ? '' : didYouMean(basename(path), namesIn(dirname(path)))
+}
+
+/** The names in a folder, or none if it cannot be read. */
+export function namesIn(folder: string): string[] {
+  try {
+    return readdirSync(folder)
+  } catch {
+    return []
+  }
 }
 
 /** A pipe or a device has no size, and may have no end. */

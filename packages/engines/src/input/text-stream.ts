@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { UsageError } from '../usage-error.ts'
 import { isGzip, wideEncoding } from './file-signatures.ts'
-import { plainReason } from './text-file.ts'
+import { plainReason, similarFile } from './text-file.ts'
 
 const chunkSize = 2 ** 18
 
@@ -25,7 +25,7 @@ export async function* textPieces(path: string): AsyncGenerator<string> {
   } catch (error) {
     const isDamaged = (error as NodeJS.ErrnoException).code?.startsWith('Z_')
     const reason = isDamaged ? 'the gzip archive is damaged or cut off' : plainReason(error)
-    throw new UsageError(`cannot read '${path}': ${reason}`)
+    throw new UsageError(`cannot read '${path}': ${reason}${similarFile(path)}`)
   } finally {
     source.destroy()
   }

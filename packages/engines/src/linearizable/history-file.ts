@@ -2,7 +2,7 @@ import { statSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { readFileOrStdin } from '../input/file-or-stdin.ts'
 import { isGzip, wideEncoding } from '../input/file-signatures.ts'
-import { plainReason } from '../input/text-file.ts'
+import { unreadableFile } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
 import type { MemoryLimit } from './memory-limit.ts'
 
@@ -26,7 +26,7 @@ export async function historyText(path: string, memory: MemoryLimit): Promise<st
   } catch (error) {
     if (error instanceof UsageError) throw error
     if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(path)
-    throw new UsageError(`cannot read '${path}': ${plainReason(error)}`)
+    throw unreadableFile(path, error)
   }
 }
 

@@ -5,7 +5,7 @@ import { findSurvivor, type Survivor } from '@quorate/cluster/recovery/survivor'
 import { shellWord } from '@quorate/core/experiments'
 import { EtcdStore, ProtobufError, type StoreState } from '@quorate/core/machines/etcd'
 import { protocolNamed } from '@quorate/core/protocols'
-import { plainReason } from '../input/text-file.ts'
+import { unreadableFile } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
 import { readClusterSettings } from './cluster-folder.ts'
 import { maxSessionsOf } from './max-sessions.ts'
@@ -63,7 +63,7 @@ export async function readSurvivor(
     if (error instanceof LogDamageError) throw new UsageError(error.message)
     const { syscall, path = paths.join(', ') } = error as NodeJS.ErrnoException
     if (syscall === undefined) throw error
-    throw new UsageError(`cannot read '${path}': ${plainReason(error)}`)
+    throw unreadableFile(path, error)
   }
 }
 

@@ -1,5 +1,5 @@
-import { readdirSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
+import { namesIn } from '../input/text-file.ts'
 import { isFile } from './complete-specifier.ts'
 import { isSourceCode } from './file-kinds.ts'
 
@@ -32,12 +32,4 @@ function fileInAnyCase(path: string): string | undefined {
     .filter((name) => name.toLowerCase() === wanted)
     .map((name) => join(dirname(path), name))
     .find(isFile)
-}
-
-function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder)
-  } catch {
-    return []
-  }
 }

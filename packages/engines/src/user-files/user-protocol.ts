@@ -4,6 +4,7 @@ import { catalogue, variantNamed } from '@quorate/core/protocols'
 import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
 import { userProtocols } from '@quorate/core/user-protocols/registry'
 import { declarationWarnings } from '@quorate/core/user-protocols/unknown-keys'
+import { similarFile } from '../input/text-file.ts'
 import { jobCode } from '../job-code.ts'
 import { oneLine, UsageError, withUsageErrors } from '../usage-error.ts'
 import type { UnusedImports } from './build.ts'
@@ -78,7 +79,8 @@ export async function exportsOf(file: string, options: LoadOptions = {}): Promis
   const { query, unusedImports, notify } = options
   const { files } = jobCode()
   const first = files.get(file)
-  if (!first && !existsSync(file)) throw new UsageError(`there is no file ${file}`)
+  if (!first && !existsSync(file))
+    throw new UsageError(`there is no file ${file}${similarFile(file)}`)
   const realPath = first?.realPath ?? realpathSync(file)
   try {
     const copy = query && (await (await loadFile(realPath, unusedImports)).copy(query))

@@ -1,3 +1,4 @@
+import { didYouMean } from '../../base/nearest-name.ts'
 import { explainCycle } from './cycles/explain-cycle.ts'
 import { findCycles } from './cycles/find-cycles.ts'
 import { EventRecorder, type TransactionEvent } from './event-recorder.ts'
@@ -121,6 +122,6 @@ function knownModel(name: string): ConsistencyModel {
   const model = consistencyModelOf(name)
   if (model !== undefined) return model
   throw new RangeError(
-    `'${name}' is not a consistency model; expected one of ${decidedModels.join(', ')}`,
+    `'${name}' is not a consistency model; expected one of ${decidedModels.join(', ')}${didYouMean(name, decidedModels)}`,
   )
 }
