@@ -74,7 +74,7 @@ async function shrink(
 }
 
 /** @returns undefined if the program escapes, or the job is aborted */
-async function runPlan(
+export async function runPlan(
   runner: ProgramRunner,
   plan: TestPlan,
   job: Job,

@@ -9,12 +9,18 @@ import {
   type RunListeners,
   type Shrunk,
   type TestProperty,
+  type TestReport,
   type TestRun,
   testReportOf,
 } from '@quorate/core/user-systems/index'
-import { reportOfStoredPlan, worstVerdict } from '@quorate/core/user-systems/results/report'
+import {
+  kindsThatSucceeded,
+  mayBeStarved,
+  reportOfStoredPlan,
+  worstVerdict,
+} from '@quorate/core/user-systems/results/report'
 import type { Job } from '../job.ts'
-import { confirmAndShrink } from './confirm-and-shrink.ts'
+import { confirmAndShrink, runPlan } from './confirm-and-shrink.ts'
 import { runSeedsInThreads } from './parallel-seeds.ts'
 import type { ProgramRunner } from './program-runner.ts'
 import { type SeedResult, seedResultOf } from './seed-result.ts'
@@ -61,7 +67,9 @@ export async function runTests(
 ): Promise<TestOutcome> {
   const { job } = options
   const { signal } = job
-  const { seeds, shown } = await withResetsTried(runner, options, await runSeeds(runner, options))
+  const searched = await withResetsTried(runner, options, await runSeeds(runner, options))
+  const { seeds } = searched
+  const shown = searched.shown && unlessAborted(searched.shown, signal)
   const outcome = {
     isVirtual: runner.isVirtual,
     seeds,
@@ -73,6 +81,12 @@ export async function runTests(
   // A missed pass mark needs no replay, and a node that spins or floods would take as long again.
   if (violation.isNotShrinkable) return outcome
   return { ...outcome, ...(await confirmAndShrink(runner, shown, options)) }
+}
+
+function unlessAborted(shown: CheckedRun, signal: AbortSignal): CheckedRun {
+  if (shown.report.verdict !== 'held' || !signal.aborted) return shown
+  const detail = 'aborted before all seeds had run'
+  return withProperties(shown, [{ name: 'the test finishes', verdict: 'inconclusive', detail }])
 }
 
 /** Makes a function that tells the user of the first violation, since confirming and shrinking it may take minutes. */
@@ -124,10 +138,6 @@ async function runSeeds(runner: ProgramRunner, options: SessionOptions): Promise
     if (severityOf(worst) > shownSeverity) await runHere(seeds.indexOf(worst))
     if (seeds.at(-1)?.verdict === 'violated') break
   }
-  if (shown?.report.verdict === 'held' && job.signal.aborted) {
-    const detail = 'aborted before all seeds had run'
-    shown = withProperties(shown, [{ name: 'the test finishes', verdict: 'inconclusive', detail }])
-  }
   const unrepeated = seeds.find((one) => severityOf(one) > Math.max(0, shownSeverity))
   return { seeds, shown: shown && withProperties(shown, unrepeated ? [failureOf(unrepeated)] : []) }
 }
@@ -167,8 +177,21 @@ async function runSeed(
   const progress = (running: TestRun) => job.progress(() => which + progressText(running))
   const run = await runner.run(() => planOf(index, runner.isVirtual), listeners, progress)
   if (job.signal.aborted) return undefined
-  const report = isStoredPlan ? reportOfStoredPlan(run) : testReportOf(run)
+  const report = isStoredPlan ? await judgeStoredPlan(runner, run, job) : testReportOf(run)
+  if (job.signal.aborted) return undefined
   return { run, report, result: seedResultOf(run, report, startMs) }
+}
+
+/**
+ * A shrunk plan often keeps only one write, which its fault interrupts. That write cannot succeed, even after a fix. A
+ * run without the faults tells such a fix from one that has broken all writes.
+ */
+async function judgeStoredPlan(runner: ProgramRunner, run: TestRun, job: Job): Promise<TestReport> {
+  const report = reportOfStoredPlan(run)
+  if (!runner.isVirtual || !mayBeStarved(report)) return report
+  const withoutFaults = { ...run.plan, faults: [] }
+  const calm = await runPlan(runner, withoutFaults, job, 'running the plan without its faults')
+  return calm ? reportOfStoredPlan(run, kindsThatSucceeded(calm)) : report
 }
 
 /** A seed that failed in a thread still counts as failed if its second run holds or is interrupted. */

@@ -7,7 +7,6 @@ import { isAnswerAboutState } from '../harness/minority-outages.ts'
 import type { LostWrite } from '../harness/nemesis.ts'
 import type { TestSettings } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
-import { operationsOf } from '../history/operations.ts'
 import { propertyFinding, propertyResult } from '../history/properties.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
@@ -69,10 +68,16 @@ export interface TestReport extends Omit<WorkloadResult, 'properties'> {
 const maxExceptionsPerNode = 10
 
 export function testReportOf(run: TestRun): TestReport {
-  return reportOf(run, false)
+  return reportOf(run, undefined)
 }
 
-function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
+/** What is known about a plan that the user has stored. */
+interface StoredPlan {
+  /** The kinds of operation that succeed if the plan runs without its faults. */
+  readonly succeedWithoutFaults: ReadonlySet<string>
+}
+
+function reportOf(run: TestRun, stored: StoredPlan | undefined): TestReport {
   const { plan, failure, messageCounts, connections } = run
   const ofNodes = connections ? keepsRunning : followsProtocol
   // Probes fail until the cluster has recovered, which says nothing about its availability.
@@ -100,9 +105,9 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
         ...holderProperties(run),
         ...(run.holders && result.properties.length === 0
           ? []
-          : missingEvidence(result, isStoredPlan)),
+          : missingEvidence(result, stored !== undefined)),
         ...availability(timely, plan.settings),
-        ...(plan.settings.concurrency > 0 ? [eachFunctionSucceeds(run, timely, isStoredPlan)] : []),
+        ...(plan.settings.concurrency > 0 ? [eachFunctionSucceeds(run, timely, stored)] : []),
         ...runProperties(run),
         ...passMarks(plan.settings, messages.perOperation, result),
       ]
@@ -192,8 +197,11 @@ const eachKindSucceeds = 'each kind of operation succeeds at least once'
 const remedyForPlan = 'add requests to the plan, or run the test without --plan'
 
 /** A shrunk plan may need no request to fail. After a fix, it is judged by its faults and final operations alone. */
-export function reportOfStoredPlan(run: TestRun): TestReport {
-  const report = reportOf(run, true)
+export function reportOfStoredPlan(
+  run: TestRun,
+  succeedWithoutFaults: ReadonlySet<string> = new Set(),
+): TestReport {
+  const report = reportOf(run, { succeedWithoutFaults })
   if (run.plan.requests.length > 0 || firstViolation(report)) return report
   const ofWorkload = run.workload.check(run.clients.history, run.plan.settings).properties
   const needRequests = [
@@ -205,6 +213,19 @@ export function reportOfStoredPlan(run: TestRun): TestReport {
     ({ name, verdict }) => verdict !== 'inconclusive' || !needRequests.includes(name),
   )
   return { ...report, verdict: worstVerdict(properties), properties }
+}
+
+/** Whether the faults may have kept some kind of operation from ever succeeding. */
+export function mayBeStarved({ verdict, properties, faults }: TestReport): boolean {
+  const isUndecided = (one: TestProperty) =>
+    one.name === eachKindSucceeds && one.verdict === 'inconclusive'
+  return verdict === 'inconclusive' && faults.length > 0 && properties.some(isUndecided)
+}
+
+/** The kinds of operation that have succeeded in time. */
+export function kindsThatSucceeded({ clients }: TestRun): Set<string> {
+  const timely = withoutLateReplies(clients.history)
+  return new Set(timely.filter(({ type }) => type === 'ok').map(({ f }) => f))
 }
 
 /** Only the workload's properties are evidence: a node that merely acknowledges requests has all the others. */
@@ -230,15 +251,14 @@ function countsOf(events: readonly HistoryEvent[]): OperationCounts {
 function eachFunctionSucceeds(
   run: TestRun,
   timely: readonly HistoryEvent[],
-  isStoredPlan: boolean,
+  stored: StoredPlan | undefined,
 ): TestProperty {
   const name = eachKindSucceeds
   const byFunction = byFunctionOf(timely)
-  const remedy = (flags: string) => (isStoredPlan ? remedyForPlan : `raise ${flags}`)
+  const remedy = (flags: string) => (stored ? remedyForPlan : `raise ${flags}`)
   if (byFunction.size === 0)
     return { name, verdict: 'inconclusive', detail: `no operation was invoked; ${remedy('--for')}` }
-  const mayExcuse = isStoredPlan && timely.some(({ type }) => type === 'ok')
-  const excused: string[] = []
+  const onlyWithoutFaults: string[] = []
   for (const [f, events] of byFunction) {
     const { ok, invoked } = countsOf(events)
     const last = events.at(-1)
@@ -247,8 +267,8 @@ function eachFunctionSucceeds(
     const detail = `none of ${invoked} ${f} operations succeeded${isLate ? ' in time' : ''}; the last one, on ${last.node}, ended with ${last.error}`
     const isRejected =
       last.code === errorCodes['not-supported'] || last.code === errorCodes['malformed-request']
-    if (mayExcuse && !isRejected && hadNoChance(events, run)) {
-      excused.push(f)
+    if (!isRejected && stored?.succeedWithoutFaults.has(f)) {
+      onlyWithoutFaults.push(f)
       continue
     }
     const { length: answered } = events.filter(isAnswerAboutState)
@@ -269,25 +289,12 @@ function eachFunctionSucceeds(
       isNotShrinkable: true,
     }
   }
-  const { count, text } = examined(byFunction.size - excused.length, 'kind')
+  const { count, text } = examined(byFunction.size, 'kind')
   const except =
-    excused.length === 0 ? '' : `; the plan gives ${listText(excused)} no chance to succeed`
+    onlyWithoutFaults.length === 0
+      ? ''
+      : `; ${listText(onlyWithoutFaults)} only in a run without the faults`
   return { ...propertyResult(name, { count, text: text + except }), needsOneSeed: true }
-}
-
-/**
- * Whether each of these operations met a fault, or was refused because of what its key held. A shrunk plan often keeps
- * only one write, which its fault interrupts. That write cannot succeed, even after a fix.
- */
-function hadNoChance(events: readonly HistoryEvent[], { nemesis }: TestRun): boolean {
-  return operationsOf(events).every(
-    ({ invocation, completion }) =>
-      isAnswerAboutState(completion) ||
-      !nemesis.calmSpans.some(
-        ({ fromMicros, toMicros }) =>
-          fromMicros <= invocation.timeMicros && completion.timeMicros < toMicros,
-      ),
-  )
 }
 
 function availability(

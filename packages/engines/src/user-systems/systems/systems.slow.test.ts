@@ -1,9 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { runJob } from '../../job.ts'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
 import { planText } from '../plan-file.ts'
-import { test as testProgram } from '../test.ts'
+import { testProgram as runTest, test as testProgram } from '../test.ts'
 import type { TestResult } from '../test-document.ts'
 import type { TestOptions } from '../test-options.ts'
 import { plansOf } from '../test-plans.ts'
@@ -104,27 +105,47 @@ describe('a power loss', () => {
 describe('a stored plan whose only write cannot succeed', () => {
   const fault = ['kill:0@1s+1s']
 
-  /** Runs a plan with that fault, and with one `add` at this time. */
-  async function runWithAddAt(system: string, atMicros: number): Promise<TestResult> {
+  /** Runs a plan with that fault, and with one `add` while the server is down. */
+  async function runWithOneAdd(system: string): Promise<TestResult> {
     const planOf = await plansOf({ system, fault, for: '4s' }, await loadSystem(system))
-    const requests = [{ atMicros, client: 0, f: 'add', value: {} }]
+    const requests = [{ atMicros: 1_500_000, client: 0, f: 'add', value: {} }]
     const plan = join(temporaryFolder(), 'plan.json')
     writeFileSync(plan, planText({ ...planOf(0, true), requests }))
     return await testProgram({ system, plan, runs: 1 })
   }
 
-  test('holds if its fault hits the write, and says so', async () => {
-    const { verdict, properties } = await runWithAddAt(counter(), 1_500_000)
+  test('holds if the write succeeds without the fault, and says so', async () => {
+    const { verdict, properties } = await runWithOneAdd(counter())
     expect(verdict).toBe('held')
-    expect(JSON.stringify(properties)).toContain('the plan gives add no chance to succeed')
+    expect(JSON.stringify(properties)).toContain('add only in a run without the faults')
   })
 
-  test('is inconclusive if the write fails after the fault, and advises no refused flag', async () => {
+  test('is inconclusive if the write always fails, and advises no refused flag', async () => {
     const system = counter({ handle: "if (request.url === '/add') return request.destroy()" })
-    const { verdict, properties } = await runWithAddAt(system, 3_500_000)
+    const { verdict, properties } = await runWithOneAdd(system)
     expect(verdict).toBe('inconclusive')
     expect(properties.find((one) => one.verdict === verdict)?.detail).toMatch(/without --plan$/)
   })
+})
+
+test('a search that is aborted during its further run with resets does not hold', async () => {
+  // Seed 14 draws no reset, so the server's second start belongs to that run.
+  const aborter = new AbortController()
+  let starts = 0
+  const members = "faults: ['partition', 'reset']"
+  const logged = (_: string, text: string) => {
+    if (text.includes('started') && ++starts === 2) aborter.abort()
+  }
+  const system = counter({
+    members,
+    handle: "if (!globalThis.said) console.log((globalThis.said = 'started'))",
+  })
+  const caller = { replayOf: String, listeners: { logged } }
+  const { tested } = await runJob({ signal: aborter.signal }, async (job) => ({
+    tested: await runTest({ system, seed: 14, runs: 1, for: '4s' }, caller, job),
+  }))
+  expect(tested?.finding.seeds).toMatchObject([{ verdict: 'held' }])
+  expect(tested?.finding.shown.report.verdict).toBe('inconclusive')
 })
 
 test('a reply after the timeout is not reported as a failure', async () => {
