@@ -47,6 +47,10 @@ test.for([
   ]),
   ['run outgae.yaml', '(Did you mean outage.yaml?)'],
   ['transactions outage.yaml --consistency-models read-commited', '(Did you mean read-committed?)'],
+  [
+    'test -w txn-list-append --bin mine.ts --consistency-models read-commited',
+    '(Did you mean read-committed?)',
+  ],
   ['chaos coin', `unknown protocol 'coin'. ${coin}`],
   ['compare bitcoin', 'The built-in protocol for bitcoin is nakamoto. To use the example bitcoin'],
   ['run ethereum', 'The built-in protocol for ethereum is gasper.'],

@@ -1,6 +1,5 @@
-import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
-import { basename, dirname } from 'node:path'
-import { didYouMean } from '@quorate/core/base/nearest-name'
+import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
+import { similarFile } from '../similar-file.ts'
 import { UsageError } from '../usage-error.ts'
 
 /** More than any useful file has: a network of 1,000 regions takes 7 MB. */
@@ -34,20 +33,6 @@ function readBytes(path: string): Uint8Array {
 /** The error for a file that the user has named, and that cannot be read. */
 export function unreadableFile(path: string, error: unknown): UsageError {
   return new UsageError(`cannot read '${path}': ${plainReason(error)}${similarFile(path)}`)
-}
-
-/** Suggests the file that a misspelt path may mean. */
-export function similarFile(path: string): string {
-  return existsSync(path) ? '' : didYouMean(basename(path), namesIn(dirname(path)))
-}
-
-/** The names in a folder, or none if it cannot be read. */
-export function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder)
-  } catch {
-    return []
-  }
 }
 
 /** A pipe or a device has no size, and may have no end. */

@@ -2,9 +2,10 @@ import { isUtf8 } from 'node:buffer'
 import { createReadStream } from 'node:fs'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
+import { similarFile } from '../similar-file.ts'
 import { UsageError } from '../usage-error.ts'
 import { isGzip, wideEncoding } from './file-signatures.ts'
-import { plainReason, similarFile } from './text-file.ts'
+import { plainReason } from './text-file.ts'
 
 const chunkSize = 2 ** 18
 

@@ -20,8 +20,8 @@ const eventLine =
 /** Lines that look like an event of a client, but are not valid. Skipping one would lose an event. */
 const nearlyEvents = [
   /(?:^|\bjepsen\.util\b.*)\s*\b\d+\s+:[a-zA-Z]\S*(?:\s|$)/,
-  // The type is unknown, or a colon is missing.
-  /(?:^|\s)\d+\s+(?::[a-z]\S*|invoke|ok|fail|info)\s+:?(?:read|write|cas|get|put|append|delete|txn)(?:\s|$)/,
+  // The type is unknown, or a colon is missing. `0 :f :txn` is part of an EDN map instead.
+  /(?:^|\s)\d+\s+(?::(?!f\s)[a-z]\S*|invoke|ok|fail|info)\s+:?(?:read|write|cas|get|put|append|delete|txn)(?:\s|$)/,
   // The process is not a number.
   /\S(?<!:type)\s+:(?:invoke|ok|fail)\s+:[a-z]/,
   // The line is cut off after the type.

@@ -147,6 +147,7 @@ test.each([
   ['log: 0 :invoke :txn []\nlog: 0 ok :txn []', /^line 2: .* is not an event/],
   ['log: 0 :invoke :txn []\nlog: 0 :okay :txn []', /^line 2: .* is not an event/],
   ['log: 0 :invoke :txn []\nlog: 0 :ok txn []', /^line 2: .* is not an event/],
+  ['run 3\n{:type :ok :process 0 :f :txn :value []}', /^line 1 has "run 3"; expected an event/],
   ['run 3\n{:process 0 :type :info :f :txn}', /^line 1 has "run 3"; expected an event/],
 ])('%j is refused with %s', (text, message) => {
   expect(() => read(text)).toThrow(message)

@@ -1,3 +1,4 @@
+import { didYouMean } from '../../../base/nearest-name.ts'
 import { secondsText } from '../../../base/quantity.ts'
 import {
   type AnomalyExample,
@@ -75,7 +76,9 @@ function checkModelNames(names: readonly string[]): void {
   const unknown = names.find((name) => consistencyModelOf(name) === undefined)
   if (unknown === undefined) return
   const known = decidedModels.join(', ')
-  throw new RangeError(`--consistency-models ${unknown}: must be one of ${known}`)
+  throw new RangeError(
+    `--consistency-models ${unknown}: must be one of ${known}${didYouMean(unknown, decidedModels)}`,
+  )
 }
 
 function isolation(report: TransactionReport, history: readonly HistoryEvent[]): PropertyResult {
