@@ -18,7 +18,13 @@ const bookFolders = 'packages/lab/src/book/{chapters,landing}'
  * Many slow tests wait for timeouts and other processes, so it takes four workers to keep two cores busy.
  * Vitest needs a separate group for another number of workers.
  */
-const slowOptions: ProjectConfig = { maxWorkers: 4, sequence: { groupOrder: 1 } }
+const slowOptions: ProjectConfig = {
+  maxWorkers: 4,
+  sequence: { groupOrder: 1 },
+  // A search that takes 90 s alone may get only a quarter of the machine here.
+  testTimeout: 15 * minuteMs,
+  hookTimeout: 15 * minuteMs,
+}
 
 const defaults: ProjectConfig = {
   setupFiles: ['tests/setup/each-file.ts'],
@@ -91,6 +97,7 @@ export default defineConfig({
       }),
       ...tier('long', '*.long.test.ts', {
         testTimeout: 20 * minuteMs,
+        hookTimeout: 20 * minuteMs,
         sequence: { groupOrder: 2 },
       }),
     ],

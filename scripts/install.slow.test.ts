@@ -14,33 +14,29 @@ const packed = packBeforeAll()
 const newProject = installBeforeAll(packed, { node: hasVersions ? nodeOf('24') : process.execPath })
 
 // `install.long.test.ts` has the other versions.
-describe.runIf(hasVersions)(
-  'on other versions (needs Node.js 20 to 24 and npm 12)',
-  { timeout: 600_000 },
-  () => {
-    test('the starters run in a new project with Node.js 24', async () => {
-      const project = newProject()
-      await expectVersion(project, 'node', '24')
-      await runStarters(project)
-    })
+describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 12)', () => {
+  test('the starters run in a new project with Node.js 24', async () => {
+    const project = newProject()
+    await expectVersion(project, 'node', '24')
+    await runStarters(project)
+  })
 
-    test('the package is a command and a library on Node.js 24', async () => {
-      await usePackage(newProject())
-    })
+  test('the package is a command and a library on Node.js 24', async () => {
+    await usePackage(newProject())
+  })
 
-    test('a new protocol is checked on the oldest Node.js', async () => {
-      const project = await projectWith([packed()], { node: nodeOf('20.19') })
-      await expectVersion(project, 'node', '20.19')
-      await project.run('quorate', ['new', 'my-protocol'])
-      expect(await project.run('quorate', ['check', './my-protocol.ts'])).toMatchObject({
-        exitCode: 1,
-        stdout: expect.stringMatching(/agreement/i),
-      })
+  test('a new protocol is checked on the oldest Node.js', async () => {
+    const project = await projectWith([packed()], { node: nodeOf('20.19') })
+    await expectVersion(project, 'node', '20.19')
+    await project.run('quorate', ['new', 'my-protocol'])
+    expect(await project.run('quorate', ['check', './my-protocol.ts'])).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringMatching(/agreement/i),
     })
-  },
-)
+  })
+})
 
-describe('in a test suite', { timeout: 300_000 }, () => testWithRunners(newProject))
+describe('in a test suite', () => testWithRunners(newProject))
 
 test.for(['README.md', 'docs/install.md'])('%s installs the file that npm packs', (page) => {
   const named = readFileSync(join(root, page), 'utf8').match(/quorate-[\d.]+tgz/g)
@@ -82,24 +78,20 @@ test('the packed manifest has no script that a package manager would run or warn
   ).toEqual([])
 })
 
-test.runIf(hasWindowsNode)(
-  'it runs on Node.js for Windows (needs Wine and node.exe)',
-  { timeout: 600_000 },
-  async () => {
-    expect(await useUnderWine(newProject())).toEqual([
-      'ok run',
-      'ok compare',
-      'ok check',
-      'ok lab',
-      'ok store',
-      'ok up',
-      'ok replica',
-      'ok bitcoin',
-      'ok test',
-      'ok test a system',
-    ])
-  },
-)
+test.runIf(hasWindowsNode)('it runs on Node.js for Windows (needs Wine and node.exe)', async () => {
+  expect(await useUnderWine(newProject())).toEqual([
+    'ok run',
+    'ok compare',
+    'ok check',
+    'ok lab',
+    'ok store',
+    'ok up',
+    'ok replica',
+    'ok bitcoin',
+    'ok test',
+    'ok test a system',
+  ])
+})
 
 test('Jest can require every entry point except that of the cluster', () => {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))

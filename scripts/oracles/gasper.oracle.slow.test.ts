@@ -6,7 +6,6 @@ import { firstDifference } from './gasper-replay.ts'
 import { isInstalled, recordingsOf } from './gasper-specification.ts'
 
 const hint = isInstalled() ? '' : ' (skipped: run `npm run oracle -- gasper --install`)'
-const timeout = 300_000
 
 /** The third random history has an inactivity leak. `npm run oracle -- gasper` runs all cases. */
 const cases = [
@@ -31,11 +30,11 @@ function withoutDuties(Node: typeof ForkChoice): typeof ForkChoice {
 describe.runIf(isInstalled())(`Ethereum’s executable specification${hint}`, () => {
   const recordings = () => [...recordingsOf(cases).values()].flat()
 
-  test('agrees with the store after every call', { timeout }, () => {
+  test('agrees with the store after every call', () => {
     expect(recordings().map((one) => firstDifference(one))).toEqual(cases.map(() => undefined))
   })
 
-  test('disagrees with each planted bug of the fork choice', { timeout }, () => {
+  test('disagrees with each planted bug of the fork choice', () => {
     const unnoticed = gasperMutants
       .filter(({ name }) => !bugsOfValidators.includes(name))
       // The recordings have no forged signatures.

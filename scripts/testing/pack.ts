@@ -15,7 +15,6 @@ export function packBeforeAll(): () => string {
     })
     packed = join(folder, stdout.trim())
     return () => rmSync(folder, { recursive: true, force: true })
-    // Packing builds everything, which can take three minutes beside other tests.
-  }, 600_000)
+  })
   return () => packed
 }

@@ -51,7 +51,7 @@ export function installBeforeAll(packed: () => string, toolchain: Toolchain): ()
     original = mkdtempSync(join(tmpdir(), 'quorate-installed-'))
     await install(projectIn(original, toolchain), [packed()])
     return () => rmSync(original, { recursive: true, force: true })
-  }, 600_000)
+  })
   return () => {
     const folder = temporaryFolder()
     cpSync(original, folder, { recursive: true, verbatimSymlinks: true })

@@ -35,10 +35,7 @@ test('the history accepts only its prefixes, with or without unanswered writes',
   ).not.toContain(true)
 })
 
-/** A guard against a hang. A sweep waits for many elections, which a busy machine delays. */
-const timeout = 10 * 60_000
-
-test('a short sweep finds nothing', { timeout }, async () => {
+test('a short sweep finds nothing', async () => {
   const { hasFindings, report } = await runSweep('--cases 600')
   expect(report).toMatch(/^0 findings in \d+ cases/)
   for (const use of ['start', 'recover', 'back up', 'interrupt']) expect(report).toContain(use)
@@ -59,7 +56,7 @@ test.for([
     'log-N',
     'intact data is kept',
   ],
-] as const)('the sweep finds the bug: %s', { timeout }, async ([bug, cluster, file, property]) => {
+] as const)('the sweep finds the bug: %s', async ([bug, cluster, file, property]) => {
   const flags = `--cases 5000 --cluster ${cluster} --file ${file} --until ${property.split(' ')[0]}`
   const { hasFindings, report } = await runSweep(flags, bug)
   expect(report).toContain(`\n${property}: `)

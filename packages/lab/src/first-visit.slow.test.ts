@@ -46,7 +46,7 @@ async function hold({ page }: Visitor, files: RegExp): Promise<() => void> {
   return release
 }
 
-describe.skipIf(!chromiumFound)(`a first visit${unlessFound}`, { timeout: 600_000 }, () => {
+describe.skipIf(!chromiumFound)(`a first visit${unlessFound}`, () => {
   const lab = labInBrowser()
   const open = (address = '') => lab.open(address, 'keyboard', laptop)
 

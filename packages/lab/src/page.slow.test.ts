@@ -13,7 +13,7 @@ import type { Visitor } from './testing/visitor.ts'
 
 if (!chromiumFound) console.warn(`The tests of the page in a browser are left out${unlessFound}.`)
 
-describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout: 600_000 }, () => {
+describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
   const lab = labInBrowser()
   const { newPage, open, go } = lab
 

@@ -13,7 +13,7 @@ describe.skipIf(withoutElectrum !== '')(`Debian's Electrum${withoutElectrum}`, (
     regtest = await Regtest.start({ seed: 'electrum' })
     await regtest.mine(101)
     wallet = await DebianWallet.start(regtest.electrumPort)
-  }, 60_000)
+  })
   afterAll(async () => {
     await wallet?.stop()
     await regtest.stop()
@@ -44,5 +44,5 @@ describe.skipIf(withoutElectrum !== '')(`Debian's Electrum${withoutElectrum}`, (
     await expect.poll(async () => await confirmations(id), polling).toBe(0)
     await regtest.mine()
     await expect.poll(async () => await confirmations(id), polling).toBe(1)
-  }, 120_000)
+  })
 })

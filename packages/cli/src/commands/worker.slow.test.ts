@@ -20,9 +20,6 @@ import {
   temporaryFolder,
 } from '../testing/command.ts'
 
-/** These tests start and kill processes in sequence, which is slow on a busy machine. */
-const timeoutMs = 180_000
-
 const brief = ['--for', '5s', '--clients', '2', '--think-time', '50ms']
 const swept = ['sweep', 'raft', ...brief, '--vary', 'nodes=3,5', '--runs', '60', '--json']
 
@@ -76,7 +73,7 @@ function clientOf({ url }: RedisServer): Redis {
   return client
 }
 
-describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: timeoutMs }, () => {
+describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, () => {
   test('matches a local sweep, even if one worker is killed and another joins late', async () => {
     const server = await RedisServer.started()
     const folder = temporaryFolder()
@@ -176,7 +173,7 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: ti
   })
 })
 
-describe.skipIf(!redisFound)(`a check over workers${unlessRedis}`, { timeout: timeoutMs }, () => {
+describe.skipIf(!redisFound)(`a check over workers${unlessRedis}`, () => {
   const dbft = fileURLToPath(new URL('../../../../bench/bugs/tuning/dbft.ts', import.meta.url))
   const deepSearch = (protocol: string) => ['check', protocol, '--search', 'deep', '--json']
 
@@ -233,7 +230,7 @@ describe.skipIf(!redisFound)(`a check over workers${unlessRedis}`, { timeout: ti
 
 describe.skipIf(!redisFound)(
   `a worker whose code changes${unlessRedis}`,
-  { timeout: timeoutMs },
+
   () => {
     test('gives its trial back and exits, if its copy of the protocol was edited', async () => {
       const { url } = await RedisServer.started('secret')

@@ -37,7 +37,7 @@ beforeAll(async () => {
     .filter((line) => line !== '')
   const starts = [0, ...[...head.matchAll(/(?<= {2})\S/g)].map(({ index }) => index)]
   table = lines.map((line) => starts.map((start, i) => line.slice(start, starts[i + 1]).trim()))
-}, 120_000)
+})
 
 function cellOf(row: keyof typeof labels, protocol: string): string {
   const column = 1 + protocols.indexOf(protocol)

@@ -31,7 +31,7 @@ ${up}${kill.replace('sleep 10', agreeAt(12))}`)
   const output = printed.join('\n')
   expect(output).toContain(starter)
   for (const line of blocksOf('text').join('').trimEnd().split('\n')) expect(output).toContain(line)
-}, 400_000)
+})
 
 /** Chance decides the heights and which side wins, and the test has other ports than a reader. */
 const withoutChance = (text: string) =>
@@ -63,4 +63,4 @@ ${commands}grep -h 'a reorg undid final blocks' quorate-data/*.log`)
   const { undoneFinalBlocks, forkHeight, oldHead, newHead } = JSON.parse(printed.at(-1) as string)
   expect(undoneFinalBlocks).toBeGreaterThan(0)
   expect(forkHeight).toBeLessThan(Math.min(oldHead.height, newHead.height))
-}, 400_000)
+})

@@ -217,7 +217,7 @@ test('the job queue loses no job through a crash, a canary, an upgrade, new mach
       .poll(async () => (await instances.status(n)).machine?.agreement, patiently)
       .toBe('agreed')
   expect(instances.stderr).not.toMatch(/differ/)
-}, 400_000)
+})
 
 test("the example's own test passes", async () => {
   const { stdout } = await promisify(execFile)(

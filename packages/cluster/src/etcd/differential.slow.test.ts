@@ -152,7 +152,6 @@ describe.skipIf(!installedEtcdVersion()?.startsWith('3.6.'))(
         await compareWatches()
         expect(events).toBeGreaterThan(0)
       },
-      900_000,
     )
 
     test('random changes to users and roles give the same permissions', async () => {

@@ -67,7 +67,6 @@ test.skipIf(version === undefined)(
     expect((await namesIn(kube, secrets, 0)).flat()).toHaveLength(40)
     expect(await watchList()).toEqual([...added('abcd'), 'BOOKMARK'])
   },
-  400_000,
 )
 
 /** How many consistent lists of ConfigMaps the watch cache has answered. */

@@ -220,7 +220,7 @@ test('a crash at any operation neither loses confirmed records nor creates new o
     }),
     { numRuns: 100 },
   )
-}, 300_000)
+})
 
 async function appendUntilCut(log: ListLog, steps: string[][]): Promise<void> {
   for (const records of steps) {

@@ -26,4 +26,4 @@ test('Multi-Paxos runs as processes too, and killing all at once loses nothing a
   const client = clientOf()
   onTestFinished(() => client.close())
   await writers.check(client)
-}, 120_000)
+})

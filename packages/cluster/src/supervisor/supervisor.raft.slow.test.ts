@@ -173,7 +173,7 @@ test('repeatedly killing all nodes at once loses nothing that was acknowledged',
   const files = cluster.nodes.flatMap((node) => readdirSync(cluster.directoryOf(node)))
   expect(files).toContainEqual(expect.stringMatching(/^checkpoint-\d+$/))
   await writers.check(clientOf(cluster))
-}, 300_000)
+})
 
 test('no node outlives the process that started it', async () => {
   const module = new URL('./supervisor.ts', import.meta.url).href

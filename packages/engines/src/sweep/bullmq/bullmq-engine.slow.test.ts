@@ -124,7 +124,7 @@ function resultsIn(file: string): number {
   return existsSync(file) ? readFileSync(file, 'utf8').split('\n').length - 2 : 0
 }
 
-describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 180_000 }, () => {
+describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, () => {
   test.concurrent('matches the local report, shrinks failures, and leaves nothing on the server', async ({
     expect,
   }) => {

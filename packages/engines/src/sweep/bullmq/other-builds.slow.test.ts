@@ -34,42 +34,40 @@ async function leaveResult(
   return id.hash
 }
 
-describe
-  .skipIf(!redisFound)
-  .concurrent(`a sweep on Redis${unlessRedis}`, { timeout: 120_000 }, () => {
-    test('deletes the results that a killed command with another build has left', async (context) => {
-      const { expect } = context
-      const redis = await SweepOverRedis.started(context)
-      const stale = await leaveResult(redis)
-      // A worker for one sweep does not end because of a queue that nobody waits for.
-      void redis.work(build, redis.plan.hash)
-      const afterOtherBuild = await redis.sweep()
-      expect(await redis.client.keys(`*${stale}*`)).toEqual([])
-      expect(await redis.sweep()).toEqual(afterOtherBuild)
-    })
-
-    test('refuses a result in its own queue that names another build, and deletes it', async (context) => {
-      const redis = await SweepOverRedis.started(context)
-      await leaveResult(redis, build, oldBuild)
-      await context
-        .expect(redis.sweep())
-        .rejects.toThrow('a worker sent a result of 1.0.0+old, not of 1.0.0+new')
-      context.expect(await redis.client.keys('*')).toEqual([])
-    })
-
-    test('leaves the queue of a live command with another build, which hears why a worker skips it', async (context) => {
-      const { expect } = context
-      const redis = await SweepOverRedis.started(context)
-      void redis.sweep(oldBuild)
-      const waiting = await redis.key('*:wait')
-      void redis.work()
-      expect((await redis.sweep()).doneRuns).toBe(3)
-      expect(await redis.client.llen(waiting)).toBe(3)
-      expect(await redis.notice('skips')).toMatch(
-        /^A worker on .* skips this sweep, which needs quorate 1\.0\.0\+old, and this worker is 1\.0\.0\+new/,
-      )
-      await expect(redis.work({ id: '2.0.0', files: [] }, redis.plan.hash)).rejects.toThrow(
-        `sweep ${redis.plan.hash} needs quorate 1.0.0+old, and this worker is 2.0.0`,
-      )
-    })
+describe.skipIf(!redisFound).concurrent(`a sweep on Redis${unlessRedis}`, () => {
+  test('deletes the results that a killed command with another build has left', async (context) => {
+    const { expect } = context
+    const redis = await SweepOverRedis.started(context)
+    const stale = await leaveResult(redis)
+    // A worker for one sweep does not end because of a queue that nobody waits for.
+    void redis.work(build, redis.plan.hash)
+    const afterOtherBuild = await redis.sweep()
+    expect(await redis.client.keys(`*${stale}*`)).toEqual([])
+    expect(await redis.sweep()).toEqual(afterOtherBuild)
   })
+
+  test('refuses a result in its own queue that names another build, and deletes it', async (context) => {
+    const redis = await SweepOverRedis.started(context)
+    await leaveResult(redis, build, oldBuild)
+    await context
+      .expect(redis.sweep())
+      .rejects.toThrow('a worker sent a result of 1.0.0+old, not of 1.0.0+new')
+    context.expect(await redis.client.keys('*')).toEqual([])
+  })
+
+  test('leaves the queue of a live command with another build, which hears why a worker skips it', async (context) => {
+    const { expect } = context
+    const redis = await SweepOverRedis.started(context)
+    void redis.sweep(oldBuild)
+    const waiting = await redis.key('*:wait')
+    void redis.work()
+    expect((await redis.sweep()).doneRuns).toBe(3)
+    expect(await redis.client.llen(waiting)).toBe(3)
+    expect(await redis.notice('skips')).toMatch(
+      /^A worker on .* skips this sweep, which needs quorate 1\.0\.0\+old, and this worker is 1\.0\.0\+new/,
+    )
+    await expect(redis.work({ id: '2.0.0', files: [] }, redis.plan.hash)).rejects.toThrow(
+      `sweep ${redis.plan.hash} needs quorate 1.0.0+old, and this worker is 2.0.0`,
+    )
+  })
+})
