@@ -86,7 +86,9 @@ test('--since finds an uncommitted break, and --failed repeats its stage until i
   write(bitcoinSource, 'export const answer = 2')
   const broken = ci('--since', 'HEAD')
   expect(broken).toMatchObject(ending(1, '0 passed, 1 failed'))
-  expect(broken.stdout).toContain('answer.test.js: the answer is 1\nNot passed: bitcoin.')
+  expect(broken.stdout).toContain(
+    'answer.test.js: the answer is 1\n  expected 2 to be 1 // Object.is equality\nNot passed: bitcoin.',
+  )
   expect(broken.stderr).toContain('expected 2 to be 1')
 
   expect(ci('lab')).toMatchObject(ending(0, '1 passed, 0 failed, 1 skipped'))

@@ -75,5 +75,7 @@ function testOf(test: TestCase): Test {
   for (let suite = test.parent; suite.type === 'suite'; suite = suite.parent) {
     ancestorTitles.unshift(suite.name)
   }
-  return { status: test.result().state, title: test.name, ancestorTitles }
+  const { state, errors } = test.result()
+  const error = errors?.[0]?.message?.split('\n')[0]
+  return { status: state, title: test.name, ancestorTitles, error }
 }

@@ -69,7 +69,9 @@ function resultsOfFile(
   const tests = report.tests
   const passed = tests.filter(({ status }) => status === 'passed').length
   if (report.status === 'failed') {
-    const titles = tests.filter(({ status }) => status === 'failed').map(({ title }) => title)
+    const titles = tests
+      .filter(({ status }) => status === 'failed')
+      .map(({ title, error }) => (error ? `${title}\n  ${error}` : title))
     const texts = titles.length > 0 ? titles : ['failed outside its tests']
     return { passed, skipped: tests.length - passed - titles.length, failures: texts.map(failure) }
   }

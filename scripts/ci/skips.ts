@@ -6,6 +6,8 @@ export interface Test {
   readonly status: string
   readonly title: string
   readonly ancestorTitles: readonly string[]
+  /** The first line of a failed test's error. */
+  readonly error?: string | undefined
 }
 
 export interface Skip {
