@@ -45,6 +45,7 @@ test.for([
     `${name} outgae.yaml`,
     '(Did you mean outage.yaml?)',
   ]),
+  ['restore outgae.yaml', '(Did you mean outage.yaml?)'],
   ['run outgae.yaml', '(Did you mean outage.yaml?)'],
   ['transactions outage.yaml --consistency-models read-commited', '(Did you mean read-committed?)'],
   [

@@ -31,8 +31,8 @@ function readBytes(path: string): Uint8Array {
 }
 
 /** The error for a file that the user has named, and that cannot be read. */
-export function unreadableFile(path: string, error: unknown): UsageError {
-  return new UsageError(`cannot read '${path}': ${plainReason(error)}${similarFile(path)}`)
+export function unreadableFile(path: string, error: unknown, advice = ''): UsageError {
+  return new UsageError(`cannot read '${path}': ${plainReason(error)}${advice}${similarFile(path)}`)
 }
 
 /** A pipe or a device has no size, and may have no end. */

@@ -2,10 +2,8 @@ import { isUtf8 } from 'node:buffer'
 import { createReadStream } from 'node:fs'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { similarFile } from '../similar-file.ts'
-import { UsageError } from '../usage-error.ts'
 import { isGzip, wideEncoding } from './file-signatures.ts'
-import { plainReason } from './text-file.ts'
+import { unreadableFile } from './text-file.ts'
 
 const chunkSize = 2 ** 18
 
@@ -25,8 +23,7 @@ export async function* textPieces(path: string): AsyncGenerator<string> {
     yield* encoding === undefined ? narrowText(plain.chunks) : wideText(plain.chunks, encoding)
   } catch (error) {
     const isDamaged = (error as NodeJS.ErrnoException).code?.startsWith('Z_')
-    const reason = isDamaged ? 'the gzip archive is damaged or cut off' : plainReason(error)
-    throw new UsageError(`cannot read '${path}': ${reason}${similarFile(path)}`)
+    throw unreadableFile(path, isDamaged ? 'the gzip archive is damaged or cut off' : error)
   } finally {
     source.destroy()
   }

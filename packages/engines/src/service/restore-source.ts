@@ -10,7 +10,7 @@ import {
   type ImportOptions,
   importEtcdSnapshot,
 } from '../etcd-snapshot/import-snapshot.ts'
-import { plainReason } from '../input/text-file.ts'
+import { unreadableFile } from '../input/text-file.ts'
 import type { Job } from '../job.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -49,7 +49,7 @@ export async function readRestoreSource(
       code === 'EISDIR'
         ? `; for a data directory, run 'quorate recover ${shellWord(path)}', or for one of etcd, restore its member/snap/db`
         : ''
-    throw new UsageError(`cannot read '${path}': ${plainReason(error)}${advice}`)
+    throw unreadableFile(path, error, advice)
   }
 }
 
