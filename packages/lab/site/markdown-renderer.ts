@@ -12,7 +12,7 @@ import { questionBlocks } from './question-blocks.ts'
 import { sectionQuestions } from './section-questions.ts'
 import { siteComments } from './site-comments.ts'
 
-highlighter.registerLanguage('sh', bash)
+highlighter.registerLanguage('bash', bash)
 highlighter.registerLanguage('ts', typescript)
 highlighter.registerAliases('js', { languageName: 'ts' })
 highlighter.registerLanguage('yaml', yaml)

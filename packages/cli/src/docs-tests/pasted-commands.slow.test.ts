@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers'
 import { shellWord } from '@quorate/core/experiments'
 import { describe, expect, test } from 'vitest'
 import { temporaryFolder } from '../testing/command.ts'
-import { allPages, promptedCommandsOf, shellBlocksOf } from '../testing/page-shell.ts'
+import { allPages, shellBlocksOf, unrunCommandsOf } from '../testing/page-shell.ts'
 
 const shells = { bash: ['--norc', '--noprofile', '-i'], zsh: ['-f', '-i'] }
 const hasZsh = spawnSync('zsh', ['--version']).status === 0
@@ -89,7 +89,7 @@ test.runIf(hasZsh)(
   'the manual’s commands get the same arguments in zsh as in bash (needs zsh)',
   async () => {
     for (const page of allPages().filter((path) => path.startsWith('docs/'))) {
-      const script = [...shellBlocksOf(page), ...promptedCommandsOf(page)].join('')
+      const script = [...shellBlocksOf(page), ...unrunCommandsOf(page)].join('')
       if (script === '') continue
       const [inBash, inZsh] = await Promise.all([paste('bash', script), paste('zsh', script)])
       expect.soft(comparable(inZsh), page).toEqual(comparable(inBash))

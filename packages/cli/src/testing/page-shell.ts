@@ -36,12 +36,12 @@ trap 'for file in */up.pid; do test ! -f $file || npx quorate down --data $(dirn
   return stdout.trimEnd().split('\n')
 }
 
-/** Returns the commands that a page shows after a `$` prompt. */
-export function promptedCommandsOf(page: string): string[] {
-  return textOf(page).match(/(?<=^\$ )(.*\\\n)*.*\n/gm) ?? []
+/** Returns the commands of a page that its tests do not run: those in a `bash` block, or after a `$` prompt. */
+export function unrunCommandsOf(page: string): string[] {
+  return textOf(page).match(/(?<=^```bash\n)[^`]*|(?<=^\$ )(.*\\\n)*.*\n/gm) ?? []
 }
 
-function textOf(page: string): string {
+export function textOf(page: string): string {
   return readFileSync(new URL(page, root), 'utf8')
 }
 
