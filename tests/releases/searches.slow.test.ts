@@ -7,6 +7,7 @@ import { projectOf } from './testing/released-files.ts'
 
 const noRetries = 'test -w broadcast --bin no-retries.mjs --node-count 3 --nemesis partition'
 const noErrorHandler = 'test ./no-error-handler.system.mjs --time-limit 10'
+const threeServers = 'test ./three-servers.system.mjs --no-shrink'
 
 const searches: [release: string, line: string, programs: string | undefined, bug: string][] = [
   ['0.1.0', 'check raft+two-votes-in-a-term', undefined, 'election safety'],
@@ -41,6 +42,18 @@ const searches: [release: string, line: string, programs: string | undefined, bu
   [
     '0.6.0',
     `${noErrorHandler} --seed 7 --test-count 4 --no-shrink`,
+    '0.6.0/programs',
+    'read ECONNRESET',
+  ],
+  [
+    '0.6.0',
+    `${threeServers} --time-limit 10 --seed 6 --test-count 1`,
+    '0.6.0/programs',
+    'read ECONNRESET',
+  ],
+  [
+    '0.6.0',
+    `${threeServers} --time-limit 4 --seed 10 --test-count 1`,
     '0.6.0/programs',
     'read ECONNRESET',
   ],

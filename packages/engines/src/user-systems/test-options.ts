@@ -158,7 +158,7 @@ export const defaultsWithBudget = {
 
 /** A request to a system costs more, since it crosses real HTTP parsers. Without a budget, its search has this many seeds. */
 const defaultsOfSystem = { for: '20s', rate: 10, shrinkSeconds: 120 } as const
-const seedsOfSystem = 30
+export const seedsOfSystem = 30
 
 /** Any edit of a program can change its timing, so a stored plan holds only if it does under this many seeds. */
 const schedulesPerPlan = 20

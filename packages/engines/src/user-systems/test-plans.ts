@@ -12,12 +12,18 @@ import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { checkGivenFaults, readPlan } from './plan-file.ts'
 import { seedOffset, shardIn } from './shard.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
-import { isSearch, primaryOptions, type TestOptions, withDefaults } from './test-options.ts'
+import {
+  isSearch,
+  primaryOptions,
+  seedsOfSystem,
+  type TestOptions,
+  withDefaults,
+} from './test-options.ts'
 import { settingsBesidePlan, settingsOf } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
 
-/** The plan of the run with this index. With `hasResets`, a search draws resets in it, if its faults allow them. */
-export type Plans = (index: number, isVirtual: boolean, hasResets?: boolean) => TestPlan
+/** The plan of the run with this index. With `hasLegacyResets`, a search draws its resets as 0.6 did. */
+export type Plans = (index: number, isVirtual: boolean, hasLegacyResets?: boolean) => TestPlan
 
 /** @throws UsageError for a plan or a workload that cannot be read. Bad settings are refused with the first plan. */
 export async function plansOf(written: TestOptions, system?: LoadedSystem): Promise<Plans> {
@@ -38,7 +44,7 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
       'the random fault reset applies only to a system, since other nodes have no connections: use partition, or --fault reset:1@5s to lose the messages in flight',
     )
   if (!system) await loadWorkload(workload)
-  return (index, isVirtual, hasResets) =>
+  return (index, isVirtual, hasLegacyResets) =>
     withUsageErrors(() => {
       const settings = settingsOf(given)
       checkGivenFaults(settings)
@@ -49,26 +55,31 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
         : defaultNemeses(given).filter((name) => isVirtual || worksInRealTime(name))
       const withFaults = isChosen ? settings : { ...settings, nemeses: defaults }
       const plan = isSearch(given)
-        ? drawSwarmPlan(withFaults, ownSeed, fixedSettings(given, settings, isVirtual), hasResets)
+        ? drawSwarmPlan(
+            withFaults,
+            ownSeed,
+            fixedSettings(given, settings, isVirtual),
+            hasLegacyResets,
+          )
         : drawPlan(withFaults, ownSeed)
       return isChosen || system ? plan : { ...plan, skipsUnsupported: true }
     })
 }
 
 /**
- * A short search may draw no reset at all. In 0.6, the seeds 2, 6, 10 and so on always had resets, and tests that name
- * such a seed rely on them. So a search without any reset runs the first of those seeds once more, with resets. That
- * run is an addition, because other tests rely on what the same seed draws by itself.
+ * In 0.6, the seeds 2, 6, 10 and so on had resets, and tests of only a few seeds rely on exactly those. So a short search
+ * runs such a seed once more, with those resets. That run is an addition, because other tests rely on what the same
+ * seed draws by itself. A search of the default length already has more resets than it had in 0.6.
  * @param count the number of seeds that have run
- * @returns the index of that seed, or undefined if no further run is needed
  */
-export function indexToRunWithResets(planOf: Plans, count: number): number | undefined {
+export function indexesToRunWithResets(planOf: Plans, count: number): number[] {
+  if (count >= seedsOfSystem) return []
   const hasReset = ({ faults, settings }: TestPlan) =>
     faults.some((spec) => parseTestFault(spec, settings.nodeIds).action.kind === 'reset')
-  const indexes = Array.from({ length: count }, (_, index) => index)
-  if (indexes.some((index) => hasReset(planOf(index, true)))) return undefined
-  const index = indexes.find((one) => planOf(one, true).seed % 4 === 2)
-  return index !== undefined && hasReset(planOf(index, true, true)) ? index : undefined
+  return Array.from({ length: count }, (_, index) => index).filter((index) => {
+    const plan = planOf(index, true, true)
+    return plan.seed % 4 === 2 && hasReset(plan)
+  })
 }
 
 /** The settings that the seeds of a search do not draw. */

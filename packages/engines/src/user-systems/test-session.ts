@@ -9,7 +9,6 @@ import {
   type RunListeners,
   type Shrunk,
   type TestProperty,
-  type TestReport,
   type TestRun,
   testReportOf,
 } from '@quorate/core/user-systems/index'
@@ -25,11 +24,12 @@ import { runSeedsInThreads } from './parallel-seeds.ts'
 import type { ProgramRunner } from './program-runner.ts'
 import { type SeedResult, seedResultOf } from './seed-result.ts'
 import type { TestOptions } from './test-options.ts'
-import { indexToRunWithResets, type Plans } from './test-plans.ts'
+import { indexesToRunWithResets, type Plans } from './test-plans.ts'
 
 /** What `quorate test` found. */
 export interface TestOutcome {
   readonly isVirtual: boolean
+  readonly isStoredPlan: boolean
   /** One for each seed that ran to its end. */
   readonly seeds: readonly SeedResult[]
   /** The run that is shown and stored: the first with the worst verdict. */
@@ -72,6 +72,7 @@ export async function runTests(
   const shown = searched.shown && unlessAborted(searched.shown, signal)
   const outcome = {
     isVirtual: runner.isVirtual,
+    isStoredPlan: options.isStoredPlan,
     seeds,
     shown:
       shown && withProperties(shown, [...acrossSeeds(shown, seeds), ...dropped(runner, options)]),
@@ -86,7 +87,9 @@ export async function runTests(
 function unlessAborted(shown: CheckedRun, signal: AbortSignal): CheckedRun {
   if (shown.report.verdict !== 'held' || !signal.aborted) return shown
   const detail = 'aborted before all seeds had run'
-  return withProperties(shown, [{ name: 'the test finishes', verdict: 'inconclusive', detail }])
+  return withProperties(shown, [
+    { name: 'the test finishes', verdict: 'inconclusive', detail, needsOneSeed: true },
+  ])
 }
 
 /** Makes a function that tells the user of the first violation, since confirming and shrinking it may take minutes. */
@@ -142,7 +145,7 @@ async function runSeeds(runner: ProgramRunner, options: SessionOptions): Promise
   return { seeds, shown: shown && withProperties(shown, unrepeated ? [failureOf(unrepeated)] : []) }
 }
 
-/** Runs one seed of a system's search again with resets, if no seed had any. That run counts only if it fails. */
+/** Runs some seeds of a system's short search again, with the resets of 0.6. Such a run counts only if it fails. */
 async function withResetsTried(
   runner: ProgramRunner,
   options: SessionOptions,
@@ -152,14 +155,17 @@ async function withResetsTried(
   const { seeds, shown } = searched
   const isOpen = shown?.report.verdict !== 'violated' && !job.signal.aborted
   if (search?.options.system === undefined || !isOpen) return searched
-  const index = indexToRunWithResets(planOf, seeds.length)
-  if (index === undefined) return searched
-  const withResets = { ...options, planOf: () => planOf(index, true, true) }
-  const ran = await runSeed(runner, withResets, index, listeners)
-  if (ran?.report.verdict !== 'violated') return searched
-  const { run, report, result } = ran
-  announcer(job)(result)
-  return { seeds: seeds.with(index, result), shown: { run, report } }
+  const withResets = { ...options, planOf: (index: number) => planOf(index, true, true) }
+  for (const index of indexesToRunWithResets(planOf, seeds.length)) {
+    const ran = await runSeed(runner, withResets, index, listeners)
+    if (ran?.report.verdict === 'violated') {
+      const { run, report, result } = ran
+      announcer(job)(result)
+      return { seeds: seeds.with(index, result), shown: { run, report } }
+    }
+    if (job.signal.aborted || job.wallSeconds >= search.seconds) break
+  }
+  return searched
 }
 
 /**
@@ -177,21 +183,31 @@ async function runSeed(
   const progress = (running: TestRun) => job.progress(() => which + progressText(running))
   const run = await runner.run(() => planOf(index, runner.isVirtual), listeners, progress)
   if (job.signal.aborted) return undefined
-  const report = isStoredPlan ? await judgeStoredPlan(runner, run, job) : testReportOf(run)
+  const checked = isStoredPlan
+    ? await judgeStoredPlan(runner, run, job)
+    : { run, report: testReportOf(run) }
   if (job.signal.aborted) return undefined
-  return { run, report, result: seedResultOf(run, report, startMs) }
+  return { ...checked, result: seedResultOf(checked.run, checked.report, startMs) }
 }
 
 /**
  * A shrunk plan often keeps only one write, which its fault interrupts. That write cannot succeed, even after a fix. A
  * run without the faults tells such a fix from one that has broken all writes.
+ * @returns the run without the faults if that shows a bug, and otherwise the given run
  */
-async function judgeStoredPlan(runner: ProgramRunner, run: TestRun, job: Job): Promise<TestReport> {
+async function judgeStoredPlan(runner: ProgramRunner, run: TestRun, job: Job): Promise<CheckedRun> {
   const report = reportOfStoredPlan(run)
-  if (!runner.isVirtual || !mayBeStarved(report)) return report
+  if (!runner.isVirtual || !mayBeStarved(report)) return { run, report }
   const withoutFaults = { ...run.plan, faults: [] }
   const calm = await runPlan(runner, withoutFaults, job, 'running the plan without its faults')
-  return calm ? reportOfStoredPlan(run, kindsThatSucceeded(calm)) : report
+  if (calm === undefined) return { run, report }
+  const calmReport = reportOfStoredPlan(calm)
+  const violation = firstViolation(calmReport)
+  // A correct program can miss a pass mark with so few requests, for example if its only write precedes the election.
+  if (violation && !violation.isNotShrinkable) return { run: calm, report: calmReport }
+  const isEvidence =
+    !violation && worstVerdict(calmReport.properties.filter((one) => !one.needsOneSeed)) === 'held'
+  return { run, report: isEvidence ? reportOfStoredPlan(run, kindsThatSucceeded(calm)) : report }
 }
 
 /** A seed that failed in a thread still counts as failed if its second run holds or is interrupted. */

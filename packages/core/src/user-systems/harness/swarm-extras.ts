@@ -52,6 +52,19 @@ function resets({ nodes, endMicros }: Swarm, random: Random): TestFault[] {
   }))
 }
 
+/** The resets that 0.6 drew. Users' tests name seeds that found a bug with them, so the draws must not change. */
+export function legacyResets(
+  nodes: readonly NodeId[],
+  endMicros: Micros,
+  random: Random,
+): TestFault[] {
+  return Array.from({ length: 3 }, () => ({
+    action: { kind: 'reset', target: { kind: 'nodes', nodes: [random.pick(nodes)] } },
+    atMicros: between(random, endMicros / 4_000, endMicros / 1_000),
+    forMicros: undefined,
+  }))
+}
+
 /** A new leader has committed little of its own yet, and the old one may still have entries that conflict. */
 function requestAfterElection(
   nemesis: 'snapshot' | 'members',

@@ -24,7 +24,7 @@ import {
   type TestSettings,
   workloadNamed,
 } from './settings.ts'
-import { between, extraFaults, instantMicros, leader } from './swarm-extras.ts'
+import { between, extraFaults, instantMicros, leader, legacyResets } from './swarm-extras.ts'
 import { stepTriggers, type TestFault } from './test-fault.ts'
 
 type Nemesis = (typeof basicNemeses)[number]
@@ -48,13 +48,13 @@ type FixedSettings = Partial<
  * A plan for swarm testing (Groce et al., 2012): each seed has its own latency and its own subset of the nemeses.
  * Some seeds also have a long outage. Some seeds of a system have long pauses, outages that outlast its
  * lease, or bursts of requests.
- * @param hasResets draws resets even if the seed would have none, provided that the settings allow them
+ * @param hasLegacyResets draws the resets of 0.6, and leaves out the outages and bursts that 0.6 did not have
  */
 export function drawSwarmPlan(
   settings: TestSettings,
   seed: number,
   given: FixedSettings,
-  hasResets = false,
+  hasLegacyResets = false,
 ): TestPlan {
   const random = new Random(seed).split('swarm')
   // The order in which the user has named them must not change the plan.
@@ -64,8 +64,10 @@ export function drawSwarmPlan(
   const isTimeLimitFixed = given.timeLimitSeconds !== undefined
   const outage =
     drawLongOutage({ ...settings, ...given }, basic, seed, isTimeLimitFixed) ??
-    drawLeaseOutages({ ...settings, ...given }, seed, isTimeLimitFixed) ??
-    drawLongPauses({ ...settings, ...given }, seed, isTimeLimitFixed)
+    (hasLegacyResets
+      ? undefined
+      : (drawLeaseOutages({ ...settings, ...given }, seed, isTimeLimitFixed) ??
+        drawLongPauses({ ...settings, ...given }, seed, isTimeLimitFixed)))
   const own = {
     ...settings,
     latencyMs: random.pick(latenciesMs),
@@ -82,8 +84,10 @@ export function drawSwarmPlan(
   const extras = allowed.filter(isExtraNemesis).flatMap((nemesis) => {
     const ofKind = new Random(seed).split(nemesis)
     const nodes = (nemesis === 'reset' ? own.nodeIds : hostsOf(own).servers).map(numberOf)
+    if (hasLegacyResets && nemesis === 'reset')
+      return basic.includes('partition') ? legacyResets(nodes, endMicros, ofKind) : []
     const isChosen = basic.length === 0 || (!isSingleKind && ofKind.bernoulli(0.5))
-    return isChosen || (hasResets && nemesis === 'reset')
+    return isChosen
       ? extraFaults(nemesis, { nodes, nemeses: own.nemeses, others, endMicros }, ofKind)
       : []
   })
@@ -91,9 +95,10 @@ export function drawSwarmPlan(
   const requests = plan.requests.filter(({ atMicros }) => outage?.keepsRequestAt(atMicros) ?? true)
   return {
     ...plan,
-    requests: workloadNamed(own.workload).system
-      ? withBursts(requests, own.concurrency, new Random(seed).split('bursts'))
-      : requests,
+    requests:
+      workloadNamed(own.workload).system && !hasLegacyResets
+        ? withBursts(requests, own.concurrency, new Random(seed).split('bursts'))
+        : requests,
     faults: plannedFaults(own, outage ? faultsWith(outage, drawn) : drawn, random),
     isSwarm: true,
   }

@@ -7,6 +7,7 @@ import { isAnswerAboutState } from '../harness/minority-outages.ts'
 import type { LostWrite } from '../harness/nemesis.ts'
 import type { TestSettings } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
+import { operationsOf } from '../history/operations.ts'
 import { propertyFinding, propertyResult } from '../history/properties.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
@@ -267,7 +268,7 @@ function eachFunctionSucceeds(
     const detail = `none of ${invoked} ${f} operations succeeded${isLate ? ' in time' : ''}; the last one, on ${last.node}, ended with ${last.error}`
     const isRejected =
       last.code === errorCodes['not-supported'] || last.code === errorCodes['malformed-request']
-    if (!isRejected && stored?.succeedWithoutFaults.has(f)) {
+    if (!isRejected && stored?.succeedWithoutFaults.has(f) && hadNoChance(events, run)) {
       onlyWithoutFaults.push(f)
       continue
     }
@@ -295,6 +296,21 @@ function eachFunctionSucceeds(
       ? ''
       : `; ${listText(onlyWithoutFaults)} only in a run without the faults`
   return { ...propertyResult(name, { count, text: text + except }), needsOneSeed: true }
+}
+
+/**
+ * Whether each of these operations met a fault, or was refused because of what its key held. An operation that fails
+ * after the faults have ended may show that the system does not recover.
+ */
+function hadNoChance(events: readonly HistoryEvent[], { nemesis }: TestRun): boolean {
+  return operationsOf(events).every(
+    ({ invocation, completion }) =>
+      isAnswerAboutState(completion) ||
+      !nemesis.calmSpans.some(
+        ({ fromMicros, toMicros }) =>
+          fromMicros <= invocation.timeMicros && completion.timeMicros < toMicros,
+      ),
+  )
 }
 
 function availability(

@@ -1,6 +1,7 @@
 /** Finds the script in the command of a role, which users often copy from a script of their `package.json`. */
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
+import { similarFile } from '../../similar-file.ts'
 import { completedFile, isFile } from '../../user-files/complete-specifier.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
 import { asNodeCommand, scriptIndexIn } from '../virtual/launch/node-options.ts'
@@ -28,7 +29,10 @@ export function parseRoleCommand(
   if (inspect) throw new Error(`${inspect} is not supported, since it opens a real socket`)
   const name = words[at] ?? ''
   const script = name === '' ? undefined : scriptNamed(name, folder)
-  if (script === undefined) throw new Error(`there is no script '${name}': ${hintFor(name, at)}`)
+  if (script === undefined)
+    throw new Error(
+      `there is no script '${name}': ${hintFor(name, at)}${similarFile(resolve(folder, name))}`,
+    )
   return { env, options, script, args: words.slice(at + 1) }
 }
 

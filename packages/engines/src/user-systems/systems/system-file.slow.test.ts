@@ -5,7 +5,7 @@ import { temporaryFolder } from '../../testing/temporary-folder.ts'
 import { UsageError } from '../../usage-error.ts'
 import { test as testProgram } from '../test.ts'
 import { type TestOptions, withDefaults } from '../test-options.ts'
-import { indexToRunWithResets, plansOf } from '../test-plans.ts'
+import { indexesToRunWithResets, plansOf } from '../test-plans.ts'
 import { loadSystem } from './system-file.ts'
 
 /** A valid system, with some of its members replaced. */
@@ -34,18 +34,19 @@ test.for<[string, string[]]>([
   expect((await loadSystem(systemWith(members))).nemeses).toEqual(kinds)
 })
 
-test.for<[string, string, number | undefined]>([
-  ["nemeses: ['partition']", '7-10', 3],
-  ['', '10-10', 0],
-  ["nemeses: ['partition']", '7-9', undefined],
-  ["nemeses: ['partition']", '1-10', undefined],
-  ["faults: ['partition']", '7-10', undefined],
+test.for<[string, string, number[]]>([
+  ["nemeses: ['partition']", '7-10', [3]],
+  ['', '10-10', [0]],
+  ["nemeses: ['partition']", '7-9', []],
+  ["nemeses: ['partition']", '1-10', [1, 5, 9]],
+  ['', '1-30', []],
+  ["faults: ['partition']", '7-10', []],
 ])(
-  'with %j, the seeds %s get a further run with resets at the index %s',
-  async ([members, seeds, index]) => {
+  'with %j, the seeds %s get a further run with resets at the indexes %j',
+  async ([members, seeds, indexes]) => {
     const system = systemWith(members)
     const planOf = await plansOf({ system, seeds }, await loadSystem(system))
-    expect(indexToRunWithResets(planOf, withDefaults({ system, seeds }).runs)).toBe(index)
+    expect(indexesToRunWithResets(planOf, withDefaults({ system, seeds }).runs)).toEqual(indexes)
   },
 )
 
@@ -69,6 +70,7 @@ test.for<[string, string, TestOptions?]>([
   ["faults: ['kill'], nemeses: ['kill']", 'so add reset to faults'],
   [withCommand("['npm', 'start']"), 'name the file at which your program begins'],
   [withCommand("['./sever.js']"), "its path is relative to the system's file"],
+  [withCommand("['./sever.js']"), '(Did you mean server.js?)'],
   [withCommand("['./server.js', {}]"), 'must be a string or a number'],
   [withCommand("['--inspect', './server.js']"), 'opens a real socket'],
   ["roles: { db: { service: 'postgres' } }", 'roles.db.service'],

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { runJob } from '../../job.ts'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
+import { junitReport } from '../junit-report.ts'
 import { planText } from '../plan-file.ts'
 import { testProgram as runTest, test as testProgram } from '../test.ts'
 import type { TestResult } from '../test-document.ts'
@@ -31,6 +32,7 @@ function counter({ sync = 'fs.fsyncSync(file)', handle = '', members = '' } = {}
       roles: {
         server: {
           start({ port }) {
+            const isRestarted = fs.existsSync('count')
             const file = fs.openSync('count', 'a')
             fs.fsyncSync(fs.openSync('.', 'r'))
             createServer((request, response) => {
@@ -105,19 +107,32 @@ describe('a power loss', () => {
 describe('a stored plan whose only write cannot succeed', () => {
   const fault = ['kill:0@1s+1s']
 
-  /** Runs a plan with that fault, and with one `add` while the server is down. */
-  async function runWithOneAdd(system: string): Promise<TestResult> {
+  /** Runs a plan with that fault, and with one `add`, by default while the server is down. */
+  async function runWithOneAdd(system: string, atMicros = 1_500_000): Promise<TestResult> {
     const planOf = await plansOf({ system, fault, for: '4s' }, await loadSystem(system))
-    const requests = [{ atMicros: 1_500_000, client: 0, f: 'add', value: {} }]
+    const requests = [{ atMicros, client: 0, f: 'add', value: {} }]
     const plan = join(temporaryFolder(), 'plan.json')
     writeFileSync(plan, planText({ ...planOf(0, true), requests }))
-    return await testProgram({ system, plan, runs: 1 })
+    return await testProgram({ system, plan, runs: 1, shrink: false })
   }
 
   test('holds if the write succeeds without the fault, and says so', async () => {
     const { verdict, properties } = await runWithOneAdd(counter())
     expect(verdict).toBe('held')
     expect(JSON.stringify(properties)).toContain('add only in a run without the faults')
+  })
+
+  test('is inconclusive if the write fails only after a restart', async () => {
+    const handle = "if (request.url === '/add' && isRestarted) return request.destroy()"
+    expect((await runWithOneAdd(counter({ handle }), 3_500_000)).verdict).toBe('inconclusive')
+  })
+
+  test.for([
+    ['loses the write', "return response.end('1')", 'linearizable'],
+    ['crashes', "setTimeout(() => { throw new Error('late') }, 100)", 'no process exits'],
+  ])('is violated if the server %s without the fault', async ([, onAdd, property]) => {
+    const result = await runWithOneAdd(counter({ handle: `if (request.url === '/add') ${onAdd}` }))
+    expect(violationOf(result)?.name).toContain(property)
   })
 
   test('is inconclusive if the write always fails, and advises no refused flag', async () => {
@@ -146,6 +161,7 @@ test('a search that is aborted during its further run with resets does not hold'
   }))
   expect(tested?.finding.seeds).toMatchObject([{ verdict: 'held' }])
   expect(tested?.finding.shown.report.verdict).toBe('inconclusive')
+  expect(tested && junitReport(tested.finding, String)).toContain('failures="0" errors="1"')
 })
 
 test('a reply after the timeout is not reported as a failure', async () => {
