@@ -104,7 +104,11 @@ describe('a program that cannot be loaded gets exit code 2, the cause and the re
     ],
     ['main.py --real-time', 'import os; os.environ["ABSENT"]', /KeyError: 'ABSENT', at main\.py:1/],
     ['main.sh', '#!/bin/sh\necho no key >&2; exit 3', /code 3 while it was starting: no key/],
-    ['main.py', 'import absent', /No module named 'absent'.*\. Check the name, and install/],
+    [
+      'main.py',
+      'import absent',
+      /No module named 'absent'.*\. Check the name, and install.*activate/,
+    ],
     ['main.py --real-time', 'def f(:', /SyntaxError/],
   ])('--bin %s: %s', async ([bin, text, message]) => {
     const words = bin.split(' ')

@@ -19,9 +19,10 @@ const advice: readonly (readonly [RegExp, string])[] = [
   ],
   [/Cannot find module '([./]|\w:)/, 'Check the path'],
   [
-    /Cannot find (package|module) '|^ModuleNotFoundError/,
-    'Check the name, and install the package in your project',
+    /^ModuleNotFoundError/,
+    'Check the name, and install the package. If it is in a virtual environment, activate that first',
   ],
+  [/Cannot find (package|module) '/, 'Check the name, and install the package in your project'],
   [
     /\b(require|module|exports|__dirname|__filename) is not defined/,
     'The file is an ES module: use import.meta or createRequire, or name it .cts',

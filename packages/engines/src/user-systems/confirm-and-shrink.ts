@@ -1,4 +1,4 @@
-import { wallTime } from '@quorate/core/experiments'
+import { pluralize, wallTime } from '@quorate/core/experiments'
 import {
   type CheckedRun,
   EscapedAdapter,
@@ -66,7 +66,7 @@ async function shrink(
   const mustEnd = (run: TestRun) => isLate() || isTooLong(run)
   return await shrinkTest(failing, async (plan) => {
     if (isLate()) return undefined
-    const doing = `shrinking: trying ${plan.requests.length} requests and ${plan.faults.length} faults`
+    const doing = `shrinking: trying ${pluralize(plan.requests.length, 'request')} and ${pluralize(plan.faults.length, 'fault')}`
     const run = await runPlan(runner, plan, job, doing, mustEnd)
     if (run === undefined || isLate()) return undefined
     return isTooLong(run) ? 'abandoned' : run

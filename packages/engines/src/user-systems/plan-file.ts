@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
 import { delayKinds, parseDelayName } from '@quorate/core/user-systems/harness/delays'
 import { isAimed, needsHolders } from '@quorate/core/user-systems/harness/test-fault'
@@ -68,6 +70,7 @@ export function checkGivenFaults({ faults, nodeIds, nemeses, workload }: TestSet
  * @throws UsageError unless the file holds a valid plan
  */
 export async function readPlan(path: string, system?: string): Promise<TestPlan> {
+  refuseMovedLink(path)
   try {
     const data = parseJson(readText(path))
     if (!isObject(data) || data.schema !== schema)
@@ -150,4 +153,15 @@ function checkRequests({ settings, requests }: TestPlan): void {
     throw new RangeError(
       `requests[${early}].atMicros is earlier than that of the request before it`,
     )
+}
+
+/** Every test moves the link `latest`, so a command that has just worked may find no plan when it is repeated. */
+function refuseMovedLink(path: string): void {
+  const folder = dirname(path)
+  const isLatestPlan = basename(folder) === 'latest' && basename(path) === 'shrunk.json'
+  if (!isLatestPlan || existsSync(path) || !existsSync(folder)) return
+  const earlier = join(dirname(folder), '*', '*', 'shrunk.json')
+  throw new UsageError(
+    `cannot read '${path}': the latest test has no shrunk plan. Those of earlier tests are in ${earlier}`,
+  )
 }

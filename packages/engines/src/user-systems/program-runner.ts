@@ -8,6 +8,7 @@ import {
   type TestPlan,
   type TestRun,
 } from '@quorate/core/user-systems/index'
+import { similarFile } from '../similar-file.ts'
 import { UsageError } from '../usage-error.ts'
 import { ProgramBuilds } from '../user-files/program-builds.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
@@ -279,6 +280,8 @@ function programPath(bin: string): string {
   // Quorate runs TypeScript in place of tsx and ts-node, so they need not be installed.
   if (path === undefined && asNodeCommand([bin])[0] !== bin) return bin
   if (path === undefined || bin === '')
-    throw new UsageError(`--bin is '${bin}': there is no such file. Has the program been built?`)
+    throw new UsageError(
+      `--bin is '${bin}': there is no such file. Has the program been built?${similarFile(bin)}`,
+    )
   return path
 }

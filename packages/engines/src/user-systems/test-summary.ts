@@ -82,6 +82,11 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
     run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
     finding.services.length > 0 && ['services', finding.services.join(' ')],
     overlapRow(finding),
+    finding.isStoredPlan &&
+      report.verdict === 'held' && [
+        'not tried',
+        'other requests and faults than the plan’s. A change of timing can hide a bug from a plan, so also run the test without --plan',
+      ],
     finding.seeds.length > 1 && ['seeds', seedsText(finding)],
     run.plan.settings.concurrency > 0 && [
       'operations',
