@@ -74,7 +74,7 @@ async function shrink(
 }
 
 /** @returns undefined if the program escapes, or the job is aborted */
-export async function runPlan(
+async function runPlan(
   runner: ProgramRunner,
   plan: TestPlan,
   job: Job,

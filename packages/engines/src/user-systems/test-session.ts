@@ -12,14 +12,9 @@ import {
   type TestRun,
   testReportOf,
 } from '@quorate/core/user-systems/index'
-import {
-  kindsThatSucceeded,
-  mayBeStarved,
-  reportOfStoredPlan,
-  worstVerdict,
-} from '@quorate/core/user-systems/results/report'
+import { reportOfStoredPlan, worstVerdict } from '@quorate/core/user-systems/results/report'
 import type { Job } from '../job.ts'
-import { confirmAndShrink, runPlan } from './confirm-and-shrink.ts'
+import { confirmAndShrink } from './confirm-and-shrink.ts'
 import { runSeedsInThreads } from './parallel-seeds.ts'
 import type { ProgramRunner } from './program-runner.ts'
 import { type SeedResult, seedResultOf } from './seed-result.ts'
@@ -183,31 +178,8 @@ async function runSeed(
   const progress = (running: TestRun) => job.progress(() => which + progressText(running))
   const run = await runner.run(() => planOf(index, runner.isVirtual), listeners, progress)
   if (job.signal.aborted) return undefined
-  const checked = isStoredPlan
-    ? await judgeStoredPlan(runner, run, job)
-    : { run, report: testReportOf(run) }
-  if (job.signal.aborted) return undefined
-  return { ...checked, result: seedResultOf(checked.run, checked.report, startMs) }
-}
-
-/**
- * A shrunk plan often keeps only one write, which its fault interrupts. That write cannot succeed, even after a fix. A
- * run without the faults tells such a fix from one that has broken all writes.
- * @returns the run without the faults if that shows a bug, and otherwise the given run
- */
-async function judgeStoredPlan(runner: ProgramRunner, run: TestRun, job: Job): Promise<CheckedRun> {
-  const report = reportOfStoredPlan(run)
-  if (!runner.isVirtual || !mayBeStarved(report)) return { run, report }
-  const withoutFaults = { ...run.plan, faults: [] }
-  const calm = await runPlan(runner, withoutFaults, job, 'running the plan without its faults')
-  if (calm === undefined) return { run, report }
-  const calmReport = reportOfStoredPlan(calm)
-  const violation = firstViolation(calmReport)
-  // A correct program can miss a pass mark with so few requests, for example if its only write precedes the election.
-  if (violation && !violation.isNotShrinkable) return { run: calm, report: calmReport }
-  const isEvidence =
-    !violation && worstVerdict(calmReport.properties.filter((one) => !one.needsOneSeed)) === 'held'
-  return { run, report: isEvidence ? reportOfStoredPlan(run, kindsThatSucceeded(calm)) : report }
+  const report = isStoredPlan ? reportOfStoredPlan(run) : testReportOf(run)
+  return { run, report, result: seedResultOf(run, report, startMs) }
 }
 
 /** A seed that failed in a thread still counts as failed if its second run holds or is interrupted. */

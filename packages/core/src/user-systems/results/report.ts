@@ -1,5 +1,4 @@
 import { percentText } from '../../base/quantity.ts'
-import { listText } from '../../model/caption-text.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import { examined, judge } from '../../model/verdict.ts'
 import { withoutLateReplies } from '../harness/late-replies.ts'
@@ -7,7 +6,6 @@ import { isAnswerAboutState } from '../harness/minority-outages.ts'
 import type { LostWrite } from '../harness/nemesis.ts'
 import type { TestSettings } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
-import { operationsOf } from '../history/operations.ts'
 import { propertyFinding, propertyResult } from '../history/properties.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
@@ -69,16 +67,10 @@ export interface TestReport extends Omit<WorkloadResult, 'properties'> {
 const maxExceptionsPerNode = 10
 
 export function testReportOf(run: TestRun): TestReport {
-  return reportOf(run, undefined)
+  return reportOf(run, false)
 }
 
-/** What is known about a plan that the user has stored. */
-interface StoredPlan {
-  /** The kinds of operation that succeed if the plan runs without its faults. */
-  readonly succeedWithoutFaults: ReadonlySet<string>
-}
-
-function reportOf(run: TestRun, stored: StoredPlan | undefined): TestReport {
+function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
   const { plan, failure, messageCounts, connections } = run
   const ofNodes = connections ? keepsRunning : followsProtocol
   // Probes fail until the cluster has recovered, which says nothing about its availability.
@@ -106,9 +98,9 @@ function reportOf(run: TestRun, stored: StoredPlan | undefined): TestReport {
         ...holderProperties(run),
         ...(run.holders && result.properties.length === 0
           ? []
-          : missingEvidence(result, stored !== undefined)),
+          : missingEvidence(result, isStoredPlan)),
         ...availability(timely, plan.settings),
-        ...(plan.settings.concurrency > 0 ? [eachFunctionSucceeds(run, timely, stored)] : []),
+        ...(plan.settings.concurrency > 0 ? [eachFunctionSucceeds(run, timely, isStoredPlan)] : []),
         ...runProperties(run),
         ...passMarks(plan.settings, messages.perOperation, result),
       ]
@@ -198,11 +190,8 @@ const eachKindSucceeds = 'each kind of operation succeeds at least once'
 const remedyForPlan = 'add requests to the plan, or run the test without --plan'
 
 /** A shrunk plan may need no request to fail. After a fix, it is judged by its faults and final operations alone. */
-export function reportOfStoredPlan(
-  run: TestRun,
-  succeedWithoutFaults: ReadonlySet<string> = new Set(),
-): TestReport {
-  const report = reportOf(run, { succeedWithoutFaults })
+export function reportOfStoredPlan(run: TestRun): TestReport {
+  const report = reportOf(run, true)
   if (run.plan.requests.length > 0 || firstViolation(report)) return report
   const ofWorkload = run.workload.check(run.clients.history, run.plan.settings).properties
   const needRequests = [
@@ -214,19 +203,6 @@ export function reportOfStoredPlan(
     ({ name, verdict }) => verdict !== 'inconclusive' || !needRequests.includes(name),
   )
   return { ...report, verdict: worstVerdict(properties), properties }
-}
-
-/** Whether the faults may have kept some kind of operation from ever succeeding. */
-export function mayBeStarved({ verdict, properties, faults }: TestReport): boolean {
-  const isUndecided = (one: TestProperty) =>
-    one.name === eachKindSucceeds && one.verdict === 'inconclusive'
-  return verdict === 'inconclusive' && faults.length > 0 && properties.some(isUndecided)
-}
-
-/** The kinds of operation that have succeeded in time. */
-export function kindsThatSucceeded({ clients }: TestRun): Set<string> {
-  const timely = withoutLateReplies(clients.history)
-  return new Set(timely.filter(({ type }) => type === 'ok').map(({ f }) => f))
 }
 
 /** Only the workload's properties are evidence: a node that merely acknowledges requests has all the others. */
@@ -252,14 +228,13 @@ function countsOf(events: readonly HistoryEvent[]): OperationCounts {
 function eachFunctionSucceeds(
   run: TestRun,
   timely: readonly HistoryEvent[],
-  stored: StoredPlan | undefined,
+  isStoredPlan: boolean,
 ): TestProperty {
   const name = eachKindSucceeds
   const byFunction = byFunctionOf(timely)
-  const remedy = (flags: string) => (stored ? remedyForPlan : `raise ${flags}`)
+  const remedy = (flags: string) => (isStoredPlan ? remedyForPlan : `raise ${flags}`)
   if (byFunction.size === 0)
     return { name, verdict: 'inconclusive', detail: `no operation was invoked; ${remedy('--for')}` }
-  const onlyWithoutFaults: string[] = []
   for (const [f, events] of byFunction) {
     const { ok, invoked } = countsOf(events)
     const last = events.at(-1)
@@ -268,10 +243,6 @@ function eachFunctionSucceeds(
     const detail = `none of ${invoked} ${f} operations succeeded${isLate ? ' in time' : ''}; the last one, on ${last.node}, ended with ${last.error}`
     const isRejected =
       last.code === errorCodes['not-supported'] || last.code === errorCodes['malformed-request']
-    if (!isRejected && stored?.succeedWithoutFaults.has(f) && hadNoChance(events, run)) {
-      onlyWithoutFaults.push(f)
-      continue
-    }
     const { length: answered } = events.filter(isAnswerAboutState)
     if (answered > 0 && !isRejected) {
       const unlucky = `${detail}. ${answered} failed because of what the key held, which may be chance: ${remedy('--for or --rate')}`
@@ -290,27 +261,7 @@ function eachFunctionSucceeds(
       isNotShrinkable: true,
     }
   }
-  const { count, text } = examined(byFunction.size, 'kind')
-  const except =
-    onlyWithoutFaults.length === 0
-      ? ''
-      : `; ${listText(onlyWithoutFaults)} only in a run without the faults`
-  return { ...propertyResult(name, { count, text: text + except }), needsOneSeed: true }
-}
-
-/**
- * Whether each of these operations met a fault, or was refused because of what its key held. An operation that fails
- * after the faults have ended may show that the system does not recover.
- */
-function hadNoChance(events: readonly HistoryEvent[], { nemesis }: TestRun): boolean {
-  return operationsOf(events).every(
-    ({ invocation, completion }) =>
-      isAnswerAboutState(completion) ||
-      !nemesis.calmSpans.some(
-        ({ fromMicros, toMicros }) =>
-          fromMicros <= invocation.timeMicros && completion.timeMicros < toMicros,
-      ),
-  )
+  return { ...propertyResult(name, examined(byFunction.size, 'kind')), needsOneSeed: true }
 }
 
 function availability(

@@ -113,26 +113,20 @@ describe('a stored plan whose only write cannot succeed', () => {
     const requests = [{ atMicros, client: 0, f: 'add', value: {} }]
     const plan = join(temporaryFolder(), 'plan.json')
     writeFileSync(plan, planText({ ...planOf(0, true), requests }))
-    return await testProgram({ system, plan, runs: 1, shrink: false })
+    return await testProgram({ system, plan, runs: 1 })
   }
-
-  test('holds if the write succeeds without the fault, and says so', async () => {
-    const { verdict, properties } = await runWithOneAdd(counter())
-    expect(verdict).toBe('held')
-    expect(JSON.stringify(properties)).toContain('add only in a run without the faults')
-  })
 
   test('is inconclusive if the write fails only after a restart', async () => {
     const handle = "if (request.url === '/add' && isRestarted) return request.destroy()"
     expect((await runWithOneAdd(counter({ handle }), 3_500_000)).verdict).toBe('inconclusive')
   })
 
+  // The write never reaches the server, so the plan cannot tell these servers apart.
   test.for([
-    ['loses the write', "return response.end('1')", 'linearizable'],
-    ['crashes', "setTimeout(() => { throw new Error('late') }, 100)", 'no process exits'],
-  ])('is violated if the server %s without the fault', async ([, onAdd, property]) => {
-    const result = await runWithOneAdd(counter({ handle: `if (request.url === '/add') ${onAdd}` }))
-    expect(violationOf(result)?.name).toContain(property)
+    ['is correct', ''],
+    ['would lose the write', "if (request.url === '/add') return response.end('1')"],
+  ])('is inconclusive if the server %s', async ([, handle = '']) => {
+    expect((await runWithOneAdd(counter({ handle }))).verdict).toBe('inconclusive')
   })
 
   test('is inconclusive if the write always fails, and advises no refused flag', async () => {
