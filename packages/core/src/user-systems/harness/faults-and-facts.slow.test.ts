@@ -127,7 +127,7 @@ describe('a store', () => {
     expect(firstViolation((await checked(linKv, store(change))).report)?.name).toBe(violated)
   })
 
-  test('with one stale read is shrunk in a few runs', async () => {
+  test('with one stale read is shrunk in a few runs, each of another plan', async () => {
     const program = () =>
       store(({ seconds, body }) =>
         seconds > 12 && seconds < 12.5 && body.type === 'read' ? error(20) : undefined,
@@ -136,9 +136,12 @@ describe('a store', () => {
       { ...linKv, timeLimitSeconds: 30, rate: 30, nemeses: ['partition'] },
       program(),
     )
-    const { run, runs, isMinimal } = await shrinkTest(failing, (plan) =>
-      runInVirtualTime(plan, program()),
-    )
+    const plans = new Set<string>()
+    const { run, runs, isMinimal } = await shrinkTest(failing, (plan) => {
+      plans.add(JSON.stringify(plan))
+      return runInVirtualTime(plan, program())
+    })
+    expect(runs).toBe(plans.size)
     expect([run.plan.requests.length, run.plan.faults, isMinimal]).toEqual([2, [], true])
     expect(runs).toBeLessThan(25)
   })

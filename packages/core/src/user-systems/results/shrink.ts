@@ -1,4 +1,5 @@
 import { unlessModelThrows } from '../../checkers/linearizability/fewest-operations.ts'
+import { fingerprint } from '../../experiments/scenario/fingerprint.ts'
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import { type Delays, delayKinds, parseDelayName } from '../harness/delays.ts'
@@ -85,6 +86,8 @@ class Shrinker {
   readonly needs: { [model in HarshModel]?: boolean } = {}
   readonly #signature: string
   readonly #attempt: Attempt
+  /** The fingerprints of the plans that did not show the failure. Later passes arrive at many of them again. */
+  readonly #rejected = new Set<string>()
 
   constructor(failing: CheckedRun, attempt: Attempt) {
     this.best = failing
@@ -227,9 +230,18 @@ class Shrinker {
     return isSmaller && (await this.#fails(plan))
   }
 
-  /** A plan that fails in the same way becomes the best one. */
   async #fails(plan: TestPlan): Promise<boolean> {
-    const run = this.isOutOfTime ? undefined : await this.#attempt(plan)
+    if (this.isOutOfTime) return false
+    const key = fingerprint(plan)
+    if (this.#rejected.has(key)) return false
+    const fails = await this.#failsInRun(plan)
+    if (!fails) this.#rejected.add(key)
+    return fails
+  }
+
+  /** A plan that fails in the same way becomes the best one. */
+  async #failsInRun(plan: TestPlan): Promise<boolean> {
+    const run = await this.#attempt(plan)
     this.isOutOfTime = !run
     if (!run) return false
     this.runs += 1
