@@ -2,7 +2,7 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { redisFound, unlessRedis } from '@quorate/engines/testing/redis-server'
 import { expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, shrinkToEnd, temporaryFolder } from '../testing/command.ts'
 
 const root = join(import.meta.dirname, '../../../..')
 const page = readFileSync(join(root, 'docs/test/locks.md'), 'utf8')
@@ -40,8 +40,7 @@ test('the starter pays an invoice twice, as the page shows', async () => {
   const { run, read } = await starter()
   expect(read('billing.system.ts')).toContain(roles)
   expect(read('worker.ts')).toContain(job)
-  // A slow machine must not cut the shrinking short.
-  const { exitCode, stdout } = await run(testCommand, '--shrink-seconds', '600')
+  const { exitCode, stdout } = await run(testCommand, ...shrinkToEnd)
   expect(exitCode).toBe(1)
   // The page marks the steps that it leaves out with `...`.
   for (const part of report.split('...\n')) expect(unwrapped(stdout)).toContain(unwrapped(part))

@@ -7,7 +7,7 @@ import {
   type WordModel,
 } from '@quorate/engines/output/testing/printed-evidence'
 import { expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, shrinkToEnd, temporaryFolder } from '../testing/command.ts'
 
 const page = readFileSync(new URL('../../../../docs/test/node-server.md', import.meta.url), 'utf8')
 const blocksOf = (language: string) =>
@@ -34,7 +34,7 @@ test('the page shows the starter’s file, whose test finds and shrinks the flaw
   const { run, pathOf } = await starter()
   const system = readFileSync(pathOf('store.system.ts'), 'utf8')
   for (const block of blocksOf('ts').slice(2, 6)) expect(system).toContain(block)
-  const { exitCode, stdout } = await run(testCommand, ...failingSeed)
+  const { exitCode, stdout } = await run(testCommand, ...failingSeed, ...shrinkToEnd)
   expect(exitCode).toBe(1)
   // The page wraps a long line.
   const unwrapped = (text: string) => text.replace(/\s+/g, ' ')

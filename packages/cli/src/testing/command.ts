@@ -13,6 +13,9 @@ export const sourceLauncher = fileURLToPath(new URL('../../bin/quorate.js', impo
 /** A file of the bundle, such as `cluster.js`. */
 export const bundled = (name: string) => new URL(`../../bundle-under-test/${name}`, import.meta.url)
 
+/** Flags for a test that checks a shrunk run. On a busy machine, the default time limit would cut the shrinking short. */
+export const shrinkToEnd = ['--shrink-seconds', '3600'] as const
+
 export interface Result {
   readonly exitCode: number | null
   readonly stdout: string
