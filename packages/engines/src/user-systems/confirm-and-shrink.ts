@@ -47,9 +47,11 @@ async function runAgain(
     return isCut
   })
   if (!isCut) return again
-  job.notify(
-    `A second run of seed ${seed} took over ${wallTime(seconds)}, so it is not shrunk. Lower --rate or --for, or raise --shrink-seconds.`,
-  )
+  const consequence =
+    maxShrinkSeconds === 0
+      ? 'it is not known whether the seed repeats. Lower --rate or --for'
+      : 'it is not shrunk. Lower --rate or --for, or raise --shrink-seconds'
+  job.notify(`A second run of seed ${seed} took over ${wallTime(seconds)}, so ${consequence}.`)
   return 'too slow'
 }
 

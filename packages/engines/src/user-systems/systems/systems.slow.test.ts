@@ -172,6 +172,31 @@ test('the command for a plan that is not yet minimal does not shrink it further'
   expect(explanation?.command).toMatch(/--plan \S+ --no-shrink$/)
 })
 
+test.for([
+  { shrink: true, ending: /not shrunk\. .* raise --shrink-seconds\.$/ },
+  { shrink: false, ending: /whether the seed repeats\. Lower --rate or --for\.$/ },
+])(
+  'a second run that is too slow gets advice that fits shrink: $shrink',
+  async ({ shrink, ending }) => {
+    let hours = 0
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => 3_600_000 * hours++)
+    onTestFinished(() => clock.mockRestore())
+    const notices: string[] = []
+    const { verdict, replayable } = await testProgram(
+      {
+        system: counter({ sync: '' }),
+        fault: ['power-loss:0@2s+100ms'],
+        for: '3s',
+        rate: 50,
+        shrink,
+      },
+      { onNotice: (sentence) => notices.push(sentence) },
+    )
+    expect([verdict, replayable]).toEqual(['violated', undefined])
+    expect(notices.at(-1)).toMatch(ending)
+  },
+)
+
 test('a client is cut off, while the other is served', async () => {
   const { properties, operations } = await run(counter(), {
     fault: ['isolate:n2@0s+20s'],
