@@ -13,7 +13,7 @@ import {
 } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { type Operation, operationsOf } from '../history/operations.ts'
-import { canonicalText } from '../protocol/json.ts'
+import { canonicalText, type Json } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
 import { faultNodes } from './event-words.ts'
 import { firstViolation, type TestReport, testReportOf } from './report.ts'
@@ -232,7 +232,8 @@ class Shrinker {
 
   async #fails(plan: TestPlan): Promise<boolean> {
     if (this.isOutOfTime) return false
-    const key = fingerprint(plan)
+    // A request may contain a bigint, which `fingerprint` cannot serialize.
+    const key = fingerprint(canonicalText(plan as unknown as Json))
     if (this.#rejected.has(key)) return false
     const fails = await this.#failsInRun(plan)
     if (!fails) this.#rejected.add(key)
