@@ -261,7 +261,19 @@ function eachFunctionSucceeds(
       isNotShrinkable: true,
     }
   }
-  return { ...propertyResult(name, examined(byFunction.size, 'kind')), needsOneSeed: true }
+  const undecided = isStoredPlan ? whyKindIsUntried(run) : undefined
+  const result = propertyResult(name, examined(byFunction.size, 'kind'), undefined, undecided)
+  return { ...result, needsOneSeed: true }
+}
+
+/** A busy client skips requests, and a shrunk plan may have only one of a kind. */
+function whyKindIsUntried({ plan, clients }: TestRun): string | undefined {
+  const sent = new Set([...clients.invokedMicros.keys(), ...clients.history].map(({ f }) => f))
+  const unsent = plan.requests.find(({ f }) => !sent.has(f))
+  return (
+    unsent &&
+    `no ${unsent.f} request of the plan was sent, since its client was busy: add one to the end of the plan’s requests, with a later atMicros`
+  )
 }
 
 function availability(

@@ -197,6 +197,38 @@ test.for([
   },
 )
 
+test.for([
+  [1_200_000, 'inconclusive'],
+  [3_500_000, 'held'],
+] as const)(
+  'a stored plan whose client is busy until after the end, and writes at %d µs, is %s',
+  async ([atMicros, verdict]) => {
+    const system = counter()
+    const planOf = await plansOf(
+      { system, fault: ['pause:0@1s+2s'], for: '2s' },
+      await loadSystem(system),
+    )
+    const requests = [
+      { atMicros: 1_100_000, client: 0, f: 'read', value: {} },
+      { atMicros, client: 0, f: 'add', value: {} },
+    ]
+    const plan = join(temporaryFolder(), 'plan.json')
+    writeFileSync(plan, planText({ ...planOf(0, true), requests }))
+    const result = await testProgram({ system, plan, runs: 1 })
+    expect(result.verdict).toBe(verdict)
+    expect(JSON.stringify(result.properties).includes('no add request of the plan was sent')).toBe(
+      verdict !== 'held',
+    )
+  },
+)
+
+test('a plan whose requests have a large integer is shrunk', async () => {
+  const members =
+    "requests: () => () => ({ type: 'add', sentAtNanos: 1.7e18 }), properties: { fails: () => ({ message: 'always' }) },"
+  const result = await run(counter({ members }), { timeLimit: 1, shrink: true })
+  expect(result).toMatchObject({ verdict: 'violated', shrunk: { minimal: true } })
+})
+
 test('a client is cut off, while the other is served', async () => {
   const { properties, operations } = await run(counter(), {
     fault: ['isolate:n2@0s+20s'],
