@@ -127,7 +127,7 @@ describe('a store', () => {
     expect(firstViolation((await checked(linKv, store(change))).report)?.name).toBe(violated)
   })
 
-  test('with one stale read is shrunk in a few runs, each of another plan', async () => {
+  test('with one stale read is shrunk in a few runs, and no plan runs twice', async () => {
     const program = () =>
       store(({ seconds, body }) =>
         seconds > 12 && seconds < 12.5 && body.type === 'read' ? error(20) : undefined,

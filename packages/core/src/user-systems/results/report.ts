@@ -268,7 +268,7 @@ function eachFunctionSucceeds(
 
 /** A busy client skips requests, and a shrunk plan may have only one of a kind. */
 function whyKindIsUntried({ plan, clients }: TestRun): string | undefined {
-  const sent = new Set([...clients.invokedMicros.keys(), ...clients.history].map(({ f }) => f))
+  const sent = new Set(clients.history.map(({ f }) => f))
   const unsent = plan.requests.find(({ f }) => !sent.has(f))
   return (
     unsent &&
