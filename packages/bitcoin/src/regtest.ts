@@ -22,7 +22,7 @@ import { jsonText } from './rpc/json-text.ts'
 import { methods, methodsWithoutWallets } from './rpc/methods/index.ts'
 import { generate } from './rpc/methods/mining.ts'
 import { sendTransaction } from './rpc/methods/transactions.ts'
-import type { Rpc, RpcContext } from './rpc/rpc-context.ts'
+import type { RegtestContext, Rpc } from './rpc/rpc-context.ts'
 import { chosenWallet } from './rpc/wallet-selection.ts'
 import { Snapshots } from './snapshots.ts'
 import { Faucet } from './wallet/faucet.ts'
@@ -114,7 +114,7 @@ export class Regtest {
     ])
   }
 
-  #context(path: string): RpcContext {
+  #context(path: string): RegtestContext {
     const { node, wallets } = this.#parts
     return {
       node,

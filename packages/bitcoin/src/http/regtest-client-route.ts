@@ -22,27 +22,19 @@ type Answer = (url: URL, body: string, word: string) => unknown
 export class RegtestClientRoute implements HttpRoute {
   readonly prefix = '/1/'
   readonly #node: RegtestNode
-  readonly #faucet: Faucet
   /** Handlers by method and path, where `*` matches one path segment. */
   readonly #answers: { readonly [route: string]: Answer }
 
-  constructor(node: RegtestNode, faucet: Faucet) {
+  /** @param faucet without one, the routes that mine and pay do not exist */
+  constructor(node: RegtestNode, faucet?: Faucet) {
     this.#node = node
-    this.#faucet = faucet
     this.#answers = {
       'GET /1/b/best/height': () => node.tip.height,
       'GET /1/t/*/json': (_url, _body, id) => this.#transaction(id),
       'GET /1/t/*/hex': (_url, _body, id) => toHex(encodeTransaction(this.#named(id))),
       'GET /1/a/*/unspents': (_url, _body, address) => this.#unspents(scriptNamed(address)),
       'POST /1/t/push': (_url, body) => sendTransaction(node, transactionFrom(body.trim())),
-      'POST /1/r/generate': ({ searchParams }) => {
-        const count = Number(searchParams.get('count') ?? 1)
-        return generate(node, count, faucet.scriptPubKey)
-      },
-      'POST /1/r/faucet': ({ searchParams }) =>
-        this.#pay(scriptFrom(searchParams.get('address') ?? ''), searchParams),
-      'POST /1/r/faucetScript': ({ searchParams }) =>
-        this.#pay(fromHex(searchParams.get('script') ?? ''), searchParams),
+      ...(faucet && controlsOf(node, faucet)),
     }
   }
 
@@ -58,10 +50,6 @@ export class RegtestClientRoute implements HttpRoute {
     await this.#node.settled()
     response.writeHead(200, { 'Content-Type': 'application/json' })
     response.end(JSON.stringify(value))
-  }
-
-  #pay(scriptPubKey: Uint8Array, parameters: URLSearchParams): string {
-    return this.#faucet.pay(scriptPubKey, Number(parameters.get('value')))
   }
 
   #named(id: string): Transaction {
@@ -99,6 +87,19 @@ export class RegtestClientRoute implements HttpRoute {
       value: coin.value,
       height,
     }))
+  }
+}
+
+function controlsOf(node: RegtestNode, faucet: Faucet): { readonly [route: string]: Answer } {
+  const pay = (scriptPubKey: Uint8Array, parameters: URLSearchParams) =>
+    faucet.pay(scriptPubKey, Number(parameters.get('value')))
+  return {
+    'POST /1/r/generate': ({ searchParams }) =>
+      generate(node, Number(searchParams.get('count') ?? 1), faucet.scriptPubKey),
+    'POST /1/r/faucet': ({ searchParams }) =>
+      pay(scriptFrom(searchParams.get('address') ?? ''), searchParams),
+    'POST /1/r/faucetScript': ({ searchParams }) =>
+      pay(fromHex(searchParams.get('script') ?? ''), searchParams),
   }
 }
 

@@ -56,14 +56,14 @@ export interface MachineHostOptions {
 /**
  * The host of one Nakamoto node in this process. It connects the deterministic state machine to time,
  * randomness, disk and peers.
- *
- * Blocks are mined on demand, so `mine` does nothing.
  */
 export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerName> {
   readonly self = 0
   readonly nodes: readonly NodeId[] = Array.from({ length: peerSlots + 1 }, (_, id) => id)
   readonly peers: readonly NodeId[] = this.nodes.slice(1)
   readonly arena = new Map<string, unknown>()
+  /** Regtest has no miner, because it mines on demand. */
+  miner: { mine(nBits: number): void; stop(): void } | undefined
   readonly #options: MachineHostOptions
   readonly #links = new Map<NodeId, (message: NakamotoMessage) => void>()
   readonly #timers = new Map<TimerName, NodeJS.Timeout>()
@@ -229,9 +229,13 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
     return hash('sha256', bytes, 'buffer')
   }
 
-  mine(): void {}
+  mine(nBits?: number): void {
+    if (nBits !== undefined) this.miner?.mine(nBits)
+  }
 
-  stopMining(): void {}
+  stopMining(): void {
+    this.miner?.stop()
+  }
 
   verifyWork(id: string, nBits: number): boolean {
     return meetsTarget(id, nBits)

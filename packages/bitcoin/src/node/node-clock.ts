@@ -4,14 +4,16 @@
  */
 export class NodeClock {
   #fixed: number | undefined
+  readonly #systemSeconds: () => number
 
   /** @param fixed the mock time; undefined follows the system clock */
-  constructor(fixed?: number) {
+  constructor(fixed?: number, system = systemSeconds) {
+    this.#systemSeconds = system
     this.set(fixed)
   }
 
   get seconds(): number {
-    return this.#fixed ?? systemSeconds()
+    return this.#fixed ?? this.#systemSeconds()
   }
 
   get fixed(): number | undefined {

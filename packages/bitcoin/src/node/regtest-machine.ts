@@ -193,13 +193,13 @@ export class RegtestMachine extends Nakamoto {
 }
 
 /** A state machine has no fields beyond its declared state, so its host keeps other objects for it. */
-function inArena<T>({ host: { arena } }: Nakamoto, key: string, create: () => T): T {
+export function inArena<T>({ host: { arena } }: Nakamoto, key: string, create: () => T): T {
   if (!arena.has(key)) arena.set(key, create())
   return arena.get(key) as T
 }
 
 /** Sets the first nonce that meets the header's target. On regtest this takes about two hashes. */
-function findNonce(header: Uint8Array): void {
+export function findNonce(header: Uint8Array): void {
   const view = new DataView(header.buffer, header.byteOffset)
   const bits = view.getUint32(headerOffset.bits, true)
   for (let nonce = 0; ; nonce += 1) {

@@ -55,6 +55,13 @@ export interface RegtestNodeOptions {
   readonly maxTipAgeSeconds?: number | undefined
 }
 
+/** What a node of another chain has in place of regtest's. */
+interface OtherChain {
+  readonly chain: ChainParameters
+  readonly clock: NodeClock
+  readonly Machine: typeof RegtestMachine
+}
+
 const daySeconds = 86_400
 
 /** The node's side of a connection. */
@@ -96,13 +103,16 @@ export class RegtestNode {
   readonly #maxTipAgeSeconds: number
   #hasCaughtUp = false
 
-  constructor({ seed, time, activationHeights, policy, maxTipAgeSeconds }: RegtestNodeOptions) {
+  constructor(
+    { seed, time, activationHeights, policy, maxTipAgeSeconds }: RegtestNodeOptions,
+    other?: OtherChain,
+  ) {
     this.seed = seed
     this.#maxTipAgeSeconds = maxTipAgeSeconds ?? daySeconds
-    this.clock = new NodeClock(time)
+    this.clock = other?.clock ?? new NodeClock(time)
     this.random = new SeededRandom(seed)
     this.host = new MachineHost({
-      chain: regtestChain(activationHeights),
+      chain: other?.chain ?? regtestChain(activationHeights),
       policy: policyWith(policy),
       clock: this.clock,
       random: this.random,
@@ -112,7 +122,8 @@ export class RegtestNode {
         this.#emit({ kind: 'transaction', transaction })
       },
     })
-    this.machine = new RegtestMachine(this.host, parameterValues(nakamotoParameters, regtestValues))
+    const Machine = other?.Machine ?? RegtestMachine
+    this.machine = new Machine(this.host, parameterValues(nakamotoParameters, regtestValues))
     this.machine.mempool.watch(({ kind, transaction, cause }) => {
       if (kind === 'added' && cause !== 'revert') this.host.pooled(transaction)
     })

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { type ChainParameters, regtest } from '@quorate/core/bitcoin-rules'
 import { DecodeError } from '@quorate/core/model'
 
 /** One P2P message, not yet decoded. */
@@ -7,16 +8,18 @@ export interface Frame {
   readonly payload: Uint8Array
 }
 
-const regtestMagic = 0xfabf_b5da
+/** Every frame begins with the magic of its chain. */
+export type Framing = Pick<ChainParameters, 'name' | 'magic'>
+
 /** The offsets of a frame's fields. The network's magic number comes first. */
 const offset = { command: 4, length: 16, checksum: 20, payload: 24 } as const
 export const frameHeaderBytes = offset.payload
 export const maxCommandLength = offset.length - offset.command
 const maxPayloadBytes = 4_000_000
 
-export function encodeFrame({ command, payload }: Frame): Buffer {
+export function encodeFrame({ command, payload }: Frame, chain: Framing = regtest): Buffer {
   const head = Buffer.alloc(offset.payload)
-  head.writeUInt32BE(regtestMagic)
+  head.writeUInt32LE(chain.magic)
   head.write(command, offset.command, 'latin1')
   head.writeUInt32LE(payload.length, offset.length)
   head.writeUInt32BE(checksumOf(payload), offset.checksum)
@@ -28,7 +31,12 @@ export class FrameReader {
   readonly #head = Buffer.alloc(offset.payload)
   /** The head, or the payload that follows it. */
   #target = this.#head
-  #filled = 0;
+  #filled = 0
+  readonly #chain: Framing
+
+  constructor(chain: Framing = regtest) {
+    this.#chain = chain
+  }
 
   /**
    * Yields the frames that these bytes complete.
@@ -42,7 +50,7 @@ export class FrameReader {
       if (this.#filled < this.#target.length) return
       const complete = this.#target
       this.#filled = 0
-      if (complete === this.#head) this.#target = Buffer.alloc(payloadLength(complete))
+      if (complete === this.#head) this.#target = Buffer.alloc(payloadLength(complete, this.#chain))
       else {
         this.#target = this.#head
         yield frameOf(this.#head, complete)
@@ -51,9 +59,8 @@ export class FrameReader {
   }
 }
 
-function payloadLength(head: Buffer): number {
-  if (head.readUInt32BE() !== regtestMagic)
-    throw new DecodeError('a frame without the regtest magic')
+function payloadLength(head: Buffer, { name, magic }: Framing): number {
+  if (head.readUInt32LE() !== magic) throw new DecodeError(`a frame without the ${name} magic`)
   const length = head.readUInt32LE(offset.length)
   if (length > maxPayloadBytes) throw new DecodeError(`a frame of ${length} bytes`)
   return length

@@ -6,7 +6,7 @@ import { identity } from '../identity.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { LocalPeer } from './local-peer.ts'
 import { PeerActivity } from './peer-activity.ts'
-import { WireConnection } from './wire-connection.ts'
+import { type MessageReceiver, WireConnection } from './wire-connection.ts'
 import { nonceBytes, type Version } from './wire-message.ts'
 import { WirePeer } from './wire-peer.ts'
 
@@ -31,16 +31,29 @@ export interface ActivePeer extends Peer {
   readonly wirePeer: WirePeer
 }
 
+/** Decides which connections become peers. Without one, every connection does that finishes the handshake. */
+export interface Admission {
+  /** Called for every new connection. */
+  opened(peer: Peer): void
+  /**
+   * Called when the handshake is finished.
+   * @param admit makes the connection a peer of the node
+   */
+  greeted(peer: Peer, theirs: Version, admit: () => WirePeer): MessageReceiver
+}
+
 /**
- * Manages P2P connections: it listens on 127.0.0.1, and dials only the addresses that it is given. It
+ * Manages P2P connections: it listens, and dials only the addresses that it is given. It
  * bans nobody, because all peers of a test share one address.
  */
 export class PeerManager {
   readonly local: LocalPeer
+  /** Identifies this node in its `version` messages. */
+  readonly nonce = randomBytes(nonceBytes)
+  admission: Admission | undefined
   readonly #node: RegtestNode
   readonly #log: (line: string) => void
   readonly #server = createServer()
-  readonly #nonce = randomBytes(nonceBytes)
   readonly #peers = new Set<Peer>()
   /** The addresses that are dialled again whenever their connection ends. */
   readonly #added = new Map<string, AbortController>()
@@ -62,8 +75,8 @@ export class PeerManager {
    * @param port 0 picks a free port
    * @throws the system's error if the port is in use
    */
-  async listen(port: number): Promise<void> {
-    await once(this.#server.listen({ host: '127.0.0.1', port }), 'listening')
+  async listen(port: number, host = '127.0.0.1'): Promise<void> {
+    await once(this.#server.listen({ host, port }), 'listening')
   }
 
   /** 0 if it does not listen. */
@@ -172,12 +185,16 @@ export class PeerManager {
     const activity = new PeerActivity(this.#node.clock)
     const connection: WireConnection = new WireConnection(
       socket,
+      this.#node.chain,
       this.#version,
       activity,
       (theirs) => {
         this.#log(`peer ${address} is connected: ${theirs.agent} at height ${theirs.height}`)
-        peer.wirePeer = new WirePeer(this.#node, connection, theirs, this.local)
-        return peer.wirePeer
+        const admit = () => {
+          peer.wirePeer = new WirePeer(this.#node, connection, theirs, this.local)
+          return peer.wirePeer
+        }
+        return this.admission?.greeted(peer, theirs, admit) ?? admit()
       },
     )
     const peer: Peer = {
@@ -193,6 +210,7 @@ export class PeerManager {
       this.#peers.delete(peer)
       this.#pastTraffic = together(this.#pastTraffic, socket)
     })
+    this.admission?.opened(peer)
     return connection
   }
 
@@ -205,7 +223,7 @@ export class PeerManager {
       services,
       agent,
       timeSeconds: clock.seconds,
-      nonce: this.#nonce,
+      nonce: this.nonce,
       height: tip.height,
       relay: true,
     }

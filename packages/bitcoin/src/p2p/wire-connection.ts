@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { DecodeError } from '@quorate/core/model'
-import { encodeFrame, type Frame, FrameReader } from './frames.ts'
+import { encodeFrame, type Frame, FrameReader, type Framing } from './frames.ts'
 import type { PeerActivity } from './peer-activity.ts'
 import {
   decodeMessage,
@@ -27,6 +27,11 @@ const ownNonce = new Uint8Array(nonceBytes).fill(2)
 /** Receives a connection's messages after the handshake. */
 export interface MessageReceiver {
   receive(message: WireMessage): void
+  /**
+   * Takes a frame that is not a `WireMessage`, or that has a malformed block or transaction.
+   * @throws DecodeError to close the connection
+   */
+  receiveFrame?(frame: Frame): void
   /** The connection is over. */
   leave(): void
 }
@@ -41,13 +46,14 @@ export class WireConnection {
   usesWtxids = false
   readonly #ours: Version
   readonly #ready: (theirs: Version) => MessageReceiver
-  readonly #frames = new FrameReader()
+  readonly #chain: Framing
+  readonly #frames: FrameReader
   readonly #deadline = setTimeout(
     () => this.close('it did not complete the handshake'),
     handshakeMs,
   )
   /** Messages are encoded only when the socket has room: until then a block is just a reference. */
-  readonly #unsent: WireMessage[] = []
+  readonly #unsent: (WireMessage | Frame)[] = []
   #unsentItems = 0
   #willWrite = false
   #theirs: Version | undefined
@@ -57,12 +63,15 @@ export class WireConnection {
   /** @param ready is called when the handshake is done */
   constructor(
     socket: Socket,
+    chain: Framing,
     ours: Version,
     activity: PeerActivity,
     ready: (theirs: Version) => MessageReceiver,
   ) {
     this.activity = activity
     this.socket = socket
+    this.#chain = chain
+    this.#frames = new FrameReader(chain)
     this.#ours = ours
     this.#ready = ready
     socket.setNoDelay(true)
@@ -86,7 +95,7 @@ export class WireConnection {
     return this.#receiver && this.#theirs
   }
 
-  send(message: WireMessage): void {
+  send(message: WireMessage | Frame): void {
     this.#unsentItems += itemsOf(message)
     if (this.#unsentItems > maxUnsentItems) return this.close('it does not read what it asks for')
     this.#unsent.push(message)
@@ -95,7 +104,7 @@ export class WireConnection {
 
   /** Sends any bytes under any command, ahead of the messages that wait. */
   sendFrame(frame: Frame): void {
-    this.socket.write(encodeFrame(frame))
+    this.socket.write(encodeFrame(frame, this.#chain))
     this.activity.count('sent', frame)
   }
 
@@ -125,7 +134,7 @@ export class WireConnection {
     socket.cork()
     for (const message of this.#unsent) {
       if (!socket.writable || socket.writableNeedDrain) break
-      this.sendFrame(encodeMessage(message))
+      this.sendFrame('command' in message ? message : encodeMessage(message))
       this.#unsentItems -= itemsOf(message)
       written += 1
     }
@@ -139,7 +148,8 @@ export class WireConnection {
         if (this.socket.destroyed) return
         const message = messageOf(frame)
         this.activity.count('received', { ...frame, command: message?.kind ?? '*other*' })
-        if (message !== undefined) this.#receive(message)
+        if (message === undefined) this.#receiver?.receiveFrame?.(frame)
+        else this.#receive(message)
       }
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error
@@ -183,7 +193,8 @@ function messageOf(frame: Frame): WireMessage | undefined {
   }
 }
 
-function itemsOf(message: WireMessage): number {
+function itemsOf(message: WireMessage | Frame): number {
+  if ('command' in message) return 1 + (message.payload.length >> 10)
   if ('items' in message) return 1 + message.items.length
   // Filters are already encoded, so they count by size: an item for every kilobyte.
   if ('parts' in message)

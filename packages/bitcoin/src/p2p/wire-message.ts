@@ -210,7 +210,7 @@ function readHeader(reader: WireReader): BlockHeader {
   return header
 }
 
-function readList<T>(reader: WireReader, max: number, read: (reader: WireReader) => T): T[] {
+export function readList<T>(reader: WireReader, max: number, read: (reader: WireReader) => T): T[] {
   const length = reader.count(1)
   if (length > max) throw new DecodeError(`a list of ${length} items, where ${max} are allowed`)
   return Array.from({ length }, () => read(reader))

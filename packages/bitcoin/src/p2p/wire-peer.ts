@@ -64,6 +64,11 @@ export class WirePeer implements MessageReceiver {
     this.#join()
   }
 
+  /** Its ID in `Nakamoto`. */
+  get nodeId(): NodeId | undefined {
+    return this.#connected?.id
+  }
+
   get progress(): PeerProgress {
     const { machine, tip } = this.#node
     const id = this.#connected?.id

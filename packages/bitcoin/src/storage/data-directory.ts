@@ -1,11 +1,13 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
+import { writeSecretFile } from '@quorate/cluster/runtime/secret-file'
 import { DirectoryLock } from '@quorate/cluster/storage/directory-lock'
 import { ChainLog, type ChainLogOptions } from './chain-log.ts'
+import { networkFile } from './network-file.ts'
 
 /** Clients of Bitcoin Core look for the cookie file in a folder with the name of the chain. */
-const chainFolder = 'regtest'
+const regtestFolder = 'regtest'
 
 /** The directory in which a node keeps its chain, its seed and its cookie. One process uses it at a time. */
 export class DataDirectory {
@@ -13,15 +15,19 @@ export class DataDirectory {
   readonly #lock: DirectoryLock
   #cookiePath: string | undefined
 
-  /** @throws DirectoryInUseError, or RangeError if the directory is Bitcoin Core's */
-  constructor(directory: string) {
-    this.path = join(directory, chainFolder)
+  /** @throws DirectoryInUseError, or RangeError if the directory is Bitcoin Core's or another chain's */
+  constructor(directory: string, chain: 'regtest' | 'private network' = 'regtest') {
+    this.path = chain === 'regtest' ? join(directory, regtestFolder) : directory
+    if (chain === 'regtest' && existsSync(join(directory, networkFile)))
+      throw new RangeError(
+        `${directory} has a node of a private network, and not of regtest: choose another directory`,
+      )
     if (existsSync(join(this.path, 'blocks', 'blk00000.dat')))
       throw new RangeError(
         `${this.path} has Bitcoin Core's files, which Quorate cannot read: choose another directory`,
       )
     // Bitcoin Core's test framework expects this folder. The wallets' keys are in one file beside it.
-    mkdirSync(join(this.path, 'wallets'), { recursive: true })
+    if (chain === 'regtest') mkdirSync(join(this.path, 'wallets'), { recursive: true })
     this.#lock = DirectoryLock.acquire(this.path)
   }
 
@@ -50,10 +56,10 @@ export class DataDirectory {
     const path = join(this.path, 'seed')
     if (!existsSync(path)) {
       // A process that is killed here must not leave half a seed.
-      writeFileSync(`${path}.new`, `${wanted}\n`, { mode: 0o600, flush: true })
+      writeSecretFile(`${path}.new`, `${wanted}\n`, 'w')
       renameWithRetrySync(`${path}.new`, path)
     }
-    const kept = readFileSync(path, 'utf8').replace(/\r?\n$/, '')
+    const kept = readSeed(this.path)
     if (isAsked && kept !== wanted) {
       throw new SeedMismatchError(`${this.path} has a chain with seed ${kept}, not ${wanted}`)
     }
@@ -73,6 +79,10 @@ export class DataDirectory {
     if (this.#cookiePath !== undefined) rmSync(this.#cookiePath, { force: true })
     this.#lock.release()
   }
+}
+
+export function readSeed(directory: string): string {
+  return readFileSync(join(directory, 'seed'), 'utf8').replace(/\r?\n$/, '')
 }
 
 class SeedMismatchError extends Error {

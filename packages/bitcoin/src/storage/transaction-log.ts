@@ -54,6 +54,16 @@ export class TransactionLog {
     })
   }
 
+  /** Makes the changes so far survive a power loss. They survive `kill -9` without this. */
+  flush(): void {
+    const file = openSync(this.#path, 'a')
+    try {
+      fsyncSync(file)
+    } finally {
+      closeSync(file)
+    }
+  }
+
   #replay(line: Line): void {
     if ('removed' in line) return void this.#earlierMempool.delete(line.removed)
     const { hex, timeSeconds, height, inMempool } = line

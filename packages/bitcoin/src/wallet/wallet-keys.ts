@@ -24,8 +24,11 @@ export interface OwnScript extends DescribedScript {
   readonly index: number
 }
 
-/** The keys of a `seeded` wallet are derived from the node's seed. The others have only imported keys. */
-export type WalletKind = 'seeded' | 'blank' | 'watch-only'
+/**
+ * The keys of a `seeded` wallet are derived from the node's seed. The others have only imported keys. A
+ * `single-address` wallet issues its first address every time, also for change.
+ */
+export type WalletKind = 'seeded' | 'blank' | 'watch-only' | 'single-address'
 
 export interface Import {
   readonly text: string
@@ -133,6 +136,8 @@ export class WalletKeys {
    * @throws RpcError if it has no descriptor for that type
    */
   next(wanted: AddressType | undefined, isChange = false): OwnScript {
+    const [first] = this.scripts.values()
+    if (this.#kind === 'single-address' && first !== undefined) return first
     const available =
       this.#kind === 'seeded' ? [] : addressTypes.filter((type) => this.#active(type, isChange))
     const type = wanted ?? (available.includes('bech32') ? 'bech32' : (available[0] ?? 'bech32'))

@@ -21,6 +21,8 @@ export interface MinerOptions {
 
 /** Searches for proof of work, double SHA-256 of a block header, in a dedicated thread. */
 export class Miner {
+  /** The limit for the next job. */
+  hashesPerSecond: number
   readonly #options: MinerOptions
   #worker: Worker | undefined
   #job = 0
@@ -29,6 +31,7 @@ export class Miner {
 
   constructor(options: MinerOptions) {
     this.#options = options
+    this.hashesPerSecond = options.hashesPerSecond ?? Number.MAX_SAFE_INTEGER
   }
 
   /** Works on this header, the 80 bytes of Bitcoin, instead of any earlier one. */
@@ -43,7 +46,7 @@ export class Miner {
       job: this.#job,
       header,
       target,
-      hashesPerSecond: this.#options.hashesPerSecond ?? Number.MAX_SAFE_INTEGER,
+      hashesPerSecond: this.hashesPerSecond,
     })
   }
 

@@ -1,5 +1,5 @@
+import { targetText } from '@quorate/core/bitcoin-rules'
 import { fromHex } from '@quorate/core/model'
-import { targetText } from '@quorate/core/protocols'
 import { Miner } from './miner.ts'
 
 export interface ProofOfWorkOptions {
@@ -39,6 +39,11 @@ export class ProofOfWork {
   mine(nBits: number): void {
     this.#bits = nBits
     this.#requestTemplate()
+  }
+
+  /** Changes the limit from the next template on. */
+  setHashRate(hashesPerSecond: number): void {
+    this.#miner.hashesPerSecond = hashesPerSecond
   }
 
   stop(): void {

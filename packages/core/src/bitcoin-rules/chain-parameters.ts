@@ -195,7 +195,7 @@ export function withoutHashing(parameters: ChainParameters): ChainParameters {
  * The first block, whose coinbase quotes a headline to prove that it was not made earlier. The two
  * pushes ahead of the headline are the difficulty of 2009 and the number 4.
  */
-function genesisBlock(
+export function genesisBlock(
   headline: string,
   publicKey: Uint8Array,
   time: number,

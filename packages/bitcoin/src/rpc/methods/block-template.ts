@@ -62,6 +62,7 @@ function checkProposal({ machine }: RegtestNode, block: Block): string | null {
 function templateOf(node: RegtestNode): object {
   const { machine, tip, chain } = node
   const chosen = machine.chooseTransactions()
+  const bits = machine.requiredBits(tip, machine.candidateTime(tip))
   // A coinbase counts as zero in this tree, so any will do.
   const witnessRoot = witnessRootOf([
     ...chain.genesis.transactions,
@@ -89,7 +90,7 @@ function templateOf(node: RegtestNode): object {
     coinbaseaux: {},
     coinbasevalue: subsidyAt(tip.height + 1, chain) + feesOf(chosen),
     longpollid: `${tip.id}${machine.pool.size}`,
-    target: targetOf(tip.header.bits),
+    target: targetOf(bits),
     mintime: machine.earliestTime(tip),
     mutable: ['time', 'transactions', 'prevblock'],
     noncerange: '00000000ffffffff',
@@ -97,7 +98,7 @@ function templateOf(node: RegtestNode): object {
     sizelimit: maxBlockWeight,
     weightlimit: maxBlockWeight,
     curtime: machine.candidateTime(tip),
-    bits: hexOf(tip.header.bits),
+    bits: hexOf(bits),
     height: tip.height + 1,
     default_witness_commitment: toHex(
       commitmentScript(witnessCommitment({ witnessRoot }, new Uint8Array(32))),

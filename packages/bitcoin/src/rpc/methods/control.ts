@@ -46,7 +46,7 @@ export const controlMethods: Methods = {
   getzmqnotifications: {
     parameters: [],
     run: ({ zmq }) =>
-      zmq.notifiers.map(({ topic, address, highWaterMark }) => ({
+      (zmq?.notifiers ?? []).map(({ topic, address, highWaterMark }) => ({
         type: `pub${topic}`,
         address,
         hwm: highWaterMark,

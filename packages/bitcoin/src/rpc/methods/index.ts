@@ -1,3 +1,4 @@
+import { RpcError } from '../../rpc-error.ts'
 import type { Methods } from '../rpc-context.ts'
 import { addressMethods } from './addresses.ts'
 import { blockTemplateMethods } from './block-template.ts'
@@ -59,12 +60,32 @@ const sections = {
     ...feeBumpingMethods,
     ...walletTransactionMethods,
   },
-  Quorate: testControlMethods,
+  // Only regtest runs these, and it passes the context that they need.
+  Quorate: testControlMethods as Methods,
 }
 
 /** All JSON-RPC methods. */
 export const methods = methodsOf(sections)
 export const methodsWithoutWallets = methodsOf({ ...sections, Wallet: {} })
+
+/** Regtest's controls mine without a limit on the hash rate, or overrule the node's choice of chain. */
+function isRegtestControl(name: string): boolean {
+  const others = /^(generate|invalidateblock|reconsiderblock|preciousblock|sendmsgtopeer)/
+  return name in testControlMethods || others.test(name)
+}
+
+/** The methods of a private network's node. `help` does not list regtest's controls, and a call says why it fails. */
+export function methodsWithoutControls(): Methods {
+  const run = () => {
+    throw new RpcError('methodNotFound', 'Method not found: it exists only on regtest')
+  }
+  const refusing = Object.entries(methods).map(([name, method]) => [name, { ...method, run }])
+  const allowed = Object.entries(sections).map(([title, section]) => [
+    title,
+    Object.fromEntries(Object.entries(section).filter(([name]) => !isRegtestControl(name))),
+  ])
+  return { ...Object.fromEntries(refusing), ...methodsOf(Object.fromEntries(allowed)) }
+}
 
 function methodsOf(titled: { readonly [title: string]: Methods }): Methods {
   return Object.assign({}, ...Object.values(titled), helpFor(titled))

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net'
 import { identity } from '../../identity.ts'
 import { maxCommandLength } from '../../p2p/frames.ts'
 import type { ActivePeer, PeerManager } from '../../p2p/peer-manager.ts'
@@ -143,10 +144,26 @@ export const networkMethods: Methods = {
       },
     }),
   },
-  // The node bans no peers, and collects no addresses.
+  // The node bans no peers.
   listbanned: { parameters: [], run: () => [] },
   clearbanned: { parameters: [], run: () => null },
-  getnodeaddresses: { parameters: ['count?: number', 'network?: string'], run: () => [] },
+  getnodeaddresses: {
+    parameters: ['count?: number', 'network?: string'],
+    run: ({ addressBook, node, peers }, args) => {
+      const [time, services] = [node.clock.seconds, peers.local.services]
+      const known = (addressBook?.all ?? [])
+        .map(({ host, port }) => ({
+          time,
+          services,
+          address: host,
+          port,
+          network: `ipv${isIP(host)}`,
+        }))
+        .filter(({ network }) => args.text('network', network) === network)
+      // A count of 0 asks for all.
+      return addressBook ? known.slice(0, args.integer('count', 1) || undefined) : []
+    },
+  },
 }
 
 /** @param message the error message if no peer has this `peer_id` */

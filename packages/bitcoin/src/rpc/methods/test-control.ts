@@ -3,10 +3,11 @@ import { fillBlocks } from '../../incidents/full-blocks.ts'
 import { RpcError } from '../../rpc-error.ts'
 import { Amount, satoshisOf } from '../amount.ts'
 import { identifier, scriptFrom, transactionFrom } from '../argument-decoding.ts'
-import type { Methods } from '../rpc-context.ts'
+import type { RpcMethods } from '../json-rpc.ts'
+import type { RegtestContext } from '../rpc-context.ts'
 
 /** Test controls. `setmocktime` is Bitcoin Core's; the others exist only in this node. */
-export const testControlMethods: Methods = {
+export const testControlMethods: RpcMethods<RegtestContext> = {
   setmocktime: {
     parameters: ['timestamp: number'],
     run: ({ node }, args) => {

@@ -6,7 +6,12 @@ import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
 import { loadedWallet } from '../wallet-selection.ts'
 
-const flags = { blank: 'blank', 'watch-only': 'disable_private_keys' } as const
+const flags = {
+  seeded: [],
+  'single-address': [],
+  blank: ['blank'],
+  'watch-only': ['disable_private_keys'],
+} as const
 
 /** Several wallets in one node, by name. */
 export const walletsMethods: Methods = {
@@ -94,7 +99,7 @@ export const walletsMethods: Methods = {
         blank: keys.kind === 'blank',
         // A wallet sees the whole history of its keys.
         birthtime: 1,
-        flags: ['descriptor_wallet', ...(keys.kind === 'seeded' ? [] : [flags[keys.kind]])],
+        flags: ['descriptor_wallet', ...flags[keys.kind]],
         lastprocessedblock: tipView(node),
       }
     },

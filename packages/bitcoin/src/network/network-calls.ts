@@ -1,0 +1,28 @@
+import { decodeTransaction, encodeTransaction } from '@quorate/core/bitcoin-rules'
+import { fromHex, toHex } from '@quorate/core/model'
+import type { Participant } from './participant.ts'
+
+/** What `NetworkClient` can ask of a node. Arguments and results are JSON. */
+export function networkCalls(participant: Participant) {
+  const { node } = participant
+  return {
+    status: () => participant.status(),
+    balances: () => participant.balances(),
+    balance: (address: string) => participant.balance(address),
+    payment: (id: string) => participant.payment(id),
+    blockAt: (height: number) => node.blockAt(height)?.id,
+    draft: (payerPublicKey: string, address: string, satoshis: number) => {
+      const draft = participant.draft(fromHex(payerPublicKey), address, satoshis)
+      const inputValues = node.spentBy(draft).map(({ value }) => value)
+      return { hex: toHex(encodeTransaction(draft)), inputValues }
+    },
+    accept: (hex: string) => participant.accept(decodeTransaction(fromHex(hex))),
+  }
+}
+
+export type NetworkCalls = ReturnType<typeof networkCalls>
+
+export interface CallAnswer {
+  readonly result?: unknown
+  readonly error?: { readonly name: string; readonly message: string }
+}

@@ -1,0 +1,140 @@
+import {
+  type BlockHeader,
+  type Coin,
+  decodeHeader,
+  type Identifier,
+  type Transaction,
+} from '@quorate/core/bitcoin-rules'
+import type { NodeId } from '@quorate/core/model'
+import {
+  type BlockEntry,
+  type BlockOrder,
+  bestOf,
+  type NakamotoMessage,
+} from '@quorate/core/protocols/nakamoto'
+import { type AcceptedHeaders, maxHeaders } from '@quorate/core/protocols/nakamoto/synchronisation'
+import { provesMisbehaviour } from '@quorate/core/protocols/nakamoto/transaction-relay'
+import type { MachineHost } from '../node/machine-host.ts'
+import { inArena, RegtestMachine } from '../node/regtest-machine.ts'
+import type { RegtestNode } from '../node/regtest-node.ts'
+import type { Rejection } from '../policy/rejection.ts'
+import { withName } from './miner-name.ts'
+
+/** What the node's owner has decided about mining. */
+interface MiningPlan {
+  name: string
+  isMining: boolean
+  /** Whom the next block rewards, and what it builds on and contains if not the default. */
+  order(): BlockOrder
+  /** Called within the step in which the node has stored a block of its own. */
+  mined?(entry: BlockEntry): void
+}
+
+/** Nakamoto consensus on a private network: it mines all the time, and its peers are strangers. */
+export class NetworkMachine extends RegtestMachine {
+  get plan(): MiningPlan {
+    return inArena(this, 'mining plan', () => ({ name: '', isMining: false, order: () => ({}) }))
+  }
+
+  override nowSeconds(): number {
+    return (this.host as MachineHost).clock.seconds
+  }
+
+  // Mining.
+
+  override mines(): boolean {
+    return this.plan.isMining
+  }
+
+  override mineOn(tip: BlockEntry): void {
+    super.mineOn(this.plan.order().parent ?? tip)
+  }
+
+  override template(order = this.plan.order()): Uint8Array {
+    return super.template(order)
+  }
+
+  override mined(header: Uint8Array): void {
+    super.mined(header)
+    const entry = this.entryOf(decodeHeader(header).id)
+    if (entry !== undefined) this.plan.mined?.(entry)
+    // A block beside the active chain changes no tip, but the next one may need another difficulty.
+    this.mineOn(this.tip)
+  }
+
+  override coinbase(height: number, fees: number, payTo?: Uint8Array): Transaction {
+    return withName(super.coinbase(height, fees, payTo), this.plan.name)
+  }
+
+  override commitsToWitnesses(_parent: BlockEntry, chosen: readonly Transaction[]): boolean {
+    return chosen.some(({ hasWitness }) => hasWitness)
+  }
+
+  // Invalid transactions.
+
+  /** A peer that relays a forged or malformed transaction is dropped. */
+  override transactionRejected(from: NodeId, transaction: Transaction, refused: Rejection): void {
+    if (provesMisbehaviour(refused) || this.isForged(transaction, refused)) this.ignore(from)
+    else super.transactionRejected(from, transaction, refused)
+  }
+
+  /** The mempool has stricter rules for scripts than blocks have, and only those of blocks count here. */
+  isForged(transaction: Transaction, refused: Rejection): boolean {
+    if (refused.kind !== 'violation' || refused.rule !== 'script') return false
+    const coins = transaction.spends.map((outpoint) => this.mempool.coin(outpoint) as Coin)
+    return this.checkOwners(transaction, coins, this.tip) !== undefined
+  }
+
+  // Headers. The difficulty is so low that their proof of work does not limit them, as it does in Bitcoin.
+
+  /** Leaves out the headers for which there is no room. They are requested again when blocks have arrived. */
+  override acceptHeaders(headers: readonly BlockHeader[]): AcceptedHeaders {
+    if (this.hasRoomForHeaders()) return super.acceptHeaders(headers)
+    return super.acceptHeaders(headers.filter(({ id }) => this.isKnown(id)))
+  }
+
+  override receive(from: NodeId, message: NakamotoMessage): void {
+    // A block that nobody has asked for brings a header too.
+    const isExcess =
+      message.kind === 'block' && !this.hasRoomForHeaders() && !this.isKnown(message.block.id)
+    if (!isExcess) super.receive(from, message)
+    else this.forgetSideBranches()
+  }
+
+  hasRoomForHeaders(): boolean {
+    return this.headers.size < this.parameters.headersAhead + maxHeaders
+  }
+
+  /** No other node shares this host's index, so the entry can go too. */
+  override forgetHeader(id: Identifier): void {
+    const previous = this.headers.get(id)?.previous ?? ''
+    const siblings = this.early.get(previous)?.filter((block) => block.id !== id) ?? []
+    if (siblings.length > 0) this.early.set(previous, siblings)
+    else this.early.delete(previous)
+    super.forgetHeader(id)
+    this.index.entries.delete(id)
+  }
+
+  /** Forgets the headers that no remaining peer has, so that a branch whose blocks never come keeps no room. */
+  override peerLeft(peer: NodeId): void {
+    super.peerLeft(peer)
+    if (this.headers.size === 0) return
+    const needed = new Set<Identifier>()
+    let best = this.tip
+    for (const other of (this.host as MachineHost).connectedPeers) {
+      let entry = bestOf(this, other)
+      if (this.headers.has(entry.id) && this.isBetter(entry, best)) best = entry
+      for (
+        ;
+        this.headers.has(entry.id) && !needed.has(entry.id);
+        entry = entry.parent as BlockEntry
+      )
+        needed.add(entry.id)
+    }
+    this.bestHeader = best.id
+    for (const id of this.headers.keys()) if (!needed.has(id)) this.forgetHeader(id)
+  }
+}
+
+/** The rules and the state of a node of a private network. */
+export type ChainNode = RegtestNode & { readonly machine: NetworkMachine }

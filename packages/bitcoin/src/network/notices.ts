@@ -1,0 +1,74 @@
+/** What a node tells its owner when something is wrong in the room, and not in the node. */
+
+import { durationText, formatInteger, pluralize } from '@quorate/core/base/quantity'
+import { fast } from '@quorate/core/bitcoin-rules'
+import type { Notice, Pace, PeerStatus } from './network-status.ts'
+
+/** Two clocks that are off by this much in opposite directions begin to refuse each other's blocks. */
+const maxOffsetSeconds = fast.futureLimitSeconds / 2
+const maxNamedPeers = 3
+
+/** No node knows the true time, so the clock that differs from most others is taken to be wrong. */
+export function clockNotice(peers: readonly PeerStatus[]): Notice | undefined {
+  const off = peers.filter(
+    ({ clockOffsetSeconds }) => Math.abs(clockOffsetSeconds) > maxOffsetSeconds,
+  )
+  if (off.length === 0) return undefined
+  const rule = `A node refuses blocks that are more than ${fast.futureLimitSeconds} s ahead of its clock`
+  const offset = offsetOfMajority(peers)
+  if (offset !== undefined) {
+    const text = `This computer's clock is ${offsetText(-offset)} the clocks of most of its peers. ${rule}, so correct this computer's clock.`
+    return { kind: 'clock', text }
+  }
+  const sentences = off
+    .slice(0, maxNamedPeers)
+    .map(
+      ({ name, peerAddress, clockOffsetSeconds }) =>
+        `The clock of ${name} at ${peerAddress} is ${offsetText(clockOffsetSeconds)} this computer's.`,
+    )
+  if (off.length > maxNamedPeers) sentences.push(`In all, ${off.length} peers' clocks differ.`)
+  return {
+    kind: 'clock',
+    text: `${sentences.join(' ')} ${rule}, so correct the clock that is wrong.`,
+  }
+}
+
+/** The offset of the median clock, this node's included, if a majority is too far off in one direction. */
+export function offsetOfMajority(peers: readonly PeerStatus[]): number | undefined {
+  const offsets = [0, ...peers.map(({ clockOffsetSeconds }) => clockOffsetSeconds)].sort(
+    (one, other) => one - other,
+  )
+  const low = offsets[(offsets.length - 1) >> 1] as number
+  const high = offsets[offsets.length >> 1] as number
+  return low > maxOffsetSeconds ? low : high < -maxOffsetSeconds ? high : undefined
+}
+
+export function slowBlocksNotice(pace: Pace): Notice {
+  const { recentSpacingSeconds = 0, targetSpacingSeconds, blocksUntilRetarget } = pace
+  const text = [
+    `Blocks are slow: they take about ${secondsText(recentSpacingSeconds)} instead of ${secondsText(targetSpacingSeconds)}.`,
+    'The difficulty was set for more hash power than now mines this chain, as happens when miners leave or are cut off.',
+    `The next retarget is at height ${formatInteger(pace.retargetHeight)}, in ${pluralize(blocksUntilRetarget, 'block')} or about ${secondsText(pace.secondsUntilRetarget)}.`,
+    'A higher hash rate gets there sooner.',
+  ].join(' ')
+  return { kind: 'slow-blocks', text }
+}
+
+/** @param lastFailure an address, and why the last connection to it ended */
+export function noPeersNotice(lastFailure: string | undefined): Notice {
+  const text = `This node has no peers${lastFailure ? ` (${lastFailure})` : ''}, and keeps trying to connect. Until it does, nobody else sees its payments and blocks.`
+  return { kind: 'no-peers', text }
+}
+
+export const partitionNotice: Notice = {
+  kind: 'partition',
+  text: 'A partition cuts this node off from all nodes outside its side, until quorate chaos --heal ends it.',
+}
+
+function offsetText(seconds: number): string {
+  return `${secondsText(Math.abs(seconds))} ${seconds > 0 ? 'ahead of' : 'behind'}`
+}
+
+function secondsText(seconds: number): string {
+  return durationText(Math.max(1, Math.round(seconds)) * 1_000)
+}

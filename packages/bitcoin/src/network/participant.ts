@@ -1,0 +1,262 @@
+import { maxOf } from '@quorate/core/base/long-lists'
+import type { Transaction } from '@quorate/core/bitcoin-rules'
+import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import { allBalances, balanceOf } from './balances.ts'
+import { formatCoins } from './coin-amount.ts'
+import type { NetworkControls } from './network-controls.ts'
+import { PaymentRefused } from './network-errors.ts'
+import type { ChainNode } from './network-machine.ts'
+import type { Balance, NetworkStatus, Notice, Party, Payment } from './network-status.ts'
+import { NodeMiner } from './node-miner.ts'
+import {
+  clockNotice,
+  noPeersNotice,
+  offsetOfMajority,
+  partitionNotice,
+  slowBlocksNotice,
+} from './notices.ts'
+import { paceOf } from './pace.ts'
+import { minerOf } from './parties.ts'
+import { acceptPayment, draftPayment, scriptOfPayee } from './paying.ts'
+import { PaymentTracker, referenceTo } from './payment-tracker.ts'
+import { ticksPerSecond } from './peer-link.ts'
+import type { PeerNetwork } from './peer-network.ts'
+import type { StoredNode } from './stored-node.ts'
+import { TakeBack } from './take-back.ts'
+
+/** A peer may have refused a payment for a reason that has passed, such as a block that it lacked. */
+const reannounceSeconds = 10
+/** The time that a node takes to connect before it says that it has no peers. */
+const connectSeconds = 5
+/** If the clock jumps by more than this between two ticks, the computer has slept or its clock was set. */
+const maxTickGapSeconds = 30
+
+/** A node's part in a private network: it follows the chain, mines, pays, and reports. A subclass opens its ports. */
+export abstract class Participant implements NetworkControls {
+  readonly node: ChainNode
+  protected readonly stored: StoredNode
+  protected readonly network: PeerNetwork
+  readonly #miner: NodeMiner
+  readonly #tracker: PaymentTracker
+  readonly #log: (line: string) => void
+  readonly #ownBalance: () => Balance
+  readonly #undonePayments: () => Payment[]
+  readonly ownPayments: () => Payment[]
+  #timer: NodeJS.Timeout | undefined
+  #ticks = 0
+  #ticksWithoutPeers = 0
+  #tickSeconds = 0
+  #runningSinceSeconds = 0
+  /** The kinds of the notices and the txids of the undone payments that are in the log, and still hold. */
+  #logged: ReadonlySet<string>
+
+  abstract readonly url: string
+  abstract readonly peerAddress: string
+
+  constructor(stored: StoredNode, network: PeerNetwork, log: (line: string) => void) {
+    const { node, key, wallet } = stored
+    this.node = node
+    this.stored = stored
+    this.network = network
+    this.#log = log
+    this.#miner = new NodeMiner(stored, log)
+    this.#tracker = new PaymentTracker(wallet)
+    this.#ownBalance = cachedUntilChange(node, () => balanceOf(node, key.scriptPubKey))
+    this.#undonePayments = cachedUntilChange(node, () => this.#tracker.undone())
+    this.ownPayments = cachedUntilChange(node, () => this.#tracker.own())
+    this.#logged = new Set(this.#undonePayments().map(({ id }) => id))
+  }
+
+  protected begin(hashesPerSecond: number): void {
+    this.setHashRate(hashesPerSecond)
+    this.#timer = setInterval(() => this.#tick(), 1_000 / ticksPerSecond)
+    this.#tick()
+  }
+
+  protected async end(): Promise<void> {
+    clearInterval(this.#timer)
+    await this.#miner.close()
+  }
+
+  // Queries.
+
+  get name(): string {
+    return this.stored.settings.name
+  }
+
+  get address(): string {
+    return this.stored.key.address
+  }
+
+  get genesis(): string {
+    return this.stored.settings.genesis
+  }
+
+  status(): NetworkStatus {
+    const { name, address, genesis, url, peerAddress, network } = this
+    const { tip, machine } = this.node
+    const peers = network.status
+    const targetHeight = maxOf(
+      peers.map(({ height }) => height),
+      tip.height,
+    )
+    return {
+      name,
+      address,
+      genesis,
+      url,
+      peerAddress,
+      tip: referenceTo(tip),
+      download: this.stored.settings.hasChain ? undefined : { height: tip.height, targetHeight },
+      hashesPerSecond: this.#miner.hashesPerSecond,
+      isOnline: network.manager.isActive,
+      side: network.side,
+      balance: { ...this.#ownBalance(), name },
+      pendingPayments: machine.pool.size,
+      staleBlocks: machine.sideBlocks.size,
+      undonePayments: this.#undonePayments(),
+      peers,
+      pace: this.#pace().pace,
+      takeBack: this.#miner.takeBack?.status,
+      notices: this.#notices(),
+    }
+  }
+
+  balance(address: string): Balance {
+    return address === this.address
+      ? this.#ownBalance()
+      : balanceOf(this.node, scriptOfPayee(address))
+  }
+
+  balances(): Balance[] {
+    return allBalances(this.node)
+  }
+
+  payment(id: string): Payment | undefined {
+    return this.#tracker.get(id)
+  }
+
+  minerOf(entry: BlockEntry): Party | undefined {
+    return minerOf(this.node, entry)
+  }
+
+  // Commands.
+
+  pay(address: string, satoshis: number): Payment {
+    const { key, wallet } = this.stored
+    return this.accept(wallet.sign(this.draft(key.publicKey, address, satoshis))) as Payment
+  }
+
+  /** See `draftPayment`. */
+  draft(payerPublicKey: Uint8Array, address: string, satoshis: number): Transaction {
+    if (!this.stored.settings.hasChain)
+      throw new PaymentRefused('this node is still downloading the chain')
+    // A new payment must not take the coins of an earlier one that a reorg has just made valid again.
+    this.#tracker.revive()
+    return draftPayment(this.node, payerPublicKey, address, satoshis)
+  }
+
+  /** See `acceptPayment`. @returns the payment once it is on disk, or undefined if it must be drafted again */
+  accept(signed: Transaction): Payment | undefined {
+    if (!acceptPayment(this.node, signed)) return undefined
+    this.stored.transactions.flush()
+    this.#miner.restart()
+    return this.payment(signed.id)
+  }
+
+  setHashRate(hashesPerSecond: number): void {
+    this.#miner.hashesPerSecond = hashesPerSecond
+  }
+
+  setOnline(isOnline: boolean): void {
+    this.network.setOnline(isOnline)
+  }
+
+  takeBack(id: string): void {
+    this.#miner.takeBack = new TakeBack(this.stored.wallet, id)
+  }
+
+  giveUp(): void {
+    this.#miner.takeBack = undefined
+  }
+
+  // Upkeep.
+
+  #tick(): void {
+    const { clock, host, machine } = this.node
+    const { network } = this
+    if (Math.abs(clock.seconds - this.#tickSeconds) > maxTickGapSeconds)
+      this.#runningSinceSeconds = clock.seconds
+    this.#tickSeconds = clock.seconds
+    this.#ticks += 1
+    network.tick()
+    const isAlone =
+      network.manager.isActive && network.side === undefined && network.peers.length === 0
+    this.#ticksWithoutPeers = isAlone ? this.#ticksWithoutPeers + 1 : 0
+    if (!this.stored.settings.hasChain && this.#hasCaughtUp()) {
+      this.stored.save({ hasChain: true })
+      this.#miner.restart()
+    }
+    this.#miner.takeBack?.update(network.peers.map(({ info }) => info.tip))
+    this.#tracker.revive()
+    if (this.#ticks % (reannounceSeconds * ticksPerSecond) === 0 && machine.pool.size > 0)
+      host.step(() => machine.offerPool())
+    if (this.#ticks % ticksPerSecond === 0) this.#logNews()
+  }
+
+  /** One peer that has the chain is enough, so that no other can hold the node back by claiming a longer one. */
+  #hasCaughtUp(): boolean {
+    const { machine } = this.node
+    const hasAllOfPeer = this.network.peers.some(
+      ({ info }) => info.hasChain && machine.blockOf(info.tip),
+    )
+    return hasAllOfPeer && machine.requests.size === 0
+  }
+
+  #pace(): ReturnType<typeof paceOf> {
+    const { chain, tip, clock, machine } = this.node
+    // Timestamps follow the clocks of most miners.
+    const offset = offsetOfMajority(this.network.status) ?? 0
+    return paceOf({
+      chain,
+      tip,
+      nextBits: machine.requiredBits(tip, clock.seconds),
+      nowSeconds: clock.seconds + offset,
+      sinceSeconds: this.#runningSinceSeconds + offset,
+    })
+  }
+
+  #notices(): Notice[] {
+    const { status, side, dialler } = this.network
+    const { pace, isSlow } = this.#pace()
+    const canJudgePace = this.stored.settings.hasChain && offsetOfMajority(status) === undefined
+    return [
+      clockNotice(status),
+      side !== undefined && partitionNotice,
+      this.#ticksWithoutPeers > connectSeconds * ticksPerSecond &&
+        noPeersNotice(dialler.lastFailure),
+      isSlow && canJudgePace && slowBlocksNotice(pace),
+    ].flatMap((notice) => notice || [])
+  }
+
+  #logNews(): void {
+    const lines = new Map<string, string>(this.#notices().map(({ kind, text }) => [kind, text]))
+    for (const { id, from, to, amount, reason } of this.#undonePayments())
+      lines.set(
+        id,
+        `Undone: the payment of ${formatCoins(amount)} from ${from.address} to ${to.address}, because ${reason}.`,
+      )
+    for (const [key, line] of lines) if (!this.#logged.has(key)) this.#log(line)
+    this.#logged = new Set(lines.keys())
+  }
+}
+
+/** The page asks twice a second, and the answer changes only with the tip or the mempool. */
+function cachedUntilChange<T>(node: ChainNode, compute: () => T): () => T {
+  let cached: { readonly state: string; readonly value: T } | undefined
+  return () => {
+    const state = `${node.tip.id} ${node.machine.mempool.sequence}`
+    if (cached?.state !== state) cached = { state, value: compute() }
+    return cached.value
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * A payment takes three steps: a node drafts it from the coins that it takes to be unspent, the payer signs it, and
+ * the node accepts it. The node need not be the payer's, and never sees the payer's private key.
+ */
+
+import { maxMoney, type Transaction } from '@quorate/core/bitcoin-rules'
+import { toHex } from '@quorate/core/model'
+import { AddressError, scriptOfAddress } from '../keys/address.ts'
+import { outputScript } from '../keys/output-scripts.ts'
+import type { RegtestNode } from '../node/regtest-node.ts'
+import { isDustAt } from '../policy/fees.ts'
+import { maxStandardWeight } from '../policy/standard-transaction.ts'
+import { RpcError } from '../rpc-error.ts'
+import { fund } from '../wallet/funding.ts'
+import { Wallet } from '../wallet/wallet.ts'
+import { type KeyRecord, WalletKeys } from '../wallet/wallet-keys.ts'
+import { balanceOf } from './balances.ts'
+import { formatCoins } from './coin-amount.ts'
+import { PaymentRefused } from './network-errors.ts'
+import type { Balance } from './network-status.ts'
+
+/** The record that gives a wallet the one script of a descriptor. */
+export function importOf(text: string): KeyRecord {
+  return { kind: 'imported', text, range: [0, 0], next: 0, isChange: false, isActive: false }
+}
+
+/** @throws RangeError */
+export function scriptOfPayee(address: string): Uint8Array {
+  try {
+    return scriptOfAddress(address, 'regtest')
+  } catch (error) {
+    throw error instanceof AddressError ? new RangeError(error.message) : error
+  }
+}
+
+/** @throws RangeError, PaymentRefused */
+export function draftPayment(
+  node: RegtestNode,
+  payerPublicKey: Uint8Array,
+  address: string,
+  satoshis: number,
+): Transaction {
+  if (!Number.isInteger(satoshis) || satoshis < 1 || satoshis > maxMoney)
+    throw new RangeError(`an amount of ${satoshis} satoshis is not possible`)
+  const output = { value: satoshis, lockingScript: scriptOfPayee(address) }
+  if (isDustAt(node.machine.mempool.policy.dustRelayFeeRate, output))
+    throw new PaymentRefused(
+      'the amount is so small that nodes do not relay it: pay 0.00001 or more',
+    )
+  const changeTo = outputScript('bech32', payerPublicKey)
+  const keys = new WalletKeys(
+    new Uint8Array(),
+    [importOf(`wpkh(${toHex(payerPublicKey)})`)],
+    () => {},
+  )
+  try {
+    const request = { outputs: [output], changeTo, maxWeight: maxStandardWeight }
+    return fund(new Wallet(node, '', keys), request).transaction
+  } catch (error) {
+    if (!(error instanceof RpcError)) throw error
+    const isShort = error.message === 'Insufficient funds'
+    throw new PaymentRefused(
+      isShort ? shortfallText(node, balanceOf(node, changeTo), satoshis) : error.message,
+    )
+  }
+}
+
+/**
+ * Adds a signed payment to the mempool, and announces it. It never replaces another payment, whose sender was told
+ * that the node has it.
+ * @returns false if one of its coins has been spent or undone since it was drafted
+ * @throws PaymentRefused
+ */
+export function acceptPayment(node: RegtestNode, payment: Transaction): boolean {
+  if (payment.spends.some((outpoint) => node.spenderOf(outpoint) || !node.coin(outpoint)))
+    return false
+  const refused = node.submit(payment)
+  if (refused === undefined) return true
+  throw new PaymentRefused(
+    refused.core === 'too-long-mempool-chain'
+      ? 'too many earlier payments with these coins are still pending: wait for the next block'
+      : refused.message,
+  )
+}
+
+function shortfallText(
+  { chain }: RegtestNode,
+  { spendable, immature, incoming }: Balance,
+  satoshis: number,
+): string {
+  const available = spendable > 0 ? `only ${formatCoins(spendable)}` : 'no'
+  return [
+    `${available} coins can be spent now${spendable >= satoshis ? ', which leaves too little for the fee' : ''}`,
+    immature > 0 &&
+      `${formatCoins(immature)} are rewards that need ${chain.coinbaseMaturity} blocks on top of them`,
+    incoming > 0 && `${formatCoins(incoming)} are in payments that no block has yet`,
+  ]
+    .filter(Boolean)
+    .join('; ')
+}

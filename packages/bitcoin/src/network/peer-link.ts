@@ -1,0 +1,183 @@
+import { DecodeError } from '@quorate/core/model'
+import {
+  decodeAddresses,
+  encodeAddresses,
+  maxAddressesPerMessage,
+} from '../discovery/address-message.ts'
+import {
+  asSeenThrough,
+  canonicalHost,
+  type Endpoint,
+  endpointText,
+} from '../discovery/address-scope.ts'
+import type { RegtestNode } from '../node/regtest-node.ts'
+import type { Frame } from '../p2p/frames.ts'
+import type { Peer } from '../p2p/peer-manager.ts'
+import type { MessageReceiver } from '../p2p/wire-connection.ts'
+import type { WireMessage } from '../p2p/wire-message.ts'
+import { decodeNodeInfo, encodeNodeInfo, type NodeInfo } from './node-info.ts'
+
+/** Timeouts count ticks instead of time, so that a node that was busy or asleep does not blame its peers. */
+export const ticksPerSecond = 4
+const handshakeSeconds = 10
+const heartbeatSeconds = 3
+const maxSilenceSeconds = 30
+/** A requested block may take one block interval, within these limits. */
+const stallSeconds = { min: 4, max: 20 } as const
+/** The time that a node on another side of a partition gets to fetch addresses. */
+const lingerSeconds = 2
+
+/** What a link needs from the node's other connections. */
+export interface LinkOwner {
+  infoFor(link: PeerLink): NodeInfo
+  /** Called with a node of the same network. @returns whether it becomes a peer */
+  identified(link: PeerLink, info: NodeInfo): boolean
+  addresses(): readonly Endpoint[]
+  learn(link: PeerLink, endpoints: readonly Endpoint[]): void
+}
+
+/** One connection on a private network. Nothing reaches `Nakamoto` until the other node has identified itself. */
+export class PeerLink implements MessageReceiver {
+  readonly peer: Peer
+  /** The other node's latest, if it is on the same network. */
+  info: NodeInfo | undefined
+  nonce: Uint8Array = new Uint8Array()
+  /** The IP addresses of the two ends, once they are connected. */
+  host = ''
+  ownHost = ''
+  /** Where the other node listens, if that is known. */
+  endpoint: Endpoint | undefined
+  /** All addresses at which this node has found the other one. */
+  readonly aliases: Set<string>
+  clockOffsetSeconds = 0
+  /** Whether it was dropped for invalid data, or for withholding a block. */
+  hasMisbehaved = false
+  readonly #node: RegtestNode
+  readonly #owner: LinkOwner
+  #admit: () => void = () => {}
+  #ticks = 0
+  #heardTick = 0
+  #awaited: { readonly block: string; readonly sinceTick: number } | undefined
+  #hasSentAddresses = false
+  /** As in Bitcoin Core, a peer may send one full answer, and after that only a trickle of addresses. */
+  #addressBudget = maxAddressesPerMessage
+
+  constructor(peer: Peer, node: RegtestNode, owner: LinkOwner) {
+    this.peer = peer
+    this.#node = node
+    this.#owner = owner
+    this.aliases = new Set([peer.address])
+    this.host = canonicalHost(peer.connection.socket.remoteAddress ?? '')
+  }
+
+  /** Where the other node listens, or else where its connection comes from. */
+  get address(): string {
+    return this.endpoint ? endpointText(this.endpoint) : this.peer.address
+  }
+
+  get isPeer(): boolean {
+    return this.peer.wirePeer !== undefined && !this.peer.connection.socket.destroyed
+  }
+
+  /** Called when Bitcoin's handshake is finished. */
+  greet(nonce: Uint8Array, admit: () => void): void {
+    const { connection } = this.peer
+    this.nonce = nonce
+    this.#admit = admit
+    this.host = canonicalHost(connection.socket.remoteAddress ?? '')
+    this.ownHost = canonicalHost(connection.socket.localAddress ?? '')
+    this.sendInfo()
+    connection.send({ command: 'getaddr', payload: new Uint8Array() })
+  }
+
+  sendInfo(): void {
+    this.peer.connection.send(encodeNodeInfo(this.#owner.infoFor(this)))
+  }
+
+  sendAddresses(endpoints: readonly Endpoint[]): void {
+    const sent = endpoints
+      .slice(0, maxAddressesPerMessage)
+      .map((one) => asSeenThrough(one, this.ownHost))
+    this.peer.connection.send(encodeAddresses(sent, this.#node.clock.seconds))
+  }
+
+  close(reason: string): void {
+    this.peer.connection.close(reason)
+  }
+
+  receive(message: WireMessage): void {
+    if (!this.isPeer) return
+    this.#heardTick = this.#ticks
+    this.peer.wirePeer?.receive(message)
+    this.hasMisbehaved ||= !this.isPeer
+  }
+
+  receiveFrame({ command, payload }: Frame): void {
+    if (command === 'block' || command === 'tx')
+      throw new DecodeError(`a ${command} that cannot be read`)
+    if (command === 'nodeinfo') return this.#receiveInfo(decodeNodeInfo(payload))
+    if (this.info === undefined) return
+    if (command === 'addr') {
+      const endpoints = decodeAddresses(payload).slice(0, this.#addressBudget)
+      this.#addressBudget -= endpoints.length
+      this.#owner.learn(this, endpoints)
+    } else if (command === 'getaddr' && !this.#hasSentAddresses) {
+      this.#hasSentAddresses = true
+      this.sendAddresses(this.#owner.addresses())
+    }
+  }
+
+  leave(): void {
+    this.peer.wirePeer?.leave()
+  }
+
+  tick(): void {
+    this.#ticks += 1
+    const silentSeconds = (this.#ticks - this.#heardTick) / ticksPerSecond
+    if (this.info === undefined) {
+      if (silentSeconds > handshakeSeconds) this.close('it does not answer')
+    } else if (!this.isPeer) {
+      if (silentSeconds > lingerSeconds) this.close('it is on another side of a partition')
+    } else if (silentSeconds > maxSilenceSeconds) this.close('it has stopped answering')
+    else this.#tickPeer()
+  }
+
+  #tickPeer(): void {
+    if (this.#ticks % (heartbeatSeconds * ticksPerSecond) === 0) {
+      this.sendInfo()
+      this.#addressBudget = Math.min(this.#addressBudget + 1, maxAddressesPerMessage)
+    }
+    const fault = this.#findFault()
+    if (fault === undefined) return
+    this.hasMisbehaved = true
+    this.close(fault)
+  }
+
+  #findFault(): string | undefined {
+    const { machine, chain } = this.#node
+    const id = this.peer.wirePeer?.nodeId ?? -1
+    // A block that this peer announced may have turned out invalid when another peer delivered it.
+    if (machine.isIgnored(id)) return 'it violated a consensus rule'
+    const [block] = [...machine.requests].find(([, { peer }]) => peer === id) ?? []
+    if (block !== this.#awaited?.block)
+      this.#awaited = block === undefined ? undefined : { block, sinceTick: this.#ticks }
+    const waitedSeconds = (this.#ticks - (this.#awaited?.sinceTick ?? this.#ticks)) / ticksPerSecond
+    const limit = Math.min(Math.max(chain.targetSpacingSeconds, stallSeconds.min), stallSeconds.max)
+    return waitedSeconds > limit ? 'it does not send the blocks that it has announced' : undefined
+  }
+
+  #receiveInfo(info: NodeInfo): void {
+    if (info.genesis.id !== this.#node.chain.genesis.id)
+      return this.close('it is on another network')
+    const isFirst = this.info === undefined
+    if (!isFirst && !this.isPeer) return
+    this.info = info
+    this.#heardTick = this.#ticks
+    this.clockOffsetSeconds = info.timeSeconds - this.#node.clock.seconds
+    if (!isFirst) return
+    const port = this.peer.inbound ? info.port : this.peer.connection.socket.remotePort
+    if (port) this.endpoint = { host: this.host, port }
+    this.aliases.add(this.address)
+    if (this.#owner.identified(this, info)) this.#admit()
+  }
+}
