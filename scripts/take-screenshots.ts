@@ -1,5 +1,6 @@
 /**
- * Takes the manual's pictures of the HTML reports and of the block explorer. Name pictures to take only those.
+ * Takes the manual's pictures of the HTML reports, the block explorer and a private network's node. Name pictures to
+ * take only those.
  *
  *     npx node --conditions=quorate-source scripts/take-screenshots.ts [NAME...]
  */
@@ -7,8 +8,12 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { startRegtest } from '@quorate/bitcoin'
+import { NetworkNode } from '@quorate/bitcoin/network'
+import { foundNetwork } from '@quorate/bitcoin/network/founding'
+import { mineAtOnce } from '../packages/bitcoin/src/testing/backdated-network.ts'
 import { launchChromium } from '../packages/lab/src/testing/chromium.ts'
 
 const root = join(import.meta.dirname, '..')
@@ -58,6 +63,7 @@ try {
     await take(name, pathToFileURL(join(folder, report)).href, part)
   }
   if (isWanted('explorer')) await takeExplorer()
+  if (isWanted('network')) await takeNetwork()
 } finally {
   await browser.close()
   rmSync(folder, { recursive: true })
@@ -83,6 +89,48 @@ async function takeExplorer(): Promise<void> {
     await take('explorer', node.url, { until: 'Mempool' })
   } finally {
     await node.stop()
+  }
+}
+
+/** Bob's page, after alice has taken a payment back with a majority attack. */
+async function takeNetwork(): Promise<void> {
+  const founders = ['alice', 'bob', 'carol'].map((name) => ({
+    name,
+    directory: join(folder, name),
+  }))
+  await foundNetwork({ founders })
+  const nodes: NetworkNode[] = []
+  const untilAll = async (holds: (node: NetworkNode) => unknown) => {
+    while (!nodes.every(holds)) await setTimeout(50)
+  }
+  const mine = async ({ node }: NetworkNode, blocks: number) => {
+    for (let i = 0; i < blocks; i += 1) mineAtOnce(node)
+    await untilAll((other) => other.node.tip.id === node.tip.id)
+  }
+  const pay = async (payer: NetworkNode, payee: NetworkNode, coins: number) => {
+    const { id } = payer.pay(payee.address, coins * 100_000_000)
+    await untilAll((node) => node.payment(id))
+    return id
+  }
+  try {
+    for (const { directory } of founders) {
+      const peers = nodes.map(({ peerAddress }) => peerAddress)
+      nodes.push(await NetworkNode.start({ directory, join: peers, hashesPerSecond: 0 }))
+    }
+    const [alice, bob, carol] = nodes as [NetworkNode, NetworkNode, NetworkNode]
+    await pay(bob, carol, 12)
+    await mine(carol, 1)
+    const payment = await pay(alice, bob, 5)
+    await mine(carol, 1)
+    await mine(bob, 1)
+    alice.takeBack(payment)
+    await mine(alice, 3)
+    await mine(bob, 1)
+    await pay(carol, bob, 2)
+    bob.setHashRate(1_000)
+    await take('network', bob.url, { until: 'Miners' })
+  } finally {
+    for (const node of nodes) await node.stop()
   }
 }
 

@@ -1,26 +1,24 @@
 import type { TransactionOutput } from '@quorate/core/bitcoin-rules'
-import { html } from '@quorate/core/diagram/html'
+import { type Html, html } from '@quorate/core/diagram/html'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 import { sumOf } from '../policy/fees.ts'
 import { coinsText } from '../rpc/amount.ts'
 import { scriptText } from '../rpc/script-text.ts'
+import type { ChainView } from './chain-view.ts'
 import { actionButton, type Page } from './page.ts'
 import { detailList, listing, pluralize, transactionLink } from './page-parts.ts'
 
 export function addressPage(
-  node: RegtestNode,
+  view: ChainView,
   scriptPubKey: Uint8Array,
   query: URLSearchParams,
 ): Page {
+  const { node } = view
   const scriptHash = scriptHashOf(scriptPubKey)
   const address = addressOf(scriptPubKey, 'regtest')
-  const own = (outputs: readonly TransactionOutput[]) =>
-    outputs.filter((output) => scriptHashOf(output.lockingScript) === scriptHash)
-  const waiting = [...node.machine.pool.values()].filter(
-    ({ transaction }) => own([...transaction.outputs, ...node.spentBy(transaction)]).length > 0,
-  )
+  const waiting = waitingOf(node, scriptHash)
   const coins = node.unspent(scriptHash).map(({ coin }) => coin)
   return {
     title: `Address ${address}`,
@@ -30,16 +28,7 @@ export function addressPage(
     ],
     actions: actionButton(`pay?to=${address}`, 'Pay 1 BTC to this address'),
     body: [
-      listing([...node.history.ofScript(scriptHash), ...waiting].reverse(), query, {
-        title: 'Transactions',
-        empty: 'Nobody has paid to it yet.',
-        columns: ['Transaction', 'In or out, BTC', 'Depth'],
-        cells: ({ transaction }) => [
-          transactionLink(transaction.id),
-          coinsText(sumOf(own(transaction.outputs)) - sumOf(own(node.spentBy(transaction)))),
-          node.confirmations(transaction.id) || 'mempool',
-        ],
-      }),
+      addressHistory(view, scriptHash, query),
       detailList('Details', {
         Address: html`<code>${address}</code>`,
         Script: html`<code>${scriptText(scriptPubKey)}</code>`,
@@ -47,4 +36,37 @@ export function addressPage(
       }),
     ],
   }
+}
+
+/** The transactions that pay to a script or spend from it, newest first. */
+export function addressHistory(
+  { node, unit, amountText }: ChainView,
+  scriptHash: string,
+  query: URLSearchParams,
+): Html {
+  const sum = (outputs: readonly TransactionOutput[]) => sumOf(outputs.filter(paysTo(scriptHash)))
+  return listing(
+    [...node.history.ofScript(scriptHash), ...waitingOf(node, scriptHash)].reverse(),
+    query,
+    {
+      title: 'Transactions',
+      empty: 'Nobody has paid to it yet.',
+      columns: ['Transaction', `In or out, ${unit}`, 'Depth'],
+      cells: ({ transaction }) => [
+        transactionLink(transaction.id),
+        amountText(sum(transaction.outputs) - sum(node.spentBy(transaction))),
+        node.confirmations(transaction.id) || 'mempool',
+      ],
+    },
+  )
+}
+
+function waitingOf(node: RegtestNode, scriptHash: string) {
+  return [...node.machine.pool.values()].filter(({ transaction }) =>
+    [...transaction.outputs, ...node.spentBy(transaction)].some(paysTo(scriptHash)),
+  )
+}
+
+function paysTo(scriptHash: string): (output: TransactionOutput) => boolean {
+  return ({ lockingScript }) => scriptHashOf(lockingScript) === scriptHash
 }

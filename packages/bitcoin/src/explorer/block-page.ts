@@ -1,7 +1,7 @@
 import { html } from '@quorate/core/diagram/html'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
-import type { RegtestNode } from '../node/regtest-node.ts'
 import { type BlockState, blockStateOf, blockTree } from './block-tree.ts'
+import type { ChainView } from './chain-view.ts'
 import type { Page } from './page.ts'
 import {
   blockLink,
@@ -22,7 +22,8 @@ const verdicts: { readonly [state in Exclude<BlockState, 'active'>]: readonly [s
   announced: ['is announced', 'The node has its header, but not its transactions.'],
 }
 
-export function blockPage(node: RegtestNode, entry: BlockEntry, query: URLSearchParams): Page {
+export function blockPage(view: ChainView, entry: BlockEntry, query: URLSearchParams): Page {
+  const { node } = view
   const { id, height, header, parent } = entry
   const block = node.machine.bodyOf(entry)
   const transactions = block?.transactions ?? []
@@ -37,15 +38,16 @@ export function blockPage(node: RegtestNode, entry: BlockEntry, query: URLSearch
   return {
     title: `Block ${height}`,
     headline: [`Block ${height} ${verdict}.`, reason],
-    tree: blockTree(node, entry),
+    tree: blockTree(view, { chosen: entry }),
     body: [
       listing(transactions, query, {
         title: 'Transactions',
         empty: 'They have not arrived.',
-        ...transactionColumns(node),
+        ...transactionColumns(view),
       }),
       detailList('Header', {
         Hash: html`<code>${id}</code>`,
+        'Mined by': view.minerLabel?.(entry),
         'Builds on': parent && blockLink(parent),
         Time: `${timeText(header.time)} UTC`,
         'Merkle root': html`<code>${header.merkleRoot}</code>`,

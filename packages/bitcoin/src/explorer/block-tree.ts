@@ -1,10 +1,11 @@
 import { type Html, html } from '@quorate/core/diagram/html'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
-import { branchesOf, statusOf } from '../node/branches.ts'
+import { type Branch, branchesOf, statusOf } from '../node/branches.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
+import type { ChainView } from './chain-view.ts'
 import { pluralize } from './page-parts.ts'
+import { cellsOf, maxSteps, stepsUpTo } from './tree-layout.ts'
 
-const shownHeights = 10
 /** The active chain, and as many branches beside it as a phone has room for. */
 const maxLanes = 3
 
@@ -17,11 +18,11 @@ export type BlockState = 'active' | 'competing' | 'stale' | 'invalid' | 'announc
 export function blockStateOf(
   node: RegtestNode,
   entry: BlockEntry,
-  branches = branchesOf(node),
+  branches?: readonly Branch[],
 ): BlockState {
   const status = statusOf(node, entry)
   if (status !== 'valid-fork') return status === 'headers-only' ? 'announced' : status
-  const isTied = branches.some(
+  const isTied = (branches ?? branchesOf(node)).some(
     ({ end }) =>
       end.chainWork === node.tip.chainWork &&
       statusOf(node, end) === status &&
@@ -30,44 +31,57 @@ export function blockStateOf(
   return isTied ? 'competing' : 'stale'
 }
 
+interface TreeOptions {
+  /** The block to keep in view and highlight. */
+  readonly chosen?: BlockEntry | undefined
+  /** Whether the blocks from `chosen` on show its depth. */
+  readonly withDepths?: boolean
+  /** The result of `branchesOf`, if the caller has it already. */
+  readonly branches?: readonly Branch[]
+  /** A branch to keep in view, however long ago it forked. */
+  readonly pinned?: Branch | undefined
+  /** The end of a side branch that is still being mined, and so is not stale although it is behind. */
+  readonly growing?: BlockEntry | undefined
+  /** Notes that replace the default ones, by block hash. */
+  readonly notes?: ReadonlyMap<string, string>
+}
+
 /**
- * Draws ten heights of the block tree, including side branches. The style sheet lays out blocks by step
+ * Draws ten steps of the block tree, including side branches. The style sheet lays out blocks by step
  * and lane: left to right, or upwards on a phone.
- * @param chosen the block to keep in view and highlight
- * @param withDepths whether the blocks from `chosen` on show its depth
  */
-export function blockTree(node: RegtestNode, chosen?: BlockEntry, withDepths = false): Html {
-  const branches = branchesOf(node)
+export function blockTree({ node, minerLabel }: ChainView, options: TreeOptions = {}): Html {
+  const { chosen, withDepths, branches = branchesOf(node), pinned, growing, notes } = options
   const highest = branches[0]?.end.height ?? 0
-  const last = Math.min(highest, (chosen ?? node.tip).height + shownHeights - 2)
-  const first = Math.max(0, last - shownHeights + 1)
-  const lanes = lanesOf(
-    [node.tip, chosen ?? node.tip, ...branches.map(({ end }) => end)],
-    first,
-    last,
+  const last = Math.min(highest, (chosen ?? node.tip).height + maxSteps - 2)
+  const steps = stepsUpTo(last, pinned)
+  const first = [node.tip, chosen ?? node.tip].map((end) => ({ end, fork: end }))
+  const inView = branches.filter(
+    ({ end, fork }) => fork.height < last && end.height >= (steps[0]?.from ?? 0),
   )
-  const shown = [...lanes]
-    .filter(([, lane]) => lane < maxLanes)
-    .sort(([one], [other]) => one.height - other.height)
-  const positionStyle = (height: number) => `--step:${height - first};--age:${last - height}`
-  const blocks = shown.map(([entry, lane]) => {
-    const state = blockStateOf(node, entry, branches)
-    const turn = lane - ((entry.parent && lanes.get(entry.parent)) ?? lane)
+  const cells = cellsOf(first.concat(pinned ?? [], inView), steps)
+  const shown = cells.filter(({ lane }) => lane < maxLanes)
+  const positionStyle = (step: number) => `--step:${step};--age:${steps.length - 1 - step}`
+  const items = shown.map(({ entry, blocks, step, lane, turn }) => {
+    const known = blockStateOf(node, entry, inView)
+    const state = known === 'stale' && growing?.descendsFrom(entry) ? 'competing' : known
     const depth = withDepths && chosen && state === 'active' ? entry.height - chosen.height + 1 : 0
-    return html`<li class="${state}${turn > 0 && ' turn'}${entry.height === first && ' first'}"
-      style="${positionStyle(entry.height)};--lane:${lane};--turn:${turn}">
-      <a href="/block/${entry.id}" aria-current="${String(entry === chosen)}">
-        <span class="unseen">Block ${entry.height}, </span><span class="mono">${entry.id.slice(0, 6)}</span>
-        <small>${depth > 0 ? `depth ${depth}` : noteOf(node, entry, state)}</small>
-      </a></li>`
+    const note = depth > 0 ? `depth ${depth}` : (notes?.get(entry.id) ?? noteOf(node, entry, state))
+    const label = minerLabel?.(entry) ?? html`<span class="mono">${entry.id.slice(0, 6)}</span>`
+    const content =
+      blocks > 1
+        ? pluralize(blocks, 'block')
+        : html`<span class="unseen">Block ${entry.height}, </span>${label} <small>${note}</small>`
+    return html`<li class="${state}${turn > 0 && ' turn'}${step === 0 && ' first'}${blocks > 1 && ' collapsed'}"
+      style="${positionStyle(step)};--lane:${lane};--turn:${turn}">
+      <a href="/block/${entry.id}" aria-current="${String(entry === chosen)}">${content}</a></li>`
   })
-  const heights = Array.from(
-    { length: last - first + 1 },
-    (_, i) =>
-      html`<li class="height" aria-hidden="true" style="${positionStyle(first + i)}">${first + i}</li>`,
+  const heights = steps.map(
+    ({ from, to }, step) =>
+      html`<li class="height" aria-hidden="true" style="${positionStyle(step)}">${from === to ? from : '…'}</li>`,
   )
-  const hidden = lanes.size - shown.length
-  return html`<h2>Block tree</h2><ol class="tree" style="--steps:${shownHeights}">${heights}${blocks}</ol>
+  const hidden = cells.reduce((sum, { lane, blocks }) => sum + (lane < maxLanes ? 0 : blocks), 0)
+  return html`<h2>Block tree</h2><ol class="tree" style="--steps:${maxSteps}">${heights}${items}</ol>
     ${hidden > 0 && html`<p class="quiet">Not drawn: ${pluralize(hidden, 'block')} of further branches.</p>`}`
 }
 
@@ -75,26 +89,4 @@ function noteOf(node: RegtestNode, entry: BlockEntry, state: BlockState): string
   if (state !== 'active') return state
   const payments = (node.machine.bodyOf(entry)?.transactions.length ?? 1) - 1
   return payments > 0 ? pluralize(payments, 'payment') : ''
-}
-
-/** Each branch takes the first lane, from its parent's on, that is free at all its heights. */
-function lanesOf(
-  ends: readonly BlockEntry[],
-  first: number,
-  last: number,
-): Map<BlockEntry, number> {
-  const lanes = new Map<BlockEntry, number>()
-  const taken = new Set<string>()
-  for (const end of ends) {
-    const own: BlockEntry[] = []
-    let at: BlockEntry | undefined = end.ancestor(Math.min(last, end.height))
-    for (; at !== undefined && at.height >= first && !lanes.has(at); at = at.parent) own.push(at)
-    let lane = (at && lanes.get(at)) ?? 0
-    while (own.some(({ height }) => taken.has(`${lane} ${height}`))) lane += 1
-    for (const entry of own) {
-      lanes.set(entry, lane)
-      taken.add(`${lane} ${entry.height}`)
-    }
-  }
-  return lanes
 }

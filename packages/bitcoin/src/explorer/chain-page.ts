@@ -1,11 +1,13 @@
 import { branchesOf } from '../node/branches.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { blockStateOf, blockTree } from './block-tree.ts'
+import type { ChainView } from './chain-view.ts'
 import type { Page } from './page.ts'
 import { blockLink, listing, pluralize, timeText, transactionColumns } from './page-parts.ts'
 
 /** The home page: the tip, recent forks and the mempool. */
-export function chainPage(node: RegtestNode, query: URLSearchParams): Page {
+export function chainPage(view: ChainView, query: URLSearchParams): Page {
+  const { node } = view
   const { tip, machine } = node
   const waiting = [...machine.pool.values()]
     .sort((one, other) => other.fee / other.weight - one.fee / one.weight)
@@ -20,13 +22,13 @@ export function chainPage(node: RegtestNode, query: URLSearchParams): Page {
       headlineOf(node),
       tip.height === 0 ? 'Mine a block, or make a payment and follow it.' : pool,
     ],
-    tree: blockTree(node),
+    tree: blockTree(view),
     body: [
       listing(waiting, query, {
         title: 'Mempool',
         queryKey: 'pool',
         empty: 'No unconfirmed transactions.',
-        ...transactionColumns(node),
+        ...transactionColumns(view),
       }),
       listing(machine.activeChain.toReversed(), query, {
         title: 'Blocks',

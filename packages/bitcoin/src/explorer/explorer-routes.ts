@@ -1,24 +1,21 @@
-import { satoshisPerCoin, type Transaction } from '@quorate/core/bitcoin-rules'
+import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
+import { html } from '@quorate/core/diagram/html'
 import { HttpError, type HttpRoute, readBody } from '../http/http-server.ts'
 import { doubleSpend, payerOf } from '../incidents/double-spend.ts'
-import { AddressError, scriptOfAddress } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
+import { coinsText } from '../rpc/amount.ts'
 import { scriptFrom } from '../rpc/argument-decoding.ts'
 import type { Faucet } from '../wallet/faucet.ts'
 import { addressPage } from './address-page.ts'
-import { blockPage } from './block-page.ts'
 import { chainPage } from './chain-page.ts'
-import { documentOf, type Page } from './page.ts'
-import { pageScript } from './page-script.ts'
+import type { ChainView } from './chain-view.ts'
+import { actionButton, documentOf, followBox, type Page } from './page.ts'
+import { pageAt } from './page-lookup.ts'
+import { pageRoute } from './page-route.ts'
+import { regtestScript } from './page-script.ts'
 import { pageStyle } from './page-style.ts'
 import { paymentPage } from './payment-page.ts'
 
-const files = new Map([
-  ['/explorer.css', { type: 'text/css', text: pageStyle }],
-  ['/explorer.js', { type: 'text/javascript', text: pageScript }],
-])
-const policy =
-  "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src data:; frame-ancestors 'none'"
 /** The default recipient: the example address of BIP173. */
 const anybody = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'
 
@@ -27,19 +24,26 @@ const anybody = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'
  * coins.
  */
 export function explorerRoutes(node: RegtestNode, faucet: Faucet): HttpRoute[] {
-  const pages: HttpRoute['handle'] = async (_request, response, url) => {
-    const send = (status: number, type: string, text: string) =>
-      void response
-        .writeHead(status, {
-          'Content-Type': `${type}; charset=utf-8`,
-          'Content-Security-Policy': policy,
-          'Cache-Control': 'no-store',
-        })
-        .end(text)
-    const file = files.get(url.pathname)
-    if (file !== undefined) return send(200, file.type, file.text)
-    const page = pageAt(node, faucet, url)
-    send(page.status ?? 200, 'text/html', documentOf(page, url.pathname + url.search))
+  const view: ChainView = {
+    node,
+    unit: 'BTC',
+    amountText: coinsText,
+    riskCaveat: 'Here blocks cost nothing, so any payment can be reversed.',
+  }
+  const render = (url: URL) => {
+    const query = url.searchParams
+    const page = pageAt(view, url, {
+      home: () => chainPage(view, query),
+      address: (scriptPubKey) => addressPage(view, scriptPubKey, query),
+      transaction: (transaction) => ({
+        ...paymentPage(view, transaction, query),
+        actions:
+          payerOf([faucet.wallet], transaction) !== undefined &&
+          node.confirmations(transaction.id) !== undefined &&
+          actionButton(`double-spend?id=${transaction.id}`, 'Double-spend it'),
+      }),
+    })
+    return { status: page.status, document: regtestDocument(page, url.pathname + url.search) }
   }
   const buttons: HttpRoute['handle'] = async (request, response, url) => {
     const back = new URLSearchParams(await readBody(request)).get('back') ?? ''
@@ -48,7 +52,7 @@ export function explorerRoutes(node: RegtestNode, faucet: Faucet): HttpRoute[] {
     response.writeHead(303, { Location: next }).end()
   }
   return [
-    { prefix: '/', method: 'GET', handle: pages },
+    pageRoute({ style: pageStyle, script: regtestScript, render }),
     { prefix: '/explorer/', method: 'POST', handle: buttons },
   ]
 }
@@ -75,55 +79,18 @@ function act(
   }
 }
 
-/** The form of a height, hash or address identifies it, so searches and links share this lookup. */
-function pageAt(node: RegtestNode, faucet: Faucet, { pathname, searchParams: query }: URL): Page {
-  if (pathname === '/') return chainPage(node, query)
-  const name =
-    pathname === '/search'
-      ? query.get('q')?.trim()
-      : /^\/(?:block|tx|address)\/(\w+)$/.exec(pathname)?.[1]
-  if (!name) return notFound('There is no such page.', 'Search for a height, a hash or an address.')
-  const isHeight = /^\d{1,10}$/.test(name)
-  const entry = isHeight ? node.blockAt(Number(name)) : node.machine.entryOf(name.toLowerCase())
-  if (entry !== undefined) return blockPage(node, entry, query)
-  if (isHeight)
-    return notFound(`There is no block ${name} yet.`, `The chain ends at block ${node.tip.height}.`)
-  const transaction = findTransaction(node, name.toLowerCase())
-  if (transaction !== undefined)
-    return paymentPage(
-      node,
-      transaction,
-      query,
-      payerOf([faucet.wallet], transaction) !== undefined,
-    )
-  if (/^[\da-f]{64}$/i.test(name))
-    return notFound('No block or transaction has this hash.', 'If one arrives, it is shown here.')
-  try {
-    return addressPage(node, scriptOfAddress(name, 'regtest'), query)
-  } catch (error) {
-    if (!(error instanceof AddressError)) throw error
-    return notFound(
-      `Nothing is found for “${name}”.`,
-      `It is not a height or a hash, and ${error.message}.`,
-    )
-  }
-}
-
-/** The node's index lacks the genesis block, and the blocks that were never active. */
-function findTransaction(node: RegtestNode, id: string): Transaction | undefined {
-  const { machine, chain } = node
-  const unindexed = () => [
-    chain.genesis,
-    ...Array.from(machine.sideBlocks.keys(), (block) => machine.blockOf(block)),
-  ]
-  return (
-    node.everSeen(id) ??
-    unindexed()
-      .flatMap((block) => block?.transactions ?? [])
-      .find((one) => one.id === id)
-  )
-}
-
-function notFound(what: string, advice: string): Page {
-  return { title: 'Not found', headline: [what, advice], status: 404 }
+/** @param here the page's own path and query, where a button leads back to */
+function regtestDocument(page: Page, here: string): string {
+  return documentOf(page, {
+    site: 'Quorate regtest',
+    tagline: 'A Bitcoin test network. Its coins are worth nothing.',
+    top: html`<form class="actions" method="post" aria-label="Change the chain">
+      <input type="hidden" name="back" value="${here}">
+      ${actionButton('mine', 'Mine a block')}
+      ${actionButton('pay', 'Make a payment')}
+      ${actionButton('reorg', 'Replace the last block')}
+      <span id="actions" data-live>${page.actions}</span>
+      ${followBox}
+    </form>`,
+  })
 }

@@ -1,11 +1,7 @@
-import { existsSync } from 'node:fs'
-import axe from 'axe-core'
-import { type Browser, chromium, type Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import type { Page } from 'playwright-core'
+import { describe, expect, test } from 'vitest'
 import { coin, eventually, someone, start } from '../testing/started.ts'
-
-const executablePath = process.env.CHROMIUM ?? '/usr/bin/chromium'
-const missing = existsSync(executablePath) ? '' : ` (needs Chromium at ${executablePath})`
+import { expectAccessible, missing, suiteBrowser } from './testing/browser.ts'
 
 test.for([
   ['0', 200, 'Block 0 has 1 confirmation'],
@@ -39,21 +35,7 @@ test('cross-origin requests cannot mine, and buttons never redirect to another s
 })
 
 describe.skipIf(missing !== '')(`the explorer in a browser${missing}`, () => {
-  let browser: Browser
-  beforeAll(async () => {
-    browser = await chromium.launch({
-      executablePath,
-      args: ['--disable-gpu', '--disable-background-networking'],
-    })
-  })
-  afterAll(() => browser.close())
-
-  async function open(url: string): Promise<Page> {
-    const page = await browser.newPage()
-    onTestFinished(() => page.close())
-    await page.goto(url)
-    return page
-  }
+  const open = suiteBrowser()
   const moment = (page: Page) => eventually(() => page.getByRole('status').textContent())
 
   test('follows a payment by keyboard: in the mempool, with two confirmations, and reversed', async () => {
@@ -102,18 +84,7 @@ describe.skipIf(missing !== '')(`the explorer in a browser${missing}`, () => {
     const others = ['/', '/block/103', `/address/${someone}`, '/block/999']
     for (const path of [`/tx/${payment}`, ...others]) {
       await page.goto(regtest.url + path)
-      await page.evaluate(axe.source)
-      for (const [width, colorScheme] of [
-        [1_440, 'light'],
-        [320, 'dark'],
-      ] as const) {
-        await page.setViewportSize({ width, height: 800 })
-        await page.emulateMedia({ colorScheme })
-        expect(await page.evaluate('axe.run().then(({ violations }) => violations)'), path).toEqual(
-          [],
-        )
-        expect(await page.evaluate('document.documentElement.scrollWidth'), path).toBe(width)
-      }
+      await expectAccessible(page)
     }
   })
 })

@@ -3,13 +3,15 @@ import { type Content, type Html, html } from '@quorate/core/diagram/html'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf, virtualSize } from '../policy/fees.ts'
-import { coinsText } from '../rpc/amount.ts'
 import { feeOf } from '../rpc/transaction-view.ts'
-
-const rowsOfPage = 20
+import type { ChainView } from './chain-view.ts'
 
 export function pluralize(count: number, noun: string): string {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`
+}
+
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1)
 }
 
 export function timeText(seconds: number): string {
@@ -40,24 +42,28 @@ interface Listing<Item> {
   readonly cells: (item: Item) => readonly Content[]
   /** The text to show if there are no items. */
   readonly empty?: string
+  /** An explanation below the table. */
+  readonly note?: string
+  /** Default: 20. */
+  readonly rowsPerPage?: number
 }
 
-/** A table with twenty rows per page. */
+/** A table that shows one page of its rows. */
 export function listing<Item>(
   items: readonly Item[],
   query: URLSearchParams,
-  { title, queryKey, columns, cells, empty }: Listing<Item>,
+  { title, queryKey, columns, cells, empty, note, rowsPerPage = 20 }: Listing<Item>,
 ): Html {
   if (items.length === 0)
     return html`<section><h2>${title}</h2><p class="quiet">${empty}</p></section>`
   const key = queryKey ?? title.toLowerCase()
   const asked = Number(query.get(key))
   const first = items[asked] === undefined ? 0 : asked
-  const end = Math.min(items.length, first + rowsOfPage)
+  const end = Math.min(items.length, first + rowsPerPage)
   const link = (row: number, text: string) =>
     html`<a href="?${String(new URLSearchParams({ ...Object.fromEntries(query), [key]: String(row) }))}">${text}</a>`
   const pager = html`<p class="pager"><span class="quiet">${first + 1} to ${end} of ${items.length}</span>
-    ${first > 0 && link(Math.max(0, first - rowsOfPage), 'Previous rows')}
+    ${first > 0 && link(Math.max(0, first - rowsPerPage), 'Previous rows')}
     ${end < items.length && link(end, 'Next rows')}</p>`
   const rows = items
     .slice(first, end)
@@ -66,16 +72,20 @@ export function listing<Item>(
     <table aria-label="${title}">
       <thead><tr>${columns.map((column) => html`<th scope="col">${column}</th>`)}</tr></thead>
       <tbody>${rows}</tbody>
-    </table>${items.length > rowsOfPage && pager}</section>`
+    </table>${items.length > rowsPerPage && pager}${note && html`<p class="quiet note">${note}</p>`}</section>`
 }
 
 /** The columns for listing the transactions of a mempool or a block. */
-export function transactionColumns(node: RegtestNode): Omit<Listing<Transaction>, 'title'> {
+export function transactionColumns({
+  node,
+  unit,
+  amountText,
+}: ChainView): Omit<Listing<Transaction>, 'title'> {
   return {
-    columns: ['Transaction', 'Moves, BTC', 'Fee'],
+    columns: ['Transaction', `Moves, ${unit}`, 'Fee'],
     cells: (transaction) => [
       transactionLink(transaction.id),
-      coinsText(sumOf(transaction.outputs)),
+      amountText(sumOf(transaction.outputs)),
       transaction.isCoinbase ? 'reward' : feeOfPayment(node, transaction)?.rate,
     ],
   }

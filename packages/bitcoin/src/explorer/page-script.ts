@@ -1,6 +1,6 @@
 /**
- * The explorer's browser script. The pages work without it. It refetches the page twice a second and
- * replaces the parts that have changed, and it submits forms without navigating.
+ * The browser script of all pages, which also work without it. It refetches the page twice a second and
+ * updates what has changed.
  */
 export const pageScript = `
 const byId = (id) => document.getElementById(id)
@@ -11,13 +11,40 @@ function complain(text) {
   if (byId('problem').textContent !== text) byId('problem').textContent = text
 }
 
+const aim = (element) => element?.getAttribute?.('href') ?? element?.getAttribute?.('formaction')
+
+/** A link or a button is never reused for another target, and a row is identified by its first link. */
+function keyOf(node) {
+  const target = aim(node.matches?.('li, tr') ? node.querySelector('a') : node)
+  return [node.nodeName, node.id, target].join()
+}
+
+/** Changes the children in place, so that selections, the focus and a click in progress survive. */
+function patch(parent, next) {
+  const unused = [...parent.childNodes].map((node) => ({ node, key: keyOf(node) }))
+  const children = [...next.childNodes].map((child) => {
+    const key = keyOf(child)
+    const index = unused.findIndex((old) => old.key === key)
+    if (index < 0) return child
+    const [{ node }] = unused.splice(index, 1)
+    if (node.isEqualNode(child)) return node
+    if (node.nodeType !== Node.ELEMENT_NODE) return Object.assign(node, { data: child.data })
+    for (const name of node.getAttributeNames()) if (!child.hasAttribute(name)) node.removeAttribute(name)
+    for (const { name, value } of child.attributes) node.setAttribute(name, value)
+    patch(node, child)
+    return node
+  })
+  for (const { node } of unused) node.remove()
+  for (const [i, child] of children.entries())
+    if (parent.childNodes[i] !== child) parent.insertBefore(child, parent.childNodes[i] ?? null)
+}
+
 /** The keyboard stays on the link or button that it was on, if that is still there. */
-function replace(part, next) {
+function update(part, next) {
   if (part.innerHTML === next.innerHTML) return
-  const aim = (element) => element.href ?? element.formAction
   const focused = part.querySelector(':focus')
-  part.replaceChildren(...next.childNodes)
-  if (focused === null) return
+  patch(part, next)
+  if (focused === null || focused === document.activeElement) return
   const same = [...part.querySelectorAll('a, button')].find((one) => aim(one) === aim(focused))
   const target = same ?? byId('moment')
   target.focus({ preventScroll: true })
@@ -33,23 +60,13 @@ async function refresh() {
   // A payment that was unknown has arrived, and its page has fields.
   if (next.getElementById('settings') && !byId('settings')) return location.reload()
   document.title = next.title
-  for (const part of next.querySelectorAll('[data-live]')) replace(byId(part.id), part)
+  for (const part of next.querySelectorAll('[data-live]')) update(byId(part.id), part)
 }
 
 async function follow() {
   if (byId('follow').checked && !document.hidden) await refresh()
   setTimeout(follow, 500)
 }
-
-document.querySelector('.actions').addEventListener('submit', async (event) => {
-  event.preventDefault()
-  const body = new URLSearchParams(new FormData(event.target))
-  const response = await fetch(event.submitter.formAction, { method: 'POST', body }).catch(() => undefined)
-  if (!response?.redirected) return complain(response ? await response.text() : silence)
-  complain('')
-  if (new URL(response.url).pathname === location.pathname) await refresh()
-  else location.assign(response.url)
-})
 
 byId('settings')?.addEventListener('input', async ({ target }) => {
   if (!target.checkValidity()) return
@@ -60,4 +77,17 @@ byId('settings')?.addEventListener('input', async ({ target }) => {
 })
 
 setTimeout(follow, 500)
+`
+
+/** On regtest, the script also submits the buttons without navigating. */
+export const regtestScript: string = `${pageScript}
+document.querySelector('.actions').addEventListener('submit', async (event) => {
+  event.preventDefault()
+  const body = new URLSearchParams(new FormData(event.target))
+  const response = await fetch(event.submitter.formAction, { method: 'POST', body }).catch(() => undefined)
+  if (!response?.redirected) return complain(response ? await response.text() : silence)
+  complain('')
+  if (new URL(response.url).pathname === location.pathname) await refresh()
+  else location.assign(response.url)
+})
 `

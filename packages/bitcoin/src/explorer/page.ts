@@ -5,8 +5,10 @@ export interface Page {
   readonly title: string
   /** One sentence on what is happening, and one on its consequence. Screen readers announce changes. */
   readonly headline: readonly [string, Content]
+  /** The owner's address and the form to pay. Live updates leave them alone. */
+  readonly wallet?: Html
   readonly tree?: Html
-  /** Input fields. This is the only part that live updates do not replace. */
+  /** Input fields. Live updates leave them alone. */
   readonly settings?: Html
   readonly body?: Content
   /** Buttons beside those that all pages have. */
@@ -18,17 +20,26 @@ export function actionButton(action: string, label: string): Html {
   return html`<button formaction="/explorer/${action}">${label}</button>`
 }
 
-/** @param here the page's own path and query, where a button leads back to */
+export const followBox: Html = html`<label><input type="checkbox" id="follow" checked> Follow the chain</label>`
+
+/** What all pages of a node have in common. */
+interface Frame {
+  readonly site: string
+  readonly tagline: string
+  /** The part above the headline. It must include `followBox` and the page's actions. */
+  readonly top: Html
+}
+
 export function documentOf(
-  { title, headline, tree, settings, body, actions }: Page,
-  here: string,
+  { title, headline, wallet, tree, settings, body }: Page,
+  { site, tagline, top }: Frame,
 ): string {
   return html`<!doctype html>
 <html lang="en">
 <head>
   <meta charset="utf-8">
   <meta name="viewport" content="width=device-width, initial-scale=1">
-  <title>${title} · Quorate regtest</title>
+  <title>${title} · ${site}</title>
   <link rel="icon" href="data:,">
   <link rel="stylesheet" href="/explorer.css">
   <script type="module" src="/explorer.js"></script>
@@ -36,7 +47,7 @@ export function documentOf(
 <body>
   <header>
     <a class="word" href="/">Quorate</a>
-    <p>A Bitcoin test network. Its coins are worth nothing.</p>
+    <p>${tagline}</p>
     <form role="search" action="/search">
       <input type="search" name="q" required spellcheck="false" autocapitalize="none"
         aria-label="Height, hash or address" placeholder="Height, hash or address">
@@ -44,16 +55,10 @@ export function documentOf(
     </form>
   </header>
   <main>
-    <form class="actions" method="post" aria-label="Change the chain">
-      <input type="hidden" name="back" value="${here}">
-      ${actionButton('mine', 'Mine a block')}
-      ${actionButton('pay', 'Make a payment')}
-      ${actionButton('reorg', 'Replace the last block')}
-      <span id="actions" data-live>${actions}</span>
-      <label><input type="checkbox" id="follow" checked> Follow the chain</label>
-    </form>
+    ${top}
     <p id="problem" role="alert"></p>
     <div id="moment" role="status" tabindex="-1" data-live><h1>${headline[0]}</h1> <p>${headline[1]}</p></div>
+    ${wallet}
     <div id="tree" data-live>${tree}</div>
     ${settings}
     <div id="body" data-live>${body}</div>

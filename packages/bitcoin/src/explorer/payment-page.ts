@@ -3,12 +3,13 @@ import { type Content, html } from '@quorate/core/diagram/html'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf, virtualSize } from '../policy/fees.ts'
-import { coinsText } from '../rpc/amount.ts'
 import { scriptText } from '../rpc/script-text.ts'
 import { blockTree } from './block-tree.ts'
-import { actionButton, type Page } from './page.ts'
+import type { ChainView } from './chain-view.ts'
+import type { Page } from './page.ts'
 import {
   blockLink,
+  capitalize,
   detailList,
   feeOfPayment,
   listing,
@@ -25,16 +26,13 @@ import {
 
 const maxScriptText = 120
 
-/**
- * The page of one transaction, from the mempool to its final depth.
- * @param isOwn whether the node has the keys to double-spend it
- */
+/** The page of one transaction, from the mempool to its final depth. */
 export function paymentPage(
-  node: RegtestNode,
+  view: ChainView,
   transaction: Transaction,
   query: URLSearchParams,
-  isOwn: boolean,
 ): Page {
+  const { node, unit } = view
   const { id, spends, creates, outputs, isCoinbase } = transaction
   const settings = riskSettingsOf(query)
   const depth = node.confirmations(id)
@@ -45,15 +43,13 @@ export function paymentPage(
       depth === undefined
         ? outcomeOf(node, transaction)
         : progressOf(node, transaction, depth, settings),
-    tree: blockTree(node, node.history.get(id)?.block, true),
+    tree: blockTree(view, { chosen: node.history.get(id)?.block, withDepths: true }),
     settings: riskSettingsForm(settings),
-    actions:
-      isOwn && depth !== undefined && actionButton(`double-spend?id=${id}`, 'Double-spend it'),
     body: [
-      depth !== undefined && riskLadder(settings, depth),
+      depth !== undefined && riskLadder(settings, depth, view.riskCaveat),
       detailList('Transaction', {
         Id: html`<code>${id}</code>`,
-        Moves: `${coinsText(sumOf(outputs))} BTC`,
+        Moves: `${view.amountText(sumOf(outputs))} ${unit}`,
         Fee: fee && `${pluralize(fee.satoshis, 'satoshi')}, ${fee.rate}`,
         Size: pluralize(virtualSize(transaction), 'virtual byte'),
         'Lock time': transaction.lockTime,
@@ -61,19 +57,19 @@ export function paymentPage(
       listing(isCoinbase ? [] : spends, query, {
         title: 'Inputs',
         empty: 'None: the reward of a block is new money.',
-        columns: ['From', 'BTC', 'Made by'],
+        columns: ['From', capitalize(unit), 'Made by'],
         cells: (outpoint) => [
-          ...outputCells(node.output(outpoint)),
+          ...outputCells(view, node.output(outpoint)),
           transactionLink(outpoint.slice(0, id.length)),
         ],
       }),
       listing([...creates.entries()], query, {
         title: 'Outputs',
-        columns: ['To', 'BTC', 'Spent by'],
+        columns: ['To', capitalize(unit), 'Spent by'],
         cells: ([index, outpoint]) => {
           const spender = node.spenderOf(outpoint)
           return [
-            ...outputCells(outputs[index]),
+            ...outputCells(view, outputs[index]),
             spender === undefined ? 'nobody' : transactionLink(spender),
           ]
         },
@@ -115,10 +111,10 @@ function outcomeOf(node: RegtestNode, transaction: Transaction): Page['headline'
   return ['This transaction does not count.', 'It is neither in the chain nor in the mempool.']
 }
 
-function outputCells(output: TransactionOutput | undefined): Content[] {
+function outputCells(view: ChainView, output: TransactionOutput | undefined): Content[] {
   if (output === undefined) return ['unknown', 'unknown']
   const address = addressOf(output.lockingScript, 'regtest')
-  const value = coinsText(output.value)
+  const value = view.amountText(output.value)
   if (address !== undefined)
     return [html`<a class="mono" href="/address/${address}">${address}</a>`, value]
   const text = scriptText(output.lockingScript)

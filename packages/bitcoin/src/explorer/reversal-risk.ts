@@ -41,7 +41,7 @@ export function riskText({ attackerPercent }: RiskSettings, depth: number): stri
 }
 
 /** The risk at each depth, from the mempool to the final depth. */
-export function riskLadder(settings: RiskSettings, reached: number): Html {
+export function riskLadder(settings: RiskSettings, reached: number, caveat: string): Html {
   const depths = Array.from({ length: settings.finalDepth + 1 }, (_, depth) => depth)
   const rows = depths.concat(reached > settings.finalDepth ? reached : []).map((depth) => {
     const risk = rosenfeldProbability(settings.attackerPercent / 100, Math.min(depth, maxDepth))
@@ -53,5 +53,5 @@ export function riskLadder(settings: RiskSettings, reached: number): Html {
   })
   return html`<section><h2>Can the payment still be reversed?</h2><ol class="ladder">${rows}</ol>
     <p class="quiet">The probability of a double spend on a real network (Rosenfeld, 2012), on a logarithmic
-    scale. Here blocks cost nothing, so any payment can be reversed.</p></section>`
+    scale. ${caveat}</p></section>`
 }

@@ -1,0 +1,67 @@
+import { formatInteger } from '@quorate/core/base/quantity'
+import { type Content, type Html, html } from '@quorate/core/diagram/html'
+import { defaultHashesPerSecond, maxHashesPerSecond } from '../network/hash-rate.ts'
+import type { NetworkStatus, TakeBackStatus } from '../network/network-status.ts'
+import { controlButton } from './network-parts.ts'
+import type { NetworkView } from './network-view.ts'
+import { pluralize } from './page-parts.ts'
+
+const rates = [0, 1, 2, 5]
+  .map((factor) => factor * defaultHashesPerSecond)
+  .concat(maxHashesPerSecond)
+
+export function attackControls({ hashesPerSecond, isOnline }: NetworkStatus): Html {
+  const rateButtons = rates.map((rate) =>
+    controlButton(
+      `hash-rate?rate=${rate}`,
+      rate === 0 ? 'Off' : `${rate / defaultHashesPerSecond}×`,
+      html`aria-pressed="${String(rate === hashesPerSecond)}"`,
+    ),
+  )
+  return html`<section class="sheet"><h2>Try a majority attack</h2>
+    <p>Nodes follow the branch with the most work, so a miner who is faster than all others together can undo a payment.
+      Pay somebody and wait for a confirmation. Then press “Take this payment back”, and raise your hash rate.</p>
+    <div class="control">
+      <p><b>Hash rate</b><br>${formatInteger(hashesPerSecond)} hashes per second</p>
+      <div role="group" aria-label="Hash rate">${rateButtons}</div>
+    </div>
+    <div class="control">
+      <p><b>You are ${isOnline ? 'online' : 'offline'}</b><br>While you are offline, you mine in secret.</p>
+      ${controlButton('connection', isOnline ? 'Go offline' : 'Go online', html`name="online" value="${String(!isOnline)}"`)}
+    </div></section>`
+}
+
+/**
+ * The race between the owner's branch and the branch of the other nodes. A branch that is ahead is the node's
+ * chain, so giving up would change nothing then.
+ */
+export function raceState({ status, undone }: NetworkView): Content {
+  const { takeBack, isOnline } = status
+  if (takeBack === undefined) return undefined
+  const { payment, state, forkHeight, ownBlocks, otherBlocks } = takeBack
+  const link = html`<a href="/tx/${payment}">the payment</a>`
+  if (state === 'succeeded')
+    return (
+      undone.some(({ id }) => id === payment) &&
+      html`<div class="alert"><p><strong>Your attack has succeeded.</strong>
+        Another node has switched to your branch, where ${link} never happened.
+        ${status.hashesPerSecond > defaultHashesPerSecond && 'Lower your hash rate again, or the difficulty will rise for everybody.'}</p></div>`
+    )
+  return html`<div class="alert"><p><strong>You are taking ${link} back. Your branch is ${standing(takeBack)}.</strong>
+    After block ${forkHeight}, your branch has ${pluralize(ownBlocks, 'block')}, and the other branch
+    has ${otherBlocks}${!isOnline && ' that you know of'}. ${advice(status, takeBack)}</p>
+    ${state === 'behind' && controlButton('give-up', 'Give up')}</div>`
+}
+
+function standing({ state, ownBlocks, otherBlocks }: TakeBackStatus): string {
+  return state === 'behind' && ownBlocks >= otherBlocks ? 'not ahead yet' : state
+}
+
+function advice({ isOnline, hashesPerSecond }: NetworkStatus, { state }: TakeBackStatus): string {
+  if (state === 'ahead')
+    return isOnline
+      ? 'No peer has switched to your branch yet.'
+      : 'The others keep mining, so build a lead. Then go online to publish your branch.'
+  if (hashesPerSecond === 0) return 'You are not mining. Raise your hash rate.'
+  return 'Your branch pays the same coins back to you, and wins if it gets more work.'
+}

@@ -1,0 +1,65 @@
+import { formatInteger } from '@quorate/core/base/quantity'
+import { type Content, html } from '@quorate/core/diagram/html'
+import type { NetworkStatus, Payment } from '../network/network-status.ts'
+import {
+  coins,
+  controlButton,
+  nameLabel,
+  partyLabel,
+  undoneReason,
+  withoutBidiControls,
+} from './network-parts.ts'
+import type { NetworkView } from './network-view.ts'
+import { documentOf, followBox, type Page } from './page.ts'
+import { pluralize } from './page-parts.ts'
+
+const maxAlerts = 3
+
+/** Adds what every page of a private network's node shows: its state, its notices and undone payments. */
+export function networkDocument({ status, undone }: NetworkView, page: Page): string {
+  const further = undone.length - maxAlerts
+  // A notice may quote the name of a peer.
+  const notices = status.notices.map(
+    ({ text }) => html`<p class="notice">${withoutBidiControls(text)}</p>`,
+  )
+  return documentOf(page, {
+    site: 'Quorate',
+    tagline: 'A private Bitcoin network. Its coins have no value.',
+    top: html`<form class="actions" id="controls" method="post" aria-label="This node">
+      <a class="home" href="/">Your node: ${nameLabel(status.name)}</a>
+      <span id="actions" data-live>${activity(status)}${page.actions}</span>
+      ${followBox}
+    </form>
+    <div id="undone" role="alert" data-live>${[
+      undone.slice(0, maxAlerts).map((payment) => undoneAlert(status, payment)),
+      further > 0 &&
+        html`<p class="notice">Also undone: ${pluralize(further, 'earlier payment')}.</p>`,
+    ]}</div>
+    <div id="notices" data-live>${notices}</div>`,
+  })
+}
+
+function activity({ isOnline, peers, download, hashesPerSecond, tip }: NetworkStatus): Content {
+  const isMining = hashesPerSecond > 0 && download === undefined
+  return html`<span class="${!isOnline && 'fault'}">${isOnline ? pluralize(peers.length, 'peer') : 'Offline'}</span>
+    <span>Height ${tip.height}</span>
+    <span>${isMining ? `Mining at ${formatInteger(hashesPerSecond)} hashes per second` : 'Not mining'}</span>`
+}
+
+function undoneAlert(status: NetworkStatus, payment: Payment): Content {
+  const { id, from, to, amount } = payment
+  const isLocal = status.takeBack?.payment === id && status.takeBack.state === 'ahead'
+  const [headline, consequence] =
+    from.address === status.address
+      ? [
+          html`Your payment of ${coins(amount)} to ${partyLabel(status, to)} was undone${isLocal && ', so far only on your node'}.`,
+          !isLocal && 'The payee does not have these coins.',
+        ]
+      : [
+          html`A payment of ${coins(amount)} to you from ${partyLabel(status, from)} was undone.`,
+          'You do not have these coins.',
+        ]
+  return html`<div class="alert" id="undone-${id}">
+    <p><strong>${headline}</strong> ${undoneReason(payment)} ${consequence} <a href="/tx/${id}">See the payment</a></p>
+    ${!isLocal && controlButton(`dismiss?id=${id}`, 'Dismiss')}</div>`
+}

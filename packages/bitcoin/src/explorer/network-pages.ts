@@ -1,0 +1,70 @@
+/** What a private network adds to the explorer's pages of a transaction and of an address. */
+import type { Transaction } from '@quorate/core/bitcoin-rules'
+import { html } from '@quorate/core/diagram/html'
+import { addressOf } from '../keys/address.ts'
+import { scriptHashOf } from '../node/script-hash.ts'
+import { addressHistory } from './address-page.ts'
+import { blockTree } from './block-tree.ts'
+import { coins, partyLabel, paymentLabel, takeBackButton, undoneReason } from './network-parts.ts'
+import type { NetworkView } from './network-view.ts'
+import type { Page } from './page.ts'
+import { detailList, transactionLink } from './page-parts.ts'
+import { paymentPage } from './payment-page.ts'
+
+export function networkPaymentPage(
+  view: NetworkView,
+  transaction: Transaction,
+  query: URLSearchParams,
+): Page {
+  const { node, status, controls } = view
+  const page = paymentPage(view, transaction, query)
+  const payment = transaction.isCoinbase ? undefined : controls.payment(transaction.id)
+  if (payment === undefined) return page
+  const label = paymentLabel(status, payment)
+  if (payment.state !== 'undone')
+    return {
+      ...page,
+      headline: [
+        page.headline[0],
+        html`It pays ${label}, and any change goes back to the payer. ${page.headline[1]}`,
+      ],
+      actions: takeBackButton(status, payment),
+    }
+  const { undoneBlock, conflict } = payment
+  return {
+    ...page,
+    headline: [
+      'The payment was undone.',
+      html`It would have paid ${label}. ${undoneReason(payment)}
+        ${conflict && html`The conflicting payment is ${transactionLink(conflict)}.`}`,
+    ],
+    tree: blockTree(view, { chosen: undoneBlock && node.machine.entryOf(undoneBlock.id) }),
+  }
+}
+
+export function networkAddressPage(
+  view: NetworkView,
+  scriptPubKey: Uint8Array,
+  query: URLSearchParams,
+): Page {
+  const address = addressOf(scriptPubKey, 'regtest') as string
+  const balance = view.controls.balance(address)
+  const isOwn = address === view.status.address
+  return {
+    title: `Address ${address}`,
+    headline: [
+      `${isOwn ? 'Your' : 'This'} address has ${coins(balance.confirmed)} in the chain.`,
+      !isOwn && html`<a href="/?to=${address}">Pay this address</a>`,
+    ],
+    body: [
+      addressHistory(view, scriptHashOf(scriptPubKey), query),
+      detailList('Details', {
+        Address: html`<code>${address}</code>`,
+        'Shown as': partyLabel(view.status, balance),
+        Spendable: coins(balance.spendable),
+        'Immature rewards': coins(balance.immature),
+        Incoming: coins(balance.incoming),
+      }),
+    ],
+  }
+}

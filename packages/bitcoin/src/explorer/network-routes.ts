@@ -1,0 +1,33 @@
+import type { HttpRoute } from '../http/http-server.ts'
+import type { NetworkControls } from '../network/network-controls.ts'
+import { actionRoute } from './action-route.ts'
+import { networkDocument } from './network-document.ts'
+import { networkAddressPage, networkPaymentPage } from './network-pages.ts'
+import { networkScript } from './network-script.ts'
+import { networkStyle } from './network-style.ts'
+import { networkView } from './network-view.ts'
+import { nodePage } from './node-page.ts'
+import { pageAt } from './page-lookup.ts'
+import { pageRoute } from './page-route.ts'
+
+/**
+ * The pages of a private network's node. They spend the owner's coins without a password, so the server must
+ * refuse requests from other origins.
+ */
+export function networkExplorerRoutes(controls: NetworkControls): HttpRoute[] {
+  const dismissed = new Set<string>()
+  const render = (url: URL) => {
+    const view = networkView(controls, dismissed)
+    const query = url.searchParams
+    const page = pageAt(view, url, {
+      home: () => nodePage(view, query),
+      transaction: (transaction) => networkPaymentPage(view, transaction, query),
+      address: (scriptPubKey) => networkAddressPage(view, scriptPubKey, query),
+    })
+    return { status: page.status, document: networkDocument(view, page) }
+  }
+  return [
+    pageRoute({ style: networkStyle, script: networkScript, render }),
+    actionRoute(controls, dismissed),
+  ]
+}
