@@ -1,0 +1,50 @@
+import { Block, decodeHeader, encodeHeader } from '@quorate/core/bitcoin-rules'
+import { defaultSpacingSeconds, draftGenesis } from '../network/genesis.ts'
+import type { ChainNode } from '../network/network-machine.ts'
+import { createStoredNode, openStoredNode } from '../network/stored-node.ts'
+import { systemSeconds } from '../node/node-clock.ts'
+import { findNonce } from '../node/regtest-machine.ts'
+
+interface BackdatedOptions {
+  readonly directory: string
+  readonly name: string
+  readonly height: number
+  readonly targetSpacingSeconds?: number
+  /** The age of the last block. */
+  readonly ageSeconds?: number
+}
+
+/** Creates one founder's directory with a long chain, whose blocks were slow enough to keep the easiest difficulty. */
+export async function foundBackdated(options: BackdatedOptions): Promise<void> {
+  const {
+    directory,
+    name,
+    height,
+    targetSpacingSeconds = defaultSpacingSeconds,
+    ageSeconds = 0,
+  } = options
+  const stepSeconds = 2 * targetSpacingSeconds
+  let time = systemSeconds() - ageSeconds - height * stepSeconds
+  const draft = draftGenesis(targetSpacingSeconds, 2, time)
+  const header = encodeHeader(draft.header)
+  findNonce(header)
+  createStoredNode(directory, new Block(decodeHeader(header), draft.transactions))
+  const { node, key, save, close } = await openStoredNode(directory, () => time)
+  Object.assign(node.machine.plan, { name, order: () => ({ payTo: key.scriptPubKey }) })
+  while (node.tip.height < height) {
+    time += stepSeconds
+    mineAtOnce(node)
+    if (node.tip.height % 1_000 === 0) await node.settled()
+  }
+  save({ name, hasChain: true })
+  await close()
+}
+
+/** Mines the block that the node's miner would, on this thread. */
+export function mineAtOnce({ host, machine }: ChainNode): void {
+  host.step(() => {
+    const header = machine.template()
+    findNonce(header)
+    machine.mined(header)
+  })
+}

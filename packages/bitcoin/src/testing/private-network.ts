@@ -1,0 +1,68 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { foundNetwork } from '../network/founding.ts'
+import { NetworkNode, type NetworkNodeOptions } from '../network-node.ts'
+import { mineAtOnce } from './backdated-network.ts'
+import { eventually } from './started.ts'
+
+/** A node that stops when the test is over. Unless it is given a hash rate, it mines only in `mineBlocks`. */
+export type TestNode = NetworkNode & { readonly directory: string; readonly lines: string[] }
+
+interface NetworkOptions extends Pick<NetworkNodeOptions, 'hashesPerSecond' | 'clock'> {
+  readonly names?: readonly string[]
+  readonly targetSpacingSeconds?: number
+}
+
+/** A path for a node's directory, which is removed when the test is over. */
+export function newDirectory(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-network-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  return join(folder, 'node')
+}
+
+export async function startNode(options: Partial<NetworkNodeOptions>): Promise<TestNode> {
+  const { directory = newDirectory(), hashesPerSecond = 0 } = options
+  const lines: string[] = []
+  const log = (line: string) => lines.push(line)
+  const node = await NetworkNode.start({ log, ...options, directory, hashesPerSecond })
+  onTestFinished(() => node.stop())
+  return Object.assign(node, { directory, lines })
+}
+
+/** Founds a network in this process, and waits until every founder is a peer of every other. */
+export async function startNetwork({
+  names = ['alice', 'bob', 'carol'],
+  targetSpacingSeconds = 1,
+  ...options
+}: NetworkOptions = {}): Promise<[TestNode, TestNode, TestNode, ...TestNode[]]> {
+  const founders = names.map((name) => ({ name, directory: newDirectory() }))
+  await foundNetwork({ founders, targetSpacingSeconds })
+  const nodes: TestNode[] = []
+  for (const { directory } of founders)
+    nodes.push(
+      await startNode({ ...options, directory, join: nodes.map((node) => node.peerAddress) }),
+    )
+  for (const node of nodes)
+    await eventually(() => node.status().peers).toHaveLength(nodes.length - 1)
+  return nodes as [TestNode, TestNode, TestNode]
+}
+
+/** Starts a new node, and waits until it has the chain. */
+export async function joinNetwork(
+  peer: NetworkNode,
+  options: Partial<NetworkNodeOptions> = {},
+): Promise<TestNode> {
+  const node = await startNode({ join: [peer.peerAddress], ...options })
+  await eventually(() => node.status().download).toBeUndefined()
+  return node
+}
+
+export function mineBlocks({ node }: NetworkNode, count: number): void {
+  for (let i = 0; i < count; i += 1) mineAtOnce(node)
+}
+
+export async function agreed(...nodes: NetworkNode[]): Promise<void> {
+  await eventually(() => new Set(nodes.map(({ node }) => node.tip.id)).size).toBe(1)
+}
