@@ -7,7 +7,7 @@ export class NodeClock {
   readonly #systemSeconds: () => number
 
   /** @param fixed the mock time; undefined follows the system clock */
-  constructor(fixed?: number, system = systemSeconds) {
+  constructor(fixed?: number, system: () => number = systemSeconds) {
     this.#systemSeconds = system
     this.set(fixed)
   }

@@ -44,7 +44,7 @@ const samples: WireMessage[] = [
 ]
 
 const bytesOf = (messages: readonly WireMessage[]) =>
-  Buffer.concat(messages.map(encodeMessage).map(encodeFrame))
+  Buffer.concat(messages.map(encodeMessage).map((frame) => encodeFrame(frame)))
 const greeted = (bytes: Uint8Array) => Buffer.concat([bytesOf(greeting), bytes])
 const pingWith = (index: number, byte: number) =>
   bytesOf([{ kind: 'ping', nonce }]).with(index, byte)
