@@ -1,11 +1,8 @@
-import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { createConnection } from 'node:net'
 import { tmpdir } from 'node:os'
-import { extname, join } from 'node:path'
+import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { fileURLToPath } from 'node:url'
 import type { NodeId } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import type { Client } from '../client/client.ts'
@@ -17,6 +14,9 @@ import { ensureNodeKey, removeDamagedNodeKey, writePublicKeys } from '../network
 import { freePorts } from '../runtime/free-ports.ts'
 import { siblingModule } from '../runtime/sibling-module.ts'
 import { ensureClientKey } from '../wire/client-keys.ts'
+import { NodeProcesses } from './node-processes.ts'
+
+export { NodeStartError } from './node-processes.ts'
 
 /** The options of `Supervisor.start`. */
 export interface SupervisorOptions {
@@ -39,11 +39,6 @@ export interface SupervisorOptions {
   readonly program?: URL
 }
 
-/** A node exited before it was ready. */
-export class NodeStartError extends Error {
-  override readonly name = 'NodeStartError'
-}
-
 const loopback = '127.0.0.1'
 
 /** Runs a local cluster, with one child process per node. The children exit when their parent does. */
@@ -53,7 +48,7 @@ export class Supervisor {
   readonly #clientPorts: readonly number[]
   readonly #directory: string
   readonly #isTemporary: boolean
-  readonly #children = new Map<NodeId, ChildProcess>()
+  readonly #processes: NodeProcesses
 
   /** Starts the nodes, and returns once all of them are ready. */
   static async start(options: SupervisorOptions): Promise<Supervisor> {
@@ -75,6 +70,12 @@ export class Supervisor {
     this.#clientPorts = options.clientPorts ?? ports.slice(options.nodes)
     this.#isTemporary = options.directory === undefined
     this.#directory = options.directory ?? mkdtempSync(join(tmpdir(), 'quorate-cluster-'))
+    this.#processes = new NodeProcesses({
+      nodes: options.nodes,
+      directory: this.#directory,
+      program: options.program ?? siblingModule(import.meta.url, 'node-process'),
+      flags: (node) => this.#flagsOf(node),
+    })
     const publicKeys = this.nodes.map((node) => {
       mkdirSync(this.directoryOf(node), { recursive: true })
       if (!this.#usesKeys) removeDamagedNodeKey(this.directoryOf(node))
@@ -103,7 +104,7 @@ export class Supervisor {
   }
 
   get nodes(): NodeId[] {
-    return Array.from({ length: this.#options.nodes }, (_, node) => node)
+    return this.#processes.nodes
   }
 
   /** The address at which each node serves clients, indexed by node. */
@@ -131,38 +132,27 @@ export class Supervisor {
 
   /** The process id of a node, or undefined if the node is not running. */
   processOf(node: NodeId): number | undefined {
-    return this.#children.get(node)?.pid
+    return this.#processes.processOf(node)
   }
 
   /** The log of a node since the cluster's first start, across restarts. */
   logOf(node: NodeId): string {
-    return readFileSync(this.#logPath(node), 'utf8')
+    return this.#processes.logOf(node)
   }
 
   /** The last message in a node's log. If the node has failed, this message says why. */
   lastLogLineOf(node: NodeId): string {
-    const line = this.logOf(node).trimEnd().split('\n').at(-1) ?? ''
-    try {
-      const { err, msg } = JSON.parse(line) as { err?: { message: string }; msg: string }
-      return err?.message ?? msg
-    } catch {
-      return line
-    }
+    return this.#processes.lastLogLineOf(node)
   }
 
   /** Resolves once the node's process has exited, for whatever reason. */
   async ended(node: NodeId): Promise<void> {
-    const child = this.#children.get(node)
-    if (child !== undefined) await once(child, 'exit')
+    await this.#processes.ended(node)
   }
 
   /** Sends a signal to a node, if the node is running. */
   signal(node: NodeId, signal: NodeJS.Signals): void {
-    const child = this.#children.get(node)
-    if (process.platform !== 'win32' || signal === 'SIGKILL') child?.kill(signal)
-    // On Windows every signal kills at once. A node also stops cleanly at the end of its input.
-    else if (signal === 'SIGTERM' || signal === 'SIGINT') child?.stdin?.end()
-    else throw new Error(`Windows has no ${signal}`)
+    this.#processes.signal(node, signal)
   }
 
   /**
@@ -170,45 +160,22 @@ export class Supervisor {
    * standard input.
    */
   writeStdin(node: NodeId, line: string): void {
-    this.#children.get(node)?.stdin?.write(`${line}\n`)
+    this.#processes.writeStdin(node, line)
   }
 
   /** Starts a node that is not running. @throws NodeStartError */
   async startNode(node: NodeId): Promise<void> {
-    if (this.#children.has(node)) throw new Error(`node ${node} is running`)
-    const modulePath = fileURLToPath(
-      this.#options.program ?? siblingModule(import.meta.url, 'node-process'),
-    )
-    const logFile = openSync(this.#logPath(node), 'a')
-    const child = spawn(
-      process.execPath,
-      [...sourceFlags(modulePath), modulePath, ...this.#flagsOf(node)],
-      // The child's input stays open for as long as this process lives, however it ends.
-      { stdio: ['pipe', 'pipe', logFile], windowsHide: true },
-    )
-    closeSync(logFile)
-    this.#children.set(node, child)
-    child.on('exit', () => this.#children.delete(node))
-    // A node may exit just before something is written to it.
-    child.stdin?.on('error', () => {})
-    const ready = once(child.stdout as NodeJS.ReadableStream, 'data')
-    const exited = once(child, 'exit').then(([code, signal]) => {
-      throw new NodeStartError(
-        `node ${node} ended with ${signal ?? code}: ${this.lastLogLineOf(node)}`,
-      )
-    })
-    exited.catch(() => {})
-    await Promise.race([ready, exited])
+    await this.#processes.startNode(node)
   }
 
   /** Ends a node at once, as a crash would (SIGKILL). */
   async kill(node: NodeId): Promise<void> {
-    await this.#end(node, 'SIGKILL')
+    await this.#processes.kill(node)
   }
 
   /** Stops a node cleanly (SIGTERM). */
   async stopNode(node: NodeId): Promise<void> {
-    await this.#end(node, 'SIGTERM')
+    await this.#processes.stopNode(node)
   }
 
   async restart(node: NodeId): Promise<void> {
@@ -218,7 +185,7 @@ export class Supervisor {
 
   /** Kills all nodes, and removes their data if it is in a temporary directory. */
   async stop(): Promise<void> {
-    await Promise.all(this.nodes.map((node) => this.kill(node)))
+    await this.#processes.stop()
     if (this.#isTemporary) rmSync(this.#directory, { recursive: true, force: true })
   }
 
@@ -255,15 +222,6 @@ export class Supervisor {
     if (answer !== 'ok') throw new Error(`node ${node} answered '${line}' with '${answer}'`)
   }
 
-  async #end(node: NodeId, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
-    this.signal(node, signal)
-    await this.ended(node)
-  }
-
-  #logPath(node: NodeId): string {
-    return join(this.#directory, `node-${node}.log`)
-  }
-
   #flagsOf(node: NodeId): string[] {
     const { protocol, parameters, hashesPerSecond, checkpointBytes, allowFaults } = this.#options
     const flag = (name: string, value: string | number | undefined) =>
@@ -286,9 +244,4 @@ export class Supervisor {
       ...(this.#options.flags?.(node) ?? []),
     ]
   }
-}
-
-/** In a checkout, this condition makes packages import each other's sources. */
-function sourceFlags(modulePath: string): string[] {
-  return extname(modulePath) === '.ts' ? ['--conditions=quorate-source'] : []
 }
