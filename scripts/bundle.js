@@ -55,6 +55,7 @@ async function bundle() {
   const { output } = await build({
     input: {
       main: join(cli, 'src/main.ts'),
+      'bitcoin-process': join(cli, 'src/bitcoin-network/bitcoin-process.ts'),
       ...engineModules(),
       ...libraryModules(),
       ...clusterModules(),

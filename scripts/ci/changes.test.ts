@@ -8,7 +8,7 @@ const stagesFor = (...paths: string[]) => [...stagesAffectedBy(paths).keys()]
 const wholeProduct = ['commands', 'manual', 'releases', 'benchmarks']
 
 test("a change of a job's code chooses its stage, and those of the whole product", () => {
-  expect(stagesFor('packages/bitcoin/src/wallet/wallet.ts')).toEqual(['bitcoin', ...wholeProduct])
+  expect(stagesFor('packages/cli/src/bitcoind/flags.ts')).toEqual(['bitcoin', ...wholeProduct])
   expect(stagesFor('packages/lab/src/book/chapters/raft.tsx')).toEqual(['lab', ...wholeProduct])
 })
 

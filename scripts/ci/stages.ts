@@ -81,11 +81,11 @@ const compareCommand = [
 ]
 const serviceCommands = [
   ...everyCommand,
-  ...sources('cluster'),
+  ...sources('cluster', 'bitcoin'),
   ...engines('etcd-snapshot', 'service'),
   'packages/engines/src/chaos/link-proxy.ts',
   'packages/engines/src/chaos/proxied-links.ts',
-  ...cli('service', 'etcd'),
+  ...cli('service', 'etcd', 'bitcoin', 'bitcoin-network'),
   ...commands('up', 'down', 'node', 'status', 'members', 'submit', 'key-values'),
   ...commands('backup', 'restore', 'recover', 'certificates', 'etcd'),
 ]
@@ -337,12 +337,19 @@ export const stages: { readonly [name: string]: Stage } = {
     ],
   },
   bitcoin: {
-    description: 'the regtest node',
-    owns: [...sources('bitcoin'), ...cli('bitcoin', 'bitcoind'), ...commands('bitcoind')],
+    description: 'the regtest node and private Bitcoin networks',
+    owns: [
+      ...sources('bitcoin'),
+      ...cli('bitcoin', 'bitcoind'),
+      ...commands('bitcoind'),
+      'scripts/oracles/btcd-judge/',
+    ],
     uses: [
       ...everyCommand,
       ...core('conformance/testing'),
       ...cluster('network'),
+      'packages/engines/src/service/cluster-folder.ts',
+      ...cli('bitcoin-network'),
       ...commands('bitcoin', 'bitcoin-cli'),
       'packages/bitcoin/clients/',
       'docs/test/bitcoin-wallet.md',
@@ -362,8 +369,8 @@ export const stages: { readonly [name: string]: Stage } = {
     ],
   },
   commands: {
-    description: 'what all commands share, and the starters of `new`',
-    owns: [...sources('engines', 'cli'), 'packages/cli/bin/'],
+    description: 'what all commands share, the starters of `new`, and `up bitcoin`',
+    owns: [...sources('engines', 'cli'), ...cli('bitcoin-network'), 'packages/cli/bin/'],
     uses: [],
     usesAllCode: true,
   },

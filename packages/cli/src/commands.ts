@@ -183,7 +183,7 @@ export const commands: { readonly [name: string]: CommandEntry } = {
   },
   bitcoin: {
     group: other,
-    description: 'run a Bitcoin regtest node, or verify real headers and blocks',
+    description: 'run a Bitcoin regtest node, join a private network, or verify real blocks',
     load: async () => (await import('./commands/bitcoin.ts')).addBitcoin,
   },
   bitcoind: {

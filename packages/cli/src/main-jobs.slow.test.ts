@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { quorateIn, quorateOfClone, sourceLauncher } from './testing/command.ts'
-import { testDesignJobs, testFirstJobs, testOtherJobs } from './testing/main-jobs.ts'
+import { testCurrency, testDesignJobs, testFirstJobs, testOtherJobs } from './testing/main-jobs.ts'
 
 describe('from the bundle', () => {
   testDesignJobs(quorateIn)
@@ -23,6 +23,7 @@ describe('from the sources', () => {
   })
 
   testFirstJobs(quorateOfClone)
+  testCurrency(quorateOfClone)
   testDesignJobs(quorateOfClone)
   testOtherJobs(quorateOfClone)
 })

@@ -4,7 +4,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { numberFlag } from './number-flag.ts'
 import { PortInUse, startNode, untilInterrupted } from './start-node.ts'
 
-interface RegtestFlags {
+export interface RegtestFlags {
   readonly port?: number
   readonly electrumPort?: number
   readonly peerPort?: number
@@ -20,12 +20,11 @@ interface RegtestFlags {
 /** Bitcoin Core's port for JSON-RPC on regtest. */
 const defaultPort = 18_443
 
-/** Adds `quorate bitcoin` itself, which runs a regtest node. */
-export function addRegtest(bitcoin: Command): void {
+export function addRegtestFlags(bitcoin: Command): void {
   bitcoin
     .option(
       '--port <n>',
-      `port for JSON-RPC, Esplora and the explorer; 0 picks a free one (default: ${defaultPort})`,
+      `port for JSON-RPC, Esplora and the explorer; 0 picks a free one (default: ${defaultPort}, or a free port with --join)`,
       portNumber('port'),
     )
     .option(
@@ -48,21 +47,21 @@ export function addRegtest(bitcoin: Command): void {
       'a node to stay connected to; may be repeated',
       (address: string, earlier?: readonly string[]) => [...(earlier ?? []), address],
     )
-    .option('--data <dir>', 'data directory (default: keep everything in memory)')
+    .option(
+      '--data <dir>',
+      'data directory (default: keep everything in memory, or quorate-data/NAME with --join)',
+    )
     .option('--seed <text>', 'random seed, for reproducible blocks and txids')
     .option('--user <name>', 'JSON-RPC user name (default: __cookie__)')
     .option('--password <text>', 'JSON-RPC password (default: random)')
     .option('--json', 'print the addresses as one line of JSON')
-    .action(async (flags: RegtestFlags) => {
-      process.exitCode = await runRegtest(flags)
-    })
 }
 
 function portNumber(flag: string): (text: string) => number {
   return numberFlag(flag, 65_535)
 }
 
-async function runRegtest({
+export async function runRegtest({
   json,
   data,
   zmqPort: zmq = 0,

@@ -18,17 +18,24 @@ export class PortInUse extends UsageError {
 export async function startNode(options: RegtestOptions): Promise<Regtest> {
   // Loading it takes half of the command's startup time, and `verify` does not need it.
   const { startRegtest } = await import('@quorate/bitcoin')
+  return await withStartErrors(options.directory, () => startRegtest(options))
+}
+
+/** Turns the errors that the user can correct into a UsageError. */
+export async function withStartErrors<T>(
+  directory: string | undefined,
+  start: () => Promise<T>,
+): Promise<T> {
   try {
-    return await startRegtest(options)
+    return await start()
   } catch (error) {
     const { code, name, message, port, path, address } = error as NodeJS.ErrnoException & {
       readonly port?: number
       readonly address?: string
     }
     if (code === 'EADDRINUSE' && port !== undefined && port > 0) throw new PortInUse(port)
-    if (usageErrorNames.includes(name)) throw new UsageError(message)
-    const wanted =
-      port !== undefined && port > 0 ? `port ${port}` : (address ?? options.directory ?? path)
+    if (usageErrorNames.includes(name)) throw new UsageError(message, { cause: error })
+    const wanted = port !== undefined && port > 0 ? `port ${port}` : (address ?? directory ?? path)
     if (code !== undefined) throw new UsageError(`cannot use ${wanted}: ${plainReason(error)}`)
     throw error
   }

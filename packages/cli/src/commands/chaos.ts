@@ -30,6 +30,7 @@ import { chainChaosText } from '../chaos/chain-chaos-text.ts'
 import { chaosText } from '../chaos/chaos-text.ts'
 import { partitionByHand } from '../chaos/manual-partition.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { givenFlags } from '../input/given-flags.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { collect, integerFlag, joinLists } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
@@ -84,7 +85,8 @@ time, so two runs with the same seed differ. The temporary folder is deleted
 only if every property held.
 
 Only --partition and --heal touch another cluster: the chain that quorate up
-runs in quorate-data, or in the folder that you give with --data.
+runs in quorate-data, or in the folder that you give with --data. On a Bitcoin
+network, the sides may have names: 'alice|bob,carol'.
 
 Examples:
   quorate chaos --for 60s
@@ -160,10 +162,8 @@ async function act(name: string, flags: ChaosFlags, command: Command): Promise<v
 
 /** @throws UsageError if the command has a protocol or a flag that only a run with random faults can use */
 function refuseRunFlags(command: Command, flag: string): void {
-  const other = command.options
-    .filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
-    .find(({ long }) => ![flag, '--data', '--json'].includes(long ?? ''))
-  const extra = command.args[0] ?? other?.long
+  const other = givenFlags(command).find((given) => ![flag, '--data', '--json'].includes(given))
+  const extra = command.args[0] ?? other
   if (extra !== undefined)
     throw new UsageError(`${flag} acts on a chain that quorate up runs already: leave out ${extra}`)
 }

@@ -44,9 +44,11 @@ async function completion(addAll: AddAll): Promise<Completion> {
           long ? [{ name: long, what: description, takesValue: required }] : [],
         ),
     })),
-    protocols: catalogue.flatMap((protocol) => [
-      protocol.name,
-      ...protocol.mutants.map(({ name }) => `${protocol.name}+${displayName(protocol, name)}`),
-    ]),
+    protocols: catalogue
+      .flatMap((protocol) => [
+        protocol.name,
+        ...protocol.mutants.map(({ name }) => `${protocol.name}+${displayName(protocol, name)}`),
+      ])
+      .concat('bitcoin'),
   }
 }

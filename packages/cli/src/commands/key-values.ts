@@ -3,6 +3,7 @@ import type { Client, Entry } from '@quorate/cluster'
 import { visibleLines } from '@quorate/core/settings'
 import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
+import { networkOf } from '../bitcoin-network/chosen-network.ts'
 import { layOutHelp } from '../input/help-layout.ts'
 import { readerCaughtUp } from '../output/standard-streams.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
@@ -21,15 +22,18 @@ const entriesPerPage = 1_000
 export function addGet(program: Command): void {
   const command = program
     .command('get')
-    .argument('<key>', 'the key')
+    .argument('<key>', 'the key. On a Bitcoin network, it is a name or an address')
     .option(...prefixFlag)
     .option('--revision <n>', 'read at this revision', integerFlag('revision', 1))
     .option('--stale', "read one node's local copy, which works without a quorum")
     .option('--final', "read a chain's state at its last final block, not at its head")
     .addOption(nodeOption())
-    .action((key: string, flags: KeyFlags) =>
-      withClient(flags, (client) => read(client, key, flags)),
-    )
+    .action(async (key: string, flags: KeyFlags, called: Command) => {
+      const network = networkOf(called)
+      if (!network) return await withClient(flags, (client) => read(client, key, flags))
+      const { printBalances } = await import('../bitcoin-network/print-balances.ts')
+      await printBalances(network, key, flags)
+    })
   addConnectionFlags(command, [])
   layOutHelp(command, {
     examples: `\

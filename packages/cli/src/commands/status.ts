@@ -1,6 +1,7 @@
 import { type Client, type EndpointStatus, RefusedError } from '@quorate/cluster'
 import { inColumns } from '@quorate/engines/output/text-layout'
 import type { Command } from 'commander'
+import { networkOf } from '../bitcoin-network/chosen-network.ts'
 import { chainStatus } from '../service/chain-status.ts'
 import {
   addConnectionFlags,
@@ -18,9 +19,13 @@ export function addStatus(program: Command): void {
   const command = program
     .command('status')
     .option('--leader', "print only the leader's name")
-    .action((flags: StatusFlags) =>
-      withClient(flags, (client) => (flags.leader ? leader : status)(client, flags)),
-    )
+    .action(async (flags: StatusFlags, called: Command) => {
+      const network = networkOf(called)
+      if (!network)
+        return await withClient(flags, (client) => (flags.leader ? leader : status)(client, flags))
+      const { printStatus } = await import('../bitcoin-network/print-status.ts')
+      await printStatus(network, flags)
+    })
   addConnectionFlags(command, [
     'quorate status',
     'kill -9 $(cat quorate-data/$(quorate status --leader).pid)',

@@ -1,13 +1,13 @@
 import {
-  type Client,
+  type SubmitOptions,
   type TransactionReceipt,
   TransactionRefusedError,
-  type Value,
 } from '@quorate/cluster'
 import { formatInteger } from '@quorate/core/experiments'
 import type { Awaited } from '@quorate/core/model'
 import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import { type Command, Option } from 'commander'
+import { networkOf, withNetworkErrors } from '../bitcoin-network/chosen-network.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, withProgress } from '../process/terminal-job.ts'
 import {
@@ -24,6 +24,7 @@ interface SubmitFlags extends ConnectionFlags {
 }
 
 type Block = TransactionReceipt['block']
+type Send = (options: SubmitOptions) => Promise<TransactionReceipt>
 
 const usage = 'quorate submit TRANSACTION'
 const progressIntervalMs = 250
@@ -45,24 +46,15 @@ export function addSubmit(program: Command): void {
 A chain identifies a transaction by its bytes. If you submit the same bytes
 again, they are not included a second time. The command then prints the block
 that already has them. On a chain with a state, add a nonce to make the same
-payment again: 'alice pays bob 5 #2'.`,
+payment again: 'alice pays bob 5 #2'.
+
+On the network of quorate up bitcoin, the transaction is 'PAYER pays PAYEE
+AMOUNT', and every call makes a new payment. The payer is a node in the data
+folder, whose key signs. The payee is such a node or any address. The payment
+goes to the payer's node, unless you give --node. It counts as final after 6
+confirmations.`,
     )
-    .action(async (given: string | undefined, flags: SubmitFlags) => {
-      const transaction = given ?? (await standardInput('transaction', usage))
-      if (transaction.length === 0) throw new UsageError(`the transaction is empty: ${usage}`)
-      await withClient(flags, async (client) => {
-        try {
-          const receipt = await submit(client, transaction, flags)
-          print(flags, receipt, textOf(receipt))
-          return true
-        } catch (error) {
-          if (!(error instanceof TransactionRefusedError)) throw error
-          const { reason, undoneBlock } = error
-          print(flags, { refused: reason, undoneBlock }, refusalText(error))
-          return false
-        }
-      })
-    })
+    .action(act)
   const examples = [
     "quorate submit 'alice pays bob 5'",
     "quorate submit 'alice pays bob 5' --await final --json",
@@ -79,9 +71,37 @@ may still be included.`,
   })
 }
 
+async function act(given: string | undefined, flags: SubmitFlags, command: Command): Promise<void> {
+  const transaction = given ?? (await standardInput('transaction', usage))
+  if (transaction.length === 0) throw new UsageError(`the transaction is empty: ${usage}`)
+  const network = networkOf(command)
+  if (!network)
+    return await withClient(flags, (client) =>
+      printOutcome((options) => client.submit(transaction, options), flags),
+    )
+  const { submitPayment } = await import('../bitcoin-network/submit-payment.ts')
+  const text = Buffer.from(transaction).toString()
+  await withNetworkErrors(() =>
+    printOutcome((options) => submitPayment(network, text, flags.node, options), flags),
+  )
+}
+
+/** Returns false if the chain refuses the transaction. */
+async function printOutcome(send: Send, flags: SubmitFlags): Promise<boolean> {
+  try {
+    const receipt = await submit(send, flags)
+    print(flags, receipt, textOf(receipt))
+    return true
+  } catch (error) {
+    if (!(error instanceof TransactionRefusedError)) throw error
+    const { reason, undoneBlock } = error
+    print(flags, { refused: reason, undoneBlock }, refusalText(error))
+    return false
+  }
+}
+
 function submit(
-  client: Client,
-  transaction: Value,
+  send: Send,
   { await: awaits, timeout: timeoutMs }: SubmitFlags,
 ): Promise<TransactionReceipt> {
   return withProgress(async (terminalJob) => {
@@ -97,7 +117,7 @@ function submit(
     // A timer also shows progress while no node answers.
     const timer = setInterval(() => job.progress(() => line), progressIntervalMs)
     try {
-      return await client.submit(transaction, { awaits, timeoutMs, onProgress, onUndone })
+      return await send({ awaits, timeoutMs, onProgress, onUndone })
     } finally {
       clearInterval(timer)
     }

@@ -167,7 +167,10 @@ test.each([
     .toMatch(/\b[0-9a-f]{12} .*\nAll nodes agree on the head/)
   await expect.poll(agreedHeight, eventually).toBeGreaterThan(3)
   await Promise.all(['put a 1', 'backup saved'].map((one) => refuse(one, 'is a chain')))
-  if (words.startsWith('nakamoto')) await refuse('submit a', 'takes only payments')
+  if (words.startsWith('nakamoto')) {
+    await refuse('submit a', 'takes only payments')
+    for (const line of ['submit a', 'get alice']) await refuse(line, 'use quorate up bitcoin')
+  }
 })
 
 test('a node warns of a peer with other parameters', async () => {

@@ -21,6 +21,7 @@ import { openFolder } from '@quorate/engines/service/empty-folder'
 import { supervisedNodes } from '@quorate/engines/service/supervised-nodes'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
+import { findNetwork } from '../bitcoin/local-network.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
@@ -58,18 +59,40 @@ interface UpFlags {
   readonly json?: boolean
 }
 
+const help = `
+The cluster runs until Ctrl-C or quorate down. Its folder stores the protocol,
+nodes, ports, parameters and security settings, so --data is enough to start
+the same cluster again.
+
+A log protocol serves a key-value store. A chain protocol makes blocks: use
+quorate status to see them, and quorate submit to send a transaction. To make
+the chain fork, use quorate chaos --partition.
+
+quorate up bitcoin starts a private currency with three miners: alice, bob and
+carol. Anybody can join it with quorate bitcoin --join. Its one parameter is
+targetSpacingSeconds, and --bind opens only its peer ports.
+
+Examples:
+  quorate up --detach
+  quorate up raft --nodes 5 --data data --port 7200 --peer-port 7300
+  quorate up pbft --nodes 4 --data signed
+  quorate up ./fixed-leader.ts --data mine
+  quorate up nakamoto --param targetSpacingSeconds=2 --data chain
+  quorate up bitcoin --param targetSpacingSeconds=5 --data coins
+  quorate up --certificates tls --client-cert-auth`
+
 export function addUp(program: Command): void {
   program
     .command('up')
     .argument(
       '[protocol]',
-      'a log protocol such as raft or pbft, a chain protocol such as nakamoto, or a file with your own protocol of either kind (default: raft)',
+      'a log protocol such as raft or pbft, a chain protocol such as nakamoto, a file with your own protocol of either kind, or bitcoin (default: raft)',
     )
     .option(...nodesFlag)
     .option('--data <folder>', 'folder for the data and logs of the nodes', defaultFolder)
     .option(
       '--port <n>',
-      'client port of the first node. The other nodes use the following ports (default: QUORATE_PORT, or 2379)',
+      'client port of the first node. The other nodes use the following ports (default: QUORATE_PORT, or 2379; free ports for bitcoin)',
       integerFlag('port', 1, highestPort),
     )
     .option(
@@ -96,29 +119,24 @@ export function addUp(program: Command): void {
       `do not restart a node that exits (default: restart after ${restartSeconds} s)`,
     )
     .option('--json', 'print the addresses as JSON')
-    .addHelpText(
-      'after',
-      `
-The cluster runs until Ctrl-C or quorate down. Its folder stores the protocol,
-nodes, ports, parameters and security settings, so --data is enough to start
-the same cluster again.
+    .addHelpText('after', help)
+    .action(act)
+}
 
-A log protocol serves a key-value store. A chain protocol makes blocks: use
-quorate status to see them, and quorate submit to send a transaction. To make
-the chain fork, use quorate chaos --partition.
+async function act(name: string | undefined, flags: UpFlags, command: Command): Promise<void> {
+  if (flags.detach) process.exitCode = await runDetached()
+  else if (name === 'bitcoin' || (name === undefined && findNetwork(flags.data))) {
+    checkBind(flags.bind)
+    const { upNetwork } = await import('../bitcoin-network/up-network.ts')
+    await upNetwork(flags, command)
+  } else await up(name, flags)
+}
 
-Examples:
-  quorate up --detach
-  quorate up raft --nodes 5 --data data --port 7200 --peer-port 7300
-  quorate up pbft --nodes 4 --data signed
-  quorate up ./fixed-leader.ts --data mine
-  quorate up nakamoto --param targetSpacingSeconds=2 --data chain
-  quorate up --certificates tls --client-cert-auth`,
+function checkBind(bind: string): void {
+  if (!['127.0.0.1', '0.0.0.0', '::'].includes(bind))
+    throw new UsageError(
+      `--bind is '${bind}': it must be 127.0.0.1, 0.0.0.0 or ::, since the nodes meet at 127.0.0.1`,
     )
-    .action(async (name: string | undefined, flags: UpFlags) => {
-      if (flags.detach) process.exitCode = await runDetached()
-      else await up(name, flags)
-    })
 }
 
 async function up(name: string | undefined, flags: UpFlags): Promise<void> {
@@ -132,10 +150,7 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
   const options = checkNodeFlags(loaded.protocol, settings.nodes, nodeFlags)
   await checkNeeds(loaded, options)
   if (!flags.insecure) checkListenSecurity({ ...options, clientPort: settings.port })
-  if (!['127.0.0.1', '0.0.0.0', '::'].includes(bind))
-    throw new UsageError(
-      `--bind is '${bind}': it must be 127.0.0.1, 0.0.0.0 or ::, since the nodes meet at 127.0.0.1`,
-    )
+  checkBind(bind)
   refuseOverlappingPorts(settings)
   refuseOtherData(folder)
   await asOwnerOf(folder, async () => {
@@ -210,6 +225,10 @@ function settingsOf(
 /** A folder with other files is refused, since the cluster would write among them. */
 function refuseOtherData(folder: string): void {
   if (openFolder(folder).length === 0 || readClusterSettings(folder)) return
+  if (findNetwork(folder))
+    throw new UsageError(
+      `'${folder}' has the data of a Bitcoin network: name another folder with --data`,
+    )
   if (hasRestoreMarker(folder))
     throw new UsageError(
       `'${folder}' is incomplete, since a restore or a recovery into it was interrupted: run that again`,
@@ -271,6 +290,9 @@ function announcement(
       ({ node, endpoint, pid }) => `  ${nodeName(roles, node)}  ${endpoint}  process ${pid}`,
     ),
     ...(isChain ? paceOf(options) : []),
+    ...(protocol === 'nakamoto'
+      ? [`For a network that anybody can join and pay on, use ${asTyped('quorate up bitcoin')}.`]
+      : []),
     '',
     'Try it:',
     ...[...(isChain ? ofChain : ['put greeting hello', 'get greeting']), 'status'].map(

@@ -18,6 +18,7 @@ import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/engines/
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import { placementText } from '@quorate/engines/run/placement-text'
 import { histogramLines } from '../output/histogram.ts'
+import { withNpx } from '../output/with-npx.ts'
 
 const labelWidth = 15
 
@@ -336,12 +337,9 @@ function forkLines(chain: ChainReport): string[] {
   return lines
 }
 
-/**
- * A command as the user can type it. Started by npm or npx, `quorate` may not be on the path: npx finds
- * it.
- */
+/** A command as the user can type it. */
 export function asTyped(command: string): string {
-  return `${process.env.npm_command === undefined ? '' : 'npx '}${displayedCommand(command)}`
+  return withNpx(displayedCommand(command))
 }
 
 const maxRequestRows = 10

@@ -12,6 +12,7 @@ import {
   loadClusterProtocol,
 } from '@quorate/engines/service/cluster-protocol'
 import { UsageError } from '@quorate/engines/usage-error'
+import { refuseNetworkFolder } from '../bitcoin/local-network.ts'
 import { printNotice } from '../process/terminal-job.ts'
 import { integerFlag } from '../run/run-flags.ts'
 
@@ -92,6 +93,7 @@ export async function loadProtocolOfData(
   paths: readonly string[],
   given: string | undefined,
 ): Promise<string | undefined> {
+  for (const path of paths) refuseNetworkFolder(path)
   const folder = paths.find(readClusterSettings)
   const saved = () =>
     folder && savedProtocol(folder, existingClusterSettings(folder), '--protocol FILE')

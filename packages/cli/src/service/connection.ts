@@ -20,6 +20,7 @@ import {
 } from '@quorate/engines/service/cluster-folder'
 import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import { type Command, Option } from 'commander'
+import { refuseNetworkFolder } from '../bitcoin/local-network.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { integerFlag } from '../run/run-flags.ts'
 import { certificateFiles } from './certificate-files.ts'
@@ -29,7 +30,7 @@ import { durationMs } from './duration-flag.ts'
 export interface ConnectionFlags {
   readonly data?: string
   readonly port?: number
-  readonly node?: number
+  readonly node?: string
   readonly endpoints?: string
   readonly ca?: string
   readonly cert?: string
@@ -79,9 +80,10 @@ export function addConnectionFlags(
 
 /** For a command whose answer depends on the node that it asks. */
 export function nodeOption(): Option {
-  return new Option('--node <n>', 'ask only this node of the cluster that quorate up started')
-    .argParser(integerFlag('node', 0))
-    .conflicts(['port', 'endpoints'])
+  return new Option(
+    '--node <n>',
+    'ask only this node of the cluster that quorate up started. A node of a Bitcoin network also has a name',
+  ).conflicts(['port', 'endpoints'])
 }
 
 /**
@@ -111,14 +113,23 @@ export function print({ json }: ConnectionFlags, document: unknown, text: string
   else if (text !== '') process.stdout.write(`${text}\n`)
 }
 
+/** The endpoints in the flags or the environment. They take precedence over the default folder. */
+export function listedEndpoints({
+  endpoints,
+  port,
+  data,
+  node,
+}: ConnectionFlags): string | undefined {
+  const named = endpoints ?? (port === undefined ? undefined : `127.0.0.1:${port}`)
+  return (
+    named ?? (data === undefined && node === undefined ? process.env.QUORATE_ENDPOINTS : undefined)
+  )
+}
+
 function connectOptions(flags: ConnectionFlags): ConnectOptions {
   const folder = flags.data ?? defaultFolder
-  const named = flags.endpoints ?? (flags.port && `127.0.0.1:${flags.port}`)
-  const listed =
-    named ??
-    (flags.data === undefined && flags.node === undefined
-      ? process.env.QUORATE_ENDPOINTS
-      : undefined)
+  const listed = listedEndpoints(flags)
+  if (!listed || flags.data !== undefined) refuseNetworkFolder(folder)
   // Never send the local cluster's credentials to other addresses unless the user asks for it.
   const defaultSettings = () => (listed ? undefined : readClusterSettings(folder))
   const local = flags.data === undefined ? defaultSettings() : existingClusterSettings(folder)
@@ -137,9 +148,10 @@ function connectOptions(flags: ConnectionFlags): ConnectOptions {
   }
 }
 
-function localPorts(local: ClusterSettings | undefined, node: number | undefined): number[] {
+function localPorts(local: ClusterSettings | undefined, given: string | undefined): number[] {
   const ports = clientPorts(local ?? { nodes: 3, port: defaultPort() })
-  if (node === undefined) return ports
+  if (given === undefined) return ports
+  const node = integerFlag('node', 0)(given)
   if (node < ports.length) return ports.slice(node, node + 1)
   throw new UsageError(`--node is ${node}, but the cluster's last node is ${ports.length - 1}`)
 }

@@ -1,12 +1,8 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import {
-  DirectoryInUseError,
-  DirectoryLock,
-  NodeStartError,
-  type Supervisor,
-} from '@quorate/cluster'
+import { DirectoryInUseError, DirectoryLock, NodeStartError } from '@quorate/cluster'
+import type { NodeProcesses } from '@quorate/cluster/supervisor/node-processes'
 import type { NodeId } from '@quorate/core/model'
 import { plainReason, readText } from '@quorate/engines/input/text-file'
 import { sleepUnlessAborted } from '@quorate/engines/process/sleep'
@@ -20,6 +16,9 @@ const pollMs = 100
 const isWindows = process.platform === 'win32'
 /** On Windows SIGTERM kills at once, so there this file asks the owner to stop. */
 const stopFileName = 'up.stop'
+export const ownerPidFileName = 'up.pid'
+
+type Processes = Pick<NodeProcesses, keyof NodeProcesses>
 
 interface SupervisionOptions {
   readonly folder: string
@@ -39,7 +38,7 @@ export async function asOwnerOf(folder: string, act: () => Promise<void>): Promi
   const stopPath = join(folder, stopFileName)
   rmSync(stopPath, { force: true })
   const poll = isWindows ? setInterval(() => stopIfAsked(stopPath), pollMs) : undefined
-  await withPidFile(join(folder, 'up.pid'), process.pid, act).finally(() => {
+  await withPidFile(join(folder, ownerPidFileName), process.pid, act).finally(() => {
     clearInterval(poll)
     lock.release()
   })
@@ -54,7 +53,7 @@ function stopIfAsked(stopPath: string): void {
 export async function stopOwnerOf(folder: string): Promise<boolean> {
   // Check the lock first: after a crash, the pid in the file may belong to another program.
   if (!hasOwner(folder)) return false
-  const pid = Number.parseInt(readText(join(folder, 'up.pid')), 10)
+  const pid = Number.parseInt(readText(join(folder, ownerPidFileName)), 10)
   try {
     if (isWindows) writeFileSync(join(folder, stopFileName), '')
     else process.kill(pid, 'SIGTERM')
@@ -86,7 +85,7 @@ function lockOf<Lock>(folder: string, acquire: (folder: string) => Lock): Lock {
 }
 
 /** Supervises the nodes, with a pid file for each, until the signal aborts or no node is left. */
-export async function keepRunning(cluster: Supervisor, options: SupervisionOptions): Promise<void> {
+export async function keepRunning(cluster: Processes, options: SupervisionOptions): Promise<void> {
   const stop = () => {
     for (const node of cluster.nodes) cluster.signal(node, 'SIGTERM')
     setTimeout(() => void cluster.stop(), stopMs).unref()
@@ -97,7 +96,7 @@ export async function keepRunning(cluster: Supervisor, options: SupervisionOptio
 }
 
 async function keepNode(
-  cluster: Supervisor,
+  cluster: Processes,
   node: NodeId,
   { folder, restart, signal }: SupervisionOptions,
 ): Promise<void> {

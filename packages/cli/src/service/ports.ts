@@ -6,7 +6,11 @@ import { type ClusterSettings, clientPorts } from '@quorate/engines/service/clus
 import { UsageError } from '@quorate/engines/usage-error'
 
 /** @throws UsageError if a port would serve both clients and peers */
-export function refuseOverlappingPorts({ nodes, port, peerPort }: ClusterSettings): void {
+export function refuseOverlappingPorts({
+  nodes,
+  port,
+  peerPort,
+}: Pick<ClusterSettings, 'nodes' | 'port' | 'peerPort'>): void {
   if (peerPort === undefined || Math.abs(peerPort - port) >= nodes) return
   throw new UsageError(
     `--port ${port} and --peer-port ${peerPort} overlap: they must differ by at least ${nodes}, the number of nodes`,
@@ -36,13 +40,16 @@ export function refuseUnrecordedMove(folder: string, settings: ClusterSettings):
 
 /** @throws UsageError if a client port, or a peer port that the user chose, is not free */
 export async function portsOf(settings: ClusterSettings) {
-  const { nodes, peerPort } = settings
+  const { nodes, peerPort: first, peerPorts: earlier } = settings
   const clients = clientPorts(settings)
   await requireFree(clients, '--port')
-  if (peerPort === undefined)
-    return { clientPorts: clients, peerPorts: await automaticPeerPorts(settings, clients) }
-  const peerPorts = Array.from({ length: nodes }, (_, node) => peerPort + node)
-  await requireFree(peerPorts, '--peer-port')
+  const peerPorts = await choosePorts({
+    nodes,
+    flag: '--peer-port',
+    first,
+    earlier,
+    taken: clients,
+  })
   return { clientPorts: clients, peerPorts }
 }
 
@@ -53,13 +60,29 @@ async function requireFree(ports: readonly number[], flag: string): Promise<void
   }
 }
 
-/** The ports for peers stay the same while they are free, since members that joined later know them. */
-async function automaticPeerPorts(
-  { nodes, peerPorts: earlier = [] }: ClusterSettings,
-  clients: readonly number[],
-): Promise<number[]> {
-  const peerPorts = await freePorts(nodes, [...clients, ...earlier])
+interface PortChoice {
+  readonly nodes: number
+  readonly flag: string
+  /** The port of node 0, if the user chose it with the flag. */
+  readonly first: number | undefined
+  readonly earlier: readonly number[] | undefined
+  /** Ports that are needed for something else. */
+  readonly taken: readonly number[]
+}
+
+/**
+ * Chooses a port for each node. The earlier ports stay while they are free, since nodes that joined later know them.
+ * @throws UsageError if a port that the user chose is not free
+ */
+export async function choosePorts(choice: PortChoice): Promise<number[]> {
+  const { nodes, flag, first, earlier = [], taken } = choice
+  if (first !== undefined) {
+    const chosen = Array.from({ length: nodes }, (_, node) => first + node)
+    await requireFree(chosen, flag)
+    return chosen
+  }
+  const ports = await freePorts(nodes, [...taken, ...earlier])
   for (const [node, port] of earlier.slice(0, nodes).entries())
-    if (!clients.includes(port) && (await isFreePort(port))) peerPorts[node] = port
-  return peerPorts
+    if (!taken.includes(port) && (await isFreePort(port))) ports[node] = port
+  return ports
 }

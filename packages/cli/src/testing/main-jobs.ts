@@ -48,6 +48,23 @@ export function testFirstJobs(command: Command): void {
   })
 }
 
+export function testCurrency(command: Command): void {
+  test('a new Bitcoin network includes a payment', async () => {
+    const folder = temporaryFolder()
+    const quorate = inNewFolder(command, folder)
+    try {
+      expectEnding(await quorate('up bitcoin --param targetSpacingSeconds=1 --detach'), 0, '--join')
+      expectEnding(
+        await command(folder, 'submit', 'alice pays bob 5', '--timeout', '2min'),
+        0,
+        'Included',
+      )
+    } finally {
+      await quorate('down')
+    }
+  })
+}
+
 export function testDesignJobs(command: Command): void {
   test('an exercise fails its first stage', async () => {
     const quorate = inNewFolder(command)

@@ -20,6 +20,7 @@ export function protocolHint(name: string, builtIn: readonly string[]): string |
   const protocol = builtInProtocols.get(meant)
   return [
     ...(meant === protocolName ? [] : [`Did you mean ${meant}?`]),
+    ...(meant === 'bitcoin' ? ['To start a private network, run quorate up bitcoin.'] : []),
     ...(protocol === undefined ? [] : [`The built-in protocol for ${meant} is ${protocol}.`]),
     `To use the example ${meant}, run quorate new ${meant} --example ${meant}, and then write ./${meant}.ts`,
   ].join(' ')

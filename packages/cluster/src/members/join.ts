@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { MemberIdentity } from '@quorate/core/members/member-identity'
 import { decode, encode } from '@quorate/core/model'
 import type { JoinOptions, NodeOptions } from '../config/node-options.ts'
+import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { Address } from '../network/address.ts'
 import { addressText } from '../network/address.ts'
 import { type HandshakeMessage, joinTimeoutMs } from '../network/handshake.ts'
@@ -69,7 +70,9 @@ async function askMembers(
       failures.push(`${addressText(member)}: ${sanitizePeerText(reason)}`)
     }
     if (wasRefused || performance.now() > deadlineMs) {
-      throw new NotAMemberError(`cannot join through ${failures.join('; ')}`)
+      throw new NotAMemberError(
+        `cannot join through ${failures.join('; ')}${openNetworkHint(protocol)}`,
+      )
     }
     await sleep(pauseMs)
   }

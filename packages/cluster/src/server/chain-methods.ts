@@ -2,6 +2,7 @@ import { microsPerMillisecond, type Protocol } from '@quorate/core/model'
 import { blockIntervalOf } from '@quorate/core/model/block-interval'
 import { chainStateOf } from '@quorate/core/model/chain-state'
 import type { NodeOptions } from '../config/node-options.ts'
+import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
 import { chainStatus, chainStatusRequest, maxRequestedHeights } from '../wire/chain-status.ts'
@@ -19,7 +20,7 @@ export function chainRefusal(protocol: Protocol): string {
   // `quorate get` recognises a chain with a state by the end of this message.
   if (chainStateOf(protocol))
     return `${title} is a chain, and only transactions change its state: quorate submit sends it a transaction, and quorate get reads its state`
-  return `${title} is a chain, and has no key-value store: quorate submit sends it a transaction, and quorate status shows its blocks`
+  return `${title} is a chain, and has no key-value store: quorate submit sends it a transaction, and quorate status shows its blocks${openNetworkHint(protocol)}`
 }
 
 /** The methods of a node of a chain: it takes transactions, reports its head, and refuses the store's requests. */

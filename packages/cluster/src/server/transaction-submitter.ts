@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto'
 import type { Awaited, Outcome, RequestId } from '@quorate/core/model'
 import { chainStateOf, refusalReasonOf } from '@quorate/core/model/chain-state'
 import { serversOf } from '@quorate/core/system-model/role-assignment'
+import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { CallError, codes, failures } from '../wire/method.ts'
 import { submitPollMs, submitRequest, submitResponse } from '../wire/submit-messages.ts'
@@ -57,7 +58,7 @@ export class TransactionSubmitter {
       throw new CallError(
         codes.unimplemented,
         requests.pay
-          ? `${name} takes only payments between its nodes' wallets: for transactions of your own, make a chain with quorate new NAME --chain`
+          ? `${name} takes only payments between its nodes' wallets: for transactions of your own, make a chain with quorate new NAME --chain${openNetworkHint({ name })}`
           : `${name} takes no transactions: declare requests.submit`,
       )
     }

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { statusOf } from '../../client/endpoint.ts'
+import { openNetworkHintIn } from '../../config/open-network-hint.ts'
 import { isLoopback } from '../../network/address.ts'
 import { hostOf, isLocalhostOrAddress } from '../../network/host-header.ts'
 import { callOnce } from '../../wire/call-once.ts'
@@ -149,7 +150,11 @@ export class HttpServer {
       })
     } else {
       const ofStore = typeof this.#service === 'string' ? '' : '/kv/KEY, /v3/..., '
-      throw new HttpError(404, `there is no such page: see ${ofStore}/status, /health and /metrics`)
+      const hint = typeof this.#service === 'string' ? openNetworkHintIn(this.#service) : ''
+      throw new HttpError(
+        404,
+        `there is no such page: see ${ofStore}/status, /health and /metrics${hint}`,
+      )
     }
   }
 

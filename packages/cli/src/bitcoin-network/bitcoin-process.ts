@@ -1,0 +1,28 @@
+import module from 'node:module'
+import { untilInterrupted, withStartErrors } from '../bitcoin/start-node.ts'
+import { exitCodes } from '../exit-codes.ts'
+
+// The program of a node under `quorate up bitcoin`. Its one argument has the node's options, as JSON.
+
+const inputEnded = new Promise((resolve) => process.stdin.on('end', resolve).resume())
+const interruption = untilInterrupted()
+const options = JSON.parse(process.argv[2] ?? '') as { readonly directory: string }
+const log = (line: string) => process.stderr.write(`${new Date().toISOString()} ${line}\n`)
+
+module.enableCompileCache?.()
+const { NetworkNode } = await import('@quorate/bitcoin/network')
+try {
+  const node = await withStartErrors(options.directory, () =>
+    NetworkNode.start({ ...options, log }),
+  )
+  process.stdout.write('ready\n')
+  await Promise.race([node.ended, interruption, inputEnded])
+  await node.stop()
+  process.exit(exitCodes.held)
+} catch (error) {
+  const { name, message, stack } = error as Error
+  const isUsage = name === 'UsageError'
+  // The supervisor reports the last line of the log.
+  process.stderr.write(`${isUsage ? '' : `${stack}\n`}${message}\n`)
+  process.exit(isUsage ? exitCodes.wrongUse : exitCodes.internalError)
+}

@@ -1,0 +1,74 @@
+import { existsSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
+import { isLockFile } from '@quorate/cluster/storage/directory-lock'
+import type { Job } from '@quorate/engines/job'
+import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
+import { openFolder } from '@quorate/engines/service/empty-folder'
+import { UsageError } from '@quorate/engines/usage-error'
+import { initialNames, initialNodesFileName } from '../bitcoin/initial-nodes-file.ts'
+import { findNetwork, type LocalNode, nodeIn } from '../bitcoin/local-network.ts'
+import { ownerPidFileName } from '../service/local-cluster.ts'
+import { commandFor } from './command-text.ts'
+
+// A network is created in a draft folder, and exists once the initial nodes' file is written. After a crash, the next start
+// discards the draft if that file is missing, and otherwise moves the rest of the draft into place.
+const draftName = '.bootstrap'
+
+/** @throws UsageError unless the folder is empty, apart from what a killed bootstrap has left */
+export function requireUnusedFolder(folder: string): void {
+  const leftovers = [draftName, ownerPidFileName, `${initialNodesFileName}.part`]
+  if (openFolder(folder).every((name) => leftovers.includes(name) || isLockFile(name))) return
+  const node = findNetwork(folder)?.nodes[0]
+  if (node)
+    throw new UsageError(
+      `'${folder}' has a node of an existing network: start that node with ${commandFor(node.directory, 'bitcoin')}, or name another folder with --data`,
+    )
+  const cluster = readClusterSettings(folder)
+  const contents = cluster
+    ? `the data of ${cluster.file ?? cluster.protocol}`
+    : 'files that quorate up did not write'
+  throw new UsageError(`'${folder}' has ${contents}: name a new or empty folder with --data`)
+}
+
+/** @returns the hash of the genesis block, or undefined if the job was interrupted */
+export async function bootstrapDraft(
+  folder: string,
+  targetSpacingSeconds: number,
+  job: Job,
+): Promise<string | undefined> {
+  const { foundNetwork } = await import('@quorate/bitcoin/network/founding')
+  removeDraft(folder)
+  try {
+    return await foundNetwork({
+      founders: initialNames.map((name) => ({ name, directory: join(folder, draftName, name) })),
+      targetSpacingSeconds,
+      signal: job.signal,
+      onProgress: (blocks, total) =>
+        job.progress(() => `mined ${blocks} of the first ${total} blocks`),
+    })
+  } catch (error) {
+    removeDraft(folder)
+    if (job.signal.aborted) return undefined
+    throw error
+  }
+}
+
+/** Moves the initial nodes out of the draft, if there is one. @throws UsageError if an initial node's directory is gone */
+export function openInitialNodes(folder: string, genesis: string): LocalNode[] {
+  const initial = initialNames.map((name) => {
+    const [draft, directory] = [join(folder, draftName, name), join(folder, name)]
+    if (existsSync(draft)) renameWithRetrySync(draft, directory)
+    const node = nodeIn(directory, true)
+    if (node?.genesis === genesis) return node
+    throw new UsageError(
+      `'${directory}' no longer has the initial node ${name}: put that directory back, or start the other nodes with quorate bitcoin --data DIRECTORY`,
+    )
+  })
+  removeDraft(folder)
+  return initial
+}
+
+function removeDraft(folder: string): void {
+  rmSync(join(folder, draftName), { recursive: true, force: true })
+}

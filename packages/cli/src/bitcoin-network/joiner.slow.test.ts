@@ -1,0 +1,140 @@
+// The tests of this file follow one network through its life, so they depend on their order.
+
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { eventually, type Joiner, Machine } from './testing/machine.ts'
+
+const teacher = new Machine()
+const student = new Machine()
+let genesis: string
+let alice: Record<'address' | 'peerAddress', string>
+let dave: Joiner
+
+const pay = (payment: string, flags = '', machine = teacher) =>
+  machine.json(`submit '${payment}' ${flags} --timeout 2min`)
+const stateOf = async (txid: string, node: string, machine = teacher) =>
+  (await machine.client(node).payment(txid))?.state
+const spendable = async (node: string, machine = teacher) =>
+  (await machine.client(node).status()).balance.spendable
+
+async function rpc({ rpcUrl }: Joiner, method: string, ...params: unknown[]) {
+  const { origin, username, password } = new URL(rpcUrl)
+  const response = await fetch(origin, {
+    method: 'POST',
+    headers: { authorization: `Basic ${btoa(`${username}:${password}`)}` },
+    body: JSON.stringify({ id: 1, method, params }),
+  })
+  return (await response.json()) as { result: string; error: { message: string } | null }
+}
+
+beforeAll(async () => {
+  const up = await teacher.json('up bitcoin --param targetSpacingSeconds=1 --detach')
+  genesis = up.genesis
+  alice = up.nodes[0]
+  dave = await teacher.startNode(`--join ${alice.peerAddress} --name dave`)
+})
+
+afterAll(async () => {
+  await teacher.remove()
+  await student.remove()
+})
+
+test('a payment vanishes after a partition, which a joiner does not bridge', async () => {
+  await expect
+    .poll(async () => (await teacher.client('dave').status()).peers, eventually)
+    .toHaveLength(3)
+  expect(await teacher.output("chaos --partition 'alice|1,carol'")).toContain(
+    'bob, carol, dave, and any other node',
+  )
+  const first = await pay('alice pays bob 40')
+  const second = await pay('alice pays carol 40', '--node dave')
+  expect(await stateOf(first.txid, 'dave')).toBeUndefined()
+  expect(await stateOf(second.txid, 'alice')).toBeUndefined()
+  expect(await teacher.output('status')).toMatch(/^The chain has forked after height \d+:/)
+
+  await teacher.output('chaos --heal')
+  const states = async () => [
+    await stateOf(first.txid, 'alice'),
+    await stateOf(second.txid, 'dave'),
+  ]
+  await expect.poll(states, eventually).toEqual(expect.arrayContaining(['confirmed', 'undone']))
+  expect(await teacher.output('status')).toMatch(/Undone payments:\n {2}alice pays (bob|carol) 40/)
+})
+
+test.for([
+  ['submit hello', 'PAYER pays PAYEE AMOUNT'],
+  ["submit 'erin pays bob 5'", "needs the payer's key"],
+  ["submit 'alice pays erin 5'", 'use an address, or one of alice, bob, carol, dave'],
+  ["submit 'alice pays bcrt1qqq 5'", 'address'],
+  ["submit 'alice pays bob -5'", 'is not an amount'],
+  ['get alice --node 4', 'a number up to 3'],
+  ['get alice --final', '--final does not apply'],
+  ['put a b', 'has a Bitcoin network'],
+  ['backup a --from quorate-data', 'has a Bitcoin network'],
+  ['chaos --partition alice|bob', 'node 2 is on no side'],
+  ['up raft', 'has the data of a Bitcoin network'],
+  ['up --param targetSpacingSeconds=2', 'fixes targetSpacingSeconds=1'],
+  ['down --data quorate-data/dave', 'Ctrl-C'],
+  ['bitcoin --data quorate-data', "one node's directory"],
+  ['bitcoin --join ALICE --seed 1', '--seed is for a regtest node'],
+  ['bitcoin --join ALICE --name Alice', 'belongs to the initial node alice'],
+  ['bitcoin --join ALICE --name dave', 'another name with --name'],
+] as const)('`%s` is refused in one line', async ([line, reason]) => {
+  await teacher.expectRefusal(line.replace('ALICE', alice.peerAddress), reason)
+})
+
+test('a payment of more than the balance is refused', async () => {
+  expect(await teacher.run("submit 'alice pays bob 1000000'")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(/^Refused: /),
+  })
+})
+
+test('a late node mines, and pays with its reward', async () => {
+  expect(dave.genesis).toBe(genesis)
+  await expect.poll(() => spendable('dave'), eventually).toBeGreaterThan(0)
+  const { txid } = await pay(`dave pays ${alice.address} 0.25`, '--data quorate-data/dave')
+  await expect.poll(() => stateOf(txid, 'alice'), eventually).toBe('confirmed')
+})
+
+let latecomer: Joiner
+
+test('the initial nodes stop, and another node still joins', async () => {
+  expect(await teacher.output('down')).toContain('The network goes on with dave.')
+  latecomer = await student.startNode(`--join ${dave.peerAddress} --name bob --hashes-per-second 0`)
+  expect(latecomer.genesis).toBe(genesis)
+  await pay(`carol pays ${latecomer.address} 7`, '--node dave')
+  await expect.poll(() => student.output('get bob'), eventually).toBe('7\n')
+})
+
+test('a name in the chain is shown, but cannot be paid', async () => {
+  expect(await student.output("get '' --prefix")).toMatch(
+    new RegExp(`^${alice.address}\t[\\d.]+\t\\(calls itself "alice"\\)$`, 'm'),
+  )
+  await student.expectRefusal("submit 'bob pays alice 1'", "has no node 'alice'")
+})
+
+test('kill -9 loses no key and no acknowledged payment, and a forged copy of the payment is refused', async () => {
+  // The latecomer does not mine and now has no peer, so only its own disk has the payment.
+  await teacher.output("chaos --partition 'dave|rest'")
+  const { id } = await student.client('bob').pay(student.pathOf('bob'), alice.address, 100_000_000)
+  latecomer.process.kill('SIGKILL')
+  await latecomer.result
+  const again = await student.startNode(`--data ${latecomer.data} --hashes-per-second 0`)
+  expect(again.address).toBe(latecomer.address)
+  expect(await stateOf(id, 'bob', student)).toBe('pending')
+
+  const { result: signed } = await rpc(again, 'getrawtransaction', id)
+  // The output of one coin goes to another key.
+  const forged = signed.replace(/(?<=00e1f50500000000160014).{40}/, '11'.repeat(20))
+  expect((await rpc(dave, 'sendrawtransaction', forged)).error?.message).toMatch(/script-verify/)
+
+  await teacher.output('chaos --heal')
+  await expect.poll(() => stateOf(id, 'dave'), eventually).toBe('confirmed')
+})
+
+test('a joiner stops on Ctrl-C, and says how to start it again', async () => {
+  dave.process.kill('SIGINT')
+  const { exitCode, stderr } = await dave.result
+  expect(stderr).toMatch(/Mining at 1,000 hashes.*quorate bitcoin --data quorate-data\/dave\n$/s)
+  expect(exitCode).toBe(0)
+})

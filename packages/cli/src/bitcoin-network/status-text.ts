@@ -1,0 +1,132 @@
+import { formatCoins } from '@quorate/bitcoin/network/coin-amount'
+import type { NetworkStatus, Party, Payment } from '@quorate/bitcoin/network/network-status'
+import { formatInteger, pluralize, timeSpan } from '@quorate/core/base/quantity'
+import { inColumns } from '@quorate/engines/output/text-layout'
+import type { ChainComparison } from '@quorate/engines/service/compare-chains'
+import { oneLine } from '@quorate/engines/usage-error'
+import type { LocalNetwork } from '../bitcoin/local-network.ts'
+import { namesOf } from './node-names.ts'
+import { claimedName, keyOf } from './party-text.ts'
+
+/** The ids of mined blocks begin with zeros, so their ends tell them apart. */
+const idLength = 12
+const maxPeerNames = 4
+const maxUndonePayments = 5
+
+/** @param statuses by node; undefined for a node that does not answer */
+export function statusText(
+  network: LocalNetwork,
+  statuses: readonly (NetworkStatus | undefined)[],
+  comparison: ChainComparison | undefined,
+): string {
+  const answers = statuses.filter((status) => status !== undefined)
+  const highest = answers.reduce((a, b) => (b.tip.height > a.tip.height ? b : a))
+  const rows = network.nodes.map(({ name }, node) => [
+    String(node),
+    name,
+    ...cellsOf(statuses[node]),
+  ])
+  return [
+    answerOf(highest, answers.length, statuses.length, comparison),
+    inColumns([['node', 'name', 'height', 'head', 'hashes/s', 'page', 'peers'], ...rows]).split(
+      '\n',
+    ),
+    undoneLines(network, answers),
+    noticeLines(answers),
+    chainLines(highest),
+  ]
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.map((line) => oneLine(line)).join('\n'))
+    .join('\n\n')
+}
+
+function answerOf(
+  { name, tip, peers }: NetworkStatus,
+  answering: number,
+  asked: number,
+  comparison: ChainComparison | undefined,
+): string[] {
+  const height = `height ${formatInteger(tip.height)}`
+  if (answering === 1)
+    return [`${name} is at ${height}, and has ${pluralize(peers.length, 'peer')}.`]
+  if (!comparison) return ['The heads differ: a node is behind, or the chain has forked.']
+  const { fork, behind } = comparison
+  if (fork) {
+    return [
+      `The chain has forked after height ${formatInteger(fork.height)}:`,
+      ...fork.sides.map(
+        ({ head, nodes }) =>
+          `  a branch of ${pluralize(head.height - fork.height, 'block')}: ${nodes.join(', ')}`,
+      ),
+    ]
+  }
+  if (behind.length > 0)
+    return [
+      `All heads are on one chain, but ${behind.join(', ')} ${behind.length === 1 ? 'is' : 'are'} behind.`,
+    ]
+  return [
+    `The ${answering} nodes ${answering === asked ? 'in this folder' : 'that answer'} agree on the head, at ${height}.`,
+  ]
+}
+
+function cellsOf(status: NetworkStatus | undefined): string[] {
+  if (!status) return ['unreachable']
+  const { tip, hashesPerSecond, download, url, peers, isOnline } = status
+  const names = peers.map(({ name, peerAddress }) => name || peerAddress).sort()
+  const more = names.length > maxPeerNames ? ` and ${names.length - maxPeerNames} more` : ''
+  return [
+    formatInteger(tip.height),
+    tip.id.slice(-idLength),
+    download ? 'downloading' : formatInteger(hashesPerSecond),
+    url,
+    isOnline ? names.slice(0, maxPeerNames).join(', ') + more || 'none' : 'none (offline)',
+  ]
+}
+
+function undoneLines(network: LocalNetwork, answers: readonly NetworkStatus[]): string[] {
+  const payments = new Map<string, Payment>()
+  // Only the nodes of the losing side know the block that had the payment.
+  for (const payment of answers.flatMap(({ undonePayments }) => undonePayments))
+    if (!payments.get(payment.id)?.undoneBlock) payments.set(payment.id, payment)
+  if (payments.size === 0) return []
+  const textOf = (party: Party) => [keyOf(network, party), ...claimedName(network, party)].join(' ')
+  const lines = [...payments.values()].map(({ from, to, amount, undoneBlock, reason }) => {
+    const block = undoneBlock ? `, which was at height ${formatInteger(undoneBlock.height)}` : ''
+    return `  ${textOf(from)} pays ${textOf(to)} ${formatCoins(amount)}${block}${reason ? `: ${reason}` : ''}`
+  })
+  const more = lines.length - maxUndonePayments
+  return [
+    'Undone payments:',
+    ...lines.slice(0, maxUndonePayments),
+    ...(more > 0 ? [`  and ${more} more, which --json lists`] : []),
+  ]
+}
+
+/** Nodes often have the same notice, which is then printed once. */
+function noticeLines(answers: readonly NetworkStatus[]): string[] {
+  const textsOf = ({ notices }: NetworkStatus) => notices.map(({ text }) => text)
+  return [...new Set(answers.flatMap(textsOf))].map(
+    (text) => `${namesOf(answers.filter((status) => textsOf(status).includes(text)))}: ${text}`,
+  )
+}
+
+function chainLines({
+  name,
+  pace,
+  staleBlocks,
+  pendingPayments,
+  genesis,
+}: NetworkStatus): string[] {
+  const { targetSpacingSeconds, recentSpacingSeconds, retargetHeight, secondsUntilRetarget } = pace
+  const about = (seconds: number) => timeSpan(Number(seconds.toPrecision(2)) * 1e6)
+  const recent =
+    recentSpacingSeconds === undefined
+      ? ''
+      : ` Recent blocks took ${about(recentSpacingSeconds)} on average.`
+  return [
+    `The target is a block every ${targetSpacingSeconds} s.${recent}`,
+    `The next retarget is at height ${formatInteger(retargetHeight)}, in about ${about(secondsUntilRetarget)}.`,
+    `${name} has ${pluralize(staleBlocks, 'stale block')} and ${pluralize(pendingPayments, 'pending payment')}.`,
+    `The genesis block is ${genesis}.`,
+  ]
+}

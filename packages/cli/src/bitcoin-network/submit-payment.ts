@@ -1,0 +1,102 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseCoins } from '@quorate/bitcoin/network/coin-amount'
+import { NetworkClient } from '@quorate/bitcoin/network/network-client'
+import { NodeUnavailable, PaymentRefused } from '@quorate/bitcoin/network/network-errors'
+import {
+  type SubmitOptions,
+  type TransactionReceipt,
+  TransactionRefusedError,
+} from '@quorate/cluster'
+import { UsageError } from '@quorate/engines/usage-error'
+import type { LocalNetwork, LocalNode } from '../bitcoin/local-network.ts'
+import { addressOf, nodeByNumberOrName, payerNamed, unknownName } from './node-names.ts'
+import { ifAvailable, noAnswer, pollMs } from './node-requests.ts'
+
+interface PaymentReceipt extends TransactionReceipt {
+  readonly txid: string
+  readonly confirmations: number
+}
+
+/** Bitcoin's convention. No number of confirmations rules out a reorg. */
+const finalConfirmations = 6
+const minDefaultTimeoutMs = 30_000
+
+/**
+ * Makes a payment such as `alice pays bob 5`, and waits as `Client.submit` does.
+ * @param nodeWord the node that chooses the coins and gets the payment (default: the payer's)
+ * @throws TransactionRefusedError, NodeUnavailable, UsageError or RangeError
+ */
+export async function submitPayment(
+  network: LocalNetwork,
+  text: string,
+  nodeWord: string | undefined,
+  options: SubmitOptions,
+): Promise<PaymentReceipt> {
+  const { payer, address, satoshis } = parsePayment(network, text)
+  const node = nodeWord === undefined ? payer : nodeByNumberOrName(network, nodeWord)
+  const txid = await new NetworkClient(node.directory, options.timeoutMs)
+    .pay(payer.directory, address, satoshis)
+    .then(
+      ({ id }) => id,
+      (error: unknown) => {
+        if (error instanceof PaymentRefused) throw new TransactionRefusedError(error.message)
+        if (!(error instanceof NodeUnavailable)) throw error
+        // The node may have stored the payment before it stopped answering.
+        if (error.payment !== undefined) return error.payment
+        throw new NodeUnavailable(`nothing was paid, since ${noAnswer(network, [node]).message}`)
+      },
+    )
+  return await awaitPayment(node, txid, options)
+}
+
+/** A nonce, which a repeated payment needs on other chains, is allowed and has no effect. */
+function parsePayment(network: LocalNetwork, text: string) {
+  const [, from, to, amount] =
+    /^(.{1,99}?) +pays +(.{1,99}?) +([^\s#]+)(?: +#\S+)?$/.exec(text.trim()) ?? []
+  if (from === undefined || to === undefined || amount === undefined)
+    throw new UsageError(
+      "a Bitcoin network takes only payments: write 'PAYER pays PAYEE AMOUNT', such as 'alice pays bob 5'",
+    )
+  const payer = payerNamed(network, from)
+  const address = addressOf(network, to)
+  if (address === undefined) throw new UsageError(unknownName(network, to))
+  return { payer, address, satoshis: parseCoins(amount) }
+}
+
+async function awaitPayment(
+  node: LocalNode,
+  txid: string,
+  options: SubmitOptions,
+): Promise<PaymentReceipt> {
+  const awaitsFinal = options.awaits === 'final'
+  const intervalsMs = (awaitsFinal ? 200 : 20) * node.targetSpacingSeconds * 1_000
+  const deadline =
+    performance.now() + (options.timeoutMs ?? Math.max(minDefaultTimeoutMs, intervalsMs))
+  const client = new NetworkClient(node.directory, options.timeoutMs)
+  let receipt: PaymentReceipt | undefined
+  do {
+    const payment = await ifAvailable(client.payment(txid))
+    if (payment) {
+      const { state, block, undoneBlock, confirmations, reason = 'it was undone' } = payment
+      if (state === 'undone') throw new TransactionRefusedError(reason, undoneBlock)
+      if (receipt && !block) options.onUndone?.(receipt.block)
+      const isFinal = confirmations >= finalConfirmations
+      receipt = block && {
+        block,
+        isFinal,
+        ...(undoneBlock && { undoneBlock }),
+        txid,
+        confirmations,
+      }
+      if (receipt && (isFinal || !awaitsFinal)) return receipt
+      options.onProgress?.(receipt)
+    }
+    await sleep(pollMs)
+  } while (performance.now() < deadline)
+  const state = receipt
+    ? `has ${receipt.confirmations} of ${finalConfirmations} confirmations`
+    : 'may still be included'
+  throw new NodeUnavailable(
+    `timed out, but payment ${txid} ${state}: look for it on the page of ${node.name}, since submitting it again would pay twice`,
+  )
+}
