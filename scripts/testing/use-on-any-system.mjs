@@ -175,6 +175,17 @@ const uses = {
 
 /** These would double the time of the test under Wine, so they run only on real systems. */
 const slowUses = {
+  'start a currency'() {
+    const coins = (...words) => quorate(...words, '--data', 'coins')
+    coins('up', 'bitcoin', '--param', 'targetSpacingSeconds=1', '--detach')
+    try {
+      assert.match(coins('submit', 'alice pays bob 5', '--timeout', '2min'), /Included/)
+      assert.ok(Number(coins('get', 'bob')) > 0)
+    } finally {
+      coins('down')
+    }
+  },
+
   'compare as npm start does'() {
     assert.match(quorate('compare'), /^Four ways .*Nakamoto consensus/s)
   },

@@ -54,6 +54,9 @@ describe.for(['bash', 'zsh'] as const)('pasted into an interactive shell (needs 
         'npm ci',
         'npm test',
         'npx quorate lab',
+        'npx quorate up bitcoin --data coins --detach',
+        ['npx', 'quorate', 'submit', 'alice pays bob 5', '--data', 'coins'],
+        'npx quorate down --data coins',
         'npx quorate new store --system',
         'npx quorate test ./store.system.ts',
         'npx quorate up raft --nodes 3 --detach',
@@ -63,7 +66,7 @@ describe.for(['bash', 'zsh'] as const)('pasted into an interactive shell (needs 
         'kill -9 <cat>',
         'npx quorate get greeting',
         'npx quorate down',
-      ].map((line) => line.split(' ')),
+      ].map((line) => (Array.isArray(line) ? line : line.split(' '))),
     )
   })
 

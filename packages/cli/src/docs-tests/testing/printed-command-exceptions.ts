@@ -28,6 +28,8 @@ const elsewhere = [
   // chain-tutorial.slow.test.ts runs these in a shell.
   /my-chain/,
   /^(down|get|status|submit|chaos --heal)\b/,
+  // network-page.slow.test.ts runs this in a shell.
+  /^chaos --partition alice/,
   // lease-lock-tutorial.slow.test.ts runs these.
   /lease-lock\.ts/,
   // exercises.slow.test.ts runs these, with the skeleton and with solutions.
