@@ -4,6 +4,7 @@ const patterns = {
   bash: /needs bash/,
   'bitcoin-clients': /--prefix packages\/bitcoin\/clients/,
   'bitcoin-python-clients': /clients\/\.venv/,
+  'btcd-judge': /btcd-judge/,
   chromium: /Chromium/,
   curl: /\bcurl\b/,
   electrum: /install electrum/,
