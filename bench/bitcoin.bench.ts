@@ -1,102 +1,36 @@
 /**
- * Bitcoin's test network, as the bundled command that users install: the processor time of its process,
- * all threads and the start of Node.js included.
+ * The regtest node and private Bitcoin networks, as real processes of the bundled command that users install. Each part
+ * describes its method in `bitcoin/PART.ts`. A missed target is marked, and makes the exit code 1.
+ *
+ *   --only PART,...  runs only these parts
+ *
+ * All parts together take about half an hour. All but `regtest` need Linux, and `agreement` and `pace` need 5 GB of
+ * free memory.
  */
-import { type ChildProcess, execFileSync, fork } from 'node:child_process'
-import { hash } from 'node:crypto'
-import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import type { Readable } from 'node:stream'
-import { encodeHeader, headerBytes, headerOffset, regtest } from '@quorate/core/bitcoin-rules'
-import { secondsText } from './quantity.ts'
-import { sized } from './size.ts'
+import { parseArgs } from 'node:util'
+import { refuse } from './refuse.ts'
 
-const root = join(import.meta.dirname, '..')
-const address = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'
-/** Makes the command's process report its processor time on request. */
-const probe = 'data:text/javascript,process.on("message", () => process.send(process.cpuUsage()))'
-
-// Under the test runner the bundle is there already, and other tests are using it.
-if (process.env.VITEST === undefined)
-  execFileSync(process.execPath, [join(root, 'scripts/bundle.js'), '--tests'])
-await measureNode()
-await measureHeaders()
-
-async function measureNode(): Promise<void> {
-  const { child, printed, lap } = await start('--port', '0', '--seed', '1')
-  const headers = { authorization: `Basic ${btoa(`${printed.user}:${printed.password}`)}` }
-  const call = async (method: string, ...params: unknown[]) => {
-    const response = await fetch(printed.url, {
-      method: 'POST',
-      headers,
-      body: JSON.stringify({ method, params }),
-    })
-    const answer = await response.text()
-    if (!response.ok) throw new Error(answer)
-  }
-  try {
-    await call('getblockcount')
-    await lap('start to first answer')
-    await call('generatetoaddress', 432, address)
-    await lap('432 blocks')
-    for (let i = 0; i < 100; i += 1) await call('faucet', address, 0.001)
-    await lap('100 payments of the faucet')
-    await call('generatetoaddress', sized(10_000, 10), address)
-    await lap('10,000 more blocks')
-  } finally {
-    child.kill('SIGKILL')
-  }
+// The imports are lazy, so that `--only regtest` also runs against a commit that has no private networks.
+const parts = {
+  regtest: async () => (await import('./bitcoin/regtest.ts')).measure(),
+  payment: async () => (await import('./bitcoin/payment.ts')).measure(),
+  idle: async () => (await import('./bitcoin/idle.ts')).measure(),
+  join: async () => (await import('./bitcoin/join.ts')).measure(),
+  agreement: async () => (await import('./bitcoin/agreement.ts')).measure(),
+  shares: async () => (await import('./bitcoin/shares.ts')).measure(),
+  pace: async () => (await import('./bitcoin/pace.ts')).measure(),
 }
 
-async function measureHeaders(): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-bench-'))
-  const [file, count] = [join(folder, 'headers.bin'), sized(1_000_000, 100)]
-  writeFileSync(file, minedHeaders(count))
-  const { child, printed, lap } = await start('verify', file)
-  await lap(`${printed.verified.toLocaleString('en')} headers verified`)
-  child.kill('SIGKILL')
-  rmSync(folder, { recursive: true })
-}
+const names = Object.keys(parts)
+const { only } = parseArgs({ options: { only: { type: 'string' } } }).values
+const chosen = only?.split(',') ?? names
+const unknown = chosen.find((name) => !names.includes(name))
+if (unknown !== undefined) refuse(`--only has '${unknown}': the parts are ${names.join(', ')}`)
+if (process.platform !== 'linux' && only !== 'regtest')
+  refuse('the benchmarks of private networks need Linux: add --only regtest')
 
-/** Runs `quorate bitcoin` until it has printed its JSON. */
-async function start(...words: string[]) {
-  const child: ChildProcess = fork(
-    join(root, 'packages/cli/bundle-under-test/main.js'),
-    ['bitcoin', ...words, '--json'],
-    {
-      execArgv: ['--import', probe],
-      stdio: ['ignore', 'pipe', 'ignore', 'ipc'],
-    },
-  )
-  const [text] = await once(child.stdout as Readable, 'data')
-  let usedMicros = 0
-  const lap = async (what: string) => {
-    child.send('time')
-    const [{ user, system }] = await once(child, 'message')
-    process.stdout.write(
-      `${what.padEnd(30)}${secondsText(user + system - usedMicros, { decimals: 2 })}\n`,
-    )
-    usedMicros = user + system
-  }
-  return { child, printed: JSON.parse(String(text)), lap }
-}
-
-/** A regtest chain with one header per second, starting at its genesis block. */
-function minedHeaders(count: number): Buffer {
-  const all = Buffer.alloc(count * headerBytes)
-  const header = Buffer.from(encodeHeader(regtest.genesis.header))
-  const digest = () => hash('sha256', hash('sha256', header, 'buffer'), 'buffer')
-  const raise = (offset: number) => header.writeUInt32LE(header.readUInt32LE(offset) + 1, offset)
-  for (let height = 0; height < count; height += 1) {
-    let id = digest()
-    // The target begins with 0x7f.
-    for (; id.readUInt8(31) >= 0x7f; id = digest()) raise(headerOffset.nonce)
-    header.copy(all, height * headerBytes)
-    header.writeUInt32LE(4, headerOffset.version)
-    id.copy(header, headerOffset.previous)
-    raise(headerOffset.time)
-  }
-  return all
+for (const [name, measure] of Object.entries(parts)) {
+  if (!chosen.includes(name)) continue
+  process.stdout.write(`\n${name}\n`)
+  await measure()
 }

@@ -26,6 +26,7 @@ const isAvailable = {
 
 /** Without these, a benchmark measures nothing or leaves out some of its rows. */
 const requirements: Record<string, readonly (keyof typeof isAvailable)[]> = {
+  bitcoin: ['Linux'],
   kubernetes: ['Linux', 'etcd 3.6', 'kube-apiserver'],
   lab: ['Chromium'],
   'large-store': ['Linux'],

@@ -15,6 +15,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { bundleCommand } from './bundled-command.ts'
 import { childSeconds, timed } from './child-time.ts'
 import { secondsText } from './quantity.ts'
 import { isTiny, sized } from './size.ts'
@@ -98,16 +99,7 @@ function correctRegister(): string {
 const lockExample = (name: string) =>
   join(import.meta.dirname, `../examples/systems/locks/${name}.system.ts`)
 
-/** A copy of the launcher beside a new bundle, as in the package. */
-function bundled(): string {
-  const root = join(import.meta.dirname, '..')
-  execFileSync(process.execPath, [join(root, 'scripts/bundle.js'), '--tests'])
-  const folder = join(store, 'package')
-  cpSync(join(root, 'packages/cli/bundle-under-test'), join(folder, 'bundle'), { recursive: true })
-  cpSync(launcher, join(folder, 'bin/quorate.js'))
-  cpSync(join(root, 'packages/cli/package.json'), join(folder, 'package.json'))
-  return join(folder, 'bin/quorate.js')
-}
+const bundled = () => bundleCommand(join(store, 'package'))
 
 /** The systems whose search is measured, each with its target in seconds per seed. */
 const systems = [
