@@ -19,9 +19,9 @@ import { formatCoins } from './coin-amount.ts'
 import { PaymentRefused } from './network-errors.ts'
 import type { Balance } from './network-status.ts'
 
-/** The record that gives a wallet the one script of a descriptor. */
+/** The record that gives a wallet the one script of a descriptor, which also takes its change. */
 export function importOf(text: string): KeyRecord {
-  return { kind: 'imported', text, range: [0, 0], next: 0, isChange: false, isActive: false }
+  return { kind: 'imported', text, range: [0, 0], next: 0, isChange: true, isActive: false }
 }
 
 /** @throws RangeError */

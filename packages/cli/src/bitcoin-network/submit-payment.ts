@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseCoins } from '@quorate/bitcoin/network/coin-amount'
 import { NetworkClient } from '@quorate/bitcoin/network/network-client'
 import { NodeUnavailable, PaymentRefused } from '@quorate/bitcoin/network/network-errors'
+import type { Payment } from '@quorate/bitcoin/network/network-status'
 import {
   type SubmitOptions,
   type TransactionReceipt,
@@ -78,7 +79,8 @@ async function awaitPayment(
     const payment = await ifAvailable(client.payment(txid))
     if (payment) {
       const { state, block, undoneBlock, confirmations, reason = 'it was undone' } = payment
-      if (state === 'undone') throw new TransactionRefusedError(reason, undoneBlock)
+      if (state === 'undone' && (await hasLost(client, payment)))
+        throw new TransactionRefusedError(reason, undoneBlock)
       if (receipt && !block) options.onUndone?.(receipt.block)
       const isFinal = confirmations >= finalConfirmations
       receipt = block && {
@@ -99,4 +101,9 @@ async function awaitPayment(
   throw new NodeUnavailable(
     `timed out, but payment ${txid} ${state}: look for it on the page of ${node.name}, since submitting it again would pay twice`,
   )
+}
+
+/** While the conflicting payment is only pending too, another miner may still choose this one. */
+async function hasLost(client: NetworkClient, { conflict }: Payment): Promise<boolean> {
+  return !conflict || (await ifAvailable(client.payment(conflict)))?.state === 'confirmed'
 }

@@ -10,6 +10,8 @@ done
   const script = shellBlocksOf('docs/learn/network.md')
     .join('')
     .replace('targetSpacingSeconds=5', 'targetSpacingSeconds=1')
+    // Alone, alice sometimes needs longer for a block than the default timeout.
+    .replaceAll('quorate submit', 'quorate submit --timeout 5min')
     .replace('npx quorate down', (down) => untilUndone + down)
   expect((await runInShell(script)).join('\n')).toMatch(
     /no value.*Included.*\nbob\t\d.*has forked.*Undone payments:\n {2}alice pays (bob|carol) 40.*has stopped/s,

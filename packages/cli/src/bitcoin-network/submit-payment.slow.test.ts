@@ -1,0 +1,27 @@
+import { join } from 'node:path'
+import { NetworkNode } from '@quorate/bitcoin/network'
+import { bootstrapNetwork } from '@quorate/bitcoin/network/bootstrap'
+import { expect, onTestFinished, test } from 'vitest'
+import { findNetwork, type LocalNetwork } from '../bitcoin/local-network.ts'
+import { temporaryFolder } from '../testing/command.ts'
+import { submitPayment } from './submit-payment.ts'
+import { eventually } from './testing/machine.ts'
+
+const payee = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'
+
+test('a replaced payment is refused only once a block has its replacement', async () => {
+  const directory = join(temporaryFolder(), 'alice')
+  await bootstrapNetwork({ initialNodes: [{ name: 'alice', directory }], targetSpacingSeconds: 1 })
+  const alice = await NetworkNode.start({ directory, hashesPerSecond: 0 })
+  onTestFinished(() => alice.stop())
+  let polls = 0
+  const options = { timeoutMs: 600_000, onProgress: () => (polls += 1) }
+  const network = findNetwork(directory) as LocalNetwork
+  const outcome = submitPayment(network, `alice pays ${payee} 1`, undefined, options).catch(String)
+  await expect.poll(() => alice.ownPayments(), eventually).toHaveLength(1)
+  await alice.rpc('bumpfee', alice.ownPayments()[0]?.id)
+  polls = 0
+  await expect.poll(() => polls, eventually).toBeGreaterThan(2)
+  alice.setHashRate(10_000)
+  expect(await outcome).toContain('another payment has spent the same coins')
+})
