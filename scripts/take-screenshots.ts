@@ -12,7 +12,7 @@ import { setTimeout } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { startRegtest } from '@quorate/bitcoin'
 import { NetworkNode } from '@quorate/bitcoin/network'
-import { foundNetwork } from '@quorate/bitcoin/network/founding'
+import { bootstrapNetwork } from '@quorate/bitcoin/network/bootstrap'
 import { mineAtOnce } from '../packages/bitcoin/src/testing/backdated-network.ts'
 import { launchChromium } from '../packages/lab/src/testing/chromium.ts'
 
@@ -94,11 +94,11 @@ async function takeExplorer(): Promise<void> {
 
 /** Bob's page, after alice has taken a payment back with a majority attack. */
 async function takeNetwork(): Promise<void> {
-  const founders = ['alice', 'bob', 'carol'].map((name) => ({
+  const initialNodes = ['alice', 'bob', 'carol'].map((name) => ({
     name,
     directory: join(folder, name),
   }))
-  await foundNetwork({ founders })
+  await bootstrapNetwork({ initialNodes })
   const nodes: NetworkNode[] = []
   const untilAll = async (holds: (node: NetworkNode) => unknown) => {
     while (!nodes.every(holds)) await setTimeout(50)
@@ -113,7 +113,7 @@ async function takeNetwork(): Promise<void> {
     return id
   }
   try {
-    for (const { directory } of founders) {
+    for (const { directory } of initialNodes) {
       const peers = nodes.map(({ peerAddress }) => peerAddress)
       nodes.push(await NetworkNode.start({ directory, join: peers, hashesPerSecond: 0 }))
     }

@@ -2,7 +2,7 @@
  * The cost of `bitcoin --join`, from the start of its process until it has verified its only peer's chain. The chain
  * is backdated, has the easiest difficulty and has no payments. Nobody mines. Each figure is the median of three joins.
  */
-import { foundBackdated } from '../../packages/bitcoin/src/testing/backdated-network.ts'
+import { bootstrapBackdated } from '../../packages/bitcoin/src/testing/backdated-network.ts'
 import { formatNumber } from '../quantity.ts'
 import { median } from '../service/table.ts'
 import { sized } from '../size.ts'
@@ -31,7 +31,7 @@ export async function measure(): Promise<void> {
 
 async function measureAt(height: number, targetSeconds?: { max: number }): Promise<Cost> {
   const directory = newFolder()
-  await foundBackdated({ directory, name: 'alice', height })
+  await bootstrapBackdated({ directory, name: 'alice', height })
   const peer = await startNode(noMining, directory)
   const costs: Cost[] = []
   for (let round = 0; round < sized(3, 1); round += 1) costs.push(await joinOnce(peer, height))

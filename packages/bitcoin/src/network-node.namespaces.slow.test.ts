@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline'
 import { expect, onTestFinished, test } from 'vitest'
 import type { NetworkStatus } from './network/network-status.ts'
 import type { NetworkNodeOptions } from './network-node.ts'
-import { foundBackdated } from './testing/backdated-network.ts'
+import { bootstrapBackdated } from './testing/backdated-network.ts'
 import { newDirectory } from './testing/private-network.ts'
 import { eventually } from './testing/started.ts'
 
@@ -89,7 +89,7 @@ test.skipIf(!hasNamespaces)(
       await addMachine(room, 4),
     ]
     const directory = newDirectory()
-    await foundBackdated({ directory, name: 'alice', height: 1 })
+    await bootstrapBackdated({ directory, name: 'alice', height: 1 })
     const alice = await startOn(teacher, { directory })
     const bob = await startOn(teacher, { name: 'bob', peerPort: 7_001, join: ['127.0.0.1:7000'] })
     const dave = await startOn(second, { name: 'dave', join: ['10.9.0.1:7000'] })

@@ -5,7 +5,7 @@ import { coin, eventually, someone } from './testing/started.ts'
 
 const names = ['alice', 'bob']
 
-test('every founder can spend at once, and the first difficulty fits three default miners', async () => {
+test('every initial node can spend at once, and the first difficulty fits three default miners', async () => {
   for (const node of await startNetwork({ targetSpacingSeconds: 2 })) {
     const { balance, pace } = node.status()
     expect([balance.confirmed, pace.hashesPerBlock]).toEqual([150 * coin, 6_000])

@@ -9,7 +9,7 @@ import { decodeNodeInfo, encodeNodeInfo } from './network/node-info.ts'
 import { writeSide } from './network/partition-side.ts'
 import { systemSeconds } from './node/node-clock.ts'
 import { encodeFrame, FrameReader } from './p2p/frames.ts'
-import { foundBackdated } from './testing/backdated-network.ts'
+import { bootstrapBackdated } from './testing/backdated-network.ts'
 import {
   agreed,
   joinNetwork,
@@ -32,7 +32,13 @@ const stateAt = (node: TestNode, id: string) => eventually(() => node.payment(id
 
 async function startBackdated(height: number, ageSeconds = 0): Promise<TestNode> {
   const directory = newDirectory()
-  await foundBackdated({ directory, name: 'alice', height, ageSeconds, targetSpacingSeconds: 1 })
+  await bootstrapBackdated({
+    directory,
+    name: 'alice',
+    height,
+    ageSeconds,
+    targetSpacingSeconds: 1,
+  })
   return await startNode({ directory })
 }
 

@@ -11,7 +11,7 @@ import { expect, test } from 'vitest'
 import { findNonce } from './node/regtest-machine.ts'
 import type { Frame } from './p2p/frames.ts'
 import type { WireMessage } from './p2p/wire-message.ts'
-import { foundBackdated } from './testing/backdated-network.ts'
+import { bootstrapBackdated } from './testing/backdated-network.ts'
 import {
   agreed,
   joinNetwork,
@@ -92,7 +92,7 @@ function headersAfter(parent: BlockHeader, count: number, branch: number): Block
 
 test('a flood of cheap headers takes bounded memory, and none once its sender has gone', async () => {
   const directory = newDirectory()
-  await foundBackdated({
+  await bootstrapBackdated({
     directory,
     name: 'alice',
     height: 1,

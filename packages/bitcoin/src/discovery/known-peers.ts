@@ -36,7 +36,7 @@ export class KnownPeers {
     }
   }
 
-  /** The learnt addresses that this node may dial. A founder that was given no address stays on its machine. */
+  /** The learnt addresses that this node may dial. An initial node that was given no address stays on its machine. */
   get dialable(): string[] {
     const scopes: Scope[] = this.given.length > 0 ? [...this.#scopes.values()] : ['loopback']
     return this.book.all.filter((endpoint) => mayDial(endpoint, scopes)).map(endpointText)

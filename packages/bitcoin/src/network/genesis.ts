@@ -33,7 +33,7 @@ export function checkSpacing(seconds: number): void {
 export function draftGenesis(spacingSeconds: number, hashesPerBlock: number, time: number): Block {
   checkSpacing(spacingSeconds)
   const target = (1n << 256n) / BigInt(hashesPerBlock) - 1n
-  // Two networks that are founded in the same second must differ.
+  // Two networks that are created in the same second must differ.
   const headline = `Quorate targetSpacingSeconds=${spacingSeconds} ${randomBytes(16).toString('hex')}`
   return withHeadline(headline, { time, bits: encodeCompact(target), nonce: 0 })
 }

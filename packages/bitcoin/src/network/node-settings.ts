@@ -14,7 +14,7 @@ export interface StoredSettings {
   readonly genesisBlock: Block
   readonly name: string
   readonly address: string
-  /** Whether the node has founded the network, or finished its first download. */
+  /** Whether the node is an initial node, or has finished its first download. */
   readonly hasChain: boolean
   /** The addresses that its owner gave it last. */
   readonly join: readonly string[]

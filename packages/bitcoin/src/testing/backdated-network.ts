@@ -14,8 +14,8 @@ interface BackdatedOptions {
   readonly ageSeconds?: number
 }
 
-/** Creates one founder's directory with a long chain, whose blocks were slow enough to keep the easiest difficulty. */
-export async function foundBackdated(options: BackdatedOptions): Promise<void> {
+/** Creates one initial node's directory with a long chain, whose blocks were slow enough to keep the easiest difficulty. */
+export async function bootstrapBackdated(options: BackdatedOptions): Promise<void> {
   const {
     directory,
     name,

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { foundNetwork } from '../network/founding.ts'
+import { bootstrapNetwork } from '../network/bootstrap.ts'
 import { NetworkNode, type NetworkNodeOptions } from '../network-node.ts'
 import { mineAtOnce } from './backdated-network.ts'
 import { eventually } from './started.ts'
@@ -31,16 +31,16 @@ export async function startNode(options: Partial<NetworkNodeOptions>): Promise<T
   return Object.assign(node, { directory, lines })
 }
 
-/** Founds a network in this process, and waits until every founder is a peer of every other. */
+/** Creates a network in this process, and waits until every initial node is a peer of every other. */
 export async function startNetwork({
   names = ['alice', 'bob', 'carol'],
   targetSpacingSeconds = 1,
   ...options
 }: NetworkOptions = {}): Promise<[TestNode, TestNode, TestNode, ...TestNode[]]> {
-  const founders = names.map((name) => ({ name, directory: newDirectory() }))
-  await foundNetwork({ founders, targetSpacingSeconds })
+  const initialNodes = names.map((name) => ({ name, directory: newDirectory() }))
+  await bootstrapNetwork({ initialNodes, targetSpacingSeconds })
   const nodes: TestNode[] = []
-  for (const { directory } of founders)
+  for (const { directory } of initialNodes)
     nodes.push(
       await startNode({ ...options, directory, join: nodes.map((node) => node.peerAddress) }),
     )

@@ -37,11 +37,14 @@ export async function bootstrapDraft(
   targetSpacingSeconds: number,
   job: Job,
 ): Promise<string | undefined> {
-  const { foundNetwork } = await import('@quorate/bitcoin/network/founding')
+  const { bootstrapNetwork } = await import('@quorate/bitcoin/network/bootstrap')
   removeDraft(folder)
   try {
-    return await foundNetwork({
-      founders: initialNames.map((name) => ({ name, directory: join(folder, draftName, name) })),
+    return await bootstrapNetwork({
+      initialNodes: initialNames.map((name) => ({
+        name,
+        directory: join(folder, draftName, name),
+      })),
       targetSpacingSeconds,
       signal: job.signal,
       onProgress: (blocks, total) =>

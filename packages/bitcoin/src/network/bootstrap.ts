@@ -7,13 +7,13 @@ import { defaultHashesPerSecond } from './hash-rate.ts'
 import { keyOfSeed } from './node-key.ts'
 import { createNode, createStoredNode, newSeed, openStoredNode } from './stored-node.ts'
 
-interface Founder {
+interface InitialNode {
   readonly name: string
   readonly directory: string
 }
 
-export interface FoundingOptions {
-  readonly founders: readonly Founder[]
+export interface BootstrapOptions {
+  readonly initialNodes: readonly InitialNode[]
   readonly targetSpacingSeconds?: number | undefined
   readonly signal?: AbortSignal | undefined
   readonly onProgress?: ((blocks: number, total: number) => void) | undefined
@@ -23,16 +23,16 @@ export interface FoundingOptions {
 type Solve = (header: Uint8Array) => Promise<Uint8Array>
 
 /**
- * Creates a network, and a directory for each founder. The founders take turns to mine the first blocks, unthrottled,
+ * Creates a network, and a directory for each initial node. The initial nodes take turns to mine the first blocks, unthrottled,
  * until all have the same number of rewards and can spend one.
  * @returns the hash of the genesis block
  */
-export async function foundNetwork(options: FoundingOptions): Promise<string> {
-  const founders = options.founders.map((founder) => ({ ...founder, seed: newSeed() }))
+export async function bootstrapNetwork(options: BootstrapOptions): Promise<string> {
+  const initialNodes = options.initialNodes.map((initial) => ({ ...initial, seed: newSeed() }))
   const { genesis, blocks } = await withMiner(options.signal, (solve) =>
-    mineFirstBlocks(founders, solve, options),
+    mineFirstBlocks(initialNodes, solve, options),
   )
-  for (const { name, directory, seed } of founders) {
+  for (const { name, directory, seed } of initialNodes) {
     createStoredNode(directory, genesis, seed)
     const stored = await openStoredNode(directory)
     for (const block of blocks) stored.node.submitBlock(block)
@@ -44,13 +44,13 @@ export async function foundNetwork(options: FoundingOptions): Promise<string> {
 }
 
 async function mineFirstBlocks(
-  founders: readonly (Founder & { readonly seed: string })[],
+  initialNodes: readonly (InitialNode & { readonly seed: string })[],
   solve: Solve,
-  { targetSpacingSeconds = defaultSpacingSeconds, onProgress }: FoundingOptions,
+  { targetSpacingSeconds = defaultSpacingSeconds, onProgress }: BootstrapOptions,
 ): Promise<{ readonly genesis: Block; readonly blocks: readonly Block[] }> {
-  const rounds = 1 + Math.ceil(fast.coinbaseMaturity / founders.length)
-  const turns = Array.from({ length: rounds }, () => founders).flat()
-  const hashesPerBlock = founders.length * defaultHashesPerSecond * targetSpacingSeconds
+  const rounds = 1 + Math.ceil(fast.coinbaseMaturity / initialNodes.length)
+  const turns = Array.from({ length: rounds }, () => initialNodes).flat()
+  const hashesPerBlock = initialNodes.length * defaultHashesPerSecond * targetSpacingSeconds
   const draft = draftGenesis(targetSpacingSeconds, hashesPerBlock, systemSeconds())
   onProgress?.(0, turns.length)
   const genesis = new Block(
