@@ -40,7 +40,7 @@ test('a refusal says what is missing', async () => {
 test("the RPC wallet is the node's one address", async () => {
   const [alice] = await startNetwork({ names: ['alice'] })
   const id = await alice.rpc('sendtoaddress', someone, 2)
-  expect(await alice.rpc('getnewaddress')).toBe(alice.address)
+  await expect(alice.rpc('getnewaddress')).rejects.toThrow(`only the address ${alice.address}`)
   expect(alice.ownPayments()).toMatchObject([{ id, amount: 2 * coin }])
   expect(await alice.rpc('getbalance')).toBe(alice.status().balance.spendable / coin)
 })
@@ -93,7 +93,62 @@ test('an attacker who comes online too early is behind again, and can give up', 
     ownBlocks: 2,
     otherBlocks: 4,
   })
+  expect(alice.status().notices.map(({ kind }) => kind)).toEqual(['take-back'])
   alice.giveUp()
   mineBlocks(alice, 1)
   expect(alice.payment(id)).toMatchObject({ state: 'confirmed', confirmations: 5 })
+})
+
+test('a payment to two payees shows each their own part', async () => {
+  const [alice, bob] = await startNetwork({ names })
+  const id = await alice.rpc<string>('sendmany', '', { [someone]: 30, [bob.address]: 10 })
+  await eventually(() => bob.payment(id)).toMatchObject({
+    amount: 10 * coin,
+    amountToOthers: 30 * coin,
+  })
+  expect(await (await fetch(alice.url)).text()).toMatch(/>30 coins<.*and 10 coins to others/)
+})
+
+test('two nodes never draft the same transaction for two equal payments', async () => {
+  const [alice, bob] = await startNetwork({ names })
+  bob.setOnline(false)
+  const first = alice.pay(someone, coin)
+  await new NetworkClient(bob.directory).pay(alice.directory, someone, coin)
+  mineBlocks(bob, 1)
+  bob.setOnline(true)
+  await eventually(() => alice.payment(first.id)?.reason).toBe(
+    'another payment to the same payee has spent the same coins',
+  )
+})
+
+test('after a reorg, payments beyond the limit of the mempool keep their coins and are mined', async () => {
+  const [alice, bob, carol] = await startNetwork()
+  await carol.stop()
+  bob.setOnline(false)
+  const pay = (coins: number) =>
+    new NetworkClient(bob.directory).pay(carol.directory, someone, coins * coin)
+  for (let i = 1; i <= 28; i += 1) {
+    await pay(1)
+    if (i === 20) mineBlocks(bob, 1)
+  }
+  mineBlocks(bob, 1)
+  mineBlocks(alice, 3)
+  bob.setOnline(true)
+  await agreed(alice, bob)
+  // The first reward is spent, and only the second is free.
+  expect(bob.balance(carol.address).spendable).toBe(50 * coin)
+  await expect(pay(60)).rejects.toThrow('only 50 coins')
+  bob.setHashRate(10_000)
+  await eventually(() => bob.balance(someone).confirmed).toBe(28 * coin)
+})
+
+test('an attack that has succeeded does not start again when its branch loses', async () => {
+  const [alice, bob, carol] = await startNetwork()
+  carol.setOnline(false)
+  alice.takeBack(alice.pay(bob.address, coin).id)
+  mineBlocks(alice, 1)
+  await eventually(() => alice.status().takeBack?.state).toBe('succeeded')
+  mineBlocks(carol, 2)
+  carol.setOnline(true)
+  await eventually(() => alice.status().takeBack).toBeUndefined()
 })

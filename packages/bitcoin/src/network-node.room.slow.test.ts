@@ -213,3 +213,12 @@ test('no joiner bridges a partition, and a node that restarts stays on its side'
   writeSide(alice.directory, undefined)
   await agreed(alice, bob, dave, erin)
 })
+
+test('after a fast clock is corrected, the miner and a joiner say that the chain is ahead', async () => {
+  let offset = 36_000
+  const [alice] = await startNetwork({ names: ['alice'], clock: () => systemSeconds() + offset })
+  mineBlocks(alice, 7)
+  offset = 0
+  for (const node of [alice, await startNode({ join: [alice.peerAddress] })])
+    await eventually(() => noticeOf(node, 'clock') ?? '').toMatch(/blocks are dated [\d.]+ h ahead/)
+})

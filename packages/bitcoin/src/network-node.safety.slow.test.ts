@@ -1,4 +1,12 @@
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import {
@@ -10,7 +18,7 @@ import {
 import { expect, test } from 'vitest'
 import { findNonce } from './node/regtest-machine.ts'
 import type { Frame } from './p2p/frames.ts'
-import type { WireMessage } from './p2p/wire-message.ts'
+import { itemType, type WireMessage } from './p2p/wire-message.ts'
 import { bootstrapBackdated } from './testing/backdated-network.ts'
 import {
   agreed,
@@ -137,6 +145,9 @@ test('nodes of different networks refuse each other, and a directory keeps its n
       'peer port of a private network',
     )
   expect(existsSync(unused)).toBe(false)
+  // Other programs have files of this name.
+  mkdirSync(unused)
+  writeFileSync(join(unused, 'network.json'), '{}')
   await (await start({ directory: unused })).stop()
   await expect(startNode({ directory: unused, join: [other.peerAddress] })).rejects.toThrow(
     'has a regtest node',
@@ -212,10 +223,25 @@ test('a damaged directory never gets a new key, and the seed alone restores the 
   const seed = readFileSync(join(directory, 'seed'))
   rmSync(join(directory, 'seed'))
   await expect(startNode({ directory })).rejects.toThrow('seed is missing')
-  writeFileSync(join(directory, 'network.json'), '{')
-  await expect(startNode({ directory })).rejects.toThrow('network.json is damaged')
+  writeFileSync(join(directory, 'quorate-network.json'), '{')
+  await expect(startNode({ directory })).rejects.toThrow('quorate-network.json is damaged')
   for (const file of readdirSync(directory)) rmSync(join(directory, file), { recursive: true })
   writeFileSync(join(directory, 'seed'), seed)
   const { address, confirmed } = (await joinNetwork(bob, { directory })).status().balance
   expect([address, confirmed]).toEqual([alice.address, 200 * coin])
+})
+
+test('a peer that disowns a block it has announced is dropped', async () => {
+  const alice = await startAlone()
+  const { header, id } = alice.node.makeBlock({})
+  const { connection } = await scriptedPeer(alice)
+  connection.send({ kind: 'headers', headers: [header] })
+  connection.send({ kind: 'notfound', items: [{ type: itemType.block, id }] })
+  await eventually(() => alice.lines.join()).toMatch(/from mallory.*consensus rule/)
+  expect(alice.node.machine.headers.size).toBe(0)
+})
+
+test('an idle node asks again for the headers of a tip that it lacks', async () => {
+  const { received } = await scriptedPeer(await startAlone(), { tip: '1'.repeat(64) })
+  await eventually(() => received.filter((one) => 'locator' in one).length).toBeGreaterThan(1)
 })

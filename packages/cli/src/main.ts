@@ -92,8 +92,16 @@ async function explain(error: unknown): Promise<number> {
       .replace(/^error: /, '')
       .replace(/\.$/, '')
       .replaceAll('\n', ' ')
+    if (called === 'join')
+      return wrongUse(
+        "unknown command 'join': to join a network, use quorate bitcoin --join HOST:PORT",
+      )
     if (!command) return wrongUse(`${what}; see quorate --help`)
-    const hint = typingHint(command, words)
+    const lacksQuotes =
+      error.code === 'commander.excessArguments' &&
+      (called === 'submit' || words.includes('--name'))
+    const hint =
+      typingHint(command, words) || (lacksQuotes ? ' (Put text with spaces in quotes.)' : '')
     const said = hint === '' ? what : what.replace(/ \(Did you mean .*/, '') + hint
     return wrongUse(`${said}; see quorate ${command.name()} --help`)
   }

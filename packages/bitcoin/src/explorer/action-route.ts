@@ -72,7 +72,7 @@ function checkAddress(address: string): void {
     throw new RangeError(
       /^bcrt1/i.test(address)
         ? 'the address is mistyped or incomplete. Copy the whole address again'
-        : 'that is not an address of this network. Ask the payee for their address, which begins with bcrt1',
+        : 'that is not an address of this network. Ask the payee for their address, which begins with bcrt1, or choose them under “Miners”',
     )
   }
 }

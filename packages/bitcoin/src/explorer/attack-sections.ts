@@ -20,7 +20,8 @@ export function attackControls({ hashesPerSecond, isOnline }: NetworkStatus): Ht
   )
   return html`<section class="sheet"><h2>Try a majority attack</h2>
     <p>Nodes follow the branch with the most work, so a miner who is faster than all others together can undo a payment.
-      Pay somebody and wait for a confirmation. Then press “Take this payment back”, and raise your hash rate.</p>
+      Pay somebody and wait for a confirmation. Go offline, press “Take this payment back”, and raise your hash rate.
+      Go online when your branch is ahead.</p>
     <div class="control">
       <p><b>Hash rate</b><br>${formatInteger(hashesPerSecond)} hashes per second</p>
       <div role="group" aria-label="Hash rate">${rateButtons}</div>

@@ -6,6 +6,7 @@ import {
   controlButton,
   nameLabel,
   partyLabel,
+  payeesLabel,
   undoneReason,
   withoutBidiControls,
 } from './network-parts.ts'
@@ -47,17 +48,17 @@ function activity({ isOnline, peers, download, hashesPerSecond, tip }: NetworkSt
 }
 
 function undoneAlert(status: NetworkStatus, payment: Payment): Content {
-  const { id, from, to, amount } = payment
+  const { id, from, amount } = payment
   const isLocal = status.takeBack?.payment === id && status.takeBack.state === 'ahead'
   const [headline, consequence] =
     from.address === status.address
       ? [
-          html`Your payment of ${coins(amount)} to ${partyLabel(status, to)} was undone${isLocal && ', so far only on your node'}.`,
-          !isLocal && 'The payee does not have these coins.',
+          html`Your payment of ${coins(amount)} to ${payeesLabel(status, payment)} was undone${isLocal && ', so far only on your node'}.`,
+          !isLocal && 'The payee has nothing from this payment.',
         ]
       : [
           html`A payment of ${coins(amount)} to you from ${partyLabel(status, from)} was undone.`,
-          'You do not have these coins.',
+          'You have nothing from this payment.',
         ]
   return html`<div class="alert" id="undone-${id}">
     <p><strong>${headline}</strong> ${undoneReason(payment)} ${consequence} <a href="/tx/${id}">See the payment</a></p>

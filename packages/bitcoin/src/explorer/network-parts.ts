@@ -24,8 +24,14 @@ export function partyLabel(status: NetworkStatus, { address, name }: Party): Htm
 }
 
 /** "5 coins from alice to you" */
-export function paymentLabel(status: NetworkStatus, { amount, from, to }: Payment): Html {
-  return html`${coins(amount)} from ${partyLabel(status, from)} to ${partyLabel(status, to)}`
+export function paymentLabel(status: NetworkStatus, payment: Payment): Html {
+  const { amount, from } = payment
+  return html`${coins(amount)} from ${partyLabel(status, from)} to ${payeesLabel(status, payment)}`
+}
+
+/** "bob (and 10 coins to others)" */
+export function payeesLabel(status: NetworkStatus, { to, amountToOthers }: Payment): Html {
+  return html`${partyLabel(status, to)}${amountToOthers > 0 && ` (and ${coins(amountToOthers)} to others)`}`
 }
 
 /** Says why a payment is undone, in full sentences. */

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { type Content, type Html, html } from '@quorate/core/diagram/html'
 import type { NetworkStatus, Payment } from '../network/network-status.ts'
-import { coins, partyLabel, takeBackButton } from './network-parts.ts'
+import { coins, partyLabel, payeesLabel, takeBackButton } from './network-parts.ts'
 import type { NetworkView } from './network-view.ts'
 import type { Page } from './page.ts'
 import { listing, pluralize } from './page-parts.ts'
@@ -55,9 +55,13 @@ export function paymentList({ status, payments }: NetworkView, query: URLSearchP
   })
 }
 
-function direction(status: NetworkStatus, { from, to }: Payment): Content {
+function direction(status: NetworkStatus, payment: Payment): Content {
+  const { id, from, to } = payment
+  if (id === status.takeBack?.conflict) return 'back to yourself: the payment and its change'
   if (from.address !== status.address) return html`from ${partyLabel(status, from)}`
-  return to.address === status.address ? 'back to yourself' : html`to ${partyLabel(status, to)}`
+  return to.address === status.address
+    ? 'back to yourself'
+    : html`to ${payeesLabel(status, payment)}`
 }
 
 function stateLabel({ state, confirmations, undoneBlock }: Payment): Content {

@@ -36,6 +36,11 @@ export class NetworkMachine extends RegtestMachine {
     return inArena(this, 'mining plan', () => ({ name: '', isMining: false, order: () => ({}) }))
   }
 
+  /** The timestamp of the last header that was too far ahead of the clock. */
+  get refusedAsTooNew(): { timeSeconds: number } {
+    return inArena(this, 'refused as too new', () => ({ timeSeconds: 0 }))
+  }
+
   override nowSeconds(): number {
     return (this.host as MachineHost).clock.seconds
   }
@@ -89,11 +94,20 @@ export class NetworkMachine extends RegtestMachine {
 
   /** Leaves out the headers for which there is no room. They are requested again when blocks have arrived. */
   override acceptHeaders(headers: readonly BlockHeader[]): AcceptedHeaders {
-    if (this.hasRoomForHeaders()) return super.acceptHeaders(headers)
-    return super.acceptHeaders(headers.filter(({ id }) => this.isKnown(id)))
+    const wanted = this.hasRoomForHeaders() ? headers : headers.filter(({ id }) => this.isKnown(id))
+    const result = super.acceptHeaders(wanted)
+    if (result.broken?.rule === 'future-time')
+      this.refusedAsTooNew.timeSeconds = wanted.find(({ id }) => !this.isKnown(id))?.time ?? 0
+    return result
   }
 
   override receive(from: NodeId, message: NakamotoMessage): void {
+    // No node prunes, so a peer that lacks a block it has announced has only filled the room for headers.
+    if (
+      message.kind === 'notFound' &&
+      message.blocks.some((id) => this.requests.get(id)?.peer === from)
+    )
+      return this.ignore(from)
     // A block that nobody has asked for brings a header too.
     const isExcess =
       message.kind === 'block' && !this.hasRoomForHeaders() && !this.isKnown(message.block.id)

@@ -29,7 +29,10 @@ export interface Payment {
   readonly from: Party
   /** This node if it is a payee, or else the first payee. It is the payer if all coins go back, as in a payment that takes another back. */
   readonly to: Party
+  /** What that payee gets. */
   readonly amount: number
+  /** What any further payees get together. */
+  readonly amountToOthers: number
   readonly state: 'pending' | 'confirmed' | 'undone'
   /** 0 unless the payment is confirmed. */
   readonly confirmations: number
@@ -48,7 +51,7 @@ export interface PeerStatus {
   /** Where the peer listens, or else where its connection comes from, as `HOST:PORT`. */
   readonly peerAddress: string
   readonly inbound: boolean
-  /** As the peer last reported it, a few seconds ago at most. */
+  /** As the peer has reported it. */
   readonly height: number
   /** Positive if the peer's clock is ahead of this node's. */
   readonly clockOffsetSeconds: number
@@ -88,7 +91,7 @@ export interface TakeBackStatus {
 
 /** Something that the node's owner should know, in full sentences. */
 export interface Notice {
-  readonly kind: 'clock' | 'slow-blocks' | 'no-peers' | 'partition'
+  readonly kind: 'clock' | 'slow-blocks' | 'no-peers' | 'partition' | 'take-back'
   readonly text: string
 }
 

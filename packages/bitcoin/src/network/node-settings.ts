@@ -9,7 +9,7 @@ import { checkName } from './miner-name.ts'
 
 const formatVersion = 1
 
-/** The contents of `network.json`, which has no secrets. */
+/** The contents of `quorate-network.json`, which has no secrets. */
 export interface StoredSettings {
   readonly genesisBlock: Block
   readonly name: string

@@ -2,6 +2,7 @@
 
 import { durationText, formatInteger, pluralize } from '@quorate/core/base/quantity'
 import { fast } from '@quorate/core/bitcoin-rules'
+import { canonicalHost, scopeOf } from '../discovery/address-scope.ts'
 import type { Notice, Pace, PeerStatus } from './network-status.ts'
 
 /** Two clocks that are off by this much in opposite directions begin to refuse each other's blocks. */
@@ -15,7 +16,7 @@ export function clockNotice(peers: readonly PeerStatus[]): Notice | undefined {
   )
   if (off.length === 0) return undefined
   const rule = `A node refuses blocks that are more than ${fast.futureLimitSeconds} s ahead of its clock`
-  const offset = offsetOfMajority(peers)
+  const offset = offsetOfMajority(onePerClock(peers))
   if (offset !== undefined) {
     const text = `This computer's clock is ${offsetText(-offset)} the clocks of most of its peers. ${rule}, so correct this computer's clock.`
     return { kind: 'clock', text }
@@ -31,6 +32,26 @@ export function clockNotice(peers: readonly PeerStatus[]): Notice | undefined {
     kind: 'clock',
     text: `${sentences.join(' ')} ${rule}, so correct the clock that is wrong.`,
   }
+}
+
+/** The nodes of one machine share its clock. Those of this machine have another only if somebody fakes it. */
+function onePerClock(peers: readonly PeerStatus[]): PeerStatus[] {
+  const byClock = new Map<string, PeerStatus>()
+  for (const peer of peers) {
+    const host = canonicalHost(peer.peerAddress.replace(/^\[|\]?:\d+$/g, ''))
+    if (scopeOf(host) !== 'loopback') byClock.set(host, peer)
+    else if (Math.abs(peer.clockOffsetSeconds) > maxOffsetSeconds)
+      byClock.set(peer.peerAddress, peer)
+  }
+  return [...byClock.values()]
+}
+
+/** @param aheadSeconds how far ahead of the clock the next block is, or must be */
+export function futureChainNotice(aheadSeconds: number): Notice | undefined {
+  const waitSeconds = aheadSeconds - fast.futureLimitSeconds
+  if (waitSeconds <= 0) return undefined
+  const text = `The chain's blocks are dated ${offsetText(aheadSeconds)} this computer's clock, so this node can neither mine nor accept a block for another ${secondsText(waitSeconds)}. If this clock is right, the miners' clocks were fast: wait, or start a new network.`
+  return { kind: 'clock', text }
 }
 
 /** The offset of the median clock, this node's included, if a majority is too far off in one direction. */
@@ -63,6 +84,11 @@ export function noPeersNotice(lastFailure: string | undefined): Notice {
 export const partitionNotice: Notice = {
   kind: 'partition',
   text: 'A partition cuts this node off from all nodes outside its side, until quorate chaos --heal ends it.',
+}
+
+export const takeBackNotice: Notice = {
+  kind: 'take-back',
+  text: 'This node is trying to take a payment back, so it mines a secret branch and confirms no payments. To stop, press “Give up” on its page.',
 }
 
 function offsetText(seconds: number): string {

@@ -21,6 +21,6 @@ function shareCalledSlow(meanSeconds: number): number {
 }
 
 test('a chain at its target pace is seldom called slow, and the loss of two miners in three nearly always is', () => {
-  expect(shareCalledSlow(10)).toBeLessThan(0.02)
+  expect(shareCalledSlow(10)).toBeLessThan(0.002)
   expect(shareCalledSlow(30)).toBeGreaterThan(0.95)
 })

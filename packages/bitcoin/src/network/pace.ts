@@ -5,8 +5,8 @@ import type { Pace } from './network-status.ts'
 const maxRecentBlocks = 24
 /** A mean of fewer block intervals than this is mostly chance. */
 const minRecentIntervals = 5
-/** Blocks are called slow only if chance would explain them less often than this. */
-const significance = 0.001
+/** Blocks are called slow only if chance would explain them less often than this. It is low, because the node looks all the time. */
+const significance = 0.000_01
 
 export interface PaceInput {
   readonly chain: Pick<ChainParameters, 'retargetInterval' | 'targetSpacingSeconds'>

@@ -10,10 +10,12 @@ import type { Balance, NetworkStatus, Notice, Party, Payment } from './network-s
 import { NodeMiner } from './node-miner.ts'
 import {
   clockNotice,
+  futureChainNotice,
   noPeersNotice,
   offsetOfMajority,
   partitionNotice,
   slowBlocksNotice,
+  takeBackNotice,
 } from './notices.ts'
 import { paceOf } from './pace.ts'
 import { minerOf } from './parties.ts'
@@ -61,7 +63,9 @@ export abstract class Participant implements NetworkControls {
     this.#log = log
     this.#miner = new NodeMiner(stored, log)
     this.#tracker = new PaymentTracker(wallet)
-    this.#ownBalance = cachedUntilChange(node, () => balanceOf(node, key.scriptPubKey))
+    this.#ownBalance = cachedUntilChange(node, () =>
+      balanceOf(node, key.scriptPubKey, this.#tracker.reserved()),
+    )
     this.#undonePayments = cachedUntilChange(node, () => this.#tracker.undone())
     this.ownPayments = cachedUntilChange(node, () => this.#tracker.own())
     this.#logged = new Set(this.#undonePayments().map(({ id }) => id))
@@ -125,11 +129,11 @@ export abstract class Participant implements NetworkControls {
   balance(address: string): Balance {
     return address === this.address
       ? this.#ownBalance()
-      : balanceOf(this.node, scriptOfPayee(address))
+      : balanceOf(this.node, scriptOfPayee(address), this.#tracker.reserved())
   }
 
   balances(): Balance[] {
-    return allBalances(this.node)
+    return allBalances(this.node, this.#tracker.reserved())
   }
 
   payment(id: string): Payment | undefined {
@@ -153,7 +157,7 @@ export abstract class Participant implements NetworkControls {
       throw new PaymentRefused('this node is still downloading the chain')
     // A new payment must not take the coins of an earlier one that a reorg has just made valid again.
     this.#tracker.revive()
-    return draftPayment(this.node, payerPublicKey, address, satoshis)
+    return draftPayment(this.node, payerPublicKey, address, satoshis, this.#tracker.reserved())
   }
 
   /** See `acceptPayment`. @returns the payment once it is on disk, or undefined if it must be drafted again */
@@ -198,6 +202,7 @@ export abstract class Participant implements NetworkControls {
       this.#miner.restart()
     }
     this.#miner.takeBack?.update(network.peers.map(({ info }) => info.tip))
+    if (this.#miner.takeBack?.isOver) this.giveUp()
     this.#tracker.revive()
     if (this.#ticks % (reannounceSeconds * ticksPerSecond) === 0 && machine.pool.size > 0)
       host.step(() => machine.offerPool())
@@ -229,13 +234,19 @@ export abstract class Participant implements NetworkControls {
   #notices(): Notice[] {
     const { status, side, dialler } = this.network
     const { pace, isSlow } = this.#pace()
-    const canJudgePace = this.stored.settings.hasChain && offsetOfMajority(status) === undefined
+    const { machine, tip, clock } = this.node
+    const { hasChain } = this.stored.settings
+    const neededTime = hasChain ? machine.earliestTime(tip) : machine.refusedAsTooNew.timeSeconds
+    const futureChain = futureChainNotice(neededTime - clock.seconds)
+    const canJudgePace = hasChain && !futureChain && offsetOfMajority(status) === undefined
     return [
-      clockNotice(status),
+      clockNotice(status) ?? futureChain,
       side !== undefined && partitionNotice,
       this.#ticksWithoutPeers > connectSeconds * ticksPerSecond &&
         noPeersNotice(dialler.lastFailure),
-      isSlow && canJudgePace && slowBlocksNotice(pace),
+      this.#miner.takeBack?.status.state === 'behind'
+        ? takeBackNotice
+        : isSlow && canJudgePace && slowBlocksNotice(pace),
     ].flatMap((notice) => notice || [])
   }
 

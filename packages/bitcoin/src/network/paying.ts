@@ -3,7 +3,7 @@
  * the node accepts it. The node need not be the payer's, and never sees the payer's private key.
  */
 
-import { maxMoney, type Transaction } from '@quorate/core/bitcoin-rules'
+import { maxMoney, type Outpoint, Transaction } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'
 import { outputScript } from '../keys/output-scripts.ts'
@@ -11,7 +11,7 @@ import type { RegtestNode } from '../node/regtest-node.ts'
 import { isDustAt } from '../policy/fees.ts'
 import { maxStandardWeight } from '../policy/standard-transaction.ts'
 import { RpcError } from '../rpc-error.ts'
-import { fund } from '../wallet/funding.ts'
+import { fund, sequences } from '../wallet/funding.ts'
 import { Wallet } from '../wallet/wallet.ts'
 import { type KeyRecord, WalletKeys } from '../wallet/wallet-keys.ts'
 import { balanceOf } from './balances.ts'
@@ -33,12 +33,16 @@ export function scriptOfPayee(address: string): Uint8Array {
   }
 }
 
-/** @throws RangeError, PaymentRefused */
+/**
+ * @param reserved coins that earlier payments need, although those are not in the mempool
+ * @throws RangeError, PaymentRefused
+ */
 export function draftPayment(
   node: RegtestNode,
   payerPublicKey: Uint8Array,
   address: string,
   satoshis: number,
+  reserved: ReadonlySet<Outpoint>,
 ): Transaction {
   if (!Number.isInteger(satoshis) || satoshis < 1 || satoshis > maxMoney)
     throw new RangeError(`an amount of ${satoshis} satoshis is not possible`)
@@ -55,12 +59,14 @@ export function draftPayment(
   )
   try {
     const request = { outputs: [output], changeTo, maxWeight: maxStandardWeight }
-    return fund(new Wallet(node, '', keys), request).transaction
+    const wallet = new Wallet(node, '', keys)
+    for (const outpoint of reserved) wallet.locked.add(outpoint)
+    return withNonce(fund(wallet, request).transaction, node.random.next())
   } catch (error) {
     if (!(error instanceof RpcError)) throw error
     const isShort = error.message === 'Insufficient funds'
     throw new PaymentRefused(
-      isShort ? shortfallText(node, balanceOf(node, changeTo), satoshis) : error.message,
+      isShort ? shortfallText(node, balanceOf(node, changeTo, reserved), satoshis) : error.message,
     )
   }
 }
@@ -81,6 +87,18 @@ export function acceptPayment(node: RegtestNode, payment: Transaction): boolean 
       ? 'too many earlier payments with these coins are still pending: wait for the next block'
       : refused.message,
   )
+}
+
+/**
+ * Two nodes would draft the same transaction for two equal payments, and both would be reported as made. A sequence
+ * number whose highest bit is set locks nothing (BIP68), so its other bits can tell the payments apart.
+ */
+function withNonce(draft: Transaction, random: number): Transaction {
+  const sequence = sequences.replaceable - Math.floor(random * 2 ** 30)
+  return new Transaction({
+    ...draft,
+    inputs: draft.inputs.map((input) => ({ ...input, sequence })),
+  })
 }
 
 function shortfallText(

@@ -1,4 +1,9 @@
-import type { Identifier, Transaction } from '@quorate/core/bitcoin-rules'
+import type {
+  Identifier,
+  Outpoint,
+  Transaction,
+  TransactionOutput,
+} from '@quorate/core/bitcoin-rules'
 import { equalBytes } from '@quorate/core/model'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
@@ -67,13 +72,23 @@ export class PaymentTracker {
    */
   revive(): void {
     const node = this.#node
-    if (this.#hasNewTip) this.#wallet.resubmit()
-    if (this.#hasReorganised) {
-      node.resubmit([...this.#dropped.values()].filter((one) => !this.#whyUndone(one)))
-      node.host.step(() => node.machine.offerPool())
-    }
+    if (!this.#hasNewTip) return
+    this.#wallet.resubmit()
+    node.resubmit(this.#waiting())
+    if (this.#hasReorganised) node.host.step(() => node.machine.offerPool())
     this.#hasNewTip = false
     this.#hasReorganised = false
+  }
+
+  /** The coins of payments that wait for room in the mempool, as the end of a long chain of them does after a reorg. */
+  reserved(): Set<Outpoint> {
+    return new Set(this.#waiting().flatMap(({ spends }) => spends))
+  }
+
+  #waiting(): Transaction[] {
+    return [...this.#dropped.values()].filter(
+      (one) => !this.#node.transaction(one.id) && !this.#whyUndone(one),
+    )
   }
 
   #noteUndone(entry: BlockEntry): void {
@@ -99,23 +114,30 @@ export class PaymentTracker {
     const payer = node.spentBy(transaction)[0]?.lockingScript ?? new Uint8Array()
     const toOthers = outputs.filter(({ lockingScript }) => !equalBytes(lockingScript, payer))
     // Of a payment to many, this node's owner must see only the part that is theirs.
-    const toOwner = toOthers.filter(({ lockingScript }) =>
-      this.#wallet.keys.ofScript(lockingScript),
-    )
-    const paid = [toOwner, toOthers].find(({ length }) => length > 0) ?? outputs.slice(0, 1)
+    const toOwner = toOthers.find(({ lockingScript }) => this.#wallet.keys.ofScript(lockingScript))
+    const payee = (toOwner ?? toOthers.find(({ value }) => value > 0))?.lockingScript ?? payer
+    const isToPayee = (output: TransactionOutput) => equalBytes(output.lockingScript, payee)
+    // In a payment to oneself, the second output is the change.
+    const paid =
+      payee === payer ? outputs.filter(isToPayee).slice(0, 1) : toOthers.filter(isToPayee)
     const block = node.history.get(id)?.block
     const undoneBlock = this.#undoneBlocks.get(id)
     const undone = this.#whyUndone(transaction)
+    const [conflict = ''] = node.conflictsOf(transaction)
+    const isPaidAgain =
+      undone && payee !== payer && node.transaction(conflict)?.outputs.some(isToPayee)
     return {
       id,
       from: partyOf(node, payer),
-      to: partyOf(node, paid[0]?.lockingScript ?? payer),
+      to: partyOf(node, payee),
       amount: sumOf(paid),
+      amountToOthers: sumOf(toOthers.filter((output) => !isToPayee(output))),
       state: block ? 'confirmed' : undone ? 'undone' : 'pending',
       confirmations: node.confirmations(id) ?? 0,
       block: block && referenceTo(block),
       undoneBlock: undoneBlock && undoneBlock !== block ? referenceTo(undoneBlock) : undefined,
       ...undone,
+      ...(isPaidAgain && { reason: 'another payment to the same payee has spent the same coins' }),
     }
   }
 

@@ -14,7 +14,7 @@ import type { RegtestNode } from '../node/regtest-node.ts'
 import type { Frame } from '../p2p/frames.ts'
 import type { Peer } from '../p2p/peer-manager.ts'
 import type { MessageReceiver } from '../p2p/wire-connection.ts'
-import type { WireMessage } from '../p2p/wire-message.ts'
+import { itemType, type WireMessage } from '../p2p/wire-message.ts'
 import { decodeNodeInfo, encodeNodeInfo, type NodeInfo } from './node-info.ts'
 
 /** Timeouts count ticks instead of time, so that a node that was busy or asleep does not blame its peers. */
@@ -58,6 +58,7 @@ export class PeerLink implements MessageReceiver {
   #ticks = 0
   #heardTick = 0
   #awaited: { readonly block: string; readonly sinceTick: number } | undefined
+  #reportedTip = ''
   #hasSentAddresses = false
   /** As in Bitcoin Core, a peer may send one full answer, and after that only a trickle of addresses. */
   #addressBudget = maxAddressesPerMessage
@@ -86,11 +87,12 @@ export class PeerLink implements MessageReceiver {
     this.#admit = admit
     this.host = canonicalHost(connection.socket.remoteAddress ?? '')
     this.ownHost = canonicalHost(connection.socket.localAddress ?? '')
-    this.sendInfo()
+    this.#sendInfo()
     connection.send({ command: 'getaddr', payload: new Uint8Array() })
   }
 
-  sendInfo(): void {
+  #sendInfo(): void {
+    this.#reportedTip = this.#node.tip.id
     this.peer.connection.send(encodeNodeInfo(this.#owner.infoFor(this)))
   }
 
@@ -144,13 +146,22 @@ export class PeerLink implements MessageReceiver {
 
   #tickPeer(): void {
     if (this.#ticks % (heartbeatSeconds * ticksPerSecond) === 0) {
-      this.sendInfo()
+      this.#sendInfo()
+      this.#resumeDownload()
       this.#addressBudget = Math.min(this.#addressBudget + 1, maxAddressesPerMessage)
-    }
+    } else if (this.#reportedTip !== this.#node.tip.id) this.#sendInfo()
     const fault = this.#findFault()
     if (fault === undefined) return
     this.hasMisbehaved = true
     this.close(fault)
+  }
+
+  /** The peer that was to send the next headers may have left, and a paused network announces no new block. */
+  #resumeDownload(): void {
+    const { machine } = this.#node
+    const id = this.info?.tip
+    if (id !== undefined && machine.requests.size === 0 && machine.blockOf(id) === undefined)
+      this.peer.wirePeer?.receive({ kind: 'inv', items: [{ type: itemType.block, id }] })
   }
 
   #findFault(): string | undefined {

@@ -38,7 +38,7 @@ export interface StoredNode {
 }
 
 /** What an interrupted first start leaves behind, and what file managers and file systems add. */
-const harmlessFile = /^(seed|lock|network\.json|\.DS_Store$|lost\+found$)/
+const harmlessFile = /^(seed|lock|quorate-network\.json|\.DS_Store$|lost\+found$)/
 
 export function newSeed(): string {
   return randomBytes(32).toString('hex')

@@ -42,9 +42,15 @@ export class TakeBack {
 
   /** What to mine. Once the branch is the active chain, the node mines as usual. */
   get order(): BlockOrder {
-    if (this.#isAhead) return {}
+    if (this.#isAhead || this.#hasSucceeded) return {}
     const isFirst = this.#end === this.#fork
     return { parent: this.#end, transactions: isFirst ? this.#firstTransactions : [] }
+  }
+
+  /** Whether another branch has won after the attack succeeded, or has the conflicting payment itself. */
+  get isOver(): boolean {
+    const hasConflict = this.#node.history.get(this.#conflict.id) !== undefined
+    return !this.#isAhead && (this.#hasSucceeded || hasConflict)
   }
 
   get status(): TakeBackStatus {
@@ -73,7 +79,6 @@ export class TakeBack {
     const { tip, machine } = this.#node
     if (!this.#isAhead) {
       this.#otherHeight = tip.height
-      this.#hasSucceeded = false
     } else if (!this.#hasSucceeded) {
       this.#end = tip
       const first = tip.ancestor(this.#fork.height + 1)

@@ -71,6 +71,7 @@ test.for([
   ['put a b', 'has a Bitcoin network'],
   ['backup a --from quorate-data', 'has a Bitcoin network'],
   ['chaos --partition alice|bob', 'node 2 is on no side'],
+  ['chaos --heal --data quorate-data/bob', 'only one node'],
   ['up raft', 'has the data of a Bitcoin network'],
   ['up --param targetSpacingSeconds=2', 'fixes targetSpacingSeconds=1'],
   ['down --data quorate-data/dave', 'Ctrl-C'],

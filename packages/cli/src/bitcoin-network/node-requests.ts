@@ -2,6 +2,7 @@ import { NetworkClient } from '@quorate/bitcoin/network/network-client'
 import { NodeUnavailable } from '@quorate/bitcoin/network/network-errors'
 import type { NetworkStatus } from '@quorate/bitcoin/network/network-status'
 import type { LocalNetwork, LocalNode } from '../bitcoin/local-network.ts'
+import { hasOwner, restartSeconds } from '../service/local-cluster.ts'
 import { commandFor } from './command-text.ts'
 
 export const pollMs = 100
@@ -29,6 +30,10 @@ export function statusesOf(
 export function noAnswer({ folder }: LocalNetwork, asked: readonly LocalNode[]): NodeUnavailable {
   const [first] = asked
   const problem = asked.length === 1 ? `${first?.name} does not answer` : 'no node answers'
+  if (first?.isInitial && hasOwner(folder))
+    return new NodeUnavailable(
+      `${problem}: quorate up is running, so try again in ${restartSeconds} s, or use another node`,
+    )
   const advice =
     first === undefined || first.isInitial
       ? `if the network is down, start it with ${commandFor(folder, 'up', 'bitcoin')}`

@@ -1,7 +1,11 @@
 import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NodeUnavailable } from '@quorate/bitcoin/network/network-errors'
 import { writeSide } from '@quorate/bitcoin/network/partition-side'
+import { shellWord } from '@quorate/core/experiments'
+import { UsageError } from '@quorate/engines/usage-error'
+import { readInitialNodes } from '../bitcoin/initial-nodes-file.ts'
 import type { LocalNetwork, LocalNode } from '../bitcoin/local-network.ts'
 import { withStartErrors } from '../bitcoin/start-node.ts'
 import { print } from '../service/connection.ts'
@@ -27,6 +31,7 @@ export function partitionNetwork(
   return withNetworkErrors(async () => {
     refuseAmbiguity(network)
     const { nodes, folder } = network
+    refusePartOfFolder(network)
     const sides = flags.partition === undefined ? [] : sidesOf(network, flags.partition)
     if (!(await statusesOf(nodes)).some(Boolean)) throw noAnswer(network, nodes)
     await withStartErrors(folder, () => enforce(nodes, sides))
@@ -45,13 +50,19 @@ export function partitionNetwork(
       'To reach one side, give submit or get one of its nodes with --node.',
       `Heal the partition: ${commandFor(folder, 'chaos', '--heal')}`,
     ]
-    print(
-      flags,
-      { sides: described },
-      sides.length > 0 ? lines.join('\n') : 'All nodes can reach each other.',
-    )
+    const healedText = `No partition separates the nodes in ${folder}.`
+    print(flags, { sides: described }, sides.length > 0 ? lines.join('\n') : healedText)
     return true
   })
+}
+
+/** A partition is stored with each node, so one node's directory is not enough to change it. @throws UsageError */
+function refusePartOfFolder({ folder, nodes, hasInitialNodes }: LocalNetwork): void {
+  const parent = join(folder, '..')
+  if (!hasInitialNodes && readInitialNodes(parent)?.genesis === nodes[0]?.genesis)
+    throw new UsageError(
+      `'${folder}' has only one node of the network: give --data ${shellWord(parent)}`,
+    )
 }
 
 /** Joiners that the text does not name are on the side with `rest`, or else on the last of the largest sides. */

@@ -31,9 +31,12 @@ export function statusText(
     inColumns([['node', 'name', 'height', 'head', 'hashes/s', 'page', 'peers'], ...rows]).split(
       '\n',
     ),
-    undoneLines(network, answers),
+    undoneLines(network, answers, comparison?.fork !== undefined),
     noticeLines(answers),
-    chainLines(highest),
+    // A notice of slow blocks has an estimate of the retarget too, and the two must agree.
+    chainLines(
+      answers.find(({ notices }) => notices.some(({ kind }) => kind === 'slow-blocks')) ?? highest,
+    ),
   ]
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map((line) => oneLine(line)).join('\n'))
@@ -83,23 +86,36 @@ function cellsOf(status: NetworkStatus | undefined): string[] {
   ]
 }
 
-function undoneLines(network: LocalNetwork, answers: readonly NetworkStatus[]): string[] {
+function undoneLines(
+  network: LocalNetwork,
+  answers: readonly NetworkStatus[],
+  isForked: boolean,
+): string[] {
   const payments = new Map<string, Payment>()
   // Only the nodes of the losing side know the block that had the payment.
-  for (const payment of answers.flatMap(({ undonePayments }) => undonePayments))
+  for (const payment of answers.flatMap(({ undonePayments }) => undonePayments.filter(hasPayee)))
     if (!payments.get(payment.id)?.undoneBlock) payments.set(payment.id, payment)
   if (payments.size === 0) return []
   const textOf = (party: Party) => [keyOf(network, party), ...claimedName(network, party)].join(' ')
-  const lines = [...payments.values()].map(({ from, to, amount, undoneBlock, reason }) => {
-    const block = undoneBlock ? `, which was at height ${formatInteger(undoneBlock.height)}` : ''
-    return `  ${textOf(from)} pays ${textOf(to)} ${formatCoins(amount)}${block}${reason ? `: ${reason}` : ''}`
-  })
+  const lines = [...payments.values()].map(
+    ({ from, to, amount, amountToOthers, undoneBlock, reason }) => {
+      const others = amountToOthers > 0 ? ` and others ${formatCoins(amountToOthers)}` : ''
+      const block = undoneBlock ? `, which was at height ${formatInteger(undoneBlock.height)}` : ''
+      return `  ${textOf(from)} pays ${textOf(to)} ${formatCoins(amount)}${others}${block}${reason ? `: ${reason}` : ''}`
+    },
+  )
   const more = lines.length - maxUndonePayments
   return [
     'Undone payments:',
     ...lines.slice(0, maxUndonePayments),
     ...(more > 0 ? [`  and ${more} more, which --json lists`] : []),
+    ...(isForked ? ['A payment that is undone on one branch may still count on another.'] : []),
   ]
+}
+
+/** Nobody loses anything when a payment to oneself is undone, such as that of a failed attack. */
+function hasPayee({ from, to }: Payment): boolean {
+  return from.address !== to.address
 }
 
 /** Nodes often have the same notice, which is then printed once. */

@@ -23,5 +23,5 @@ test('a replaced payment is refused only once a block has its replacement', asyn
   polls = 0
   await expect.poll(() => polls, eventually).toBeGreaterThan(2)
   alice.setHashRate(10_000)
-  expect(await outcome).toContain('another payment has spent the same coins')
+  expect(await outcome).toContain('another payment to the same payee has spent the same coins')
 })

@@ -8,10 +8,11 @@ import {
   type TransactionReceipt,
   TransactionRefusedError,
 } from '@quorate/cluster'
-import { UsageError } from '@quorate/engines/usage-error'
+import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import type { LocalNetwork, LocalNode } from '../bitcoin/local-network.ts'
+import { printNotice } from '../process/terminal-job.ts'
 import { addressOf, nodeByNumberOrName, payerNamed, unknownName } from './node-names.ts'
-import { ifAvailable, noAnswer, pollMs } from './node-requests.ts'
+import { ifAvailable, noAnswer, pollMs, statusesOf } from './node-requests.ts'
 
 interface PaymentReceipt extends TransactionReceipt {
   readonly txid: string
@@ -47,6 +48,9 @@ export async function submitPayment(
         throw new NodeUnavailable(`nothing was paid, since ${noAnswer(network, [node]).message}`)
       },
     )
+  // Each notice is a reason why the payment may take long, or may not last.
+  const [status] = await statusesOf([node], options.timeoutMs)
+  for (const notice of status?.notices ?? []) printNotice(oneLine(`${node.name}: ${notice.text}`))
   return await awaitPayment(node, txid, options)
 }
 

@@ -17,6 +17,9 @@ test.for([
   ['up bitcoin --client-cert-auth', 'does not apply'],
   ['bitcoin --join nowhere', 'HOST:PORT'],
   ['bitcoin --name dave', 'add --join'],
+  ['join somewhere', 'quorate bitcoin --join'],
+  ['submit alice pays bob 5', 'in quotes'],
+  ['bitcoin --name Mary Ann', 'in quotes'],
   ['run bitcoin', 'quorate up bitcoin'],
   ['chaos bitcoin', 'quorate up bitcoin'],
 ] as const)('`%s` is refused, and writes nothing', async ([line, reason]) => {
@@ -53,10 +56,12 @@ test('up can be interrupted or killed at any stage, and keeps its keys and ports
   // This is the folder after a crash between two of the bootstrap's renames.
   mkdirSync(machine.pathOf('.bootstrap'))
   renameSync(machine.pathOf('carol'), machine.pathOf('.bootstrap', 'carol'))
-  const second = await machine.json('up --detach')
+  const second = await machine.json('up --detach --no-restart')
   expect(second.genesis).toBe(first.genesis)
   expect(second.nodes).toEqual(
     first.nodes.map((node: object) => ({ ...node, pid: expect.any(Number) })),
   )
   expect((await machine.client('alice').status()).side).toBeUndefined()
+  process.kill(second.nodes[0].pid, 'SIGKILL')
+  await machine.expectRefusal("submit 'alice pays bob 1'", 'or use another node', 3)
 })

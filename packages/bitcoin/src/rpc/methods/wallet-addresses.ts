@@ -22,6 +22,7 @@ export const walletAddressMethods: Methods = {
     parameters: ['label?: string', 'address_type?: string'],
     run: ({ wallet }, args) => {
       const label = labelFrom(args)
+      refuseSingleAddress(wallet())
       return labelled(
         wallet(),
         wallet().keys.next(addressTypeFrom(args, 'address_type') ?? wallet().settings.addressType)
@@ -169,4 +170,14 @@ function innerScriptView(scriptPubKey: Uint8Array, known: SigningData): object {
       pubkeys: multisig.publicKeys.map((one) => toHex(one)),
     }),
   }
+}
+
+/** A shop that got the same address for every order would take unpaid orders for paid. */
+function refuseSingleAddress({ keys }: Wallet): void {
+  if (keys.kind !== 'single-address') return
+  const address = addressOf(keys.next(undefined).scriptPubKey, 'regtest')
+  throw new RpcError(
+    'walletError',
+    `The node's own wallet has only the address ${address}. For new addresses, make another wallet with createwallet.`,
+  )
 }
