@@ -8,6 +8,7 @@
 
 import { fast } from '@quorate/core/bitcoin-rules'
 import { maxOf } from '@quorate/core/model'
+import { defaultHashesPerSecond } from '../../packages/bitcoin/src/network/hash-rate.ts'
 import { sized } from '../size.ts'
 import {
   heightOf,
@@ -47,5 +48,10 @@ async function measureRecovery(observer: RunningNode, nodes: number): Promise<vo
   const spacingSeconds = (nowSeconds() - recovered) / measuredBlocks
   report(`${nodes} nodes: time per block after that, s`, spacingSeconds, { min: 0.7, max: 1.3 })
   const { pace } = await observer.client.status()
-  report(`${nodes} nodes: difficulty in the end, hashes per block`, pace.hashesPerBlock)
+  // The pace would also be right if the joiners never mined. One retarget has a standard error of 17%.
+  const expected = nodes * defaultHashesPerSecond
+  report(`${nodes} nodes: difficulty in the end, hashes per block`, pace.hashesPerBlock, {
+    min: expected / 2,
+    max: expected * 2,
+  })
 }
