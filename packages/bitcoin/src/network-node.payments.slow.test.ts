@@ -86,6 +86,9 @@ test('an attacker who comes online too early is behind again, and can give up', 
   alice.takeBack(id)
   mineBlocks(alice, 2)
   expect(alice.status().takeBack?.state).toBe('ahead')
+  expect(alice.status().notices.map(({ kind }) => kind)).toEqual(
+    expect.arrayContaining(['offline', 'take-back']),
+  )
   mineBlocks(bob, 3)
   alice.setOnline(true)
   await eventually(() => alice.status().takeBack).toMatchObject({
@@ -106,7 +109,9 @@ test('a payment to two payees shows each their own part', async () => {
     amount: 10 * coin,
     amountToOthers: 30 * coin,
   })
-  expect(await (await fetch(alice.url)).text()).toMatch(/>30 coins<.*and 10 coins to others/)
+  expect(await (await fetch(alice.url)).text()).toMatch(
+    />30 coins<.*and 10 coins to other addresses/,
+  )
 })
 
 test('two nodes never draft the same transaction for two equal payments', async () => {
@@ -151,4 +156,21 @@ test('an attack that has succeeded does not start again when its branch loses', 
   mineBlocks(carol, 2)
   carol.setOnline(true)
   await eventually(() => alice.status().takeBack).toBeUndefined()
+})
+
+test('the RPC wallet and the page also know of a payment that waits for room in the mempool', async () => {
+  const [alice, bob] = await startNetwork({ names })
+  bob.setOnline(false)
+  for (let i = 0; i < 25; i += 1) bob.pay(someone, coin)
+  mineBlocks(bob, 1)
+  const { id } = bob.pay(someone, 60 * coin)
+  mineBlocks(bob, 1)
+  mineBlocks(alice, 3)
+  bob.setOnline(true)
+  await agreed(alice, bob)
+  expect(await bob.rpc('getbalance')).toBe(50)
+  await expect(bob.rpc('sendtoaddress', someone, 51)).rejects.toThrow('Insufficient funds')
+  expect(await (await fetch(`${bob.url}/tx/${id}`)).text()).toContain(
+    'waits for room in the mempool',
+  )
 })

@@ -222,3 +222,11 @@ test('after a fast clock is corrected, the miner and a joiner say that the chain
   for (const node of [alice, await startNode({ join: [alice.peerAddress] })])
     await eventually(() => noticeOf(node, 'clock') ?? '').toMatch(/blocks are dated [\d.]+ h ahead/)
 })
+
+test('a node that has the chain says why it refuses a branch that a fast clock has dated', async () => {
+  const [alice, bob] = await startNetwork({ names: ['alice', 'bob'] })
+  alice.node.clock.set(systemSeconds() + 36_000)
+  mineBlocks(alice, 2)
+  alice.node.clock.set(undefined)
+  await eventually(() => noticeOf(bob, 'clock') ?? '').toContain('cannot follow')
+})

@@ -92,7 +92,7 @@ async function explain(error: unknown): Promise<number> {
       .replace(/^error: /, '')
       .replace(/\.$/, '')
       .replaceAll('\n', ' ')
-    if (called === 'join')
+    if (called === 'join' || (called === 'bitcoin' && words[1] === 'join'))
       return wrongUse(
         "unknown command 'join': to join a network, use quorate bitcoin --join HOST:PORT",
       )

@@ -21,7 +21,7 @@ export function attackControls({ hashesPerSecond, isOnline }: NetworkStatus): Ht
   return html`<section class="sheet"><h2>Try a majority attack</h2>
     <p>Nodes follow the branch with the most work, so a miner who is faster than all others together can undo a payment.
       Pay somebody and wait for a confirmation. Go offline, press “Take this payment back”, and raise your hash rate.
-      Go online when your branch is ahead.</p>
+      Go online when your height has passed the payee's.</p>
     <div class="control">
       <p><b>Hash rate</b><br>${formatInteger(hashesPerSecond)} hashes per second</p>
       <div role="group" aria-label="Hash rate">${rateButtons}</div>
@@ -48,7 +48,7 @@ export function raceState({ status, undone }: NetworkView): Content {
         Another node has switched to your branch, where ${link} never happened.
         ${status.hashesPerSecond > defaultHashesPerSecond && 'Lower your hash rate again, or the difficulty will rise for everybody.'}</p></div>`
     )
-  return html`<div class="alert"><p><strong>You are taking ${link} back. Your branch is ${standing(takeBack)}.</strong>
+  return html`<div class="alert"><p><strong>You are taking ${link} back. Your branch is ${standing(takeBack)}${state === 'ahead' && !isOnline && ' of the blocks that you know'}.</strong>
     After block ${forkHeight}, your branch has ${pluralize(ownBlocks, 'block')}, and the other branch
     has ${otherBlocks}${!isOnline && ' that you know of'}. ${advice(status, takeBack)}</p>
     ${state === 'behind' && controlButton('give-up', 'Give up')}</div>`
@@ -62,7 +62,7 @@ function advice({ isOnline, hashesPerSecond }: NetworkStatus, { state }: TakeBac
   if (state === 'ahead')
     return isOnline
       ? 'No peer has switched to your branch yet.'
-      : 'The others keep mining, so build a lead. Then go online to publish your branch.'
+      : 'The others keep mining, so look at the height on another node’s page. When yours has passed it, go online.'
   if (hashesPerSecond === 0) return 'You are not mining. Raise your hash rate.'
   return 'Your branch pays the same coins back to you, and wins if it gets more work.'
 }

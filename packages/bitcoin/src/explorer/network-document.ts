@@ -15,14 +15,16 @@ import { documentOf, followBox, type Page } from './page.ts'
 import { pluralize } from './page-parts.ts'
 
 const maxAlerts = 3
+/** The line of the node's activity has these notices. */
+const shownElsewhere = ['offline', 'take-back']
 
 /** Adds what every page of a private network's node shows: its state, its notices and undone payments. */
 export function networkDocument({ status, undone }: NetworkView, page: Page): string {
   const further = undone.length - maxAlerts
   // A notice may quote the name of a peer.
-  const notices = status.notices.map(
-    ({ text }) => html`<p class="notice">${withoutBidiControls(text)}</p>`,
-  )
+  const notices = status.notices
+    .filter(({ kind }) => !shownElsewhere.includes(kind))
+    .map(({ text }) => html`<p class="notice">${withoutBidiControls(text)}</p>`)
   return documentOf(page, {
     site: 'Quorate',
     tagline: 'A private Bitcoin network. Its coins have no value.',
@@ -40,11 +42,19 @@ export function networkDocument({ status, undone }: NetworkView, page: Page): st
   })
 }
 
-function activity({ isOnline, peers, download, hashesPerSecond, tip }: NetworkStatus): Content {
+function activity({
+  isOnline,
+  peers,
+  download,
+  hashesPerSecond,
+  tip,
+  takeBack,
+}: NetworkStatus): Content {
   const isMining = hashesPerSecond > 0 && download === undefined
   return html`<span class="${!isOnline && 'fault'}">${isOnline ? pluralize(peers.length, 'peer') : 'Offline'}</span>
     <span>Height ${tip.height}</span>
-    <span>${isMining ? `Mining at ${formatInteger(hashesPerSecond)} hashes per second` : 'Not mining'}</span>`
+    <span>${isMining ? `Mining at ${formatInteger(hashesPerSecond)} hashes per second` : 'Not mining'}</span>
+    ${takeBack && takeBack.state !== 'succeeded' && html`<a class="fault" href="/#race">Taking a payment back</a>`}`
 }
 
 function undoneAlert(status: NetworkStatus, payment: Payment): Content {

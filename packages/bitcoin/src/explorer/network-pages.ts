@@ -21,12 +21,20 @@ export function networkPaymentPage(
   const payment = transaction.isCoinbase ? undefined : controls.payment(transaction.id)
   if (payment === undefined) return page
   const label = paymentLabel(status, payment)
+  if (payment.state === 'pending' && node.transaction(payment.id) === undefined)
+    return {
+      ...page,
+      headline: [
+        'The payment waits for room in the mempool.',
+        html`It pays ${label}. The node tries it again after every block.`,
+      ],
+    }
   if (payment.state !== 'undone')
     return {
       ...page,
       headline: [
         page.headline[0],
-        html`It pays ${label}, and any change goes back to the payer. ${page.headline[1]}`,
+        html`It pays ${label}${payment.amountToOthers > 0 ? ', where the other addresses may include the payer’s change' : ', and any change goes back to the payer'}. ${page.headline[1]}`,
       ],
       actions: takeBackButton(status, payment),
     }

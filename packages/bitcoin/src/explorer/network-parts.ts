@@ -29,9 +29,9 @@ export function paymentLabel(status: NetworkStatus, payment: Payment): Html {
   return html`${coins(amount)} from ${partyLabel(status, from)} to ${payeesLabel(status, payment)}`
 }
 
-/** "bob (and 10 coins to others)" */
+/** "bob (and 10 coins to other addresses)" */
 export function payeesLabel(status: NetworkStatus, { to, amountToOthers }: Payment): Html {
-  return html`${partyLabel(status, to)}${amountToOthers > 0 && ` (and ${coins(amountToOthers)} to others)`}`
+  return html`${partyLabel(status, to)}${amountToOthers > 0 && ` (and ${coins(amountToOthers)} to other addresses)`}`
 }
 
 /** Says why a payment is undone, in full sentences. */

@@ -91,7 +91,7 @@ export interface TakeBackStatus {
 
 /** Something that the node's owner should know, in full sentences. */
 export interface Notice {
-  readonly kind: 'clock' | 'slow-blocks' | 'no-peers' | 'partition' | 'take-back'
+  readonly kind: 'clock' | 'slow-blocks' | 'no-peers' | 'offline' | 'partition' | 'take-back'
   readonly text: string
 }
 

@@ -50,7 +50,7 @@ function onePerClock(peers: readonly PeerStatus[]): PeerStatus[] {
 export function futureChainNotice(aheadSeconds: number): Notice | undefined {
   const waitSeconds = aheadSeconds - fast.futureLimitSeconds
   if (waitSeconds <= 0) return undefined
-  const text = `The chain's blocks are dated ${offsetText(aheadSeconds)} this computer's clock, so this node can neither mine nor accept a block for another ${secondsText(waitSeconds)}. If this clock is right, the miners' clocks were fast: wait, or start a new network.`
+  const text = `Some of the network's blocks are dated ${offsetText(aheadSeconds)} this computer's clock, so this node cannot follow or extend their chain for another ${secondsText(waitSeconds)}. If this clock is right, the miners' clocks were fast: wait, or start a new network.`
   return { kind: 'clock', text }
 }
 
@@ -86,9 +86,14 @@ export const partitionNotice: Notice = {
   text: 'A partition cuts this node off from all nodes outside its side, until quorate chaos --heal ends it.',
 }
 
+export const offlineNotice: Notice = {
+  kind: 'offline',
+  text: 'This node is offline, so nobody else sees its payments and blocks until you press “Go online” on its page.',
+}
+
 export const takeBackNotice: Notice = {
   kind: 'take-back',
-  text: 'This node is trying to take a payment back, so it mines a secret branch and confirms no payments. To stop, press “Give up” on its page.',
+  text: 'This node is trying to take a payment back, so it mines a branch of its own instead of the chain of the others. Its page shows the race, and lets you give up.',
 }
 
 function offsetText(seconds: number): string {

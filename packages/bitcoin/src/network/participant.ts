@@ -12,6 +12,7 @@ import {
   clockNotice,
   futureChainNotice,
   noPeersNotice,
+  offlineNotice,
   offsetOfMajority,
   partitionNotice,
   slowBlocksNotice,
@@ -63,6 +64,7 @@ export abstract class Participant implements NetworkControls {
     this.#log = log
     this.#miner = new NodeMiner(stored, log)
     this.#tracker = new PaymentTracker(wallet)
+    stored.wallets.reserved = () => this.#tracker.reserved()
     this.#ownBalance = cachedUntilChange(node, () =>
       balanceOf(node, key.scriptPubKey, this.#tracker.reserved()),
     )
@@ -236,7 +238,10 @@ export abstract class Participant implements NetworkControls {
     const { pace, isSlow } = this.#pace()
     const { machine, tip, clock } = this.node
     const { hasChain } = this.stored.settings
-    const neededTime = hasChain ? machine.earliestTime(tip) : machine.refusedAsTooNew.timeSeconds
+    const lacksPeersTip = this.network.peers.some(({ info }) => !machine.isKnown(info.tip))
+    const refusedTime = lacksPeersTip ? machine.refusedAsTooNew.timeSeconds : 0
+    const neededTime = Math.max(machine.earliestTime(tip), refusedTime)
+    const attack = this.#miner.takeBack?.status.state
     const futureChain = futureChainNotice(neededTime - clock.seconds)
     const canJudgePace = hasChain && !futureChain && offsetOfMajority(status) === undefined
     return [
@@ -244,9 +249,9 @@ export abstract class Participant implements NetworkControls {
       side !== undefined && partitionNotice,
       this.#ticksWithoutPeers > connectSeconds * ticksPerSecond &&
         noPeersNotice(dialler.lastFailure),
-      this.#miner.takeBack?.status.state === 'behind'
-        ? takeBackNotice
-        : isSlow && canJudgePace && slowBlocksNotice(pace),
+      !this.network.manager.isActive && offlineNotice,
+      (attack === 'behind' || attack === 'ahead') && takeBackNotice,
+      isSlow && canJudgePace && attack !== 'behind' && slowBlocksNotice(pace),
     ].flatMap((notice) => notice || [])
   }
 

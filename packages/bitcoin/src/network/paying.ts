@@ -60,7 +60,7 @@ export function draftPayment(
   try {
     const request = { outputs: [output], changeTo, maxWeight: maxStandardWeight }
     const wallet = new Wallet(node, '', keys)
-    for (const outpoint of reserved) wallet.locked.add(outpoint)
+    wallet.reserved = () => reserved
     return withNonce(fund(wallet, request).transaction, node.random.next())
   } catch (error) {
     if (!(error instanceof RpcError)) throw error

@@ -28,7 +28,7 @@ export class TakeBack {
     const { node } = wallet
     const payment = node.transaction(id)
     if (payment === undefined)
-      throw new NotReversible('this payment is neither in the chain nor pending')
+      throw new NotReversible('this payment is neither in the chain nor in the mempool')
     if (!wallet.hasPaid(payment))
       throw new NotReversible('only the payer has the key that can take this payment back')
     this.#node = node

@@ -25,6 +25,8 @@ export class Wallet {
   readonly locked: Set<Outpoint>
   /** Satoshis per 1,000 virtual bytes; undefined: the node's. */
   feeRate: number | undefined
+  /** Coins that count as spent, because a payment that waits for room in the mempool needs them. */
+  reserved: () => ReadonlySet<Outpoint> = () => new Set()
   readonly #arrivals: Arrivals
   /** How many of its scripts have been looked up in the chain and the mempool. */
   #scannedScripts = 0
@@ -108,10 +110,11 @@ export class Wallet {
   coins(): WalletCoin[] {
     const { node, keys } = this
     const known = new Map<string, boolean>()
+    const reserved = this.reserved()
     return this.transactions().flatMap((transaction) =>
       node.unspentOf(transaction).flatMap((output) => {
         const script = keys.ofScript(output.coin.lockingScript)
-        if (script === undefined) return []
+        if (script === undefined || reserved.has(output.outpoint)) return []
         return {
           ...output,
           script,

@@ -11,6 +11,8 @@ import { defaultWalletSettings, type WalletSettings } from './wallet-settings.ts
 /** The wallets of a node, by name. Their keys follow from the node's seed and that name. */
 export class Wallets {
   readonly loaded = new Set<Wallet>()
+  /** The reserved coins of all wallets. Regtest has none. */
+  reserved: Wallet['reserved'] = () => new Set()
   readonly #node: RegtestNode
   readonly #log: WalletLog | undefined
   readonly #settings: WalletSettings
@@ -112,6 +114,7 @@ export class Wallets {
       this.#settings,
       new Arrivals(this.#node, ids, (id) => keep({ kind: 'arrived', id })),
     )
+    wallet.reserved = () => this.reserved()
     this.#known.set(name, wallet)
     return wallet
   }

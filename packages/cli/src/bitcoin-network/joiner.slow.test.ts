@@ -57,7 +57,9 @@ test('a payment vanishes after a partition, which a joiner does not bridge', asy
     await stateOf(second.txid, 'dave'),
   ]
   await expect.poll(states, eventually).toEqual(expect.arrayContaining(['confirmed', 'undone']))
-  expect(await teacher.output('status')).toMatch(/Undone payments:\n {2}alice pays (bob|carol) 40/)
+  const status = await teacher.output('status')
+  expect(status.includes('may still count')).toBe(status.includes('has forked after'))
+  expect(status).toMatch(/Undone payments:\n {2}alice pays (bob|carol) 40/)
 })
 
 test.for([

@@ -32,7 +32,7 @@ export function noAnswer({ folder }: LocalNetwork, asked: readonly LocalNode[]):
   const problem = asked.length === 1 ? `${first?.name} does not answer` : 'no node answers'
   if (first?.isInitial && hasOwner(folder))
     return new NodeUnavailable(
-      `${problem}: quorate up is running, so try again in ${restartSeconds} s, or use another node`,
+      `${problem}: choose another node with --node. Unless it has --no-restart, quorate up restarts a node after ${restartSeconds} s`,
     )
   const advice =
     first === undefined || first.isInitial

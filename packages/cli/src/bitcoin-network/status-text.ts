@@ -31,7 +31,7 @@ export function statusText(
     inColumns([['node', 'name', 'height', 'head', 'hashes/s', 'page', 'peers'], ...rows]).split(
       '\n',
     ),
-    undoneLines(network, answers, comparison?.fork !== undefined),
+    undoneLines(network, answers, Boolean(comparison?.fork)),
     noticeLines(answers),
     // A notice of slow blocks has an estimate of the retarget too, and the two must agree.
     chainLines(
@@ -99,7 +99,7 @@ function undoneLines(
   const textOf = (party: Party) => [keyOf(network, party), ...claimedName(network, party)].join(' ')
   const lines = [...payments.values()].map(
     ({ from, to, amount, amountToOthers, undoneBlock, reason }) => {
-      const others = amountToOthers > 0 ? ` and others ${formatCoins(amountToOthers)}` : ''
+      const others = amountToOthers > 0 ? ` and other addresses ${formatCoins(amountToOthers)}` : ''
       const block = undoneBlock ? `, which was at height ${formatInteger(undoneBlock.height)}` : ''
       return `  ${textOf(from)} pays ${textOf(to)} ${formatCoins(amount)}${others}${block}${reason ? `: ${reason}` : ''}`
     },

@@ -17,6 +17,7 @@ test.for([
   ['up bitcoin --client-cert-auth', 'does not apply'],
   ['bitcoin --join nowhere', 'HOST:PORT'],
   ['bitcoin --name dave', 'add --join'],
+  ['bitcoin join somewhere', 'quorate bitcoin --join'],
   ['join somewhere', 'quorate bitcoin --join'],
   ['submit alice pays bob 5', 'in quotes'],
   ['bitcoin --name Mary Ann', 'in quotes'],
@@ -63,5 +64,5 @@ test('up can be interrupted or killed at any stage, and keeps its keys and ports
   )
   expect((await machine.client('alice').status()).side).toBeUndefined()
   process.kill(second.nodes[0].pid, 'SIGKILL')
-  await machine.expectRefusal("submit 'alice pays bob 1'", 'or use another node', 3)
+  await machine.expectRefusal("submit 'alice pays bob 1'", '--node. Unless it has --no-restart', 3)
 })
