@@ -7,7 +7,7 @@ test('the guide to the Bitcoin network runs as printed, and one of the two payme
   sleep 1
 done
 `
-  const script = shellBlocksOf('docs/learn/network.md')
+  const script = shellBlocksOf('docs/learn/bitcoin-network.md')
     .join('')
     .replace('targetSpacingSeconds=5', 'targetSpacingSeconds=1')
     // Alone, alice sometimes needs longer for a block than the default timeout.
