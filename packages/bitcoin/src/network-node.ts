@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
-import { canonicalHost, endpointText } from './discovery/address-scope.ts'
+import { addressText } from '@quorate/cluster/network/address'
+import { canonicalHost } from './discovery/address-scope.ts'
 import { KnownPeers } from './discovery/known-peers.ts'
 import { EsploraRoute } from './esplora/esplora-route.ts'
 import { networkExplorerRoutes } from './explorer/network-routes.ts'
@@ -108,7 +109,7 @@ export class NetworkNode extends Participant {
   }
 
   get peerAddress(): string {
-    return endpointText({ host: this.#bind, port: this.peerPort })
+    return addressText({ host: this.#bind, port: this.peerPort })
   }
 
   /** The URL of the page and of JSON-RPC, without credentials. */

@@ -1,6 +1,7 @@
-import { type Endpoint, endpointText } from './address-scope.ts'
+import { addressText } from '@quorate/cluster/network/address'
+import type { Endpoint } from './address-scope.ts'
 
-/** As in Bitcoin Core, rumours cannot push out the addresses at which a node was found. */
+/** As in Bitcoin Core, new addresses have a table of their own, so that they cannot evict tried addresses. */
 const maxTried = 500
 const maxNew = 500
 /** One host can fill only a part of either table. */
@@ -32,7 +33,7 @@ export class AddressBook {
 
   /** @returns whether the address is new */
   learn(endpoint: Endpoint, source: string): boolean {
-    const address = endpointText(endpoint)
+    const address = addressText(endpoint)
     if (this.#tried.has(address) || this.#new.has(address)) return false
     this.#insert(this.#new, maxNew, { ...endpoint, source })
     return true
@@ -40,7 +41,7 @@ export class AddressBook {
 
   /** A node of this network has answered at this address. */
   markTried(endpoint: Endpoint): void {
-    const address = endpointText(endpoint)
+    const address = addressText(endpoint)
     this.#new.delete(address)
     this.#tried.delete(address)
     this.#insert(this.#tried, maxTried, { ...endpoint, source: endpoint.host })
@@ -51,8 +52,8 @@ export class AddressBook {
     const ofSource = entries.filter(({ source }) => source === entry.source)
     const [evicted] =
       ofSource.length >= maxPerSource ? ofSource : entries.length >= max ? entries : []
-    if (evicted) table.delete(endpointText(evicted))
-    table.set(endpointText(entry), entry)
+    if (evicted) table.delete(addressText(evicted))
+    table.set(addressText(entry), entry)
     this.revision += 1
   }
 }

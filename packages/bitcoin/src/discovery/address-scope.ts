@@ -1,4 +1,4 @@
-/** Which addresses a node may dial on a stranger's word, and which it passes on. */
+/** Decides which learnt addresses a node may store, dial and relay. */
 
 import { BlockList, isIPv4, isIPv6, SocketAddress } from 'node:net'
 
@@ -51,17 +51,13 @@ export function asSeenThrough(endpoint: Endpoint, ownHost: string): Endpoint {
   return needsOwnHost ? { host: ownHost, port: endpoint.port } : endpoint
 }
 
-/** The one spelling of an IP address. A socket that takes both families reports IPv4 addresses as IPv6. */
+/** The canonical form of an IP address. A dual-stack socket reports IPv4 addresses as IPv6. */
 export function canonicalHost(host: string): string {
   if (!isIPv6(host)) return host
   return new SocketAddress({ address: host, family: 'ipv6' }).address.replace(
     /^::ffff:(?=.*\.)/,
     '',
   )
-}
-
-export function endpointText({ host, port }: Endpoint): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
 function rangesOf(...subnets: string[]): BlockList {

@@ -1,17 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
+import { addressText } from '@quorate/cluster/network/address'
 import { peerAddressOf } from '../p2p/peer-manager.ts'
 import { replaceFile } from '../storage/replace-file.ts'
 import { AddressBook } from './address-book.ts'
-import {
-  canonicalHost,
-  type Endpoint,
-  endpointText,
-  mayDial,
-  type Scope,
-  scopeOf,
-} from './address-scope.ts'
+import { canonicalHost, type Endpoint, mayDial, type Scope, scopeOf } from './address-scope.ts'
 
 /** The addresses that a node was given and those that it has learnt, which it keeps in `peers.json`. */
 export class KnownPeers {
@@ -39,7 +33,7 @@ export class KnownPeers {
   /** The learnt addresses that this node may dial. An initial node that was given no address stays on its machine. */
   get dialable(): string[] {
     const scopes: Scope[] = this.given.length > 0 ? [...this.#scopes.values()] : ['loopback']
-    return this.book.all.filter((endpoint) => mayDial(endpoint, scopes)).map(endpointText)
+    return this.book.all.filter((endpoint) => mayDial(endpoint, scopes)).map(addressText)
   }
 
   /** This node has dialled an address, and found a node of its network at this endpoint. */
@@ -54,8 +48,8 @@ export class KnownPeers {
     const contents = {
       version: 1,
       scopes: [...this.#scopes],
-      tried: tried.map(endpointText),
-      untried: untried.map(endpointText),
+      tried: tried.map(addressText),
+      untried: untried.map(addressText),
     }
     replaceFile(this.#path, `${JSON.stringify(contents)}\n`)
     this.#savedRevision = revision

@@ -1,3 +1,4 @@
+import { capitalize } from '@quorate/core/model/caption-text'
 import { NotReversible } from '../control-errors.ts'
 import { HttpError, type HttpRoute, readBody } from '../http/http-server.ts'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'
@@ -5,7 +6,6 @@ import { parseCoins } from '../network/coin-amount.ts'
 import type { NetworkControls } from '../network/network-controls.ts'
 import { PaymentRefused } from '../network/network-errors.ts'
 import { alertKeyOf } from './network-view.ts'
-import { capitalize } from './page-parts.ts'
 
 const maxRememberedForms = 1_000
 

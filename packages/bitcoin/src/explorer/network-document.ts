@@ -15,7 +15,7 @@ import { documentOf, followBox, type Page } from './page.ts'
 import { pluralize } from './page-parts.ts'
 
 const maxAlerts = 3
-/** The line of the node's activity has these notices. */
+/** `activity` already shows these states. */
 const shownElsewhere = ['offline', 'take-back']
 
 /** Adds what every page of a private network's node shows: its state, its notices and undone payments. */

@@ -1,8 +1,8 @@
 import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
 import { type Content, type Html, html } from '@quorate/core/diagram/html'
+import { capitalize } from '@quorate/core/model/caption-text'
 import { formatCoins } from '../network/coin-amount.ts'
 import type { NetworkStatus, Party, Payment } from '../network/network-status.ts'
-import { capitalize } from './page-parts.ts'
 
 export function coins(satoshis: number): string {
   return `${formatCoins(satoshis)} ${satoshis === satoshisPerCoin ? 'coin' : 'coins'}`

@@ -1,5 +1,6 @@
 import type { Transaction, TransactionOutput } from '@quorate/core/bitcoin-rules'
 import { type Content, html } from '@quorate/core/diagram/html'
+import { capitalize } from '@quorate/core/model/caption-text'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf, virtualSize } from '../policy/fees.ts'
@@ -9,7 +10,6 @@ import type { ChainView } from './chain-view.ts'
 import type { Page } from './page.ts'
 import {
   blockLink,
-  capitalize,
   detailList,
   feeOfPayment,
   listing,

@@ -27,7 +27,7 @@ export class Dialler {
     this.#known = known
   }
 
-  /** One round, of which there should be one per second. @param links the node's open connections */
+  /** Fills the free outbound slots. Call it once per second. @param links the node's open connections */
   dial(links: readonly PeerLink[]): void {
     const { given } = this.#known
     const schedule = this.#schedule

@@ -30,7 +30,7 @@ export function withName(coinbase: Transaction, name: string): Transaction {
   return new Transaction({ ...coinbase, inputs })
 }
 
-/** Undefined if the coinbase has no name, as that of another mining program may not. */
+/** Undefined if the coinbase has no name, for example because another program mined it. */
 export function nameIn({ inputs }: Transaction, height: number): string | undefined {
   const push = inputs[0]?.unlockingScript.subarray(
     pushOfHeight(height).length + extraNoncePushBytes,

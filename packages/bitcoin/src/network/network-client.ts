@@ -17,7 +17,7 @@ import { type NodeKey, readKey } from './node-key.ts'
 import { readNodeSettings } from './node-settings.ts'
 
 const defaultTimeoutMs = 10_000
-/** Of the payments that one payer drafts at the same moment, one succeeds in each attempt. */
+/** A payer's concurrent payments select the same coins, so all but one must be drafted again. */
 const maxAttempts = 100
 const retryMs = 10
 

@@ -24,7 +24,7 @@ import { withName } from './miner-name.ts'
 interface MiningPlan {
   name: string
   isMining: boolean
-  /** Whom the next block rewards, and what it builds on and contains if not the default. */
+  /** The next block's reward script. During an attack, also its parent and its transactions. */
   order(): BlockOrder
   /** Called within the step in which the node has stored a block of its own. */
   mined?(entry: BlockEntry): void
@@ -102,7 +102,7 @@ export class NetworkMachine extends RegtestMachine {
   }
 
   override receive(from: NodeId, message: NakamotoMessage): void {
-    // No node prunes, so a peer that lacks a block it has announced has only filled the room for headers.
+    // No node prunes, so a correct peer has every block that it has announced.
     if (
       message.kind === 'notFound' &&
       message.blocks.some((id) => this.requests.get(id)?.peer === from)
@@ -129,7 +129,7 @@ export class NetworkMachine extends RegtestMachine {
     this.index.entries.delete(id)
   }
 
-  /** Forgets the headers that no remaining peer has, so that a branch whose blocks never come keeps no room. */
+  /** Forgets the headers that no remaining peer has, so that they no longer count against the limit. */
   override peerLeft(peer: NodeId): void {
     super.peerLeft(peer)
     if (this.headers.size === 0) return
@@ -138,12 +138,10 @@ export class NetworkMachine extends RegtestMachine {
     for (const other of (this.host as MachineHost).connectedPeers) {
       let entry = bestOf(this, other)
       if (this.headers.has(entry.id) && this.isBetter(entry, best)) best = entry
-      for (
-        ;
-        this.headers.has(entry.id) && !needed.has(entry.id);
-        entry = entry.parent as BlockEntry
-      )
+      while (this.headers.has(entry.id) && !needed.has(entry.id)) {
         needed.add(entry.id)
+        entry = entry.parent as BlockEntry
+      }
     }
     this.bestHeader = best.id
     for (const id of this.headers.keys()) if (!needed.has(id)) this.forgetHeader(id)

@@ -59,7 +59,7 @@ export interface PeerStatus {
 
 export interface Pace {
   readonly targetSpacingSeconds: number
-  /** The mean time per block of late. It is undefined until the node has watched the chain for long enough. */
+  /** The mean interval of recent blocks. It is undefined until the node has watched the chain for long enough. */
   readonly recentSpacingSeconds?: number | undefined
   /** The difficulty, as the expected number of hashes for the next block. */
   readonly hashesPerBlock: number

@@ -1,4 +1,4 @@
-/** What a node tells its owner when something is wrong in the room, and not in the node. */
+/** Warnings for a node's owner about clocks, slow blocks, missing peers and attacks. */
 
 import { durationText, formatInteger, pluralize } from '@quorate/core/base/quantity'
 import { fast } from '@quorate/core/bitcoin-rules'
@@ -34,7 +34,7 @@ export function clockNotice(peers: readonly PeerStatus[]): Notice | undefined {
   }
 }
 
-/** The nodes of one machine share its clock. Those of this machine have another only if somebody fakes it. */
+/** The nodes of one machine share its clock. A loopback peer counts separately only if its clock differs. */
 function onePerClock(peers: readonly PeerStatus[]): PeerStatus[] {
   const byClock = new Map<string, PeerStatus>()
   for (const peer of peers) {

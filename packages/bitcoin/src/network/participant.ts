@@ -102,6 +102,7 @@ export abstract class Participant implements NetworkControls {
     const { name, address, genesis, url, peerAddress, network } = this
     const { tip, machine } = this.node
     const peers = network.status
+    const measured = this.#pace()
     const targetHeight = maxOf(
       peers.map(({ height }) => height),
       tip.height,
@@ -122,9 +123,9 @@ export abstract class Participant implements NetworkControls {
       staleBlocks: machine.sideBlocks.size,
       undonePayments: this.#undonePayments(),
       peers,
-      pace: this.#pace().pace,
+      pace: measured.pace,
       takeBack: this.#miner.takeBack?.status,
-      notices: this.#notices(),
+      notices: this.#notices(measured),
     }
   }
 
@@ -233,9 +234,8 @@ export abstract class Participant implements NetworkControls {
     })
   }
 
-  #notices(): Notice[] {
+  #notices({ pace, isSlow } = this.#pace()): Notice[] {
     const { status, side, dialler } = this.network
-    const { pace, isSlow } = this.#pace()
     const { machine, tip, clock } = this.node
     const { hasChain } = this.stored.settings
     const lacksPeersTip = this.network.peers.some(({ info }) => !machine.isKnown(info.tip))

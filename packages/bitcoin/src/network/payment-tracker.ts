@@ -80,7 +80,7 @@ export class PaymentTracker {
     this.#hasReorganised = false
   }
 
-  /** The coins of payments that wait for room in the mempool, as the end of a long chain of them does after a reorg. */
+  /** The coins of payments that wait for room in the mempool, such as those beyond its ancestor limit after a reorg. */
   reserved(): Set<Outpoint> {
     return new Set(this.#waiting().flatMap(({ spends }) => spends))
   }

@@ -1,15 +1,11 @@
+import { addressText } from '@quorate/cluster/network/address'
 import { DecodeError } from '@quorate/core/model'
 import {
   decodeAddresses,
   encodeAddresses,
   maxAddressesPerMessage,
 } from '../discovery/address-message.ts'
-import {
-  asSeenThrough,
-  canonicalHost,
-  type Endpoint,
-  endpointText,
-} from '../discovery/address-scope.ts'
+import { asSeenThrough, canonicalHost, type Endpoint } from '../discovery/address-scope.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { Frame } from '../p2p/frames.ts'
 import type { Peer } from '../p2p/peer-manager.ts'
@@ -73,7 +69,7 @@ export class PeerLink implements MessageReceiver {
 
   /** Where the other node listens, or else where its connection comes from. */
   get address(): string {
-    return this.endpoint ? endpointText(this.endpoint) : this.peer.address
+    return this.endpoint ? addressText(this.endpoint) : this.peer.address
   }
 
   get isPeer(): boolean {

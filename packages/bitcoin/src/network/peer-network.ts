@@ -12,7 +12,7 @@ import type { StoredNode } from './stored-node.ts'
 
 /** One other machine cannot take all slots. */
 const maxInboundPerHost = 32
-/** As in Bitcoin Core, a short list of addresses is news, and is relayed to two peers. */
+/** As in Bitcoin Core, only short lists of addresses are relayed, to two peers. */
 const relay = { maxAddresses: 10, peers: 2 } as const
 
 /** A node's connections. It admits the nodes of its network and side, once each, and exchanges addresses with them. */

@@ -31,7 +31,7 @@ export interface ActivePeer extends Peer {
   readonly wirePeer: WirePeer
 }
 
-/** Decides which connections become peers. Without one, every connection does that finishes the handshake. */
+/** Decides which connections become peers. By default, a connection becomes a peer after the handshake. */
 export interface Admission {
   /** Called for every new connection. */
   opened(peer: Peer): void

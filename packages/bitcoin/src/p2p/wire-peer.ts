@@ -22,8 +22,6 @@ const maxEarlyTransactions = 5_000
 
 /** What a peer is known to have, and what it has delivered. Heights are -1 and times 0 until then. */
 interface PeerProgress {
-  /** Its ID in `Nakamoto`. */
-  readonly nodeId: NodeId | undefined
   readonly headerHeight: number
   /** The height of the last block that both active chains have. */
   readonly commonHeight: number
@@ -75,7 +73,6 @@ export class WirePeer implements MessageReceiver {
     const best = id === undefined ? machine.index.genesis : bestOf(machine, id)
     const requested = [...machine.requests].filter(([, { peer }]) => peer === id)
     return {
-      nodeId: id,
       headerHeight: best.height || -1,
       commonHeight: best.height === 0 ? -1 : forkPoint(best, tip).height,
       requestedHeights: requested.flatMap(([block]) => machine.entryOf(block)?.height ?? []),

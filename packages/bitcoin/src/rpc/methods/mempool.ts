@@ -111,7 +111,7 @@ function prioritise(mempool: Mempool, args: RpcArguments): void {
 }
 
 function orphansView({ node, peers }: RpcContext, verbosity: number): unknown[] {
-  const peerIds = new Map(peers.all.map(({ id, wirePeer }) => [wirePeer.progress.nodeId, id]))
+  const peerIds = new Map(peers.all.map(({ id, wirePeer }) => [wirePeer.nodeId, id]))
   const byWtxid = new Map<Identifier, { transaction: Transaction; from: number[] }>()
   for (const { transaction, from } of node.machine.orphanage.orphans) {
     const senders = byWtxid.get(transaction.witnessId)?.from ?? []

@@ -150,8 +150,9 @@ export const networkMethods: Methods = {
   getnodeaddresses: {
     parameters: ['count?: number', 'network?: string'],
     run: ({ addressBook, node, peers }, args) => {
+      if (addressBook === undefined) return []
       const [time, services] = [node.clock.seconds, peers.local.services]
-      const known = (addressBook?.all ?? [])
+      const known = addressBook.all
         .map(({ host, port }) => ({
           time,
           services,
@@ -161,7 +162,7 @@ export const networkMethods: Methods = {
         }))
         .filter(({ network }) => args.text('network', network) === network)
       // A count of 0 asks for all.
-      return addressBook ? known.slice(0, args.integer('count', 1) || undefined) : []
+      return known.slice(0, args.integer('count', 1) || undefined)
     },
   },
 }
