@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** The paths that the installed package does not export. The second is the workspace's older name for `./system`. */
-const workspacePaths = ['./*', './maelstrom/system', './network', './network/*']
+const workspacePaths = ['./*', './maelstrom/system']
 
 /**
  * The `exports` of a package, without those that only a checkout has. This is plain JavaScript because

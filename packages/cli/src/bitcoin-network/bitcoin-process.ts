@@ -10,7 +10,7 @@ const options = JSON.parse(process.argv[2] ?? '') as { readonly directory: strin
 const log = (line: string) => process.stderr.write(`${new Date().toISOString()} ${line}\n`)
 
 module.enableCompileCache?.()
-const { NetworkNode } = await import('@quorate/bitcoin/network')
+const { NetworkNode } = await import('@quorate/bitcoin/network-node')
 try {
   const node = await withStartErrors(options.directory, () =>
     NetworkNode.start({ ...options, log }),

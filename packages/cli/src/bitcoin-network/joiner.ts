@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import type { NetworkNode } from '@quorate/bitcoin/network'
+import type { NetworkNode } from '@quorate/bitcoin/network-node'
 import { isLoopback, parseAddress } from '@quorate/cluster/network/address'
 import { formatInteger } from '@quorate/core/base/quantity'
 import type { Job } from '@quorate/engines/job'
@@ -49,7 +49,7 @@ async function start(
   directory: string,
   { data, json: _, ...options }: JoinFlags,
 ): Promise<NetworkNode> {
-  const { NetworkNode } = await import('@quorate/bitcoin/network')
+  const { NetworkNode } = await import('@quorate/bitcoin/network-node')
   const log = (line: string) => printNotice(oneLine(line))
   return await withStartErrors(directory, () =>
     NetworkNode.start({ ...options, directory, log }).catch((error: Error) => {

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { NetworkNode } from '@quorate/bitcoin/network'
 import { bootstrapNetwork } from '@quorate/bitcoin/network/bootstrap'
+import { NetworkNode } from '@quorate/bitcoin/network-node'
 import { expect, onTestFinished, test } from 'vitest'
 import { findNetwork, type LocalNetwork } from '../bitcoin/local-network.ts'
 import { temporaryFolder } from '../testing/command.ts'
