@@ -54,7 +54,8 @@ export function blockTree({ node, minerLabel }: ChainView, options: TreeOptions 
   const { chosen, withDepths, branches = branchesOf(node), pinned, growing, notes } = options
   const highest = branches[0]?.end.height ?? 0
   const last = Math.min(highest, (chosen ?? node.tip).height + maxSteps - 2)
-  const steps = stepsUpTo(last, pinned)
+  const noted = [...(notes?.keys() ?? [])].flatMap((id) => node.machine.entryOf(id)?.height ?? [])
+  const steps = stepsUpTo(last, pinned, noted)
   const first = [node.tip, chosen ?? node.tip].map((end) => ({ end, fork: end }))
   const inView = branches.filter(
     ({ end, fork }) => fork.height < last && end.height >= (steps[0]?.from ?? 0),

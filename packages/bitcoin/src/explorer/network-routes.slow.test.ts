@@ -1,5 +1,6 @@
 import type { Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
+import { NetworkClient } from '../network/network-client.ts'
 import type { NetworkNode } from '../network-node.ts'
 import { agreed, joinNetwork, mineBlocks, startNetwork } from '../testing/private-network.ts'
 import { coin, eventually } from '../testing/started.ts'
@@ -7,6 +8,7 @@ import { networkDocument } from './network-document.ts'
 import { networkView } from './network-view.ts'
 import { nodePage } from './node-page.ts'
 import { expectAccessible, missing, suiteBrowser } from './testing/browser.ts'
+import { maxSteps } from './tree-layout.ts'
 
 const startPair = () => startNetwork({ names: ['alice', 'bob'] })
 
@@ -52,6 +54,24 @@ test('shows the progress of a download instead of a balance, and shows notices a
   expect(document).toContain('Verified 9 of 2,000 blocks')
   expect(document).toContain('The clock of &lt;b&gt; is ahead.')
   expect(document).not.toContain('You can spend')
+})
+
+test('the tree shows the blocks of a double spend that lie deep inside a long fork', async () => {
+  const [alice, bob] = await startPair()
+  alice.setOnline(false)
+  mineBlocks(alice, 4)
+  alice.pay(bob.address, 5 * coin)
+  mineBlocks(alice, 12)
+  mineBlocks(bob, 8)
+  await new NetworkClient(bob.directory).pay(alice.directory, bob.address, 5 * coin)
+  mineBlocks(bob, 20)
+  alice.setOnline(true)
+  await agreed(alice, bob)
+  const view = networkView(alice, new Set())
+  const document = networkDocument(view, nodePage(view, new URLSearchParams()))
+  expect(document).toContain('<small>the payment</small>')
+  expect(document).toContain('<small>double spend</small>')
+  expect(document.match(/class="height"/g)).toHaveLength(maxSteps)
 })
 
 describe.skipIf(missing !== '')(`a node’s page in a browser${missing}`, () => {

@@ -20,18 +20,24 @@ interface Cell {
   readonly turn: number
 }
 
-/** The last ten heights. If `pinned` forks before them, ranges are collapsed to keep both of its ends in view. */
-export function stepsUpTo(last: number, pinned?: Branch): Step[] {
+/**
+ * The last ten heights. If `pinned` forks before them, ranges are collapsed to keep both of its ends in view.
+ * @param noted heights that are not collapsed either, as long as there is room
+ */
+export function stepsUpTo(
+  last: number,
+  pinned: Branch | undefined,
+  noted: readonly number[],
+): Step[] {
   const heights = new Set([last])
+  const fits = (height: number) => stepsOf(new Set([...heights, height])).length <= maxSteps
   if (pinned !== undefined) {
     const { fork, end } = pinned
     for (const height of [fork.height, fork.height + 1, end.height])
       heights.add(Math.min(height, last))
+    for (const height of noted) if (height <= last && fits(height)) heights.add(height)
   }
-  for (let height = last - 1; height >= 0; height -= 1) {
-    if (stepsOf(new Set([...heights, height])).length > maxSteps) break
-    heights.add(height)
-  }
+  for (let height = last - 1; height >= 0 && fits(height); height -= 1) heights.add(height)
   return stepsOf(heights)
 }
 
