@@ -1,7 +1,9 @@
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { replacementOf } from '@quorate/bitcoin/storage/replace-file'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { isLockFile } from '@quorate/cluster/storage/directory-lock'
+import { syncDirectoryNow } from '@quorate/cluster/storage/directory-sync'
 import type { Job } from '@quorate/engines/job'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { openFolder } from '@quorate/engines/service/empty-folder'
@@ -17,7 +19,7 @@ const draftName = '.bootstrap'
 
 /** @throws UsageError unless the folder is empty, apart from what a killed bootstrap has left */
 export function requireUnusedFolder(folder: string): void {
-  const leftovers = [draftName, ownerPidFileName, `${initialNodesFileName}.part`]
+  const leftovers = [draftName, ownerPidFileName, replacementOf(initialNodesFileName)]
   if (openFolder(folder).every((name) => leftovers.includes(name) || isLockFile(name))) return
   const node = findNetwork(folder)?.nodes[0]
   if (node)
@@ -68,6 +70,8 @@ export function openInitialNodes(folder: string, genesis: string): LocalNode[] {
       `'${directory}' no longer has the initial node ${name}: put that directory back, or start the other nodes with quorate bitcoin --data DIRECTORY`,
     )
   })
+  // The moves must be durable before the draft goes, or a power failure could lose the keys.
+  syncDirectoryNow(folder)
   removeDraft(folder)
   return initial
 }

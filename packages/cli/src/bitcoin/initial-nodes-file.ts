@@ -1,6 +1,6 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
+import { replaceFile } from '@quorate/bitcoin/storage/replace-file'
 import { firstLine, plainReason, readText } from '@quorate/engines/input/text-file'
 import { UsageError } from '@quorate/engines/usage-error'
 
@@ -54,10 +54,7 @@ function arePorts(value: unknown): boolean {
 export function writeInitialNodes(folder: string, initial: InitialNodes): void {
   const path = join(folder, initialNodesFileName)
   try {
-    writeFileSync(`${path}.part`, `${JSON.stringify({ format, ...initial }, null, 2)}\n`, {
-      flush: true,
-    })
-    renameWithRetrySync(`${path}.part`, path)
+    replaceFile(path, `${JSON.stringify({ format, ...initial }, null, 2)}\n`)
   } catch (error) {
     throw new UsageError(`cannot write '${path}': ${plainReason(error)}`)
   }
