@@ -7,7 +7,7 @@ import { Command, CommanderError } from 'commander'
 import { addCommands, commands } from './commands.ts'
 import { exitCodes } from './exit-codes.ts'
 import { withTypedFlag } from './input/typed-flag.ts'
-import { typingHint } from './input/typing-hints.ts'
+import { mistakenCommand, quotingHint, typingHint } from './input/typing-hints.ts'
 import { guardStandardStreams } from './output/standard-streams.ts'
 import { stripControlSequences } from './output/terminal-output.ts'
 import { protocolHint } from './user-files/protocol-hint.ts'
@@ -92,16 +92,10 @@ async function explain(error: unknown): Promise<number> {
       .replace(/^error: /, '')
       .replace(/\.$/, '')
       .replaceAll('\n', ' ')
-    if (called === 'join' || (called === 'bitcoin' && words[1] === 'join'))
-      return wrongUse(
-        "unknown command 'join': to join a network, use quorate bitcoin --join HOST:PORT",
-      )
+    const mistaken = mistakenCommand(words)
+    if (mistaken !== undefined) return wrongUse(mistaken)
     if (!command) return wrongUse(`${what}; see quorate --help`)
-    const lacksQuotes =
-      error.code === 'commander.excessArguments' &&
-      (called === 'submit' || words.includes('--name'))
-    const hint =
-      typingHint(command, words) || (lacksQuotes ? ' (Put text with spaces in quotes.)' : '')
+    const hint = typingHint(command, words) || quotingHint(command, words, error)
     const said = hint === '' ? what : what.replace(/ \(Did you mean .*/, '') + hint
     return wrongUse(`${said}; see quorate ${command.name()} --help`)
   }

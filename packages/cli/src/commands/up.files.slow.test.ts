@@ -170,6 +170,8 @@ test.each([
   if (words.startsWith('nakamoto')) {
     await refuse('submit a', 'takes only payments')
     for (const line of ['submit a', 'get alice']) await refuse(line, 'use quorate up bitcoin')
+    const page = await fetch(`http://127.0.0.1:${await portOf(0, succeed)}/`)
+    expect(await page.text()).toContain('use quorate up bitcoin')
   }
 })
 

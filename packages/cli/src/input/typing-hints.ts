@@ -1,4 +1,4 @@
-import type { Command } from 'commander'
+import type { Command, CommanderError } from 'commander'
 
 /** Flags of other programs, and ours that do the same. */
 const synonyms: ReadonlyMap<string, readonly string[]> = new Map([
@@ -68,4 +68,23 @@ export function typingHint(command: Command, words: readonly string[]): string {
     if (meant && (meant !== option || dashes !== '--')) return ` (Did you mean ${meant.long}?)`
   }
   return ''
+}
+
+/** A hint for extra arguments that are probably the rest of a transaction or a name; otherwise empty. */
+export function quotingHint(
+  command: Command,
+  words: readonly string[],
+  { code }: CommanderError,
+): string {
+  const takesText = command.name() === 'submit' || words.includes('--name')
+  return takesText && code === 'commander.excessArguments'
+    ? ' (Put text with spaces in quotes.)'
+    : ''
+}
+
+/** The message for a command that users expect, but that is a flag of another command. */
+export function mistakenCommand([first, second]: readonly string[]): string | undefined {
+  return (first === 'bitcoin' ? second : first) === 'join'
+    ? "unknown command 'join': to join a network, use quorate bitcoin --join HOST:PORT"
+    : undefined
 }

@@ -4,8 +4,3 @@ const hint = '. For a network that anybody can join and pay on, use quorate up b
 export function openNetworkHint({ name }: { readonly name: string }): string {
   return name === 'nakamoto' ? hint : ''
 }
-
-/** The same hint, if this refusal has it. */
-export function openNetworkHintIn(refusal: string): string {
-  return refusal.endsWith(hint) ? hint : ''
-}

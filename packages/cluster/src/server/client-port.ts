@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { createServer, type Server, type Socket } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Protocol } from '@quorate/core/model'
+import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { EtcdService } from '../etcd/etcd-service.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { connectionOptions, type Listener } from '../network/address.ts'
@@ -113,7 +114,11 @@ export class ClientPort {
     const { metrics = () => '', allowedHosts = [] } = options
     this.#multiplexer = new PortMultiplexer({
       service: etcd ?? storeRefusal(protocol),
-      api: etcd ?? { methods, metrics, http: { allowedHosts } },
+      api: etcd ?? {
+        methods,
+        metrics,
+        http: { allowedHosts, notFoundHint: openNetworkHint(protocol) },
+      },
       limit: this.#limit,
       tls,
       usesNodeHttp2: options.usesNodeHttp2 ?? false,

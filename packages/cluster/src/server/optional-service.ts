@@ -7,7 +7,11 @@ export type OptionalService = EtcdService | string
 /** What a node's HTTP server needs for `/status` and `/metrics`, whether or not the node has the etcd service. */
 export interface NodeApi {
   readonly methods: Methods
-  readonly http: { readonly allowedHosts: readonly string[] }
+  readonly http: {
+    readonly allowedHosts: readonly string[]
+    /** The end of the message for an unknown path. */
+    readonly notFoundHint?: string
+  }
   metrics(): string
 }
 

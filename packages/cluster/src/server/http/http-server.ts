@@ -1,7 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { statusOf } from '../../client/endpoint.ts'
-import { openNetworkHintIn } from '../../config/open-network-hint.ts'
 import { isLoopback } from '../../network/address.ts'
 import { hostOf, isLocalhostOrAddress } from '../../network/host-header.ts'
 import { callOnce } from '../../wire/call-once.ts'
@@ -150,7 +149,7 @@ export class HttpServer {
       })
     } else {
       const ofStore = typeof this.#service === 'string' ? '' : '/kv/KEY, /v3/..., '
-      const hint = typeof this.#service === 'string' ? openNetworkHintIn(this.#service) : ''
+      const hint = this.#api.http.notFoundHint ?? ''
       throw new HttpError(
         404,
         `there is no such page: see ${ofStore}/status, /health and /metrics${hint}`,
