@@ -115,7 +115,9 @@ export class WalletHistory {
       ...(!block && { trusted: this.#wallet.trusts(transaction) }),
       txid: id,
       wtxid: transaction.witnessId,
-      walletconflicts: this.#replaced.get(id) ?? node.conflictsOf(transaction),
+      walletconflicts:
+        this.#replaced.get(id) ??
+        node.conflictsOf(transaction).filter((conflict) => this.#wallet.hasSeen(conflict)),
       mempoolconflicts: conflicts.filter((conflict) => node.machine.pool.has(conflict)),
       ...this.#wallet.notes.transactions.get(id),
       time,

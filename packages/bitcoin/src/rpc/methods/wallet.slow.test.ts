@@ -42,6 +42,18 @@ describe('a payment', () => {
     })
   })
 
+  test('has in walletconflicts only the transactions of the same wallet', async () => {
+    const regtest = await start()
+    const shop = await newWallet(regtest, 'shop')
+    const paid = await regtest.faucet(await shop<string>('getnewaddress'), coin)
+    await regtest.doubleSpend(paid)
+    await regtest.mine(1)
+    expect(await shop('gettransaction', paid)).toMatchObject({
+      confirmations: -1,
+      walletconflicts: [],
+    })
+  })
+
   test('is made, funded, signed and sent step by step', async () => {
     const regtest = await startFunded()
     const draft = await regtest.rpc(
