@@ -122,7 +122,7 @@ test('two nodes never draft the same transaction for two equal payments', async 
   mineBlocks(bob, 1)
   bob.setOnline(true)
   await eventually(() => alice.payment(first.id)?.reason).toBe(
-    'another payment to the same payee has spent the same coins',
+    'another payment to the same payee has spent the same coins, and pays 1 instead',
   )
 })
 

@@ -166,7 +166,7 @@ test("regtest's controls are off, and the routes that read stay", async () => {
     ['invalidateblock', alice.node.tip.id],
   ] as const
   for (const [method, ...args] of calls)
-    await expect(alice.rpc(method, ...args)).rejects.toThrow('only on regtest')
+    await expect(alice.rpc(method, ...args)).rejects.toThrow('off on a private network')
   expect(await alice.rpc('help', 'all')).not.toMatch(/generate|faucet/)
   for (const route of [
     'POST /1/r/generate',

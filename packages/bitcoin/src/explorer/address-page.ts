@@ -50,7 +50,7 @@ export function addressHistory(
     query,
     {
       title: 'Transactions',
-      empty: 'Nobody has paid to it yet.',
+      empty: 'No payment to it is in the chain or the mempool.',
       columns: ['Transaction', `In or out, ${unit}`, 'Depth'],
       cells: ({ transaction }) => [
         transactionLink(transaction.id),

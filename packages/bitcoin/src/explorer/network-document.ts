@@ -58,7 +58,7 @@ function activity({
 }
 
 function undoneAlert(status: NetworkStatus, payment: Payment): Content {
-  const { id, from, amount } = payment
+  const { id, from, amount, paidInstead } = payment
   const isLocal = status.takeBack?.payment === id && status.takeBack.state === 'ahead'
   const [headline, consequence] =
     from.address === status.address
@@ -71,6 +71,6 @@ function undoneAlert(status: NetworkStatus, payment: Payment): Content {
           'You have nothing from this payment.',
         ]
   return html`<div class="alert" id="undone-${id}">
-    <p><strong>${headline}</strong> ${undoneReason(payment)} ${consequence} <a href="/tx/${id}">See the payment</a></p>
+    <p><strong>${headline}</strong> ${undoneReason(payment)} ${paidInstead ? 'Only one of the two payments counts.' : consequence} <a href="/tx/${id}">See the payment</a></p>
     ${!isLocal && controlButton(`dismiss?id=${id}`, 'Dismiss')}</div>`
 }

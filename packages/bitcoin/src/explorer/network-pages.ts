@@ -4,8 +4,8 @@ import { html } from '@quorate/core/diagram/html'
 import { addressOf } from '../keys/address.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 import { addressHistory } from './address-page.ts'
-import { blockTree } from './block-tree.ts'
 import { coins, partyLabel, paymentLabel, takeBackButton, undoneReason } from './network-parts.ts'
+import { networkTree } from './network-tree.ts'
 import type { NetworkView } from './network-view.ts'
 import type { Page } from './page.ts'
 import { detailList, transactionLink } from './page-parts.ts'
@@ -16,12 +16,12 @@ export function networkPaymentPage(
   transaction: Transaction,
   query: URLSearchParams,
 ): Page {
-  const { node, status, controls } = view
+  const { status, controls } = view
   const page = paymentPage(view, transaction, query)
   const payment = transaction.isCoinbase ? undefined : controls.payment(transaction.id)
   if (payment === undefined) return page
   const label = paymentLabel(status, payment)
-  if (payment.state === 'pending' && node.transaction(payment.id) === undefined)
+  if (payment.waitsForMempool)
     return {
       ...page,
       headline: [
@@ -38,7 +38,7 @@ export function networkPaymentPage(
       ],
       actions: takeBackButton(status, payment),
     }
-  const { undoneBlock, conflict } = payment
+  const { conflict } = payment
   return {
     ...page,
     headline: [
@@ -46,7 +46,7 @@ export function networkPaymentPage(
       html`It would have paid ${label}. ${undoneReason(payment)}
         ${conflict && html`The conflicting payment is ${transactionLink(conflict)}.`}`,
     ],
-    tree: blockTree(view, { chosen: undoneBlock && node.machine.entryOf(undoneBlock.id) }),
+    tree: networkTree(view, payment),
   }
 }
 

@@ -48,12 +48,13 @@ export function controlButton(action: string, label: string, attributes?: Html):
   return html`<button form="controls" formaction="/explorer/${action}" ${attributes}>${label}</button>`
 }
 
-/** Nothing, unless the owner has made this payment to somebody else and it still counts. */
+/** Nothing, unless the owner has made this payment to somebody else and it is in the chain or the mempool. */
 export function takeBackButton(
   { address, takeBack }: NetworkStatus,
-  { id, from, to, state }: Payment,
+  { id, from, to, state, waitsForMempool }: Payment,
 ): Content {
-  if (from.address !== address || to.address === address || state === 'undone') return undefined
+  if (from.address !== address || to.address === address || state === 'undone' || waitsForMempool)
+    return undefined
   if (takeBack?.payment === id && takeBack.state !== 'succeeded') return undefined
   return controlButton(`take-back?id=${id}`, 'Take this payment back')
 }

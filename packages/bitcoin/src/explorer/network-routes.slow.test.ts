@@ -60,18 +60,31 @@ test('the tree shows the blocks of a double spend that lie deep inside a long fo
   const [alice, bob] = await startPair()
   alice.setOnline(false)
   mineBlocks(alice, 4)
-  alice.pay(bob.address, 5 * coin)
+  const { id } = alice.pay(bob.address, 5 * coin)
   mineBlocks(alice, 12)
   mineBlocks(bob, 8)
   await new NetworkClient(bob.directory).pay(alice.directory, bob.address, 5 * coin)
   mineBlocks(bob, 20)
   alice.setOnline(true)
   await agreed(alice, bob)
-  const view = networkView(alice, new Set())
-  const document = networkDocument(view, nodePage(view, new URLSearchParams()))
-  expect(document).toContain('<small>the payment</small>')
-  expect(document).toContain('<small>double spend</small>')
-  expect(document.match(/class="height"/g)).toHaveLength(maxSteps)
+  for (const path of ['/', `/tx/${id}`]) {
+    const document = await (await fetch(alice.url + path)).text()
+    expect(document).toContain('<small>the payment</small>')
+    expect(document).toContain('<small>double spend</small>')
+    expect(document.match(/class="height"/g)).toHaveLength(maxSteps)
+  }
+})
+
+test('says that the payee of a bumped payment is still paid, and finds short hashes', async () => {
+  const [alice, bob] = await startPair()
+  const { id } = alice.pay(bob.address, 5 * coin)
+  await alice.rpc('bumpfee', id)
+  const read = async (path: string) => await (await fetch(alice.url + path)).text()
+  expect(await read('/')).toContain('and pays 5 instead. Only one of the two payments counts.')
+  expect(await read(`/search?q=${id.slice(0, 12)}`)).toContain('The payment was undone.')
+  const { tip } = alice.node
+  expect(await read(`/search?q=${tip.id.slice(-12)}`)).toContain(`<title>Block ${tip.height}`)
+  expect(await read('/search?q=0123456789ab')).toContain('Search for all 64 digits.')
 })
 
 describe.skipIf(missing !== '')(`a node’s page in a browser${missing}`, () => {

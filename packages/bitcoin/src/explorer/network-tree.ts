@@ -1,5 +1,6 @@
 import { type Html, html } from '@quorate/core/diagram/html'
 import { forkPoint } from '@quorate/core/protocols/nakamoto'
+import type { Payment } from '../network/network-status.ts'
 import { type Branch, branchesOf } from '../node/branches.ts'
 import { blockTree } from './block-tree.ts'
 import type { NetworkView } from './network-view.ts'
@@ -9,13 +10,16 @@ const minDeepForkBlocks = 3
 /** Such a branch stays in view until the chain is this far ahead of it. */
 const maxDeepForkAgeBlocks = 50
 
-/** The latest blocks, together with the fork of an attack, of an undone payment or of a deep reorg. */
-export function networkTree(view: NetworkView): Html {
+/**
+ * The latest blocks, together with the fork of an attack, of an undone payment or of a deep reorg.
+ * @param shown the undone payment whose fork to show (default: the owner's latest)
+ */
+export function networkTree(view: NetworkView, shown?: Payment): Html {
   const { node, status, controls, undone } = view
   const branches = branchesOf(node)
-  const attack = status.takeBack?.state === 'succeeded' ? undefined : status.takeBack
+  const attack = shown || status.takeBack?.state === 'succeeded' ? undefined : status.takeBack
   const growing = attack?.state === 'behind' ? node.machine.entryOf(attack.branchTip.id) : undefined
-  const payment = attack === undefined ? undone[0] : controls.payment(attack.payment)
+  const payment = attack === undefined ? (shown ?? undone[0]) : controls.payment(attack.payment)
   const paidIn = payment?.block ?? payment?.undoneBlock
   const conflictBlock = payment?.conflict && node.history.get(payment.conflict)?.block
   const notes = new Map<string, string>()

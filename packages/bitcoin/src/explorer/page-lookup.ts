@@ -5,6 +5,8 @@ import { blockPage } from './block-page.ts'
 import type { ChainView } from './chain-view.ts'
 import type { Page } from './page.ts'
 
+const shortHash = /^[\da-f]{12,63}$/
+
 /** The pages that differ between regtest and a private network. */
 interface Pages {
   home(): Page
@@ -25,15 +27,21 @@ export function pageAt(
       ? query.get('q')?.trim()
       : /^\/(?:block|tx|address)\/(\w+)$/.exec(pathname)?.[1]
   if (!name) return notFound('There is no such page.', 'Search for a height, a hash or an address.')
+  const hash = fullHashOf(node, name.toLowerCase())
   const isHeight = /^\d{1,10}$/.test(name)
-  const entry = isHeight ? node.blockAt(Number(name)) : node.machine.entryOf(name.toLowerCase())
+  const entry = isHeight ? node.blockAt(Number(name)) : node.machine.entryOf(hash)
   if (entry !== undefined) return blockPage(view, entry, query)
   if (isHeight)
     return notFound(`There is no block ${name} yet.`, `The chain ends at block ${node.tip.height}.`)
-  const transaction = findTransaction(node, name.toLowerCase())
+  const transaction = findTransaction(node, hash)
   if (transaction !== undefined) return pages.transaction(transaction)
   if (/^[\da-f]{64}$/i.test(name))
     return notFound('No block or transaction has this hash.', 'If one arrives, it is shown here.')
+  if (shortHash.test(hash))
+    return notFound(
+      'This short hash identifies no block or transaction.',
+      'Search for all 64 digits.',
+    )
   try {
     return pages.address(scriptOfAddress(name, 'regtest'))
   } catch (error) {
@@ -43,6 +51,19 @@ export function pageAt(
       `It is not a height or a hash, and ${error.message}.`,
     )
   }
+}
+
+/** Pages show the start of a hash, and `quorate status` its end. @returns the text itself unless exactly one hash matches */
+function fullHashOf({ machine, sightings }: RegtestNode, text: string): string {
+  if (!shortHash.test(text)) return text
+  const matches = ({ id }: { readonly id: string }) => id.startsWith(text) || id.endsWith(text)
+  const found = [
+    ...machine.blocks.filter(matches),
+    ...machine.blocks.flatMap(({ transactions }) => transactions.filter(matches)),
+    ...sightings.all.map(({ transaction }) => transaction).filter(matches),
+  ]
+  const [hash = text, another] = new Set(found.map(({ id }) => id))
+  return another === undefined ? hash : text
 }
 
 /** The node's index lacks the genesis block, and the blocks that were never active. */

@@ -44,6 +44,10 @@ export interface Payment {
   readonly reason?: string | undefined
   /** The txid of the payment that has spent the same coins. */
   readonly conflict?: string | undefined
+  /** What the same payee gets from that payment, as after a fee bump. */
+  readonly paidInstead?: number
+  /** Whether the payment is pending, but the mempool has no room for it yet. */
+  readonly waitsForMempool?: boolean
 }
 
 export interface PeerStatus {

@@ -93,7 +93,7 @@ export const offlineNotice: Notice = {
 
 export const takeBackNotice: Notice = {
   kind: 'take-back',
-  text: 'This node is trying to take a payment back, so it mines a branch of its own instead of the chain of the others. Its page shows the race, and lets you give up.',
+  text: 'This node is trying to take a payment back, so it mines a branch of its own instead of the chain of the others. Its page shows the race. You can give up there while its branch is behind.',
 }
 
 function offsetText(seconds: number): string {

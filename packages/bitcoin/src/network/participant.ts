@@ -63,13 +63,13 @@ export abstract class Participant implements NetworkControls {
     this.network = network
     this.#log = log
     this.#miner = new NodeMiner(stored, log)
-    this.#tracker = new PaymentTracker(wallet)
+    this.#tracker = new PaymentTracker(wallet, stored.wallets)
     stored.wallets.reserved = () => this.#tracker.reserved()
-    this.#ownBalance = cachedUntilChange(node, () =>
+    this.#ownBalance = cachedUntilChange(stored, () =>
       balanceOf(node, key.scriptPubKey, this.#tracker.reserved()),
     )
-    this.#undonePayments = cachedUntilChange(node, () => this.#tracker.undone())
-    this.ownPayments = cachedUntilChange(node, () => this.#tracker.own())
+    this.#undonePayments = cachedUntilChange(stored, () => this.#tracker.undone())
+    this.ownPayments = cachedUntilChange(stored, () => this.#tracker.own())
     this.#logged = new Set(this.#undonePayments().map(({ id }) => id))
   }
 
@@ -165,7 +165,7 @@ export abstract class Participant implements NetworkControls {
 
   /** See `acceptPayment`. @returns the payment once it is on disk, or undefined if it must be drafted again */
   accept(signed: Transaction): Payment | undefined {
-    if (!acceptPayment(this.node, signed)) return undefined
+    if (!acceptPayment(this.node, signed, this.#tracker.reserved())) return undefined
     this.stored.transactions.flush()
     this.#miner.restart()
     return this.payment(signed.id)
@@ -267,11 +267,12 @@ export abstract class Participant implements NetworkControls {
   }
 }
 
-/** The page asks twice a second, and the answer changes only with the tip or the mempool. */
-function cachedUntilChange<T>(node: ChainNode, compute: () => T): () => T {
+/** The page asks twice a second, and the answer changes only with the tip, the mempool or an abandoned payment. */
+function cachedUntilChange<T>({ node, wallets }: StoredNode, compute: () => T): () => T {
   let cached: { readonly state: string; readonly value: T } | undefined
   return () => {
-    const state = `${node.tip.id} ${node.machine.mempool.sequence}`
+    const abandoned = wallets.all.map(({ notes }) => notes.abandoned.size)
+    const state = [node.tip.id, node.machine.mempool.sequence, ...abandoned].join()
     if (cached?.state !== state) cached = { state, value: compute() }
     return cached.value
   }

@@ -17,7 +17,6 @@ import { type KeyRecord, WalletKeys } from '../wallet/wallet-keys.ts'
 import { balanceOf } from './balances.ts'
 import { formatCoins } from './coin-amount.ts'
 import { PaymentRefused } from './network-errors.ts'
-import type { Balance } from './network-status.ts'
 
 /** The record that gives a wallet the one script of a descriptor, which also takes its change. */
 export function importOf(text: string): KeyRecord {
@@ -66,7 +65,7 @@ export function draftPayment(
     if (!(error instanceof RpcError)) throw error
     const isShort = error.message === 'Insufficient funds'
     throw new PaymentRefused(
-      isShort ? shortfallText(node, balanceOf(node, changeTo, reserved), satoshis) : error.message,
+      isShort ? shortfallText(node, changeTo, reserved, satoshis) : error.message,
     )
   }
 }
@@ -77,9 +76,14 @@ export function draftPayment(
  * @returns false if one of its coins has been spent or undone since it was drafted
  * @throws PaymentRefused
  */
-export function acceptPayment(node: RegtestNode, payment: Transaction): boolean {
-  if (payment.spends.some((outpoint) => node.spenderOf(outpoint) || !node.coin(outpoint)))
-    return false
+export function acceptPayment(
+  node: RegtestNode,
+  payment: Transaction,
+  reserved: ReadonlySet<Outpoint>,
+): boolean {
+  const isGone = (outpoint: Outpoint) =>
+    reserved.has(outpoint) || node.spenderOf(outpoint) || !node.coin(outpoint)
+  if (payment.spends.some(isGone)) return false
   const refused = node.submit(payment)
   if (refused === undefined) return true
   throw new PaymentRefused(
@@ -102,16 +106,21 @@ function withNonce(draft: Transaction, random: number): Transaction {
 }
 
 function shortfallText(
-  { chain }: RegtestNode,
-  { spendable, immature, incoming }: Balance,
+  node: RegtestNode,
+  payer: Uint8Array,
+  reserved: ReadonlySet<Outpoint>,
   satoshis: number,
 ): string {
+  const { spendable, immature, incoming } = balanceOf(node, payer, reserved)
+  const withheld = balanceOf(node, payer, new Set()).spendable - spendable
   const available = spendable > 0 ? `only ${formatCoins(spendable)}` : 'no'
   return [
     `${available} coins can be spent now${spendable >= satoshis ? ', which leaves too little for the fee' : ''}`,
     immature > 0 &&
-      `${formatCoins(immature)} are rewards that need ${chain.coinbaseMaturity} blocks on top of them`,
+      `${formatCoins(immature)} are rewards that need ${node.chain.coinbaseMaturity} blocks on top of them`,
     incoming > 0 && `${formatCoins(incoming)} are in payments that no block has yet`,
+    withheld > 0 &&
+      `${formatCoins(withheld)} are in payments that wait for room in the mempool, whose change comes back after a block`,
   ]
     .filter(Boolean)
     .join('; ')

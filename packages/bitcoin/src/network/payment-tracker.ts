@@ -8,18 +8,21 @@ import { equalBytes } from '@quorate/core/model'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf } from '../policy/fees.ts'
-import { inheritedConflictsOf, isAbandoned } from '../wallet/conflicts.ts'
 import type { Wallet } from '../wallet/wallet.ts'
+import type { Wallets } from '../wallet/wallets.ts'
+import { formatCoins } from './coin-amount.ts'
 import type { BlockReference, Payment } from './network-status.ts'
 import { partyOf } from './parties.ts'
+import { UndoneCauses } from './undone-causes.ts'
 
-const maxDropped = 1_000
+const maxUndoneOfOthers = 1_000
 const maxUndoneListed = 100
 
 /** Follows anybody's payments through reorgs: it says what became of each, and revives those that can still be mined. */
 export class PaymentTracker {
   readonly #node: RegtestNode
   readonly #wallet: Wallet
+  readonly #wallets: Wallets
   /** The payments that have left the chain or the mempool, the oldest first. Some may have returned since. */
   readonly #dropped = new Map<Identifier, Transaction>()
   readonly #undoneBlocks = new Map<Identifier, BlockEntry>()
@@ -27,11 +30,12 @@ export class PaymentTracker {
   #hasReorganised = true
 
   /** @param wallet the node's own */
-  constructor(wallet: Wallet) {
+  constructor(wallet: Wallet, wallets: Wallets) {
     const { node } = wallet
     const { machine } = node
     this.#node = node
     this.#wallet = wallet
+    this.#wallets = wallets
     for (const id of machine.sideBlocks.keys()) this.#noteUndone(machine.entry(id))
     for (const { transaction } of node.sightings.all) this.#noteDropped(transaction)
     machine.mempool.watch(({ kind, transaction }) => {
@@ -47,23 +51,27 @@ export class PaymentTracker {
 
   get(id: Identifier): Payment | undefined {
     const transaction = this.#node.everSeen(id)
-    return transaction?.isCoinbase === false ? this.#describe(transaction) : undefined
+    return transaction?.isCoinbase === false
+      ? this.#describe(transaction, this.#causes())
+      : undefined
   }
 
   /** Newest first. */
   own(): Payment[] {
+    const causes = this.#causes()
     return [...this.#wallet.arrivals().newestFirst()]
       .filter(({ isCoinbase }) => !isCoinbase)
-      .map((transaction) => this.#describe(transaction))
+      .map((transaction) => this.#describe(transaction, causes))
   }
 
   /** Newest first. */
   undone(): Payment[] {
+    const causes = this.#causes()
     return [...this.#dropped.values()]
-      .filter((transaction) => this.#whyUndone(transaction))
+      .filter((transaction) => causes.of(transaction))
       .slice(-maxUndoneListed)
       .reverse()
-      .map((transaction) => this.#describe(transaction))
+      .map((transaction) => this.#describe(transaction, causes))
   }
 
   /**
@@ -73,8 +81,13 @@ export class PaymentTracker {
   revive(): void {
     const node = this.#node
     if (!this.#hasNewTip) return
-    this.#wallet.resubmit()
+    // A wallet knows which of two conflicting payments has replaced the other, so the wallets go first.
+    for (const wallet of this.#wallets.all) {
+      const causes = this.#causes()
+      wallet.resubmit((payment) => causes.isWaiting(payment))
+    }
     node.resubmit(this.#waiting())
+    this.#prune()
     if (this.#hasReorganised) node.host.step(() => node.machine.offerPool())
     this.#hasNewTip = false
     this.#hasReorganised = false
@@ -86,9 +99,26 @@ export class PaymentTracker {
   }
 
   #waiting(): Transaction[] {
-    return [...this.#dropped.values()].filter(
-      (one) => !this.#node.transaction(one.id) && !this.#whyUndone(one),
-    )
+    const causes = this.#causes()
+    return [...this.#dropped.values()].filter((one) => causes.isWaiting(one))
+  }
+
+  #causes(): UndoneCauses {
+    return new UndoneCauses(this.#node, this.#wallets.all)
+  }
+
+  /** A payment that waits, or that belongs to a wallet, stays for as long as the node's bounded sightings have it. */
+  #prune(): void {
+    const node = this.#node
+    const causes = this.#causes()
+    const { all: wallets } = this.#wallets
+    const undoneOfOthers: Identifier[] = []
+    for (const [id, payment] of this.#dropped) {
+      if (node.transaction(id) || !node.sightings.get(id)) this.#dropped.delete(id)
+      else if (causes.of(payment) && !wallets.some((wallet) => wallet.hasSeen(id)))
+        undoneOfOthers.push(id)
+    }
+    for (const id of undoneOfOthers.slice(0, -maxUndoneOfOthers)) this.#dropped.delete(id)
   }
 
   #noteUndone(entry: BlockEntry): void {
@@ -104,11 +134,9 @@ export class PaymentTracker {
     if (transaction.isCoinbase || this.#node.transaction(transaction.id)) return
     this.#dropped.delete(transaction.id)
     this.#dropped.set(transaction.id, transaction)
-    const [oldest] = this.#dropped.keys()
-    if (this.#dropped.size > maxDropped) this.#dropped.delete(oldest as Identifier)
   }
 
-  #describe(transaction: Transaction): Payment {
+  #describe(transaction: Transaction, causes: UndoneCauses): Payment {
     const node = this.#node
     const { id, outputs } = transaction
     const payer = node.spentBy(transaction)[0]?.lockingScript ?? new Uint8Array()
@@ -122,10 +150,10 @@ export class PaymentTracker {
       payee === payer ? outputs.filter(isToPayee).slice(0, 1) : toOthers.filter(isToPayee)
     const block = node.history.get(id)?.block
     const undoneBlock = this.#undoneBlocks.get(id)
-    const undone = this.#whyUndone(transaction)
+    const undone = causes.of(transaction)
     const [conflict = ''] = node.conflictsOf(transaction)
-    const isPaidAgain =
-      undone && payee !== payer && node.transaction(conflict)?.outputs.some(isToPayee)
+    const paidInstead =
+      payee === payer ? 0 : sumOf(node.transaction(conflict)?.outputs.filter(isToPayee) ?? [])
     return {
       id,
       from: partyOf(node, payer),
@@ -137,19 +165,12 @@ export class PaymentTracker {
       block: block && referenceTo(block),
       undoneBlock: undoneBlock && undoneBlock !== block ? referenceTo(undoneBlock) : undefined,
       ...undone,
-      ...(isPaidAgain && { reason: 'another payment to the same payee has spent the same coins' }),
+      ...(paidInstead > 0 && {
+        paidInstead,
+        reason: `another payment to the same payee has spent the same coins, and pays ${formatCoins(paidInstead)} instead`,
+      }),
+      ...(causes.isWaiting(transaction) && { waitsForMempool: true }),
     }
-  }
-
-  #whyUndone(transaction: Transaction): Pick<Payment, 'reason' | 'conflict'> | undefined {
-    const node = this.#node
-    if (node.transaction(transaction.id)) return undefined
-    const [direct] = node.conflictsOf(transaction)
-    if (direct) return { reason: 'another payment has spent the same coins', conflict: direct }
-    const [conflict] = inheritedConflictsOf(node, transaction)
-    if (conflict) return { reason: 'its coins came from a payment that was undone', conflict }
-    if (!isAbandoned(this.#wallet, transaction)) return undefined
-    return { reason: 'its coins came from the reward of a block that was undone' }
   }
 }
 

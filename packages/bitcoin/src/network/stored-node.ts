@@ -100,7 +100,6 @@ async function load(directory: DataDirectory, clock?: () => number): Promise<Sto
   const log = await keepOnDisk(node, directory)
   node.start()
   transactions.start(true)
-  wallets.start()
   const save: StoredNode['save'] = (changes) =>
     writeNodeSettings(path, Object.assign(settings, changes))
   const close = async () => {

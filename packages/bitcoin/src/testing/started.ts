@@ -40,7 +40,7 @@ export async function startFunded(): Promise<Regtest> {
 
 /** Creates a wallet, and returns a function that calls it over HTTP. */
 export async function newWallet(
-  regtest: Regtest,
+  regtest: Pick<Regtest, 'rpc' | 'url' | 'user' | 'password'>,
   name: string,
   isWatchOnly = false,
   isBlank = false,

@@ -79,7 +79,14 @@ function bump(
     )
   }
   const { machine } = wallet.node
-  const pooled = machine.pool.get(walletTransaction(wallet, identifier(args, 'txid')).id)
+  const { id, spends, creates } = walletTransaction(wallet, identifier(args, 'txid'))
+  const pooled = machine.pool.get(id)
+  const reserved = wallet.reserved()
+  if (spends.some((outpoint) => reserved.has(outpoint)))
+    throw new RpcError(
+      'walletError',
+      'Transaction is not in the mempool: try again after the next block',
+    )
   if (pooled === undefined)
     throw new RpcError(
       'walletError',
@@ -91,7 +98,7 @@ function bump(
       'walletError',
       "Transaction contains inputs that don't belong to this wallet",
     )
-  if (childrenOf(machine, pooled).length > 0)
+  if (childrenOf(machine, pooled).length > 0 || creates.some((outpoint) => reserved.has(outpoint)))
     throw new RpcError('invalidParameter', 'Transaction has descendants in the wallet')
   const { incrementalRelayFeeRate } = machine.mempool.policy
   const oldRate = Math.floor((fee * 1_000) / virtualSize(transaction))

@@ -77,7 +77,10 @@ function isRegtestControl(name: string): boolean {
 /** The methods of a private network's node. `help` does not list regtest's controls, and a call says why it fails. */
 export function methodsWithoutControls(): Methods {
   const run = () => {
-    throw new RpcError('methodNotFound', 'Method not found: it exists only on regtest')
+    throw new RpcError(
+      'methodNotFound',
+      'Method not found: it is off on a private network, where nobody controls the chain',
+    )
   }
   const refusing = Object.entries(methods).map(([name, method]) => [name, { ...method, run }])
   const allowed = Object.entries(sections).map(([title, section]) => [

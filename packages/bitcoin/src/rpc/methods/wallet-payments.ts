@@ -253,6 +253,7 @@ function ownInputs(
       'invalidParameter',
       'Cannot combine minconf or maxconf with specific inputs.',
     )
+  const reserved = wallet.reserved()
   for (const outpoint of draft.spends) {
     const output = wallet.node.output(outpoint)
     if (output === undefined || !wallet.keys.ofScript(output.lockingScript))
@@ -260,7 +261,7 @@ function ownInputs(
         'invalidParameter',
         `Input not found. UTXO (${outpoint}) is not part of wallet.`,
       )
-    if (wallet.node.spenderOf(outpoint) !== undefined)
+    if (wallet.node.spenderOf(outpoint) !== undefined || reserved.has(outpoint))
       throw new RpcError(
         'invalidParameter',
         `Input not available. UTXO (${outpoint}) was already spent.`,
