@@ -51,7 +51,7 @@ test('a payment vanishes after a partition, which a joiner does not bridge', asy
   expect(await stateOf(second.txid, 'alice')).toBeUndefined()
   expect(await teacher.output('status')).toMatch(/^The chain has forked after height \d+:/)
 
-  await teacher.output('chaos --heal')
+  expect(await teacher.output('chaos --heal')).toContain('is healed')
   const states = async () => [
     await stateOf(first.txid, 'alice'),
     await stateOf(second.txid, 'dave'),
@@ -72,7 +72,7 @@ test.for([
   ['get alice --final', '--final does not apply'],
   ['put a b', 'has a Bitcoin network'],
   ['backup a --from quorate-data', 'has a Bitcoin network'],
-  ['chaos --partition alice|bob', 'node 2 is on no side'],
+  ['chaos --partition alice|bob', 'carol is on no side'],
   ['chaos --heal --data quorate-data/bob', 'only one node'],
   ['up raft', 'has the data of a Bitcoin network'],
   ['up --param targetSpacingSeconds=2', 'fixes targetSpacingSeconds=1'],
@@ -131,7 +131,7 @@ test('kill -9 loses no key and no acknowledged payment, and a forged copy of the
   const forged = signed.replace(/(?<=00e1f50500000000160014).{40}/, '11'.repeat(20))
   expect((await rpc(dave, 'sendrawtransaction', forged)).error?.message).toMatch(/script-verify/)
 
-  await teacher.output('chaos --heal')
+  expect(await teacher.output('chaos --heal')).toContain('is healed')
   await expect.poll(() => stateOf(id, 'dave'), eventually).toBe('confirmed')
 })
 

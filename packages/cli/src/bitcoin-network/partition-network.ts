@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NodeUnavailable } from '@quorate/bitcoin/network/network-errors'
-import { writeSide } from '@quorate/bitcoin/network/partition-side'
+import { readSide, writeSide } from '@quorate/bitcoin/network/partition-side'
 import { shellWord } from '@quorate/core/experiments'
 import { UsageError } from '@quorate/engines/usage-error'
 import { readInitialNodes } from '../bitcoin/initial-nodes-file.ts'
@@ -34,6 +34,7 @@ export function partitionNetwork(
     refusePartOfFolder(network)
     const sides = flags.partition === undefined ? [] : sidesOf(network, flags.partition)
     if (!(await statusesOf(nodes)).some(Boolean)) throw noAnswer(network, nodes)
+    const wasPartitioned = nodes.some(({ directory }) => readSide(directory))
     await withStartErrors(folder, () => enforce(nodes, sides))
     const described = sides.map(({ members, token }) => ({
       nodes: members.map((node) => nodes.indexOf(node)),
@@ -50,7 +51,9 @@ export function partitionNetwork(
       'To reach one side, give submit or get one of its nodes with --node.',
       `Heal the partition: ${commandFor(folder, 'chaos', '--heal')}`,
     ]
-    const healedText = `No partition separates the nodes in ${folder}.`
+    const healedText = wasPartitioned
+      ? 'The partition is healed. The nodes will follow the branch with the most work.'
+      : `No partition separates the nodes in ${folder}.`
     print(flags, { sides: described }, sides.length > 0 ? lines.join('\n') : healedText)
     return true
   })
@@ -70,7 +73,9 @@ function sidesOf(network: LocalNetwork, text: string): Side[] {
   const { nodes } = network
   const initial = nodes.filter(({ isInitial }) => isInitial)
   const numberOf = (word: string) => String(nodes.indexOf(nodeByNumberOrName(network, word)))
-  const sides = sidesIn(text, nodes.length, initial.length, numberOf)
+  const sides = sidesIn(text, nodes.length, initial.length, numberOf, (node) =>
+    namesOf(nodes.slice(node, node + 1)),
+  )
   const open =
     sides[wordsOfSides(text).findIndex((words) => words.includes('rest'))] ??
     sides.reduce((largest, side) => (side.length >= largest.length ? side : largest))

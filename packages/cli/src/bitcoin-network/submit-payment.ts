@@ -14,7 +14,7 @@ import { printNotice } from '../process/terminal-job.ts'
 import { addressOf, nodeByNumberOrName, payerNamed, unknownName } from './node-names.ts'
 import { ifAvailable, noAnswer, pollMs, statusesOf } from './node-requests.ts'
 
-interface PaymentReceipt extends TransactionReceipt {
+export interface PaymentReceipt extends TransactionReceipt {
   readonly txid: string
   readonly confirmations: number
 }

@@ -6,6 +6,9 @@ import { resultText } from './result-text.ts'
 import { CallFailed, RpcClient } from './rpc-client.ts'
 import type { Settings } from './settings.ts'
 
+/** Bitcoin Core's RPC_WALLET_NOT_SPECIFIED. */
+const walletNotSpecified = -19
+
 export const connectionFlags = [
   'regtest',
   'chain',
@@ -63,7 +66,11 @@ export async function runBitcoinCli(settings: Settings, given: readonly string[]
     return 0
   } catch (error) {
     if (error instanceof ErrorResponse) {
-      process.stderr.write(`error code: ${error.code}\nerror message:\n${error.message}\n`)
+      const hint =
+        error.code === walletNotSpecified
+          ? ' With bitcoin-cli, write -rpcwallet=NAME before the command.'
+          : ''
+      process.stderr.write(`error code: ${error.code}\nerror message:\n${error.message}${hint}\n`)
       return Math.abs(error.code) % 256
     }
     if (!(error instanceof CallFailed)) throw error

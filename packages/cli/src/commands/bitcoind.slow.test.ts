@@ -41,6 +41,7 @@ test('bitcoin-cli drives the node, with the output and exit codes of Bitcoin Cor
     /Blocks: 101\n.*Wallet: 7\n.*Balance: 50.00000000\n/s,
   )
   await cli('createwallet', '')
+  expect((await cli('getbalance')).stderr).toContain('write -rpcwallet=NAME')
   expect((await cli('-getinfo')).stdout).toContain('Balances\n50.00000000 7\n 0.00000000 ""\n')
   await cli('stop')
   expect(await node.result).toMatchObject({

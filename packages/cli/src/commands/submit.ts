@@ -3,11 +3,12 @@ import {
   type TransactionReceipt,
   TransactionRefusedError,
 } from '@quorate/cluster'
-import { formatInteger } from '@quorate/core/experiments'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import type { Awaited } from '@quorate/core/model'
 import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import { type Command, Option } from 'commander'
 import { networkOf, withNetworkErrors } from '../bitcoin-network/chosen-network.ts'
+import type { PaymentReceipt } from '../bitcoin-network/submit-payment.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, withProgress } from '../process/terminal-job.ts'
 import {
@@ -24,7 +25,8 @@ interface SubmitFlags extends ConnectionFlags {
 }
 
 type Block = TransactionReceipt['block']
-type Send = (options: SubmitOptions) => Promise<TransactionReceipt>
+type Receipt = TransactionReceipt | PaymentReceipt
+type Send = (options: SubmitOptions) => Promise<Receipt>
 
 const usage = 'quorate submit TRANSACTION'
 const progressIntervalMs = 250
@@ -100,10 +102,7 @@ async function printOutcome(send: Send, flags: SubmitFlags): Promise<boolean> {
   }
 }
 
-function submit(
-  send: Send,
-  { await: awaits, timeout: timeoutMs }: SubmitFlags,
-): Promise<TransactionReceipt> {
+function submit(send: Send, { await: awaits, timeout: timeoutMs }: SubmitFlags): Promise<Receipt> {
   return withProgress(async (terminalJob) => {
     const job = withLoggedProgress(terminalJob, printNotice)
     let line = 'waiting for a node to answer'
@@ -124,14 +123,17 @@ function submit(
   })
 }
 
-function textOf({ block, isFinal, undoneBlock, isRepeat }: TransactionReceipt): string {
+function textOf(receipt: Receipt): string {
+  const { block, isFinal, undoneBlock, isRepeat } = receipt
   const repeat =
     "This transaction was submitted before, and counts only once. To make another one like it, end it with a new nonce, such as ' #2'."
   return [
     ...(isRepeat ? [repeat] : []),
     ...(undoneBlock ? [undoneText(undoneBlock)] : []),
     `Included ${undoneBlock ? 'again ' : ''}at height ${formatInteger(block.height)}, in block ${oneLine(block.id)}.`,
-    `The block is ${isFinal ? 'final' : 'not final, so a reorg may still undo it'}.`,
+    'txid' in receipt
+      ? `Payment ${receipt.txid} has ${pluralize(receipt.confirmations, 'confirmation')}. A branch with more work can still undo it.`
+      : `The block is ${isFinal ? 'final' : 'not final, so a reorg may still undo it'}.`,
   ].join('\n')
 }
 

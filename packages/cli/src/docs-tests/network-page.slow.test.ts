@@ -14,6 +14,6 @@ done
     .replaceAll('quorate submit', 'quorate submit --timeout 5min')
     .replace('npx quorate down', (down) => untilUndone + down)
   expect((await runInShell(script)).join('\n')).toMatch(
-    /no value.*Included.*\nbob\t\d.*has forked.*Undone payments:\n {2}alice pays (bob|carol) 40.*has stopped/s,
+    /no value.*Included.*Payment [\da-f]{64} has \d+ confirmation.*\nbob\t\d.*has forked.*Undone payments:\n {2}alice pays (bob|carol) 40.*has stopped/s,
   )
 })

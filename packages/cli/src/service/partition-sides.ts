@@ -16,6 +16,7 @@ export function sidesIn(
   nodeCount: number,
   requiredCount = nodeCount,
   numberOf = (word: string) => word,
+  nameOf = (node: number) => `node ${node}`,
 ): Sides {
   const refusal = (problem: string) => new UsageError(`--partition is '${text}': ${problem}`)
   const nodes = Array.from({ length: nodeCount }, (_, node) => node)
@@ -30,8 +31,9 @@ export function sidesIn(
   const repeated = typed.flat()[words.findIndex((word, index) => words.indexOf(word) < index)]
   if (repeated !== undefined) throw refusal(`it names ${repeated} twice: put each node on one side`)
   const rest = nodes.filter((node) => !words.includes(String(node)))
-  if (rest.some((node) => node < requiredCount) && !words.includes('rest'))
-    throw refusal(`node ${rest[0]} is on no side: put each node on one side`)
+  const missing = rest.find((node) => node < requiredCount)
+  if (missing !== undefined && !words.includes('rest'))
+    throw refusal(`${nameOf(missing)} is on no side: put each node on one side`)
   if (rest.length === 0 && words.includes('rest'))
     throw refusal('no node is left for rest: leave it out')
   return groups.map((side) => side.flatMap((word) => (word === 'rest' ? rest : Number(word))))
