@@ -3,10 +3,10 @@ import { expect, test } from 'vitest'
 import {
   agreed,
   joinNetwork,
+  loseTo,
   mineBlocks,
   startNetwork,
   startNode,
-  type TestNode,
 } from './testing/private-network.ts'
 import { coin, eventually, newWallet, someone } from './testing/started.ts'
 
@@ -26,13 +26,6 @@ async function afterReorg(count: number) {
   }
   await loseTo(alice, bob)
   return { bob, shop, ids }
-}
-
-async function loseTo(winner: TestNode, loser: TestNode): Promise<void> {
-  mineBlocks(loser, 1)
-  while (winner.node.tip.chainWork <= loser.node.tip.chainWork) mineBlocks(winner, 1)
-  loser.setOnline(true)
-  await agreed(winner, loser)
 }
 
 test('neither bumpfee nor sendall takes the coins of a waiting payment', async () => {
@@ -58,10 +51,27 @@ test('a payment that its wallet has abandoned frees its coins, and is not sent a
   expect(bob.status().undonePayments).toMatchObject([abandoned, abandoned])
   mineBlocks(bob, 1)
   await eventually(() => [...bob.node.machine.pool.keys()]).toEqual([ids[25]])
+  await bob.rpc('unloadwallet', '')
+  await bob.rpc('loadwallet', '')
   expect(await shop('getbalance')).toBeCloseTo(45 - 26)
   await bob.stop()
   const restarted = await startNode({ directory: bob.directory })
   expect([...restarted.node.machine.pool.keys()]).toEqual([ids[25]])
+})
+
+test('what depends on an abandoned payment stays abandoned if that payment is mined after all', async () => {
+  const { bob, shop, ids } = await afterReorg(27)
+  await shop('abandontransaction', ids[25])
+  mineBlocks(bob, 1)
+  expect(bob.node.submit(bob.node.everSeen(ids[25]!)!)).toBeUndefined()
+  mineBlocks(bob, 1)
+  expect(bob.payment(ids[26]!)?.reason).toContain('has abandoned')
+})
+
+test('the change of a second wallet is not taken for a payee', async () => {
+  const { bob, shop } = await afterReorg(0)
+  const { txid } = await shop('send', { [someone]: 10 }, null, null, null, { change_position: 0 })
+  expect(bob.payment(txid)).toMatchObject({ amount: 10 * coin, amountToOthers: 0 })
 })
 
 test('more than a thousand waiting payments keep their coins', async () => {

@@ -84,6 +84,7 @@ test('says that the payee of a bumped payment is still paid, and finds short has
   expect(await read(`/search?q=${id.slice(0, 12)}`)).toContain('The payment was undone.')
   const { tip } = alice.node
   expect(await read(`/search?q=${tip.id.slice(-12)}`)).toContain(`<title>Block ${tip.height}`)
+  expect(await read(`/search?q=${alice.genesis.slice(-12)}`)).toContain('<title>Block 0')
   expect(await read('/search?q=0123456789ab')).toContain('Search for all 64 digits.')
 })
 

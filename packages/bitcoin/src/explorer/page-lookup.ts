@@ -54,12 +54,13 @@ export function pageAt(
 }
 
 /** Pages show the start of a hash, and `quorate status` its end. @returns the text itself unless exactly one hash matches */
-function fullHashOf({ machine, sightings }: RegtestNode, text: string): string {
+function fullHashOf({ chain, machine, sightings }: RegtestNode, text: string): string {
   if (!shortHash.test(text)) return text
   const matches = ({ id }: { readonly id: string }) => id.startsWith(text) || id.endsWith(text)
+  const blocks = [chain.genesis, ...machine.blocks]
   const found = [
-    ...machine.blocks.filter(matches),
-    ...machine.blocks.flatMap(({ transactions }) => transactions.filter(matches)),
+    ...blocks.filter(matches),
+    ...blocks.flatMap(({ transactions }) => transactions.filter(matches)),
     ...sightings.all.map(({ transaction }) => transaction).filter(matches),
   ]
   const [hash = text, another] = new Set(found.map(({ id }) => id))

@@ -64,7 +64,7 @@ export abstract class Participant implements NetworkControls {
     this.#log = log
     this.#miner = new NodeMiner(stored, log)
     this.#tracker = new PaymentTracker(wallet, stored.wallets)
-    stored.wallets.reserved = () => this.#tracker.reserved()
+    stored.wallets.tracker = this.#tracker
     this.#ownBalance = cachedUntilChange(stored, () =>
       balanceOf(node, key.scriptPubKey, this.#tracker.reserved()),
     )

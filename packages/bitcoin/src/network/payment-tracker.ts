@@ -81,11 +81,6 @@ export class PaymentTracker {
   revive(): void {
     const node = this.#node
     if (!this.#hasNewTip) return
-    // A wallet knows which of two conflicting payments has replaced the other, so the wallets go first.
-    for (const wallet of this.#wallets.all) {
-      const causes = this.#causes()
-      wallet.resubmit((payment) => causes.isWaiting(payment))
-    }
     node.resubmit(this.#waiting())
     this.#prune()
     if (this.#hasReorganised) node.host.step(() => node.machine.offerPool())
@@ -104,7 +99,7 @@ export class PaymentTracker {
   }
 
   #causes(): UndoneCauses {
-    return new UndoneCauses(this.#node, this.#wallets.all)
+    return new UndoneCauses(this.#node, this.#wallets.all, [...this.#dropped.values()])
   }
 
   /** A payment that waits, or that belongs to a wallet, stays for as long as the node's bounded sightings have it. */
@@ -140,7 +135,11 @@ export class PaymentTracker {
     const node = this.#node
     const { id, outputs } = transaction
     const payer = node.spentBy(transaction)[0]?.lockingScript ?? new Uint8Array()
-    const toOthers = outputs.filter(({ lockingScript }) => !equalBytes(lockingScript, payer))
+    const payerKeys = this.#wallets.all.find(({ keys }) => keys.ofScript(payer))?.keys
+    const toOthers = outputs.filter(
+      ({ lockingScript }) =>
+        !equalBytes(lockingScript, payer) && !payerKeys?.ofScript(lockingScript)?.isChange,
+    )
     // Of a payment to many, this node's owner must see only the part that is theirs.
     const toOwner = toOthers.find(({ lockingScript }) => this.#wallet.keys.ofScript(lockingScript))
     const payee = (toOwner ?? toOthers.find(({ value }) => value > 0))?.lockingScript ?? payer
@@ -151,9 +150,11 @@ export class PaymentTracker {
     const block = node.history.get(id)?.block
     const undoneBlock = this.#undoneBlocks.get(id)
     const undone = causes.of(transaction)
-    const [conflict = ''] = node.conflictsOf(transaction)
+    const conflict = causes.directConflictOf(transaction)
     const paidInstead =
-      payee === payer ? 0 : sumOf(node.transaction(conflict)?.outputs.filter(isToPayee) ?? [])
+      conflict && payee !== payer && !causes.of(conflict)
+        ? sumOf(conflict.outputs.filter(isToPayee))
+        : 0
     return {
       id,
       from: partyOf(node, payer),

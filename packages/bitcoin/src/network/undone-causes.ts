@@ -1,9 +1,14 @@
-import type { Identifier, Transaction } from '@quorate/core/bitcoin-rules'
+import type { Identifier, Outpoint, Transaction } from '@quorate/core/bitcoin-rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import type { Payment } from './network-status.ts'
 
 type Cause = Pick<Payment, 'reason' | 'conflict'>
+
+const abandoned: Cause = {
+  reason:
+    'a wallet has abandoned it or a payment that it depends on, although another node may still mine it',
+}
 
 /**
  * Says why payments are undone, at one moment. A payment depends on all its ancestors, and a reorg can drop a chain of
@@ -13,10 +18,14 @@ export class UndoneCauses {
   readonly #node: RegtestNode
   readonly #wallets: readonly Wallet[]
   readonly #known = new Map<Identifier, Cause | undefined>()
+  /** The dropped payments that have replaced others, by the txids of those others. */
+  readonly #replacements = new Map<Identifier, Transaction>()
 
-  constructor(node: RegtestNode, wallets: readonly Wallet[]) {
+  /** @param dropped the payments that have left the chain or the mempool, in that order */
+  constructor(node: RegtestNode, wallets: readonly Wallet[], dropped: readonly Transaction[]) {
     this.#node = node
     this.#wallets = wallets
+    this.#findReplacements(dropped)
   }
 
   /** Whether a payment is in neither the chain nor the mempool, although it can still be mined. */
@@ -37,6 +46,28 @@ export class UndoneCauses {
     return this.#known.get(payment.id)
   }
 
+  /** The payment that has taken this payment's coins. */
+  directConflictOf(payment: Transaction): Transaction | undefined {
+    const [id] = this.#node.conflictsOf(payment)
+    return id ? this.#node.transaction(id) : this.#replacements.get(payment.id)
+  }
+
+  /**
+   * Of two dropped payments that conflict, the one that counted last keeps the coins, since later payments build on it.
+   * That holds even if it is abandoned, or else abandoning a fee bump would send the original.
+   */
+  #findReplacements(dropped: readonly Transaction[]): void {
+    const valid = dropped.filter((one) => this.isWaiting(one) || this.of(one) === abandoned)
+    const spenders = new Map<Outpoint, Transaction>()
+    for (const payment of valid.reverse()) {
+      const later = payment.spends.map((outpoint) => spenders.get(outpoint)).find(Boolean)
+      if (later) this.#replacements.set(payment.id, later)
+      else for (const outpoint of payment.spends) spenders.set(outpoint, payment)
+    }
+    // The answers so far did not consider these replacements.
+    if (this.#replacements.size > 0) this.#known.clear()
+  }
+
   #droppedParentsOf({ inputs }: Transaction): Transaction[] {
     const node = this.#node
     return inputs.flatMap(({ previousId }) =>
@@ -47,17 +78,13 @@ export class UndoneCauses {
   #causeOf(transaction: Transaction, parents: readonly Transaction[]): Cause | undefined {
     if (transaction.isCoinbase)
       return { reason: 'its coins came from the reward of a block that was undone' }
-    const [direct] = this.#node.conflictsOf(transaction)
+    const direct = this.directConflictOf(transaction)?.id
     if (direct) return { reason: 'another payment has spent the same coins', conflict: direct }
     const inherited = parents.flatMap(({ id }) => this.#known.get(id) ?? [])
     const conflict = inherited.find((cause) => cause.conflict)?.conflict
     if (conflict) return { reason: 'its coins came from a payment that was undone', conflict }
-    if (!this.#wallets.some((wallet) => hasAbandonedAsPayer(wallet, transaction)))
-      return inherited[0]
-    return {
-      reason:
-        'a wallet has abandoned it or a payment that it depends on, although another node may still mine it',
-    }
+    const isAbandoned = this.#wallets.some((wallet) => hasAbandonedAsPayer(wallet, transaction))
+    return isAbandoned ? abandoned : inherited[0]
   }
 }
 

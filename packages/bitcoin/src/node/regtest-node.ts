@@ -118,7 +118,7 @@ export class RegtestNode {
       random: this.random,
       output: (event) => this.#follow(event),
       pooled: (transaction) => {
-        this.#recordFirstSeen(transaction)
+        this.#recordSighting(transaction)
         this.#emit({ kind: 'transaction', transaction })
       },
     })
@@ -402,7 +402,7 @@ export class RegtestNode {
     const disconnected: BlockEntry[] = []
     while (!tip.descendsFrom(this.#active.at(-1) as BlockEntry)) {
       const last = this.#active.pop() as BlockEntry
-      for (const transaction of this.history.disconnect()) this.#recordFirstSeen(transaction)
+      for (const transaction of this.history.disconnect()) this.#recordSighting(transaction)
       disconnected.push(last)
     }
     const connected: BlockEntry[] = []
@@ -425,7 +425,7 @@ export class RegtestNode {
     return this.tip.header.time >= this.clock.seconds - this.#maxTipAgeSeconds
   }
 
-  #recordFirstSeen(transaction: Transaction): void {
+  #recordSighting(transaction: Transaction): void {
     this.sightings.note({ transaction, timeSeconds: this.clock.seconds, height: this.tip.height })
   }
 

@@ -12,7 +12,7 @@ const maxBytes = 50_000_000
 
 /**
  * Transactions that were once in the mempool or in a disconnected block, so that the node can report
- * what happened to them. The oldest are evicted first.
+ * what happened to them. They are ordered by their latest sightings, and the oldest are evicted first.
  */
 export class Sightings {
   readonly #byId = new Map<Identifier, Sighting>()
@@ -31,8 +31,10 @@ export class Sightings {
   }
 
   note(sighting: Sighting): void {
-    if (this.#byId.has(sighting.transaction.id)) return
-    this.#byId.set(sighting.transaction.id, sighting)
+    const first = this.#byId.get(sighting.transaction.id)
+    this.#byId.delete(sighting.transaction.id)
+    this.#byId.set(sighting.transaction.id, first ?? sighting)
+    if (first) return
     this.#bytes += transactionSize(sighting.transaction)
     for (const [id, { transaction }] of this.#byId) {
       if (this.#bytes <= maxBytes) return

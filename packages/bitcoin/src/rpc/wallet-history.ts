@@ -131,11 +131,15 @@ export class WalletHistory {
  * Marks a transaction that has left the mempool, and its descendants, as abandoned.
  * @throws RpcError if it is in the mempool or the chain, or conflicts with a confirmed transaction
  */
-export function abandon({ node, notes }: Wallet, transaction: Transaction): void {
+export function abandon(wallet: Wallet, transaction: Transaction): void {
+  const { node, notes } = wallet
   const isConflicted = inheritedConflictsOf(node, transaction).some((id) => node.history.get(id))
   if (node.transaction(transaction.id) !== undefined || isConflicted)
     throw new RpcError('invalidAddressOrKey', 'Transaction not eligible for abandonment')
-  notes.record({ kind: 'abandoned', id: transaction.id, isAbandoned: true })
+  const ids = new Set([transaction.id])
+  for (const { id, inputs } of wallet.arrivals().dropped())
+    if (inputs.some(({ previousId }) => ids.has(previousId))) ids.add(id)
+  for (const id of ids) notes.record({ kind: 'abandoned', id, isAbandoned: true })
 }
 
 /** BIP125: an unconfirmed transaction inherits the signal of its ancestors in the mempool. */

@@ -66,3 +66,11 @@ export function mineBlocks({ node }: NetworkNode, count: number): void {
 export async function agreed(...nodes: NetworkNode[]): Promise<void> {
   await eventually(() => new Set(nodes.map(({ node }) => node.tip.id)).size).toBe(1)
 }
+
+/** The loser, which is offline, mines one more block, and then goes online and follows the winner's branch. */
+export async function loseTo(winner: TestNode, loser: TestNode): Promise<void> {
+  mineBlocks(loser, 1)
+  while (winner.node.tip.chainWork <= loser.node.tip.chainWork) mineBlocks(winner, 1)
+  loser.setOnline(true)
+  await agreed(winner, loser)
+}

@@ -72,14 +72,10 @@ export class Wallet {
     return true
   }
 
-  /**
-   * Offers the mempool the transactions that have left it.
-   * @param isPending by default, those that were neither abandoned nor replaced
-   */
-  resubmit(
-    isPending = (transaction: Transaction) =>
-      !isAbandoned(this, transaction) && inheritedConflictsOf(this.node, transaction).length === 0,
-  ): void {
+  /** Offers the mempool the transactions that have left it, unless they were abandoned or replaced. */
+  resubmit(): void {
+    const isPending = (transaction: Transaction) =>
+      !isAbandoned(this, transaction) && inheritedConflictsOf(this.node, transaction).length === 0
     // Of two payments that conflict with each other, the later one has replaced the earlier.
     const spent = new Set<Outpoint>()
     const pending = this.arrivals()

@@ -11,8 +11,8 @@ import { defaultWalletSettings, type WalletSettings } from './wallet-settings.ts
 /** The wallets of a node, by name. Their keys follow from the node's seed and that name. */
 export class Wallets {
   readonly loaded = new Set<Wallet>()
-  /** The reserved coins of all wallets. Regtest has none. */
-  reserved: Wallet['reserved'] = () => new Set()
+  /** On a private network, it resubmits the payments of all wallets, and reserves their coins. Regtest has none. */
+  tracker: Pick<Wallet, 'reserved'> | undefined
   readonly #node: RegtestNode
   readonly #log: WalletLog | undefined
   readonly #settings: WalletSettings
@@ -52,6 +52,11 @@ export class Wallets {
   /** Loaded or not. */
   named(name: string): Wallet | undefined {
     return this.#known.get(name)
+  }
+
+  load(wallet: Wallet): void {
+    this.loaded.add(wallet)
+    if (!this.tracker) wallet.resubmit()
   }
 
   create(name: string, sort: WalletKind): Wallet {
@@ -114,7 +119,7 @@ export class Wallets {
       this.#settings,
       new Arrivals(this.#node, ids, (id) => keep({ kind: 'arrived', id })),
     )
-    wallet.reserved = () => this.reserved()
+    wallet.reserved = () => this.tracker?.reserved() ?? new Set()
     this.#known.set(name, wallet)
     return wallet
   }

@@ -54,8 +54,7 @@ export const walletsMethods: Methods = {
       }
       if (wallets.loaded.has(wallet))
         throw new RpcError('walletAlreadyLoaded', `Wallet "${name}" is already loaded.`)
-      wallets.loaded.add(wallet)
-      wallet.resubmit()
+      wallets.load(wallet)
       recordStartup(wallet, args)
       return { name }
     },
