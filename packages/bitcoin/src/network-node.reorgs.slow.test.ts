@@ -1,6 +1,6 @@
-/** Random payments, fee bumps, reorgs and restarts, compared with a list of the payments that should count. */
-import type { Transaction } from '@quorate/core/bitcoin-rules'
-import { Random } from '@quorate/core/model'
+/** Which of several versions of a payment a node sends again after a reorg. */
+import { decodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
+import { fromHex, Random } from '@quorate/core/model'
 import { expect, test } from 'vitest'
 import {
   agreed,
@@ -62,3 +62,45 @@ test.for([1, 2, 3])(
     expect(await payer.rpc('getbalance')).toBeCloseTo(45 - expected.length / 10)
   },
 )
+
+/** Mines another version of a payment, which no mempool takes. @returns its txid */
+async function mineWithDust(payer: TestNode, id: string): Promise<string> {
+  const { vin } = await payer.rpc<{ vin: object[] }>('getrawtransaction', id, true)
+  const outputs = [{ [someone]: 49 }, { [payer.address]: '0.00000001' }]
+  const draft = await payer.rpc('createrawtransaction', vin, outputs)
+  const { hex } = await payer.rpc<Answer>('signrawtransactionwithwallet', draft)
+  const version = decodeTransaction(fromHex(hex))
+  mine(payer, [version])
+  return version.id
+}
+
+test.for(['a fee bump', 'a version with dust'])(
+  'abandoning %s also abandons the original',
+  async (kind) => {
+    const [alice, bob] = await startNetwork({ names: ['alice', 'bob'] })
+    bob.setOnline(false)
+    for (let i = 0; i < 25; i += 1) bob.pay(someone, coin)
+    mineBlocks(bob, 1)
+    const { id } = bob.pay(someone, 60 * coin)
+    const txid =
+      kind === 'a fee bump'
+        ? (await bob.rpc<Answer>('bumpfee', id)).txid
+        : await mineWithDust(bob, id)
+    await loseTo(alice, bob)
+    await eventually(() => bob.payment(id)?.state).toBe(
+      kind === 'a fee bump' ? 'undone' : 'pending',
+    )
+    await bob.rpc('abandontransaction', txid)
+    expect(await bob.rpc('gettransaction', id)).toMatchObject({ details: [{ abandoned: true }] })
+  },
+)
+
+test('a version that only a block would take does not keep the original out of the mempool', async () => {
+  const [alice, bob] = await startNetwork({ names: ['alice', 'bob'] })
+  bob.setOnline(false)
+  const { id } = bob.pay(someone, coin)
+  await mineWithDust(bob, id)
+  expect(bob.payment(id)?.state).toBe('undone')
+  await loseTo(alice, bob)
+  await eventually(() => [...bob.node.machine.pool.keys()]).toEqual([id])
+})

@@ -72,6 +72,9 @@ test('the change of a second wallet is not taken for a payee', async () => {
   const { bob, shop } = await afterReorg(0)
   const { txid } = await shop('send', { [someone]: 10 }, null, null, null, { change_position: 0 })
   expect(bob.payment(txid)).toMatchObject({ amount: 10 * coin, amountToOthers: 0 })
+  const address = await shop('getrawchangeaddress')
+  const sweep = await shop('sendall', [address])
+  expect(bob.payment(sweep.txid)?.to.address).toBe(address)
 })
 
 test('more than a thousand waiting payments keep their coins', async () => {

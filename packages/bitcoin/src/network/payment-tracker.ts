@@ -5,7 +5,7 @@ import type {
   TransactionOutput,
 } from '@quorate/core/bitcoin-rules'
 import { equalBytes } from '@quorate/core/model'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { BlockEntry, MempoolRejection } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf } from '../policy/fees.ts'
 import type { Wallet } from '../wallet/wallet.ts'
@@ -17,6 +17,13 @@ import { UndoneCauses } from './undone-causes.ts'
 
 const maxUndoneOfOthers = 1_000
 const maxUndoneListed = 100
+/** Bitcoin Core's reject reasons that depend on what else is in the mempool. */
+const lackOfRoom = [
+  'too-long-mempool-chain',
+  'TRUC-violation',
+  'mempool full',
+  'mempool min fee not met',
+]
 
 /** Follows anybody's payments through reorgs: it says what became of each, and revives those that can still be mined. */
 export class PaymentTracker {
@@ -26,6 +33,8 @@ export class PaymentTracker {
   /** The payments that have left the chain or the mempool, the oldest first. Some may have returned since. */
   readonly #dropped = new Map<Identifier, Transaction>()
   readonly #undoneBlocks = new Map<Identifier, BlockEntry>()
+  /** Payments that were valid in a block, but that the mempool will never take. They must not block other versions. */
+  readonly #unrelayable = new Set<Transaction>()
   #hasNewTip = true
   #hasReorganised = true
 
@@ -81,7 +90,7 @@ export class PaymentTracker {
   revive(): void {
     const node = this.#node
     if (!this.#hasNewTip) return
-    node.resubmit(this.#waiting())
+    this.#resubmit()
     this.#prune()
     if (this.#hasReorganised) node.host.step(() => node.machine.offerPool())
     this.#hasNewTip = false
@@ -93,13 +102,30 @@ export class PaymentTracker {
     return new Set(this.#waiting().flatMap(({ spends }) => spends))
   }
 
+  /** The txids of the earlier versions of these payments, such as the original of a fee bump. */
+  replacedBy(ids: ReadonlySet<Identifier>): Identifier[] {
+    // Unlike elsewhere, a version that the mempool refuses also counts as a replacement.
+    const causes = new UndoneCauses(this.#node, this.#wallets.all, [...this.#dropped.values()])
+    return [...causes.replacements].filter(([, { id }]) => ids.has(id)).map(([id]) => id)
+  }
+
+  #resubmit(): void {
+    const node = this.#node
+    this.#unrelayable.clear()
+    node.resubmit(this.#waiting())
+    for (const replacement of this.#causes().replacements.values())
+      if (node.tryOut([replacement]).some(isLastingRefusal)) this.#unrelayable.add(replacement)
+    if (this.#unrelayable.size > 0) node.resubmit(this.#waiting())
+  }
+
   #waiting(): Transaction[] {
     const causes = this.#causes()
     return [...this.#dropped.values()].filter((one) => causes.isWaiting(one))
   }
 
   #causes(): UndoneCauses {
-    return new UndoneCauses(this.#node, this.#wallets.all, [...this.#dropped.values()])
+    const dropped = [...this.#dropped.values()].filter((one) => !this.#unrelayable.has(one))
+    return new UndoneCauses(this.#node, this.#wallets.all, dropped)
   }
 
   /** A payment that waits, or that belongs to a wallet, stays for as long as the node's bounded sightings have it. */
@@ -131,15 +157,19 @@ export class PaymentTracker {
     this.#dropped.set(transaction.id, transaction)
   }
 
+  /** A transfer to the wallet's own change address has no other payee, so that output stays. */
+  #withoutChange(outputs: readonly TransactionOutput[], payer: Uint8Array): TransactionOutput[] {
+    const keys = this.#wallets.all.find((wallet) => wallet.keys.ofScript(payer))?.keys
+    const elsewhere = outputs.filter(({ lockingScript }) => !equalBytes(lockingScript, payer))
+    const paid = elsewhere.filter(({ lockingScript }) => !keys?.ofScript(lockingScript)?.isChange)
+    return paid.length > 0 ? paid : elsewhere
+  }
+
   #describe(transaction: Transaction, causes: UndoneCauses): Payment {
     const node = this.#node
     const { id, outputs } = transaction
     const payer = node.spentBy(transaction)[0]?.lockingScript ?? new Uint8Array()
-    const payerKeys = this.#wallets.all.find(({ keys }) => keys.ofScript(payer))?.keys
-    const toOthers = outputs.filter(
-      ({ lockingScript }) =>
-        !equalBytes(lockingScript, payer) && !payerKeys?.ofScript(lockingScript)?.isChange,
-    )
+    const toOthers = this.#withoutChange(outputs, payer)
     // Of a payment to many, this node's owner must see only the part that is theirs.
     const toOwner = toOthers.find(({ lockingScript }) => this.#wallet.keys.ofScript(lockingScript))
     const payee = (toOwner ?? toOthers.find(({ value }) => value > 0))?.lockingScript ?? payer
@@ -173,6 +203,11 @@ export class PaymentTracker {
       ...(causes.isWaiting(transaction) && { waitsForMempool: true }),
     }
   }
+}
+
+/** A later block can supply an input, pass a lock time or make room, but it cannot make a payment standard. */
+function isLastingRefusal(result: MempoolRejection | number): boolean {
+  return typeof result !== 'number' && result.kind === 'policy' && !lackOfRoom.includes(result.core)
 }
 
 export function referenceTo({ id, height }: BlockEntry): BlockReference {

@@ -19,7 +19,7 @@ export class UndoneCauses {
   readonly #wallets: readonly Wallet[]
   readonly #known = new Map<Identifier, Cause | undefined>()
   /** The dropped payments that have replaced others, by the txids of those others. */
-  readonly #replacements = new Map<Identifier, Transaction>()
+  readonly replacements = new Map<Identifier, Transaction>()
 
   /** @param dropped the payments that have left the chain or the mempool, in that order */
   constructor(node: RegtestNode, wallets: readonly Wallet[], dropped: readonly Transaction[]) {
@@ -49,7 +49,7 @@ export class UndoneCauses {
   /** The payment that has taken this payment's coins. */
   directConflictOf(payment: Transaction): Transaction | undefined {
     const [id] = this.#node.conflictsOf(payment)
-    return id ? this.#node.transaction(id) : this.#replacements.get(payment.id)
+    return id ? this.#node.transaction(id) : this.replacements.get(payment.id)
   }
 
   /**
@@ -61,11 +61,11 @@ export class UndoneCauses {
     const spenders = new Map<Outpoint, Transaction>()
     for (const payment of valid.reverse()) {
       const later = payment.spends.map((outpoint) => spenders.get(outpoint)).find(Boolean)
-      if (later) this.#replacements.set(payment.id, later)
+      if (later) this.replacements.set(payment.id, later)
       else for (const outpoint of payment.spends) spenders.set(outpoint, payment)
     }
     // The answers so far did not consider these replacements.
-    if (this.#replacements.size > 0) this.#known.clear()
+    if (this.replacements.size > 0) this.#known.clear()
   }
 
   #droppedParentsOf({ inputs }: Transaction): Transaction[] {

@@ -7,6 +7,7 @@ import { RpcError } from '../rpc-error.ts'
 import { inheritedConflictsOf, isAbandoned } from '../wallet/conflicts.ts'
 import { sequences } from '../wallet/funding.ts'
 import type { Wallet } from '../wallet/wallet.ts'
+import type { Wallets } from '../wallet/wallets.ts'
 import { Amount } from './amount.ts'
 import { feeOf } from './transaction-view.ts'
 
@@ -131,7 +132,7 @@ export class WalletHistory {
  * Marks a transaction that has left the mempool, and its descendants, as abandoned.
  * @throws RpcError if it is in the mempool or the chain, or conflicts with a confirmed transaction
  */
-export function abandon(wallet: Wallet, transaction: Transaction): void {
+export function abandon({ tracker }: Wallets, wallet: Wallet, transaction: Transaction): void {
   const { node, notes } = wallet
   const isConflicted = inheritedConflictsOf(node, transaction).some((id) => node.history.get(id))
   if (node.transaction(transaction.id) !== undefined || isConflicted)
@@ -139,6 +140,8 @@ export function abandon(wallet: Wallet, transaction: Transaction): void {
   const ids = new Set([transaction.id])
   for (const { id, inputs } of wallet.arrivals().dropped())
     if (inputs.some(({ previousId }) => ids.has(previousId))) ids.add(id)
+  // Otherwise a private network's node would send the original of an abandoned fee bump.
+  for (const id of tracker?.replacedBy(ids) ?? []) ids.add(id)
   for (const id of ids) notes.record({ kind: 'abandoned', id, isAbandoned: true })
 }
 

@@ -8,11 +8,16 @@ import type { WalletLog, WalletRecord } from './wallet-log.ts'
 import { isNote, WalletNotes } from './wallet-notes.ts'
 import { defaultWalletSettings, type WalletSettings } from './wallet-settings.ts'
 
+/** What wallets need of a private network's `PaymentTracker`. */
+interface Tracker extends Pick<Wallet, 'reserved'> {
+  replacedBy(ids: ReadonlySet<string>): string[]
+}
+
 /** The wallets of a node, by name. Their keys follow from the node's seed and that name. */
 export class Wallets {
   readonly loaded = new Set<Wallet>()
   /** On a private network, it resubmits the payments of all wallets, and reserves their coins. Regtest has none. */
-  tracker: Pick<Wallet, 'reserved'> | undefined
+  tracker: Tracker | undefined
   readonly #node: RegtestNode
   readonly #log: WalletLog | undefined
   readonly #settings: WalletSettings

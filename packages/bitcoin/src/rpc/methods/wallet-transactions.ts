@@ -35,8 +35,8 @@ export const walletTransactionMethods: Methods = {
   },
   abandontransaction: {
     parameters: ['txid: string'],
-    run: ({ wallet }, args) =>
-      abandon(wallet(), walletTransaction(wallet(), identifier(args, 'txid'))),
+    run: ({ wallets, wallet }, args) =>
+      abandon(wallets, wallet(), walletTransaction(wallet(), identifier(args, 'txid'))),
   },
   listtransactions: {
     parameters: ['label?: string', 'count?: number', 'skip?: number', 'include_watchonly?: bool'],
