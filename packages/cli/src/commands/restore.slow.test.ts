@@ -7,13 +7,14 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { installedEtcdVersion, startEtcd } from '../../../cluster/src/etcd/testing/etcd-server.ts'
 import { base64, follow, type Json, post } from '../../../cluster/src/etcd/testing/http-client.ts'
 import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+import { longTimeoutFlags } from '../testing/etcd-members.ts'
 
 const version = installedEtcdVersion()
 const everyKey = { key: base64('\0'), range_end: base64('\0') }
 const oneNode = ['--nodes', '1', '--id', '0']
 
 function etcdctl(url: string, ...args: string[]) {
-  return promisify(execFile)('etcdctl', [`--endpoints=${url}`, ...args])
+  return promisify(execFile)('etcdctl', [`--endpoints=${url}`, ...longTimeoutFlags, ...args])
 }
 
 async function realEtcd() {
@@ -123,13 +124,7 @@ describe.skipIf(version === undefined)(
       const { url, stdout } = await restoredNode(await saved(etcd, '--user=root:secret'), '--json')
       expect(JSON.parse(stdout).imported).toMatchObject({ users: 3, roles: 1, authEnabled: true })
       const as = (user: string, command: string) =>
-        etcdctl(
-          url,
-          `--user=${user}`,
-          '--command-timeout=60s',
-          '--dial-timeout=60s',
-          ...command.split(' '),
-        )
+        etcdctl(url, `--user=${user}`, ...command.split(' '))
       expect((await as('zoë:pässword', 'get app/a')).stdout).toBe('app/a\n1\n')
       await expect(as('zoë:pässword', 'put app/a 2')).rejects.toThrow('permission denied')
       await expect(as('zoë:secret', 'get app/a')).rejects.toThrow('authentication failed')

@@ -16,14 +16,23 @@ PATH=$PWD/bin:$PATH
 trap 'kill $server 2> /dev/null || true' EXIT
 `
 
-test.runIf(hasPrograms)(
-  'the section on moving from etcd runs as printed (needs etcd 3.6, etcdctl and curl)',
-  async () => {
+/** Delays both servers beyond etcdctl's default timeout of 5 seconds, as a busy machine may. */
+const lateServers = String.raw`printf '#!/bin/sh\nsleep 6\nexec "%s" "$@"\n' "$(command -v etcd)" > bin/etcd
+printf '#!/bin/sh\nsleep 6\nexec quorate etcd "$@"\n' > bin/quorate-etcd
+chmod +x bin/*
+`
+
+test.runIf(hasPrograms).for([
+  ['runs as printed', prelude],
+  ['waits for servers that start late', prelude + lateServers],
+] as const)(
+  'the section on moving from etcd %s (needs etcd 3.6, etcdctl and curl)',
+  async ([, setup]) => {
     const script = scriptOfSection('reference/etcd.md', 'Move from etcd').replaceAll(
       /:(2379|2380|2381)/g,
       (_, port) => `:$((QUORATE_PORT + ${port - 2379}))`,
     )
-    expect((await runInShell(prelude + script)).join('\n')).toMatch(
+    expect((await runInShell(setup + script)).join('\n')).toMatch(
       /Restored.*\ngreeting\nhello\n.*, started, a, http.*\netcd_server_has_leader 1\n.*Restored/s,
     )
   },

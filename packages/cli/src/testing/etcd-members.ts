@@ -6,6 +6,12 @@ import { type Running, start, temporaryFolder } from './command.ts'
 
 export const lacksEtcdctl = spawnSync('etcdctl', ['version']).error !== undefined
 
+/**
+ * etcdctl's timeouts for a busy machine. They must be flags: commands such as `get` and `put` set their deadline before
+ * they read `ETCDCTL_COMMAND_TIMEOUT`.
+ */
+export const longTimeoutFlags = ['--dial-timeout=60s', '--command-timeout=60s']
+
 const names = ['a', 'b', 'c', 'd'] as const
 export type Name = (typeof names)[number]
 
@@ -64,15 +70,11 @@ export class EtcdMembers {
   }
 
   async etcdctl(name: Name, ...words: readonly string[]): Promise<string> {
-    const env = {
-      PATH: process.env.PATH,
-      ETCDCTL_DIAL_TIMEOUT: '60s',
-      ETCDCTL_COMMAND_TIMEOUT: '60s',
-    }
     const hasEndpoints = words.some((word) => word.startsWith('--endpoints'))
     const endpoints = hasEndpoints ? [] : [`--endpoints=${this.url(name, 'client')}`]
-    const options = { env, cwd: this.folder }
-    return (await promisify(execFile)('etcdctl', [...endpoints, ...words], options)).stdout
+    const options = { env: { PATH: process.env.PATH }, cwd: this.folder }
+    const args = [...endpoints, ...longTimeoutFlags, ...words]
+    return (await promisify(execFile)('etcdctl', args, options)).stdout
   }
 }
 
