@@ -1,4 +1,12 @@
-import { chmodSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  mkdirSync,
+  readdirSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { temporaryFolder } from '../testing/temporary-folder.ts'
@@ -21,6 +29,12 @@ function withoutCache(): string {
   return join(folderIn('TMPDIR'), `quorate-cache-${process.getuid?.()}`)
 }
 
+function writeDated(path: string, hoursFromNow: number): void {
+  const date = new Date(Date.now() + hoursFromNow * 60 * 60 * 1000)
+  writeFileSync(path, '')
+  utimesSync(path, date, date)
+}
+
 afterEach(() => void vi.unstubAllEnvs())
 
 describe.skipIf(process.platform === 'win32')('the cache', () => {
@@ -36,6 +50,18 @@ describe.skipIf(process.platform === 'win32')('the cache', () => {
     expect([root, folder].map(modeOf)).toEqual([0o700, 0o700])
     chmodSync(folder, 0o755)
     expect(modeOf(cacheFolder('go'))).toBe(0o700)
+  })
+
+  test.for([-2, 2])('is trimmed once if its marker is dated %i hours from now', (hours) => {
+    folderIn('XDG_CACHE_HOME')
+    const folder = cacheFolder('typescript')
+    const addOldFile = () => writeDated(join(folder, 'old'), -25)
+    writeDated(join(folder, 'recent'), -23)
+    addOldFile()
+    writeDated(`${folder}.trimmed`, hours)
+    expect(readdirSync(cacheFolder('typescript'))).toEqual(['recent'])
+    addOldFile()
+    expect(readdirSync(cacheFolder('typescript'))).toContain('old')
   })
 
   test('is in a private temporary folder if it cannot be created', () => {

@@ -8,12 +8,14 @@ import {
   readdirSync,
   rmSync,
   statSync,
+  writeFileSync,
 } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { isAbsolute, join, resolve } from 'node:path'
 import { UsageError } from '../usage-error.ts'
 
 const maxUnusedMs = 24 * 60 * 60 * 1000
+const trimIntervalMs = 60 * 60 * 1000
 /** The cache holds the user's code. */
 const privateMode = 0o700
 
@@ -26,7 +28,7 @@ export function cacheFolderPath(language: Language): string {
   return resolve(isAbsolute(given) ? given : join(homedir(), '.cache'), 'quorate', language)
 }
 
-/** Creates that folder, and removes the files in it that are old. */
+/** Creates that folder, and removes its old files at most once an hour. */
 export function userCacheFolder(language: Language): string {
   return prepared(cacheFolderPath(language))
 }
@@ -61,12 +63,26 @@ function prepared(folder: string): string {
   } catch {
     // Several users share the folder, or its file system has no modes.
   }
+  trimIfDue(folder)
+  return folder
+}
+
+/** A test suite can leave thousands of files in a day, which are too many to examine at every compilation. */
+function trimIfDue(folder: string): void {
+  const marker = `${folder}.trimmed`
+  const trimmedMs = statSync(marker, { throwIfNoEntry: false })?.mtimeMs ?? 0
+  // The marker lies in the future if the clock was set back.
+  if (Math.abs(Date.now() - trimmedMs) < trimIntervalMs) return
   for (const name of readdirSync(folder)) {
     // Each use touches the file, as `go build` does with a program that is up to date.
     const usedMs = statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0
     if (Date.now() - usedMs > maxUnusedMs) rmSync(join(folder, name), { force: true })
   }
-  return folder
+  try {
+    writeFileSync(marker, '')
+  } catch {
+    // The marker may belong to another user. The next call then trims again.
+  }
 }
 
 /** Anyone can create that name in the temporary folder first, and a test runs the programs that it finds there. */
