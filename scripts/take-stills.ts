@@ -41,7 +41,9 @@ try {
     // A quiz hides the figures in its explanation.
     for (const quiz of await page.locator('.question:has(.live-figure)').all())
       await quiz.getByRole('button', { name: 'Just show me' }).click()
-    for (const figure of await page.locator('.live-figure').all()) await takeStill(figure)
+    // The sandbox has an animation instead: see record-double-spend.ts.
+    const figures = page.locator('.live-figure:not(#figure-scene-strangers)')
+    for (const figure of await figures.all()) await takeStill(figure)
   }
 } finally {
   await browser.close()

@@ -1,9 +1,10 @@
 import { html } from '../../core/src/diagram/html.ts'
 import type { Document } from './documents.ts'
 import type { Page } from './page-shell.ts'
-import { landingPath } from './paths.ts'
+import { landingPath, pathOf } from './paths.ts'
 
 export const forwarderPath = 'forward-to-lab.js'
+const currencySource = 'docs/learn/bitcoin-network.md'
 
 /** The introduction, which is the page that people share. */
 export function landingPage({ title, body }: Document): Page {
@@ -15,7 +16,7 @@ export function landingPage({ title, body }: Document): Page {
     // A classic script blocks rendering, so an address of the lab never shows this page first.
     head: html`<script src="${forwarderPath}"></script>`,
     content: html`<main class="site-book site-landing">
-<p class="site-chapter">15 minutes, nine things to try</p>
+<p class="site-chapter"><span>Learn it in 15 minutes, or <a href="#figure-scene-strangers">break a bank in two</a>. Then <a href="${pathOf(currencySource)}">start a currency</a>.</span></p>
 <article class="site-text">${body}</article>
 </main>`,
   }

@@ -7,6 +7,7 @@ export const landingPath = 'index.html'
 export const introductionPath = 'introduction.html'
 export const labPath = 'lab.html'
 export const landingSource = 'docs/introduction.md'
+export const sandboxSource = 'docs/sandbox.md'
 export const bookSource = 'docs/book/README.md'
 export const manualSource = 'docs/README.md'
 export const apiSource = 'docs/reference/api.md'
@@ -30,6 +31,7 @@ export function isPublished(source: string): boolean {
 /** The path at which a source is published. */
 export function pathOf(source: string): string {
   if (source === landingSource) return landingPath
+  if (source === sandboxSource) return 'sandbox.html'
   const page = source.replace(/\bREADME\.md$/, 'index.md').replace(/\.md$/, '.html')
   if (page.startsWith('docs/book/')) return page.slice('docs/'.length)
   if (page.startsWith('docs/')) return `manual/${page.slice('docs/'.length)}`
@@ -42,6 +44,7 @@ export function urlOf(to: string, from: string): string {
 }
 
 export function areaOf(source: string): 'Book' | 'Manual' | 'API' {
-  if (source.startsWith('docs/book/') || source === landingSource) return 'Book'
+  if (source.startsWith('docs/book/') || [landingSource, sandboxSource].includes(source))
+    return 'Book'
   return source.startsWith(apiFolder) || source === apiSource ? 'API' : 'Manual'
 }

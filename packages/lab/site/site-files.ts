@@ -16,8 +16,10 @@ import {
   manualSource,
   pathOf,
   projectSources,
+  sandboxSource,
 } from './paths.ts'
 import { type MovedPages, redirectPages, redirectScriptPath } from './redirect-pages.ts'
+import { sandboxPage } from './sandbox-page.ts'
 import { searchSections } from './search-sections.ts'
 
 const fontLicenseFile = createRequire(import.meta.url).resolve('@fontsource/charis-sil/LICENSE')
@@ -46,6 +48,7 @@ export function siteFiles(
 ): Map<string, string | Uint8Array> {
   const first = [
     landingSource,
+    sandboxSource,
     bookSource,
     manualSource,
     apiSource,
@@ -74,7 +77,8 @@ export function siteFiles(
   const add = (pages: readonly Page[], entries: readonly Entry[]) => {
     for (const page of pages) files.set(page.path, pageText(page, entries))
   }
-  add([landing, ...bookPages(contents(bookSource), documents)], [site, book])
+  const sandbox = sandboxPage(contents(sandboxSource))
+  add([landing, sandbox, ...bookPages(contents(bookSource), documents)], [site, book])
   add(manualPages(contents(manualSource), documents), [site])
   for (const [source, content] of attachments) files.set(pathOf(source), content)
   for (const [path, text] of redirectPages(movedPages)) {

@@ -1,5 +1,6 @@
 import './book.css'
 import { enhanceQuestion } from './questions.ts'
+import { runPrefix } from './sandbox/link-prefix.ts'
 
 /** A figure starts to load when it is this near the screen. */
 const loadingMargin = '400px'
@@ -23,6 +24,15 @@ for (const [index, figure] of document.querySelectorAll<HTMLElement>('.live-figu
   // The first figure loads while the reader reads, unless a question still hides it.
   if (index === 0 && figure.offsetParent !== null) void load(figure)
   else nearby.observe(figure)
+}
+
+showLinkedRun()
+addEventListener('hashchange', showLinkedRun)
+
+/** In the introduction as one file, the sandbox is far down the page, and loads only when it comes into view. */
+function showLinkedRun(): void {
+  if (location.hash.startsWith(runPrefix) && !document.querySelector('.site-sandbox'))
+    document.querySelector('#figure-scene-strangers')?.scrollIntoView({ behavior: 'instant' })
 }
 
 async function load(figure: HTMLElement): Promise<void> {

@@ -5,7 +5,10 @@ import { expect, test } from 'vitest'
 const docs = join(import.meta.dirname, '../../../../docs')
 const read = (page: string) => readFileSync(join(docs, page), 'utf8')
 
-const pages = globSync('**/*.md', { cwd: docs, exclude: ['book', 'introduction.md', 'README.md'] })
+const pages = globSync('**/*.md', {
+  cwd: docs,
+  exclude: ['book', 'introduction.md', 'sandbox.md', 'README.md'],
+})
 
 /** The pages that the index lists, each with the heading above it and the text of its link. */
 const listed = new Map(

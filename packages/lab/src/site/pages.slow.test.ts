@@ -24,7 +24,9 @@ function folderWith(files: Iterable<readonly [string, string | Uint8Array]>): st
 function siteWith(sources: Record<string, string>, movedPages: MovedPages = {}) {
   const repository = {
     ...Object.fromEntries(Object.values(projectSources).map((source) => [source, '# Project'])),
-    'docs/introduction.md': '# Introduction',
+    'docs/introduction.md': '# Introduction\n```figure scene-strangers\n```',
+    'docs/sandbox.md': '# Sandbox\n[A currency](learn/bitcoin-network.md)',
+    'docs/learn/bitcoin-network.md': '# Bitcoin network',
     'docs/README.md': '# Manual\n## Use\n[A page](page.md)',
     'docs/page.md': '# Page\n## `put`, & more\n## Twice\n## Twice',
     'docs/reference/api.md': '# API',
@@ -123,7 +125,11 @@ describe('the pages', () => {
     const text =
       '# Introduction\n[a](page.md) [b](lab:) [c](#introduction) [d](https://example.org)'
     const page = siteWith({ 'docs/introduction.md': text }).text('introduction.html')
-    expect(page.match(/(?<=<a href=")[^"]*/g)).toEqual(['#introduction', 'https://example.org'])
+    expect(page.match(/(?<=<a href=")[^"]*/g)).toEqual([
+      '#figure-scene-strangers',
+      '#introduction',
+      'https://example.org',
+    ])
     expect(page).toContain('<a data-path="manual/page.html">a</a>')
     expect(page.match(/<\/script>/g)).toHaveLength(1)
   })

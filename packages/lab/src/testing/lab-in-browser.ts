@@ -2,7 +2,7 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect } from 'vitest'
 import { type BuiltPage, buildAndServe } from './built-page.ts'
 import { launchChromium } from './chromium.ts'
-import { Visitor } from './visitor.ts'
+import { Visitor, type Way } from './visitor.ts'
 
 export const phone = { viewport: { width: 360, height: 740 }, hasTouch: true }
 
@@ -48,7 +48,7 @@ export function labInBrowser() {
 
   async function open(
     address = '',
-    way: 'mouse' | 'keyboard' = 'mouse',
+    way: Way = 'mouse',
     options: BrowserContextOptions = {},
   ): Promise<Visitor> {
     const visitor = new Visitor(await newPage(options), way)

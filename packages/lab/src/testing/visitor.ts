@@ -3,12 +3,14 @@ import type { Locator, Page } from 'playwright-core'
 
 type Role = Parameters<Page['getByRole']>[0]
 
-/** A simulated user, who operates the page by its visible labels with either the mouse or the keyboard. */
+export type Way = 'mouse' | 'keyboard' | 'touch'
+
+/** A simulated user, who operates the page by its visible labels with the mouse, the keyboard or a finger. */
 export class Visitor {
   readonly page: Page
-  private readonly way: 'mouse' | 'keyboard'
+  private readonly way: Way
 
-  constructor(page: Page, way: 'mouse' | 'keyboard') {
+  constructor(page: Page, way: Way) {
     this.page = page
     this.way = way
   }
@@ -27,11 +29,15 @@ export class Visitor {
   }
 
   async press(name: string | RegExp, role: Role = 'button'): Promise<void> {
-    const control = this.find(name, role)
+    await this.pressControl(this.find(name, role), role)
+  }
+
+  async pressControl(control: Locator, role: Role = 'button'): Promise<void> {
     if (this.way === 'mouse') await control.click()
+    else if (this.way === 'touch') await control.tap()
     else {
       await this.reach(control)
-      await this.page.keyboard.press(role === 'radio' ? 'Space' : 'Enter')
+      await this.page.keyboard.press(role === 'radio' || role === 'switch' ? 'Space' : 'Enter')
     }
     await this.settle()
   }

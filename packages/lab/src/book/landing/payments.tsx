@@ -1,10 +1,6 @@
 import { Area, Box, Label, type Point } from '../kit/shapes.tsx'
-import type { Value, ValueNames } from '../kit/values.ts'
-
-/** Sam's two payments are the two values of every scene. */
-export const payees: ValueNames = { A: 'Ann', B: 'Ben' }
-
-export const otherPayment = (value: Value): Value => (value === 'A' ? 'B' : 'A')
+import type { Value } from '../kit/values.ts'
+import { otherPayment, payees } from './payees.ts'
 
 export const copyHeight = 158
 

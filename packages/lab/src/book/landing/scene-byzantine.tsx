@@ -9,7 +9,7 @@ import {
 import { EquivocationPicture } from '../games/pbft/equivocation-picture.tsx'
 import { verdict } from '../kit/game.ts'
 import { gameFigure } from '../kit/game-figure.tsx'
-import { payees } from './payments.tsx'
+import { payees } from './payees.ts'
 
 const { viewers: _, ...pbft } = equivocation({
   title: 'You lead, and you lie. Get both payments made.',

@@ -3,7 +3,7 @@ import type { Game } from '../kit/game.ts'
 import { gameFigure, type PictureProps } from '../kit/game-figure.tsx'
 import { Area, Box, Canvas, Label, Line, NodeCircle } from '../kit/shapes.tsx'
 import type { Value } from '../kit/values.ts'
-import { payees } from './payments.tsx'
+import { payees } from './payees.ts'
 
 export interface State {
   choice: 'wait' | 'replace' | undefined

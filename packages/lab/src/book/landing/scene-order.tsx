@@ -3,7 +3,8 @@ import { gameFigure, type PictureProps } from '../kit/game-figure.tsx'
 import { Canvas, Label, Line, Person, Pill } from '../kit/shapes.tsx'
 import { Moving, Target } from '../kit/targets.tsx'
 import type { Value } from '../kit/values.ts'
-import { BankCopy, copyHeight, otherPayment, payees } from './payments.tsx'
+import { otherPayment, payees } from './payees.ts'
+import { BankCopy, copyHeight } from './payments.tsx'
 
 export interface State {
   /** The payment that reached Tokyo first. */

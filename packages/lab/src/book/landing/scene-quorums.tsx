@@ -1,5 +1,5 @@
 import { overlapFigure } from '../games/quorums/overlap.tsx'
-import { payees } from './payments.tsx'
+import { payees } from './payees.ts'
 
 export const sceneQuorums = overlapFigure({
   title: 'Get both payments approved',

@@ -5,7 +5,7 @@ import { Area, Box, Canvas, Label, Line, NodeCircle, Pill } from '../kit/shapes.
 import { Moving, Target } from '../kit/targets.tsx'
 import { values } from '../kit/values.ts'
 import { isPaid, leaderChange, outcomeAt, paymentsAt } from './leader-change.ts'
-import { payees } from './payments.tsx'
+import { payees } from './payees.ts'
 
 type Props = PictureProps<RaftServers>
 

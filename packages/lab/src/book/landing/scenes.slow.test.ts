@@ -9,7 +9,7 @@ import { sceneRaft } from './scene-raft.tsx'
 const text = readFileSync(new URL('../../../../../docs/introduction.md', import.meta.url), 'utf8')
 const names = [...text.matchAll(/^```figure (.+)$/gm)].map(([, name = '']) => name)
 
-// The last picture is an illustration.
+// The last figure is the sandbox, which has tests of its own.
 describe.for(names.slice(0, -1))('%s', async (name) => {
   const figure = figureNamed(await import(/* @vite-ignore */ `./${name}.tsx`), name)
   testGame(name, (figure as unknown as { game: Game<unknown> }).game)

@@ -1,0 +1,60 @@
+import { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
+import { Pbft } from '@quorate/core/protocols/pbft/pbft'
+import { afterEach, expect, test, vi } from 'vitest'
+import { Bank } from './network/bank.ts'
+import { pageSeed } from './network/networks.ts'
+import { claims, Reader } from './testing/claims.ts'
+import { mistakesIn } from './testing/judge.ts'
+import { JudgedRun } from './testing/judged-run.ts'
+import { actionsOf } from './testing/played.ts'
+import { randomActions } from './testing/random-actions.ts'
+
+afterEach(() => void vi.restoreAllMocks())
+
+test('in 200 random runs under each protocol, the balances, the verdicts and every sentence are true', () => {
+  const reader = new Reader()
+  for (let seed = 1; seed <= 200; seed += 1) {
+    const actions = randomActions(seed, 5 + (seed % 26))
+    expect(mistakesIn(actions, seed % 2 === 1 ? pageSeed : seed, reader)).toEqual([])
+  }
+  expect(mistakesIn(actionsOf('f0 f1 f2 f3 f4'), pageSeed, reader)).toEqual([])
+  expect(claims.filter((claim) => !reader.seen.has(claim))).toEqual([])
+})
+
+test.for([
+  [
+    'a bank that pays Ben too',
+    () => vi.spyOn(Bank.prototype, 'balances', 'get').mockReturnValue({ Sam: 0, A: 100, B: 100 }),
+    'raft: the balances',
+  ],
+  [
+    'a payment that is final after one block',
+    () => vi.spyOn(Nakamoto.prototype, 'isFinal').mockImplementation((height) => height > 0),
+    'nakamoto: the status',
+  ],
+  [
+    'a reorg that keeps the old payment',
+    () => vi.spyOn(Nakamoto.prototype, 'disconnectCoins').mockReturnValue(),
+    'nakamoto: the balances',
+  ],
+  [
+    'PBFT with a quorum of three',
+    () => vi.spyOn(Pbft.prototype, 'quorum', 'get').mockReturnValue(3),
+    'pbft: the verdict of "Stop the bank"',
+  ],
+] as const)('the judge notices %s', ([, plant, mistake]) => {
+  plant()
+  expect(mistakesIn(actionsOf('x a2 b4 w h'), pageSeed).join('\n')).toContain(mistake)
+})
+
+test('the judge rejects a false sentence, and one that it does not know', () => {
+  const run = new JudgedRun('raft', pageSeed)
+  for (const action of actionsOf('x a2')) run.act(action)
+  const wrong = [
+    'Ann’s payment is final at every running node.',
+    'Node 4 is the leader now.',
+    'All is well.',
+  ]
+  const right = 'Ann’s payment is final on the left.'
+  expect(new Reader().falseSentences([right, ...wrong], run)).toEqual(wrong)
+})

@@ -1,0 +1,201 @@
+import { encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules/transaction'
+import { microsPerSecond, type NodeId, parameterValues } from '@quorate/core/model'
+import type { SecretBranch } from '@quorate/core/protocols/nakamoto/checks/attacks/secret-branch'
+import type { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
+import { nakamotoParameters } from '@quorate/core/protocols/nakamoto/nakamoto.parameters'
+import {
+  initialHashesPerSecond,
+  nakamoto,
+} from '@quorate/core/protocols/nakamoto/nakamoto.protocol'
+import { effectsOf } from '@quorate/core/protocols/nakamoto/utxo-set'
+import { chooseCoins, signedPayment } from '@quorate/core/protocols/nakamoto/wallet'
+import { type Value, values } from '../../kit/values.ts'
+import { type Action, allNodes, members, samsNode, stranger } from './actions.ts'
+import { HonestMiner, type MinersPlan, secretMiner } from './miners.ts'
+import { actionMicros, clients, type RunOptions, SandboxNetwork } from './sandbox-network.ts'
+import {
+  type BlockView,
+  type Cheating,
+  finalDepth,
+  type NodeView,
+  type Snapshot,
+  type Status,
+  samsDollars,
+} from './snapshot.ts'
+
+const parameters = parameterValues(nakamotoParameters, {
+  targetSpacingSeconds: 600,
+  confirmations: finalDepth,
+})
+const hashRatePerNode = initialHashesPerSecond(parameters) / members.length
+
+/** Ann and Ben run no node, so their keys are numbers that no node has. */
+const keys = { A: 100, B: 101 }
+const shownBlocks = 20
+
+/** The reader waits until nothing is unsettled, but no longer than `max`. If nothing was unsettled, `idle` passes. */
+const waitMinutes = { idle: 60, max: 6 * 60 }
+const minuteMicros = 60 * microsPerSecond
+
+export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
+  readonly #hashRates: number[]
+  readonly #plan: MinersPlan
+  /** The transaction that gave Sam his $100, and the height of the chain when the reader took over. */
+  readonly #funding: Transaction
+  readonly #startHeight: number
+  /** For each payment, the nodes that have ever received it, and those that have ever had it in their chain. */
+  readonly #receivedBy = { A: new Set<NodeId>(), B: new Set<NodeId>() }
+  readonly #confirmedBy = { A: new Set<NodeId>(), B: new Set<NodeId>() }
+  readonly #strangersBlocks = new Set<string>()
+  #requests = 0
+
+  constructor(options: RunOptions) {
+    const hashesPerSecond = allNodes.map(() => hashRatePerNode)
+    super({ ...options, protocol: nakamoto, node: HonestMiner, parameters, hashesPerSecond })
+    const { world } = this
+    this.#hashRates = hashesPerSecond
+    world.start()
+    const wallet = this.nodeAt(samsNode) as Nakamoto
+    this.#funding = this.#fund(wallet)
+    const coins = [...wallet.ownCoins].filter(([, { coinbase }]) => !coinbase)
+    const payment = (payee: Value) => signedPayment(wallet, coins, keys[payee], samsDollars, 0)
+    this.#plan = { payments: { A: payment('A'), B: payment('B') }, hasPublished: false }
+    // The stranger has the blocks so far, so that no branch can lack Sam's $100.
+    this.advance(actionMicros)
+    world.hostOf(stranger).crash()
+    this.#startHeight = wallet.tip.height
+    this.startMicros = world.nowMicros
+    world.onOutput = (id, output) => {
+      if (output.kind === 'mined' && id === stranger) this.#strangersBlocks.add(output.block)
+      if (output.kind !== 'adopted' || id === stranger || !this.isHonest(id)) return
+      if (output.connected.some((block) => this.#strangersBlocks.has(block)))
+        this.stranger = 'has a say'
+    }
+  }
+
+  /** Sam mines the first blocks, and turns a reward into the only coin that is not a reward. */
+  #fund(wallet: Nakamoto): Transaction {
+    const host = this.world.hostOf(samsNode)
+    while (chooseCoins(wallet, samsDollars) === undefined) host.mined()
+    const coins = chooseCoins(wallet, samsDollars) ?? []
+    const fee = coins.reduce((sum, [, { value }]) => sum + value, -samsDollars)
+    const funding = signedPayment(wallet, coins, samsNode, samsDollars, fee)
+    wallet.acceptTransaction(funding)
+    host.mined()
+    return funding
+  }
+
+  protected pay(payee: Value, id: NodeId): void {
+    const client = clients[payee]
+    const command = { kind: 'submit', transaction: encodeTransaction(this.#plan.payments[payee]) }
+    this.#receivedBy[payee].add(id)
+    this.#requests += 1
+    this.world.request(client, id, command, { client, sequence: this.#requests })
+  }
+
+  /** The other nodes keep their hash power, and Sam gets as much as his share needs. */
+  protected cheat(percent: number): void {
+    const others = allNodes.filter((id) => id !== samsNode && this.nodeAt(id)).length
+    this.#hashRates[samsNode] = (Math.max(1, others) * hashRatePerNode * percent) / (100 - percent)
+    if (!this.isCheating) return this.#corrupt()
+    // The lottery reads a node's hash rate when the node starts to mine.
+    this.world.mining.stop(samsNode)
+    this.fireTimer(samsNode, 'refresh')
+  }
+
+  /** The restart empties the mempool, and Sam must not forget which payment is public. */
+  #corrupt(): void {
+    const { payments } = this.#plan
+    const isBenFirst = this.nodeAt(samsNode)?.pool.has(payments.B.id) === true
+    this.corruptSamsNode(secretMiner(this.#plan, isBenFirst ? 'B' : 'A'))
+  }
+
+  protected passTimeAfter({ kind }: Action): void {
+    // Real peers exchange their tips when they reconnect. The simulator has no connections that would tell them.
+    if (kind === 'heal') for (const id of allNodes) this.fireTimer(id, 'resync')
+    if (kind !== 'wait') return this.advance(actionMicros)
+    if (!this.#isUnsettled()) return this.advance(waitMinutes.idle * minuteMicros)
+    for (let minutes = 0; minutes < waitMinutes.max && this.#isUnsettled(); minutes += 1)
+      this.advance(minuteMicros)
+  }
+
+  #isUnsettled(): boolean {
+    if (this.isCheating && this.cheating.stage === 'mining') return true
+    if (this.nodeAt(stranger) && this.stranger !== 'has a say') return true
+    return allNodes.some((id) => {
+      const node = this.nodeAt(id)
+      return node && values.some((payee) => this.#statusOf(payee, id, node) === 'pending')
+    })
+  }
+
+  protected override observe(id: NodeId, node: Nakamoto): void {
+    // The payments do not exist until the reader takes over.
+    if (this.startMicros === 0) return
+    super.observe(id, node)
+    for (const payee of values) {
+      if (this.#isInMempool(payee, node)) this.#receivedBy[payee].add(id)
+      if (this.#heightOf(payee, node) > 0) this.#confirmedBy[payee].add(id)
+    }
+  }
+
+  #heightOf(payee: Value, node: Nakamoto): number {
+    return node.confirmedHeight(this.#plan.payments[payee])
+  }
+
+  #isInMempool(payee: Value, node: Nakamoto): boolean {
+    return node.pool.has(this.#plan.payments[payee].id)
+  }
+
+  protected isFinal(payee: Value, node: Nakamoto): boolean {
+    return node.isFinal(this.#heightOf(payee, node))
+  }
+
+  #statusOf(payee: Value, id: NodeId, node: Nakamoto): Status | undefined {
+    const held = values.find((one) => this.#heightOf(one, node) > 0 || this.#isInMempool(one, node))
+    if (held === undefined) return undefined
+    if (held === payee) return this.isFinal(payee, node) ? 'final' : 'pending'
+    if (this.#confirmedBy[payee].has(id)) return 'undone'
+    return this.#receivedBy[payee].has(id) ? 'refused' : undefined
+  }
+
+  protected viewOf(id: NodeId, node: Nakamoto): NodeView {
+    const { payments } = this.#plan
+    const unspent = ({ creates }: Transaction) =>
+      creates.reduce((sum, outpoint) => sum + (node.coins.get(outpoint)?.value ?? 0), 0)
+    const rates = this.#hashRates.map((rate, miner) => (this.nodeAt(miner) ? rate : 0))
+    const { height } = node.tip
+    const paymentHeight = Math.max(this.#heightOf('A', node), this.#heightOf('B', node))
+    const firstShown = Math.max(this.#startHeight, height - shownBlocks) + 1
+    return {
+      balances: { Sam: unspent(this.#funding), A: unspent(payments.A), B: unspent(payments.B) },
+      payments: { A: this.#statusOf('A', id, node), B: this.#statusOf('B', id, node) },
+      chain: {
+        length: height - this.#startHeight,
+        lastBlocks: node.activeChain.slice(firstShown).map((block) => this.#blockView(block, node)),
+        depth: paymentHeight > 0 ? height - paymentHeight + 1 : 0,
+        percent: Math.round((100 * (rates[id] ?? 0)) / rates.reduce((sum, rate) => sum + rate)),
+      },
+    }
+  }
+
+  #blockView(id: string, node: Nakamoto): BlockView {
+    const entry = node.entry(id)
+    const payee = values.find((one) => this.#heightOf(one, node) === entry.height)
+    return { id, payee, miner: effectsOf(node, entry).miner }
+  }
+
+  protected get cheating(): Cheating {
+    if (this.#plan.hasPublished) return { stage: 'published' }
+    const lengths = (this.nodeAt(samsNode) as SecretBranch | undefined)?.lengths()
+    if (!lengths) return { stage: 'waiting' }
+    return { stage: 'mining', secretBlocks: lengths.own, publicBlocks: lengths.others }
+  }
+
+  protected get bank(): Snapshot['bank'] {
+    return allNodes.some((id) => this.isHonest(id) && this.nodeAt(id)?.mines()) ? 'working' : 'off'
+  }
+
+  protected get leader(): undefined {
+    return undefined
+  }
+}

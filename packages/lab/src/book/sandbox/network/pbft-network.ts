@@ -1,0 +1,61 @@
+import { type AnyNodeClass, type NodeId, parameterValues } from '@quorate/core/model'
+import { Pbft } from '@quorate/core/protocols/pbft/pbft'
+import { Batch } from '@quorate/core/protocols/pbft/pbft.messages'
+import { pbftParameters } from '@quorate/core/protocols/pbft/pbft.parameters'
+import { pbft } from '@quorate/core/protocols/pbft/pbft.protocol'
+import { members, sides } from './actions.ts'
+import { bankOf } from './bank.ts'
+import { type LeadersPlan, LogNetwork } from './log-network.ts'
+import type { RunOptions } from './sandbox-network.ts'
+
+const parameters = parameterValues(pbftParameters, {
+  // A view change repeats every batch since the last checkpoint, so frequent checkpoints keep long runs quick.
+  checkpointInterval: 4,
+  logWindow: 16,
+  // A doubled timeout could outlast an action, and a bank that is only slow would then count as stopped.
+  longestTimeoutMs: pbftParameters.viewChangeTimeoutMs.initial,
+})
+
+export class PbftNetwork extends LogNetwork<Pbft> {
+  constructor(options: RunOptions) {
+    super({ ...options, protocol: pbft, node: Pbft, parameters, hashesPerSecond: [] })
+    this.start()
+  }
+
+  protected receiversFor(): readonly NodeId[] {
+    return members
+  }
+
+  protected isWaiting(client: number, node: Pbft): boolean {
+    return node.requests.has(client)
+  }
+
+  protected lyingLeader(plan: LeadersPlan): AnyNodeClass {
+    return lyingPrimary(plan)
+  }
+}
+
+/**
+ * While Sam still has his money, his node proposes Ann's payment to the left side and Ben's to the right, under one
+ * sequence number, and signs a commit for each. It cannot take the lead, because PBFT's primaries take turns.
+ */
+function lyingPrimary(plan: LeadersPlan): AnyNodeClass {
+  return class extends Pbft {
+    override prePrepareBatch(honestBatch: Batch): void {
+      if (bankOf(this).balances.Sam === 0) return super.prePrepareBatch(honestBatch)
+      plan.hasLied = true
+      this.assigned += 1
+      const { view, assigned: sequence } = this
+      for (const to of this.host.peers) {
+        const request = plan.payments[sides.left.includes(to) ? 'A' : 'B']
+        const batch = Batch({ requests: [request] })
+        const digest = this.digestOf(Batch, batch)
+        const prePrepare = this.signPrePrepare(view, sequence, digest)
+        const commit = { kind: 'commit', view, sequence, digest } as const
+        this.host.send(to, { kind: 'request', request })
+        this.host.send(to, { kind: 'prePrepare', prePrepare, batch })
+        this.host.send(to, { ...commit, signature: this.sign(commit) })
+      }
+    }
+  }
+}

@@ -1,0 +1,164 @@
+import {
+  type AnyNode,
+  type AnyNodeClass,
+  type Micros,
+  microsPerSecond,
+  type NodeId,
+} from '@quorate/core/model'
+import { wan } from '@quorate/core/simulator/network/profiles'
+import { noCosts } from '@quorate/core/simulator/node/costs'
+import { instantDisk } from '@quorate/core/simulator/node/disk'
+import { World, type WorldOptions } from '@quorate/core/simulator/world'
+import { type Value, values } from '../../kit/values.ts'
+import { type Action, allNodes, type ProtocolName, samsNode, sides } from './actions.ts'
+import { Bank } from './bank.ts'
+import type { Cheating, NodeView, Snapshot } from './snapshot.ts'
+
+/** The time that passes after an action. It is enough to replace a leader twice. */
+export const actionMicros = 10 * microsPerSecond
+
+/** Each of Sam's two payments has a client of its own, and so has the probe that tells whether the bank works. */
+export const clients = { A: 0, B: 1, probe: 2 }
+
+export type RunOptions = Pick<WorldOptions, 'seed' | 'checkers'>
+
+/** The reader's six nodes in the simulator. A subclass adds what depends on the protocol. */
+export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
+  readonly world: World
+  protected isCheating = false
+  protected stranger: Snapshot['stranger'] = 'unheard'
+  /** When the reader took over. */
+  protected startMicros = 0
+  #isCut = false
+  #hasEverStopped = false
+  readonly #sentMicros: Partial<Record<Value, Micros>> = {}
+  readonly #microsUntilFinal: Partial<Record<Value, Micros>> = {}
+
+  constructor(
+    options: RunOptions &
+      Pick<WorldOptions, 'protocol' | 'node' | 'parameters' | 'hashesPerSecond'>,
+  ) {
+    // A payment can become final and be undone within one action, so every step is observed.
+    const observer = {
+      property: 'sandbox',
+      kind: 'safety' as const,
+      violation: undefined,
+      stepped: (id: NodeId, node: AnyNode) => this.observe(id, node as Node),
+    }
+    this.world = new World({
+      ...options,
+      checkers: [observer, ...options.checkers],
+      nodes: allNodes.length,
+      clients: Object.keys(clients).length,
+      network: wan,
+      synchrony: { kind: 'measured' },
+      costs: noCosts,
+      disk: instantDisk,
+      clockOffsetMicros: 0,
+      clockDriftPpm: 0,
+      passing: 'reference',
+      machine: () => new Bank(),
+      byzantine: new Map(),
+      recordTrace: false,
+      checksSchema: false,
+    })
+  }
+
+  protected abstract pay(payee: Value, id: NodeId): void
+  protected abstract cheat(percent: number): void
+  protected abstract passTimeAfter(action: Action): void
+  protected abstract isFinal(payee: Value, node: Node): boolean
+  protected abstract viewOf(id: NodeId, node: Node): NodeView
+  protected abstract get cheating(): Cheating
+  protected abstract get bank(): Snapshot['bank']
+  protected abstract get leader(): NodeId | undefined
+
+  /** Carries out an action, and lets a bounded time pass. */
+  act(action: Action): void {
+    this.#begin(action)
+    this.passTimeAfter(action)
+    this.#hasEverStopped ||= this.bank === 'stopped'
+  }
+
+  #begin(action: Action): void {
+    const { world } = this
+    switch (action.kind) {
+      case 'pay':
+        if (!this.nodeAt(action.node)) return
+        this.#noteSent(action.payee)
+        return this.pay(action.payee, action.node)
+      case 'off':
+        return world.hostOf(action.node).crash()
+      case 'on':
+        return world.hostOf(action.node).restart()
+      case 'cheat':
+        return this.cheat(action.percent)
+      case 'cut':
+      case 'heal':
+        this.#isCut = action.kind === 'cut'
+        world.network.heal()
+        if (this.#isCut) world.network.partition([sides.left, sides.right])
+        return
+      case 'wait':
+    }
+  }
+
+  snapshot(): Snapshot {
+    return {
+      protocol: this.world.options.protocol.name as ProtocolName,
+      elapsedMicros: this.world.nowMicros - this.startMicros,
+      isCut: this.#isCut,
+      nodes: allNodes.map((id) => {
+        const node = this.nodeAt(id)
+        return node && this.viewOf(id, node)
+      }),
+      leader: this.leader,
+      cheating: this.isCheating ? this.cheating : undefined,
+      microsUntilFinal: { ...this.#microsUntilFinal },
+      bank: this.bank,
+      hasEverStopped: this.#hasEverStopped,
+      stranger: this.stranger,
+    }
+  }
+
+  /** Called after each step of a node. */
+  protected observe(id: NodeId, node: Node): void {
+    if (!this.isHonest(id)) return
+    for (const payee of values) {
+      const sentMicros = this.#sentMicros[payee]
+      if (sentMicros === undefined || this.#microsUntilFinal[payee] !== undefined) continue
+      if (this.isFinal(payee, node))
+        this.#microsUntilFinal[payee] = this.world.nowMicros - sentMicros
+    }
+  }
+
+  #noteSent(payee: Value): void {
+    this.#sentMicros[payee] ??= this.world.nowMicros
+  }
+
+  /** Restarts Sam's node from its disk, with a class that cheats. From then on, that node has both payments. */
+  protected corruptSamsNode(nodeClass: AnyNodeClass): void {
+    this.isCheating = true
+    for (const payee of values) this.#noteSent(payee)
+    this.world.hostOf(samsNode).turnByzantine(nodeClass, this.world.observers)
+  }
+
+  protected isHonest(id: NodeId): boolean {
+    return id !== samsNode || !this.isCheating
+  }
+
+  /** Undefined while the node is switched off. */
+  protected nodeAt(id: NodeId): Node | undefined {
+    return this.world.hostOf(id).node as Node | undefined
+  }
+
+  protected fireTimer(id: NodeId, timer: string): void {
+    this.world.hostOf(id).timeout(this.world.options.node.schema.timers.indexOf(timer))
+  }
+
+  protected advance(micros: Micros): void {
+    const { world } = this
+    if (world.advance(world.nowMicros + micros) === 'stopped')
+      throw new Error(`the simulation stopped: ${world.violation?.message ?? 'too many messages'}`)
+  }
+}

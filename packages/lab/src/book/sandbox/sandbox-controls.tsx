@@ -1,0 +1,153 @@
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import { linkReach } from '../../page/share/link-reach.ts'
+import { Button, Choice } from '../controls.tsx'
+import type { Hint } from './challenges.ts'
+import { protocolNames, protocolTitles, samsNode, samsShares } from './network/actions.ts'
+import { linkTo, type SandboxControl } from './use-session.ts'
+
+interface Props {
+  readonly control: SandboxControl
+}
+
+const defaultShare = 60
+
+/** A button that is black while the hint suggests it. */
+export function HintedButton(
+  props: Props & {
+    readonly name: Hint['control']
+    readonly onClick: (() => void) | undefined | false
+    readonly children: ComponentChildren
+  },
+) {
+  const { control, name, ...button } = props
+  return <Button {...button} {...(control.isSuggested(name) && { kind: 'primary' })} />
+}
+
+/** The actions that concern no single node. */
+export function NetworkControls({ control }: Props) {
+  const { session, snapshot, act } = control
+  const toggle = { kind: snapshot.isCut ? 'heal' : 'cut' } as const
+  const wait = { kind: 'wait' } as const
+  return (
+    <div class="figure-controls game-actions">
+      <HintedButton control={control} name={toggle} onClick={() => act(toggle)}>
+        {snapshot.isCut ? 'Heal' : 'Cut'} the network
+      </HintedButton>
+      {session.offers('wait') && (
+        <HintedButton control={control} name={wait} onClick={() => act(wait)}>
+          Let time pass
+        </HintedButton>
+      )}
+      {session.offers('cheat') && <CheatControl control={control} />}
+    </div>
+  )
+}
+
+function CheatControl({ control }: Props) {
+  const { session, snapshot, act } = control
+  const [chosen, choose] = useState(defaultShare)
+  const latest = session.run.actions.findLast((action) => action.kind === 'cheat')
+  const percent = latest?.percent ?? chosen
+  return (
+    <div class="sandbox-cheat">
+      <HintedButton
+        control={control}
+        name="cheat"
+        onClick={!latest && snapshot.nodes[samsNode] && (() => act({ kind: 'cheat', percent }))}
+      >
+        {latest ? 'Sam cheats' : 'Let Sam cheat'}
+      </HintedButton>
+      {snapshot.protocol === 'nakamoto' && (
+        <span class="game-viewer">
+          with
+          <select
+            aria-label="Sam’s share of the power"
+            value={percent}
+            onChange={({ currentTarget }) => {
+              const share = Number(currentTarget.value)
+              choose(share)
+              if (latest) act({ kind: 'cheat', percent: share })
+            }}
+          >
+            {samsShares.map((share) => (
+              <option key={share} value={share}>
+                {share}%
+              </option>
+            ))}
+          </select>
+          of the power
+        </span>
+      )}
+    </div>
+  )
+}
+
+export function ProtocolSwitch({ control: { session, change, isSuggested } }: Props) {
+  return (
+    <div class="figure-controls game-actions">
+      Replay your actions under
+      <Choice
+        label="Protocol"
+        options={Object.values(protocolTitles)}
+        chosen={protocolNames.indexOf(session.run.protocol)}
+        suggested={protocolNames.findIndex(isSuggested)}
+        onChoose={(index) => change(() => session.switchTo(protocolNames[index] ?? 'nakamoto'))}
+      />
+    </div>
+  )
+}
+
+/** Undo, a new start, and the link. */
+export function RunControls({ control, onNext }: Props & { readonly onNext: () => void }) {
+  const { session, change, isSuggested } = control
+  const [shared, setShared] = useState<{ href: string; isCopied: boolean }>()
+  const link = linkTo(session)
+  const share = async () => {
+    const { href } = link
+    // A page that is served without TLS has no clipboard.
+    const copying = navigator.clipboard?.writeText(href).then(() => true)
+    setShared({ href, isCopied: (await copying?.catch(() => false)) ?? false })
+  }
+  const showAll = () => change(() => session.showAllControls())
+  return (
+    <>
+      <div class="figure-controls game-buttons">
+        <Button kind="quiet" onClick={session.canUndo && (() => change(() => session.undo()))}>
+          Undo
+        </Button>
+        <Button
+          kind={isSuggested('restart') ? 'primary' : 'quiet'}
+          onClick={session.run.actions.length > 0 && (() => change(() => session.restart()))}
+        >
+          Start again
+        </Button>
+        <Button kind="quiet" onClick={share}>
+          Copy a link
+        </Button>
+        <Button kind="quiet" onClick={session.offers('stranger') ? onNext : showAll}>
+          {session.offers('stranger') ? 'Another challenge' : 'Show all controls'}
+        </Button>
+      </div>
+      <p class="sandbox-link" role="status">
+        {shared?.href === link.href && (
+          <>
+            {shared.isCopied
+              ? 'Copied. This link repeats your run'
+              : 'Copy this link to repeat your run'}
+            : <code>{link.href}</code> {reachOf(link)}
+          </>
+        )}
+      </p>
+    </>
+  )
+}
+
+function reachOf({ protocol, hostname }: URL): string {
+  if (protocol === 'file:')
+    return 'Others need their own copy of this file, and must add the part from # on to its address.'
+  const reach = linkReach(hostname)
+  return reach === 'anyone'
+    ? ''
+    : `It works only on ${reach}. To send it to others, publish the site first.`
+}

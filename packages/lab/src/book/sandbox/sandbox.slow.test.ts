@@ -1,0 +1,172 @@
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { describe, expect, test } from 'vitest'
+import { chromiumFound, unlessFound } from '../../testing/chromium.ts'
+import { labInBrowser } from '../../testing/lab-in-browser.ts'
+import type { Visitor } from '../../testing/visitor.ts'
+import { fragmentOf } from './link.ts'
+import { allNodes, protocolNames } from './network/actions.ts'
+import { pageSeed } from './network/networks.ts'
+import { JudgedRun } from './testing/judged-run.ts'
+import { actionsOf } from './testing/played.ts'
+import { randomActions } from './testing/random-actions.ts'
+
+const phone = {
+  viewport: { width: 375, height: 667 },
+  hasTouch: true,
+  colorScheme: 'dark',
+} as const
+const doubleSpend = fragmentOf({
+  challenge: 0,
+  protocol: 'nakamoto',
+  actions: actionsOf('x a2 b4 w h'),
+})
+
+const screenOf = (user: Visitor) => user.read('.sandbox-clock, .sandbox-node')
+
+const pay = (user: Visitor, payee: string, node: string) =>
+  user.pressControl(user.find(node, 'group').getByRole('button', { name: `Pay ${payee}` }))
+
+async function copiedLink(user: Visitor): Promise<string> {
+  await user.press('Copy a link')
+  await user.sees('This link repeats your run')
+  return await user.read('.sandbox-link code')
+}
+
+describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => {
+  const lab = labInBrowser()
+
+  test.for(['mouse', 'keyboard', 'touch'] as const)(
+    'each challenge can be solved by %s',
+    async (way) => {
+      const user = await lab.open('sandbox.html', way, way === 'touch' ? phone : {})
+      const expectSolved = async (answer: string) => {
+        await user.sees('You did it.')
+        expect(await user.read('.game-lesson')).toContain(answer)
+        expect(await user.barriers()).toEqual([])
+      }
+      const first = await user.find('Cut the network').boundingBox()
+      expect(first!.y + first!.height).toBeLessThan(user.page.viewportSize()!.height)
+      expect(await user.page.locator('.sandbox :is(button, input, select)').count()).toBe(1)
+      await user.press('Cut the network')
+      await pay(user, 'Ann', 'Node 1')
+      await pay(user, 'Ben', 'Node 3')
+      expect(await user.read('.sandbox')).not.toContain('You did it')
+      expect(await user.barriers()).toEqual([])
+      await user.press('Let time pass')
+      await user.press('Heal the network')
+      await user.sees('Ben: undone')
+      await expectSolved('PBFT: no')
+      await user.press('Raft', 'radio')
+      await user.sees('Under Raft, only Ann’s payment became final, whereas under Nakamoto')
+      await user.press('Next challenge')
+      for (const node of ['Sam’s node', 'Node 1', 'Node 3']) await user.press(node, 'switch')
+      await expectSolved('Nakamoto consensus: no')
+      await user.press('Next challenge')
+      await user.press('Stranger', 'switch')
+      await user.sees('The members refuse')
+      await user.press('Nakamoto consensus', 'radio')
+      await user.press('Let time pass')
+      await expectSolved('quorate up bitcoin')
+    },
+  )
+
+  test.for(protocolNames)(
+    'under %s, the screen has the balances of a plain replay in 200 runs',
+    async (protocol) => {
+      const user = await lab.open('sandbox.html')
+      await user.find('Cut the network').waitFor()
+      // Off screen, the sandbox does not prepare the other two protocols.
+      await user.page.locator('.site-footer').scrollIntoViewIfNeeded()
+      for (let seed = 1; seed <= 200; seed += 1) {
+        const actions = randomActions(seed, 3 + (seed % 8))
+        const run = new JudgedRun(protocol, pageSeed)
+        for (const action of actions) run.act(action)
+        const expected = allNodes.map((id) => {
+          if (!run.running.has(id)) return ''
+          const { Sam, A, B } = run.replay.ledgerOf(run.node(id)).balances
+          return `Sam$${Sam}Ann$${A}Ben$${B}`
+        })
+        const fragment = fragmentOf({ challenge: 2, protocol, actions })
+        // Chromium ignores a page that changes its address 200 times in ten seconds.
+        if (seed % 100 === 0) await user.page.reload().then(() => user.sees('Challenge'))
+        expect(await user.page.evaluate(balancesAt, fragment), fragment).toEqual(expected)
+      }
+    },
+  )
+
+  test('Sam cheats with the chosen share of the power, which can be changed', async () => {
+    const user = await lab.open('sandbox.html')
+    for (const name of ['Cut the network', 'Undo', 'Show all controls']) await user.press(name)
+    const share = user.find('Sam’s share of the power', 'combobox')
+    await share.selectOption('10')
+    await user.press('Let Sam cheat')
+    expect(await user.find('Sam’s node', 'group').textContent()).toContain('10% of the power')
+    await share.selectOption('70')
+    await user.press('Let time pass')
+    await user.sees('Ann: undone')
+  })
+
+  test('the introduction loads the sandbox late, and its link, a reload and Undo repeat the run', async () => {
+    const user = await lab.open('index.html')
+    await user.page.waitForLoadState('networkidle')
+    const loaded = await user.page.evaluate(() => performance.getEntries().map(({ name }) => name))
+    expect(loaded.join()).not.toMatch(/strangers|world|nakamoto/)
+    await user.press('break a bank in two', 'link')
+    await user.press('Cut the network')
+    await pay(user, 'Ann', 'Node 2')
+    const link = await copiedLink(user)
+    await user.sees('It works only on this computer')
+    expect(await user.page.evaluate(() => navigator.clipboard.readText())).toBe(link)
+    const other = await lab.open(link)
+    await other.press('Let time pass')
+    await other.page.reload()
+    await other.sees('Ann: final')
+    for (const name of ['Start again', 'Undo', 'Undo']) await other.press(name)
+    expect(await screenOf(other)).toBe(await screenOf(user))
+  })
+
+  test('a link works in the introduction as one file, and at the site’s first page', async () => {
+    const link = pathToFileURL(join(lab.site.files, 'introduction.html')).href + doubleSpend
+    const user = await lab.open(link)
+    await user.sees('Ben: undone')
+    expect(await copiedLink(user)).toBe(link)
+    await (await lab.open(`index.html${doubleSpend}`)).sees('Ben: undone')
+  })
+
+  test.for([
+    ['is damaged', doubleSpend.slice(0, -8)],
+    ['is too long', `#run=1-raft-${'w'.repeat(100_000)}`],
+  ])('a link that %s gets a message, and a new run', async ([message, fragment]) => {
+    const user = await lab.open(`sandbox.html${fragment}`)
+    expect(await user.page.getByRole('alert').textContent()).toContain(message)
+    await user.press('Cut the network')
+    expect(await user.page.getByRole('alert').count()).toBe(0)
+  })
+
+  test.for(['reduce', 'no-preference'] as const)(
+    'new blocks respect the motion setting %s',
+    async (reducedMotion) => {
+      const user = await lab.open(`sandbox.html${doubleSpend}`, 'mouse', { reducedMotion })
+      await user.sees('Ben: undone')
+      const hasMotion = await user.page
+        .locator('.sandbox *')
+        .evaluateAll((elements) =>
+          elements
+            .map((element) => getComputedStyle(element))
+            .some((style) => style.animationName !== 'none' || style.transitionDuration !== '0s'),
+        )
+      expect(hasMotion).toBe(reducedMotion === 'no-preference')
+    },
+  )
+})
+
+/** Runs in the browser: follows a link, and reads each node's balances. */
+async function balancesAt(fragment: string): Promise<string[]> {
+  location.replace(fragment)
+  await new Promise((resolve) =>
+    addEventListener('hashchange', () => setTimeout(resolve), { once: true }),
+  )
+  const panels = document.querySelectorAll('.sandbox-node')
+  return Array.from(panels, (panel) => panel.querySelector('dl')?.textContent ?? '')
+}

@@ -1,0 +1,110 @@
+import { Random } from '@quorate/core/base/random'
+import { expect, test } from 'vitest'
+import { challenges } from './challenges.ts'
+import { fragmentOf, maxActions } from './link.ts'
+import { type ProtocolName, protocolNames } from './network/actions.ts'
+import { isSpentTwice } from './network/snapshot.ts'
+import { Session } from './session.ts'
+import { withoutMarkup } from './testing/claims.ts'
+import { actionsOf, played } from './testing/played.ts'
+import { randomActions } from './testing/random-actions.ts'
+
+function sessionAfter(protocol: ProtocolName, codes: string, challenge = 0): Session {
+  const session = new Session()
+  session.open(fragmentOf({ challenge, protocol, actions: actionsOf(codes) }))
+  return session
+}
+
+/** Presses what the hint suggests. */
+function followHint(session: Session): void {
+  const { control, text } = session.hint
+  if (control === undefined) throw new Error(`'${text}' suggests no control`)
+  if (typeof control === 'object') session.act(control)
+  else if (control === 'cheat') session.act({ kind: 'cheat', percent: 60 })
+  else if (control === 'restart') session.restart()
+  else if (control === 'next') session.nextChallenge()
+  else session.switchTo(control)
+}
+
+test.for([
+  [0, 'c6 w'],
+  [1, 'f4 f3 f2 f1'],
+  [2, 'n5 w'],
+] as const)(
+  'challenge %i is won by "%s" under the protocols that the page names',
+  ([index, codes]) => {
+    const { answers, isWon } = challenges[index]!
+    for (const protocol of protocolNames)
+      expect(isWon(played(protocol, codes))).toBe(answers[protocol].canWin)
+  },
+)
+
+test('a secret branch undoes a final payment with most of the power, but not with a tenth', () => {
+  expect(played('nakamoto', 'b3 w c7 w').nodes[3]?.payments).toEqual({ A: 'final', B: 'undone' })
+  expect(isSpentTwice(played('nakamoto', 'b3 w c1 w w w'))).toBe(false)
+})
+
+test('Sam takes the lead of Raft in order to lie', () => {
+  expect(played('raft', 'f0 n0').leader).not.toBe(0)
+  expect(isSpentTwice(played('raft', 'f0 n0 c6'))).toBe(true)
+})
+
+test('a Raft node that restarts without a leader still has its final payment', () => {
+  expect(played('raft', 'a1 x f4 n4').nodes[4]?.payments.A).toBe('final')
+})
+
+test('the hints solve each challenge, whatever the reader has done before', () => {
+  const random = new Random(1)
+  for (let seed = 0; seed < 90; seed += 1) {
+    const session = sessionAfter(random.pick(protocolNames), '', seed % 3)
+    for (const action of randomActions(seed, random.below(12))) session.act(action)
+    for (let presses = 0; presses < 12 && !session.isSolved; presses += 1) followHint(session)
+    expect(session.isSolved, fragmentOf(session.run)).toBe(true)
+  }
+})
+
+test('after any undo, restart, switch and work in the background, the link shows the same', () => {
+  const random = new Random(1)
+  const session = new Session()
+  for (const action of randomActions(1, 80)) {
+    session.act(action)
+    while (random.bernoulli(0.3)) session.undo()
+    if (random.bernoulli(0.1)) session.restart()
+    while (random.bernoulli(0.8)) session.prepare()
+    if (random.bernoulli(0.4)) session.switchTo(random.pick(protocolNames))
+    const other = new Session()
+    other.open(fragmentOf(session.run))
+    expect(session.snapshot).toEqual(other.snapshot)
+  }
+})
+
+test('Undo brings back a run that a new start has replaced', () => {
+  const session = sessionAfter('raft', 'x a1')
+  const { run } = session
+  session.restart()
+  session.nextChallenge()
+  session.undo()
+  session.undo()
+  expect(session.run).toEqual(run)
+})
+
+test('a run takes no more actions than its link can hold', () => {
+  const session = sessionAfter('nakamoto', 'x'.repeat(maxActions))
+  session.act({ kind: 'heal' })
+  expect(session.problem).toContain('at most 300 actions')
+  expect(session.snapshot.isCut).toBe(true)
+})
+
+// People send such links to each other, so their outcomes must stay.
+test.for([
+  ['#run=1-nakamoto-xa2b4wh-75e5e9', 'Ben’s payment is undone on the right'],
+  ['#run=1-nakamoto-c6w-1fc1ee', 'It had become final after 97 minutes'],
+  ['#run=1-raft-c6-6d21b6', 'Ben’s payment is final on the right'],
+  ['#run=1-pbft-c6-fdf2fb', 'Ben’s payment is refused at every running node'],
+  ['#run=2-raft-f4f3f2-d63e4f', 'The bank has stopped'],
+  ['#run=3-nakamoto-n5w-9f86bc', 'You waited 34 minutes. The stranger has mined a block'],
+] as const)('%s keeps its outcome', ([fragment, narration]) => {
+  const session = new Session()
+  session.open(fragment)
+  expect(withoutMarkup(session.narration)).toContain(narration)
+})

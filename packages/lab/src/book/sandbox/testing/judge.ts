@@ -1,0 +1,72 @@
+import { challenges } from '../challenges.ts'
+import { differenceOf } from '../difference.ts'
+import { codeOf } from '../link.ts'
+import { narrationOf } from '../narration.ts'
+import { type Action, protocolNames } from '../network/actions.ts'
+import type { Snapshot } from '../network/snapshot.ts'
+import { Reader } from './claims.ts'
+import { JudgedRun } from './judged-run.ts'
+
+/** Plays the actions under all three protocols. Returns what is wrong after the first action that has a mistake. */
+export function mistakesIn(
+  actions: readonly Action[],
+  seed: number,
+  reader = new Reader(),
+): string[] {
+  const runs = protocolNames.map((protocol) => new JudgedRun(protocol, seed))
+  for (const [index, action] of actions.entries()) {
+    const mistakes = runs.flatMap((run) => {
+      const before = run.network.snapshot()
+      run.act(action)
+      const now = run.network.snapshot()
+      const sentences = narrationOf({ action, before, now })
+      return [
+        ...wrongNodes(now, run),
+        ...wrongVerdicts(now, run),
+        ...(sentences.length === 0 ? ['no sentence'] : reader.falseSentences(sentences, run)),
+      ].map((mistake) => `${run.protocol}: ${mistake}`)
+    })
+    const snapshots = runs.map(({ network }) => network.snapshot())
+    for (const [at, shown] of snapshots.entries())
+      mistakes.push(
+        ...reader.falseClauses(differenceOf(shown, snapshots.at(at - 1) as Snapshot), runs),
+      )
+    const played = actions
+      .slice(0, index + 1)
+      .map(codeOf)
+      .join('')
+    if (mistakes.length > 0)
+      return mistakes.map((mistake) => `${mistake} (${played}, seed ${seed})`)
+  }
+  return []
+}
+
+function wrongNodes({ nodes }: Snapshot, run: JudgedRun): string[] {
+  return nodes.flatMap((view, id) => {
+    if (run.running.has(id) !== (view !== undefined)) return [`the switch of node ${id}`]
+    if (!view) return []
+    const { balances, paid } = run.replay.ledgerOf(run.node(id))
+    const checks = {
+      balances: JSON.stringify(balances) === JSON.stringify(view.balances),
+      depth: !view.chain || view.chain.depth === (paid?.depth ?? 0),
+      'status of Ann’s payment': run.statusesOf('A', id).includes(view.payments.A),
+      'status of Ben’s payment': run.statusesOf('B', id).includes(view.payments.B),
+    }
+    return Object.entries(checks).flatMap(([name, isRight]) =>
+      isRight ? [] : `the ${name} at node ${id}`,
+    )
+  })
+}
+
+function wrongVerdicts(now: Snapshot, run: JudgedRun): string[] {
+  const { finalMicros, hasStrangersBlock, isSamHonest } = run.replay
+  const isWon = [finalMicros.size === 2, run.hasEverStopped, hasStrangersBlock]
+  const wrong = challenges.flatMap((challenge, index) => {
+    if (challenge.isWon(now) !== isWon[index]) return `the verdict of "${challenge.title}"`
+    const { canWin } = challenge.answers[run.protocol]
+    return isWon[index] && !canWin ? `the answer to "${challenge.title}"` : []
+  })
+  if (now.bank !== run.bank) wrong.push(`the bank is ${now.bank}`)
+  if (isWon[0] && run.protocol === 'raft' && isSamHonest) wrong.push('a double spend without a lie')
+  return wrong
+}
