@@ -2,8 +2,8 @@
 /**
  * The lab in headless Chromium: download size, time to the first picture, cost per frame, and the time to
  * seek in a long run. Thread time is the processor time of the page's thread, so other load on the machine
- * hardly affects it. `LAB_EVENTS` sets the length of the long run. It ends with the landing page and the
- * book's figures, and `--book` measures only those.
+ * hardly affects it. `LAB_EVENTS` sets the length of the long run. It ends with the landing page, the
+ * sandbox and the book's figures, and `--book` measures only those.
  */
 
 import { addAll } from '@quorate/core/base/long-lists'
@@ -14,6 +14,7 @@ import { firstMoveSelectors } from '../packages/lab/src/book/testing/operate.ts'
 import { buildAndServe } from '../packages/lab/src/testing/built-page.ts'
 import { chromiumFound, launchChromium, unlessFound } from '../packages/lab/src/testing/chromium.ts'
 import { downloadSizes, loadedFiles } from '../packages/lab/src/testing/download-sizes.ts'
+import { sandboxTimes } from './sandbox-times.ts'
 import { sized } from './size.ts'
 
 if (!chromiumFound) {
@@ -34,6 +35,7 @@ const browser = await launchChromium()
 try {
   if (!process.argv.includes('--book')) await measureLab()
   await measureLandingPage()
+  for (const { what, ms } of await sandboxTimes(browser, site.siteUrl)) print(what, ms, 'ms', 100)
   await measureFigures(
     sized(['index', ...chapterNames.map((name) => `book/${name}`)], ['book/flp']),
   )
