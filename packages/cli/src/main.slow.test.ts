@@ -11,6 +11,7 @@ describe('quorate', () => {
     const { exitCode, stdout, stderr } = await quorate()
     expect([exitCode, stderr]).toEqual([0, ''])
     expect(stdout).toContain('Usage: quorate [options] [command]')
+    expect(stdout).toMatch(/Start here:\n {2}quorate lab .*\n {2}quorate up bitcoin /)
     expect((await quorate('--help')).stdout).toBe(stdout)
   })
 

@@ -13,7 +13,11 @@ import { stripControlSequences } from './output/terminal-output.ts'
 import { protocolHint } from './user-files/protocol-hint.ts'
 
 const program = new Command('quorate')
-  .description('Learn, simulate, model-check and deploy distributed consensus protocols.')
+  .description(`Learn, simulate, model-check and deploy distributed consensus protocols.
+
+Start here:
+  quorate lab         learn how consensus works, and try to break a bank
+  quorate up bitcoin  then start a currency that anybody can join`)
   .version(version)
   .exitOverride()
   // explain() prints the error, in one line.

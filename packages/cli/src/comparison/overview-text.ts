@@ -45,6 +45,7 @@ function failureLine({ title, verdict, because }: Compared, width: number): stri
 function nextSteps({ protocols: [first] }: Comparison): string {
   return inColumns([
     ['Learn how they work, in 15 minutes:', asTyped('quorate lab')],
+    ['Then start a currency of your own:', asTyped('quorate up bitcoin')],
     [
       'Find the best regions for your nodes:',
       asTyped(`quorate compare ${first?.protocol} --place 5`),
