@@ -1,6 +1,6 @@
 /**
  * Records the README's animation: it follows the sandbox's hints through the double spend, and on to the same actions
- * under Raft. It needs Chromium, and ImageMagick's `convert`.
+ * under Raft. One frame becomes the introduction's still. It needs Chromium, and ImageMagick's `convert`.
  *
  *     npx node --conditions=quorate-source scripts/record-double-spend.ts
  */
@@ -13,6 +13,7 @@ import { launchChromium } from '../packages/lab/src/testing/chromium.ts'
 
 /** How long each frame stays: the start, the cut, two payments, the wait, the heal, and Raft. */
 const frameSeconds = [2, 2, 1.5, 2, 4, 4, 5]
+const stillFrame = 5
 
 /** Every frame must have the same size. */
 const style = `
@@ -30,7 +31,7 @@ try {
     bypassCSP: true,
   })
   await page.goto(`${site.siteUrl}sandbox.html`)
-  const suggested = page.locator('.sandbox :is(.is-primary, .is-suggested)')
+  const suggested = page.locator('.sandbox .is-primary')
   const frames: string[] = []
   for (const [index, seconds] of frameSeconds.entries()) {
     if (index > 0) await suggested.click()
@@ -41,6 +42,8 @@ try {
   }
   const target = join(import.meta.dirname, '../docs/screenshots/double-spend.gif')
   execFileSync('convert', ['-loop', '0', ...frames, '+dither', '-layers', 'optimize', target])
+  const still = join(import.meta.dirname, '../docs/stills/scene-strangers.webp')
+  execFileSync('convert', [join(folder, `${stillFrame}.png`), '-quality', '80', still])
 } finally {
   await browser.close()
   await site.close()

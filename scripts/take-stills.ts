@@ -41,7 +41,7 @@ try {
     // A quiz hides the figures in its explanation.
     for (const quiz of await page.locator('.question:has(.live-figure)').all())
       await quiz.getByRole('button', { name: 'Just show me' }).click()
-    // The sandbox has an animation instead: see record-double-spend.ts.
+    // record-double-spend.ts takes the sandbox's still.
     const figures = page.locator('.live-figure:not(#figure-scene-strangers)')
     for (const figure of await figures.all()) await takeStill(figure)
   }

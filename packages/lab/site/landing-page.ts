@@ -16,7 +16,7 @@ export function landingPage({ title, body }: Document): Page {
     // A classic script blocks rendering, so an address of the lab never shows this page first.
     head: html`<script src="${forwarderPath}"></script>`,
     content: html`<main class="site-book site-landing">
-<p class="site-chapter"><span>Learn it in 15 minutes, or <a href="#figure-scene-strangers">break a bank in two</a>. Then <a href="${pathOf(currencySource)}">start a currency</a>.</span></p>
+<p class="site-chapter">Learn it in 15 minutes, or <a href="#figure-scene-strangers">skip to the sandbox</a>. Then <a href="${pathOf(currencySource)}">start a currency</a>.</p>
 <article class="site-text">${body}</article>
 </main>`,
   }

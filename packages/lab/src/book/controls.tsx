@@ -101,12 +101,10 @@ interface ChoiceProps {
   readonly onChoose: (index: number) => void
   /** Whether choosing is the figure's own action. */
   readonly isPrimary?: boolean
-  /** The option to press next, which is black. */
-  readonly suggested?: number
 }
 
 /** One of a few options, as radio buttons that look like tabs. */
-export function Choice({ label, options, chosen, onChoose, isPrimary, suggested }: ChoiceProps) {
+export function Choice({ label, options, chosen, onChoose, isPrimary }: ChoiceProps) {
   const name = useId()
   return (
     <fieldset class={isPrimary ? 'figure-choice is-primary' : 'figure-choice'} aria-label={label}>
@@ -118,7 +116,7 @@ export function Choice({ label, options, chosen, onChoose, isPrimary, suggested 
             checked={index === chosen}
             onChange={() => onChoose(index)}
           />
-          <span class={index === suggested ? 'is-suggested' : undefined}>{option}</span>
+          <span>{option}</span>
         </label>
       ))}
     </fieldset>

@@ -31,7 +31,7 @@ addEventListener('hashchange', showLinkedRun)
 
 /** In the introduction as one file, the sandbox is far down the page, and loads only when it comes into view. */
 function showLinkedRun(): void {
-  if (location.hash.startsWith(runPrefix) && !document.querySelector('.site-sandbox'))
+  if (runPrefix.test(location.hash) && !document.querySelector('.site-sandbox'))
     document.querySelector('#figure-scene-strangers')?.scrollIntoView({ behavior: 'instant' })
 }
 

@@ -15,7 +15,15 @@ import { nodeName } from './phrases.ts'
 /** What to try next, and the control that does it. */
 export interface Hint {
   readonly text: string
-  readonly control?: Action | ProtocolName | 'restart' | 'cheat' | 'next'
+  readonly control?:
+    | Action
+    | ProtocolName
+    | 'restart'
+    | 'cheat'
+    | 'more power'
+    | 'next'
+    | 'rewind'
+    | 'redo'
 }
 
 export interface Challenge {
@@ -42,11 +50,17 @@ const spendTwice: Challenge = {
   success: 'Ann and Ben were both told that the $100 is theirs.',
   hint: (run) => (run.protocol === 'nakamoto' ? hintForMiners(run) : hintForLeader(run)),
   answers: {
-    raft: { canWin: true, why: 'but only if a node lies. In a cut, the smaller side waits.' },
-    pbft: { canWin: false, why: 'not with one lying node. A payment needs four of five votes.' },
+    raft: {
+      canWin: true,
+      why: 'but only if a node lies. A cut is not enough, because the smaller side waits.',
+    },
+    pbft: {
+      canWin: false,
+      why: 'not with one lying node. Each payment needs four of five votes, so honest nodes would have to vote for both.',
+    },
     nakamoto: {
       canWin: true,
-      why: 'with a long cut, or with a secret branch that outgrows the public one.',
+      why: 'with a long cut, or by mining in secret. With less than half of the power, that works only by chance.',
     },
   },
 }
@@ -67,30 +81,20 @@ function hintToSwitchOn(run: Snapshot, needed: readonly NodeId[]): Hint | undefi
 }
 
 function hintForMiners(run: Snapshot): Hint {
-  const { cheating } = run
-  if (
-    cheating?.stage === 'mining' &&
-    cheating.publicBlocks - cheating.secretBlocks > 2 * finalDepth
-  )
-    return { text: 'Sam is far behind. Give him more power, or start again.', control: 'restart' }
-  if (cheating)
-    return (
-      hintToSwitchOn(run, members) ?? {
-        text: 'Let time pass, and see whose branch grows faster.',
-        control: wait,
-      }
-    )
+  if (run.cheating) return hintToSwitchOn(run, members) ?? hintForRace(run)
   const [[left], [right]] = [paymentsOn(run, 'left'), paymentsOn(run, 'right')]
   if (left && left === right)
-    return {
-      text: 'Both sides have the same payment now. Start again, and keep the sides apart.',
-      control: 'restart',
-    }
+    return (
+      hintToSwitchOn(run, [samsNode]) ?? {
+        text: 'Both sides have the same payment, so it is too late for a cut. What if Sam mines in secret?',
+        control: 'cheat',
+      }
+    )
   if (!run.isCut)
     return { text: 'What if the nodes could not all hear each other?', control: { kind: 'cut' } }
   if (left && right)
     return {
-      text: `A payment is final once it is ${finalDepth} blocks deep. Let the nodes mine.`,
+      text: `The nodes record payments in a chain of blocks. A payment is final after ${finalDepth} blocks, which takes time.`,
       control: wait,
     }
   const side = left ? 'right' : 'left'
@@ -105,13 +109,43 @@ function hintForMiners(run: Snapshot): Hint {
   return { text, control: { kind: 'pay', payee, node } }
 }
 
+function hintForRace({ nodes, cheating }: Snapshot): Hint {
+  if (cheating?.stage !== 'mining')
+    return { text: 'Give the other nodes time to follow.', control: wait }
+  if ((nodes[samsNode]?.chain?.percent ?? 0) > 50)
+    return {
+      text: 'With more than half of the power, Sam wins in the end. Let time pass.',
+      control: wait,
+    }
+  return cheating.publicBlocks - cheating.secretBlocks > finalDepth
+    ? { text: 'Sam is far behind. Give him more than half of the power.', control: 'more power' }
+    : {
+        text: 'Without a majority of the power, Sam can win only by chance. Let time pass.',
+        control: wait,
+      }
+}
+
 function hintForLeader(run: Snapshot): Hint {
-  if (run.cheating?.stage === 'lied' && run.protocol === 'pbft')
-    return { text: 'Would Raft notice the same lie?', control: 'raft' }
-  const isUntouched = !run.cheating && !run.isCut && run.nodes[samsNode]?.balances.Sam
-  return isUntouched
-    ? { text: 'Honest nodes never pay twice here. What if the leader lies?', control: 'cheat' }
-    : { text: 'Start again, and let Sam cheat before anybody is paid.', control: 'restart' }
+  const missing = hintToSwitchOn(run, members)
+  const hasUnpaidNode = members.some((id) => run.nodes[id]?.balances.Sam)
+  const cheat = {
+    text: 'Honest nodes never pay twice here. What if the leader lies?',
+    control: 'cheat',
+  } as const
+  if (run.protocol === 'pbft') {
+    if (run.cheating?.stage === 'lied')
+      return { text: 'Would Raft notice the same lie?', control: 'raft' }
+    if (run.leader === samsNode && run.nodes[samsNode]?.balances.Sam) return cheat
+    return {
+      text: 'Sam’s node is the first leader. To see it lie, start again and let Sam cheat first.',
+      control: 'restart',
+    }
+  }
+  if (!run.cheating && run.nodes[samsNode] && (hasUnpaidNode || missing)) return cheat
+  if (missing) return missing
+  if (run.isCut && hasUnpaidNode)
+    return { text: 'Sam’s node must reach both sides.', control: { kind: 'heal' } }
+  return { text: 'To break Raft, start again and let Sam cheat first.', control: 'restart' }
 }
 
 const stopBank: Challenge = {
@@ -134,8 +168,8 @@ const stopBank: Challenge = {
       : { text: 'Switch nodes off. How many can the bank lose?', control: { kind: 'off', node } }
   },
   answers: {
-    raft: { canWin: true, why: 'as soon as no three members can hear each other.' },
-    pbft: { canWin: true, why: 'as soon as no four members can hear each other. A cut is enough.' },
+    raft: { canWin: true, why: 'because it needs three members that are on and connected.' },
+    pbft: { canWin: true, why: 'because it needs four. Even a cut stops it.' },
     nakamoto: {
       canWin: false,
       why: 'not by cuts or crashes. Any miner goes on, only more slowly.',

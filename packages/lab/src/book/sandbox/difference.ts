@@ -1,7 +1,7 @@
 import { listText } from '@quorate/core/model/caption-text'
 import { values } from '../kit/values.ts'
 import { protocolTitles, stranger } from './network/actions.ts'
-import { isSpentTwice, nodesWith, type Snapshot } from './network/snapshot.ts'
+import { isForked, isSpentTwice, nodesWith, type Snapshot } from './network/snapshot.ts'
 import { durationInWords, payeeName, paymentName } from './phrases.ts'
 
 /** One clause about a run. */
@@ -11,7 +11,8 @@ type Aspect = (run: Snapshot) => string
 export function differenceOf(shown: Snapshot, other: Snapshot): string {
   const differs = (aspect: Aspect) => aspect(shown) !== aspect(other)
   const major = [money, bank, strangersSay].filter(differs)
-  const aspects = major.length > 0 ? major : [timeToPay, pending].filter(differs)
+  const minor = differs(aftermath) ? [money, aftermath] : [timeToPay, pending].filter(differs)
+  const aspects = major.length > 0 ? major : minor
   const [title, otherTitle] = [shown, other].map(({ protocol }) => protocolTitles[protocol])
   if (aspects.length === 0) {
     const common = [money, bank, ...(shown.nodes[stranger] ? [strangersSay] : [])]
@@ -27,7 +28,14 @@ function clausesOf(run: Snapshot, aspects: readonly Aspect[]): string {
 function money(run: Snapshot): string {
   if (isSpentTwice(run)) return 'Sam spent the $100 twice'
   const paid = values.find((payee) => run.microsUntilFinal[payee] !== undefined)
-  return paid ? `only ${paymentName(paid)} became final` : 'no payment is final yet'
+  const where = run.cheating ? ' at an honest node' : ''
+  return paid ? `only ${paymentName(paid)} became final${where}` : `no payment is final${where} yet`
+}
+
+function aftermath(run: Snapshot): string {
+  if (isForked(run)) return 'the nodes still disagree'
+  const undone = values.find((payee) => nodesWith(run, payee, 'undone').length > 0)
+  return undone ? `${paymentName(undone)} was undone` : 'no running node calls a payment undone'
 }
 
 function bank(run: Snapshot): string {

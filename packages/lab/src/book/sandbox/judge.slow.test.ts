@@ -17,7 +17,15 @@ test('in 200 random runs under each protocol, the balances, the verdicts and eve
     const actions = randomActions(seed, 5 + (seed % 26))
     expect(mistakesIn(actions, seed % 2 === 1 ? pageSeed : seed, reader)).toEqual([])
   }
-  expect(mistakesIn(actionsOf('f0 f1 f2 f3 f4'), pageSeed, reader)).toEqual([])
+  for (const codes of [
+    'f0 f1 f2 f3 f4',
+    'x c6 h',
+    'f1 f2 c6 n1',
+    'f4 a1 c6 n4',
+    'x b3 w h',
+    'c6 w f3 f4',
+  ])
+    expect(mistakesIn(actionsOf(codes), pageSeed, reader)).toEqual([])
   expect(claims.filter((claim) => !reader.seen.has(claim))).toEqual([])
 })
 

@@ -1,11 +1,11 @@
+import { Button } from '../controls.tsx'
 import { protocolNames, protocolTitles } from './network/actions.ts'
-import { HintedButton } from './sandbox-controls.tsx'
-import type { SandboxControl } from './use-session.ts'
+import { type SandboxControl, siteAddress } from './use-session.ts'
 
 /** What follows a solved challenge: where it can be won, and how to go on. */
-export function Lesson(props: { readonly control: SandboxControl; readonly onNext: () => void }) {
-  const { control, onNext } = props
-  const { challenge, isLastChallenge } = control.session
+export function Lesson({ control }: { readonly control: SandboxControl }) {
+  const { session, change } = control
+  const { challenge, isLastChallenge } = session
   return (
     <div class="game-lesson">
       <p>
@@ -30,14 +30,22 @@ export function Lesson(props: { readonly control: SandboxControl; readonly onNex
             So Nakamoto consensus lets anybody in, and keeps going. In return, a payment takes about
             an hour, and can still be undone.
           </p>
-          <p>To do the same with real processes, start a currency of your own:</p>
+          <p>
+            To do the same with real processes,{' '}
+            <SiteLink path="manual/install.html" text="install Quorate" /> and{' '}
+            <SiteLink path="manual/learn/bitcoin-network.html" text="start a currency" /> of your
+            own:
+          </p>
           <code>npx quorate up bitcoin</code>
         </>
       ) : (
-        <HintedButton control={control} name="next" onClick={onNext}>
-          Next challenge
-        </HintedButton>
+        <Button onClick={() => change(() => session.nextChallenge())}>Next challenge</Button>
       )}
     </div>
   )
+}
+
+function SiteLink({ path, text }: { readonly path: string; readonly text: string }) {
+  const href = siteAddress(path)
+  return href ? <a href={href}>{text}</a> : text
 }

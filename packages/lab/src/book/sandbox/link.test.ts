@@ -1,15 +1,16 @@
 import { Random } from '@quorate/core/base/random'
 import { expect, test } from 'vitest'
 import { fragmentOf, maxActions, type Run, readFragment } from './link.ts'
-import { runPrefix } from './link-prefix.ts'
 import { protocolNames } from './network/actions.ts'
 import { actionsOf } from './testing/played.ts'
 import { randomActions } from './testing/random-actions.ts'
 
+const runPrefix = '#run='
 const random = new Random(1)
 const runs: Run[] = Array.from({ length: 200 }, (_, seed) => ({
   challenge: random.below(3),
   protocol: random.pick(protocolNames),
+  comparedWith: random.pick([undefined, ...protocolNames]),
   actions: randomActions(seed, random.below(30)),
 }))
 
@@ -38,4 +39,14 @@ test('the longest run fits in a link, and a longer one is refused', () => {
 
 test('another fragment is left to the page', () => {
   expect(readFragment('#what-the-sandbox-simplifies')).toEqual({})
+})
+
+test('a whole link survives what chat programs do to it', () => {
+  const run = runs[0]!
+  const link = fragmentOf(run)
+  const appended = ['.', ')', '%3E', '/', '_', '%E2%80%8B', '?utm_source=x', '&fbclid=1'].map(
+    (end) => link + end,
+  )
+  for (const changed of [...appended, link.toUpperCase(), link.replace('=', '%3D')])
+    expect(readFragment(changed)).toEqual({ run })
 })

@@ -1,6 +1,7 @@
 /**
  * A run as the fragment of a link: `#run=CHALLENGE-PROTOCOL-ACTIONS-CHECKSUM`, as in `#run=1-raft-xa1b3wh-…`. Without the
- * checksum, a link that was cut short or mistyped could show another run.
+ * checksum, a link that was cut short or mistyped could show another run. `raft.pbft` shows Raft, and compares it
+ * with PBFT.
  */
 
 import { toHex } from '@quorate/core/base/hex'
@@ -10,14 +11,16 @@ import { runPrefix } from './link-prefix.ts'
 import { type Action, allActions, type ProtocolName, protocolNames } from './network/actions.ts'
 
 export const maxActions = 300
-/** An action takes at most two characters, and the rest of a link fewer than 40. */
-const maxLength = 2 * maxActions + 40
+/** An action takes at most two characters. The rest leaves room for what chat programs append. */
+const maxLength = 2 * maxActions + 1_000
 
 export interface Run {
   /** An index into `challenges`. */
   readonly challenge: number
   readonly protocol: ProtocolName
   readonly actions: readonly Action[]
+  /** The protocol that the reader has just switched from. */
+  readonly comparedWith?: ProtocolName | undefined
 }
 
 const letters = { cut: 'x', heal: 'h', wait: 'w', off: 'f', on: 'n', cheat: 'c', A: 'a', B: 'b' }
@@ -36,9 +39,10 @@ export function actionsIn(codes: string): Action[] | undefined {
   return actions.every((action) => action !== undefined) ? actions : undefined
 }
 
-export function fragmentOf({ challenge, protocol, actions }: Run): string {
-  const text = `${challenge + 1}-${protocol}-${actions.map(codeOf).join('')}`
-  return `${runPrefix}${text}-${toHex(sha256(new TextEncoder().encode(text))).slice(0, 6)}`
+export function fragmentOf({ challenge, protocol, actions, comparedWith }: Run): string {
+  const protocols = comparedWith ? `${protocol}.${comparedWith}` : protocol
+  const text = `${challenge + 1}-${protocols}-${actions.map(codeOf).join('')}`
+  return `#run=${text}-${toHex(sha256(new TextEncoder().encode(text))).slice(0, 6)}`
 }
 
 const tooLong = `This link is too long: the sandbox replays at most ${maxActions} actions. Ask for a link to a shorter run, or start your own here.`
@@ -47,14 +51,18 @@ const damaged =
 
 /** Returns neither a run nor a problem if the fragment is not the sandbox's. */
 export function readFragment(fragment: string): { readonly run?: Run; readonly problem?: string } {
-  if (!fragment.startsWith(runPrefix)) return {}
+  if (!runPrefix.test(fragment)) return {}
   if (fragment.length > maxLength) return { problem: tooLong }
-  const [number, name, codes = ''] = fragment.slice(runPrefix.length).split('-')
+  // The checksum ends the link, so a full stop or a tracking parameter after it can be left out.
+  const [text, number, names = '', codes = ''] =
+    /^(\d)-([a-z.]+)-(\w*)-[\da-z]+/.exec(fragment.replace(runPrefix, '').toLowerCase()) ?? []
   const challenge = Number(number) - 1
-  const protocol = protocolNames.find((known) => known === name)
+  const [protocol, comparedWith] = names
+    .split('.')
+    .map((name) => protocolNames.find((known) => known === name))
   const actions = actionsIn(codes)
   if (!challenges[challenge] || !protocol || !actions) return { problem: damaged }
   if (actions.length > maxActions) return { problem: tooLong }
-  const run = { challenge, protocol, actions }
-  return fragmentOf(run) === fragment ? { run } : { problem: damaged }
+  const run = { challenge, protocol, actions, comparedWith }
+  return fragmentOf(run) === `#run=${text}` ? { run } : { problem: damaged }
 }

@@ -50,11 +50,13 @@ function aboutSam({ action, before, now }: Step): string | undefined {
   if (!isNews && !(cheating.stage === 'mining' && action.kind === 'wait')) return undefined
   switch (cheating.stage) {
     case 'waiting':
-      return 'Sam’s node has had no chance to lie: it must be the leader before the $100 is spent.'
+      return now.protocol === 'raft'
+        ? 'Sam’s node has not lied yet: it must be the leader, and reach a member on the right that has no payment in its log.'
+        : 'Sam’s node has not lied yet: it must be the leader while Sam still has his $100.'
     case 'lied':
-      return `As the leader, Sam’s node {fault:lied}: it sent ${payeeName('A')} to one side and ${payeeName('B')} to the other.`
+      return `As the leader, Sam’s node {fault:lied}: it sent ${paymentName('A')} to one side, and ${paymentName('B')} to the other.`
     case 'mining':
-      return `Sam is mining a {fault:secret branch} for his other payment: it has ${pluralize(cheating.secretBlocks, 'block')}, and the public branch has ${cheating.publicBlocks}.`
+      return `Sam is mining a {fault:secret branch} that pays ${payeeName(cheating.secretPayee)}: it has ${pluralize(cheating.secretBlocks, 'block')}, and the public branch has ${cheating.publicBlocks}.`
     case 'published':
       return 'Sam has published his {fault:secret branch}.'
   }
@@ -85,6 +87,8 @@ function aboutPayment(payee: Value, { action, before, now }: Step): string[] {
     const verb = nodesWith(now, payee, 'final').length > 0 ? 'became' : 'had become'
     sentences.push(`It ${verb} final after ${durationInWords(micros)}.`)
   }
+  if (micros === undefined && now.nodes[samsNode]?.payments[payee] === 'final')
+    sentences.push('What Sam’s own node says does not count, because it cheats.')
   const hasLostBlock = (id: NodeId) =>
     now.nodes[id]?.payments[payee] === 'undone'
       ? before.nodes[id]?.balances[payee] || (isNewlyFinal && before.nodes[id])
@@ -111,6 +115,11 @@ function aboutBank({ action, before, now }: Step): string | undefined {
   }
   if (now.bank === 'off') return 'No honest node is left to run the bank.'
   if (before.bank !== 'working') return 'The bank works again.'
+  const isWaiting = values.some((payee) =>
+    nodesWith(now, payee, 'pending').some((id) => id !== stranger),
+  )
+  if (now.protocol === 'raft' && now.isCut && isWaiting)
+    return 'The left side still works, but the right side waits, because it has no majority.'
   return action.kind === 'off' ? 'The bank still works.' : undefined
 }
 

@@ -5,7 +5,13 @@ import { Switch } from '../kit/game-controls.tsx'
 import { type Value, values } from '../kit/values.ts'
 import { payees } from '../landing/payees.ts'
 import { samsNode, stranger } from './network/actions.ts'
-import { type ChainView, finalDepth, type NodeView, type Snapshot } from './network/snapshot.ts'
+import {
+  type ChainView,
+  finalDepth,
+  type NodeView,
+  type Snapshot,
+  shownBlocks,
+} from './network/snapshot.ts'
 import { nodeName } from './phrases.ts'
 import type { SandboxControl } from './use-session.ts'
 
@@ -33,7 +39,8 @@ export function NodePanel({ id, control }: PanelProps) {
         <small>{roleOf(id, snapshot)}</small>
       </div>
       {node && <Balances node={node} />}
-      {node?.chain && <Chain chain={node.chain} />}
+      {node?.chain && session.hasBegun && <Chain chain={node.chain} />}
+      {id === samsNode && <SecretBranch cheating={snapshot.cheating} />}
       {node && session.hasBegun && (
         <div class="sandbox-payments">
           {values.map((payee) => (
@@ -76,12 +83,28 @@ function Balances({ node: { balances } }: { readonly node: NodeView }) {
 function Chain({ chain }: { readonly chain: ChainView }) {
   return (
     <p class="sandbox-chain">
-      <span>
+      <span key={chain.length}>
         {chain.lastBlocks.map(({ id, payee, miner }) => (
           <i key={id} class={payee ? `tone-${payee}` : miner === stranger ? 'tone-ink' : ''} />
         ))}
       </span>
       <small>{pluralize(chain.length, 'block')}</small>
+    </p>
+  )
+}
+
+function SecretBranch({ cheating }: Pick<Snapshot, 'cheating'>) {
+  if (cheating?.stage !== 'mining') return null
+  const { secretBlocks, secretPayee } = cheating
+  const heights = Array.from({ length: secretBlocks }, (_, height) => height).slice(-shownBlocks)
+  return (
+    <p class="sandbox-chain">
+      <span key={secretBlocks}>
+        {heights.map((height) => (
+          <i key={height} class={`tone-${height === 0 ? secretPayee : 'fault'}`} />
+        ))}
+      </span>
+      <small class="fault">{secretBlocks} secret</small>
     </p>
   )
 }

@@ -21,12 +21,11 @@ export class Replay {
     this.#protocol = protocol
   }
 
-  /** The snapshots before and after the last action. Without actions, both show the start. */
-  endOf(actions: readonly Action[]): { readonly before: Snapshot; readonly now: Snapshot } {
+  /** The snapshot of the start, and one after each action. */
+  snapshotsOf(actions: readonly Action[]): readonly Snapshot[] {
     this.#follow(actions)
     while (this.#snapshots.length <= actions.length) this.#step(actions)
-    const now = this.#snapshots.at(-1) as Snapshot
-    return { before: this.#snapshots.at(-2) ?? now, now }
+    return this.#snapshots
   }
 
   /** Brings the network one action closer to the end of the run. Returns false if it was there already. */

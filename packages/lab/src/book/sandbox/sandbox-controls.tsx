@@ -10,10 +10,20 @@ interface Props {
   readonly control: SandboxControl
 }
 
-const defaultShare = 60
+/** The suggestions that get a button next to the hint, since their own control may be off the screen. */
+const shortcuts: Record<Exclude<Hint['control'] & string, 'cheat'>, string> = {
+  raft: 'Replay under Raft',
+  pbft: 'Replay under PBFT',
+  nakamoto: 'Replay under Nakamoto consensus',
+  restart: 'Try again',
+  next: 'Next challenge',
+  'more power': 'Give Sam more power',
+  rewind: 'Watch it from the start',
+  redo: 'Next action',
+}
 
 /** A button that is black while the hint suggests it. */
-export function HintedButton(
+function HintedButton(
   props: Props & {
     readonly name: Hint['control']
     readonly onClick: (() => void) | undefined | false
@@ -26,11 +36,16 @@ export function HintedButton(
 
 /** The actions that concern no single node. */
 export function NetworkControls({ control }: Props) {
-  const { session, snapshot, act } = control
+  const { session, snapshot, act, change, hint } = control
   const toggle = { kind: snapshot.isCut ? 'heal' : 'cut' } as const
   const wait = { kind: 'wait' } as const
   return (
     <div class="figure-controls game-actions">
+      {typeof hint.control === 'string' && hint.control !== 'cheat' && (
+        <Button kind="primary" onClick={() => change(() => session.followHint())}>
+          {shortcuts[hint.control]}
+        </Button>
+      )}
       <HintedButton control={control} name={toggle} onClick={() => act(toggle)}>
         {snapshot.isCut ? 'Heal' : 'Cut'} the network
       </HintedButton>
@@ -45,10 +60,9 @@ export function NetworkControls({ control }: Props) {
 }
 
 function CheatControl({ control }: Props) {
-  const { session, snapshot, act } = control
-  const [chosen, choose] = useState(defaultShare)
+  const { session, snapshot, act, change } = control
   const latest = session.run.actions.findLast((action) => action.kind === 'cheat')
-  const percent = latest?.percent ?? chosen
+  const percent = latest?.percent ?? session.chosenShare
   return (
     <div class="sandbox-cheat">
       <HintedButton
@@ -65,9 +79,8 @@ function CheatControl({ control }: Props) {
             aria-label="Sam’s share of the power"
             value={percent}
             onChange={({ currentTarget }) => {
-              const share = Number(currentTarget.value)
-              choose(share)
-              if (latest) act({ kind: 'cheat', percent: share })
+              session.chosenShare = Number(currentTarget.value)
+              change(() => latest && session.act({ kind: 'cheat', percent: session.chosenShare }))
             }}
           >
             {samsShares.map((share) => (
@@ -83,7 +96,7 @@ function CheatControl({ control }: Props) {
   )
 }
 
-export function ProtocolSwitch({ control: { session, change, isSuggested } }: Props) {
+export function ProtocolSwitch({ control: { session, change } }: Props) {
   return (
     <div class="figure-controls game-actions">
       Replay your actions under
@@ -91,16 +104,15 @@ export function ProtocolSwitch({ control: { session, change, isSuggested } }: Pr
         label="Protocol"
         options={Object.values(protocolTitles)}
         chosen={protocolNames.indexOf(session.run.protocol)}
-        suggested={protocolNames.findIndex(isSuggested)}
         onChoose={(index) => change(() => session.switchTo(protocolNames[index] ?? 'nakamoto'))}
       />
     </div>
   )
 }
 
-/** Undo, a new start, and the link. */
-export function RunControls({ control, onNext }: Props & { readonly onNext: () => void }) {
-  const { session, change, isSuggested } = control
+/** Undo and Redo, a new start, and the link. */
+export function RunControls({ control }: Props) {
+  const { session, change } = control
   const [shared, setShared] = useState<{ href: string; isCopied: boolean }>()
   const link = linkTo(session)
   const share = async () => {
@@ -109,6 +121,7 @@ export function RunControls({ control, onNext }: Props & { readonly onNext: () =
     const copying = navigator.clipboard?.writeText(href).then(() => true)
     setShared({ href, isCopied: (await copying?.catch(() => false)) ?? false })
   }
+  const goOn = () => change(() => session.nextChallenge())
   const showAll = () => change(() => session.showAllControls())
   return (
     <>
@@ -116,8 +129,11 @@ export function RunControls({ control, onNext }: Props & { readonly onNext: () =
         <Button kind="quiet" onClick={session.canUndo && (() => change(() => session.undo()))}>
           Undo
         </Button>
+        <Button kind="quiet" onClick={session.canRedo && (() => change(() => session.redo()))}>
+          Redo
+        </Button>
         <Button
-          kind={isSuggested('restart') ? 'primary' : 'quiet'}
+          kind="quiet"
           onClick={session.run.actions.length > 0 && (() => change(() => session.restart()))}
         >
           Start again
@@ -125,7 +141,7 @@ export function RunControls({ control, onNext }: Props & { readonly onNext: () =
         <Button kind="quiet" onClick={share}>
           Copy a link
         </Button>
-        <Button kind="quiet" onClick={session.offers('stranger') ? onNext : showAll}>
+        <Button kind="quiet" onClick={session.offers('stranger') ? goOn : showAll}>
           {session.offers('stranger') ? 'Another challenge' : 'Show all controls'}
         </Button>
       </div>

@@ -41,7 +41,7 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
     async (way) => {
       const user = await lab.open('sandbox.html', way, way === 'touch' ? phone : {})
       const expectSolved = async (answer: string) => {
-        await user.sees('You did it.')
+        await user.sees('It worked.')
         expect(await user.read('.game-lesson')).toContain(answer)
         expect(await user.barriers()).toEqual([])
       }
@@ -51,7 +51,7 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
       await user.press('Cut the network')
       await pay(user, 'Ann', 'Node 1')
       await pay(user, 'Ben', 'Node 3')
-      expect(await user.read('.sandbox')).not.toContain('You did it')
+      expect(await user.read('.sandbox')).not.toContain('It worked')
       expect(await user.barriers()).toEqual([])
       await user.press('Let time pass')
       await user.press('Heal the network')
@@ -76,8 +76,6 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
     async (protocol) => {
       const user = await lab.open('sandbox.html')
       await user.find('Cut the network').waitFor()
-      // Off screen, the sandbox does not prepare the other two protocols.
-      await user.page.locator('.site-footer').scrollIntoViewIfNeeded()
       for (let seed = 1; seed <= 200; seed += 1) {
         const actions = randomActions(seed, 3 + (seed % 8))
         const run = new JudgedRun(protocol, pageSeed)
@@ -89,9 +87,40 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
         })
         const fragment = fragmentOf({ challenge: 2, protocol, actions })
         // Chromium ignores a page that changes its address 200 times in ten seconds.
-        if (seed % 100 === 0) await user.page.reload().then(() => user.sees('Challenge'))
+        if (seed % 100 === 0) await user.page.reload().then(() => user.sees('Challenge 3 of 3'))
         expect(await user.page.evaluate(balancesAt, fragment), fragment).toEqual(expected)
       }
+    },
+  )
+
+  test('on a phone, each hint and its control come into view', async () => {
+    const user = await lab.open('sandbox.html', 'touch', phone)
+    const suggested = user.page.locator('.sandbox :is(.is-primary, .is-suggested input)')
+    for (let presses = 0; presses < 15; presses += 1) {
+      for (const part of [suggested, user.page.locator('.sandbox-hint')]) {
+        const { y, height } = (await part.boundingBox())!
+        expect([presses, y >= 0, y + height <= phone.viewport.height]).toEqual([
+          presses,
+          true,
+          true,
+        ])
+      }
+      await user.pressControl(suggested)
+    }
+    await user.press('install Quorate', 'link')
+    await user.page.waitForURL(/install.html$/)
+  })
+
+  test.for(['index.html#figure-scene-strangers', 'sandbox.html'])(
+    '%s keeps the run through a jump within the page and a reload',
+    async (address) => {
+      const user = await lab.open(address)
+      await user.press('Cut the network')
+      await user.page.evaluate(balancesAt, '#figure-scene-chain')
+      await user.page.reload()
+      await user.page.locator('#figure-scene-strangers').scrollIntoViewIfNeeded()
+      await user.sees('The network is cut')
+      expect(await user.read('.sandbox-hint')).toContain('Pay Ann')
     },
   )
 
@@ -101,7 +130,9 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
     const share = user.find('Sam’s share of the power', 'combobox')
     await share.selectOption('10')
     await user.press('Let Sam cheat')
-    expect(await user.find('Sam’s node', 'group').textContent()).toContain('10% of the power')
+    expect(await user.find('Sam’s node', 'group').textContent()).toMatch(
+      /10% of the power.*0 secret/,
+    )
     await share.selectOption('70')
     await user.press('Let time pass')
     await user.sees('Ann: undone')
@@ -112,7 +143,7 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
     await user.page.waitForLoadState('networkidle')
     const loaded = await user.page.evaluate(() => performance.getEntries().map(({ name }) => name))
     expect(loaded.join()).not.toMatch(/strangers|world|nakamoto/)
-    await user.press('break a bank in two', 'link')
+    await user.press('skip to the sandbox', 'link')
     await user.press('Cut the network')
     await pay(user, 'Ann', 'Node 2')
     const link = await copiedLink(user)

@@ -9,6 +9,7 @@ import { NodePanel } from './node-panel.tsx'
 import { durationInWords } from './phrases.ts'
 import './sandbox.css'
 import { NetworkControls, ProtocolSwitch, RunControls } from './sandbox-controls.tsx'
+import { useFollowing } from './use-following.ts'
 import { useSession } from './use-session.ts'
 import { Wires } from './wires.tsx'
 
@@ -19,14 +20,11 @@ export function Sandbox({ isVisible }: FigureProps) {
   const { session, snapshot, hint } = control
   const { challenge, hasBegun } = session
   const shown = session.offers('stranger') ? allNodes : members
-  const onNext = () => {
-    control.change(() => session.nextChallenge())
-    root.current?.querySelector('header')?.focus()
-  }
+  useFollowing(root, control)
   return (
     <div class={hasBegun ? 'game sandbox has-begun' : 'game sandbox'} ref={root}>
       {session.problem && (
-        <p class="sandbox-problem" role="alert" ref={scrollTo}>
+        <p class="sandbox-problem" role="alert">
           {session.problem}
         </p>
       )}
@@ -46,25 +44,21 @@ export function Sandbox({ isVisible }: FigureProps) {
           <NodePanel key={id} id={id} control={control} />
         ))}
       </div>
-      <div class="sandbox-story" aria-live="polite">
+      <div class="sandbox-story" aria-live="polite" tabIndex={-1}>
         <p class="game-narration">
           <RichText text={session.narration} />
         </p>
         {challenge.isWon(snapshot) && (
           <p class="sandbox-success">
-            <b>You did it.</b> {challenge.success}
+            <b>It worked.</b> {challenge.success}
           </p>
         )}
         <p class="sandbox-hint">{hint.text}</p>
       </div>
       <NetworkControls control={control} />
       {session.offers('protocols') && <ProtocolSwitch control={control} />}
-      {hasBegun && <RunControls control={control} onNext={onNext} />}
-      {session.isSolved && <Lesson control={control} onNext={onNext} />}
+      {hasBegun && <RunControls control={control} />}
+      {session.isSolved && <Lesson control={control} />}
     </div>
   )
-}
-
-function scrollTo(element: HTMLElement | null): void {
-  element?.scrollIntoView({ block: 'nearest' })
 }

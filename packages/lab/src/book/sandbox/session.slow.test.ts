@@ -11,19 +11,9 @@ import { randomActions } from './testing/random-actions.ts'
 
 function sessionAfter(protocol: ProtocolName, codes: string, challenge = 0): Session {
   const session = new Session()
-  session.open(fragmentOf({ challenge, protocol, actions: actionsOf(codes) }))
+  session.open(fragmentOf({ challenge, protocol, actions: [] }))
+  for (const action of actionsOf(codes)) session.act(action)
   return session
-}
-
-/** Presses what the hint suggests. */
-function followHint(session: Session): void {
-  const { control, text } = session.hint
-  if (control === undefined) throw new Error(`'${text}' suggests no control`)
-  if (typeof control === 'object') session.act(control)
-  else if (control === 'cheat') session.act({ kind: 'cheat', percent: 60 })
-  else if (control === 'restart') session.restart()
-  else if (control === 'next') session.nextChallenge()
-  else session.switchTo(control)
 }
 
 test.for([
@@ -58,9 +48,58 @@ test('the hints solve each challenge, whatever the reader has done before', () =
   for (let seed = 0; seed < 90; seed += 1) {
     const session = sessionAfter(random.pick(protocolNames), '', seed % 3)
     for (const action of randomActions(seed, random.below(12))) session.act(action)
-    for (let presses = 0; presses < 12 && !session.isSolved; presses += 1) followHint(session)
+    for (let presses = 0; presses < 12 && !session.isSolved; presses += 1) session.followHint()
     expect(session.isSolved, fragmentOf(session.run)).toBe(true)
   }
+})
+
+test.for([
+  ['raft', 'x'],
+  ['raft', 'x c6'],
+  ['raft', 'f1 f2 c6'],
+  ['raft', 'f4 a1'],
+  ['nakamoto', 'a1'],
+  ['nakamoto', 'x b1 b3'],
+  ['nakamoto', 'c1 w'],
+  ['nakamoto', 'c1 w c7'],
+] as const)('under %s, the hints win after "%s" without a new start', ([protocol, codes]) => {
+  const session = sessionAfter(protocol, codes)
+  for (let presses = 0; presses < 4 && !session.isSolved; presses += 1) {
+    expect(session.hint.control).not.toBe('restart')
+    session.followHint()
+  }
+  expect(session.isSolved).toBe(true)
+})
+
+test.for([
+  ['raft', 'f1 f2 c6', 'What Sam’s own node says does not count'],
+  ['raft', 'x a2 b4', 'the right side waits, because it has no majority'],
+  ['nakamoto', 'b1 c4', 'a secret branch that pays Ann'],
+  ['nakamoto', 'c4', 'only by chance'],
+] as const)('under %s, the page explains "%s"', ([protocol, codes, reason]) => {
+  const { narration, hint } = sessionAfter(protocol, codes)
+  expect(withoutMarkup(narration) + hint.text).toContain(reason)
+})
+
+test('two double spends are compared by what became of them', () => {
+  const session = sessionAfter('nakamoto', 'c6 w')
+  session.switchTo('raft')
+  expect(withoutMarkup(session.narration)).toMatch(
+    /still disagree, whereas .* Ann’s payment was undone/,
+  )
+})
+
+test('a link keeps a comparison and its success, and shows the run step by step', () => {
+  const sender = sessionAfter('nakamoto', 'x a2 b4 w h')
+  sender.switchTo('raft')
+  const session = new Session()
+  session.open(fragmentOf(sender.run))
+  expect(session).toMatchObject({ isSolved: true, narration: sender.narration })
+  for (let shown = 0; shown <= 5; shown += 1) {
+    session.followHint()
+    expect(session.run.actions).toEqual(sender.run.actions.slice(0, shown))
+  }
+  expect(session.hint.control).toBe('next')
 })
 
 test('after any undo, restart, switch and work in the background, the link shows the same', () => {
@@ -69,12 +108,14 @@ test('after any undo, restart, switch and work in the background, the link shows
   for (const action of randomActions(1, 80)) {
     session.act(action)
     while (random.bernoulli(0.3)) session.undo()
+    if (random.bernoulli(0.3)) session.redo()
     if (random.bernoulli(0.1)) session.restart()
     while (random.bernoulli(0.8)) session.prepare()
     if (random.bernoulli(0.4)) session.switchTo(random.pick(protocolNames))
     const other = new Session()
     other.open(fragmentOf(session.run))
     expect(session.snapshot).toEqual(other.snapshot)
+    expect(session.narration).toBe(other.narration)
   }
 })
 

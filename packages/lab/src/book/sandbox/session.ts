@@ -1,9 +1,17 @@
+import { addAll, maxOf } from '@quorate/core/base/long-lists'
+import { pluralize } from '@quorate/core/base/quantity'
 import { type Challenge, challenges, type Hint } from './challenges.ts'
 import { differenceOf } from './difference.ts'
-import { maxActions, type Run, readFragment } from './link.ts'
+import { fragmentOf, maxActions, type Run, readFragment } from './link.ts'
 import { narrationOf } from './narration.ts'
-import { type Action, type ProtocolName, protocolNames, stranger } from './network/actions.ts'
-import { nodesWith, type Snapshot } from './network/snapshot.ts'
+import {
+  type Action,
+  type ProtocolName,
+  protocolNames,
+  samsShares,
+  stranger,
+} from './network/actions.ts'
+import { isForked, type Snapshot } from './network/snapshot.ts'
 import { Replay } from './replay.ts'
 
 /** The controls that appear only when they are needed, in the order in which they do. */
@@ -22,12 +30,16 @@ export class Session {
   /** Why a link or an action was refused. */
   problem: string | undefined
   hasBegun = false
+  /** The share of the power with which Sam will begin to cheat, in percent. */
+  chosenShare = 60
+  /** True until the reader changes a run that a link has brought. */
+  isFromLink = false
   /** How many of the controls have appeared. */
   #offered = 0
-  /** The protocol that the reader has just switched from. */
-  #comparedWith: ProtocolName | undefined
-  /** The protocols under which the reader has seen these actions. */
-  readonly #seen = new Set<ProtocolName>()
+  /** Whether the reader is stepping through a run after `rewind`. */
+  #isWatching = false
+  /** The actions that Redo can bring back, the next one last. */
+  readonly #undone: Action[] = []
   readonly #solved = new Set<Challenge>()
   /** The runs that a new start has replaced, so that Undo can bring them back. */
   readonly #replaced: Run[] = []
@@ -53,44 +65,64 @@ export class Session {
     return this.run.actions.length + this.#replaced.length > 0
   }
 
+  get canRedo(): boolean {
+    return this.#undone.length > 0
+  }
+
   get snapshot(): Snapshot {
-    return this.#endUnder(this.run.protocol).now
+    return this.#endUnder(this.run.protocol)
   }
 
   get narration(): string {
-    const { protocol, actions } = this.run
+    const { protocol, actions, comparedWith } = this.run
     const action = actions.at(-1)
-    if (!action)
+    const [before, now] = this.#replays[protocol].snapshotsOf(actions).slice(-2)
+    if (!action || !before || !now)
       return 'The bank runs on five computers, called nodes. Each has a copy of the accounts.'
-    if (this.#comparedWith)
-      return differenceOf(this.snapshot, this.#endUnder(this.#comparedWith).now)
-    return narrationOf({ action, ...this.#endUnder(protocol) }).join(' ')
+    if (comparedWith) return differenceOf(now, this.#endUnder(comparedWith))
+    return narrationOf({ action, before, now }).join(' ')
   }
 
   /** After a win, the hints lead to its consequences, then to another protocol, and then on. */
   get hint(): Hint {
-    const { snapshot, challenge } = this
-    const hasWon = [...this.#seen].some((protocol) => challenge.isWon(this.#endUnder(protocol).now))
-    if (!hasWon) return challenge.hint(snapshot)
-    const isForked =
-      snapshot.protocol === 'nakamoto' &&
-      nodesWith(snapshot, 'A', 'final').length > 0 &&
-      nodesWith(snapshot, 'B', 'final').length > 0
-    if (isForked && snapshot.isCut)
-      return { text: 'Who keeps the money when the network heals?', control: { kind: 'heal' } }
-    if (isForked)
+    const { snapshot, challenge, isLastChallenge } = this
+    const done = this.run.actions.length
+    if (this.isFromLink)
       return {
-        text: 'The two chains are equally long. The next block decides.',
-        control: { kind: 'wait' },
+        text: `This is the end of a recorded run of ${pluralize(done, 'action')}.`,
+        control: 'rewind',
       }
-    if (this.#seen.size === 1 && !this.isLastChallenge)
+    if (this.#isWatching)
       return {
-        text: 'What would the same actions do under another protocol?',
-        control: snapshot.protocol === 'nakamoto' ? 'raft' : 'nakamoto',
+        text: `You have seen ${done} of ${done + this.#undone.length} actions.`,
+        control: 'redo',
       }
-    return this.isLastChallenge
-      ? { text: 'The network is yours. Try anything.' }
-      : { text: 'Try more here, or go on to the next challenge.', control: 'next' }
+    if (!challenge.isWon(snapshot)) {
+      const hint = challenge.hint(snapshot)
+      if (this.isSolved && hint.control === 'restart')
+        return { text: `${hint.text} Or go on to the next challenge.`, control: 'next' }
+      if (!this.#isWon) return hint
+    }
+    if (snapshot.protocol === 'nakamoto' && isForked(snapshot))
+      return snapshot.isCut
+        ? { text: 'Who keeps the money when the network heals?', control: { kind: 'heal' } }
+        : {
+            text: 'The two chains are equally long. The next block decides.',
+            control: { kind: 'wait' },
+          }
+    if (isLastChallenge) return { text: 'That was the last challenge. The network is yours.' }
+    if (this.run.comparedWith)
+      return { text: 'Try more here, or go on to the next challenge.', control: 'next' }
+    return {
+      text: 'What would the same actions do under another protocol?',
+      control: snapshot.protocol === 'nakamoto' ? 'raft' : 'nakamoto',
+    }
+  }
+
+  /** Whether the actions win under the protocol that is shown, or under the one that it is compared with. */
+  get #isWon(): boolean {
+    const { protocol, comparedWith = protocol } = this.run
+    return [protocol, comparedWith].some((name) => this.challenge.isWon(this.#endUnder(name)))
   }
 
   offers(control: Control): boolean {
@@ -104,31 +136,61 @@ export class Session {
   /** Shows the run of a link. Returns false if the fragment is not the sandbox's. */
   open(fragment: string): boolean {
     const { run, problem } = readFragment(fragment)
-    if (run) this.#replace(run)
+    if (run && fragmentOf(run) !== fragmentOf(this.run)) {
+      this.#replace(run)
+      this.isFromLink = run.actions.length > 0
+    }
     if (problem) this.problem = problem
     return (run ?? problem) !== undefined
   }
 
   act(action: Action): void {
-    const actions = [...this.run.actions, action]
-    if (actions.length <= maxActions) this.#show({ ...this.run, actions })
-    else this.problem = `A run can have at most ${maxActions} actions. Undo some, or start again.`
+    if (this.run.actions.length >= maxActions) {
+      this.problem = `A run can have at most ${maxActions} actions. Undo some, or start again.`
+      return
+    }
+    this.#undone.length = 0
+    this.#show(this.#runWith([...this.run.actions, action]))
   }
 
   switchTo(protocol: ProtocolName): void {
-    const from = this.run.protocol
-    this.#show({ ...this.run, protocol })
-    this.#comparedWith = from
+    this.#show({ ...this.run, protocol, comparedWith: this.run.protocol })
   }
 
   undo(): void {
     const { actions } = this.run
-    if (actions.length > 0) this.#show({ ...this.run, actions: actions.slice(0, -1) })
-    else this.#show(this.#replaced.pop() ?? this.run)
+    const action = actions.at(-1)
+    if (action) this.#undone.push(action)
+    else this.#undone.length = 0
+    this.#show(action ? this.#runWith(actions.slice(0, -1)) : (this.#replaced.pop() ?? this.run))
+  }
+
+  redo(): void {
+    this.#show(this.#runWith([...this.run.actions, ...this.#undone.splice(-1)]))
   }
 
   restart(): void {
-    this.#replace({ ...this.run, actions: [] })
+    this.#replace(this.#runWith([]))
+  }
+
+  /** Goes back to the start, from where Redo shows the run step by step. */
+  rewind(): void {
+    addAll(this.#undone, [...this.run.actions].reverse())
+    this.#show(this.#runWith([]))
+    this.#isWatching = true
+  }
+
+  /** Does what the hint suggests. */
+  followHint(): void {
+    const { control } = this.hint
+    if (typeof control === 'object') this.act(control)
+    else if (control === 'cheat') this.act({ kind: 'cheat', percent: this.chosenShare })
+    else if (control === 'more power') this.act({ kind: 'cheat', percent: maxOf(samsShares) })
+    else if (control === 'restart') this.restart()
+    else if (control === 'rewind') this.rewind()
+    else if (control === 'redo') this.redo()
+    else if (control === 'next') this.nextChallenge()
+    else if (control) this.switchTo(control)
   }
 
   /** The first challenge follows the last. */
@@ -142,23 +204,27 @@ export class Session {
     return [protocol, ...protocolNames].some((name) => this.#replays[name].catchUp(actions))
   }
 
-  #endUnder(protocol: ProtocolName) {
-    return this.#replays[protocol].endOf(this.run.actions)
+  #endUnder(protocol: ProtocolName): Snapshot {
+    return this.#replays[protocol].snapshotsOf(this.run.actions).at(-1) as Snapshot
+  }
+
+  #runWith(actions: readonly Action[]): Run {
+    return { challenge: this.run.challenge, protocol: this.run.protocol, actions }
   }
 
   #replace(run: Run): void {
     if (this.hasBegun) this.#replaced.push(this.run)
+    this.#undone.length = 0
     this.#show(run)
   }
 
   #show(run: Run): void {
-    if (run.actions !== this.run.actions) this.#seen.clear()
-    this.#seen.add(run.protocol)
     this.run = run
     this.problem = undefined
-    this.#comparedWith = undefined
     this.hasBegun = true
-    if (this.challenge.isWon(this.snapshot)) this.#solved.add(this.challenge)
+    this.isFromLink = false
+    this.#isWatching &&= this.canRedo
+    if (this.#isWon) this.#solved.add(this.challenge)
     this.#offered = Math.max(
       this.#offered,
       controls.findLastIndex((control) => this.#needs(control)) + 1,
@@ -173,9 +239,9 @@ export class Session {
       case 'wait':
         return has('pay') || has('wait')
       case 'protocols':
-        return this.isSolved
+        return this.isSolved || this.run.comparedWith !== undefined
       case 'cheat':
-        return protocol !== 'nakamoto' || has('cheat')
+        return protocol !== 'nakamoto' || has('cheat') || this.hint.control === 'cheat'
       case 'switches':
         return challenge > 0 || has('off')
       case 'stranger':

@@ -8,17 +8,23 @@ import { Session } from './session.ts'
 /** Work in the background gives way to the reader after this long. */
 const sliceMs = 8
 
-/** The address that repeats the session's run. The introduction as one file has no site around it, so it links to itself. */
-export function linkTo({ run }: Session): URL {
-  const { root } = document.body.dataset
-  return new URL((root === undefined ? '' : `${root}sandbox.html`) + fragmentOf(run), location.href)
+/** The address of a page of the site. The introduction as one file knows it only if it was exported with `--site-url`. */
+export function siteAddress(path: string): string | undefined {
+  const home = document.querySelector<HTMLAnchorElement>('.site-name[href]')
+  return home ? new URL(path, home.href).href : undefined
 }
 
-/** On the sandbox's own page, and after a link, a reload brings back the run on the screen. */
-function keepInAddress({ run }: Session): void {
-  if (!document.querySelector('.site-sandbox') && !location.hash.startsWith(runPrefix)) return
+export function linkTo({ run }: Session): URL {
+  return new URL(fragmentOf(run), siteAddress('sandbox.html') ?? location.href)
+}
+
+/** Lets a reload bring back the run. The introduction keeps its own address, unless a link to a run has opened it. */
+function keepInHistory({ run, hasBegun }: Session): void {
+  if (!hasBegun) return
+  const fragment = fragmentOf(run)
+  const isInAddress = document.querySelector('.site-sandbox') || runPrefix.test(location.hash)
   try {
-    history.replaceState(null, '', fragmentOf(run))
+    history.replaceState({ fragment }, '', isInAddress ? fragment : undefined)
   } catch {
     // Safari limits how often a page may do this. The button that copies the link does not depend on it.
   }
@@ -26,7 +32,9 @@ function keepInAddress({ run }: Session): void {
 
 function openedSession(): Session {
   const session = new Session()
-  session.open(location.hash)
+  const own = (history.state as { fragment?: string } | null)?.fragment
+  session.open(own ?? location.hash)
+  session.isFromLink &&= own === undefined
   return session
 }
 
@@ -37,7 +45,7 @@ export function useSession(isVisible: boolean) {
   const redraw = () => setVersion((count) => count + 1)
 
   useEffect(() => {
-    const open = () => session.open(location.hash) && redraw()
+    const open = () => (session.open(location.hash) ? redraw() : keepInHistory(session))
     addEventListener('hashchange', open)
     return () => removeEventListener('hashchange', open)
   }, [])
@@ -54,7 +62,7 @@ export function useSession(isVisible: boolean) {
 
   const change = (edit: () => void) => {
     edit()
-    keepInAddress(session)
+    keepInHistory(session)
     redraw()
   }
   const { hint, snapshot } = session
@@ -62,6 +70,7 @@ export function useSession(isVisible: boolean) {
     typeof control === 'object' ? codeOf(control) : control
   return {
     session,
+    version,
     snapshot,
     hint,
     change,

@@ -49,6 +49,7 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
   protected start(): void {
     const { world } = this
     for (const id of members) this.#admitOnlyMembers(id)
+    // This never happens while the hosts refuse the stranger, but the verdict must come from the run.
     world.deliveryListeners.push((to, from) => {
       if (from === stranger && to !== stranger) this.stranger = 'has a say'
     })
@@ -59,7 +60,7 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
     }
     for (const id of members) world.hostOf(id).restart()
     this.passTimeAfter()
-    this.startMicros = world.nowMicros
+    this.handOver()
   }
 
   /**

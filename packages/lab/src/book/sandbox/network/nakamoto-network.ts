@@ -21,6 +21,7 @@ import {
   type Snapshot,
   type Status,
   samsDollars,
+  shownBlocks,
 } from './snapshot.ts'
 
 const parameters = parameterValues(nakamotoParameters, {
@@ -31,7 +32,6 @@ const hashRatePerNode = initialHashesPerSecond(parameters) / members.length
 
 /** Ann and Ben run no node, so their keys are numbers that no node has. */
 const keys = { A: 100, B: 101 }
-const shownBlocks = 20
 
 /** The reader waits until nothing is unsettled, but no longer than `max`. If nothing was unsettled, `idle` passes. */
 const waitMinutes = { idle: 60, max: 6 * 60 }
@@ -47,6 +47,7 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
   readonly #receivedBy = { A: new Set<NodeId>(), B: new Set<NodeId>() }
   readonly #confirmedBy = { A: new Set<NodeId>(), B: new Set<NodeId>() }
   readonly #strangersBlocks = new Set<string>()
+  readonly #heightsByTip = new Map<string, Record<Value, number>>()
   #requests = 0
 
   constructor(options: RunOptions) {
@@ -64,7 +65,7 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
     this.advance(actionMicros)
     world.hostOf(stranger).crash()
     this.#startHeight = wallet.tip.height
-    this.startMicros = world.nowMicros
+    this.handOver()
     world.onOutput = (id, output) => {
       if (output.kind === 'mined' && id === stranger) this.#strangersBlocks.add(output.block)
       if (output.kind !== 'adopted' || id === stranger || !this.isHonest(id)) return
@@ -129,8 +130,6 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
   }
 
   protected override observe(id: NodeId, node: Nakamoto): void {
-    // The payments do not exist until the reader takes over.
-    if (this.startMicros === 0) return
     super.observe(id, node)
     for (const payee of values) {
       if (this.#isInMempool(payee, node)) this.#receivedBy[payee].add(id)
@@ -138,8 +137,15 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
     }
   }
 
+  /** The nodes share one UTXO table, which is slow to move between branches, so each tip is looked up only once. */
   #heightOf(payee: Value, node: Nakamoto): number {
-    return node.confirmedHeight(this.#plan.payments[payee])
+    let heights = this.#heightsByTip.get(node.activeTip)
+    if (!heights) {
+      const { A, B } = this.#plan.payments
+      heights = { A: node.confirmedHeight(A), B: node.confirmedHeight(B) }
+      this.#heightsByTip.set(node.activeTip, heights)
+    }
+    return heights[payee]
   }
 
   #isInMempool(payee: Value, node: Nakamoto): boolean {
@@ -150,8 +156,13 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
     return node.isFinal(this.#heightOf(payee, node))
   }
 
+  /** The payment in the node's chain or mempool. A node never has both. */
+  #paymentAt(node: Nakamoto): Value | undefined {
+    return values.find((payee) => this.#heightOf(payee, node) > 0 || this.#isInMempool(payee, node))
+  }
+
   #statusOf(payee: Value, id: NodeId, node: Nakamoto): Status | undefined {
-    const held = values.find((one) => this.#heightOf(one, node) > 0 || this.#isInMempool(one, node))
+    const held = this.#paymentAt(node)
     if (held === undefined) return undefined
     if (held === payee) return this.isFinal(payee, node) ? 'final' : 'pending'
     if (this.#confirmedBy[payee].has(id)) return 'undone'
@@ -186,9 +197,11 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
 
   protected get cheating(): Cheating {
     if (this.#plan.hasPublished) return { stage: 'published' }
-    const lengths = (this.nodeAt(samsNode) as SecretBranch | undefined)?.lengths()
-    if (!lengths) return { stage: 'waiting' }
-    return { stage: 'mining', secretBlocks: lengths.own, publicBlocks: lengths.others }
+    const node = this.nodeAt(samsNode) as SecretBranch | undefined
+    if (!node) return { stage: 'waiting' }
+    const { own, others } = node.lengths()
+    const secretPayee = this.#paymentAt(node) === 'B' ? 'A' : 'B'
+    return { stage: 'mining', secretPayee, secretBlocks: own, publicBlocks: others }
   }
 
   protected get bank(): Snapshot['bank'] {

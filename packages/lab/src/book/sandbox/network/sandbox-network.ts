@@ -27,8 +27,8 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
   readonly world: World
   protected isCheating = false
   protected stranger: Snapshot['stranger'] = 'unheard'
-  /** When the reader took over. */
-  protected startMicros = 0
+  #isHandedOver = false
+  #startMicros = 0
   #isCut = false
   #hasEverStopped = false
   readonly #sentMicros: Partial<Record<Value, Micros>> = {}
@@ -43,7 +43,7 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
       property: 'sandbox',
       kind: 'safety' as const,
       violation: undefined,
-      stepped: (id: NodeId, node: AnyNode) => this.observe(id, node as Node),
+      stepped: (id: NodeId, node: AnyNode) => this.#isHandedOver && this.observe(id, node as Node),
     }
     this.world = new World({
       ...options,
@@ -72,6 +72,12 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
   protected abstract get cheating(): Cheating
   protected abstract get bank(): Snapshot['bank']
   protected abstract get leader(): NodeId | undefined
+
+  /** Ends the setup. The reader's clock starts here. */
+  protected handOver(): void {
+    this.#isHandedOver = true
+    this.#startMicros = this.world.nowMicros
+  }
 
   /** Carries out an action, and lets a bounded time pass. */
   act(action: Action): void {
@@ -106,7 +112,7 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
   snapshot(): Snapshot {
     return {
       protocol: this.world.options.protocol.name as ProtocolName,
-      elapsedMicros: this.world.nowMicros - this.startMicros,
+      elapsedMicros: this.world.nowMicros - this.#startMicros,
       isCut: this.#isCut,
       nodes: allNodes.map((id) => {
         const node = this.nodeAt(id)

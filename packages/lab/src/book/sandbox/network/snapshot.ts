@@ -1,10 +1,11 @@
 import type { Micros, NodeId } from '@quorate/core/model'
-import type { Value } from '../../kit/values.ts'
+import { type Value, values } from '../../kit/values.ts'
 import type { ProtocolName } from './actions.ts'
 
 export const samsDollars = 100
 /** Under Nakamoto consensus, a payment is final once it is this many blocks deep. */
 export const finalDepth = 6
+export const shownBlocks = 20
 
 export type Balances = Readonly<Record<'Sam' | Value, number>>
 
@@ -37,7 +38,12 @@ export interface NodeView {
 /** How far Sam's cheating has come. */
 export type Cheating =
   | { readonly stage: 'waiting' | 'lied' | 'published' }
-  | { readonly stage: 'mining'; readonly secretBlocks: number; readonly publicBlocks: number }
+  | {
+      readonly stage: 'mining'
+      readonly secretPayee: Value
+      readonly secretBlocks: number
+      readonly publicBlocks: number
+    }
 
 /** Everything that the page shows of a run, after one of its actions. */
 export interface Snapshot {
@@ -63,4 +69,9 @@ export function isSpentTwice({ microsUntilFinal: { A, B } }: Snapshot): boolean 
 
 export function nodesWith({ nodes }: Snapshot, payee: Value, status: Status): NodeId[] {
   return nodes.flatMap((node, id) => (node?.payments[payee] === status ? [id] : []))
+}
+
+/** Whether some nodes call Ann's payment final, and others Ben's. */
+export function isForked(snapshot: Snapshot): boolean {
+  return values.every((payee) => nodesWith(snapshot, payee, 'final').length > 0)
 }

@@ -4,7 +4,7 @@ import type { SecretBranch } from '@quorate/core/protocols/nakamoto/checks/attac
 import type { Pbft } from '@quorate/core/protocols/pbft/pbft'
 import type { Raft } from '@quorate/core/protocols/raft/raft'
 import type { JudgedRun } from './judged-run.ts'
-import type { Payee } from './plain-replay.ts'
+import { accountOf, type Payee } from './plain-replay.ts'
 
 type Claim = readonly [RegExp, (run: JudgedRun, ...parts: string[]) => boolean]
 
@@ -56,10 +56,21 @@ function isLeader(run: JudgedRun, name: string): boolean {
   return [...run.running].filter((id) => id !== 5 && leaderOf(id) === leader).length >= run.quorum
 }
 
-function hasBranches(run: JudgedRun, secretLength: string, publicLength: string): boolean {
+function hasBranches(
+  run: JudgedRun,
+  name: string,
+  secretLength: string,
+  publicLength: string,
+): boolean {
   const sam = run.node<SecretBranch>(0)
   const isSecret = (block: string) =>
     [...run.running].every((id) => !run.node<SecretBranch>(id).isKnown(block))
+  const payment = sam.secret[0]?.transactions[1] ?? sam.secretTransactions()[0]
+  if (
+    payment?.outputs.map(({ lockingScript }) => accountOf(lockingScript)).join() !==
+    payeeNamed(name)
+  )
+    return false
   let [entry, length] = [sam.secretTip, 0]
   for (; entry.parent && !sam.activeChain.includes(entry.id); length += 1) entry = entry.parent
   return (
@@ -79,10 +90,23 @@ function hasShare({ network, running, protocol }: JudgedRun, percent: string): b
 
 const isRefused = (run: JudgedRun) => run.protocol !== 'nakamoto' && run.hasStrangerReachedMember
 
-const isPending = (run: JudgedRun) =>
-  [...run.running].some((id) =>
-    [...run.statusesOf('A', id), ...run.statusesOf('B', id)].includes('pending'),
-  )
+const isAnywhere = (run: JudgedRun, status: string, payees: readonly Payee[] = ['A', 'B']) =>
+  [...run.running].some((id) => payees.some((payee) => run.statusesOf(payee, id).includes(status)))
+
+const isPending = (run: JudgedRun) => isAnywhere(run, 'pending')
+
+const samLeadsUnpaidNode = (run: JudgedRun, nodes: readonly number[]) =>
+  run.bank === 'working' &&
+  isLeader(run, 'Sam') &&
+  nodes.some((id) => run.running.has(id) && !run.replay.ledgerOf(run.node(id)).paid)
+
+/** Unless the sentence speaks only of honest nodes, it must be true of Sam's node too. */
+function areFinal(run: JudgedRun, expected: string, onlyHonest: string): boolean {
+  const shown = onlyHonest
+    ? []
+    : (['A', 'B'] as const).filter((payee) => isAnywhere(run, 'final', [payee]))
+  return [...new Set([...run.replay.finalMicros.keys(), ...shown])].join() === expected
+}
 
 export const claims: readonly Claim[] = [
   [
@@ -96,10 +120,26 @@ export const claims: readonly Claim[] = [
     (run, name, state) =>
       nodesNamed(run, name).every((id) => (run.node(id) ? 'on' : 'off') === state),
   ],
-  [/Sam’s node has had no chance to lie: .*/, (run) => !run.hasSamLied],
-  [/As the leader, Sam’s node lied: .*/, (run) => run.hasSamLied],
   [
-    /Sam is mining a secret branch .*: it has (\d+) blocks?, and the public branch has (\d+)/,
+    /Sam’s node has not lied yet: it must be the leader, and reach a member on the right that has no payment in its log/,
+    (run) =>
+      run.protocol === 'raft' && !run.hasSamLied && (run.isCut || !samLeadsUnpaidNode(run, [3, 4])),
+  ],
+  [
+    /Sam’s node has not lied yet: it must be the leader while Sam still has his \$100/,
+    (run) => run.protocol === 'pbft' && !run.hasSamLied && !samLeadsUnpaidNode(run, [0]),
+  ],
+  [
+    /As the leader, Sam’s node lied: it sent Ann’s payment to one side, and Ben’s payment to the other/,
+    (run) => run.hasSamLied,
+  ],
+  [/What Sam’s own node says does not count, because it cheats/, (run) => !run.replay.isSamHonest],
+  [
+    /The left side still works, but the right side waits, because it has no majority/,
+    (run) => run.protocol === 'raft' && run.isCut && run.bank === 'working',
+  ],
+  [
+    /Sam is mining a secret branch that pays (Ann|Ben): it has (\d+) blocks?, and the public branch has (\d+)/,
     hasBranches,
   ],
   [
@@ -122,7 +162,10 @@ export const claims: readonly Claim[] = [
     (run) => run.bank === 'off',
   ],
   [/The bank works again|The bank still works|the bank works/, (run) => run.bank === 'working'],
-  [/The members refuse the stranger’s messages, .*|the stranger was refused/, isRefused],
+  [
+    /The members refuse the stranger’s messages, because it is not on their list|the stranger was refused/,
+    isRefused,
+  ],
   [
     /The stranger has mined a block, and another node has accepted it|the stranger got a say/,
     (run) => run.replay.hasStrangersBlock,
@@ -130,10 +173,16 @@ export const claims: readonly Claim[] = [
   [/It has asked nobody, and mines with (\d+)% of the power/, hasShare],
   [/Sam spent the \$100 twice/, (run) => run.replay.finalMicros.size === 2],
   [
-    /only (Ann|Ben)’s payment became final/,
-    (run, name) => [...run.replay.finalMicros.keys()].join() === payeeNamed(name),
+    /only (Ann|Ben)’s payment became final( at an honest node|)/,
+    (run, name, where) => areFinal(run, payeeNamed(name), where),
   ],
-  [/no payment is final yet/, (run) => run.replay.finalMicros.size === 0],
+  [/no payment is final( at an honest node|) yet/, (run, where) => areFinal(run, '', where)],
+  [
+    /the nodes still disagree/,
+    (run) => isAnywhere(run, 'final', ['A']) && isAnywhere(run, 'final', ['B']),
+  ],
+  [/(Ann|Ben)’s payment was undone/, (run, name) => isAnywhere(run, 'undone', [payeeNamed(name)])],
+  [/no running node calls a payment undone/, (run) => !isAnywhere(run, 'undone')],
   [/the bank has stopped/, (run) => run.bank === 'stopped'],
   [/the bank stopped for a while/, (run) => run.bank === 'working' && run.hasEverStopped],
   [/the stranger is mining/, (run) => run.protocol === 'nakamoto' && run.running.has(5)],

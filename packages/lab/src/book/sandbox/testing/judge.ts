@@ -3,7 +3,7 @@ import { differenceOf } from '../difference.ts'
 import { codeOf } from '../link.ts'
 import { narrationOf } from '../narration.ts'
 import { type Action, protocolNames } from '../network/actions.ts'
-import type { Snapshot } from '../network/snapshot.ts'
+import type { ChainView, Snapshot } from '../network/snapshot.ts'
 import { Reader } from './claims.ts'
 import { JudgedRun } from './judged-run.ts'
 
@@ -45,10 +45,10 @@ function wrongNodes({ nodes }: Snapshot, run: JudgedRun): string[] {
   return nodes.flatMap((view, id) => {
     if (run.running.has(id) !== (view !== undefined)) return [`the switch of node ${id}`]
     if (!view) return []
-    const { balances, paid } = run.replay.ledgerOf(run.node(id))
+    const { balances } = run.replay.ledgerOf(run.node(id))
     const checks = {
       balances: JSON.stringify(balances) === JSON.stringify(view.balances),
-      depth: !view.chain || view.chain.depth === (paid?.depth ?? 0),
+      chain: !view.chain || isChainRight(view.chain, run, id),
       'status of Ann’s payment': run.statusesOf('A', id).includes(view.payments.A),
       'status of Ben’s payment': run.statusesOf('B', id).includes(view.payments.B),
     }
@@ -56,6 +56,24 @@ function wrongNodes({ nodes }: Snapshot, run: JudgedRun): string[] {
       isRight ? [] : `the ${name} at node ${id}`,
     )
   })
+}
+
+function isChainRight(
+  { length, depth, lastBlocks }: ChainView,
+  run: JudgedRun,
+  id: number,
+): boolean {
+  const { paid, miners } = run.replay.ledgerOf(run.node(id))
+  const areBlocksRight = lastBlocks.every(({ payee, miner }, index) => {
+    const blockDepth = lastBlocks.length - index
+    return (
+      miner === miners.at(-blockDepth) &&
+      payee === (blockDepth === paid?.depth ? paid.payee : undefined)
+    )
+  })
+  return (
+    areBlocksRight && depth === (paid?.depth ?? 0) && length === miners.length - run.firstBlocks
+  )
 }
 
 function wrongVerdicts(now: Snapshot, run: JudgedRun): string[] {

@@ -13,6 +13,8 @@ export class JudgedRun {
   readonly protocol: ProtocolName
   readonly network: SandboxNetwork
   readonly replay: PlainReplay
+  /** The number of blocks before the reader's first action. */
+  readonly firstBlocks: number
   readonly running = new Set([0, 1, 2, 3, 4])
   readonly sentMicros = new Map<Payee, number>()
   /** Has `A3` if the reader has paid Ann at node 3. */
@@ -28,6 +30,7 @@ export class JudgedRun {
     this.protocol = protocol
     this.replay = new PlainReplay(protocol)
     this.network = startNetwork(protocol, { seed, checkers: [this.replay] })
+    this.firstBlocks = this.replay.ledgerOf(this.node(0)).miners.length
     const { transmission } = this.network.world
     const send = transmission.message.bind(transmission)
     transmission.message = (from, hostIndex, to, message, ...rest) => {

@@ -16,13 +16,14 @@ interface Ledger {
   /** The payment that got the money, and the number of blocks from it to the tip. In a log, that is infinite. */
   paid?: { readonly payee: Payee; readonly depth: number }
   readonly refused: Set<Payee>
-  readonly miners: Set<number>
+  /** Who mined each block. */
+  readonly miners: number[]
 }
 
 const emptyLedger = (Sam: number): Ledger => ({
   balances: { Sam, A: 0, B: 0 },
   refused: new Set(),
-  miners: new Set(),
+  miners: [],
 })
 
 export const payeeInCommand = (command: Uint8Array) =>
@@ -50,7 +51,7 @@ function replayChain(node: Nakamoto): Ledger {
   for (const [height, blockId] of node.activeChain.entries()) {
     const [coinbase, ...transactions] = node.blockOf(blockId)?.transactions ?? []
     for (const { lockingScript } of coinbase?.outputs ?? [])
-      ledger.miners.add(ownerNode(lockingScript))
+      ledger.miners.push(ownerNode(lockingScript))
     for (const { id, inputs, outputs } of transactions) {
       for (const { previousId, previousIndex } of inputs) unspent.delete(previousId + previousIndex)
       for (const [index, { lockingScript, value }] of outputs.entries()) {
@@ -121,7 +122,7 @@ export class PlainReplay implements Checker {
     this.#ledgers.set(id, ledger)
     if (paid) this.everPaid.add(paid.payee + id)
     if (id === 0 && !this.isSamHonest) return
-    if (id !== 5 && miners.has(5)) this.hasStrangersBlock = true
+    if (id !== 5 && miners.includes(5)) this.hasStrangersBlock = true
     if (paid && paid.depth >= 6 && !this.finalMicros.has(paid.payee))
       this.finalMicros.set(paid.payee, timeMicros)
   }

@@ -11,5 +11,5 @@ export function actionsOf(codes: string): Action[] {
 }
 
 export function played(protocol: ProtocolName, codes: string): Snapshot {
-  return new Replay(protocol).endOf(actionsOf(codes)).now
+  return new Replay(protocol).snapshotsOf(actionsOf(codes)).at(-1) as Snapshot
 }
