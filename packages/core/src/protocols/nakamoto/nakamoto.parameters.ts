@@ -5,6 +5,7 @@ import {
   regtest,
   withoutHashing,
 } from '../../bitcoin-rules/chain-parameters.ts'
+import { workOf } from '../../bitcoin-rules/difficulty.ts'
 import type { ParameterValues } from '../../model/index.ts'
 
 /** Parameters that only attackers use. */
@@ -197,4 +198,15 @@ export function chainOf(parameters: NakamotoParameters): ChainParameters {
     targetSpacingSeconds,
     ...(timewarpGraceSeconds < 0 ? {} : { timewarpGraceSeconds }),
   })
+}
+
+/** The hashes that a block at difficulty `nBits` takes on average. */
+export function expectedHashes(nBits: number): number {
+  return Number(workOf(nBits))
+}
+
+/** The hash power of all miners together with which blocks come at the target spacing at first. */
+export function initialHashesPerSecond(parameters: NakamotoParameters): number {
+  const { genesis, targetSpacingSeconds } = chainOf(parameters)
+  return expectedHashes(genesis.header.bits) / targetSpacingSeconds
 }

@@ -1,4 +1,3 @@
-import { workOf } from '../../bitcoin-rules/difficulty.ts'
 import { longestOutageSpacings } from '../../checkers/chain/longest-outage.ts'
 import { completeProtocol } from '../../model/complete-protocol.ts'
 import { microsPerSecond } from '../../model/index.ts'
@@ -9,21 +8,15 @@ import { nakamotoMutants } from './checks/nakamoto.mutants.ts'
 import { nakamotoSwarmSettings } from './checks/nakamoto.swarm.ts'
 import { nakamotoWorlds } from './checks/nakamoto.worlds.ts'
 import { RelayFastPath } from './fast-path/relay-fast-path.ts'
-import { chainOf, type NakamotoParameters } from './nakamoto.parameters.ts'
+import {
+  chainOf,
+  expectedHashes,
+  initialHashesPerSecond,
+  type NakamotoParameters,
+} from './nakamoto.parameters.ts'
 import { Nakamoto } from './nakamoto.ts'
 import { nakamotoPresentation } from './presentation/nakamoto.presentation.ts'
 import { confirmationsNeeded, rosenfeldProbability } from './presentation/reversal-risk.ts'
-
-/** The hashes that a block at difficulty `nBits` takes on average. */
-export function expectedHashes(nBits: number): number {
-  return Number(workOf(nBits))
-}
-
-/** The hash power of all miners together with which blocks come at the target spacing at first. */
-export function initialHashesPerSecond(parameters: NakamotoParameters): number {
-  const { genesis, targetSpacingSeconds } = chainOf(parameters)
-  return expectedHashes(genesis.header.bits) / targetSpacingSeconds
-}
 
 /** A partitioned miner builds its own chain, so finality needs a timely network. */
 function longestOutageMicros({ confirmations, targetSpacingSeconds }: NakamotoParameters): number {

@@ -5,8 +5,12 @@ import { decode, encode, type NodeId, parameterValues } from '../../model/index.
 import { scaled } from '../../testing/scaled.ts'
 import { nakamotoInvariants } from './checks/nakamoto.invariants.ts'
 import { NakamotoMessage, NakamotoRecord } from './nakamoto.messages.ts'
-import { nakamotoParameters } from './nakamoto.parameters.ts'
-import { expectedHashes, initialHashesPerSecond, nakamoto } from './nakamoto.protocol.ts'
+import {
+  expectedHashes,
+  initialHashesPerSecond,
+  nakamotoParameters,
+} from './nakamoto.parameters.ts'
+import { nakamoto } from './nakamoto.protocol.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { RandomSchedule } from './testing/random-schedule.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'

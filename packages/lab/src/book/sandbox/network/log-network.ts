@@ -39,6 +39,8 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
   #probes = 0
   #isProbeCommitted = false
 
+  protected abstract commandOf(request: Request): unknown
+  protected abstract isLeader(node: Node): boolean
   /** The nodes to which this node passes a client's request. */
   protected abstract receiversFor(node: Node): readonly NodeId[]
   /** Whether a request of this client is waiting in the node's log or queue. */
@@ -111,13 +113,14 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
   }
 
   /** A request reaches only the nodes that its entry node can reach. */
-  #submit({ client, sequence, body, signature }: Request, entryNodes: readonly NodeId[]): void {
+  #submit(request: Request, entryNodes: readonly NodeId[]): void {
     const { world } = this
     const receivers = entryNodes.flatMap((id) => {
       const node = this.nodeAt(id)
       return node ? this.receiversFor(node).filter((to) => world.network.connected(id, to)) : []
     })
-    const command = world.options.protocol.requests?.write?.(body, signature)
+    const { client, sequence } = request
+    const command = this.commandOf(request)
     for (const to of new Set(receivers)) world.request(client, to, command, { client, sequence })
   }
 
@@ -147,7 +150,7 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
     if (!this.#isProbeCommitted) return undefined
     return members.find((id) => {
       const node = this.nodeAt(id)
-      return node && this.world.options.protocol.statusOf?.(node).isLeader
+      return node && this.isLeader(node)
     })
   }
 }

@@ -2,11 +2,11 @@ import { encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules
 import { microsPerSecond, type NodeId, parameterValues } from '@quorate/core/model'
 import type { SecretBranch } from '@quorate/core/protocols/nakamoto/checks/attacks/secret-branch'
 import type { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
-import { nakamotoParameters } from '@quorate/core/protocols/nakamoto/nakamoto.parameters'
 import {
+  expectedHashes,
   initialHashesPerSecond,
-  nakamoto,
-} from '@quorate/core/protocols/nakamoto/nakamoto.protocol'
+  nakamotoParameters,
+} from '@quorate/core/protocols/nakamoto/nakamoto.parameters'
 import { effectsOf } from '@quorate/core/protocols/nakamoto/utxo-set'
 import { chooseCoins, signedPayment } from '@quorate/core/protocols/nakamoto/wallet'
 import { type Value, values } from '../../kit/values.ts'
@@ -52,7 +52,8 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
 
   constructor(options: RunOptions) {
     const hashesPerSecond = allNodes.map(() => hashRatePerNode)
-    super({ ...options, protocol: nakamoto, node: HonestMiner, parameters, hashesPerSecond })
+    const protocol = { name: 'nakamoto', shape: 'chain', expectedHashes } as const
+    super({ ...options, protocol, node: HonestMiner, parameters, hashesPerSecond })
     const { world } = this
     this.#hashRates = hashesPerSecond
     world.start()

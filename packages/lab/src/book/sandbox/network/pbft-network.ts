@@ -1,8 +1,8 @@
+import type { Request } from '@quorate/core/machines/signed-request'
 import { type AnyNodeClass, type NodeId, parameterValues } from '@quorate/core/model'
 import { Pbft } from '@quorate/core/protocols/pbft/pbft'
-import { Batch } from '@quorate/core/protocols/pbft/pbft.messages'
+import { Batch, type PbftCommand } from '@quorate/core/protocols/pbft/pbft.messages'
 import { pbftParameters } from '@quorate/core/protocols/pbft/pbft.parameters'
-import { pbft } from '@quorate/core/protocols/pbft/pbft.protocol'
 import { members, sides } from './actions.ts'
 import { bankOf } from './bank.ts'
 import { type LeadersPlan, LogNetwork } from './log-network.ts'
@@ -18,8 +18,17 @@ const parameters = parameterValues(pbftParameters, {
 
 export class PbftNetwork extends LogNetwork<Pbft> {
   constructor(options: RunOptions) {
-    super({ ...options, protocol: pbft, node: Pbft, parameters, hashesPerSecond: [] })
+    const protocol = { name: 'pbft', shape: 'log' } as const
+    super({ ...options, protocol, node: Pbft, parameters, hashesPerSecond: [] })
     this.start()
+  }
+
+  protected commandOf({ body, signature }: Request): PbftCommand {
+    return { kind: 'request', body, signature }
+  }
+
+  protected isLeader(node: Pbft): boolean {
+    return node.isPrimary && !node.changing
   }
 
   protected receiversFor(): readonly NodeId[] {

@@ -1,8 +1,13 @@
+import type { Request } from '@quorate/core/machines/signed-request'
 import { type AnyNodeClass, type NodeId, parameterValues } from '@quorate/core/model'
 import { Raft } from '@quorate/core/protocols/raft/raft'
-import { Entry, type Message, type RaftMessage } from '@quorate/core/protocols/raft/raft.messages'
+import {
+  Entry,
+  type Message,
+  type RaftCommand,
+  type RaftMessage,
+} from '@quorate/core/protocols/raft/raft.messages'
 import { raftParameters } from '@quorate/core/protocols/raft/raft.parameters'
-import { raft } from '@quorate/core/protocols/raft/raft.protocol'
 import { sides } from './actions.ts'
 import { type LeadersPlan, LogNetwork } from './log-network.ts'
 import { clients, type RunOptions } from './sandbox-network.ts'
@@ -10,7 +15,8 @@ import { clients, type RunOptions } from './sandbox-network.ts'
 export class RaftNetwork extends LogNetwork<Raft> {
   constructor(options: RunOptions) {
     const parameters = parameterValues(raftParameters, {})
-    super({ ...options, protocol: raft, node: Raft, parameters, hashesPerSecond: [] })
+    const protocol = { name: 'raft', shape: 'log' } as const
+    super({ ...options, protocol, node: Raft, parameters, hashesPerSecond: [] })
     // A real node saves its commit index too. Without it, a restarted node would show no payment until it has a leader.
     for (const host of this.world.hosts) {
       const saveCommitIndex = (savedCommitIndex: number) =>
@@ -18,6 +24,14 @@ export class RaftNetwork extends LogNetwork<Raft> {
       Object.assign(host, { saveCommitIndex, savedCommitIndex: 0 })
     }
     this.start()
+  }
+
+  protected commandOf({ body }: Request): RaftCommand {
+    return { kind: 'write', body }
+  }
+
+  protected isLeader(node: Raft): boolean {
+    return node.role === 'leader'
   }
 
   protected receiversFor({ leader }: Raft): readonly NodeId[] {

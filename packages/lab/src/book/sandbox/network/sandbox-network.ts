@@ -4,6 +4,7 @@ import {
   type Micros,
   microsPerSecond,
   type NodeId,
+  type Protocol,
 } from '@quorate/core/model'
 import { wan } from '@quorate/core/simulator/network/profiles'
 import { noCosts } from '@quorate/core/simulator/node/costs'
@@ -22,6 +23,12 @@ export const clients = { A: 0, B: 1, probe: 2 }
 
 export type RunOptions = Pick<WorldOptions, 'seed' | 'checkers'>
 
+/**
+ * What the simulator reads of a protocol's declaration. The whole declaration would bring every checker, attack and
+ * planted bug into the page.
+ */
+type Declaration = Pick<Protocol, 'shape' | 'expectedHashes'> & { readonly name: ProtocolName }
+
 /** The reader's six nodes in the simulator. A subclass adds what depends on the protocol. */
 export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
   readonly world: World
@@ -36,7 +43,9 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
 
   constructor(
     options: RunOptions &
-      Pick<WorldOptions, 'protocol' | 'node' | 'parameters' | 'hashesPerSecond'>,
+      Pick<WorldOptions, 'node' | 'parameters' | 'hashesPerSecond'> & {
+        readonly protocol: Declaration
+      },
   ) {
     // A payment can become final and be undone within one action, so every step is observed.
     const observer = {
@@ -45,8 +54,10 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
       violation: undefined,
       stepped: (id: NodeId, node: AnyNode) => this.#isHandedOver && this.observe(id, node as Node),
     }
+    const protocol: Partial<Protocol> = { ...options.protocol, channels: 'lossy', attacks: [] }
     this.world = new World({
       ...options,
+      protocol: protocol as Protocol,
       checkers: [observer, ...options.checkers],
       nodes: allNodes.length,
       clients: Object.keys(clients).length,
