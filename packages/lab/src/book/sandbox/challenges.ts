@@ -137,7 +137,7 @@ function hintForLeader(run: Snapshot): Hint {
       return { text: 'Would Raft notice the same lie?', control: 'raft' }
     if (run.leader === samsNode && run.nodes[samsNode]?.balances.Sam) return cheat
     return {
-      text: 'Sam’s node is the first leader. To see it lie, start again and let Sam cheat first.',
+      text: 'To see Sam’s node lie, start again and let Sam cheat at once, while it still leads.',
       control: 'restart',
     }
   }

@@ -124,6 +124,44 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
     },
   )
 
+  test('on a phone, the suggestion to cheat comes into view', async () => {
+    const user = await lab.open('sandbox.html', 'touch', phone)
+    for (const name of ['Cut the network', 'Heal the network', 'Pay Ann']) await user.press(name)
+    const { y, height } = (await user.find('Let Sam cheat').boundingBox())!
+    expect(y + height).toBeLessThanOrEqual(phone.viewport.height)
+  })
+
+  test('a link stays whole while the reader watches it', async () => {
+    const user = await lab.open(`sandbox.html${doubleSpend}`)
+    for (const name of ['Watch it from the start', 'Next action']) await user.press(name)
+    await user.sees('You have seen 1 of 5 actions')
+    expect([user.fragment, new URL(await copiedLink(user)).hash]).toEqual([
+      doubleSpend,
+      doubleSpend,
+    ])
+  })
+
+  test.for([
+    ['a damaged link', '#run=1', 'is damaged'],
+    ['another run', doubleSpend, 'recorded run'],
+  ] as const)('Back from %s shows the reader’s own run again', async ([, fragment, text]) => {
+    const user = await lab.open('sandbox.html')
+    await user.press('Cut the network')
+    await user.page.evaluate((hash) => location.assign(hash), fragment)
+    await user.sees(text)
+    await user.page.goBack()
+    await user.page.getByText(text).waitFor({ state: 'detached' })
+    expect(await user.read('.sandbox-hint')).toContain('Pay Ann')
+  })
+
+  test('in full screen, the controls that appear later can be reached', async () => {
+    const user = await lab.open('sandbox.html')
+    for (const name of ['Cut the network', 'Full screen']) await user.press(name)
+    await user.find('Leave full screen').waitFor()
+    for (let presses = 0; presses < 6; presses += 1) await user.page.locator('.is-primary').click()
+    expect(await user.read('.game-title')).toContain('Stop the bank')
+  })
+
   test('Sam cheats with the chosen share of the power, which can be changed', async () => {
     const user = await lab.open('sandbox.html')
     for (const name of ['Cut the network', 'Undo', 'Show all controls']) await user.press(name)

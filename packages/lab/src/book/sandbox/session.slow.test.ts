@@ -99,6 +99,7 @@ test('a link keeps a comparison and its success, and shows the run step by step'
     session.followHint()
     expect(session.run.actions).toEqual(sender.run.actions.slice(0, shown))
   }
+  expect(session.narration).toBe(sender.narration)
   expect(session.hint.control).toBe('next')
 })
 

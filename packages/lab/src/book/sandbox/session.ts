@@ -34,10 +34,10 @@ export class Session {
   chosenShare = 60
   /** True until the reader changes a run that a link has brought. */
   isFromLink = false
+  /** The whole run, while the reader steps through it after `rewind`. */
+  watched: Run | undefined
   /** How many of the controls have appeared. */
   #offered = 0
-  /** Whether the reader is stepping through a run after `rewind`. */
-  #isWatching = false
   /** The actions that Redo can bring back, the next one last. */
   readonly #undone: Action[] = []
   readonly #solved = new Set<Challenge>()
@@ -92,7 +92,7 @@ export class Session {
         text: `This is the end of a recorded run of ${pluralize(done, 'action')}.`,
         control: 'rewind',
       }
-    if (this.#isWatching)
+    if (this.watched)
       return {
         text: `You have seen ${done} of ${done + this.#undone.length} actions.`,
         control: 'redo',
@@ -133,15 +133,14 @@ export class Session {
     this.#offered = controls.length
   }
 
-  /** Shows the run of a link. Returns false if the fragment is not the sandbox's. */
-  open(fragment: string): boolean {
+  /** Shows the run of a link. */
+  open(fragment: string): void {
     const { run, problem } = readFragment(fragment)
     if (run && fragmentOf(run) !== fragmentOf(this.run)) {
       this.#replace(run)
       this.isFromLink = run.actions.length > 0
     }
-    if (problem) this.problem = problem
-    return (run ?? problem) !== undefined
+    this.problem = problem
   }
 
   act(action: Action): void {
@@ -166,7 +165,10 @@ export class Session {
   }
 
   redo(): void {
-    this.#show(this.#runWith([...this.run.actions, ...this.#undone.splice(-1)]))
+    const { watched } = this
+    const run = this.#runWith([...this.run.actions, ...this.#undone.splice(-1)])
+    // A watched run ends with its comparison.
+    this.#show(!this.canRedo && watched?.protocol === run.protocol ? watched : run)
   }
 
   restart(): void {
@@ -176,8 +178,8 @@ export class Session {
   /** Goes back to the start, from where Redo shows the run step by step. */
   rewind(): void {
     addAll(this.#undone, [...this.run.actions].reverse())
+    this.watched = this.run
     this.#show(this.#runWith([]))
-    this.#isWatching = true
   }
 
   /** Does what the hint suggests. */
@@ -223,7 +225,7 @@ export class Session {
     this.problem = undefined
     this.hasBegun = true
     this.isFromLink = false
-    this.#isWatching &&= this.canRedo
+    if (!this.canRedo) this.watched = undefined
     if (this.#isWon) this.#solved.add(this.challenge)
     this.#offered = Math.max(
       this.#offered,

@@ -14,13 +14,13 @@ export function siteAddress(path: string): string | undefined {
   return home ? new URL(path, home.href).href : undefined
 }
 
-export function linkTo({ run }: Session): URL {
-  return new URL(fragmentOf(run), siteAddress('sandbox.html') ?? location.href)
+export function linkTo({ run, watched }: Session): URL {
+  return new URL(fragmentOf(watched ?? run), siteAddress('sandbox.html') ?? location.href)
 }
 
 /** Lets a reload bring back the run. The introduction keeps its own address, unless a link to a run has opened it. */
-function keepInHistory({ run, hasBegun }: Session): void {
-  if (!hasBegun) return
+function keepInHistory({ run, hasBegun, watched }: Session): void {
+  if (!hasBegun || watched) return
   const fragment = fragmentOf(run)
   const isInAddress = document.querySelector('.site-sandbox') || runPrefix.test(location.hash)
   try {
@@ -30,11 +30,16 @@ function keepInHistory({ run, hasBegun }: Session): void {
   }
 }
 
-function openedSession(): Session {
-  const session = new Session()
+/** Shows the reader's own run from the browser's history, or else that of a link. */
+function openFromHistory(session: Session): void {
   const own = (history.state as { fragment?: string } | null)?.fragment
   session.open(own ?? location.hash)
   session.isFromLink &&= own === undefined
+}
+
+function openedSession(): Session {
+  const session = new Session()
+  openFromHistory(session)
   return session
 }
 
@@ -45,7 +50,11 @@ export function useSession(isVisible: boolean) {
   const redraw = () => setVersion((count) => count + 1)
 
   useEffect(() => {
-    const open = () => (session.open(location.hash) ? redraw() : keepInHistory(session))
+    const open = () => {
+      if (!runPrefix.test(location.hash)) return keepInHistory(session)
+      openFromHistory(session)
+      redraw()
+    }
     addEventListener('hashchange', open)
     return () => removeEventListener('hashchange', open)
   }, [])
