@@ -25,7 +25,7 @@ export function overviewText(comparison: Comparison, columns: number): string {
     [styleText('bold', head), ...body],
     notes.map((note, index) => labelled(`(${index + 1})`, 4, note, width)),
     overviewSentences(comparison).flatMap((sentence) => wrapped(sentence, width)),
-    [nextSteps(comparison)],
+    [nextSteps()],
   ]
   const printed = paragraphs.filter((lines) => lines.length > 0)
   return `${printed.map((lines) => lines.join('\n')).join('\n\n')}\n`
@@ -42,14 +42,10 @@ function failureLine({ title, verdict, because }: Compared, width: number): stri
   return [styledAs(verdict, shortened(`${verdictWords[verdict]}: ${title}: ${because}`, width))]
 }
 
-function nextSteps({ protocols: [first] }: Comparison): string {
+function nextSteps(): string {
   return inColumns([
     ['Learn how they work, in 15 minutes:', asTyped('quorate lab')],
     ['Then start a currency of your own:', asTyped('quorate up bitcoin')],
-    [
-      'Find the best regions for your nodes:',
-      asTyped(`quorate compare ${first?.protocol} --place 5`),
-    ],
     ['See all figures and assumptions:', asTyped('quorate compare --details')],
   ])
 }
