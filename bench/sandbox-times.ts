@@ -1,6 +1,7 @@
 /// <reference lib="dom" />
 import { Random } from '@quorate/core/base/random'
 import type { Browser, Locator } from 'playwright-core'
+import { readFragment } from '../packages/lab/src/book/sandbox/link.ts'
 import { protocolTitles } from '../packages/lab/src/book/sandbox/network/actions.ts'
 import { sized } from './size.ts'
 
@@ -24,11 +25,16 @@ export async function sandboxTimes(browser: Browser, siteUrl: string) {
     await timePress(button('Show all controls'))
     await timePress(page.getByRole('radio', { name: title }))
     const random = new Random(1)
-    const controls = page.locator(
-      ':is(.sandbox-node, .game-actions) :is([role=switch], button[aria-disabled=false])',
-    )
+    // The other buttons would start a new run, or switch the protocol.
+    const actionNames = /^(Pay|Cut|Heal|Let) /
+    const controls = page
+      .getByRole('switch')
+      .or(page.getByRole('button', { name: actionNames, disabled: false }))
     while (timesMs.length < earlyActions + lateActions)
       timesMs.push(await timePress(controls.nth(random.below(await controls.count()))))
+    const { run } = readFragment(await page.evaluate(() => location.hash))
+    if (run?.protocol !== protocol || run.actions.length !== timesMs.length)
+      throw new Error(`the presses did not make one run under ${title}`)
     const sorted = (list: number[]) => list.toSorted((one, other) => one - other)
     add(`median of ${timesMs.length} actions`, sorted(timesMs)[timesMs.length >> 1])
     add(`slowest of the first ${earlyActions}`, sorted(timesMs.slice(0, earlyActions)).at(-1))
