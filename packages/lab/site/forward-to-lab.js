@@ -2,7 +2,7 @@
 function forwardToLab() {
   const { href, search, hash } = location
   const isLabAddress = href.includes('#') && !hash.startsWith('#figure-')
-  // The introduction as one file has the sandbox's runs under its own address.
+  // A run's fragment works in introduction.html, so readers may try it on this page too.
   if (/^#run(=|%3d)/i.test(hash)) location.replace(`sandbox.html${hash}`)
   else if (isLabAddress || new URLSearchParams(search).get('embed') === '1')
     location.replace(`lab.html${search}${hash}`)

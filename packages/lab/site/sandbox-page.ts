@@ -3,7 +3,7 @@ import type { Document } from './documents.ts'
 import type { Page } from './page-shell.ts'
 import { pathOf } from './paths.ts'
 
-/** The introduction's last figure on a page of its own, which links to a run open. */
+/** The introduction's last figure on a page of its own. A link to a run opens this page. */
 export function sandboxPage({ source, title, body }: Document): Page {
   return {
     path: pathOf(source),

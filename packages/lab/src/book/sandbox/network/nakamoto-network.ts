@@ -33,7 +33,7 @@ const hashRatePerNode = initialHashesPerSecond(parameters) / members.length
 /** Ann and Ben run no node, so their keys are numbers that no node has. */
 const keys = { A: 100, B: 101 }
 
-/** The reader waits until nothing is unsettled, but no longer than `max`. If nothing was unsettled, `idle` passes. */
+/** A wait lasts until everything is settled, but at most `max`. With nothing to wait for, it lasts `idle`. */
 const waitMinutes = { idle: 60, max: 6 * 60 }
 const minuteMicros = 60 * microsPerSecond
 
