@@ -53,6 +53,11 @@ export interface Protocol<N extends AnyNode = AnyNode> extends ClientSpecificati
    * never restarts. A role may declare otherwise for its nodes.
    */
   readonly crashes: 'recover' | 'stop'
+  /**
+   * Whether a message that was sent arrives even if its sender crashes, as in a durable queue. By default, a crash may
+   * lose any of the sender's messages in flight, or a suffix of them on an ordered link.
+   */
+  readonly messagesSurviveSender?: boolean
   readonly resilience: Resilience
   /**
    * When a result is final. With `delayed`, a block is on the chain for a while before votes make it final. With
