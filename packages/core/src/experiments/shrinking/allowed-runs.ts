@@ -1,4 +1,5 @@
 import type { NodeId } from '../../model/index.ts'
+import { definitionOf } from '../../simulator/faults/fault-table.ts'
 import { ClusterSizes } from '../../system-model/cluster-sizes.ts'
 import { nodesThat, tolerates } from '../../system-model/node-faults.ts'
 import type { Experiment } from '../experiment.ts'
@@ -7,6 +8,7 @@ import type { Plan } from '../plan/plan.ts'
 import { withDrawnSettings } from '../scenario/drawn-settings.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { brokenAssumptionsOf } from '../verdict/broken-assumptions.ts'
+import { dropsNothing } from '../verdict/lost-with-sender.ts'
 
 /** The settings that say which system is tested, as far as the user has set them. */
 export type KeptSettings = { readonly [K in 'nodes' | 'parameters']?: Scenario[K] | undefined }
@@ -46,7 +48,10 @@ export class AllowedRuns {
 
   /** Which nodes a fault hits may be known only after the run. */
   allowsRun(experiment: Experiment): boolean {
-    return this.#breaksAssumptions || !breaksAssumptions(experiment)
+    return (
+      (this.#breaksAssumptions || !breaksAssumptions(experiment)) &&
+      !hasDropWithoutCrash(experiment)
+    )
   }
 }
 
@@ -59,6 +64,16 @@ function keptByDefault({ scenario, mutant }: Plan): KeptSettings {
 
 function breaksAssumptions({ plan, faults }: Experiment): boolean {
   return brokenAssumptionsOf(plan, faults.injected).length > 0
+}
+
+/** Such a `drop-sent` has no effect, but would mislead the reader of a shrunk run. */
+function hasDropWithoutCrash({ faults: { injected } }: Experiment): boolean {
+  const crashed = injected.flatMap(({ action, nodes }) =>
+    definitionOf(action).keeps === 'down' ? nodes : [],
+  )
+  return injected.some(
+    (fault) => dropsNothing(fault) && !fault.nodes.some((node) => crashed.includes(node)),
+  )
 }
 
 /** Byzantine nodes are faulty, and so are crashed nodes that cannot restart. */

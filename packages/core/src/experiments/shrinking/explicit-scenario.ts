@@ -9,6 +9,7 @@ import type { Experiment } from '../experiment.ts'
 import { byzantineOf, faultsEndOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { dropsNothing } from '../verdict/lost-with-sender.ts'
 
 /**
  * The scenario of a finished run, with every drawn or derived value made explicit: the injected faults and
@@ -88,7 +89,7 @@ function decidedParameters(plan: Plan): { [name: string]: number } {
  */
 function explicitFaults(injection: InjectedFault, plan: Plan): Fault[] {
   const action = resolvedAction(injection)
-  if (!action) return []
+  if (!action || dropsNothing(injection)) return []
   const { atMicros } = injection
   if (isMomentary(action)) return [{ action, atMicros, forMicros: undefined }]
   const healedMicros = plan.chaos ? faultsEndOf(plan) : Number.POSITIVE_INFINITY

@@ -93,7 +93,11 @@ function among(
   }
   if (!('target' in action) || action.target.kind !== 'nodes') return action
   const nodes = renumbered(action.target.nodes)
-  return nodes.length === 0 ? undefined : { ...action, target: { kind: 'nodes', nodes } }
+  if (nodes.length === 0) return undefined
+  const target = { kind: 'nodes', nodes } as const
+  if (!('receivers' in action)) return { ...action, target }
+  const receivers = renumbered(action.receivers)
+  return receivers.length === 0 ? undefined : { ...action, target, receivers }
 }
 
 /** A step, with its nodes renumbered; undefined if one of them was removed. */

@@ -35,6 +35,7 @@ const faults: readonly [string, readonly string[]][] = [
   ['loss:20%@0s+100ms', reliable],
   ['duplicate:20%@0s', []],
   ['reset:1@100ms', reliable],
+  ['drop-sent:1>0@100ms', []],
   ['redeliver:1@100ms', neverLate],
   ['reorder:20%@0s+100ms', neverLate],
   ['delay:50ms@100ms+50ms', neverLate],

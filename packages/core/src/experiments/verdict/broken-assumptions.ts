@@ -1,5 +1,6 @@
 import { percentText, pluralize, timeSpan } from '../../base/quantity.ts'
 import { channelFaultsOf } from '../../model/channels.ts'
+import { hasDelayBound } from '../../model/delay-bound.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { Fault, FaultAction, MessageAction } from '../../simulator/faults/fault.ts'
 import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
@@ -45,7 +46,8 @@ export function brokenAssumptionsOf(plan: Plan, injected: readonly InjectedFault
  * protocol tolerates the fault.
  */
 export function brokenAssumption(
-  fault: Pick<Fault, 'action' | 'forMicros'> & Partial<Pick<InjectedFault, 'nodes'>>,
+  fault: Pick<Fault, 'action' | 'forMicros'> &
+    Partial<Pick<InjectedFault, 'nodes' | 'lostMessages'>>,
   plan: Pick<Plan, 'protocol' | 'parameters'> & Partial<Pick<Plan, 'nodes'>>,
 ): string | undefined {
   const { action, forMicros, nodes: hit = [] } = fault
@@ -62,13 +64,16 @@ export function brokenAssumption(
   const recovers = roles ? !roleThat('stop') : protocol.crashes === 'recover'
   const staysDown = `crashed nodes ${roles ? `with the role ${roleThat('stop')} ` : ''}do not restart`
   const lost = channelFaultsOf(protocol).lose ? undefined : 'every message arrives'
-  const isTimely = protocol.synchrony === 'synchronous' && protocol.shape !== 'chain'
-  const late = isTimely ? 'nodes and messages are never late' : undefined
+  const late = hasDelayBound(protocol) ? 'nodes and messages are never late' : undefined
   switch (causes) {
     case 'nothing':
       return undefined
     case 'lost message':
       return lost
+    case 'lost with sender':
+      return lost && protocol.messagesSurviveSender && fault.lostMessages !== 0
+        ? 'a message arrives even if its sender crashes'
+        : undefined
     case 'late message':
       return late
     case 'restart':
@@ -209,7 +214,6 @@ function stoppedNodes(
 
 /** Checks for an asynchronous network under a protocol that needs a delay bound. */
 function missingDelayBound({ protocol, synchrony }: Plan): string[] {
-  if (protocol.synchrony !== 'synchronous' || protocol.shape === 'chain') return []
-  if (synchrony.kind === 'synchronous') return []
+  if (!hasDelayBound(protocol) || synchrony.kind === 'synchronous') return []
   return [`a network without a bound on delays: ${protocol.title} assumes one`]
 }

@@ -3,9 +3,10 @@ import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import { formatMessageName } from '../../simulator/in-flight/message-name.ts'
 import type { Plan } from '../plan/plan.ts'
+import { dropsNothing } from './lost-with-sender.ts'
 
 /** A repeating fault may miss many times, for the same reason. */
-const maxOneSided = 3
+const maxRepeats = 3
 
 /**
  * One sentence for each fault that had no effect. Chaos draws triggers without knowing whether they will
@@ -16,8 +17,12 @@ export function missedFaults({ chaos }: Plan, faults: FaultDriver): string[] {
   if (chaos) return missedMessages(injected)
   return [
     ...missedMessages(injected),
+    ...injected
+      .filter(dropsNothing)
+      .slice(0, maxRepeats)
+      .map((fault) => `${formatFault(fault)}: no crashed node had such a message in flight`),
     ...oneSided
-      .slice(0, maxOneSided)
+      .slice(0, maxRepeats)
       .map(
         ({ action, atMicros }) =>
           `${action.kind} at ${formatDuration(atMicros)}: its targets left a side empty, so it separated no nodes`,

@@ -21,6 +21,8 @@ export interface InjectedFault extends Fault {
   readonly arrivesMicros?: Micros | undefined
   /** If the message was not in flight, some that were, the most similar first. */
   readonly otherMessages?: readonly MessageName[]
+  /** For `reset` and `drop-sent`: the number of messages in flight that were lost. */
+  readonly lostMessages?: number
 }
 
 /** The options that a driver needs for triggered faults and for `redeliver`. */
@@ -72,7 +74,10 @@ export class FaultDriver {
     this.oldMessages = options.keepsOldMessages ? new OldMessages(world) : undefined
     options.triggers?.attach(world)
     this.ownDriftPpm = world.hosts.map((host) => host.driftPpm)
-    for (const fault of faults) this.schedule(fault)
+    // A loss with the sender follows a crash at the same time, in whichever order the two are written.
+    const rank = ({ action }: Fault) => Number(action.kind === 'drop-sent')
+    for (const fault of faults.toSorted((one, other) => rank(one) - rank(other)))
+      this.schedule(fault)
   }
 
   schedule(fault: Fault): void {
@@ -120,8 +125,11 @@ export class FaultDriver {
     const fault = { ...given, action }
     if ('message' in action) return this.applyMessageFault(fault, action)
     const nodes = 'target' in action ? nodesOf(this.world, action.target, it) : []
-    this.injected.push({ ...fault, atMicros: this.world.nowMicros, nodes })
     this.world.noteFault(`${formatFault(fault)} ${nodes.join(',')}`)
+    const injection = { ...fault, atMicros: this.world.nowMicros, nodes }
+    const lostMessages = definitionOf(action).drops?.(this.world, nodes, action)
+    this.injected.push(lostMessages === undefined ? injection : { ...injection, lostMessages })
+    if (lostMessages !== undefined) return
     const begun = { action, nodes }
     this.begin(begun)
     if (fault.forMicros === undefined) return

@@ -41,6 +41,10 @@ const descriptions: { readonly [kind in FaultAction['kind']]: Omit<FaultKind, 'f
     what: 'The connections of nodes are reset: messages in flight to and from other nodes are lost.',
     example: 'reset:leader@5s',
   },
+  'drop-sent': {
+    what: 'The messages that crashed nodes have in flight to these receivers are lost. A node that is up loses nothing.',
+    example: 'drop-sent:0>1,2@5s',
+  },
   redeliver: {
     what: 'Some old messages arrive again, including ones from before a restart.',
     example: 'redeliver:all@5s',

@@ -2,12 +2,10 @@ import { percentText, timeSpan } from '../../base/quantity.ts'
 import { listText } from '../../model/caption-text.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import { type NodeRoles, nodeName } from '../../model/roles.ts'
-import { queuedKind } from '../event-queue/queued-kind.ts'
+import { dropSent, resetConnections } from '../in-flight/lost-in-flight.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { CutId } from '../network/link.ts'
-import type { Packet } from '../network/packets.ts'
 import type { SimulatedNode } from '../node/simulated-node.ts'
-import { eventCode } from '../trace.ts'
 import type { World } from '../world.ts'
 import {
   type ArgumentSpec,
@@ -17,6 +15,7 @@ import {
   parseDrift,
   parseSides,
   regionalTargetSpec,
+  sentSpec,
   shareSpec,
   slowdownSpec,
   targetAnd,
@@ -38,6 +37,8 @@ export interface FaultControls {
 interface Effects<Action> {
   /** Runs once. The fault has no duration. */
   once(controls: FaultControls, nodes: readonly NodeId[], action: Action): void
+  /** Drops messages in flight, and returns their number. The fault has no duration. */
+  drops(world: World, nodes: readonly NodeId[], action: Action): number
   /** Changes one message, and returns its new arrival time; undefined if it is not in flight. */
   onMessage(world: World, message: MessageName, forMicros: Micros): Micros | undefined
   /** Runs for each targeted node when the fault begins. */
@@ -73,6 +74,7 @@ interface Description<Action> extends ArgumentSpec<Omit<Action, 'kind'>> {
     | 'data loss'
     | 'clock error'
     | 'lost message'
+    | 'lost with sender'
     | 'late message'
     | 'outage'
     | 'slowdown'
@@ -175,7 +177,16 @@ export const faultTable: {
     text: (whom) => `reset the connections of ${whom}`,
     causes: 'lost message',
     changesDeliveries: true,
-    once: ({ world }, nodes) => resetConnections(world, nodes),
+    drops: resetConnections,
+  },
+  'drop-sent': {
+    form: 'drop-sent:TARGET>1,2@5s',
+    ...sentSpec,
+    text: (whom, { receivers, places }, _micros, roles) =>
+      `lose ${places ? 'some of the' : 'the'} messages in flight from crashed ${whom} to ${nodesText(receivers, roles)}`,
+    causes: 'lost with sender',
+    changesDeliveries: true,
+    drops: (world, nodes, { receivers, places }) => dropSent(world, nodes, receivers, places),
   },
   redeliver: {
     form: 'redeliver:TARGET@5s',
@@ -347,8 +358,8 @@ export function definitionOf({ kind }: { readonly kind: Kind }): Definition<Faul
 
 /** Whether a fault of this kind is instantaneous, and so has no duration. */
 export function isMomentary(action: FaultAction): boolean {
-  const { once, duration } = definitionOf(action)
-  return once !== undefined || duration === 'none'
+  const { once, drops, duration } = definitionOf(action)
+  return (once ?? drops) !== undefined || duration === 'none'
 }
 
 export function isNetworkFault(action: FaultAction): boolean {
@@ -372,21 +383,4 @@ function nodesText(nodes: readonly NodeId[], roles: NodeRoles): string {
 
 function messageText({ message, from, to }: MessageName, roles: NodeRoles): string {
   return `${message} from ${nodeName(roles, from)} to ${nodeName(roles, to)}`
-}
-
-/** Drops every message in flight between one of these nodes and another node. */
-export function resetConnections(world: World, nodes: readonly NodeId[]): void {
-  const { wheel, trace } = world
-  const inFlight = wheel
-    .scheduledOf(queuedKind.deliver)
-    .sort((left, right) => left.timeMicros - right.timeMicros || left.sequence - right.sequence)
-  for (const event of inFlight) {
-    const from = event.a
-    const to = world.hostAt(event.node).self
-    if (from === to || !(nodes.includes(from) || nodes.includes(to))) continue
-    const { message, kind, hash, sentIn } = event.payload as Packet
-    wheel.cancel(event)
-    trace.add(eventCode.lost, world.nowMicros, to, from, kind, hash)
-    world.causes?.note(trace.length - 1, sentIn, message)
-  }
 }

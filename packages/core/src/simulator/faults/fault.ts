@@ -54,6 +54,13 @@ export type FaultAction =
   | { readonly kind: 'isolate'; readonly target: Target; readonly regions?: readonly string[] }
   /** The messages in flight between the node and other nodes are lost. */
   | { readonly kind: 'reset'; readonly target: Target }
+  /** Messages in flight from the target's crashed nodes to the receivers are lost: all, or those at these places on each link. */
+  | {
+      readonly kind: 'drop-sent'
+      readonly target: Target
+      readonly receivers: readonly NodeId[]
+      readonly places?: readonly number[]
+    }
   /** Some messages that the node received earlier, also before its last restart, arrive again. */
   | { readonly kind: 'redeliver'; readonly target: Target }
   | { readonly kind: 'loss' | 'duplicate' | 'reorder'; readonly probability: number }

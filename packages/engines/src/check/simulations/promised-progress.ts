@@ -1,5 +1,6 @@
 import { faultyAfterCrash, goalsOf } from '@quorate/core/checkers/specification/goals'
 import { Experiment, type Plan, planOf } from '@quorate/core/experiments'
+import { hasLostWithSender } from '@quorate/core/experiments/verdict/lost-with-sender'
 import type { NodeId, Type } from '@quorate/core/model'
 import { isBuiltIn } from '@quorate/core/model/built-in-parts'
 import { crashModelsOf, tolerates } from '@quorate/core/system-model/node-faults'
@@ -21,7 +22,8 @@ export class PromisedProgress {
    * Whether the protocol had to make progress at the end of this run.
    * @param property the liveness property that it has missed, if that is known
    */
-  isDue({ plan, faults, world, decided }: Experiment, property?: string): boolean {
+  isDue(experiment: Experiment, property?: string): boolean {
+    const { plan, faults, world, decided } = experiment
     const { protocol, byzantine, nodes, network } = plan
     // The declaration has no bound on delays, and fixed timeouts may be shorter than a round trip around the world.
     if (network.name === 'wan' && !protocol.defaultParameters && protocol.shape !== 'chain')
@@ -42,8 +44,10 @@ export class PromisedProgress {
       isGoal ||
       // Roles say which nodes may stay down.
       protocol.nodeRoles !== undefined ||
-      // A decision must reach every correct node even without a fixed leader, unless that leader may yet restart.
+      // A decision must reach every correct node even without a fixed leader, unless that leader may yet restart,
+      // or its crash has cut the broadcast of the decision short.
       (protocol.shape === 'decision' &&
+        !hasLostWithSender(experiment) &&
         [...world.correct().keys()].some((node) => decided.has(node)) &&
         absent.every(({ self }) => byzantine.has(self) || models[self] === 'stop'))
     if (absent.length === 0 || isPromised) return true
