@@ -161,6 +161,7 @@ export class Experiment {
     )
     this.world.onOutput = this.output.bind(this)
     this.world.transmission.conflicts = this.evidence?.conflicts
+    this.world.transmission.seen = this.evidence?.channelFaults
     this.faults = new FaultDriver(this.world, [...plan.faults, ...chaosOf(plan, this.world)], {
       triggers,
       // Chaos heals triggered faults with all others.

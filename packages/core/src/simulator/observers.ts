@@ -32,6 +32,8 @@ export class Observers {
   violation: Violation | undefined = undefined
   /** @internal Whether a timer of an observed node has fired. */
   hasTimedOut = false
+  /** @internal Whether an observed node has crashed. */
+  hasCrashed = false
   /** @internal Whether an observed node has restarted. */
   hasRestarted = false
   /** How many events of each kind the checkers have seen. */
@@ -167,6 +169,7 @@ export class Observers {
   }
 
   crashed(id: NodeId): void {
+    this.hasCrashed = true
     const moment = this.moment()
     for (const checker of this.#checkers) checker.crashed?.(id, moment)
   }

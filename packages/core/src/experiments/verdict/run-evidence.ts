@@ -1,6 +1,9 @@
+import { hasDelayBound } from '../../model/delay-bound.ts'
 import { type Evidence, type SometimesCondition, witnesses } from '../../model/evidence.ts'
 import type { AnyNode, Checker, Moment, NodeId, Output } from '../../model/index.ts'
 import { ConflictingMessages } from '../../simulator/conflicting-messages.ts'
+import { SeenChannelFaults } from '../../simulator/network/seen-channel-faults.ts'
+import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import type { World } from '../../simulator/world.ts'
 import { InvariantChecker } from '../../user-protocols/invariant-checker.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -11,6 +14,7 @@ export class RunEvidence {
   readonly conditions: readonly ConditionWatcher[]
   /** Undefined if no node is Byzantine. */
   readonly conflicts: ConflictingMessages | undefined
+  readonly channelFaults: SeenChannelFaults
   readonly #plan: Plan
   /** The highest log index or block height that a correct node has reached; 1 after a single decision. */
   #highest = 0
@@ -19,6 +23,8 @@ export class RunEvidence {
 
   constructor(plan: Plan) {
     this.#plan = plan
+    const boundMicros = hasDelayBound(plan.protocol) ? defaultDelayBound(plan.network) : 1
+    this.channelFaults = new SeenChannelFaults(plan.nodes, boundMicros)
     this.conditions = (plan.protocol.sometimes ?? []).map((one) => new ConditionWatcher(one, plan))
     this.conflicts = plan.byzantine.size > 0 ? new ConflictingMessages(plan.byzantine) : undefined
   }

@@ -22,6 +22,7 @@ import type { Schedule } from '../steps/schedule.ts'
 import { eventCode, type Trace } from '../trace.ts'
 import type { Network } from './network.ts'
 import { type Packet, PacketCache } from './packets.ts'
+import type { SeenChannelFaults } from './seen-channel-faults.ts'
 
 /**
  * How messages are passed between nodes, and records to disks. All three modes give the same trace. `frozen`
@@ -54,6 +55,8 @@ export class Transmission {
   bytes = 0
   /** @internal Undefined unless evidence is collected in a run with Byzantine nodes. */
   conflicts: ConflictingMessages | undefined = undefined
+  /** @internal Undefined unless evidence is collected. */
+  seen: SeenChannelFaults | undefined = undefined
   readonly #packets: PacketCache
   readonly #schema: AnyNodeClass['schema']
   readonly #passing: Passing
@@ -223,6 +226,7 @@ export class Transmission {
       return this.#deliver(from, hostIndex, to, packet, chosenArrival, leaves)
     }
     const copies = this.#network.plan(from, to, bytes, leaves)
+    if (from !== to) this.seen?.planned(from, to, leaves, copies, this.#network.arrivalMicros)
     if (copies === 0) {
       this.#trace.add(eventCode.lost, departure, to, from, kind, hash)
       this.#causes?.note(this.#trace.length - 1, this.#sentIn, message)

@@ -68,6 +68,8 @@ export class Disk {
   appendedBytes = 0
   /** @internal Later records may have survived the last crash. The observers learn of those at the next start. */
   durableAtCrash: LogPosition = 0
+  /** @internal Whether a crash has lost an unsynced record. */
+  hasLostWrite = false
 
   readonly #model: DiskModel
   readonly random: Random
@@ -147,6 +149,7 @@ export class Disk {
     this.durableAtCrash = this.durablePosition
     const atRisk = this.position - this.#stablePosition
     const kept = atRisk === 0 ? 0 : this.random.below(atRisk + 1)
+    if (kept < atRisk) this.hasLostWrite = true
     const torn = kept < atRisk && this.random.bernoulli(this.#model.tornProbability)
     this.#records.length = this.#stablePosition + kept - this.#firstPosition
     this.#stablePosition = this.position

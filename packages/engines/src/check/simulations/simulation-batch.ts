@@ -15,9 +15,11 @@ import type { Examined } from '@quorate/core/model/verdict'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import type { BacklogSummary } from '@quorate/core/simulator/network/backlog'
 import { atLeast } from '@quorate/core/sweep/rates'
+import type { DeclaredFault } from '@quorate/core/system-model/declared-faults'
 import { type PropertyBehaviour, SpecificationProbe } from '../remarks/specification-probe.ts'
 import { PromisedProgress } from './promised-progress.ts'
 import { drawScenario, type SimulationSubject } from './scenarios.ts'
+import { SeenFaults } from './seen-faults.ts'
 
 /** Consecutive simulations, as they are sent to a thread. */
 export interface SimulationTask extends SimulationSubject {
@@ -54,6 +56,8 @@ export interface SimulationResult {
   /** For each property, the most that a run examined. */
   readonly examined: readonly (Pick<PropertyReport, 'name' | 'kind'> & Examined)[]
   readonly evidence: readonly Evidence[]
+  /** The kinds of fault that the runs were seen to make. */
+  readonly faults: readonly DeclaredFault[]
   /** The kinds of the protocol's own commands that clients have sent. */
   readonly commandKinds: readonly string[]
   /** The sets of nodes without which no progress was demanded. */
@@ -82,6 +86,7 @@ export class SimulationBatch {
   readonly #task: SimulationTask
   readonly #promised = new PromisedProgress()
   readonly #probe = new SpecificationProbe()
+  readonly #seen = new SeenFaults()
   readonly #examined = new Map<string, SimulationResult['examined'][number]>()
   readonly #evidence = new Map<string, boolean>()
   readonly #commandKinds = new Set<string>()
@@ -137,6 +142,7 @@ export class SimulationBatch {
       events: this.#events,
       examined: [...this.#examined.values()],
       evidence: [...this.#evidence].map(([name, reached]) => ({ name, reached })),
+      faults: this.#seen.kinds,
       commandKinds: [...this.#commandKinds],
       neededNodes: [...this.#promised.neededNodes],
       behaviours: this.#probe.behaviours(),
@@ -152,6 +158,7 @@ export class SimulationBatch {
       const plan = planOf(scenario())
       const observers = this.#probe.observersOf(plan)
       this.#running = new Experiment(plan, { collectEvidence: true, observers })
+      this.#seen.watch(this.#running)
     } catch (error) {
       // The protocol need not accept every size and network.
       if (!(error instanceof ScenarioError)) throw error
@@ -180,6 +187,7 @@ export class SimulationBatch {
     if (isCutShort) this.#cutShort += 1
     this.#events += world.trace.length
     this.#work += workOf(experiment)
+    this.#seen.add(experiment)
     for (const { name, reached } of experiment.evidence?.report() ?? [])
       this.#evidence.set(name, reached || this.#evidence.get(name) === true)
     for (const kind of experiment.clients.commands?.sentKinds ?? []) this.#commandKinds.add(kind)
