@@ -14,7 +14,7 @@ export { Guided, type GuidedWalks, sampleWorld } from './deep/deprecated.ts'
 export type { Certainty } from './fingerprints/certainty.ts'
 export { FingerprintTable } from './fingerprints/fingerprint-table.ts'
 export type { Visited } from './fingerprints/visited-set.ts'
-export { fairness, type Lasso, LivenessCheck } from './liveness/liveness.ts'
+export { type Lasso, LivenessCheck, livenessAssumption as fairness } from './liveness/liveness.ts'
 export {
   type ModelParameter,
   type ReferenceModel,

@@ -146,6 +146,11 @@ export interface CheckWorld {
   readonly opening?: 'started' | 'settled' | readonly OpeningEvent[]
   /** Whether a message that its receiver would ignore stays in flight (`kept`) or is removed (`consumed`). Ordered channels always remove it. */
   readonly ignored?: 'kept' | 'consumed'
+  /**
+   * With `true`, a crash in this world loses none of the sender's messages in flight. That makes the world smaller, but
+   * leaves the fault untried, unless the protocol declares the same.
+   */
+  readonly messagesSurviveSender?: boolean
   /** When records become durable. With `asynchronous`, a crash may happen between a write and its fsync. */
   readonly disk?: 'instant' | 'asynchronous'
   /**

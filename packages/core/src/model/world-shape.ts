@@ -131,6 +131,7 @@ export const worldShape: JsonShape = {
     network: { enum: ['multiset', 'set'] },
     opening: { type: ['string', 'array'], items: openingEvent },
     ignored: { enum: ['kept', 'consumed'] },
+    messagesSurviveSender: { type: 'boolean' },
     disk: { enum: ['instant', 'asynchronous'] },
     positions: { enum: ['renewed', 'counted'] },
     clock: { enum: ['still', 'deadlines', 'global'] },

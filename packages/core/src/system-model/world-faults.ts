@@ -24,7 +24,7 @@ export function worldFaultsOf(
   nodes: number,
   byzantine: readonly NodeId[] = [],
 ): WorldFaults {
-  // In lockstep every message arrives in its round. A node that restarts has missed messages, so it stays faulty.
+  // In lockstep, a node that restarts has missed rounds, so it stays faulty.
   const isLockstep = protocol.synchrony === 'synchronous' && protocol.shape !== 'chain'
   const { lose, duplicate } = channelFaultsOf(protocol)
   const crashModels = isLockstep ? (['stop', 'recover'] as const) : (['stop'] as const)
@@ -34,8 +34,8 @@ export function worldFaultsOf(
   return {
     restarts: !isLockstep && hasNodesThat('recover', protocol),
     stops: toleratedAmong(protocol, nodes, candidates, byzantine).length,
-    losses: lose && !isLockstep,
-    duplications: duplicate && !isLockstep,
+    losses: lose,
+    duplications: duplicate,
   }
 }
 

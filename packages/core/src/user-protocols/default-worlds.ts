@@ -82,33 +82,35 @@ function worldsWithRequests(declaration: Declaration, sizes: ClusterSizes): Chec
   return [...worldsWithCrashes(declaration, nodes), ...withReads, ...more]
 }
 
-/**
- * The same world with a crash and a fault of the channels, as far as the declaration allows them.
- * Empty if it allows neither.
- */
+/** The same world with a crash and with faults of the channels, as far as the declaration allows them. */
 function withFaults(
   declaration: Declaration,
   world: CheckWorld,
   wanted: 'crash' | 'all' = 'all',
 ): CheckWorld[] {
-  const allowed = worldFaultsOf(declaration, world.nodes)
-  const faults: [isIncluded: boolean, words: string, bounds: WorldBounds][] = [
-    [allowed.restarts || allowed.stops > 0, 'a crash', { crashes: 1 }],
-    [wanted === 'all' && allowed.losses, 'a message lost', { losses: 1 }],
-    // With both, a world would have too many states. The deep search has both.
-    [
-      wanted === 'all' && allowed.duplications && !allowed.losses,
-      'a message duplicated',
-      { duplications: 1 },
-    ],
-  ]
-  const included = faults.filter(([isIncluded]) => isIncluded)
-  if (included.length === 0) return []
-  const name = [world.name, ...included.map(([, words]) => words)].join(', ')
-  const bounds = { ...world.bounds }
-  for (const [, , bound] of included) Object.assign(bounds, bound)
-  return [{ ...world, name, bounds }]
+  const { restarts, stops, losses, duplications } = worldFaultsOf(declaration, world.nodes)
+  const crash: Fault[] = restarts || stops > 0 ? [['a crash', { crashes: 1 }]] : []
+  const duplicate: Fault[] = duplications ? [['a message duplicated', { duplications: 1 }]] : []
+  // With a loss and a duplication, a world would have too many states. The deep search has both.
+  const ofChannels: Fault[] = losses ? [['a message lost', { losses: 1 }]] : duplicate
+  // A protocol of several rounds often outlasts one loss, and the rounds leave room for one kind of fault at a time.
+  const inRounds = [crash, losses ? [['lost messages', { losses: 'any' }] as const] : [], duplicate]
+  const combinations =
+    wanted === 'crash'
+      ? [crash]
+      : needsLockstep(declaration)
+        ? inRounds
+        : [[...crash, ...ofChannels]]
+  return combinations
+    .filter((faults) => faults.length > 0)
+    .map((faults) => ({
+      ...world,
+      name: [world.name, ...faults.map(([words]) => words)].join(', '),
+      bounds: Object.assign({}, world.bounds, ...faults.map(([, bounds]) => bounds)),
+    }))
 }
+
+type Fault = readonly [words: string, bounds: WorldBounds]
 
 /** The worlds of a protocol that only timers drive, such as an election. */
 function worldsWithoutRequests(declaration: Declaration, nodes: number): CheckWorld[] {
@@ -171,7 +173,7 @@ function sizesWithTwins(sizes: ClusterSizes): number[] {
   return sizes.tolerating(1).filter((nodes) => nodes <= Math.max(maxNodesWithTwins, sizes.smallest))
 }
 
-/** A synchronous protocol may assume that no message is late or lost. */
+/** A synchronous protocol may assume that no message is late. */
 function needsLockstep({ synchrony }: Declaration): boolean {
   return synchrony === 'synchronous'
 }
@@ -197,8 +199,12 @@ function worldsWithCrashes(declaration: Declaration, nodes: number): CheckWorld[
   // The leader of a log is not known here, and other nodes reject writes.
   const ask = (text: string, node: number) => (propose ? { propose: text, node } : { write: text })
   const [a = 'a', b = 'b'] = declaration.proposedValues ?? []
-  const commands = propose || write ? [ask(a, first), ask(b, second)] : []
   const bounds = { timeouts: timeoutsOf(declaration) }
+  if (!propose && !write) {
+    const quiet = { name: 'no requests', nodes, commands: [], bounds }
+    return [quiet, ...withFaults(declaration, quiet)]
+  }
+  const commands = [ask(a, first), ask(b, second)]
   const two = { name: 'two requests', nodes, commands, bounds }
   return [
     { name: 'one request', nodes, commands: commands.slice(0, 1), bounds },
@@ -209,9 +215,10 @@ function worldsWithCrashes(declaration: Declaration, nodes: number): CheckWorld[
 
 /** Two nodes may suspect the leader at once. */
 function worldsWithTwoTimeouts(declaration: Declaration, nodes: number): CheckWorld[] {
-  const [, twoRequests] = worldsWithCrashes(declaration, nodes) as [CheckWorld, CheckWorld]
   if (timeoutsOf(declaration) === 0 || needsLockstep(declaration)) return []
-  return [{ ...twoRequests, name: 'two requests, two timeouts', bounds: { timeouts: 2 } }]
+  const [first, second] = worldsWithCrashes(declaration, nodes) as [CheckWorld, CheckWorld?]
+  const largest = second?.commands?.length ? second : first
+  return [{ ...largest, name: `${largest.name}, two timeouts`, bounds: { timeouts: 2 } }]
 }
 
 function worldsWithReads(declaration: Declaration, nodes: number): CheckWorld[] {

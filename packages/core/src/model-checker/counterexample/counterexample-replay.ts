@@ -9,7 +9,7 @@ import {
   FairContinuation,
   type LoopingSteps,
 } from '../liveness/fair-continuation.ts'
-import { situationOf } from '../liveness/fair-run.ts'
+import { type Situation, situationOf, stayingDownForGoals } from '../liveness/fair-run.ts'
 import { demandOf, livenessPropertiesOf } from '../liveness/progress.ts'
 import { Stalls } from '../liveness/stalls.ts'
 import { referenceModels } from '../models/reference-models.ts'
@@ -131,18 +131,35 @@ function brokenBy(
   return undefined
 }
 
-/** Reports a violation if there is progress neither at the end, nor on the cycle, nor in a fair continuation. */
+/** A declared goal must be reached both if the tolerated nodes stay down, and if they restart. */
 function unreached(
+  protocol: Protocol,
+  found: ClaimedViolation,
+  taken: TakenSteps,
+): Pick<CounterexampleReplay, 'broken' | 'continuation'> {
+  const { setting, space, state } = taken
+  const start = situationOf(setting, space, state)
+  const isGoal = !setting.roleFaults && goalNamed(protocol, found.property) !== undefined
+  const stayingDown = isGoal ? stayingDownForGoals(setting, start.locals) : []
+  const withoutThem =
+    stayingDown.length > 0 && unreachedFrom({ ...start, stayingDown }, protocol, found, taken)
+  return withoutThem && withoutThem.broken
+    ? withoutThem
+    : unreachedFrom(start, protocol, found, taken)
+}
+
+/** Reports a violation if there is progress neither at the end, nor on the cycle, nor in a fair continuation. */
+function unreachedFrom(
+  start: Situation,
   protocol: Protocol,
   { property, lasso }: ClaimedViolation,
   taken: TakenSteps,
 ): Pick<CounterexampleReplay, 'broken' | 'continuation'> {
-  const { replay, setting, space, state } = taken
+  const { replay, setting, space } = taken
   const { steps } = replay
   const past = steps
     .map(({ step, outputs, replies }) => ({ node: nodeOf(step), outputs, replies }))
     .filter(({ node }) => !setting.byzantine.includes(node))
-  const start = situationOf(setting, space, state)
   const progress = demandOf(protocol, property, setting)(start, () => past)
   if (!progress) return { broken: undefined }
   // `LivenessCheck` judges by the round-robin run alone, and its counterexamples may have a cycle.

@@ -70,7 +70,10 @@ export function takeSteps<N extends AnyNode>(
   readonly space: StateSpace<N>
   readonly state: number
 } {
-  const setting = settingOf({ ...options, symmetry: 'none', reduction: 'none' })
+  const plain = settingOf({ ...options, symmetry: 'none', reduction: 'none' })
+  // The deep search also takes the losses that an exhaustive search leaves out.
+  const lossWithSender = plain.lossWithSender && { ...plain.lossWithSender, isExplored: true }
+  const setting = { ...plain, lossWithSender }
   const space = new StateSpace(setting)
   let state = initialState(space)
   const opening = nodesIn(setting.nodes, space, state)

@@ -2,11 +2,11 @@ import type { Step } from '../world/step.ts'
 
 /** The allowed types of a step's fields. */
 type Shape = 'number' | 'text' | 'view' | Optional
-type Optional = 'draws' | 'copy' | 'request'
+type Optional = 'draws' | 'copy' | 'request' | 'mark'
 
 const shapes: { readonly [K in Step['kind']]: { readonly [field: string]: Shape } } = {
   deliver: { from: 'number', to: 'number', message: 'view', copy: 'copy', drawn: 'draws' },
-  lose: { from: 'number', to: 'number', message: 'view', copy: 'copy' },
+  lose: { from: 'number', to: 'number', message: 'view', copy: 'copy', withSender: 'mark' },
   duplicate: { from: 'number', to: 'number', message: 'view', copy: 'copy' },
   timeout: { node: 'number', timer: 'text', copy: 'copy', drawn: 'draws' },
   propose: {
@@ -31,6 +31,7 @@ const descriptions: { readonly [S in Shape]: string } = {
   draws: 'a list of numbers',
   request: '{ client, sequence }, or left out',
   copy: "'second', or left out",
+  mark: 'true, or left out',
 }
 
 /**
@@ -61,7 +62,7 @@ export function stepFrom(data: { readonly [name: string]: unknown }, location: s
 }
 
 function isOptional(shape: Shape): shape is Optional {
-  return shape === 'draws' || shape === 'copy' || shape === 'request'
+  return shape === 'draws' || shape === 'copy' || shape === 'request' || shape === 'mark'
 }
 
 function isShaped(value: unknown, shape: Shape): boolean {
@@ -78,5 +79,7 @@ function isShaped(value: unknown, shape: Shape): boolean {
       return isShaped(Object(value).client, 'number') && isShaped(Object(value).sequence, 'number')
     case 'copy':
       return value === 'second'
+    case 'mark':
+      return value === true
   }
 }

@@ -3,20 +3,14 @@ import {
   goalNamed,
   recoversFromDisk,
 } from '../../checkers/specification/goals.ts'
+import { channelFaultsOf } from '../../model/channels.ts'
 import type { AnyNode, Protocol } from '../../model/index.ts'
 import { tolerates } from '../../system-model/node-faults.ts'
-import type { Situation } from '../liveness/fair-run.ts'
+import { type Situation, stayingDownForGoals } from '../liveness/fair-run.ts'
 import { type Demand, demandOf, isClientProgress, isDeclaredGoal } from '../liveness/progress.ts'
 import { type Progress, quickEffort, Stalls } from '../liveness/stalls.ts'
-import {
-  argumentOf,
-  crash,
-  deliver,
-  kindOf,
-  type LocalEvent,
-  localEvent,
-} from '../node/local-event.ts'
-import { delivered, envelopeOf, type MadeMove, type Run, senderOf } from './run.ts'
+import { crash, deliver, kindOf, type LocalEvent, localEvent } from '../node/local-event.ts'
+import { envelopeOf, type Run, senderOf } from './run.ts'
 import type { Runner } from './runner.ts'
 
 /** A step of a fair run mostly runs the protocol's code. */
@@ -26,8 +20,8 @@ const stepsPerFairStep = 5
 export class Healing<N extends AnyNode> {
   /** The number of states from which progress was demanded. */
   states = 0
-  /** The work of `seemsDeadlocked`, in the runner's steps. */
-  idleSteps = 0
+  /** The work on states that have a share of their own, in the runner's steps. */
+  extraSteps = 0
   /** Set if the protocol may never decide in this world. Termination then applies only after a first decision. */
   needsDecision = false
   readonly property: string
@@ -56,7 +50,7 @@ export class Healing<N extends AnyNode> {
 
   /** The other work so far, in the runner's steps. */
   get steps(): number {
-    return this.#stalls.steps * stepsPerFairStep - this.idleSteps
+    return this.#stalls.steps * stepsPerFairStep - this.extraSteps
   }
 
   /** Whether something has happened that obliges the other nodes: a decision, or a state that satisfies `whenever`. */
@@ -68,9 +62,24 @@ export class Healing<N extends AnyNode> {
   /** Like `seemsStalled` for the growth of a chain, but cheap unless no node can make the next block by itself. */
   seemsDeadlocked(run: Run): boolean {
     if (this.property !== 'chain growth' || this.#hasNextBlock(run)) return false
+    return this.seemsStalledAsExtra(run)
+  }
+
+  /**
+   * Whether a crash at the end of a run may keep this property from being reached. On lossy channels, the standard
+   * properties must outlast lost messages anyway, and nodes restart.
+   */
+  get mayDependOnLastCrash(): boolean {
+    const { budgets, lossWithSender } = this.#runner.setting
+    if (budgets.crashes.limit === 0 || this.#protocol.shape === 'chain') return false
+    return this.#isGoal || (lossWithSender !== undefined && !channelFaultsOf(this.#protocol).lose)
+  }
+
+  /** Like `seemsStalled`, but the work counts as `extraSteps`. */
+  seemsStalledAsExtra(run: Run): boolean {
     const before = this.steps
     const result = this.seemsStalled(run)
-    this.idleSteps += this.steps - before
+    this.extraSteps += this.steps - before
     return result
   }
 
@@ -137,20 +146,6 @@ export class Healing<N extends AnyNode> {
     return this.seemsStalled(control)
   }
 
-  #inFlightAfter(run: Run, moves: readonly MadeMove[]): number[] {
-    const { setting, initial } = this.#runner
-    if (setting.world.links.areOrdered)
-      return run.pending.filter((packet) => packet !== delivered).map(envelopeOf)
-    // The run has forgotten some messages, but none of them is lost.
-    const inFlight = initial.pending.map(envelopeOf)
-    for (const { event, lie, outcome } of moves) {
-      const at = kindOf(event) === 'deliver' && !lie ? inFlight.indexOf(argumentOf(event)) : -1
-      if (at >= 0) inFlight.splice(at, 1)
-      for (const envelope of outcome.sent) inFlight.push(envelope)
-    }
-    return inFlight
-  }
-
   #promisesProgress(run: Run): boolean {
     const { world, byzantine, bounds, roleFaults } = this.#runner.setting
     const { length } = world.nodes
@@ -176,16 +171,22 @@ export class Healing<N extends AnyNode> {
     if (histories?.isExcluded(run.history) || (this.needsDecision && run.deciders === 0))
       return false
     if (!this.#promisesProgress(run)) return false
-    const moves = run.moves()
     const progress = this.#demand(run, () =>
-      moves.flatMap(({ slot, outcome: { outputs, replies } }) =>
-        runner.isCorrect(slot) ? { node: slot, outputs, replies } : [],
-      ),
+      run
+        .moves()
+        .flatMap(({ slot, outcome: { outputs, replies } }) =>
+          runner.isCorrect(slot) ? { node: slot, outputs, replies } : [],
+        ),
     )
     if (!progress) return false
-    const inFlight = this.#inFlightAfter(run, moves)
+    const { locals, history } = run
+    const isOwnGoal = this.#isGoal && !this.#isOfClients
+    const stayingDown = isOwnGoal ? stayingDownForGoals(runner.setting, locals) : undefined
     const before = this.steps
-    const result = isStalled({ locals: run.locals, inFlight, history: run.history }, progress)
+    const result = isStalled(
+      { locals, inFlight: runner.inFlight(run), history, stayingDown },
+      progress,
+    )
     runner.countSteps(this.steps - before)
     this.states += 1
     return result

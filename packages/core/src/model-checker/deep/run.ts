@@ -1,7 +1,6 @@
 import type { LocalEvent } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
-
-export type LinkFault = 'lose' | 'duplicate'
+import type { LinkFault } from '../states/step-view.ts'
 
 /** An event of the node in a slot. */
 export interface Move {
@@ -11,7 +10,7 @@ export interface Move {
   readonly choice: number
   /** For the delivery of a lie: how it differs from a true message. */
   readonly lie: string | undefined
-  /** Set if the event's message is not delivered, but lost or duplicated. Only ordered links need such moves. */
+  /** Set if the event's message is not delivered, but lost or duplicated. */
   readonly fault?: LinkFault
 }
 

@@ -2,7 +2,7 @@ import { type AnyNode, encode, type Type, toHex } from '../../model/index.ts'
 import { minimize } from '../../shrinking/delta-debugging.ts'
 import { argumentOf, deliver, kindOf, localEvent } from '../node/local-event.ts'
 import { SeenSignatures } from '../states/forgery.ts'
-import { envelopeView, stepView } from '../states/step-view.ts'
+import { envelopeView, linkFaultView, stepView } from '../states/step-view.ts'
 import type { Step } from '../world/step.ts'
 import { envelopeOf, type Move, type Run } from './run.ts'
 import type { Runner } from './runner.ts'
@@ -100,6 +100,27 @@ function takesOldest<N extends AnyNode>(
   return isMade
 }
 
+/** Loses the newest message from the move's sender to its receiver, as long as the sender is still down there. */
+function losesWithSender<N extends AnyNode>(runner: Runner<N>, run: Run, { event }: Move): boolean {
+  const { envelopes, links } = runner.setting.world
+  const wanted = argumentOf(event)
+  const sender = envelopes.from(wanted)
+  if (runner.node(sender).isUp(run.locals[sender] as number)) return false
+  const inFlight = run.pending.map(envelopeOf)
+  const isOrdered = links.isOrdered(wanted)
+  const isOnPath = (envelope: number) =>
+    envelopes.from(envelope) === sender &&
+    envelopes.to(envelope) === envelopes.to(wanted) &&
+    (isOrdered || envelopes.kindOf(envelope) === envelopes.kindOf(wanted))
+  const at =
+    !isOrdered && inFlight.includes(wanted)
+      ? inFlight.indexOf(wanted)
+      : inFlight.findLastIndex(isOnPath)
+  if (at < 0 || !runner.disturb(run, at, 'lose with sender')) return false
+  run.pending.splice(at, 1)
+  return true
+}
+
 /** Without an earlier move, a message may have other contents. Then the latest one like it is delivered. */
 function delivers<N extends AnyNode>(
   runner: Runner<N>,
@@ -108,16 +129,17 @@ function delivers<N extends AnyNode>(
   received: Set<number>,
 ): boolean {
   const { slot, event, choice, fault } = move
-  const { world, budgets, network } = runner.setting
+  const { world, budgets, network, timing } = runner.setting
   const { envelopes, links } = world
   const wanted = argumentOf(event)
+  if (fault === 'lose with sender') return losesWithSender(runner, run, move)
   if (fault || links.isOrdered(wanted)) return takesOldest(runner, run, move)
   const isLike = (envelope: number) =>
     envelopes.to(envelope) === envelopes.to(wanted) &&
     envelopes.from(envelope) === envelopes.from(wanted) &&
     envelopes.kindOf(envelope) === envelopes.kindOf(wanted)
   const inFlight = run.pending.map(envelopeOf)
-  if (!inFlight.includes(wanted) && received.has(wanted)) {
+  if (!inFlight.includes(wanted) && received.has(wanted) && timing !== 'lockstep') {
     if (network === 'set') return runner.move(run, slot, event, choice)
     if (runner.isLeft(run, budgets.duplications) && runner.move(run, slot, event, choice)) {
       runner.spend(run, budgets.duplications)
@@ -142,9 +164,9 @@ export function pathOf<N extends AnyNode>({ setting, initial }: Runner<N>, run: 
   for (const { slot, event, outcome, lie, fault } of run.moves()) {
     if (fault) {
       const envelope = argumentOf(event)
-      steps.push([{ kind: fault, ...envelopeView(setting, envelope) }])
-      if (fault === 'lose') inFlight.splice(inFlight.indexOf(envelope), 1)
-      else inFlight.push(envelope)
+      steps.push([linkFaultView(setting, fault, envelope)])
+      if (fault === 'duplicate') inFlight.push(envelope)
+      else inFlight.splice(inFlight.indexOf(envelope), 1)
       continue
     }
     const own = [stepView(setting, slot, event, outcome.drawn)]

@@ -24,6 +24,18 @@ export interface Situation {
   readonly inFlight: readonly number[]
   /** The id of the history. Only the clients and the goals of a protocol's own specification need it. */
   readonly history?: number
+  /** The crashed nodes that never restart. Default: those that the protocol's roles let stay down. */
+  readonly stayingDown?: readonly number[] | undefined
+}
+
+/** The crashed nodes without which a declared goal must be reached from this state. */
+export function stayingDownForGoals<N extends AnyNode>(
+  { world, nodes, roleFaults, toleratedCrashes }: Setting<N>,
+  locals: readonly number[],
+): readonly number[] {
+  if (roleFaults) return roleFaults.stayingDown(locals)
+  const down = world.nodes.filter((node) => !nodes[node]?.isUp(locals[node] as number))
+  return down.length > 0 && toleratedCrashes ? toleratedCrashes(down) : []
 }
 
 export function situationOf<N extends AnyNode>(
@@ -70,7 +82,8 @@ const backoffFactor = 1.25
 
 /**
  * A run without faults and without bounds. Byzantine nodes are silent. Crashed nodes restart, unless crashes are
- * permanent or their roles let them stay down. Messages are delivered in FIFO order, and disks sync. The caller chooses the turns.
+ * permanent or the situation lets them stay down. Messages are delivered in FIFO order, and disks sync. The caller
+ * chooses the turns.
  */
 export class FairRun<N extends AnyNode> {
   readonly locals: number[]
@@ -93,7 +106,7 @@ export class FairRun<N extends AnyNode> {
 
   constructor(
     setting: Setting<N>,
-    { locals, inFlight, history = 0 }: Situation,
+    { locals, inFlight, history = 0, stayingDown }: Situation,
     behaviour: ClientBehaviour = 'finish',
   ) {
     this.#behaviour = behaviour
@@ -101,7 +114,7 @@ export class FairRun<N extends AnyNode> {
     this.#setting = setting
     this.locals = [...locals]
     this.#queue = [...inFlight]
-    this.#stayingDown = setting.roleFaults?.stayingDown(locals) ?? []
+    this.#stayingDown = stayingDown ?? setting.roleFaults?.stayingDown(locals) ?? []
   }
 
   /** Performs the next delivery, sync or restart. Returns false if there is none. */

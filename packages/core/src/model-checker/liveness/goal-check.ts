@@ -8,12 +8,12 @@ import type { Exploration } from '../search/exploration.ts'
 import type { StateGraph } from '../states/state-graph.ts'
 import { ClientProgress } from './client-progress.ts'
 import { Components } from './components.ts'
-import { situationOf } from './fair-run.ts'
+import { type Situation, situationOf, stayingDownForGoals } from './fair-run.ts'
 import { GoalConditions, type VisibleState } from './goal-conditions.ts'
 import {
-  fairness,
   type LivenessResult,
   type LivenessViolation,
+  livenessAssumption,
   needsByzantineNode,
 } from './liveness.ts'
 import { progressTowards } from './progress.ts'
@@ -113,7 +113,7 @@ export class GoalCheck<N extends AnyNode> {
       property: this.#property,
       verdict: verdictOfSearch(this.#violation, isDone, this.#graph.space.states.count),
       ...(this.#isUndecided && { stepLimit: this.#stalls.steps }),
-      assumption: fairness,
+      assumption: livenessAssumption,
       states: this.#demanding,
       goalStates: goals,
       statesWithoutGoal: hopeless,
@@ -127,6 +127,21 @@ export class GoalCheck<N extends AnyNode> {
   #continueFrom(state: number): void {
     const { setting, space } = this.#graph
     const start = situationOf(setting, space, state)
+    this.#continueRun(state, { ...start, stayingDown: this.#stayingDownIn(start.locals) })
+    // If the bound on restarts is used up, the graph lacks the state after the next restart.
+    const mayLackRestart = !setting.roleFaults && setting.budgets.restarts.word !== undefined
+    if (mayLackRestart && !this.#violation) this.#continueRun(state, start)
+  }
+
+  /** Without roles, only a declared goal must outlast nodes that could restart. */
+  #stayingDownIn(locals: readonly number[]): readonly number[] | undefined {
+    const { setting } = this.#graph
+    return this.#conditions instanceof GoalConditions
+      ? stayingDownForGoals(setting, locals)
+      : setting.roleFaults?.stayingDown(locals)
+  }
+
+  #continueRun(state: number, start: Situation): void {
     const progress = this.#demand(start)
     if (!progress || this.#stalls.mayProgress(start, progress, quickEffort)) return
     const outcome = this.#stalls.outcomeFrom(start, progress)
@@ -183,7 +198,9 @@ export class GoalCheck<N extends AnyNode> {
     const { whenever, eventually } = this.#valuesAt(state)
     if (!whenever || eventually || !this.#graph.isExplored(state)) return
     const successors: number[] = []
-    const stayingDown = setting.roleFaults?.stayingDown(situationOf(setting, space, state).locals)
+    const stayingDown = this.#stayingDownIn(
+      setting.world.nodes.map((slot) => space.local(state, slot)),
+    )
     const reached = (next: number) => {
       const [slot, event] = space.localStep()
       if (typeof event === 'string' || needsByzantineNode(setting, space)) return

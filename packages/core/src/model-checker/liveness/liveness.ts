@@ -15,14 +15,12 @@ import { situationOf } from './fair-run.ts'
 import { goalTest } from './goal-conditions.ts'
 
 /**
- * The fairness assumption behind "the goal is eventually reached". If every transition is strongly fair, a
- * run in a finite graph ends in a bottom strongly connected component and visits all of it. So every fair run
- * reaches the goal if and only if the goal is reachable from every state. If draws are random and every value
- * has a nonzero probability, the goal is reached with probability 1. Byzantine nodes may fall silent in any
- * state, so their steps and their messages are not among those transitions.
+ * What the model checker shows about a goal: it can be reached from every state. That is weaker than "every fair run
+ * reaches it", because a run can give every event its turn and still avoid the goal for ever, as in FLP. Byzantine
+ * nodes may fall silent in any state, so the way to the goal uses neither their steps nor their messages.
  */
-export const fairness =
-  'an event that is enabled infinitely often eventually happens (strong fairness), unless it needs a Byzantine node; once a bound is used up, the run continues without faults: messages arrive, crashed nodes restart, timers fire in turn, and clients retry'
+export const livenessAssumption =
+  'the goal stays reachable without further faults and without the help of Byzantine nodes, if necessary beyond the bounds; livelock and starvation are not excluded'
 
 /** A path to a state, and a cycle from there back to it. */
 export interface Lasso {
@@ -31,8 +29,8 @@ export interface Lasso {
 }
 
 /**
- * A lasso-shaped counterexample. It consists of a path and a cycle. The path leads to a state from which no fair run
- * reaches the goal.
+ * A lasso-shaped counterexample. It consists of a path and a cycle. The path leads to a state from which the goal
+ * cannot be reached.
  */
 export interface LivenessViolation {
   /** The name of the violated property. */
@@ -59,7 +57,7 @@ export interface LivenessResult {
    * the verdict inconclusive.
    */
   readonly stepLimit?: number
-  /** The fairness assumption, in words. */
+  /** What `held` proves and what it does not, in words. */
   readonly assumption: string
   /** The number of states in the graph. */
   readonly states: number
@@ -75,16 +73,16 @@ export interface LivenessResult {
    */
   readonly deadEnds: { readonly count: number; readonly longestContinuation: number }
   /**
-   * The strongly connected components in which an unfair run can loop forever without reaching the goal. Such a run
-   * never leaves the component, although a step that leaves it is enabled infinitely often. This is not a violation:
-   * Fischer, Lynch and Paterson showed that every protocol has such runs in an asynchronous system.
+   * The strongly connected components in which a run can loop forever, although the goal stays reachable. Such a
+   * livelock is not reported as a violation: Fischer, Lynch and Paterson showed that every deterministic consensus
+   * protocol has one in an asynchronous system.
    */
   readonly detours: { readonly count: number; readonly example: Lasso | undefined }
   readonly violation: LivenessViolation | undefined
 }
 
 /**
- * Checks that every fair run reaches the goal, from every state of a finished exploration.
+ * Checks that the goal can be reached from every state of a finished exploration.
  * @param maxSteps the step limit for a run that is continued beyond the bounds
  */
 export function checkLiveness<N extends AnyNode>(
@@ -175,7 +173,7 @@ export class LivenessCheck<N extends AnyNode> {
       property: this.#goal.property,
       verdict: verdictOfSearch(violation, isDone, this.#graph.space.states.count),
       ...(this.#failed && !violation && { stepLimit: this.#failed.end.steps }),
-      assumption: fairness,
+      assumption: livenessAssumption,
       states: this.#graph.space.states.count,
       goalStates: goals,
       statesWithoutGoal: hopeless,
@@ -189,7 +187,7 @@ export class LivenessCheck<N extends AnyNode> {
     }
   }
 
-  /** Visits the successors by the transitions that a fair run cannot avoid. */
+  /** Visits the successors by the transitions that need no Byzantine node. */
   #expandFairly(state: number, visit: (next: number) => void): void {
     const { setting, space } = this.#graph
     const reached = (next: number) => {

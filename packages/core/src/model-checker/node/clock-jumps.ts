@@ -16,6 +16,10 @@ export class ClockJumps {
     )
   }
 
+  get exist(): boolean {
+    return this.#jumpMicros.some((micros) => micros !== 0)
+  }
+
   /** What a node reads when its clock has run for this long. */
   reading(node: NodeId, elapsedMicros: Micros): Micros {
     const jumpMicros = elapsedMicros > this.#afterMicros ? this.#jumpMicros[node] : 0

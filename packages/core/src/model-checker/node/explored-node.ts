@@ -184,7 +184,9 @@ export class ExploredNode<N extends AnyNode> {
     this.#outcomes[local] ??= new Map()
     this.#outcomes[local].set(event, outcomes)
     this.#world.hasDecided ||= !this.#world.byzantine.includes(this.self) && ways.some(decides)
-    if (kind !== 'crash' && kind !== 'restart')
+    if (kind === 'crash') this.#noteCrash(local, argumentOf(event))
+    else if (kind === 'restart') this.#world.faults.add('restart')
+    else
       this.#world.hasChangedState ||= ways.some(
         ({ next }) => this.fieldsOf(next) !== this.fieldsOf(local),
       )
@@ -192,6 +194,13 @@ export class ExploredNode<N extends AnyNode> {
     if (!this.#world.isTrusted)
       this.#again.add(local, event, (earlier, what) => this.#rerun(earlier, what))
     return outcomes
+  }
+
+  #noteCrash(local: number, survivingRecords: number): void {
+    const { faults, crashedNodes } = this.#world
+    faults.add('crash')
+    crashedNodes.add(this.self)
+    if (survivingRecords < this.stateOf(local).unsynced.length) faults.add('lostWrite')
   }
 
   /** The cached outcomes of an event in this state, if the node has taken that step before. */

@@ -17,6 +17,7 @@ import {
 import type { Renaming } from '../../model/schema/rename.ts'
 import type { Type } from '../../model/schema/type.ts'
 import { IdealSignatures } from '../../simulator/signatures.ts'
+import type { DeclaredFault } from '../../system-model/declared-faults.ts'
 import { rolesOfNodes, serversOf } from '../../system-model/role-assignment.ts'
 import { ClockJumps } from './clock-jumps.ts'
 import { contentHash } from './content-hash.ts'
@@ -149,6 +150,10 @@ export class SharedWorld {
   hasChosenFromList = false
   /** @internal The kinds of command that nodes have received. */
   readonly commandKinds = new Set<string>()
+  /** @internal The kinds of fault that were steps of a search. */
+  readonly faults = new Set<DeclaredFault>()
+  /** @internal The nodes that have crashed in some run. */
+  readonly crashedNodes = new Set<NodeId>()
   /** The values that `random` has returned. */
   readonly draws = new Set<number>()
   readonly isTrusted: boolean

@@ -24,6 +24,7 @@ export interface Tally {
   readonly envelopes: number
   /** The values that `host.random()` returned. */
   readonly draws?: readonly number[]
+  readonly faults?: ExplorationResult['faults']
   readonly runs: number
   readonly hasDecided?: boolean
   readonly hasChangedState?: boolean
@@ -56,6 +57,7 @@ export function tallied<N extends AnyNode>(
     certainty,
     bounds,
     draws: [...new Set(tallies.flatMap((one) => one.draws ?? []))],
+    faults: [...new Set(tallies.flatMap((one) => one.faults ?? []))].sort(),
     nodeStates: most((one) => one.nodeStates),
     envelopes: most((one) => one.envelopes),
     runs: sum((one) => one.runs),

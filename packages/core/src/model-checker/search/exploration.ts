@@ -1,10 +1,12 @@
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
 import { verdictOfSearch } from '../../model/verdict.ts'
+import type { DeclaredFault } from '../../system-model/declared-faults.ts'
 import type { Certainty } from '../fingerprints/certainty.ts'
 import { ReducedExpansion } from '../partial-order/reduced-expansion.ts'
+import { evidenceIn } from '../setup/evidence.ts'
 import type { ExploreOptions } from '../setup/options.ts'
-import { evidenceIn, type Setting, settingOf } from '../setup/setting.ts'
+import { type Setting, settingOf } from '../setup/setting.ts'
 import { CommutingDeliveries } from '../states/commuting-deliveries.ts'
 import type { StateGraph } from '../states/state-graph.ts'
 import { StateSpace } from '../states/state-space.ts'
@@ -62,6 +64,8 @@ export interface ExplorationResult {
   readonly envelopes: number
   /** The values that `host.random()` returned. */
   readonly draws?: readonly number[]
+  /** @internal The kinds of fault that the search has tried. */
+  readonly faults?: readonly DeclaredFault[]
   /** The kinds of messages that were sent. Only the breadth-first search reports them. */
   readonly messageKinds?: readonly string[]
   /** The kinds of command that clients have sent. Absent if the search does not track them. */

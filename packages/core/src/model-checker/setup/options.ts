@@ -142,6 +142,11 @@ export interface ExploreOptions<N extends AnyNode = AnyNode> {
   /** Whether a message that its recipient ignores stays in flight (`kept`, the default) or is removed (`consumed`). */
   readonly ignored?: IgnoredMessages
   /**
+   * With `true`, a crash loses none of the sender's messages in flight. By default it may lose them, if `protocol` is
+   * given and does not declare `messagesSurviveSender`.
+   */
+  readonly messagesSurviveSender?: boolean
+  /**
    * When records become durable. With `instant` (the default), they are durable at the end of the step that wrote them.
    * With `asynchronous`, a crash may come first.
    */

@@ -25,9 +25,11 @@ import { ExploredClients } from '../world/clients.ts'
 import { CommandList } from '../world/command-list.ts'
 import { GlobalClock } from '../world/global-clock.ts'
 import { Histories } from '../world/history.ts'
+import { type LossWithSender, lossWithSenderIn } from '../world/loss-with-sender.ts'
 import { RoleFaults } from '../world/role-faults.ts'
 import type { SpecificationHistory } from '../world/specification-history.ts'
 import { layoutOf } from '../world/state-layout.ts'
+import { toleratedCrashesOf } from '../world/tolerated-crashes.ts'
 import { Twins } from '../world/twins.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
 import type {
@@ -53,6 +55,10 @@ export interface Setting<N extends AnyNode> {
   readonly liars: ByzantineNodes<N>
   /** @internal Undefined unless the protocol declares roles with counts. */
   readonly roleFaults?: RoleFaults | undefined
+  /** @internal Set for a protocol without roles: those of the crashed nodes that it must reach its goals without. */
+  readonly toleratedCrashes?: ((down: readonly NodeId[]) => NodeId[]) | undefined
+  /** @internal Undefined if no crash loses the sender's messages. */
+  readonly lossWithSender?: LossWithSender | undefined
   readonly timing: Timing
   /** Undefined unless the clock model is `global`. */
   readonly globalClock: GlobalClock | undefined
@@ -132,6 +138,9 @@ export function settingOf<N extends AnyNode>(
     liars: byzantine,
     roleFaults:
       protocol?.nodeRoles && new RoleFaults(protocol, world, nodes, bounds.restarts !== 0),
+    toleratedCrashes:
+      protocol && !protocol.nodeRoles ? toleratedCrashesOf(protocol, world, parameters) : undefined,
+    lossWithSender: lossWithSenderIn(options),
     timing: options.timing ?? 'free',
     globalClock: globalClockOf(options),
     commands,
@@ -228,17 +237,6 @@ function nodesOf<N extends AnyNode>(
       ...(attack ? { nodeClass: attack } : {}),
     })
   })
-}
-
-/** What a search of this setting has exercised so far. */
-export function evidenceIn<N extends AnyNode>({ world, histories }: Setting<N>) {
-  const { hasDecided, hasChangedState } = world
-  return {
-    hasDecided,
-    hasChangedState,
-    draws: [...world.draws],
-    examined: histories?.examined ?? {},
-  }
 }
 
 /** To whom a message from this slot is addressed, by its receiver: nobody, the receiver, or both copies of a twin. */

@@ -34,7 +34,7 @@ import {
   threw,
   visibleWord,
 } from './step-table.ts'
-import { envelopeView, stepView } from './step-view.ts'
+import { envelopeView, linkFaultView, stepView } from './step-view.ts'
 import type { Visitor } from './visitor.ts'
 
 /** No envelope, node or command. */
@@ -85,6 +85,7 @@ export class StateSpace<N extends AnyNode> {
   /** 1 if the step may change the history, else 0. */
   #visible = 0
   #envelope = absent
+  #isLostWithSender = false
   readonly #duplicate = new Int32Array(1)
 
   /** @param states stores the states. Default: a table that keeps all of them */
@@ -166,6 +167,7 @@ export class StateSpace<N extends AnyNode> {
     }
     if (this.#setting.clients) this.#sendRequests(this.#setting.clients)
     this.#disturbNetwork()
+    if (this.#setting.lossWithSender?.isExplored) this.#loseWithSenders()
     return this.#moved
   }
 
@@ -173,7 +175,11 @@ export class StateSpace<N extends AnyNode> {
   step(): Step {
     const event = this.#event
     return typeof event === 'string'
-      ? { kind: event, ...envelopeView(this.#setting, this.#envelope) }
+      ? linkFaultView(
+          this.#setting,
+          this.#isLostWithSender ? 'lose with sender' : event,
+          this.#envelope,
+        )
       : stepView(this.#setting, this.#slot, event, this.#outcome()?.drawn ?? [])
   }
 
@@ -324,22 +330,49 @@ export class StateSpace<N extends AnyNode> {
   #disturbNetwork(): void {
     const { losses, duplications } = this.#setting.budgets
     if (losses.limit === 0 && duplications.limit === 0) return
+    const { faults } = this.#setting.world
     this.#outcomeIndex = absent
+    this.#isLostWithSender = false
     for (let at = this.#start + this.#envelopeWords; at < this.#stop; at += 1) {
       const envelope = this.#words[at] as number
       if (!this.#isOldestOfLink(at) || this.#isLeftOut(this.#recipients.of(envelope))) continue
       this.#envelope = envelope
       if (this.#isLeft(losses)) {
+        faults.add('loss')
         this.#event = 'lose'
         this.#compose(0, losses)
         this.#report(nothing, 0, 0, envelope)
       }
       if (this.#isLeft(duplications)) {
+        faults.add('duplication')
         this.#event = 'duplicate'
         this.#duplicate[0] = envelope
         this.#compose(1, duplications)
         this.#report(this.#duplicate, 0, 1, absent)
       }
+    }
+  }
+
+  /** Loses the newest message of each link whose sender is down. Repeating that loses any suffix of the link. */
+  #loseWithSenders(): void {
+    const { nodes, world } = this.#setting
+    const words = this.#words
+    const first = this.#start + this.#envelopeWords
+    for (let at = first; at < this.#stop; at += 1) {
+      const envelope = words[at] as number
+      const from = world.envelopes.from(envelope)
+      if (nodes[from]?.isUp(words[this.#start + from] as number)) continue
+      if (at + 1 < this.#stop && !this.#isOldestOfLink(at + 1)) continue
+      if (this.#isLeftOut(this.#recipients.of(envelope))) continue
+      world.faults.add('lostWithSender')
+      this.#event = 'lose'
+      this.#isLostWithSender = true
+      this.#envelope = envelope
+      this.#outcomeIndex = absent
+      const target = this.#compose(0, unbounded) + this.#envelopeWords
+      this.#into.set(words.subarray(first, at), target)
+      this.#into.set(words.subarray(at + 1, this.#stop), target + at - first)
+      this.#enter(this.#stop - first - 1, 0)
     }
   }
 
@@ -436,9 +469,9 @@ export class StateSpace<N extends AnyNode> {
     this.#into[at] = after as number
   }
 
-  /** Appends the envelopes in flight to the successor, stores it, and reports it to the visitor. */
+  /** Appends the envelopes in flight to the successor, and enters it. */
   #report(sent: Int32Array, first: number, count: number, removed: number): void {
-    const { network, symmetry } = this.#setting
+    const { network } = this.#setting
     const into = this.#into
     const { end } = this.states
     const target = end + this.#envelopeWords
@@ -450,15 +483,18 @@ export class StateSpace<N extends AnyNode> {
       ? this.#mergeByLink(target, sent.subarray(first, first + count), removed)
       : mergeEnvelopes(into, target, words, start, this.#stop, sent, first, count, taken)
     if (stays) inFlight = keepDistinct(into, target, inFlight)
+    const received = this.#outcomeIndex === absent ? 0 : removed
+    if (count === 0) this.#enter(inFlight, received)
+    else this.#enter(inFlight, received, sent[first], sent[first + count - 1])
+  }
+
+  /** Stores the successor, which has this many envelopes. The other arguments are those of `Commuting.add`. */
+  #enter(inFlight: number, received: number, leastSent?: number, greatestSent?: number): void {
     const length = this.#envelopeWords + inFlight
-    symmetry?.canonise(into, end, length)
+    this.#setting.symmetry?.canonise(this.#into, this.states.end, length)
     const id = this.states.enter(length)
-    if (this.states.added) {
-      const received = this.#outcomeIndex === absent ? 0 : removed
-      const least = count > 0 ? sent[first] : undefined
-      const greatest = count > 0 ? sent[first + count - 1] : undefined
-      this.#visitor?.commuting?.add(this.#slot, this.#visible, received, least, greatest)
-    }
+    if (this.states.added)
+      this.#visitor?.commuting?.add(this.#slot, this.#visible, received, leastSent, greatestSent)
     this.#visitor?.reached(id, this.states.added)
   }
 

@@ -41,6 +41,20 @@ export function stepView<N extends AnyNode>(
   }
 }
 
+/** What may happen to a message in flight, other than its delivery. */
+export type LinkFault = 'lose' | 'lose with sender' | 'duplicate'
+
+export function linkFaultView<N extends AnyNode>(
+  setting: Setting<N>,
+  fault: LinkFault,
+  envelope: number,
+): Step {
+  const view = envelopeView(setting, envelope)
+  return fault === 'lose with sender'
+    ? { kind: 'lose', ...view, withSender: true }
+    : { kind: fault, ...view }
+}
+
 export function envelopeView<N extends AnyNode>(setting: Setting<N>, id: number): EnvelopeView {
   const { envelopes } = setting.world
   const type = setting.nodeClass.schema.message as Type<unknown>

@@ -13,6 +13,11 @@ export class GlobalClock {
     this.#driftPpm = driftPpm
   }
 
+  /** @internal */
+  get hasDrift(): boolean {
+    return this.#driftPpm.some((ppm) => ppm !== 0)
+  }
+
   /**
    * Called after the node at `slot` has taken a step.
    * @param locals from `start` on, the states of the nodes after that step; they are updated in place

@@ -185,6 +185,8 @@ export class Histories<H> {
   /** @internal */
   get examined(): ExaminedProperties {
     const entries = Object.entries(this.#examined)
+    // A monitor counts its calls, which may have grown without a new history.
+    this.#examinedCount = Math.min(this.#examinedCount, this.count - 1)
     for (; this.#examinedCount < this.count; this.#examinedCount += 1) {
       for (const { property, examined } of [...this.always, ...this.settled])
         if (examined) entries.push([property, examined(this.at(this.#examinedCount))])

@@ -35,7 +35,11 @@ export interface StepEffects {
 }
 
 type StepEvent =
-  | ({ readonly kind: 'deliver' | 'lose' | 'duplicate' } & EnvelopeView)
+  | ({
+      readonly kind: 'deliver' | 'lose' | 'duplicate'
+      /** Set if the message is lost because its sender has crashed, whatever the channels guarantee. */
+      readonly withSender?: true
+    } & EnvelopeView)
   | { readonly kind: 'timeout'; readonly node: NodeId; readonly timer: string }
   | {
       readonly kind: 'propose'
