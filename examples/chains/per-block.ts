@@ -5,7 +5,14 @@ export default defineChain({
   name: 'per-block',
   intervalMs: 60_000,
   parameters: {
-    window: { what: 'time constant', unit: 'blocks', initial: 100, minimum: 2, maximum: 2_000 },
+    window: {
+      what: 'time constant',
+      unit: 'blocks',
+      initial: 100,
+      minimum: 2,
+      maximum: 2_000,
+      valuesToTry: [],
+    },
   },
 
   difficulty({ difficulty, timeMs, parent }, { parameters }) {

@@ -15,6 +15,7 @@ import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
 import { explanationText } from '../run/explanation-text.ts'
 import { checkAnswer } from './check-answer.ts'
 import { foundText } from './found-text.ts'
+import { parameterLines } from './parameters-text.ts'
 import { simulationLines } from './simulations-text.ts'
 import { stallLines } from './stall-text.ts'
 
@@ -64,6 +65,7 @@ export function checkText(
         properties.map((property) => propertyLine(property, report, shown, columns)),
         assumptionLines(report, shown, columns),
         evidenceLines(report, columns),
+        parameterLines(report, columns),
         leftOutLines(report, shown, columns),
       ]
   const printed = paragraphs.filter((lines) => lines.length > 0)

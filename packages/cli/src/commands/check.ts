@@ -35,8 +35,8 @@ const help = `
 Run this command after each edit. It uses three searches, and stops at the first
 violation. Each search first runs for a few seconds, and only then do the
 searches get more time. The three searches are:
-  - Simulations, with and without chaos. Some simulations use small snapshot
-    thresholds and batch sizes, to exercise the code for snapshots and batches.
+  - Simulations, with and without chaos. Half of them use other values for the
+    parameters: those in valuesToTry, or else small thresholds and batch sizes.
   - The model checker, which tries every interleaving of deliveries, timeouts,
     crashes, losses and duplications in small worlds. A world is a configuration
     of nodes, requests and bounds on faults.

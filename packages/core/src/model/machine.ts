@@ -1,6 +1,7 @@
 import type { Host } from './host.ts'
 import type { LogPosition } from './identity.ts'
 import {
+  checkValuesToTry,
   type ParameterDeclarations,
   type ParameterValues,
   withoutUnknownNames,
@@ -107,8 +108,8 @@ export interface AnyNodeClass<N extends AnyNode = AnyNode> {
 /**
  * Creates the base class of a protocol from its schema. The declared fields are plain fields, so that the class reads
  * like the pseudocode in the protocol's paper. If you add an undeclared property to a node, the assignment throws.
- * @throws RangeError for a field that has the same name as a member of the base class, or a timer that is declared
- * twice
+ * @throws RangeError for a field that has the same name as a member of the base class, a timer that is declared
+ * twice, or a value to try that its parameter cannot have
  */
 export function machine<
   const S extends Fields,
@@ -119,6 +120,8 @@ export function machine<
   const P extends ParameterDeclarations,
 >(schema: MachineSchema<S, M, R, C, T, P>): MachineClass<S, M, R, C, T, P> {
   checkNames(schema)
+  // A JavaScript file may leave the parameters out, and gets a better message for that later.
+  checkValuesToTry(schema.parameters ?? {})
   const state = new StateOperations(schema.state)
   type Message = Infer<UnionType<M>>
   type Record = Infer<UnionType<R>>

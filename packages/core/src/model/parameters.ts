@@ -9,6 +9,11 @@ export interface ParameterDeclaration {
   readonly initial: number
   readonly minimum: number
   readonly maximum: number
+  /**
+   * The values that `quorate check` tries besides the default. With an empty list, it keeps the default. If this is
+   * left out, the check guesses from the name and the unit whether the parameter is a count that it may lower.
+   */
+  readonly valuesToTry?: readonly number[]
 }
 
 export type ParameterDeclarations = { readonly [name: string]: ParameterDeclaration }
@@ -47,19 +52,36 @@ export function parameterValues<P extends ParameterDeclarations>(
         `unknown parameter '${name}': the parameters are ${known.join(', ') || 'none'}${didYouMean(name, known)}`,
       )
     }
-    if (!(value >= declaration.minimum && value <= declaration.maximum)) {
-      throw new RangeError(
-        `parameter ${name} is ${value}: it must be ${declaration.minimum} to ${declaration.maximum} ${declaration.unit}`,
-      )
-    }
-    if (!Number.isInteger(value) && !divisibleUnits.has(declaration.unit)) {
-      throw new RangeError(
-        `parameter ${name} is ${value}: it must be a whole number (${declaration.unit})`,
-      )
-    }
+    const required = unmetRequirement(declaration, value)
+    if (required) throw new RangeError(`parameter ${name} is ${value}: it must be ${required}`)
     values[name] = value
   }
   return values as ParameterValues<P>
+}
+
+/** @throws RangeError if `valuesToTry` is not a list of values that its parameter can have */
+export function checkValuesToTry(declarations: ParameterDeclarations): void {
+  for (const [name, declaration] of Object.entries(declarations)) {
+    const { valuesToTry = [] } = declaration
+    if (!Array.isArray(valuesToTry) || valuesToTry.some((value) => typeof value !== 'number'))
+      throw new RangeError(`parameter ${name}: valuesToTry must be a list of numbers`)
+    for (const value of valuesToTry) {
+      const required = unmetRequirement(declaration, value)
+      if (required)
+        throw new RangeError(
+          `parameter ${name} has ${value} in valuesToTry: it must be ${required}`,
+        )
+    }
+  }
+}
+
+function unmetRequirement(
+  { minimum, maximum, unit }: ParameterDeclaration,
+  value: number,
+): string | undefined {
+  if (!(value >= minimum && value <= maximum)) return `${minimum} to ${maximum} ${unit}`
+  if (!Number.isInteger(value) && !divisibleUnits.has(unit)) return `a whole number (${unit})`
+  return undefined
 }
 
 /** All values share this prototype, so that V8 gives those of one protocol the same shape. */

@@ -1,11 +1,12 @@
 import type { Random } from '../base/random.ts'
-import { type ParameterDeclaration, parameterValues } from './parameters.ts'
+import type { ParameterDeclaration } from './parameters.ts'
 import type { Protocol } from './protocol.ts'
+import { firstAccepted } from './values-to-try.ts'
 
 type Values = { readonly [name: string]: number }
 type Count = readonly [name: string, ParameterDeclaration]
 
-// A declaration does not say which parameters safety depends on, so their names and units have to.
+// Without `valuesToTry`, only the name and the unit of a parameter can say that safety depends on it.
 const assumption =
   /quorum|majorit|confirm|final|safe|secur|fault|toler|session|lease|time|tick|seed|vote|node|epoch|depth|attack/i
 /** A small queue turns clients away, and nothing promises that each gets its turn. */
@@ -18,11 +19,10 @@ const continuousUnit = /^(ms|s|probability|%|per cent|block intervals|parts in a
 
 /** Smaller pieces would only multiply the messages. */
 const smallBytes = [24, 64, 200]
-const attempts = 20
 
 /**
  * Values near their minimum for the counts that keep code from running in a short run: snapshot thresholds, batch
- * sizes and windows. Switches, safety assumptions and the given parameters are left out.
+ * sizes and windows. Switches, safety assumptions, the given parameters and those with `valuesToTry` are left out.
  * @returns no values if the protocol has no such count, or its `checkParameters` accepts none of those that were drawn
  */
 export function smallCounts(
@@ -35,17 +35,17 @@ export function smallCounts(
   const all = Object.entries<ParameterDeclaration>(parameters).filter((one) =>
     isCount(one, protocol.shape),
   )
-  const free = all.filter(([name]) => !Object.hasOwn(given, name))
-  for (let attempt = 0; attempt < attempts && free.length > 0; attempt += 1) {
-    const drawn = drawnCounts(all, free, given, random)
-    try {
-      protocol.checkParameters?.(parameterValues(parameters, { ...drawn, ...given }), nodes, false)
-      return drawn
-    } catch (error) {
-      if (!(error instanceof RangeError)) throw error
-    }
-  }
-  return {}
+  const free = all.filter(([name]) => isGuessed(protocol, name) && !Object.hasOwn(given, name))
+  if (free.length === 0) return {}
+  return firstAccepted(protocol, nodes, given, () => drawnCounts(all, free, given, random))
+}
+
+/** Whether `smallCounts` may lower this parameter. */
+export function isGuessed({ node, shape }: Protocol, name: string): boolean {
+  const declaration = node.schema.parameters[name]
+  return (
+    declaration !== undefined && !declaration.valuesToTry && isCount([name, declaration], shape)
+  )
 }
 
 function drawnCounts(all: readonly Count[], free: readonly Count[], given: Values, random: Random) {

@@ -1,5 +1,6 @@
 import { checkDeclared, type JsonShape } from '../base/json-shape.ts'
 import { didYouMean } from '../base/nearest-name.ts'
+import { checkValuesToTry } from '../model/parameters.ts'
 import { type ChainDeclaration, protocolMembers } from './declaration.ts'
 import { checkStateRules } from './state/check-state-rules.ts'
 
@@ -30,7 +31,10 @@ const declarationShape = objectOf(
     transactions: {},
     parameters: {
       type: 'object',
-      additionalProperties: objectOf(parameterFields, Object.keys(parameterFields)),
+      additionalProperties: objectOf(
+        { ...parameterFields, valuesToTry: {} },
+        Object.keys(parameterFields),
+      ),
     },
     policies: {
       type: 'object',
@@ -53,6 +57,7 @@ export function checkDeclaration(chain: ChainDeclaration): void {
       `unknown key '${unknown.path}': the keys are ${keys.join(', ')}, and some members of defineProtocol${didYouMean(name, known)}`,
     )
   }
+  checkValuesToTry(chain.parameters ?? {})
   checkStateRules(chain)
   const policies = Object.keys(chain.policies ?? {})
   if (chain.signAtMs && policies.length > 0)

@@ -22,6 +22,7 @@ import { DiagramFiles, type DiagramFlags } from '../pictures/diagram-files.ts'
 import type { DiagramPage } from '../pictures/diagram-page.ts'
 import { version } from '../version.ts'
 import type { CheckReport } from './check-report.ts'
+import { neededGuessesText } from './needed-guesses.ts'
 import type { SimulationFailure } from './simulations/simulations-report.ts'
 
 /** What repeats a violation: the model checker's file for `quorate replay`, or a simulation. */
@@ -55,7 +56,14 @@ export function foundCounterexample(
     (command) => command !== undefined,
   )
   const command = first === undefined ? {} : { command: shortCommand(first, ...others) }
-  const explanation = { ...found.explanation, ...command }
+  const { summary } = found.explanation
+  const explanation = {
+    ...found.explanation,
+    ...(report.neededGuesses && {
+      summary: `${summary} ${neededGuessesText(report.neededGuesses)}`,
+    }),
+    ...command,
+  }
   return { ...found, explanation, page: { ...found.page, explanation } }
 }
 

@@ -10,6 +10,7 @@ import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
 import { evidenceOf, mergedProperties, unexercisedBy, vacuity } from './check-evidence.ts'
 import type { CheckSubject } from './check-subject.ts'
 import { type DeepSearchReport, deepSearchReport, searchedWorlds } from './deep-report.ts'
+import { neededGuesses } from './needed-guesses.ts'
 import { drawsIn, type ExploredWorld, notCoveredBy } from './not-covered.ts'
 import { withBounds } from './proof-bounds.ts'
 import type { DeepOutcome } from './random-searches.ts'
@@ -21,6 +22,7 @@ import {
   simulationsReport,
   stormText,
 } from './simulations/simulations-report.ts'
+import { type CheckedParameter, checkedParameters } from './varied-parameters.ts'
 import {
   type CheckedWorldReport,
   evidenceFor,
@@ -76,6 +78,13 @@ export interface CheckReport
    * that violation is the last entry of `worlds`.
    */
   readonly deepSearch?: DeepSearchReport
+  /** The protocol's parameters, with the values that the searches gave them. Absent if it has none. */
+  readonly parameters?: readonly CheckedParameter[]
+  /**
+   * If the verdict is `violated`: the values that were guessed from the names of parameters, and without which the
+   * runs that were found do not show the violation. Absent if there are none.
+   */
+  readonly neededGuesses?: { readonly [parameter: string]: number }
   /** For each file of the user's protocol, the lines that never ran in the simulations and the deep search. */
   readonly linesNeverRun?: LinesNeverRun
   /** If the verdict is `violated`: why, as the terminal and the lab show it. */
@@ -102,9 +111,10 @@ export interface CheckOutcome {
 export function checkReport(
   subject: CheckSubject,
   search: string,
-  { searched: exhaustive, skipped, simulations, deep, linesNeverRun }: CheckOutcome,
+  outcome: CheckOutcome,
   interrupted: boolean,
 ): CheckReport {
+  const { searched: exhaustive, skipped, simulations, deep, linesNeverRun } = outcome
   const deepWorlds = deep && subject.protocol ? searchedWorlds(subject.protocol, deep) : []
   const isShown = (one: SearchedWorld) => search === 'deep' || one.searched.result.violation
   const searched = [...exhaustive, ...deepWorlds.filter(isShown)]
@@ -137,20 +147,17 @@ export function checkReport(
       complete || (sampled && verdict !== 'violated' && ignoresSamples),
   )
   const mayHold = verdict.verdict !== 'violated' && !interrupted
-  const { seconds, ...totals } = totalsOf(worlds)
   return {
     schema: 'quorate.check/1',
     subject: subject.name,
     search,
     ...verdict,
-    ...totals,
+    ...totalsOf(worlds),
     complete:
       isExplored &&
       !(simulated?.failure ?? storm) &&
       subject.worlds.every(({ name }) => exhaustive.some(({ world }) => world.name === name)),
     properties: properties.map((one) => withBounds(one, subject, worlds, exhaustive)),
-    seconds,
-    statesPerSecond: perSecond(totals.uniqueStates, seconds),
     worlds,
     draws: drawsIn([...exhaustive.map((one) => one.searched), ...(deep?.trials ?? [])]),
     skipped,
@@ -160,6 +167,7 @@ export function checkReport(
     ...(mayHold && remarksOn(subject, properties, simulations, linesNeverRun)),
     ...(simulated && { simulations: simulated }),
     ...(deep && { deepSearch: deepSearchReport(deep) }),
+    ...parametersOf(subject, outcome, worlds, simulated),
     ...(linesNeverRun && { linesNeverRun }),
     ...(isExplored &&
       worlds.length > 0 &&
@@ -168,6 +176,18 @@ export function checkReport(
         leftOut: notCoveredBy(subject.protocol, exploredWorlds(searched)),
       }),
   }
+}
+
+function parametersOf(
+  subject: CheckSubject,
+  { searched, simulations, deep }: CheckOutcome,
+  worlds: CheckReport['worlds'],
+  simulated: SimulationsReport | undefined,
+): Pick<CheckReport, 'parameters' | 'neededGuesses'> {
+  const parameters = checkedParameters(subject, searched, simulations, deep)
+  if (parameters.length === 0) return {}
+  const needed = neededGuesses(subject, worlds, simulated?.failure)
+  return { parameters, ...(Object.keys(needed).length > 0 && { neededGuesses: needed }) }
 }
 
 /** If a property was not exercised, the report says so already, and its lines need no remark. */
@@ -193,14 +213,17 @@ function remarksOn(
 function totalsOf(worlds: readonly CheckedWorldReport[]) {
   const sum = (of: (world: CheckedWorldReport) => number) =>
     worlds.reduce((total, world) => total + of(world), 0)
+  const uniqueStates = sum((world) => world.uniqueStates)
+  const seconds = sum((world) => world.seconds)
   return {
-    uniqueStates: sum((world) => world.uniqueStates),
+    uniqueStates,
     generatedStates: sum((world) => world.generatedStates),
     depth: maxOf(
       worlds.map((world) => world.depth),
       0,
     ),
-    seconds: sum((world) => world.seconds),
+    seconds,
+    statesPerSecond: perSecond(uniqueStates, seconds),
   }
 }
 

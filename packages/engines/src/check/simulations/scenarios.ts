@@ -11,6 +11,7 @@ import type { Protocol } from '@quorate/core/model'
 import { blockIntervalOf } from '@quorate/core/model/block-interval'
 import { channelFaultsOf } from '@quorate/core/model/channels'
 import { smallCounts } from '@quorate/core/model/small-counts'
+import { drawValuesToTry } from '@quorate/core/model/values-to-try'
 import { variantNamed } from '@quorate/core/protocols'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
@@ -64,7 +65,9 @@ export function drawScenario(subject: SimulationSubject, index: number): Scenari
   // Every other run gets small limits, such as a short checkpoint interval, so that it reaches the code behind them.
   if (index % 2 === 0) return scenario
   const fixed = { ...mutant?.parameters, ...parameters }
-  const counts = smallCounts(protocol, planOf(scenario).nodes, fixed, random)
+  const size = planOf(scenario).nodes
+  const declared = drawValuesToTry(protocol, size, fixed, random)
+  const counts = { ...declared, ...smallCounts(protocol, size, { ...declared, ...fixed }, random) }
   return Object.keys(counts).length === 0
     ? scenario
     : { ...scenario, parameters: { ...scenario.parameters, ...counts } }

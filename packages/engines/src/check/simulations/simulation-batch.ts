@@ -60,6 +60,8 @@ export interface SimulationResult {
   readonly faults: readonly DeclaredFault[]
   /** The kinds of the protocol's own commands that clients have sent. */
   readonly commandKinds: readonly string[]
+  /** The values that each parameter had. */
+  readonly parameters: { readonly [name: string]: readonly number[] }
   /** The sets of nodes without which no progress was demanded. */
   readonly neededNodes: readonly string[]
   /** What the protocol's monitors and goals have done. */
@@ -90,6 +92,7 @@ export class SimulationBatch {
   readonly #examined = new Map<string, SimulationResult['examined'][number]>()
   readonly #evidence = new Map<string, boolean>()
   readonly #commandKinds = new Set<string>()
+  readonly #parameters: { [name: string]: number[] } = {}
   /** The violations so far of each property that may fail by chance. */
   readonly #violations = new Map<string, number>()
   #drawn = 0
@@ -144,6 +147,7 @@ export class SimulationBatch {
       evidence: [...this.#evidence].map(([name, reached]) => ({ name, reached })),
       faults: this.#seen.kinds,
       commandKinds: [...this.#commandKinds],
+      parameters: this.#parameters,
       neededNodes: [...this.#promised.neededNodes],
       behaviours: this.#probe.behaviours(),
       ...(this.#failure && { failure: this.#failure }),
@@ -191,6 +195,8 @@ export class SimulationBatch {
     for (const { name, reached } of experiment.evidence?.report() ?? [])
       this.#evidence.set(name, reached || this.#evidence.get(name) === true)
     for (const kind of experiment.clients.commands?.sentKinds ?? []) this.#commandKinds.add(kind)
+    for (const [name, value] of Object.entries(experiment.plan.parameters))
+      this.#parameters[name] = [...new Set(this.#parameters[name]).add(value)]
     const report = isCutShort ? safetyOf(experiment) : experiment.report(0)
     for (const { name, kind, held, examined } of report.properties)
       if (held && examined && examined.count > (this.#examined.get(name)?.count ?? -1))

@@ -1,0 +1,54 @@
+import type { Random } from '../base/random.ts'
+import { type ParameterDeclaration, parameterValues } from './parameters.ts'
+import type { Protocol } from './protocol.ts'
+
+type Values = { readonly [name: string]: number }
+
+const attempts = 20
+/** A bug may need one parameter changed and another left alone. */
+const keptShare = 0.3
+
+/**
+ * Draws from the `valuesToTry` of the parameters that are not given. It takes no random numbers if there are none, so
+ * the runs of other protocols do not depend on it.
+ * @returns no values if the protocol's `checkParameters` accepts none of those that were drawn
+ */
+export function drawValuesToTry(
+  protocol: Protocol,
+  nodes: number,
+  given: Values,
+  random: Random,
+): Values {
+  const free = Object.entries<ParameterDeclaration>(protocol.node.schema.parameters).filter(
+    ([name, { valuesToTry }]) => valuesToTry?.length && !Object.hasOwn(given, name),
+  )
+  if (free.length === 0) return {}
+  return firstAccepted(protocol, nodes, given, () => {
+    const changed = random.pick(free)
+    return Object.fromEntries(
+      free
+        .filter((one) => one === changed || !random.bernoulli(keptShare))
+        .map(([name, { valuesToTry = [] }]) => [name, random.pick(valuesToTry)]),
+    )
+  })
+}
+
+/** The first draw that the protocol's `checkParameters` accepts beside the given values, or else no values. */
+export function firstAccepted(
+  protocol: Protocol,
+  nodes: number,
+  given: Values,
+  draw: () => Values,
+): Values {
+  const { parameters } = protocol.node.schema
+  for (let attempt = 0; attempt < attempts; attempt += 1) {
+    const drawn = draw()
+    try {
+      protocol.checkParameters?.(parameterValues(parameters, { ...drawn, ...given }), nodes, false)
+      return drawn
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error
+    }
+  }
+  return {}
+}
