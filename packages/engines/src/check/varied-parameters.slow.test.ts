@@ -77,6 +77,14 @@ test.each(['writeAcks', 'acksPerWrite'])(
   },
 )
 
+test('the deep search tries the declared values, unless the user has set one', async () => {
+  const counter = { name: 'limit', valuesToTry: [2], isBroken: failsIfSmall }
+  const options = { search: 'deep', steps: 100_000 } as const
+  expect((await checked(counter, options)).verdict).toBe('violated')
+  const { parameters } = await checked(counter, { ...options, parameters: { limit: 20 } })
+  expect(parameters).toEqual([{ name: 'limit', values: [20] }])
+})
+
 test('a violation that needs a guessed value says so in its headline', async () => {
   const report = await checked({ name: 'acksPerWrite', isBroken: failsIfSmall })
   expect(report.parameters).toMatchObject([{ varied: 'guessed' }])
