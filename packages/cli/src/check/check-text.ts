@@ -1,6 +1,7 @@
 import { styleText } from 'node:util'
 import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
+import { listText } from '@quorate/core/model/caption-text'
 import { statusOf } from '@quorate/core/model/verdict'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import { canProve, certaintyText } from '@quorate/engines/check/certainty-text'
@@ -45,7 +46,7 @@ export function checkText(
         [
           ...wrapped(foundText(report, subject), columns),
           ...(isStall && found.replay.kind === 'counterexample'
-            ? assumptionLines(report, () => found.explanation?.property ?? '', columns)
+            ? wrapped(fairRunText, columns)
             : []),
         ],
         stallLines(report, subject, typed, columns),
@@ -63,7 +64,7 @@ export function checkText(
         simulationLines(report, columns),
         deepSearchLines(report, shown, columns),
         properties.map((property) => propertyLine(property, report, shown, columns)),
-        assumptionLines(report, shown, columns),
+        livenessClaimLines(report, columns),
         evidenceLines(report, columns),
         parameterLines(report, columns),
         leftOutLines(report, shown, columns),
@@ -76,17 +77,32 @@ export function checkText(
 type Shown = (identifier: string) => string
 
 function answerLines(report: CheckReport, subject: CheckSubject, columns: number): string[] {
-  const { verdict, remarks, linesNeverRun = {} } = report
+  const { verdict } = report
   const word = verdictWords[verdict]
-  const neverRun = Object.values(linesNeverRun).flat().length
-  const ofLines =
-    neverRun === 0 || verdict === 'violated' ? '' : `, but ${pluralize(neverRun, 'line')} never ran`
-  const doubt = remarks && verdict === 'held' ? ', but the specification may be mistaken' : ofLines
+  const doubts = doubtsAbout(report)
+  const doubt = doubts.length > 0 ? `, but ${doubts.join(', and ')}` : ''
   const [answer, ...further] = checkAnswer(report, subject)
   const [first = '', ...more] = [`${word}${doubt}: ${answer}`, ...further].flatMap((sentence) =>
     wrapped(sentence, columns - 2),
   )
   return [styledAs(verdict, word) + first.slice(word.length), ...more.map((line) => `  ${line}`)]
+}
+
+/** What the headline must add to the verdict's word. */
+function doubtsAbout({
+  verdict,
+  remarks,
+  untriedFaults,
+  linesNeverRun = {},
+}: CheckReport): string[] {
+  if (verdict === 'violated') return []
+  const neverRun = Object.values(linesNeverRun).flat().length
+  const ofLines = neverRun > 0 ? [`${pluralize(neverRun, 'line')} never ran`] : []
+  if (verdict !== 'held') return ofLines
+  return [
+    ...(untriedFaults ? [`no search tried ${listText(untriedFaults, 'or')}`] : []),
+    ...(remarks ? ['the specification may be mistaken'] : ofLines),
+  ]
 }
 
 function remarkLines({ remarks }: CheckReport, columns: number): string[] {
@@ -213,16 +229,19 @@ function orbitsText(group: number): string {
   return `each stands for up to ${formatInteger(group)} symmetric states`
 }
 
-/** The assumptions of the liveness result; printed once for all worlds. */
-function assumptionLines({ worlds }: CheckReport, shown: Shown, columns: number): string[] {
-  const liveness = worlds.find((world) => world.liveness)?.liveness
-  return liveness
-    ? wrapped(`${shown(liveness.property)} assumes: ${liveness.assumption}`, columns)
+const fairRunText =
+  'A fair run has no further faults: messages arrive, timers fire in turn, and clients retry. Crashed nodes restart, except those that the protocol must do without.'
+
+/** What the model checker has proved about the goals; printed once for all worlds. */
+function livenessClaimLines({ worlds }: CheckReport, columns: number): string[] {
+  const { assumption } = worlds.find(({ liveness }) => liveness?.verdict === 'held')?.liveness ?? {}
+  return assumption
+    ? wrapped(`For a goal, the model checker shows that ${assumption}.`, columns)
     : []
 }
 
 /**
- * Details for a world in which the goal is always reached: runs that the bounds cut off, and schedules
+ * Details for a world in which the goal stays reachable: runs that the bounds cut off, and schedules
  * that avoid it.
  */
 function livenessLines({ liveness }: CheckedWorldReport, columns: number): string[] {
@@ -237,7 +256,7 @@ function livenessLines({ liveness }: CheckedWorldReport, columns: number): strin
     ...(detours.example === undefined
       ? []
       : [
-          `an unfair or unlucky schedule can avoid the goal for ever: after ${pluralize(detours.example.path.length, 'event')}, the same ${pluralize(detours.example.cycle.length, 'event')} again and again`,
+          `a schedule can avoid the goal for ever: after ${pluralize(detours.example.path.length, 'event')}, the same ${pluralize(detours.example.cycle.length, 'event')} again and again`,
         ]),
   ]
   return sentences.map((sentence) => labelled('', 2, sentence, columns))
@@ -275,10 +294,10 @@ function propertyLine(
     liveness: held
       ? searched
         ? 'in the deep search'
-        : `from every state${within}`
+        : `reachable from every state${within}`
       : undecided
         ? 'not decided'
-        : 'never, from some state',
+        : 'not reachable from some state',
     sometimes: held ? `possible${after}` : undecided ? 'not seen so far' : 'never seen',
   }[kind]
   const result = simulated ? (held ? 'in the simulations' : 'broken in a simulation') : inWorlds

@@ -240,7 +240,9 @@ describe('quorate check', () => {
     expect(document.properties).toContainEqual(
       expect.objectContaining({ name: 'termination', kind: 'liveness', held: true }),
     )
-    expect(document.worlds[0].liveness.assumption).toContain('strong fairness')
+    expect(document.worlds[0].liveness.assumption).toContain(
+      'livelock and starvation are not excluded',
+    )
   })
 
   test('does not call a goal unreachable if liveness was not decided', async () => {

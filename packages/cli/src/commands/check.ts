@@ -48,10 +48,10 @@ was only searched, and which lines of your protocol never ran.
 If you choose one world, with --world or with flags such as --timeouts, the
 check explores that world in full, and runs no simulations.
 
---liveness checks that the protocol's goal, such as a decision, is reached from
-every state. The report states the fairness assumption of this check. A
-counterexample is a lasso: a path to a state, and a cycle from that state that
-never reaches the goal.
+--liveness checks that the protocol's goal, such as a decision, stays reachable
+from every state. That does not exclude livelock or starvation. A counterexample
+is a lasso: a path to a state, and a cycle from that state that never reaches
+the goal.
 
 If you give the folder of an exercise (see quorate new --exercise), the command
 checks the stages in order, and stops at the first stage that fails. The only

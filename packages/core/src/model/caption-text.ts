@@ -30,9 +30,9 @@ export function nodesText(nodes: readonly NodeId[], name = 'node', more = `${nam
 }
 
 /** `a`, `a and b`, `a, b and c`. */
-export function listText(parts: readonly string[]): string {
+export function listText(parts: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
   if (parts.length < 2) return parts.join('')
-  return `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`
+  return `${parts.slice(0, -1).join(', ')} ${conjunction} ${parts.at(-1)}`
 }
 
 export function capitalize(text: string): string {

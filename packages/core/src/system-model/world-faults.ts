@@ -1,4 +1,5 @@
 import { channelFaultsOf } from '../model/channels.ts'
+import { hasDelayBound } from '../model/delay-bound.ts'
 import type { NodeId, Protocol } from '../model/index.ts'
 import { hasNodesThat, nodesThat, toleratedAmong } from './node-faults.ts'
 import { rolesOfNodes } from './role-assignment.ts'
@@ -25,7 +26,7 @@ export function worldFaultsOf(
   byzantine: readonly NodeId[] = [],
 ): WorldFaults {
   // In lockstep, a node that restarts has missed rounds, so it stays faulty.
-  const isLockstep = protocol.synchrony === 'synchronous' && protocol.shape !== 'chain'
+  const isLockstep = hasDelayBound(protocol)
   const { lose, duplicate } = channelFaultsOf(protocol)
   const crashModels = isLockstep ? (['stop', 'recover'] as const) : (['stop'] as const)
   const candidates = crashModels

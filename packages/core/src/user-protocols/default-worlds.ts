@@ -213,6 +213,24 @@ function worldsWithCrashes(declaration: Declaration, nodes: number): CheckWorld[
   ]
 }
 
+/** The derived worlds in which two correct nodes propose, each with a proposal at every node instead. */
+export function worldsWithAllProposals(
+  declaration: Declaration,
+  worlds: readonly CheckWorld[],
+): CheckWorld[] {
+  const [a = 'a', b = 'b'] = declaration.proposedValues ?? []
+  return worlds
+    .filter(({ commands = [], twins }) => commands[1]?.propose !== undefined && !twins)
+    .map((world) => ({
+      ...world,
+      name: world.name.replace(/^[^,]*/, 'a proposal at every node'),
+      commands: requestedNodes(declaration, world.nodes).map((node, i) => ({
+        propose: i % 2 === 0 ? a : b,
+        node,
+      })),
+    }))
+}
+
 /** Two nodes may suspect the leader at once. */
 function worldsWithTwoTimeouts(declaration: Declaration, nodes: number): CheckWorld[] {
   if (timeoutsOf(declaration) === 0 || needsLockstep(declaration)) return []

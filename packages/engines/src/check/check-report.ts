@@ -5,6 +5,7 @@ import { displayName, type Evidence, maxOf } from '@quorate/core/model'
 import { doubt, type Finding, findingOf, judge } from '@quorate/core/model/verdict'
 import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
 import { maxSearchedNodes } from '@quorate/core/system-model/cluster-sizes'
+import { faultWords } from '@quorate/core/system-model/declared-faults'
 import { droppedProperties } from '@quorate/core/user-protocols/dropped-properties'
 import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
 import { evidenceOf, mergedProperties, unexercisedBy, vacuity } from './check-evidence.ts'
@@ -22,6 +23,8 @@ import {
   simulationsReport,
   stormText,
 } from './simulations/simulations-report.ts'
+import { undecidedGoal } from './undecided-goal.ts'
+import { untriedFaults, withLossesByDelay } from './untried-faults.ts'
 import { type CheckedParameter, checkedParameters } from './varied-parameters.ts'
 import {
   type CheckedWorldReport,
@@ -61,6 +64,11 @@ export interface CheckReport
    * them were exercised.
    */
   readonly unexercised?: readonly string[]
+  /**
+   * The faults that the protocol declares, and that no search was seen to make, such as `duplicated messages`. Absent
+   * if there are none, or if the verdict is `violated`.
+   */
+  readonly untriedFaults?: readonly string[]
   /**
    * Signs that the protocol's own specification is mistaken, such as a goal that was never false. They do not change
    * the verdict. Absent if there are none.
@@ -138,7 +146,7 @@ export function checkReport(
   const phase = deep && worlds.length >= subject.worlds.length ? ' during the deep search' : ''
   const verdict = verdictOf(
     subject,
-    { worlds, deciding, properties, evidence, idle },
+    { worlds, deciding, properties, evidence, idle, openGoal: undecidedGoal(subject, outcome) },
     [{ violation: simulated?.failure?.because, examined: { count: 0 } }, doubt(storm)],
     interrupted ? `interrupted${phase}; no violation so far` : undefined,
   )
@@ -165,6 +173,7 @@ export function checkReport(
     ...(unexercised.length > 0 &&
       verdict.verdict !== 'violated' && { unexercised: unexercised.map(({ what }) => what) }),
     ...(mayHold && remarksOn(subject, properties, simulations, linesNeverRun)),
+    ...(mayHold && faultsNeverTried(subject, outcome, properties)),
     ...(simulated && { simulations: simulated }),
     ...(deep && { deepSearch: deepSearchReport(deep) }),
     ...parametersOf(subject, outcome, worlds, simulated),
@@ -173,9 +182,24 @@ export function checkReport(
       worlds.length > 0 &&
       !storm &&
       verdict.verdict !== 'violated' && {
-        leftOut: notCoveredBy(subject.protocol, exploredWorlds(searched)),
+        leftOut: notCoveredBy(subject, exploredWorlds(searched)),
       }),
   }
+}
+
+function faultsNeverTried(
+  subject: CheckSubject,
+  { searched, simulations, deep }: CheckOutcome,
+  properties: CheckReport['properties'],
+): Pick<CheckReport, 'untriedFaults'> {
+  const hasLiveness = properties.some(
+    ({ kind, examined }) => kind === 'liveness' && examined?.count,
+  )
+  const results = [...searched.map((one) => one.searched), ...(deep?.trials ?? [])].map(
+    ({ result }) => (hasLiveness ? result : withLossesByDelay(result)),
+  )
+  const faults = untriedFaults(subject, [...results, ...(simulations?.batches ?? [])])
+  return faults.length > 0 ? { untriedFaults: faults.map((fault) => faultWords[fault]) } : {}
 }
 
 function parametersOf(
@@ -233,13 +257,16 @@ function isSelection({ deep }: CheckSubject): boolean {
 
 /** Samples prove nothing, so `held` needs a world that is explored in full, and that has exercised a property. */
 function unproved(
-  { protocol, deep }: CheckSubject,
+  { protocol, deep, worlds: planned }: CheckSubject,
   worlds: CheckReport['worlds'],
   properties: CheckReport['properties'],
 ): string | undefined {
   if (worlds.some(({ verdict, sampled }) => verdict === 'held' && !sampled)) return undefined
-  if (worlds.some(({ sampled }) => sampled))
-    return 'no violation was found, but every world that exercises a property is too large to explore in full: declare a smaller one in worlds'
+  const sample = worlds.find(({ sampled }) => sampled)
+  if (sample) {
+    const number = planned.findIndex(({ name }) => name === sample.name) + 1
+    return `no violation was found, but every world that exercises a property is too large for a quick proof: add --world ${number} to explore the first of them in full, which may take minutes and gigabytes`
+  }
   if (properties.every(({ examined }) => !examined?.count)) return undefined
   if (worlds.length === 0 && (deep?.plan.nodes ?? protocol?.defaultNodes ?? 0) > maxSearchedNodes)
     return `no violation was found, but a cluster of more than ${maxSearchedNodes} nodes is only simulated: for a proof, check a smaller one, or allow one with minNodes`
@@ -251,7 +278,7 @@ function unproved(
 function exploredWorlds(searched: CheckOutcome['searched']): ExploredWorld[] {
   return searched
     .filter((one) => one.searched.result.complete)
-    .map((one) => ({ world: one.world, result: one.searched.result }))
+    .map((one) => ({ world: one.world, ...one.searched }))
 }
 
 function verdictOf(
@@ -262,10 +289,12 @@ function verdictOf(
     properties,
     evidence,
     idle,
+    openGoal,
   }: Pick<CheckReport, 'worlds' | 'properties' | 'evidence'> & {
     /** The worlds whose verdict counts for the whole check. */
     readonly deciding: CheckReport['worlds']
     readonly idle: Unexercised | undefined
+    readonly openGoal: string | undefined
   },
   ofSimulations: readonly Finding[],
   interruption: string | undefined,
@@ -285,6 +314,7 @@ function verdictOf(
       doubt((protocol && droppedProperties(protocol)) ?? vacuity(subject, evidence)),
       doubt(idle && `${idle.what} was not exercised: ${idle.advice}`),
       doubt(unproved(subject, worlds, properties)),
+      doubt(openGoal),
       doubt(
         open &&
           `${open.name} was not checked: it needs the deep search, in a world that makes progress from its initial state; try quorate run`,

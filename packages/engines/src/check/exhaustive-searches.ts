@@ -1,7 +1,8 @@
-import { displayName } from '@quorate/core/model'
+import { displayName, type Protocol } from '@quorate/core/model'
 import { type CheckWorld, ImpossibleOpening } from '@quorate/core/model-checker'
 import { containsWorld, smallerWorlds } from '@quorate/core/model-checker/setup/world-sizes'
 import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
+import { worldsWithAllProposals } from '@quorate/core/user-protocols/default-worlds'
 import type { Job } from '../job.ts'
 import { UsageError } from '../usage-error.ts'
 import type { SkippedWorld } from './check-report.ts'
@@ -14,7 +15,7 @@ import { worldReport } from './world-report.ts'
 const cappedWork: Work = { states: 500_000, runs: 40_000 }
 /** All worlds together get this much at first: about a second. */
 const briefWork: Work = { states: 100_000, runs: 10_000 }
-/** Each attempt at a smaller world gets this much. */
+/** Each attempt at a smaller world gets this much at first. */
 const smallerWork: Work = { states: 60_000, runs: 6_000 }
 
 /** The searches of a subject's own worlds. They end at the first violation. */
@@ -67,34 +68,73 @@ export class ExhaustiveSearches {
       const brief = this.#brief.get(given)
       const data = world.data as CheckWorld
       const isTooLarge = world.capped && tooLarge.some((one) => containsWorld(data, one))
-      const isSettled = brief && (brief.searched.result.complete || isTooLarge)
+      const isSettled =
+        brief && (isDecided(brief) || (isTooLarge && !brief.searched.result.complete))
       const one = isSettled
         ? brief
         : await this.#search(world, world.capped ? cappedWork : undefined)
       if (!one) continue
       const { result, interrupted } = one.searched
       const isSample = world.capped && !result.complete && !result.violation && !hasLimit(world)
-      if (isSample) tooLarge.push(data)
       this.#add(isSample && !interrupted ? { ...one, world: asSample(world) } : one)
+      const mayBeReduced = world.capped && !isTooLarge && !hasLimit(world) && !this.#isOver
+      const isReduced = mayBeReduced && (await this.#exploreWithSurvivingMessages(one))
+      if (isSample && !isReduced) tooLarge.push(data)
       if (this.#isOver) return
     }
     const [first] = this.skipped
     if (first && this.searched.every(({ world }) => world.sampled))
       throw new UsageError(`${displayName(protocol, first.name)}: ${first.because}`)
-    if (tooLarge[0] && !this.searched.some(isProof)) await this.#exploreSmaller(tooLarge[0])
+    if (!protocol || this.searched.some(isProof)) return
+    if (!this.searched.some(({ searched }) => searched.result.hasDecided))
+      await this.#exploreWithAllProposals(protocol)
+    if (tooLarge[0] && !this.searched.some(isProof))
+      await this.#exploreSmaller(protocol, tooLarge[0])
+  }
+
+  /**
+   * The messages that a crash loses may be all that keeps a world from a proof. Then the rest of it is still proved.
+   * Returns whether such a world was added.
+   */
+  async #exploreWithSurvivingMessages(one: SearchedWorld): Promise<boolean> {
+    const { faults, complete } = one.searched.result
+    if (isDecided(one) || !faults?.includes('lostWithSender')) return false
+    const data = one.world.data as CheckWorld
+    const name = `${data.name}, messages survive their sender`
+    const world = { ...data, name, messagesSurviveSender: true }
+    const isBetter = (other: SearchedWorld) =>
+      complete ? isDecided(other) : other.searched.result.complete
+    return this.#addIf(isBetter, world, cappedWork)
+  }
+
+  /** In many textbooks, no node decides before every node has an input. */
+  async #exploreWithAllProposals(protocol: Protocol): Promise<void> {
+    const derived = this.searched.flatMap(({ world }) =>
+      world.capped && !hasLimit(world) ? (world.data as CheckWorld) : [],
+    )
+    for (const world of worldsWithAllProposals(protocol, derived))
+      if (this.#isOver || !(await this.#addIf(isProof, world, cappedWork))) return
   }
 
   /** Looks for a world that is small enough to be explored in full, and in which something still happens. */
-  async #exploreSmaller(tooLarge: CheckWorld): Promise<void> {
-    const { protocol, deep } = this.#subject
-    if (!protocol) return
-    const sizes = new ClusterSizes(protocol, deep?.plan.nodes)
-    for (const smaller of smallerWorlds(protocol, sizes, tooLarge)) {
-      const world = derivedWorld(this.#subject, smaller)
-      const one = world && (await this.#search(world, smallerWork, false))
-      if (one && (isProof(one) || isViolated(one))) return this.#add(one)
-      if (this.#isOver) return
-    }
+  async #exploreSmaller(protocol: Protocol, tooLarge: CheckWorld): Promise<void> {
+    const sizes = new ClusterSizes(protocol, this.#subject.deep?.plan.nodes)
+    for (const work of [smallerWork, cappedWork])
+      for (const world of smallerWorlds(protocol, sizes, tooLarge))
+        if (this.#isOver || (await this.#addIf(isProof, world, work))) return
+  }
+
+  /** Searches a world that the subject does not list. Returns whether the result was useful, or a violation. */
+  async #addIf(
+    isUseful: (one: SearchedWorld) => boolean,
+    data: CheckWorld,
+    maxWork: Work,
+  ): Promise<boolean> {
+    const world = derivedWorld(this.#subject, data)
+    const one = world && (await this.#search(world, maxWork, false))
+    if (!one || !(isUseful(one) || isViolated(one))) return false
+    this.#add(one)
+    return true
   }
 
   #add(one: SearchedWorld): void {
@@ -122,6 +162,10 @@ export class ExhaustiveSearches {
 
 const isViolated = ({ world, searched }: SearchedWorld) =>
   worldReport(world, searched).verdict === 'violated'
+
+/** Whether all states were seen, and no goal was left open for lack of work. */
+const isDecided = ({ searched: { result, liveness } }: SearchedWorld) =>
+  result.complete && liveness.every(({ verdict }) => verdict !== 'inconclusive')
 
 const isProof = ({ world, searched }: SearchedWorld) =>
   worldReport(world, searched).verdict === 'held' &&

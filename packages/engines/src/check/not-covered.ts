@@ -1,76 +1,59 @@
 import { kindOfCommand } from '@quorate/core/checkers/specification/own-commands'
 import type { Protocol } from '@quorate/core/model'
-import { channelFaultsOf } from '@quorate/core/model/channels'
-import type { CheckWorld, ExplorationResult } from '@quorate/core/model-checker'
+import type { CheckWorld, ExplorationResult, LivenessResult } from '@quorate/core/model-checker'
 import { hasLeases } from '@quorate/core/model-checker/deep/deep-requests'
 import { maxListLength } from '@quorate/core/model-checker/node/draws'
-import { hasNodesThat } from '@quorate/core/system-model/node-faults'
-import type { CheckedWorld } from './check-subject.ts'
+import { faultWords } from '@quorate/core/system-model/declared-faults'
+import type { CheckedWorld, CheckSubject } from './check-subject.ts'
 import { boundsText } from './proof-bounds.ts'
+import { untriedFaults, withLossesByDelay } from './untried-faults.ts'
 
 /** A world whose every state was seen. */
 export interface ExploredWorld {
   readonly world: CheckedWorld
   readonly result: ExplorationResult
+  /** The goals that were checked in it. */
+  readonly liveness?: readonly LivenessResult[]
 }
 
 /**
- * The features and faults of a protocol that none of these worlds contains. It is derived from the protocol's
- * schema, so it is also right for a user's protocol.
- * @param protocol undefined for a reference model
+ * The features and faults of a protocol that none of these worlds contains. They are derived from the protocol's
+ * schema and system model, so they are also right for a user's protocol.
  */
-export function notCoveredBy(
-  protocol: Protocol | undefined,
-  explored: readonly ExploredWorld[],
-): string[] {
+export function notCoveredBy(subject: CheckSubject, explored: readonly ExploredWorld[]): string[] {
+  const { protocol } = subject
   if (!protocol) return ['other values of the parameters', 'crashes and duplicated messages']
   const worlds = explored.map(({ world }) => world.data as CheckWorld)
   const none = (has: (world: CheckWorld) => unknown) => !worlds.some(has)
-  const isByzantine = protocol.family !== 'crash' && protocol.family !== 'model'
-  const noCrashes = none(({ bounds }) => bounds?.crashes)
-  const hasByzantine = !none(({ twins, attackers }) => twins?.length || attackers?.length)
-  const { timers, record } = protocol.node.schema
-  const hasDisk = hasNodesThat('recover', protocol) && kindsOf(record).length > 0
-  const mayCrash = hasNodesThat('recover', protocol) || hasNodesThat('stop', protocol)
+  const clocksStandStill = none(
+    ({ clock = 'still', timing }) => clock !== 'still' || timing === 'lockstep',
+  )
+  const hasGoals = explored.some(({ liveness }) => liveness?.length)
+  const tried = explored.map(({ result }) => (hasGoals ? result : withLossesByDelay(result)))
+  const faults = untriedFaults(subject, tried).filter(
+    (fault) => !(clocksStandStill && (fault === 'drift' || fault === 'jump')),
+  )
   return [
     `more than ${boundsText(worlds, 'or')}`,
     ...listed('commands', unusedCommands(protocol, explored)),
     ...listed(
       'timers',
-      timers.filter((timer) => none((world) => mayFire(world, timer))),
+      protocol.node.schema.timers.filter((timer) => none((world) => mayFire(world, timer))),
     ),
     ...listed('messages', unsentMessages(protocol, explored)),
     ...untriedDraws(explored),
-    noCrashes && mayCrash && 'crashes',
-    !noCrashes &&
-      hasDisk &&
-      none(({ bounds, disk }) => bounds?.crashes && disk === 'asynchronous') &&
-      'a crash before a write reaches the disk',
-    channelFaultsOf(protocol).duplicate &&
-      none(({ bounds, network }) => bounds?.duplications || network === 'set') &&
-      'duplicated messages',
+    ...faults.map((fault) => faultWords[fault]),
     protocol.node.prototype.connectionLost && 'notifications of a lost connection',
-    isByzantine &&
-      (hasByzantine ? 'Byzantine behaviour other than these twins and attacks' : 'Byzantine nodes'),
+    !none(({ twins, attackers }) => twins?.length || attackers?.length) &&
+      'Byzantine behaviour other than these twins and attacks',
     !none(({ twins }) => twins?.length) &&
       none(hasTwinWithTwoRequests) &&
       'twins whose copies get different requests',
-    none(({ clock = 'still', timing }) => clock !== 'still' || timing === 'lockstep') &&
-      'clocks that advance',
-    ...(none(({ clock }) => clock === 'global') ? [] : untriedClockErrors(protocol, worlds)),
+    clocksStandStill && 'clocks that advance',
     !none(({ opening }) => typeof opening === 'object') &&
       'other orders of the events in an opening',
     worlds.length > 1 && 'combinations of what only different worlds contain',
   ].filter((item) => typeof item === 'string')
-}
-
-function untriedClockErrors({ clocks }: Protocol, worlds: readonly CheckWorld[]) {
-  return [
-    clocks.largestDriftPpm > 0 && !worlds.some(({ driftPpm }) => driftPpm) && 'clocks that drift',
-    clocks.largestJumpMicros > 0 &&
-      !worlds.some(({ jumpMicros }) => jumpMicros) &&
-      'clocks that jump',
-  ]
 }
 
 /** The values that `host.random()` returned in these searches, in ascending order. */

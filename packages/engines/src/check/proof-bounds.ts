@@ -1,4 +1,5 @@
 import { pluralize } from '@quorate/core/experiments'
+import { listText } from '@quorate/core/model/caption-text'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import type { CheckSubject } from './check-subject.ts'
 import type { SearchedWorld } from './search-world.ts'
@@ -54,5 +55,5 @@ export function boundsText(worlds: readonly CheckWorld[], conjunction: 'and' | '
     ...limit(({ bounds }) => count(bounds?.crashes), 'crash', 'crashes'),
     ...limit(({ bounds }) => count(bounds?.blocks), 'block'),
   ]
-  return limits.join(', ').replace(/, (?=[^,]*$)/, ` ${conjunction} `)
+  return listText(limits, conjunction)
 }

@@ -35,6 +35,7 @@ export function worldText(protocol: Protocol, world: CheckWorld): string {
   }
   if (typeof world.opening === 'object')
     parts.push(`after ${pluralize(world.opening.length, 'event')}`)
+  if (world.messagesSurviveSender) parts.push('a crash loses no message')
   if (world.disk === 'asynchronous') parts.push('asynchronous disks')
   if (world.draws && world.draws.length > 1) parts.push(`draws of ${world.draws.join(' and ')}`)
   if (world.startChoices) parts.push('a random start')

@@ -141,11 +141,11 @@ function unreached(
   const start = situationOf(setting, space, state)
   const isGoal = !setting.roleFaults && goalNamed(protocol, found.property) !== undefined
   const stayingDown = isGoal ? stayingDownForGoals(setting, start.locals) : []
-  const withoutThem =
-    stayingDown.length > 0 && unreachedFrom({ ...start, stayingDown }, protocol, found, taken)
-  return withoutThem && withoutThem.broken
-    ? withoutThem
-    : unreachedFrom(start, protocol, found, taken)
+  if (stayingDown.length > 0) {
+    const withoutThem = unreachedFrom({ ...start, stayingDown }, protocol, found, taken)
+    if (withoutThem.broken) return withoutThem
+  }
+  return unreachedFrom(start, protocol, found, taken)
 }
 
 /** Reports a violation if there is progress neither at the end, nor on the cycle, nor in a fair continuation. */

@@ -20,7 +20,7 @@ import { goalTest } from './goal-conditions.ts'
  * nodes may fall silent in any state, so the way to the goal uses neither their steps nor their messages.
  */
 export const livenessAssumption =
-  'the goal stays reachable without further faults and without the help of Byzantine nodes, if necessary beyond the bounds; livelock and starvation are not excluded'
+  'the goal stays reachable, without further faults or the help of Byzantine nodes; livelock and starvation are not excluded'
 
 /** A path to a state, and a cycle from there back to it. */
 export interface Lasso {

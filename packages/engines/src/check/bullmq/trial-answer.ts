@@ -6,6 +6,7 @@ import {
   replayCounterexample,
 } from '@quorate/core/model-checker'
 import { count, text } from '@quorate/core/sweep/row-shape'
+import { faultWords } from '@quorate/core/system-model/declared-faults'
 import { UsageError } from '../../usage-error.ts'
 import { linesNeverRunShape } from '../../user-files/lines-never-run.ts'
 import { version } from '../../version.ts'
@@ -40,6 +41,7 @@ const resultShape = record(
   },
   {
     draws: list({ type: 'number' }),
+    faults: list({ enum: Object.keys(faultWords) }),
     messageKinds: list(text),
     commandKinds: list(text),
     hasDecided: flag,

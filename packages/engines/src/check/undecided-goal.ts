@@ -1,0 +1,34 @@
+import { goalsOf } from '@quorate/core/checkers/specification/goals'
+import { displayName } from '@quorate/core/model'
+import type { CheckOutcome } from './check-report.ts'
+import type { CheckSubject } from './check-subject.ts'
+
+/**
+ * Why the check is inconclusive, if it was to check a declared goal and no engine has decided that goal. A world that
+ * leaves a goal open does not count against `held` if random runs have decided the goal instead.
+ */
+export function undecidedGoal(
+  { protocol, worlds }: CheckSubject,
+  { searched, deep, simulations }: Pick<CheckOutcome, 'searched' | 'deep' | 'simulations'>,
+): string | undefined {
+  if (!protocol) return undefined
+  for (const { property } of goalsOf(protocol)) {
+    const isWanted = worlds.some(({ goals }) => goals?.some((one) => one.property === property))
+    const isSampled =
+      deep?.trials.some(({ result }) => result.examined?.[property]?.count) ||
+      simulations?.batches.some(({ examined }) =>
+        examined.some(({ name, count }) => name === property && count > 0),
+      )
+    if (!isWanted || isSampled) continue
+    const goal = `the goal '${displayName(protocol, property)}'`
+    const verdicts = searched.flatMap(({ world, searched: { liveness } }) =>
+      liveness.flatMap((one) => (one.property === property ? { world, ...one } : [])),
+    )
+    const open = verdicts.find(({ verdict }) => verdict === 'inconclusive')
+    if (open)
+      return `${goal} was not decided in the world '${displayName(protocol, open.world.name)}': add --liveness, which lifts the limit on that work`
+    if (verdicts.length === 0)
+      return `${goal} was not decided by any search: check it with the default search, or choose the other properties with --property`
+  }
+  return undefined
+}
