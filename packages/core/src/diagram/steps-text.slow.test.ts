@@ -40,7 +40,7 @@ describe('a run in which a node forgets its vote', () => {
 
   test('shows the fields that each step changes, and what the restart has lost', () => {
     expect(text).toContain(
-      "not transfer ⇒ currentTerm 0 → 1, votedFor none → 0; writes 'vote' to disk",
+      "transfer false ⇒ currentTerm 0 → 1, votedFor none → 0; writes 'vote' to disk",
     )
     expect(text).toContain('restarts ⇒ compared with before the crash: votedFor 0 → none')
   })

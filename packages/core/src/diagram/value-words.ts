@@ -108,8 +108,6 @@ function fieldsText(fields: ViewFields, extent: Extent): string {
 
 /** A no-break space keeps a name and its value on one line. */
 function fieldText(name: string, value: View, extent: Extent): string {
-  if (value === true) return name
-  if (value === false) return `not\u00a0${name}`
   if (value === null || (Array.isArray(value) && value.length === 0)) return `no\u00a0${name}`
   return `${name}\u00a0${valueText(value, extent)}`
 }

@@ -19,7 +19,11 @@ test('a collection shows only what it gains or loses', () => {
 
 test('an entry that is inserted before another shows both lists', () => {
   const [change] = viewChanges('log', [{ a: true }], [{ b: true }, { a: true }])
-  expect(change).toEqual({ field: 'log', before: '[(a)]', after: '[(b), (a)]' })
+  expect(change).toEqual({
+    field: 'log',
+    before: '[(a\u00a0true)]',
+    after: '[(b\u00a0true), (a\u00a0true)]',
+  })
 })
 
 test('a new signature is not a change', () => {

@@ -45,8 +45,6 @@ function fieldsText(
 }
 
 function fieldText(name: string, value: View, depth: number, read: ReadBytes): string {
-  if (value === true) return name
-  if (value === false) return `not\u00a0${name}`
   if (value === null) return `no\u00a0${name}`
   if (Array.isArray(value) && value.length === 0) return `no\u00a0${name}`
   // A name and its value stay on one line.
