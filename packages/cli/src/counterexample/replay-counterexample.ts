@@ -5,9 +5,9 @@ import {
   type Counterexample,
   type CounterexampleReplay,
   decodeCounterexample,
-  describeStep,
   replayCounterexample,
 } from '@quorate/core/model-checker'
+import { describeReplayedStep } from '@quorate/core/model-checker/counterexample/replay'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import { displayNameIn } from '@quorate/engines/output/display-names'
 import { writeDiagram } from '@quorate/engines/pictures/diagram-files'
@@ -105,12 +105,12 @@ function documentOf(
     message: broken?.message,
     nodes: broken?.nodes,
     ...(lasso === undefined ? {} : { lasso }),
-    steps: steps.map(({ step, sent, thrown }, i) => ({
+    steps: steps.map((replayed, i) => ({
       number: i + 1,
-      step,
-      what: describeStep(step),
-      sent,
-      ...(thrown === undefined ? {} : { thrown }),
+      step: replayed.step,
+      what: describeReplayedStep(replayed),
+      sent: replayed.sent,
+      ...(replayed.thrown === undefined ? {} : { thrown: replayed.thrown }),
     })),
     diagram,
   }

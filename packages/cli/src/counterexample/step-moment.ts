@@ -1,11 +1,8 @@
 import { pluralize } from '@quorate/core/experiments'
 import type { AnyNode, NodeId } from '@quorate/core/model'
 import { type NodeRoles, nodeName } from '@quorate/core/model/roles'
-import {
-  type Counterexample,
-  type CounterexampleReplay,
-  describeStep,
-} from '@quorate/core/model-checker'
+import type { Counterexample, CounterexampleReplay } from '@quorate/core/model-checker'
+import { describeReplayedStep } from '@quorate/core/model-checker/counterexample/replay'
 import { columnsOf, wrapped } from '@quorate/engines/output/text-layout'
 import { type NodeMoment, nodeLines } from '../run/moment.ts'
 
@@ -39,7 +36,7 @@ export function stepMoment(
     schema: 'quorate.step/1',
     step: to,
     of: found.steps.length,
-    what: after ? describeStep(after.step) : '',
+    what: after ? describeReplayedStep(after) : '',
     now: protocol?.narrate(live, { byzantine }) ?? '',
     nodes: Array.from({ length: options.nodes }, (_, node): NodeMoment => {
       const up = live.get(node)

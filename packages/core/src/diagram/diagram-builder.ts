@@ -18,6 +18,7 @@ interface Sending {
   readonly words: ViewWords
   readonly sent: number | undefined
   fate: Fate
+  isReceiverDown?: true
   ended: number | undefined
   readonly copy: boolean
   readonly client?: string
@@ -75,22 +76,25 @@ export class DiagramBuilder {
    * before the first step.
    */
   end(
-    fate: 'delivered' | 'lost',
+    ending: 'delivered' | 'lost' | 'receiver down',
     fromLane: number,
     toLane: number,
     content: string,
     words: ViewWords,
   ): void {
+    const end: Partial<Sending> =
+      ending === 'receiver down'
+        ? { fate: 'lost', isReceiverDown: true, ended: this.now }
+        : { fate: ending, ended: this.now }
     const sending = this.#inFlight(fromLane, toLane, content)
     if (sending) {
-      sending.fate = fate
-      sending.ended = this.now
+      Object.assign(sending, end)
       return
     }
     const before = this.#sendings.findLast((one) => isLike(one, fromLane, toLane, content))
     const sent = before ? before.sent : this.#earliest()
     const copy = before !== undefined
-    this.#add({ fromLane, toLane, content, words, sent, copy, fate, ended: this.now })
+    this.#add({ fromLane, toLane, content, words, sent, copy, ...end })
   }
 
   /** Adds a message whose sending and end are known. */

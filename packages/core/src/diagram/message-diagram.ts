@@ -102,6 +102,9 @@ export interface Mark {
   readonly text: string
 }
 
+/** The note on the first step of the cycle of a counterexample. */
+export const cycleNote = 'the steps from here on repeat for ever'
+
 /** A sentence about a moment. */
 export interface Note {
   /** `fault`: a fault was injected. `network`: a message was duplicated. `violation`: a property is violated. */
@@ -125,6 +128,8 @@ export interface Arrow {
   /** The index of the moment in which it was delivered or lost; undefined while it is in flight. */
   readonly ended: number | undefined
   readonly fate: Fate
+  /** Set if it is lost because it arrives while its receiver is down. */
+  readonly isReceiverDown?: true
   /** Whether it is a copy that the network made. */
   readonly copy: boolean
   /** The client that sends or receives it, if several clients share the lane. */
@@ -194,7 +199,10 @@ export function endingLine(diagram: MessageDiagram, arrow: Arrow, since: string)
   const to = whoIs(arrow, diagram.lanes[toLane])
   const again = copy ? ' again' : ''
   if (fate === 'lost') {
-    const what = `${label} from ${from?.name} to ${to?.name} is lost${since}`
+    const message = `${label} from ${from?.name} to ${to?.name}`
+    const what = arrow.isReceiverDown
+      ? `${message}${since && `${since},`} is lost because ${to?.name} is down`
+      : `${message} is lost${since}`
     return { kind: 'loss', who: '', what, detail }
   }
   const isWhole = isTypedReply(diagram, arrow)

@@ -7,11 +7,12 @@ import type { NodeId } from '../model/identity.ts'
 import type { AnyNode } from '../model/machine.ts'
 import { type NodeRoles, nodeName } from '../model/roles.ts'
 import type { Type, View } from '../model/schema/type.ts'
+import { reachesDownNode } from '../model-checker/counterexample/replay.ts'
 import type { EnvelopeView, Opening, ReplayedStep } from '../model-checker/index.ts'
 import { sameRequest } from '../model-checker/world/linearizability.ts'
 import { withCommandLists } from './command-lists.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
-import type { Lane, MessageDiagram } from './message-diagram.ts'
+import { cycleNote, type Lane, type MessageDiagram } from './message-diagram.ts'
 import { asRepeated, messageWords, valueWords } from './value-words.ts'
 
 /** A path found by the model checker, with the annotations for its diagram. */
@@ -104,7 +105,7 @@ export function diagramOfPath(path: DrawnPath): MessageDiagram {
     lastNarration = now
     if (i === path.beyondBounds)
       builder.note('narration', 'from here on, the run is fair and has no bounds')
-    if (i === path.lasso) builder.note('violation', 'the steps from here on repeat for ever')
+    if (i === path.lasso) builder.note('violation', cycleNote)
   }
   if (path.violation) {
     if (path.beyondBounds !== undefined && path.lasso === undefined)
@@ -190,11 +191,12 @@ function addStep(
 
 function addEvent(
   builder: DiagramBuilder,
-  { step, invoked }: ReplayedStep<AnyNode>,
+  replayed: ReplayedStep<AnyNode>,
   lane: number,
   copies: CopyLanes,
   { roles, steps }: DrawnPath,
 ): void {
+  const { step, invoked } = replayed
   const draws = step.drawn ? `, drawing ${step.drawn.join(' and ')}` : ''
   const sharesLane = step.copy === 'second' && 'node' in step && lane === step.node
   const drawn = sharesLane ? ` (in its second copy)${draws}` : draws
@@ -202,9 +204,10 @@ function addEvent(
     case 'deliver':
     case 'lose': {
       const { kind, to, message } = step
-      const fate = kind === 'lose' ? 'lost' : 'delivered'
+      const arrival = reachesDownNode(replayed) ? 'receiver down' : 'delivered'
+      const ending = kind === 'lose' ? 'lost' : arrival
       const sender = copies.senderOf(step, true)
-      builder.end(fate, sender, lane, JSON.stringify(message), wordsOf(message))
+      builder.end(ending, sender, lane, JSON.stringify(message), wordsOf(message))
       if (step.drawn)
         builder.note('narration', `${nodeName(roles, to)} draws ${step.drawn.join(' and ')}`)
       return

@@ -14,6 +14,7 @@ import {
 import type { NodeRoles } from '../model/roles.ts'
 import { beforeViolation } from '../model/verdict.ts'
 import { stepsWithLoop } from '../model-checker/counterexample/counterexample-replay.ts'
+import { reachesDownNode } from '../model-checker/counterexample/replay.ts'
 import type {
   Counterexample,
   CounterexampleReplay,
@@ -190,7 +191,8 @@ class PathRecorder {
     const before = this.#summaryOf(node)
     const changes = this.#observe(nodes, atMicros)[node] ?? []
     const isArrival = step.kind === 'deliver' || step.kind === 'lose'
-    const received = isArrival ? this.#arrive(step, step.kind === 'lose', atMicros) : undefined
+    const lost = step.kind === 'lose' ? 'loss' : reachesDownNode(replayed) ? 'down' : undefined
+    const received = isArrival ? this.#arrive(step, lost, atMicros) : undefined
     const message = this.#messages[received ?? -1]
     const change = roleChangeOf(this.#roles, node, before, this.#summaryOf(node))
     const concluded = outputTitle(this.#roles, node, outputs)
@@ -258,13 +260,13 @@ class PathRecorder {
     return index
   }
 
-  #arrive(envelope: EnvelopeView, isLost: boolean, arrivesMicros: Micros): number {
+  #arrive(envelope: EnvelopeView, lost: RecordedMessage['lost'], arrivesMicros: Micros): number {
     const key = JSON.stringify([envelope.from, envelope.to, envelope.message])
     // A message that no step sent was already in flight in the initial state.
     if (!this.#inFlight.get(key)?.length) this.#send(envelope, 0)
     const index = this.#inFlight.get(key)?.shift() as number
     const message = this.#messages[index] as RecordedMessage
-    this.#messages[index] = { ...message, arrivesMicros, lost: isLost ? 'loss' : undefined }
+    this.#messages[index] = { ...message, arrivesMicros, lost }
     return index
   }
 }

@@ -9,6 +9,7 @@ import { type Setting, settingOf } from '../setup/setting.ts'
 import { SeenSignatures } from '../states/forgery.ts'
 import { StateSpace } from '../states/state-space.ts'
 import { envelopeView } from '../states/step-view.ts'
+import type { HistoryVariable } from '../world/history.ts'
 import { layoutOf } from '../world/state-layout.ts'
 import { describeStep, type Step, type StepEffects } from '../world/step.ts'
 
@@ -37,6 +38,19 @@ export interface Replay<N extends AnyNode> {
   readonly applications: ReadonlyMap<NodeId, Uint8Array>
   /** The final value of the history variable, or undefined if the options declare no history variable. */
   readonly history: unknown
+}
+
+/** Whether a step delivers a message to a node that is down. That node never gets the message. */
+export function reachesDownNode({ step, nodes }: ReplayedStep<AnyNode>): boolean {
+  return step.kind === 'deliver' && !nodes.has(step.to)
+}
+
+/** Like `describeStep`, which cannot know that the receiver of a message is down. */
+export function describeReplayedStep(replayed: ReplayedStep<AnyNode>): string {
+  const { step } = replayed
+  return step.kind === 'deliver' && reachesDownNode(replayed)
+    ? `node ${step.to} is down, so a message is ${describeStep({ ...step, kind: 'lose' })}`
+    : describeStep(step)
 }
 
 /** A path has a step that is not enabled. */
@@ -70,7 +84,12 @@ export function takeSteps<N extends AnyNode>(
   readonly space: StateSpace<N>
   readonly state: number
 } {
-  const plain = settingOf({ ...options, symmetry: 'none', reduction: 'none' })
+  const plain = settingOf({
+    ...options,
+    ...(options.history && { history: withOwnViolations(options.history) }),
+    symmetry: 'none',
+    reduction: 'none',
+  })
   // The deep search also takes the losses that an exhaustive search leaves out.
   const lossWithSender = plain.lossWithSender && { ...plain.lossWithSender, isExplored: true }
   const setting = { ...plain, lossWithSender }
@@ -97,6 +116,25 @@ export function takeSteps<N extends AnyNode>(
   }
   const history = setting.histories?.at(space.history(state))
   return { replay: { opening, steps, nodes, applications, history }, setting, space, state }
+}
+
+/**
+ * A search merges histories that differ only in how a property is violated. A replay also computes the steps that its
+ * path does not take, so with that rule it could report the violation of one of those.
+ */
+function withOwnViolations<H>(history: HistoryVariable<H>): HistoryVariable<H> {
+  const { identity, always } = history
+  const violationsOf = (value: H) => JSON.stringify(always.map((one) => one.broken(value)))
+  const equal = (left: H, right: H) =>
+    identity.equal(left, right) && violationsOf(left) === violationsOf(right)
+  return {
+    ...history,
+    // A copy of an instance of a class does not have its methods.
+    observes: (step) => history.observes(step),
+    after: (value, step) => history.after(value, step),
+    ...(history.isExcluded && { isExcluded: history.isExcluded.bind(history) }),
+    identity: { hash: (value) => identity.hash(value), equal },
+  }
 }
 
 /** The time of a state, as a part of a replayed step. */
