@@ -1,5 +1,5 @@
 import { type Row, singleRowsOf } from '../diagram/diagram-rows.ts'
-import { laneList, type MessageDiagram, outagesOf } from '../diagram/message-diagram.ts'
+import { cycleNote, laneList, type MessageDiagram, outagesOf } from '../diagram/message-diagram.ts'
 import { listText } from '../model/caption-text.ts'
 
 /**
@@ -23,7 +23,8 @@ export function waitsAtEnd(diagram: MessageDiagram, known: readonly string[]): s
   const waits = [
     ...known,
     ...repeatedSendings(diagram)
-      .filter(({ lane }) => !down.includes(lane))
+      .filter(({ lane }) => !down.includes(lane) && !idle.includes(lane))
+      .slice(0, maxSenders)
       .map(
         ({ lane, labels, receivers }) =>
           `${lanes[lane]?.name} keeps sending ${listText(labels)} to ${namesOf(receivers)}`,
@@ -41,27 +42,38 @@ export function waitsAtEnd(diagram: MessageDiagram, known: readonly string[]): s
 const maxSenders = 4
 /** A node's latest timeouts stand for all of them. */
 const maxRounds = 8
+/** A timer has stopped sending after this many of its longest intervals. One interval would mistake a backoff for that. */
+const maxSilentIntervals = 3
 
-/** The messages that timers send again and again, in the cycle of a counterexample or the last half of a run. */
+/** The messages that timers send again and again: in the cycle of a counterexample, or until the end of a run. */
 function repeatedSendings(diagram: MessageDiagram) {
   const { moments } = diagram
   const endMicros = moments.at(-1)?.timeMicros
   const from =
     endMicros === undefined
-      ? moments.findIndex(({ notes }) => notes.some(({ kind }) => kind === 'violation'))
+      ? moments.findIndex(({ notes }) => notes.some(({ text }) => text === cycleNote))
       : moments.findIndex(({ timeMicros = 0 }) => timeMicros >= endMicros / 2)
-  const byLane = new Map<number, Row[]>()
-  for (const row of singleRowsOf(diagram).slice(from)) {
-    const lane = row.lanes[0] as number
-    if (row.marks[0]?.kind === 'timeout' && row.sent.length > 0)
-      byLane.set(lane, [...(byLane.get(lane) ?? []).slice(-maxRounds), row])
+  const timeouts = (from < 0 ? [] : singleRowsOf(diagram).slice(from)).filter(
+    ({ marks, sent }) => marks[0]?.kind === 'timeout' && sent.length > 0,
+  )
+  const goesOn = (rows: readonly Row[]) => {
+    if (endMicros === undefined) return true
+    const times = rows.slice(-maxRounds).map(({ index }) => moments[index]?.timeMicros ?? 0)
+    const silentMicros = endMicros - (times.at(-1) ?? 0)
+    return times
+      .slice(1)
+      .some((micros, i) => silentMicros <= maxSilentIntervals * (micros - (times[i] as number)))
   }
-  return [...byLane]
-    .filter(([, rows]) => endMicros === undefined || rows.length > 1)
-    .slice(0, maxSenders)
-    .map(([lane, rows]) => {
-      const sent = rows.flatMap((row) => row.sent)
-      const receivers = [...new Set(sent.map(({ toLane }) => toLane))].sort((a, b) => a - b)
-      return { lane, labels: [...new Set(sent.map(({ label }) => label))], receivers }
-    })
+  return [...new Set(timeouts.map(({ lanes }) => lanes[0] as number))].flatMap((lane) => {
+    const rows = timeouts.filter(({ lanes }) => lanes[0] === lane)
+    const sent = rows
+      .slice(-maxRounds)
+      .flatMap((row) => row.sent)
+      .filter(({ label }) =>
+        goesOn(rows.filter((row) => row.sent.some((one) => one.label === label))),
+      )
+    const receivers = [...new Set(sent.map(({ toLane }) => toLane))].sort((a, b) => a - b)
+    const labels = [...new Set(sent.map(({ label }) => label))]
+    return sent.length > 0 ? [{ lane, labels, receivers }] : []
+  })
 }
