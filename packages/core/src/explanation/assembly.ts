@@ -9,7 +9,7 @@ import { waitsAtEnd } from './waits.ts'
 /** What an engine knows about a violation. */
 export interface Findings
   extends Pick<Explanation, 'property' | 'faults'>,
-    Partial<Pick<Explanation, 'operations' | 'events' | 'states' | 'remarks'>> {
+    Partial<Pick<Explanation, 'operations' | 'events' | 'states' | 'drawnStates' | 'remarks'>> {
   /** The name of the protocol or the system. */
   readonly subject: string
   /** How the property is violated, as a clause. */
@@ -40,7 +40,7 @@ const maxFieldLength = 80
 
 export function explanationOf(findings: Findings): Explanation {
   const { subject, property, because, faults, length, waits } = findings
-  const { operations = [], states = [], remarks = [], outside = [] } = findings
+  const { operations = [], states = [], drawnStates = [], remarks = [], outside = [] } = findings
   const { diagram, events } = withoutStillClocks(findings)
   const isRun = diagram.moments[0]?.timeMicros !== undefined
   const ofRun = waits ? budgets.stall : budgets.run
@@ -67,6 +67,7 @@ export function explanationOf(findings: Findings): Explanation {
     states,
     faults: faults.map(atShownStep),
     hasLateMessages: Boolean(findings.choosesDeliveries) && hasLateMessage(diagram),
+    ...(drawnStates.length > 0 && { drawnStates }),
     lanes: diagram.lanes,
     steps,
     omittedSteps: undrawn + all.length - steps.length,

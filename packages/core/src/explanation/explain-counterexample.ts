@@ -14,6 +14,7 @@ import { faultText } from '../simulator/faults/fault-table.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { explanationOf, withReadFields, withWitnesses } from './assembly.ts'
 import { counterexampleHistory, waitingClients } from './counterexample-history.ts'
+import { drawnInWorld } from './drawn-states.ts'
 import type { ExplainedEvent, Explanation } from './explanation.ts'
 import { goalStates, invariantStates, withBlamed } from './invariant-states.ts'
 import { MonitorEvents, monitorOf } from './monitor-events.ts'
@@ -64,6 +65,7 @@ export function explainCounterexample(
     operations: history?.operations ?? [],
     events,
     states: states?.texts ?? [],
+    drawnStates: drawnInWorld(options, roles),
     faults: [
       ...diagram.lanes.flatMap(({ name, note }) =>
         note?.startsWith('Byzantine') ? [{ text: `${name} is ${note}` }] : [],

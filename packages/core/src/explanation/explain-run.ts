@@ -18,6 +18,7 @@ import type { Answers } from '../simulator/workload/answers.ts'
 import type { World } from '../simulator/world.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { explanationOf, withReadFields } from './assembly.ts'
+import { drawnInRun } from './drawn-states.ts'
 import {
   linearizabilityEvidence,
   type OperationEvidence,
@@ -69,6 +70,7 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
     operations: history?.operations ?? [],
     events: hasEvidence ? monitored : witnessEvents(diagram, witness.events),
     states: states?.texts ?? [],
+    drawnStates: drawnInRun(plan, roles),
     faults: [
       ...faultsOf(experiment, world.trace.at(last).timeMicros),
       ...(plan.steps ? duplicatesIn(diagram) : []),

@@ -83,6 +83,7 @@ export function explanationHtml(explanation: Explanation): string {
         ? listOf([{ text: noFaultsText(explanation) }])
         : listOf(faults, 'faults'),
     ),
+    list(headings.drawnStates, explanation.drawnStates ?? []),
     section(headings.steps, steps.length > 0, () => causes(explanation)),
     list(headings.waits, waits),
     list(headings.finalStates, finalStates),

@@ -45,6 +45,7 @@ export function explanationLines(
     [headings.events, timed(abridged(events, 'events'))],
     [headings.states, listed(states)],
     [headings.faults, faults.length === 0 ? [] : timed(abridged(faults, 'faults'))],
+    [headings.drawnStates, listed(explanation.drawnStates ?? [])],
     [
       folded === '' ? headings.steps : `${headings.steps} (${folded})`,
       shown.length === 0 ? [] : stepsText(lanes, shown, columns, glyphs),

@@ -20,6 +20,8 @@ export interface Explanation {
   readonly faults: readonly ExplainedEvent[]
   /** Whether the run delays or withholds a message without a fault. A counterexample or a list of steps can. */
   readonly hasLateMessages: boolean
+  /** The fields that depend on what the correct nodes drew as they started, with their values then. Absent if none do. */
+  readonly drawnStates?: readonly string[]
   /** The participants, to which the steps refer by index. */
   readonly lanes: readonly Lane[]
   /** The causes of the violation, and the folded steps between them. */

@@ -1,11 +1,10 @@
 import { goalNamed } from '../checkers/specification/goals.ts'
-import { valueWords } from '../diagram/value-words.ts'
 import { listText } from '../model/caption-text.ts'
 import type { AnyNode, Invariant, NodeId, Protocol } from '../model/index.ts'
-import type { AnyNodeClass } from '../model/machine.ts'
 import { type NodeRoles, nodeName } from '../model/roles.ts'
 import type { FieldObject } from '../model/schema/type.ts'
 import { observerMethods } from '../model/specification.ts'
+import { fieldsWords, maxNodes, nodeLines, typesOf } from './node-fields.ts'
 
 /** The parts of the nodes' states that break an invariant. */
 export interface InvariantStates {
@@ -16,10 +15,6 @@ export interface InvariantStates {
   /** The names of the nodes that it blames. */
   readonly blamed: readonly string[]
 }
-
-const maxValueLength = 160
-const maxNodes = 5
-const maxGroups = 12
 
 /**
  * The fields that a goal reads, in a state that has not reached it.
@@ -76,16 +71,11 @@ export function invariantStates(
         reads.get(id)?.has(name) && (isBlamed || !type.equal(values[name], type.initial())),
     )
     if (read.length === 0) continue
-    const words = read.map(
-      ([name, type]) => `${name}\u00a0${valueWords(type.view(values[name]), maxValueLength)}`,
-    )
-    fields.set(
-      id,
-      read.map(([name]) => name),
-    )
-    lines.push([nodeName(roles, id), words.join(', ')])
+    const names = read.map(([name]) => name)
+    fields.set(id, names)
+    lines.push([nodeName(roles, id), fieldsWords(node, names)])
   }
-  return { fields, texts: textsOf(lines), blamed: broken.nodes.map((id) => nodeName(roles, id)) }
+  return { fields, texts: nodeLines(lines), blamed: broken.nodes.map((id) => nodeName(roles, id)) }
 }
 
 /** Adds the nodes that an invariant blames to its message, unless the message seems to name them. */
@@ -95,22 +85,6 @@ export function withBlamed(message: string, states: InvariantStates | undefined)
   return isNamed || blamed.length === 0 || blamed.length > maxNodes
     ? message
     : `on ${listText(blamed)}, ${message}`
-}
-
-function textsOf(lines: readonly (readonly [name: string, values: string])[]): string[] {
-  if (lines.length <= maxNodes) return lines.map((line) => line.join(': '))
-  const groups = new Map<string, string[]>()
-  for (const [name, values] of lines) groups.set(values, [...(groups.get(values) ?? []), name])
-  const texts = [...groups].map(([values, names]) => {
-    const more = names.length - maxNodes
-    return `${listText(more > 0 ? [...names.slice(0, maxNodes), `${more} more`] : names)}: ${values}`
-  })
-  const more = texts.length - maxGroups
-  return more > 0 ? [...texts.slice(0, maxGroups), `and ${more} other states`] : texts
-}
-
-function typesOf(node: AnyNode) {
-  return (node.constructor as unknown as AnyNodeClass).state.fields
 }
 
 /**

@@ -7,6 +7,7 @@ export const headings = {
   events: 'Events that contradict it',
   states: 'States that contradict it',
   faults: 'Faults',
+  drawnStates: 'Drawn at the start',
   steps: 'Causes',
   waits: 'Who waits for what',
   finalStates: 'At the end',

@@ -106,12 +106,17 @@ export class ExploredNode<N extends AnyNode> {
 
   /** Starts the node for the first time. Any natural number chooses among the outcomes of its random draws. */
   start(choice = 0): StepOutcome {
-    const outcomes = this.step(this.#states.intern(this.#unused), localEvent(restart, 0))
+    const outcomes = this.starts()
     // Earlier releases stored any 32-bit number, and had only the outcomes of the two ends of the range.
     const isEarlier = this.#draws.isDefault && choice >= startChoiceLimit
     const isAtEnds = ({ drawn }: StepOutcome) => drawn.every((value) => bothEnds.includes(value))
     const { length } = isEarlier ? outcomes.filter(isAtEnds) : outcomes
     return outcomes[choice % length] as StepOutcome
+  }
+
+  /** @internal The first step of the node, with each outcome of its random draws. */
+  starts(): readonly StepOutcome[] {
+    return this.step(this.#states.intern(this.#unused), localEvent(restart, 0))
   }
 
   /** The id of the protocol's fields in a local state; `none` while the node is down. */
