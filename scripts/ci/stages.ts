@@ -174,6 +174,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...engines('check'),
       ...cli('check', 'counterexample', 'flp'),
       ...commands('check', 'flp'),
+      'tests/textbook/',
     ],
     uses: [
       ...designCommands,
