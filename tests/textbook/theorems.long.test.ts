@@ -1,7 +1,10 @@
 import { describe, test } from 'vitest'
 import { cases } from './testing/cases.ts'
+import { pairs } from './testing/pairs.ts'
 import { expectVerdict } from './testing/textbook-case.ts'
 
-describe('a default check agrees with the textbook cases', () => {
-  for (const one of cases) test(`${one.file}: ${one.theorem}`, () => expectVerdict(one, {}))
-})
+for (const [name, table] of Object.entries({ 'textbook cases': cases, 'further pairs': pairs })) {
+  describe(`a default check agrees with the ${name}`, () => {
+    for (const one of table) test(`${one.file}: ${one.theorem}`, () => expectVerdict(one, {}))
+  })
+}

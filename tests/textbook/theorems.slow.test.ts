@@ -1,8 +1,11 @@
 import { describe, test } from 'vitest'
 import { cases } from './testing/cases.ts'
+import { pairs } from './testing/pairs.ts'
 import { expectVerdict } from './testing/textbook-case.ts'
 
-describe('a cheap check agrees with the textbook cases', () => {
-  for (const one of cases)
-    test(`${one.file}: ${one.theorem}`, () => expectVerdict(one, { ...one.cheap, threads: 1 }))
-})
+for (const [name, table] of Object.entries({ 'textbook cases': cases, 'further pairs': pairs })) {
+  describe(`a cheap check agrees with the ${name}`, () => {
+    for (const one of table)
+      test(`${one.file}: ${one.theorem}`, () => expectVerdict(one, { ...one.cheap, threads: 1 }))
+  })
+}

@@ -6,13 +6,13 @@
 import {
   defineProtocol,
   type Infer,
-  type Monitor,
   machine,
   type NodeId,
   natural,
   type ProtocolDeclaration,
   union,
 } from 'quorate'
+import { onceAndInOrder } from '../deliveries.ts'
 
 const Message = union({ data: { bit: natural, item: natural }, ack: { bit: natural } })
 
@@ -53,17 +53,6 @@ export class AlternatingBit extends machine({
 
   propose() {}
   apply() {}
-}
-
-const onceAndInOrder: Monitor<{ next: number }> = {
-  property: 'once and in order',
-  initial: { next: 0 },
-  output(state, { output }) {
-    if (output.kind !== 'custom') return
-    const expected = state.next++
-    if (output.value === expected) return
-    return `the receiver delivered item ${output.value}, but item ${expected} was next`
-  },
 }
 
 export const declaration: ProtocolDeclaration<AlternatingBit> = {

@@ -16,6 +16,7 @@ import {
   type RequestId,
   union,
 } from 'quorate'
+import { mutualExclusion } from '../exclusion.ts'
 import { done } from '../outcomes.ts'
 
 const Message = union({ request: {}, locked: {}, release: {} })
@@ -88,16 +89,7 @@ export const declaration: ProtocolDeclaration<OrderedMutex> = {
   node: OrderedMutex,
   channels: 'fifo',
   roles: { site: { count: sites, crashes: 'never' } },
-  invariants: [
-    {
-      property: 'mutual exclusion',
-      broken(nodes) {
-        const inside = [...nodes].filter(([, node]) => node.votes === quorumSize).map(([id]) => id)
-        if (inside.length <= 1) return undefined
-        return { nodes: inside, message: 'they are in the critical section together' }
-      },
-    },
-  ],
+  invariants: [mutualExclusion((node) => node.votes === quorumSize)],
   goals: [
     {
       property: 'everyone is served',
