@@ -264,7 +264,7 @@ describe('quorate check', () => {
     const [answer = ''] = stdout.split('\n')
     expect(answer).toContain('‘progress’: within the bounds the same 2 events can repeat forever')
     expect(stdout).toMatch(/\nWho waits for what\n.*\nAt the end\n/s)
-    expect(stdout).toContain('progress assumes: an event that is enabled infinitely often')
+    expect(stdout).toContain('A fair run has no further faults')
     const replayed = await quorate('replay', file)
     expect(replayed.exitCode).toBe(1)
     expect(stdout.startsWith(replayed.stdout)).toBe(true)

@@ -18,6 +18,7 @@ import { drawnInWorld } from './drawn-states.ts'
 import type { ExplainedEvent, Explanation } from './explanation.ts'
 import { goalStates, invariantStates, withBlamed } from './invariant-states.ts'
 import { MonitorEvents, monitorOf } from './monitor-events.ts'
+import { lossRemarksOnSteps } from './needed-loss.ts'
 import { subjectOf, withRoleNames } from './protocol-names.ts'
 
 /** Explains a counterexample of the model checker or the deep search, whose replay has violated its property. */
@@ -75,6 +76,7 @@ export function explainCounterexample(
       ...faultySteps(found, diagram),
     ],
     diagram: states ? withReadFields(marked, states.fields) : marked,
+    remarks: lossRemarksOnSteps(found.steps),
     choosesDeliveries: true,
     length: diagram.moments.length,
     waits: isStall ? waitingClients([...observed, ...(continuation?.steps ?? [])]) : undefined,

@@ -27,6 +27,7 @@ import {
 import type { ExplainedEvent, Explanation } from './explanation.ts'
 import { goalStates, invariantStates, withBlamed } from './invariant-states.ts'
 import { MonitorEvents, monitorOf } from './monitor-events.ts'
+import { lossRemarksOnRun } from './needed-loss.ts'
 import { subjectOf, withRoleNames } from './protocol-names.ts'
 import { timeText } from './sections.ts'
 
@@ -77,7 +78,7 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
     ].sort((left, right) => (left.timeMicros ?? -1) - (right.timeMicros ?? -1)),
     diagram: states ? withReadFields(diagram, states.fields) : diagram,
     outside: brokenAssumptionsOf(plan, experiment.faults.injected),
-    remarks: plan.chaos ? [notShrunk] : [],
+    remarks: [...lossRemarksOnRun(experiment, name), ...(plan.chaos ? [notShrunk] : [])],
     choosesDeliveries: plan.steps !== undefined,
     // The starts of all nodes are one step.
     length: last + 2 - plan.nodes,

@@ -35,6 +35,7 @@ function randomSystem(seed: number) {
     commands: getsCommands ? ['go'] : [],
   })
   const nodeClass = randomProtocol({ seed, symmetric: random.bernoulli(0.5) })
+  const hasGoal = seed % 2 === 0
   const protocol = defineProtocol({
     name: 'random-system',
     family: 'crash',
@@ -42,6 +43,7 @@ function randomSystem(seed: number) {
     node: nodeClass,
     channels: { lose: true, duplicate: true, reorder: !isOrdered },
     roles: { head: declared(head), tail: declared(tail) },
+    goals: hasGoal ? [{ property: 'anything', eventually: () => true }] : [],
     worlds: [],
   })
   const bounds = {
@@ -62,7 +64,11 @@ function randomSystem(seed: number) {
   const command = { kind: 'go' }
   const options: ExploreOptions = { ...common, protocol, commands: [{ command }], bounds }
   const broken = (_: ReadonlyMap<NodeId, AnyNode>) => false
-  return { options, naive: { ...common, ...bounds, commands: [command], isOrdered, roles, broken } }
+  // Elsewhere the loss cannot change a verdict, and the model checker leaves it out.
+  const losesWithSender =
+    hasGoal || (isOrdered && roles.some(({ crashes }) => crashes === 'recover'))
+  const system = { commands: [command], isOrdered, losesWithSender, roles, broken }
+  return { options, naive: { ...common, ...bounds, ...system } }
 }
 
 test('with random roles and channels, the counts match those of a naive search', () => {

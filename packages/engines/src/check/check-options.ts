@@ -27,7 +27,7 @@ export interface CheckOptions extends SearchOptions, JobOptions {
   readonly nodes?: number | undefined
   /** Values for the protocol's parameters, in every world: `{ heartbeatMs: 20 }` or `'heartbeatMs=20'`. */
   readonly parameters?: { readonly [name: string]: number } | string | readonly string[] | undefined
-  /** Also checks that each fair run reaches the protocol's goal, from every state. */
+  /** Also checks that the protocol's goal stays reachable from every state. */
   readonly liveness?: boolean | undefined
   /** The max search depth, in events. */
   readonly depth?: number | undefined
@@ -45,7 +45,7 @@ export const checkOptions = {
   liveness: {
     type: onOrOff,
     flag: '--liveness',
-    help: 'also check that each fair run reaches the goal, from every state',
+    help: 'also check that the goal stays reachable from every state',
   },
   nodes: {
     type: wholeNumber(1, 64),

@@ -142,6 +142,18 @@ export class ExhaustiveSearches {
     this.hasFailed ||= isViolated(one)
   }
 
+  /** A crash that loses messages may only have made the counterexample shorter. Then it should not get the blame. */
+  async #withoutNeedlessLoss(one: SearchedWorld): Promise<SearchedWorld> {
+    const { world } = one
+    const { steps = [] } = worldReport(world, one.searched).counterexample ?? {}
+    const hasLoss = steps.some((step) => step.kind === 'lose' && step.withSender)
+    if (!hasLoss || this.#choice.name !== 'breadth-first') return one
+    const calmer = { ...world, options: { ...world.options, messagesSurviveSender: true } }
+    const { name } = this.#subject
+    const searched = await searchWorld(name, calmer, this.#choice, this.#job, cappedWork)
+    return isViolated({ world, searched }) ? { world, searched } : one
+  }
+
   /** Undefined if the protocol does not follow the world's opening. */
   async #search(
     world: CheckedWorld,
@@ -151,7 +163,8 @@ export class ExhaustiveSearches {
     if (this.skipped.some(({ name }) => name === world.name)) return undefined
     try {
       const { name } = this.#subject
-      return { world, searched: await searchWorld(name, world, this.#choice, this.#job, maxWork) }
+      const searched = await searchWorld(name, world, this.#choice, this.#job, maxWork)
+      return await this.#withoutNeedlessLoss({ world, searched })
     } catch (error) {
       if (!(error instanceof UsageError && error.cause instanceof ImpossibleOpening)) throw error
       if (isListed) this.skipped.push({ name: world.name, because: error.message })

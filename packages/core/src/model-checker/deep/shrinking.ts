@@ -45,6 +45,11 @@ function withoutGroups<N extends AnyNode>(
     ...runner.setting.world.nodes.map((node) => firstTimeouts(node + 1)).reverse(),
     ...slots.map((slot) => moves.filter((move) => move.slot === slot)),
   ]
+  // In lockstep a message that is not lost must arrive, so such a loss cannot simply be removed.
+  if (moves.some(({ fault }) => fault === 'lose with sender')) {
+    const delivering = replayed(runner, moves.map(asDeliveryIfLostWithSender))
+    if (fails(delivering)) return delivering
+  }
   for (const group of groups) {
     const without = replayed(
       runner,
@@ -53,6 +58,11 @@ function withoutGroups<N extends AnyNode>(
     if (without.depth < run.depth && fails(without)) return without
   }
   return run
+}
+
+function asDeliveryIfLostWithSender(move: Move): Move {
+  const { fault, ...delivery } = move
+  return fault === 'lose with sender' ? delivery : move
 }
 
 /** Makes those of the moves that are still possible. */

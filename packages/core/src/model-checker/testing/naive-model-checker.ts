@@ -41,6 +41,8 @@ export interface NaiveOptions {
   readonly positions: 'renewed' | 'counted'
   /** Whether each link delivers in the order of sending. */
   readonly isOrdered?: boolean
+  /** Whether a node that is down may lose its messages in flight. */
+  readonly losesWithSender?: boolean
   /** The role of each node. */
   readonly roles?: readonly NaiveRole[]
   readonly broken: (nodes: ReadonlyMap<NodeId, AnyNode>) => boolean
@@ -181,6 +183,18 @@ class NaiveModelChecker {
         duplicated.envelopes.splice(world.envelopes.indexOf(envelope), 0, structuredClone(envelope))
         yield duplicated
       }
+    }
+    if (this.#options.losesWithSender) yield* this.#lossesWithSender(world)
+  }
+
+  /** An ordered link loses its newest message, and any other link any message. */
+  *#lossesWithSender(world: NaiveWorld): Generator<NaiveWorld> {
+    const newestFirst = world.envelopes.toReversed()
+    const losable = this.#options.isOrdered ? oldestOfEachLink(newestFirst) : distinct(newestFirst)
+    for (const envelope of losable.filter(({ from }) => !world.nodes[from]?.up)) {
+      const lost = structuredClone(world)
+      lost.envelopes.splice(world.envelopes.indexOf(envelope), 1)
+      yield lost
     }
   }
 

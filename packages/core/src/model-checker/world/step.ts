@@ -82,7 +82,7 @@ function describeEvent(step: Step): string {
     case 'deliver':
       return `node ${step.to} receives from ${step.from}: ${describeView(step.message)}`
     case 'lose':
-      return `lost on the way from ${step.from} to ${step.to}: ${describeView(step.message)}`
+      return `lost ${step.withSender ? 'with its sender ' : ''}on the way from ${step.from} to ${step.to}: ${describeView(step.message)}`
     case 'duplicate':
       return `duplicated on the way from ${step.from} to ${step.to}: ${describeView(step.message)}`
     case 'timeout':
