@@ -12,6 +12,7 @@ import {
 } from '@quorate/core/experiments'
 import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
 import { addAll, displayName } from '@quorate/core/model'
+import { defaultDelayBound } from '@quorate/core/simulator/network/synchrony'
 import { difficultyRangeText } from '@quorate/core/user-chains/pace/pace-text'
 import { displayedCommand } from '@quorate/engines/output/display-names'
 import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
@@ -103,12 +104,17 @@ function heading(report: RunReport, experiment: Experiment, columns: number): st
 }
 
 /** The network's timing in words, if the scenario sets it. */
-function synchronyWords({ scenario, synchrony }: Experiment['plan']): string[] {
+function synchronyWords({ scenario, synchrony, network }: Experiment['plan']): string[] {
   if (scenario.synchrony === undefined) return []
   switch (synchrony.kind) {
     case 'partial':
       return [`timely after ${timeSpan(synchrony.gstMicros)}`]
-    case 'synchronous':
+    case 'synchronous': {
+      const { delays } = synchrony
+      const bound = `Δ = ${timeSpan(defaultDelayBound(network))}`
+      const range = delays === 'slow' ? bound : delays === 'fast' ? '0' : `0 or ${bound}`
+      return [delays ? `synchronous with delays of ${range}` : synchrony.kind]
+    }
     case 'asynchronous':
       return [synchrony.kind]
     case 'measured':

@@ -19,6 +19,7 @@ export const scenarioGroups: FlagGroups = {
     '--allow-excess-faults',
     '--membership-changes',
     '--intervene',
+    '--node-start',
     '--chaos-duplicates',
   ],
   'Clients and requests:': [

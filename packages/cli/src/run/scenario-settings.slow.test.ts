@@ -37,6 +37,8 @@ const examples: { readonly [field in SettingField]: Partial<Scenario> } = {
   chaos: { chaos: true },
   randomFaults: { chaos: true, randomFaults: 'crash,partition' },
   chaosDuplicates: { chaos: true, chaosDuplicates: true },
+  inexactClocks: { inexactClocks: true },
+  nodeStart: { nodeStart: 'after-faults' },
   byzantine: { protocol: 'pbft', nodes: 7, byzantine: ['3=silent', '1=corrupting:10%'] },
   allowExcessFaults: { allowExcessFaults: true },
   for: { for: '1.5min' },

@@ -91,13 +91,20 @@ export const settings = {
     kind: 'text',
     name: 'synchrony',
     value: '<model>',
-    what: 'timing model: sync, async, or partial:GST, such as partial:5s (default: the network’s measured latencies)',
+    what: 'timing model: sync, async, or partial:GST, such as partial:5s. With sync:fast, sync:slow, sync:mixed or sync:links, each message takes no time or the whole bound (default: the network’s measured latencies)',
   },
   faults: {
     kind: 'texts',
     name: 'fault',
     value: '<spec>',
     what: 'a fault to inject, such as crash:leader@5s+3s, loss:5%@0s or crash:it@elected+1s',
+  },
+  nodeStart: {
+    kind: 'choice',
+    name: 'node-start',
+    value: '<when>',
+    choices: ['after-faults', 'before-faults'],
+    what: 'whether the nodes start after the faults from time 0, which then apply to start(): after-faults or before-faults (default: after-faults if the command is given a protocol, and before-faults in a scenario)',
   },
   requests: {
     kind: 'texts',
@@ -128,6 +135,10 @@ export const settings = {
     kind: 'switch',
     name: 'chaos-duplicates',
     what: "let chaos duplicate messages even if the protocol's channels do not, as it did before version 0.7",
+  },
+  inexactClocks: {
+    kind: 'switch',
+    what: 'let clocks drift and jump even if the protocol is synchronous and declares no clocks, as in the traces of earlier releases',
   },
   byzantine: {
     kind: 'texts',

@@ -29,6 +29,7 @@ import { Mining } from './mining/mining.ts'
 import { Backlog } from './network/backlog.ts'
 import { Network } from './network/network.ts'
 import type { Packet } from './network/packets.ts'
+import { delayPatternOf } from './network/synchrony.ts'
 import { type Request, type SentReply, Transmission } from './network/transmission.ts'
 import { hostsOf } from './node/hosts.ts'
 import type { SimulatedNode } from './node/simulated-node.ts'
@@ -101,6 +102,8 @@ export class World {
   constructor(options: WorldOptions, workload?: Workload) {
     this.options = options
     this.#workload = workload
+    // A message that takes exactly Δ is in time for a timeout of Δ.
+    if (delayPatternOf(options.synchrony)) this.wheel.fireTimersLast()
     // A schedule names messages by the time at which they were sent, which the trace knows.
     this.trace = new Trace(options.recordTrace || options.schedule !== undefined)
     this.journal = options.recordSendings ? new Journal() : undefined

@@ -12,11 +12,10 @@ const maxJumpMicros = 86_400_000_000
 
 /** The drift and the jump that searches try on purpose. Chaos makes smaller errors by itself. */
 export function extremeClockErrors(protocol: Protocol): { driftPpm: number; jumpMicros: Micros } {
-  const { node, shape, synchrony, clocks } = protocol
-  // The default bounds would soon separate the rounds or slots of different nodes.
-  const needsCommonTime = shape === 'chain' || synchrony === 'synchronous'
+  const { node, shape, clocks } = protocol
   // A built-in protocol sets clock errors in its own worlds and swarm settings, since its bounds depend on its parameters.
-  if (extendsBuiltIn(node) || (needsCommonTime && isDerived(protocol, 'clocks')))
+  // The default bounds would soon separate the slots of a chain's nodes.
+  if (extendsBuiltIn(node) || (shape === 'chain' && isDerived(protocol, 'clocks')))
     return { driftPpm: 0, jumpMicros: 0 }
   return {
     driftPpm: Math.min(Math.floor(clocks.largestDriftPpm), maxDriftPpm),

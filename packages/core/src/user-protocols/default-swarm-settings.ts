@@ -1,5 +1,6 @@
 import { hasBlockInterval } from '../model/block-interval.ts'
 import { channelFaultsOf } from '../model/channels.ts'
+import { hasDelayBound } from '../model/delay-bound.ts'
 import type { Protocol, Random } from '../model/index.ts'
 import type { SettledSettings } from '../model/protocol.ts'
 import { ClusterSizes, type SizeDeclaration } from '../system-model/cluster-sizes.ts'
@@ -37,7 +38,7 @@ export function defaultSwarmSettings(
     () => `crash:${target()}@${random.below(1_000)}ms+${random.pick([1, 20, 200])}ms`,
   )
   // A message waits for its sender's disk, so a slow disk would break the bound on delays.
-  const needsTimelyMessages = protocol.synchrony === 'synchronous' && protocol.shape !== 'chain'
+  const needsTimelyMessages = hasDelayBound(protocol)
   return {
     nodes,
     network,

@@ -6,6 +6,8 @@ import { finality } from '../checkers/standard-properties.ts'
 import { blockIntervalOf } from '../model/block-interval.ts'
 import { namedChannels } from '../model/channels.ts'
 import { withDerivedMembers } from '../model/complete-protocol.ts'
+import { exactClocks, looseClocks } from '../model/default-clocks.ts'
+import { hasDelayBound } from '../model/delay-bound.ts'
 import { type DeprecatedMember, withCurrentMembers } from '../model/deprecated-members.ts'
 import { derivedMembers, isDerived } from '../model/derived-members.ts'
 import { witnesses } from '../model/evidence.ts'
@@ -65,7 +67,7 @@ interface Specification<N extends AnyNode, Result, ModelState>
 }
 
 /** If a protocol has copied these members from one that derived them, it derives its own. */
-const followFromModel = ['faults', 'worlds', 'swarmSettings'] as const
+const followFromModel = ['faults', 'worlds', 'swarmSettings', 'clocks'] as const
 const followFromRoles = ['roles', 'roleOf', 'resilience', 'defaultNodes'] as const
 
 /**
@@ -110,7 +112,7 @@ export function defineProtocol<N extends AnyNode, Result = Uint8Array, ModelStat
     ...callbacks,
     [derivedMembers]: derived,
   }
-  for (const member of [...followFromModel, ...followFromRoles, 'clocks'] as const)
+  for (const member of [...followFromModel, ...followFromRoles])
     if (members[member] === undefined || isDerived(declared, member))
       Object.assign(derived, { [member]: defined[member] })
   Object.assign(defined, guardedSpecification(defined as never))
@@ -141,7 +143,7 @@ function defaultsOf<N extends AnyNode>(
     roles: ['node'],
     paper: { authors: '', title: '', year: 0 },
     defaultNodes: family === 'byzantine' || family === 'proof-of-stake' ? 4 : 3,
-    clocks: { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 },
+    clocks: hasDelayBound(members) ? exactClocks : looseClocks,
     roleOf: () => 'node',
     leader: undefined,
     checkers: () => [],

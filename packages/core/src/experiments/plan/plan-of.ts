@@ -2,6 +2,8 @@ import { defineProtocol } from '#define-protocol'
 import { declaresCommands, hasOwnCommands } from '../../checkers/specification/own-commands.ts'
 import { blockIntervalOf } from '../../model/block-interval.ts'
 import { channelFaultsOf } from '../../model/channels.ts'
+import { hasExactClocksByDefault, looseClocks } from '../../model/default-clocks.ts'
+import { hasDelayBound } from '../../model/delay-bound.ts'
 import {
   type Awaited,
   type Micros,
@@ -15,8 +17,13 @@ import { checkStakes } from '../../model/stake.ts'
 import { isBuiltOn, variantNamed } from '../../protocols/catalogue.ts'
 import type { ByzantineStrategy } from '../../simulator/adversary.ts'
 import { maxDurationMicros, parseDuration } from '../../simulator/faults/units.ts'
+import { delayPatterns } from '../../simulator/network/extreme-delays.ts'
 import type { NetworkProfile } from '../../simulator/network/profiles.ts'
-import { defaultDelayBound, type Synchrony } from '../../simulator/network/synchrony.ts'
+import {
+  defaultDelayBound,
+  delayPatternOf,
+  type Synchrony,
+} from '../../simulator/network/synchrony.ts'
 import type { Passing } from '../../simulator/network/transmission.ts'
 import { defaultCosts, noCosts } from '../../simulator/node/costs.ts'
 import { type DiskModel, defaultDisk, instantDisk } from '../../simulator/node/disk.ts'
@@ -63,7 +70,9 @@ function named(scenario: Scenario | UserScenario): Scenario {
 export function planOf(wanted: Scenario | UserScenario): Plan {
   const given = within('', () => named(wanted))
   scenarioFrom(given)
-  const { protocol, mutant, node } = within('', () => variantNamed(given.protocol))
+  const { protocol: declared, mutant, node } = within('', () => variantNamed(given.protocol))
+  const isLoosened = given.inexactClocks && hasExactClocksByDefault(declared)
+  const protocol = isLoosened ? { ...declared, clocks: looseClocks } : declared
   const ofMutant = (mutant?.scenario ?? {}) as Partial<Scenario>
   // Given regions also give the number of nodes.
   const { nodes: _, ...anySize } = ofMutant
@@ -86,7 +95,8 @@ export function planOf(wanted: Scenario | UserScenario): Plan {
   })
   const workload = workloadOf(scenario, protocol)
   const stakes = within('stakes: ', () => plannedStakes(scenario.stakes, nodes, protocol))
-  const disk = within('disk: ', () => diskOf(scenario.disk ?? 'default'))
+  const synchrony = within('synchrony: ', () => synchronyOf(scenario.synchrony, protocol))
+  const { disk, costs } = processingOf(scenario, protocol, synchrony)
   const plan: Plan = {
     scenario,
     protocol,
@@ -95,7 +105,7 @@ export function planOf(wanted: Scenario | UserScenario): Plan {
     seed: scenario.seed ?? 1,
     nodes,
     network,
-    synchrony: within('synchrony: ', () => synchronyOf(scenario.synchrony, protocol)),
+    synchrony,
     ...scriptOf(scenario, { protocol, node, nodes, network, workload }),
     chaos: scenario.chaos ?? false,
     byzantine: within('', () => byzantineOf(scenario, nodes, protocol, stakes)),
@@ -113,9 +123,7 @@ export function planOf(wanted: Scenario | UserScenario): Plan {
     parameters,
     passing: (scenario.passing ?? 'reference') as Passing,
     disk,
-    // A miner's work is hashing, which is simulated as a lottery. All other costs are included in the
-    // network's latencies.
-    costs: isBitcoinLike(protocol) ? noCosts : defaultCosts,
+    costs,
     hashShares: within('hashPower: ', () => hashSharesOf(scenario.hashPower, nodes, protocol)),
     ...(stakes && { stakes }),
     ...within('awaits: ', () => awaitsOf(scenario, workload, protocol)),
@@ -286,16 +294,30 @@ function byzantineOf(
 }
 
 function synchronyOf(text: string | undefined, protocol: Protocol): Synchrony {
-  if (text === undefined) {
-    // A chain's timing assumption is different: delays are short compared with the block interval.
-    const bounded = protocol.shape !== 'chain' && protocol.synchrony === 'synchronous'
-    return bounded ? { kind: 'synchronous' } : { kind: 'measured' }
-  }
+  if (text === undefined) return { kind: hasDelayBound(protocol) ? 'synchronous' : 'measured' }
   if (text === 'sync') return { kind: 'synchronous' }
+  const delays = delayPatterns.find((pattern) => text === `sync:${pattern}`)
+  if (delays) return { kind: 'synchronous', delays }
   if (text === 'async') return { kind: 'asynchronous' }
   const match = /^partial:(.+)$/.exec(text)
-  if (!match) throw new RangeError(`'${text}' is not a synchrony: write sync, partial:5s or async`)
+  if (!match)
+    throw new RangeError(
+      `'${text}' is not a synchrony: write sync, partial:5s or async, or one of ${delayPatterns.map((pattern) => `sync:${pattern}`).join(', ')}`,
+    )
   return { kind: 'partial', gstMicros: parseDuration(match[1] as string) }
+}
+
+/** The time that nodes take. With delays of the whole of Δ, none is left for their disks and CPUs. */
+function processingOf(
+  scenario: Scenario,
+  protocol: Protocol,
+  synchrony: Synchrony,
+): Pick<Plan, 'disk' | 'costs'> {
+  const disk = within('disk: ', () => diskOf(scenario.disk ?? 'default'))
+  if (delayPatternOf(synchrony)) return { disk: instantDisk, costs: noCosts }
+  // A miner's work is hashing, which is simulated as a lottery. All other costs are included in the
+  // network's latencies.
+  return { disk, costs: isBitcoinLike(protocol) ? noCosts : defaultCosts }
 }
 
 function diskOf(text: string): DiskModel {

@@ -34,6 +34,8 @@ const right: { readonly [name in keyof Scenario]-?: fc.Arbitrary<unknown> } = {
   chaos: fc.boolean(),
   randomFaults: fc.string(),
   chaosDuplicates: fc.boolean(),
+  inexactClocks: fc.boolean(),
+  nodeStart: fc.constantFrom('after-faults', 'before-faults'),
   byzantine: fc.array(fc.string()),
   allowExcessFaults: fc.boolean(),
   reads: fc.double({ min: 0, max: 1, noNaN: true }),

@@ -28,7 +28,7 @@ export interface Scenario {
   readonly bandwidth?: string
   /**
    * The timing model: `sync`, `partial:5s` (GST at 5 s) or `async`. By default, messages take the network's measured
-   * latencies.
+   * latencies. With `sync:fast`, `sync:slow`, `sync:mixed` or `sync:links`, each message takes no time or the whole of Δ.
    */
   readonly synchrony?: string
   /**
@@ -36,6 +36,11 @@ export interface Scenario {
    * for a trigger instead of a time: `crash:it@elected+1s`.
    */
   readonly faults?: readonly string[]
+  /**
+   * With `after-faults`, the nodes start after the faults from time 0, which then apply to what they do in `start()`.
+   * The default is `before-faults`. The command chooses `after-faults` if it is given a protocol instead of a scenario.
+   */
+  readonly nodeStart?: string
   /**
    * Requests to send at given times or triggers, such as `configure 0,1,2@3s`, `transfer 2@5s`, `put k1 v1@1s` or
    * `get k1 at it@restarted`. The rest of the run proceeds normally.
@@ -58,6 +63,8 @@ export interface Scenario {
   readonly randomFaults?: string
   /** Lets chaos duplicate messages even if the protocol's channels do not. Traces from before version 0.7 need it. */
   readonly chaosDuplicates?: boolean
+  /** Gives a synchronous protocol that declares no `clocks` the clock errors of any other. Earlier traces need it. */
+  readonly inexactClocks?: boolean
   /**
    * The Byzantine nodes: `3=silent`, `2=delayed:500ms`, `0=twins`, `1=corrupting:10%`, `1=lying:10%`, or one of the
    * protocol's attacks. Add a time to delay the start of the behaviour: `0=twins@5s`.

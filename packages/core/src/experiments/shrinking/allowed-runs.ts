@@ -1,7 +1,10 @@
-import type { NodeId } from '../../model/index.ts'
+import { hasDelayBound } from '../../model/delay-bound.ts'
+import type { Micros, NodeId } from '../../model/index.ts'
 import { definitionOf } from '../../simulator/faults/fault-table.ts'
+import { defaultDelayBound, delayPatternOf } from '../../simulator/network/synchrony.ts'
 import { ClusterSizes } from '../../system-model/cluster-sizes.ts'
 import { nodesThat, tolerates } from '../../system-model/node-faults.ts'
+import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import type { Experiment } from '../experiment.ts'
 import { excessStakeOf } from '../plan/faulty-stake.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -22,6 +25,8 @@ export class AllowedRuns {
   readonly #sizes: ClusterSizes
   readonly #keepsNodes: boolean
   readonly #parameters: readonly (readonly [string, number])[]
+  /** Undefined if the protocol's timeouts do not depend on Δ. */
+  readonly #boundMicros: Micros | undefined
   readonly #hasExcessFaults: boolean
   readonly #breaksAssumptions: boolean
 
@@ -32,14 +37,16 @@ export class AllowedRuns {
     this.#sizes = new ClusterSizes(plan.protocol)
     this.#keepsNodes = kept.nodes !== undefined
     this.#parameters = Object.entries(kept.parameters ?? {})
+    this.#boundMicros = mustKeepBound(plan) ? defaultDelayBound(plan.network) : undefined
     this.#hasExcessFaults = hasExcessFaults(plan)
     this.#breaksAssumptions = breaksAssumptions(original)
   }
 
   /** Whether a run is worth trying. */
   allowsPlan(plan: Plan): boolean {
-    const { nodes, scenario } = plan
+    const { nodes, scenario, network } = plan
     return (
+      (this.#boundMicros === undefined || this.#boundMicros === defaultDelayBound(network)) &&
       (nodes === this.#nodes || (!this.#keepsNodes && this.#sizes.allows(nodes))) &&
       this.#parameters.every(([name, value]) => scenario.parameters?.[name] === value) &&
       (this.#hasExcessFaults || !hasExcessFaults(plan))
@@ -53,6 +60,12 @@ export class AllowedRuns {
       !hasDropWithoutCrash(experiment)
     )
   }
+}
+
+/** On another network, the timeouts of a synchronous protocol could fail only because they were set for this one. */
+function mustKeepBound({ protocol, synchrony }: Plan): boolean {
+  const isOfUser = userProtocolNamed(protocol.name) !== undefined
+  return hasDelayBound(protocol) && (isOfUser || delayPatternOf(synchrony) !== undefined)
 }
 
 function keptByDefault({ scenario, mutant }: Plan): KeptSettings {

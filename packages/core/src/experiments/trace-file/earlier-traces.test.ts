@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { defineProtocol } from '../../user-protocols/define-protocol.ts'
 import { FirstCome } from '../../user-protocols/testing/first-come.ts'
+import { floodSet } from '../../user-protocols/testing/flood-set.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -29,4 +30,13 @@ test('a new trace replays without duplicates', () => {
   const recorded = decodeTraceFile(encodeTraceFile(scenario, trace, true))
   expect(trace.hash).not.toBe(earlierHash)
   expect(traceOf(scenarioAsRecorded(recorded)).hash).toBe(trace.hash)
+})
+
+test('a synchronous protocol without clocks has exact ones, except in an earlier trace', () => {
+  const synchronous = { protocol: floodSet('earlier-clocks') }
+  const recorded = decodeTraceFile(encodeTraceFile(synchronous, traceOf(synchronous), true))
+  const readings = (one: Scenario) =>
+    new Experiment(planOf(one)).world.hosts.map(({ clock }) => clock.localNow(1_000_000))
+  expect(new Set(readings(scenarioAsRecorded(recorded)))).toEqual(new Set([1_000_000]))
+  expect(new Set(readings(scenarioAsRecorded({ scenario: synchronous }))).size).toBe(3)
 })

@@ -1,5 +1,6 @@
 import { goalsOf } from '../../checkers/specification/goals.ts'
 import { hasOwnCommands } from '../../checkers/specification/own-commands.ts'
+import { hasExactClocksByDefault } from '../../model/default-clocks.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -14,6 +15,11 @@ export function hasSpecification(name: string): boolean {
 /** Whether chaos draws other faults than up to version 0.6, where it also duplicated messages on reliable channels. */
 export function hasReliableChaos({ protocol, chaos }: Scenario): boolean {
   return chaos === true && variantNamed(protocol).protocol.channels === 'reliable'
+}
+
+/** Whether the protocol has exact clocks only because it is synchronous. Earlier releases gave it clock errors. */
+export function hasDefaultExactClocks({ protocol }: Scenario): boolean {
+  return hasExactClocksByDefault(variantNamed(protocol).protocol)
 }
 
 /** Up to version 0.5, a rate did not change the number of clients. */
@@ -35,15 +41,18 @@ export function scenarioAsRecorded({
   scenario: stored,
   followsSpecification,
   followsChannels,
+  followsClocks,
 }: {
   readonly scenario: Scenario
   readonly followsSpecification?: boolean
   readonly followsChannels?: boolean
+  readonly followsClocks?: boolean
 }): Scenario {
   const scenario = {
     ...stored,
     ...(hasClientsOfRate(stored) && { clients: earlierClients }),
     ...(hasReliableChaos(stored) && !followsChannels && { chaosDuplicates: true }),
+    ...(hasDefaultExactClocks(stored) && !followsClocks && { inexactClocks: true }),
   }
   if (followsSpecification || !hasSpecification(scenario.protocol)) return scenario
   const earlier = {

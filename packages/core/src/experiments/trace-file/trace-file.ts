@@ -7,7 +7,12 @@ import {
 } from '../../simulator/trace.ts'
 import { type Scenario, ScenarioError, scenarioFrom } from '../scenario/scenario.ts'
 import { Checksum } from './checksum.ts'
-import { hasReliableChaos, hasSpecification, scenarioToRecord } from './earlier-traces.ts'
+import {
+  hasDefaultExactClocks,
+  hasReliableChaos,
+  hasSpecification,
+  scenarioToRecord,
+} from './earlier-traces.ts'
 import { currentNames, type EventNames, firstFormatNames, namesFrom } from './event-names.ts'
 import { Fields, sourceOf, type TraceSource, TruncatedError } from './trace-source.ts'
 
@@ -32,6 +37,8 @@ export interface RecordedRun {
   readonly followsSpecification?: boolean
   /** @internal Set if the protocol's channels are `reliable`, and chaos has duplicated messages only on request. */
   readonly followsChannels?: boolean
+  /** @internal Set if the protocol is synchronous and declares no clocks, and the clocks were inexact only on request. */
+  readonly followsClocks?: boolean
   /** False for a run that was interrupted. */
   readonly complete: boolean
   readonly events: number
@@ -55,6 +62,7 @@ export function* traceFilePieces(
   const markers = {
     ...(hasSpecification(scenario.protocol) && { followsSpecification: true }),
     ...(hasReliableChaos(scenario) && { followsChannels: true }),
+    ...(hasDefaultExactClocks(scenario) && { followsClocks: true }),
   }
   head.text(JSON.stringify({ ...currentNames(scenario), ...markers }))
   head.natural(complete ? 1 : 0)
@@ -146,6 +154,7 @@ function readRun(source: TraceSource, version: number): RecordedRun {
     names,
     ...(markers.followsSpecification === true && { followsSpecification: true }),
     ...(markers.followsChannels === true && { followsChannels: true }),
+    ...(markers.followsClocks === true && { followsClocks: true }),
     complete,
     events,
     traceHash,

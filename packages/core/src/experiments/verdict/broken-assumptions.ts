@@ -130,7 +130,7 @@ function brokenClockAssumption(
     return Math.abs(action.ppm) > largestDriftPpm ? bound : undefined
   }
   if ('jumpMicros' in action && Math.abs(action.jumpMicros) <= largestJumpMicros) return undefined
-  if (maxOffsetMicros !== undefined)
+  if (maxOffsetMicros)
     return `clocks are within ${timeSpan(maxOffsetMicros)} of true time, and do not jump`
   return largestJumpMicros === 0
     ? 'clocks do not jump'

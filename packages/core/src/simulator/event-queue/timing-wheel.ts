@@ -22,6 +22,8 @@ const disarmed = -1
 const reminderKind = -1
 const sharedReminderKind = -2
 const periodMicros = 2 ** 20
+/** More than the events of any run that needs it, and still a small integer for V8. */
+const lastInTies = 2 ** 30
 const minSlots = 256
 /** The wheel grows until it has this many slots per event. */
 const slotsPerEvent = 4
@@ -58,6 +60,8 @@ export class TimingWheel {
   nextSequence = 0
   /** A lower bound on the time of the next event. `lookAhead` makes it tight. */
   idleUntil = Number.NEGATIVE_INFINITY
+  /** Added to the sequence numbers of timers. */
+  #timerRank = 0
   readonly #heap = new EventHeap()
   /** Rows instead of objects, so that the timers of a thousand nodes fit into the CPU cache. */
   #timers = new Float64Array(2 * rowLength)
@@ -152,8 +156,13 @@ export class TimingWheel {
     const timers = this.#timers
     const row = timer * rowLength
     timers[row + deadlineAt] = deadline
-    timers[row + armingAt] = this.nextSequence++
+    timers[row + armingAt] = this.nextSequence++ + this.#timerRank
     if ((timers[row + remindedAt] as number) > deadline) this.#remind(timer, periodOf(this.time))
+  }
+
+  /** @internal The timers that are set from now on fire after all other events of their time. */
+  fireTimersLast(): void {
+    this.#timerRank = lastInTies
   }
 
   /** Disarms a timer; it need not be armed. */

@@ -53,23 +53,24 @@ export const messageSpec: ArgumentSpec<{ message: MessageName }> = {
   format: ({ message }) => formatMessageName(message),
 }
 
-/** Senders, receivers, and optionally the places of messages on each link: `0>1,2` or `0>1#2,3`. */
+/** Senders, receivers, and optionally the positions of messages on each link: `0>1,2` or `0>1#2,3`. */
 export const sentSpec: ArgumentSpec<{
   target: Target
   receivers: readonly NodeId[]
-  places?: readonly number[]
+  positions?: readonly number[]
 }> = {
   parse(text, names) {
-    const [, from, to, places] = /^([^>]+)>([\d,]+)(?:#([1-9]\d*(?:,[1-9]\d*)*))?$/.exec(text) ?? []
+    const [, from, to, positions] =
+      /^([^>]+)>([\d,]+)(?:#([1-9]\d*(?:,[1-9]\d*)*))?$/.exec(text) ?? []
     if (!from || !to) throw new RangeError(`expected a value like ${names.form}`)
     return {
       target: parseTarget(from, names),
       receivers: parseNodes(to, names.nodes),
-      ...(places && { places: places.split(',').map(Number) }),
+      ...(positions && { positions: positions.split(',').map(Number) }),
     }
   },
-  format: ({ target, receivers, places }) =>
-    `${formatTarget(target)}>${receivers}${places ? `#${places}` : ''}`,
+  format: ({ target, receivers, positions }) =>
+    `${formatTarget(target)}>${receivers.join()}${positions ? `#${positions.join()}` : ''}`,
 }
 
 /** A target and one more argument, as in `leader:10x`. */

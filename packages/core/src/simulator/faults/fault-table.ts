@@ -182,11 +182,11 @@ export const faultTable: {
   'drop-sent': {
     form: 'drop-sent:TARGET>1,2@5s',
     ...sentSpec,
-    text: (whom, { receivers, places }, _micros, roles) =>
-      `lose ${places ? 'some of the' : 'the'} messages in flight from crashed ${whom} to ${nodesText(receivers, roles)}`,
+    text: (whom, { receivers, positions }, _micros, roles) =>
+      `lose ${positions ? 'some of the' : 'the'} messages in flight from crashed ${whom} to ${nodesText(receivers, roles)}`,
     causes: 'lost with sender',
     changesDeliveries: true,
-    drops: (world, nodes, { receivers, places }) => dropSent(world, nodes, receivers, places),
+    drops: (world, nodes, { receivers, positions }) => dropSent(world, nodes, receivers, positions),
   },
   redeliver: {
     form: 'redeliver:TARGET@5s',

@@ -54,12 +54,12 @@ export type FaultAction =
   | { readonly kind: 'isolate'; readonly target: Target; readonly regions?: readonly string[] }
   /** The messages in flight between the node and other nodes are lost. */
   | { readonly kind: 'reset'; readonly target: Target }
-  /** Messages in flight from the target's crashed nodes to the receivers are lost: all, or those at these places on each link. */
+  /** Messages in flight from the target's crashed nodes to the receivers are lost: all, or those at these positions on each link. */
   | {
       readonly kind: 'drop-sent'
       readonly target: Target
       readonly receivers: readonly NodeId[]
-      readonly places?: readonly number[]
+      readonly positions?: readonly number[]
     }
   /** Some messages that the node received earlier, also before its last restart, arrive again. */
   | { readonly kind: 'redeliver'; readonly target: Target }

@@ -21,18 +21,18 @@ export function resetConnections(world: World, nodes: readonly NodeId[]): number
 
 /**
  * Drops messages that crashed nodes have in flight, and returns their number. A sender that is up loses nothing.
- * @param places the messages to drop on each link, counted from 1 in the order of sending (default: all). An ordered
+ * @param positions the messages to drop on each link, counted from 1 in the order of sending (default: all). An ordered
  * link also loses all later messages, since it cannot have a gap.
  */
 export function dropSent(
   world: World,
   senders: readonly NodeId[],
   receivers: readonly NodeId[],
-  places?: readonly number[],
+  positions?: readonly number[],
 ): number {
   const isOrdered = !channelFaultsOf(world.options.protocol).reorder
-  const isLost = (place: number) =>
-    places?.some((one) => (isOrdered ? one <= place : one === place)) ?? true
+  const isLost = (position: number) =>
+    positions?.some((one) => (isOrdered ? one <= position : one === position)) ?? true
   const deliveries = world.wheel
     .scheduledOf(queuedKind.deliver)
     .sort((left, right) => left.sequence - right.sequence)

@@ -2,6 +2,7 @@ import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
 import { type PlanOnLinks, planOnCalmLinks } from './calm-links.ts'
 import type { Connections } from './connections.ts'
+import { ExtremeDelays } from './extreme-delays.ts'
 import { LatencyTable } from './latency.ts'
 import { type CutId, Links } from './link.ts'
 import { Mesh } from './mesh.ts'
@@ -9,7 +10,7 @@ import { drawnByShare, peerGraph } from './peer-graph.ts'
 import { PeerLinks } from './peer-links.ts'
 import { placed } from './placement.ts'
 import type { NetworkProfile } from './profile.ts'
-import { MessageScheduler, type Synchrony } from './synchrony.ts'
+import { delayPatternOf, MessageScheduler, type Synchrony } from './synchrony.ts'
 
 /** A node, or a client: clients have the numbers after the last node. */
 export type Endpoint = number
@@ -64,6 +65,8 @@ export class Network {
   /** The time at which each endpoint's uplink becomes free. */
   readonly #uplinkFree: Float64Array
   readonly #scheduler: MessageScheduler
+  /** If present, it replaces the profile's latencies and bandwidths. */
+  readonly #extremes: ExtremeDelays | undefined
   readonly #links: Links
   readonly #ordered: boolean
   readonly #isFifo: boolean
@@ -99,6 +102,9 @@ export class Network {
     this.#links = new Links(endpoints, this.connections)
     this.#latencyRandom = random.split('latency')
     this.#faultRandom = random.split('faults')
+    const pattern = delayPatternOf(options.synchrony)
+    this.#extremes =
+      pattern && new ExtremeDelays(pattern, this.boundMicros, nodes, random.split('extremes'))
   }
 
   /** Index into the profile's regions. */
@@ -129,7 +135,10 @@ export class Network {
       if (delay < 0) return this.#lose('loss', departed + latency)
       departed += delay
     }
-    let arrival = this.#scheduler.arrival(nowMicros, departed, latency)
+    const extremes = this.#extremes
+    let arrival = extremes
+      ? nowMicros + extremes.draw(from, to)
+      : this.#scheduler.arrival(nowMicros, departed, latency)
     arrival = Math.ceil(arrival + this.#extraDelay(from, to))
     if (this.#reordering > 0 && this.#faultRandom.bernoulli(this.#reordering)) {
       arrival += Math.ceil(latency * overtakenLatencies * this.#faultRandom.next())
@@ -138,7 +147,9 @@ export class Network {
     }
     this.arrivalMicros[0] = arrival
     if (this.#duplication === 0 || !this.#faultRandom.bernoulli(this.#duplication)) return 1
-    const again = arrival + this.#drawLatency(from, to, this.#faultRandom)
+    const again = extremes
+      ? Math.max(arrival, nowMicros + extremes.draw(from, to))
+      : arrival + this.#drawLatency(from, to, this.#faultRandom)
     this.arrivalMicros[1] = this.#isFifo ? this.#links.inOrder(from, to, again) : again
     return 2
   }

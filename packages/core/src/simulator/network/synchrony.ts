@@ -1,6 +1,7 @@
 import { exp, ln } from '../../base/exact-math.ts'
 import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
+import type { DelayPattern } from './extreme-delays.ts'
 import { meanLatency } from './latency.ts'
 import type { NetworkProfile } from './profile.ts'
 
@@ -8,7 +9,8 @@ import type { NetworkProfile } from './profile.ts'
  * The network's timing model. Explicit faults (loss, partitions, added delay) are not bound by it:
  * partitioning a synchronous network leaves the model on purpose.
  * - `measured`: delays follow the profile, and there is no guarantee.
- * - `synchronous`: every message arrives within Δ of being sent.
+ * - `synchronous`: every message arrives within Δ of being sent. With `delays`, it arrives at once or after
+ *   exactly Δ, and before a timer that is due at the same time.
  * - `partial`: partial synchrony (Dwork, Lynch and Stockmeyer 1988). There is a global stabilisation time
  *   (GST) that the nodes do not know, and a message sent at t arrives by max(t, GST) + Δ. Before GST an
  *   adversary delays messages at will, and a message that a fault would drop is held until after GST instead.
@@ -18,7 +20,7 @@ import type { NetworkProfile } from './profile.ts'
  */
 export type Synchrony =
   | { readonly kind: 'measured' }
-  | { readonly kind: 'synchronous'; readonly boundMicros?: Micros }
+  | { readonly kind: 'synchronous'; readonly boundMicros?: Micros; readonly delays?: DelayPattern }
   | { readonly kind: 'partial'; readonly gstMicros: Micros; readonly boundMicros?: Micros }
   | { readonly kind: 'asynchronous' }
 
@@ -36,6 +38,11 @@ export function defaultDelayBound(profile: NetworkProfile): Micros {
     for (const model of row) slowest = Math.max(slowest, meanLatency(model))
   }
   return Math.ceil(4 * slowest)
+}
+
+/** Undefined unless the network uses only the extremes of its delays. */
+export function delayPatternOf(synchrony: Synchrony): DelayPattern | undefined {
+  return synchrony.kind === 'synchronous' ? synchrony.delays : undefined
 }
 
 /** Decides when messages arrive, within the timing model. */
@@ -57,7 +64,7 @@ export class MessageScheduler {
     this.#random = random
     this.#holdProbability = random.uniform(0, 0.5)
     this.#stretchProbability = random.uniform(0, 0.5)
-    this.keepsOrder = synchrony.kind !== 'asynchronous'
+    this.keepsOrder = synchrony.kind !== 'asynchronous' && !delayPatternOf(synchrony)
     this.retransmits = synchrony.kind === 'asynchronous'
     const bounded = synchrony.kind === 'synchronous' || synchrony.kind === 'partial'
     this.boundMicros = bounded
