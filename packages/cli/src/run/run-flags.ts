@@ -5,6 +5,7 @@ import {
   shellWord,
   withDrawnSettings,
 } from '@quorate/core/experiments'
+import { withFaultsBeforeStart } from '@quorate/core/experiments/scenario/node-start'
 import {
   isRepeatable,
   nameOf,
@@ -107,7 +108,8 @@ export function drawnAround(given: Scenario, subject: string): Scenario {
 
 /** A scenario file or a protocol, changed by the flags. A protocol in a user's file is loaded. */
 export async function givenScenario(subject: string, flags: RunFlags): Promise<Scenario> {
-  return withFlags(await baseOf(subject, flags), flags)
+  const given = withFlags(await baseOf(subject, flags), flags)
+  return isName(subject) ? withFaultsBeforeStart(given) : given
 }
 
 /** A scenario, changed by the flags. */

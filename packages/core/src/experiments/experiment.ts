@@ -167,6 +167,7 @@ export class Experiment {
       // Chaos heals triggered faults with all others.
       ...(plan.chaos ? {} : { onTriggered: this.postponeProgress.bind(this) }),
       keepsOldMessages: hasFault(plan, 'redeliver'),
+      precedesStart: plan.scenario.nodeStart === 'after-faults',
     })
     this.requests =
       plan.requests && new ScriptedRequests(plan, this.world, this.clients, this.faults)

@@ -5,6 +5,7 @@ import { withDrawnSettings } from './drawn-settings.ts'
 import { fewestSettings } from './fewest-settings.ts'
 import { flagWords, isGiven, shellWord } from './flag-words.ts'
 import { sourceOf } from './network-source.ts'
+import { withStatedNodeStart } from './node-start.ts'
 import type { Scenario } from './scenario.ts'
 
 /**
@@ -26,12 +27,13 @@ export function replayCommand(scenario: Scenario): string {
 }
 
 function settingsToGive(scenario: Scenario): Scenario | undefined {
-  return scenario.chaos ? fewestSettings(scenario) : scenario
+  const said = scenario.chaos ? fewestSettings(scenario) : scenario
+  return said && withStatedNodeStart(said)
 }
 
 function fitsFlags(scenario: Scenario): boolean {
   const { protocol, network, regions, byzantine, interventions, steps } = scenario
-  if (typeof network === 'object' || steps) return false
+  if (typeof network === 'object' || steps || scenario.inexactClocks) return false
   if (typeof regions === 'object' && Object.keys(regions).join().includes('=')) return false
   // A flag gives the time of an intervention, and no number of events.
   if (interventions?.some((one) => typeof one !== 'string')) return false

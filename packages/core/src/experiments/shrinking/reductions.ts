@@ -4,12 +4,14 @@ import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { definitionOf } from '../../simulator/faults/fault-table.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
+import { delayPatternOf } from '../../simulator/network/synchrony.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { byzantineOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 import { whyNotToWithhold } from '../plan/plan-of.ts'
+import { startMeetsFaults } from '../scenario/node-start.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { failsLate } from './condensed-runs.ts'
 import { explicitScenario } from './explicit-scenario.ts'
@@ -325,9 +327,17 @@ function* simplerWorld(search: Search): Reductions {
     const { [setting]: value, ...rest } = search.best().scenario
     if (value !== undefined) yield { scenario: rest }
   }
+  if (scenario.nodeStart && !startMeetsFaults(search.best().plan)) {
+    const { nodeStart: _, ...rest } = search.best().scenario
+    yield { scenario: rest }
+  }
   if (scenario.variedRequests) yield edited(search.best(), { variedRequests: false })
   if (scenario.membershipChanges) yield edited(search.best(), { membershipChanges: false })
-  if (scenario.disk !== 'none') yield edited(search.best(), { disk: 'none' })
+  const delays = delayPatternOf(plan.synchrony)
+  // Equal delays are easier to follow, and do not change when a message is removed.
+  if (delays === 'mixed' || delays === 'links')
+    yield edited(search.best(), { synchrony: 'sync:slow' })
+  if (scenario.disk !== 'none' && !delays) yield edited(search.best(), { disk: 'none' })
   const parameters = Object.entries(search.best().scenario.parameters ?? {})
   yield* fewest(search, parameters, (part) =>
     edited(search.best(), { parameters: Object.fromEntries(part) }),

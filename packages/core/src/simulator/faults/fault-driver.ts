@@ -1,5 +1,6 @@
 import type { Micros, NodeId } from '../../model/index.ts'
 import { crashModelsOf } from '../../system-model/node-faults.ts'
+import { rolesOfNodes } from '../../system-model/role-assignment.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { CutId } from '../network/link.ts'
 import type { TriggerChain } from '../triggers/chain-spec.ts'
@@ -8,6 +9,7 @@ import type { World } from '../world.ts'
 import type { Fault, FaultAction, MessageAction } from './fault.ts'
 import { formatFault } from './fault-spec.ts'
 import { definitionOf, type FaultControls, isNetworkFault } from './fault-table.ts'
+import { isInitialFault } from './initial-faults.ts'
 import { OldMessages } from './old-messages.ts'
 import { nodesOf, sidesOf } from './target-nodes.ts'
 
@@ -31,6 +33,8 @@ export interface FaultDriverOptions {
   /** Called when a triggered fault is injected, with the time at which it ends. */
   readonly onTriggered?: (endMicros: Micros) => void
   readonly keepsOldMessages?: boolean
+  /** Injects the faults from time 0 at once where possible, so that they are in force when the world starts. */
+  readonly precedesStart?: boolean
 }
 
 /** The number that fits on one line. */
@@ -76,8 +80,10 @@ export class FaultDriver {
     this.ownDriftPpm = world.hosts.map((host) => host.driftPpm)
     // A loss with the sender follows a crash at the same time, in whichever order the two are written.
     const rank = ({ action }: Fault) => Number(action.kind === 'drop-sent')
+    const roles = rolesOfNodes(world.options.protocol, world.options.nodes)
     for (const fault of faults.toSorted((one, other) => rank(one) - rank(other)))
-      this.schedule(fault)
+      if (options.precedesStart && isInitialFault(fault, roles)) this.inject(fault)
+      else this.schedule(fault)
   }
 
   schedule(fault: Fault): void {
