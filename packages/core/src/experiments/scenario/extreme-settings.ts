@@ -85,7 +85,8 @@ function longOutage(protocol: Protocol, nodes: number, random: Random): Partial<
   }
 }
 
-function driftFaults(drifts: readonly number[]): string[] {
+/** The faults that give each node its drift from time 0. */
+export function driftFaults(drifts: readonly number[]): string[] {
   return [...new Set(drifts)].map((ppm) => {
     const nodes = drifts.flatMap((drift, node) => (drift === ppm ? [node] : []))
     return `drift:${nodes.length === drifts.length ? 'all' : nodes.join(',')}:${ppm}ppm@0s`

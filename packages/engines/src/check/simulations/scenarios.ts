@@ -9,7 +9,9 @@ import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties
 import { planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
 import type { Protocol } from '@quorate/core/model'
 import { blockIntervalOf } from '@quorate/core/model/block-interval'
+import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
 import { channelFaultsOf } from '@quorate/core/model/channels'
+import { hasDelayBound } from '@quorate/core/model/delay-bound'
 import { smallCounts } from '@quorate/core/model/small-counts'
 import { drawValuesToTry } from '@quorate/core/model/values-to-try'
 import { variantNamed } from '@quorate/core/protocols'
@@ -44,27 +46,12 @@ const outageEvery = 5
  */
 export function drawScenario(subject: SimulationSubject, index: number): Scenario {
   const { protocol, mutant } = variantNamed(subject.protocol)
-  // The runs begin at seed 2, since with seed 1 all clients propose the same value.
-  const seed = ((subject.seed - 1 + maxSeeds) % maxSeeds) * runsPerSeed + index + 2
-  const random = new Random(seed).split('check')
-  const { parameters, nodes } = subject
-  const standard = standardPropertiesOf(protocol)
-  const properties = subject.properties?.map(
-    (name) => standard.find(({ checkedAs }) => checkedAs === name)?.name ?? name,
-  )
-  const given: Scenario = {
-    protocol: subject.protocol,
-    seed,
-    ...(Object.keys(parameters).length > 0 && { parameters }),
-    ...(nodes !== undefined && { nodes }),
-    ...(properties && { properties }),
-    ...workloadFor(protocol, index),
-  }
-  if (index === 0) return { ...given, ...plainSettings(protocol, given, false) }
-  const scenario = withLoadOrFaults(given, protocol, index, random)
+  const given = givenSettings(subject, index)
+  const random = new Random(given.seed).split('check')
+  const scenario = withTimeToProcess(withLoadOrFaults(given, protocol, index, random), protocol)
   // Every other run gets small limits, such as a short checkpoint interval, so that it reaches the code behind them.
   if (index % 2 === 0) return scenario
-  const fixed = { ...mutant?.parameters, ...parameters }
+  const fixed = { ...mutant?.parameters, ...subject.parameters }
   const size = planOf(scenario).nodes
   const declared = drawValuesToTry(protocol, size, fixed, random)
   const counts = { ...declared, ...smallCounts(protocol, size, { ...declared, ...fixed }, random) }
@@ -73,13 +60,47 @@ export function drawScenario(subject: SimulationSubject, index: number): Scenari
     : { ...scenario, parameters: { ...scenario.parameters, ...counts } }
 }
 
+/** What the user has set, and the seed and the workload of the simulation with this index. */
+export function givenSettings(
+  subject: SimulationSubject,
+  index: number,
+): Scenario & { readonly seed: number } {
+  const { protocol } = variantNamed(subject.protocol)
+  const { parameters, nodes } = subject
+  const standard = standardPropertiesOf(protocol)
+  const properties = subject.properties?.map(
+    (name) => standard.find(({ checkedAs }) => checkedAs === name)?.name ?? name,
+  )
+  return {
+    protocol: subject.protocol,
+    // The runs begin at seed 2, since with seed 1 all clients propose the same value.
+    seed: ((subject.seed - 1 + maxSeeds) % maxSeeds) * runsPerSeed + index + 2,
+    ...(Object.keys(parameters).length > 0 && { parameters }),
+    ...(nodes !== undefined && { nodes }),
+    ...(properties && { properties }),
+    ...workloadFor(protocol, index),
+  }
+}
+
+/**
+ * An fsync or a few signatures take longer than the Δ of `lan`, and would break the timeouts that a user's protocol
+ * derives from it. So such a run gets the next larger network.
+ */
+function withTimeToProcess(scenario: Scenario, protocol: Protocol): Scenario {
+  const { node, family, defaultParameters } = protocol
+  const followsBound = hasDelayBound(protocol) && defaultParameters && !extendsBuiltIn(node)
+  const takesTime = node.schema.record.kinds.length > 0 || family === 'byzantine'
+  const isLan = (scenario.network ?? 'lan') === 'lan'
+  return followsBound && takesTime && isLan ? { ...scenario, network: 'zones' } : scenario
+}
+
 function withLoadOrFaults(
   given: Scenario,
   protocol: Protocol,
   index: number,
   random: Random,
 ): Scenario {
-  if (index === 1) return { ...given, ...plainSettings(protocol, given, true) }
+  if (index < 2) return { ...given, ...plainSettings(protocol, given, index === 1) }
   const hasOutage = index % outageEvery === outageEvery - 1
   return hasOutage ? withOutage(given, protocol, random) : withChaos(given, protocol, random)
 }
@@ -108,7 +129,7 @@ function hasKeyValueClients({ shape, requests }: Protocol): boolean {
 }
 
 /** A run without faults. */
-function plainSettings(protocol: Protocol, given: Scenario, isLong: boolean) {
+export function plainSettings(protocol: Protocol, given: Scenario, isLong: boolean) {
   const { shape, requests } = protocol
   if (shape !== 'chain' && sendsOwnCommands(protocol, given))
     return { for: isLong ? '5s' : '3s', thinkTime: isLong ? '20ms' : '100ms', network: 'zones' }
@@ -134,7 +155,7 @@ function largerSize(protocol: Protocol, given: Scenario, moreNodes: number): num
   return sizes.atMost((sizes.declared[0] as number) + moreNodes)
 }
 
-function withChaos(given: Scenario, protocol: Protocol, random: Random): Scenario {
+export function withChaos(given: Scenario, protocol: Protocol, random: Random): Scenario {
   const { requests, synchrony, defaultParameters } = protocol
   const usesPayments = !given.workload && requests.pay && random.bernoulli(0.5)
   const chaos = { ...given, chaos: true, ...(usesPayments && { workload: 'payments' }) }

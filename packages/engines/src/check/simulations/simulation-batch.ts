@@ -14,9 +14,11 @@ import type { Evidence } from '@quorate/core/model'
 import type { Examined } from '@quorate/core/model/verdict'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import type { BacklogSummary } from '@quorate/core/simulator/network/backlog'
+import { delayPatternOf } from '@quorate/core/simulator/network/synchrony'
 import { atLeast } from '@quorate/core/sweep/rates'
 import type { DeclaredFault } from '@quorate/core/system-model/declared-faults'
 import { type PropertyBehaviour, SpecificationProbe } from '../remarks/specification-probe.ts'
+import { AimedRuns } from './aimed-runs.ts'
 import { PromisedProgress } from './promised-progress.ts'
 import { drawScenario, type SimulationSubject } from './scenarios.ts'
 import { SeenFaults } from './seen-faults.ts'
@@ -25,7 +27,7 @@ import { SeenFaults } from './seen-faults.ts'
 export interface SimulationTask extends SimulationSubject {
   /** The number of the first. */
   readonly first: number
-  /** No further run begins after this much work, in events. It is the same on every machine. */
+  /** No further run begins after this much work, in events, apart from aimed runs. It is the same on every machine. */
   readonly work: number
 }
 
@@ -73,6 +75,9 @@ export interface SimulationResult {
 /** Setting a run up, and this many bytes of messages, each cost as much as so many events. */
 const setupWork = 500
 const bytesPerWork = 150
+/** The aimed runs come after the others, and get this share of the work in addition. They are cheaper to set up. */
+const aimedShare = 0.4
+const aimedSetupWork = 150
 /** A run that needs more is cut short. */
 const maxRunWork = 150_000
 /** No log or decision needs this many events per node for its next decision. */
@@ -95,6 +100,10 @@ export class SimulationBatch {
   readonly #parameters: { [name: string]: number[] } = {}
   /** The violations so far of each property that may fail by chance. */
   readonly #violations = new Map<string, number>()
+  readonly #aimed: AimedRuns
+  readonly #aimedScenarios: Iterator<Scenario, undefined>
+  /** The work at which the aimed runs began. Undefined before that. */
+  #workBeforeAimed: number | undefined
   #drawn = 0
   #runs = 0
   #cutShort = 0
@@ -115,6 +124,8 @@ export class SimulationBatch {
 
   constructor(task: SimulationTask) {
     this.#task = task
+    this.#aimed = new AimedRuns(task)
+    this.#aimedScenarios = this.#aimed.scenarios(task.first)
   }
 
   /** Does a few milliseconds of work. Returns whether the batch is over. */
@@ -131,7 +142,8 @@ export class SimulationBatch {
     else {
       const control = this.#promised.controls.shift()
       if (control) this.#stop(control, true)
-      else if (this.#storm || this.#work + this.#promised.events >= this.#task.work) return true
+      else if (this.#storm) return true
+      else if (this.#totalWork >= this.#task.work) return !this.#beginAimed()
       else this.#begin(() => drawScenario(this.#task, this.#task.first + this.#drawn++))
     }
     return false
@@ -155,8 +167,22 @@ export class SimulationBatch {
     }
   }
 
-  #begin(scenario: () => Scenario): void {
-    this.#work += setupWork
+  get #totalWork(): number {
+    const { runs, events } = this.#aimed.pilots
+    return this.#work + this.#promised.events + runs * aimedSetupWork + events
+  }
+
+  /** Returns false if the aimed runs are over. */
+  #beginAimed(): boolean {
+    this.#workBeforeAimed ??= this.#totalWork
+    if (this.#totalWork - this.#workBeforeAimed >= aimedShare * this.#task.work) return false
+    const { value: scenario } = this.#aimedScenarios.next()
+    if (scenario) this.#begin(() => scenario, aimedSetupWork)
+    return scenario !== undefined
+  }
+
+  #begin(scenario: () => Scenario, work = setupWork): void {
+    this.#work += work
     this.#progress = { decisions: 0, events: 0 }
     try {
       const plan = planOf(scenario())
@@ -249,6 +275,8 @@ export class SimulationBatch {
 
   #noteStorm(experiment: Experiment): void {
     const { plan, world, isOver } = experiment
+    // Where messages take no time, a protocol that never rests has a huge number of events between two requests.
+    if (delayPatternOf(plan.synchrony)) return
     const { shape, requests } = plan.protocol
     const events = world.trace.length - this.#progress.events
     const backlog = world.backlog.storm ?? world.backlog.summary()

@@ -1,0 +1,214 @@
+import { addAll } from '@quorate/core/base/long-lists'
+import { Random } from '@quorate/core/base/random'
+import { goalsOf } from '@quorate/core/checkers/specification/goals'
+import { hasOnlyOwnCommands } from '@quorate/core/checkers/specification/own-commands'
+import { planOf, type Scenario, ScenarioError } from '@quorate/core/experiments'
+import { faultsEndOf } from '@quorate/core/experiments/plan/derived-settings'
+import { driftFaults } from '@quorate/core/experiments/scenario/extreme-settings'
+import type { Micros, NodeId, Protocol } from '@quorate/core/model'
+import { channelFaultsOf } from '@quorate/core/model/channels'
+import { hasDelayBound } from '@quorate/core/model/delay-bound'
+import { variantNamed } from '@quorate/core/protocols'
+import type { SentMessage } from '@quorate/core/simulator/causes'
+import { formatDuration } from '@quorate/core/simulator/faults/units'
+import { drawExtremeDrifts, extremeClockErrors } from '@quorate/core/system-model/clock-errors'
+import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
+import { crashModelsOf, tolerates } from '@quorate/core/system-model/node-faults'
+import {
+  type AimedCrash,
+  crashAfter,
+  drawMessage,
+  outageFrom,
+  type SenderLoss,
+} from './aimed-faults.ts'
+import { type PilotRun, pilotRun } from './pilot-run.ts'
+import { givenSettings, plainSettings, type SimulationSubject, withChaos } from './scenarios.ts'
+
+/** The number of runs with aimed faults that share one pilot run. */
+const aimsPerPilot = 6
+/** After this many pilot runs in a row without a target, the protocol is taken to have none. */
+const maxFruitlessPilots = 6
+/** Most wrong timeouts show with the first pattern. */
+const delayPatterns = ['slow', 'mixed', 'links', 'fast']
+const senderLosses: readonly SenderLoss[] = ['none', 'all', 'some links', 'some messages']
+/** The share of runs in which each crash leaves one node with the news, and the next crash hits that node. */
+const cascadeShare = 0.4
+
+/** A run without aimed faults, and what it has shown. */
+interface Base {
+  readonly scenario: Scenario & { readonly nodes: number }
+  readonly endMicros: Micros
+  readonly messages: readonly SentMessage[]
+}
+
+/**
+ * The simulations for the faults that chaos hardly ever hits: a crash or an outage while certain messages are in
+ * flight, and delays at both ends of a synchronous network's range. A pilot run shows when the nodes send, and the
+ * faults are then written with those times.
+ */
+export class AimedRuns {
+  /** The number of pilot runs so far, and of their events. */
+  readonly pilots = { runs: 0, events: 0 }
+  readonly #subject: SimulationSubject
+  readonly #protocol: Protocol
+
+  constructor(subject: SimulationSubject) {
+    this.#subject = subject
+    this.#protocol = variantNamed(subject.protocol).protocol
+  }
+
+  /**
+   * Yields nothing for a protocol whose verdict these faults cannot change.
+   * @param first the index of the first simulation, which gives the seeds
+   */
+  *scenarios(first: number): Generator<Scenario, undefined> {
+    if (!needsAimedRuns(this.#protocol)) return
+    for (let index = first, fruitless = 0; fruitless < maxFruitlessPilots; index++) {
+      fruitless += 1
+      try {
+        for (const scenario of this.#scenariosOfPilot(index)) {
+          fruitless = 0
+          yield scenario
+        }
+      } catch (error) {
+        // The protocol need not accept every size and network.
+        if (!(error instanceof ScenarioError)) throw error
+      }
+    }
+  }
+
+  *#scenariosOfPilot(index: number): Generator<Scenario> {
+    const protocol = this.#protocol
+    const given = givenSettings(this.#subject, index)
+    const random = new Random(given.seed).split('aimed')
+    const base = this.#base(given, index, random)
+    if (hasDelayBound(protocol)) {
+      yield base.scenario
+      yield withChaos(base.scenario, protocol, random)
+    }
+    for (let aim = 0; aim < aimsPerPilot && base.messages.length > 0; aim++) {
+      const faults =
+        channelFaultsOf(protocol).lose && aim % 3 === 0
+          ? [outageFrom(drawMessage(base.messages, random), base.endMicros, random)]
+          : this.#crashes(base, random)
+      if (faults.length === 0) continue
+      const scenario = withFaults(base.scenario, faults)
+      const endsEarly = goalsOf(protocol).length > 0 && random.bernoulli(0.5)
+      yield endsEarly ? untilLastFault(scenario) : scenario
+    }
+  }
+
+  #base(given: Scenario, index: number, random: Random): Base {
+    const protocol = this.#protocol
+    const sizes = new ClusterSizes(protocol, given.nodes)
+    const nodes = random.pick(random.bernoulli(0.5) ? sizes.declared : sizes.simulated)
+    const scenario = {
+      ...given,
+      ...plainSettings(protocol, given, false),
+      nodes,
+      // What one client's request has left undone, another's may repair.
+      ...(hasOnlyOwnCommands(protocol) && random.bernoulli(0.5) && { clients: 1 }),
+      network: 'zones',
+      ...(hasDelayBound(protocol) && extremeTiming(protocol, nodes, index, random)),
+      nodeStart: 'after-faults',
+    }
+    const { messages, stoppedMicros } = this.#pilot(scenario)
+    if (stoppedMicros === undefined)
+      return { scenario, messages, endMicros: planOf(scenario).endMicros }
+    // The second half leaves time for the effects of a late fault.
+    const endMicros = Math.min(2 * stoppedMicros + 1, planOf(scenario).endMicros)
+    return { scenario: { ...scenario, for: formatDuration(endMicros) }, messages, endMicros }
+  }
+
+  /** One crash after another, of which no more are permanent than the protocol tolerates. Each is aimed in a run with the earlier ones. */
+  #crashes({ scenario, messages: first }: Base, random: Random): string[] {
+    const protocol = this.#protocol
+    const { nodes } = scenario
+    const models = crashModelsOf(protocol, nodes)
+    const isCascade = !protocol.messagesSurviveSender && random.bernoulli(cascadeShare)
+    const faults: string[] = []
+    const down: NodeId[] = []
+    const mayStayDown = (node: NodeId) =>
+      down.length + 1 < nodes && tolerates(protocol, nodes, [...down, node])
+    const crashed = new Set<NodeId>()
+    const mayCrash = (node: NodeId) =>
+      !crashed.has(node) &&
+      (models[node] === 'recover' || (models[node] === 'stop' && mayStayDown(node)))
+    let last: AimedCrash | undefined
+    while (models.some((_, node) => mayCrash(node))) {
+      const messages = last ? this.#pilot(withFaults(scenario, faults)).messages : first
+      const candidates = messages.filter(
+        ({ from, leavesMicros }) => mayCrash(from) && leavesMicros + 1 >= (last?.atMicros ?? 0),
+      )
+      if (candidates.length === 0) break
+      const message =
+        (isCascade && last && nextInCascade(last, candidates)) || drawMessage(candidates, random)
+      const anyLoss = protocol.messagesSurviveSender ? 'none' : random.pick(senderLosses)
+      const loss = isCascade ? 'all but one link' : anyLoss
+      last = crashAfter(message, messages, { loss, down }, random)
+      const restarts =
+        models[last.node] === 'recover' && (!mayStayDown(last.node) || random.bernoulli(0.25))
+      const duration = restarts ? `+${random.pick([1, 200])}ms` : ''
+      faults.push(`crash:${last.node}@${formatDuration(last.atMicros)}${duration}`)
+      addAll(faults, last.losses)
+      crashed.add(last.node)
+      if (!restarts) down.push(last.node)
+      const isExhausted = !models.some((_, node) => !crashed.has(node) && mayStayDown(node))
+      if (random.bernoulli(isExhausted ? 0.8 : isCascade ? 0.1 : 0.4)) break
+    }
+    return faults
+  }
+
+  #pilot(scenario: Scenario): PilotRun {
+    const pilot = pilotRun(scenario)
+    this.pilots.runs += 1
+    this.pilots.events += pilot.events
+    return pilot
+  }
+}
+
+/** On lossy channels, chaos loses messages anyway, and the standard properties need no crash at a certain moment. */
+function needsAimedRuns(protocol: Protocol): boolean {
+  if (protocol.shape === 'chain' || protocol.longestOutageMicros) return false
+  const mayLoseWithSender = !channelFaultsOf(protocol).lose && !protocol.messagesSurviveSender
+  return hasDelayBound(protocol) || goalsOf(protocol).length > 0 || mayLoseWithSender
+}
+
+function extremeTiming(
+  protocol: Protocol,
+  nodes: number,
+  index: number,
+  random: Random,
+): Partial<Scenario> {
+  // Fixed rounds cannot suit every network. A large Δ shows a timeout that only its rounding or a constant saves.
+  const network = protocol.defaultParameters ? random.pick(['zones', 'wan']) : 'lan'
+  const { driftPpm } = extremeClockErrors(protocol)
+  const drifts = driftPpm > 0 && random.bernoulli(0.7)
+  return {
+    synchrony: `sync:${delayPatterns[index % delayPatterns.length]}`,
+    network,
+    ...(network === 'wan' && { for: '60s' }),
+    ...(drifts && { faults: driftFaults(drawExtremeDrifts(driftPpm, nodes, random)) }),
+  }
+}
+
+/** The first message in which a node can pass on what it has heard from the crashed one. */
+function nextInCascade(
+  { survivors }: AimedCrash,
+  candidates: readonly SentMessage[],
+): SentMessage | undefined {
+  const news = survivors.at(-1)
+  return (
+    news &&
+    candidates.find(({ from, name }) => from === news.to && name.sentMicros >= news.arrivesMicros)
+  )
+}
+
+/** The run then goes on only for its goals, which must be reached without the help of further requests. */
+function untilLastFault(scenario: Scenario): Scenario {
+  return { ...scenario, for: formatDuration(faultsEndOf(planOf(scenario)) + 1) }
+}
+
+function withFaults(scenario: Scenario, faults: readonly string[]): Scenario {
+  return { ...scenario, faults: [...(scenario.faults ?? []), ...faults] }
+}
