@@ -91,7 +91,7 @@ describe('quorate list', () => {
       await quorateJson('list', 'faults'),
     ]
     expect(document.schema).toBe('quorate.faults/1')
-    expect(document.faults).toHaveLength(25)
+    expect(document.faults).toHaveLength(26)
     for (const { kind, what, example } of document.faults) {
       expect(stdout).toContain(`  ${kind} `)
       expect(stdout).toContain(what)
