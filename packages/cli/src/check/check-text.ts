@@ -89,17 +89,15 @@ function answerLines(report: CheckReport, subject: CheckSubject, columns: number
 }
 
 /** What the headline must add to the verdict's word. */
-function doubtsAbout({
-  verdict,
-  remarks,
-  untriedFaults,
-  linesNeverRun = {},
-}: CheckReport): string[] {
+function doubtsAbout(report: CheckReport): string[] {
+  const { verdict, remarks, untriedFaults, linesNeverRun = {}, properties, deepSearch } = report
   if (verdict === 'violated') return []
   const neverRun = Object.values(linesNeverRun).flat().length
   const ofLines = neverRun > 0 ? [`${pluralize(neverRun, 'line')} never ran`] : []
   if (verdict !== 'held') return ofLines
+  const isLeftOpen = !deepSearch && properties.some(({ undecidedIn }) => undecidedIn)
   return [
+    ...(isLeftOpen ? ['a goal was decided in only some worlds'] : []),
     ...(untriedFaults ? [`no search tried ${listText(untriedFaults, 'or')}`] : []),
     ...(remarks ? ['the specification may be mistaken'] : ofLines),
   ]

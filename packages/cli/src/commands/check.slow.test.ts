@@ -65,7 +65,7 @@ describe('quorate check', () => {
     const { exitCode, stdout, stderr } = await quorate('check', 'raft', '--timeouts', 'election=1')
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' })
     expect(stdout).toMatch(
-      /^✓ held: .* broke none of the properties that were checked\.\n {2}The check explored every interleaving in /,
+      /^✓ held, but no search tried crashes, .*: Raft broke none of the properties that were checked\.\n {2}The check explored every interleaving in /,
     )
     expect(stdout).toContain('3 nodes, up to 1 election timeout')
     expect(stdout).toContain('667 states in up to 11 events')

@@ -50,13 +50,21 @@ function check(flags: string) {
 // Only a breadth-first search has the graph that the declared goal needs.
 test.each([
   ['breadth-first', 1, 'the goal has not been reached'],
-  ['depth-first', 3, 'no correct node ever decides'],
+  ['depth-first --property agreement', 3, 'no correct node ever decides'],
 ])('a protocol that never decides does not hold in a %s search', async (search, code, reason) => {
   expect(await check(`--world 1 --param answers=2 --search ${search}`)).toMatchObject({
     exitCode: 0,
   })
   const { exitCode, stdout } = await check(`--world 1 --param answers=9 --search ${search}`)
   expect([exitCode, stdout]).toEqual([code, expect.stringContaining(reason)])
+})
+
+test('a goal that no search has decided is not held', async () => {
+  const { exitCode, stdout } = await check('--world 1 --search depth-first')
+  expect([exitCode, stdout]).toEqual([
+    3,
+    expect.stringContaining("the goal 'node 0 decides' was not decided by any search"),
+  ])
 })
 
 test.each(['--nodes 4 --twin 3:1', '--world ./silent.json'])(

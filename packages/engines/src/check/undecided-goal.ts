@@ -5,7 +5,7 @@ import type { CheckSubject } from './check-subject.ts'
 
 /**
  * Why the check is inconclusive, if it was to check a declared goal and no engine has decided that goal. A world that
- * leaves a goal open does not count against `held` if random runs have decided the goal instead.
+ * leaves a goal open does not count against `held` if another world or a random run has decided the goal.
  */
 export function undecidedGoal(
   { protocol, worlds }: CheckSubject,
@@ -24,6 +24,7 @@ export function undecidedGoal(
     const verdicts = searched.flatMap(({ world, searched: { liveness } }) =>
       liveness.flatMap((one) => (one.property === property ? { world, ...one } : [])),
     )
+    if (verdicts.some(({ verdict, states }) => verdict === 'held' && states > 0)) continue
     const open = verdicts.find(({ verdict }) => verdict === 'inconclusive')
     if (open)
       return `${goal} was not decided in the world '${displayName(protocol, open.world.name)}': add --liveness, which lifts the limit on that work`

@@ -135,8 +135,12 @@ export class Healing<N extends AnyNode> {
     const runner = this.#runner
     // Roles say which nodes may stay down.
     if (runner.setting.roleFaults) return false
-    // Even without a fixed leader, the decision of a node that is still up must reach the others.
-    const hasDecided = this.property === 'termination' && run.deciders !== 0
+    // Even without a fixed leader, the decision of a node that is still up must reach the others, unless the
+    // leader's crash has cut the broadcast of that decision short.
+    const hasDecided =
+      this.property === 'termination' &&
+      run.deciders !== 0 &&
+      !run.moves().some(({ fault }) => fault === 'lose with sender')
     if (this.isDeclared || hasDecided || runner.setting.bounds.restarts !== 0 || run.crashed === 0)
       return false
     const control = runner.initial.copy()
