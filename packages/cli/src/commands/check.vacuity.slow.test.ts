@@ -50,7 +50,7 @@ function check(flags: string) {
 // Only a breadth-first search has the graph that the declared goal needs.
 test.each([
   ['breadth-first', 1, 'the goal has not been reached'],
-  ['depth-first --property agreement', 3, 'no correct node ever decides'],
+  ['depth-first --property integrity', 3, 'no correct node ever decides'],
 ])('a protocol that never decides does not hold in a %s search', async (search, code, reason) => {
   expect(await check(`--world 1 --param answers=2 --search ${search}`)).toMatchObject({
     exitCode: 0,

@@ -1,0 +1,63 @@
+import { floodSet } from '@quorate/core/user-protocols/testing/flood-set'
+import { expect, test } from 'vitest'
+import { check } from './check.ts'
+
+const modelChecker = { steps: 0 }
+const lossWithSender = "a crash that loses the sender's messages in flight"
+
+test('lockstep leaves the delays untried, and the simulations try them', async () => {
+  const protocol = floodSet('untried-delays')
+  const alone = await check(protocol, modelChecker)
+  expect(alone).toMatchObject({ verdict: 'held', untriedFaults: ['message delays'] })
+  const whole = await check(protocol, { steps: 2_000, threads: 1 })
+  expect([whole.verdict, whole.untriedFaults]).toEqual(['held', undefined])
+  expect(whole.leftOut).toContain('message delays')
+})
+
+test('a world that keeps the messages of a crashed node leaves their loss untried', async () => {
+  const protocol = floodSet('untried-loss', { rounds: 1 })
+  const world = {
+    name: 'whole broadcasts',
+    nodes: 3,
+    parameters: { rounds: 1 },
+    timing: 'lockstep',
+    bounds: { timeouts: 3, crashes: 1 },
+  } as const
+  const kept = await check(protocol, {
+    ...modelChecker,
+    world: { ...world, messagesSurviveSender: true },
+  })
+  expect(kept.verdict).toBe('held')
+  expect(kept.untriedFaults).toContain(lossWithSender)
+  expect(kept.leftOut).toContain(lossWithSender)
+  const { verdict, explanation } = await check(protocol, { ...modelChecker, world })
+  expect(verdict).toBe('violated')
+  expect(explanation?.remarks).toEqual([expect.stringContaining('messagesSurviveSender: true')])
+})
+
+test('a bound in a world is no evidence, if the fault never happens', async () => {
+  const protocol = floodSet('untried-bound', { maxFaulty: 0 }, { channels: 'lossy' })
+  const world = {
+    name: 'nothing in flight',
+    nodes: 2,
+    parameters: { rounds: 1 },
+    timing: 'lockstep',
+    opening: 'settled',
+    bounds: { timeouts: 2, losses: 1, duplications: 1 },
+  } as const
+  const { leftOut } = await check(protocol, { ...modelChecker, world })
+  expect(leftOut).toEqual(expect.arrayContaining(['lost messages', 'duplicated messages']))
+})
+
+test('a counterexample does not blame a lost message that it can do without', async () => {
+  const allSurvive = {
+    property: 'all survive',
+    broken: (nodes: ReadonlyMap<number, { readonly round: number }>) =>
+      nodes.size < 3 && [...nodes.values()].some(({ round }) => round > 2)
+        ? { nodes: [], message: 'a node is down' }
+        : undefined,
+  }
+  const protocol = floodSet('needless-loss', {}, { invariants: [allSurvive] })
+  const { verdict, explanation } = await check(protocol, modelChecker)
+  expect([verdict, explanation?.remarks]).toEqual(['violated', []])
+})
