@@ -14,6 +14,8 @@ import { membersOf } from '../experiments/verdict/properties.ts'
 import { displayName } from '../model/display-name.ts'
 import { nodeName } from '../model/roles.ts'
 import { faultText } from '../simulator/faults/fault-table.ts'
+import type { DelayPattern } from '../simulator/network/extreme-delays.ts'
+import { defaultDelayBound, delayPatternOf } from '../simulator/network/synchrony.ts'
 import type { Answers } from '../simulator/workload/answers.ts'
 import type { World } from '../simulator/world.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
@@ -212,6 +214,13 @@ function duplicatesIn(diagram: MessageDiagram): ExplainedEvent[] {
 }
 
 /** The Byzantine nodes, and the faults that struck until this time. */
+const delayWords: { readonly [Pattern in DelayPattern]: (bound: string) => string } = {
+  fast: (bound) => `every message arrives at once, although Δ is ${bound}`,
+  slow: (bound) => `every message takes Δ, which is ${bound}`,
+  mixed: (bound) => `each message arrives at once or after Δ, which is ${bound}`,
+  links: (bound) => `each link delivers at once or after Δ, which is ${bound}`,
+}
+
 function faultsOf({ plan, faults }: Experiment, untilMicros: number): ExplainedEvent[] {
   const roles = rolesOfNodes(plan.protocol, plan.nodes)
   const byzantine = [...plan.byzantine].map(([node, strategy]) => ({
@@ -227,5 +236,8 @@ function faultsOf({ plan, faults }: Experiment, untilMicros: number): ExplainedE
         text: faultText(fault, roles) + (lasts ? `, for ${timeSpan(forMicros)}` : ''),
       }
     })
-  return [...byzantine, ...struck]
+  const pattern = delayPatternOf(plan.synchrony)
+  const bound = timeSpan(defaultDelayBound(plan.network))
+  const delays = pattern ? [{ text: delayWords[pattern](bound) }] : []
+  return [...byzantine, ...delays, ...struck]
 }

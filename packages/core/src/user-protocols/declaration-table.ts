@@ -55,7 +55,7 @@ export const declarationTable: Record<Member, Row> = {
   family: [{ enum: families }, 'the fault model'],
   shape: [{ enum: shapes }, 'what the nodes agree on'],
   node: [callback, 'the class that implements a node'],
-  synchrony: [oneOf('synchronous', 'partially synchronous', 'asynchronous'), 'the timing model. A `synchronous` protocol is simulated on a network that keeps its bound on message delay, and the model checker runs it in lockstep. A chain protocol gets neither that network nor lockstep, even if it is `synchronous`', '`synchronous` for a proof-of-work protocol, otherwise `partially synchronous`'],
+  synchrony: [oneOf('synchronous', 'partially synchronous', 'asynchronous'), '[the timing model](protocol-definition.md#synchrony). A `synchronous` protocol is simulated on a network that keeps its bound on message delay, and the model checker runs it in lockstep. A chain protocol gets neither that network nor lockstep, even if it is `synchronous`', '`synchronous` for a proof-of-work protocol, otherwise `partially synchronous`'],
   channels: [{ ...fields<never>({ lose: flag, duplicate: flag, reorder: flag }, 'lose', 'duplicate', 'reorder'), type: ['string', 'object'] }, '[what channels may do to messages](protocol-definition.md#channels): `lossy`, `reliable` (exactly once), `fifo` (exactly once and in order), or `{ lose, duplicate, reorder }`', '`lossy`'],
   crashes: [oneOf('recover', 'stop'), 'whether a crashed node may restart. A [role](protocol-definition.md#roles) may declare otherwise', '`recover`'],
   messagesSurviveSender: [flag, "whether a message arrives even if its sender crashes, as in a durable queue", "a crash [may lose the sender's messages in flight](protocol-definition.md#channels)"],

@@ -32,7 +32,7 @@ export function containsWorld(large: CheckWorld, small: CheckWorld): boolean {
  * after a fixed beginning, and with fewer nodes.
  */
 export function smallerWorlds(
-  { node, nodeRoles }: Protocol,
+  { node, nodeRoles, shape }: Protocol,
   sizes: ClusterSizes,
   world: CheckWorld,
 ): CheckWorld[] {
@@ -53,16 +53,24 @@ export function smallerWorlds(
   const calm = [['no timeout', {}] as const, ...openings].map(
     ([words, change]) => [words, { ...change, bounds: withoutTimeouts }] as const,
   )
+  // Without requests, the nodes' first messages make the world large.
+  const afterFirstMessages = (nodes: number) => {
+    const settle = Array.from({ length: nodes - 1 }, (_, id) => id)
+    const opening: OpeningEvent[] = [{ settle, others: 'late' }]
+    return [`after all but node ${nodes - 1} have exchanged their messages`, { opening }] as const
+  }
+  const isSelfStarting =
+    !commands?.length && !clients && world.timing !== 'lockstep' && !world.opening
   const variants = (nodes: number): CheckWorld[] =>
-    [...(nodes < world.nodes ? [['', {}] as const] : []), ...(needsTimeouts ? [] : calm)].map(
-      ([words, change]) => ({
-        ...given,
-        ...change,
-        nodes,
-        name: [world.name, nodes < world.nodes && `${nodes} nodes`, words]
-          .filter(Boolean)
-          .join(', '),
-      }),
-    )
+    [
+      ...(nodes < world.nodes ? [['', {}] as const] : []),
+      ...(needsTimeouts ? [] : calm),
+      ...(isSelfStarting && shape !== 'chain' ? [afterFirstMessages(nodes)] : []),
+    ].map(([words, change]) => ({
+      ...given,
+      ...change,
+      nodes,
+      name: [world.name, nodes < world.nodes && `${nodes} nodes`, words].filter(Boolean).join(', '),
+    }))
   return [...variants(world.nodes), ...(world.nodes > 2 && sizes.allows(2) ? variants(2) : [])]
 }

@@ -28,8 +28,10 @@ import { givenSettings, plainSettings, type SimulationSubject, withChaos } from 
 const aimsPerPilot = 6
 /** After this many pilot runs in a row without a target, the protocol is taken to have none. */
 const maxFruitlessPilots = 6
-/** Most wrong timeouts show with the first pattern. */
-const delayPatterns = ['slow', 'mixed', 'links', 'fast']
+/** Most wrong timeouts show with the first pattern. A race needs one of the many orders that only `mixed` gives. */
+const delayPatterns = ['slow', 'mixed', 'links', 'mixed', 'fast', 'mixed']
+/** By network: about two Δ, and much longer. */
+const thinkTimes = { lan: ['1ms', '100ms'], zones: ['10ms', '100ms'], wan: ['1s', '100ms'] }
 const senderLosses: readonly SenderLoss[] = ['none', 'all', 'some links', 'some messages']
 /** The share of runs in which each crash leaves one node with the news, and the next crash hits that node. */
 const cascadeShare = 0.4
@@ -55,6 +57,11 @@ export class AimedRuns {
   constructor(subject: SimulationSubject) {
     this.#subject = subject
     this.#protocol = variantNamed(subject.protocol).protocol
+  }
+
+  /** Their work, relative to that of the other simulations. No other engine tries the delays of a synchronous network. */
+  get share(): number {
+    return hasDelayBound(this.#protocol) ? 1 : 0.4
   }
 
   /**
@@ -102,12 +109,15 @@ export class AimedRuns {
     const protocol = this.#protocol
     const sizes = new ClusterSizes(protocol, given.nodes)
     const nodes = random.pick(random.bernoulli(0.5) ? sizes.declared : sizes.simulated)
+    const mayFail =
+      channelFaultsOf(protocol).lose ||
+      crashModelsOf(protocol, nodes).some((one) => one !== 'never')
     const scenario = {
       ...given,
       ...plainSettings(protocol, given, false),
       nodes,
       // What one client's request has left undone, another's may repair.
-      ...(hasOnlyOwnCommands(protocol) && random.bernoulli(0.5) && { clients: 1 }),
+      ...(hasOnlyOwnCommands(protocol) && mayFail && random.bernoulli(0.5) && { clients: 1 }),
       network: 'zones',
       ...(hasDelayBound(protocol) && extremeTiming(protocol, nodes, index, random)),
       nodeStart: 'after-faults',
@@ -181,13 +191,15 @@ function extremeTiming(
   random: Random,
 ): Partial<Scenario> {
   // Fixed rounds cannot suit every network. A large Δ shows a timeout that only its rounding or a constant saves.
-  const network = protocol.defaultParameters ? random.pick(['zones', 'wan']) : 'lan'
+  const network = protocol.defaultParameters ? random.pick(['zones', 'wan'] as const) : 'lan'
   const { driftPpm } = extremeClockErrors(protocol)
   const drifts = driftPpm > 0 && random.bernoulli(0.7)
   return {
     synchrony: `sync:${delayPatterns[index % delayPatterns.length]}`,
     network,
     ...(network === 'wan' && { for: '60s' }),
+    // Requests race only if they come within a few Δ of each other.
+    ...(hasOnlyOwnCommands(protocol) && { thinkTime: random.pick(thinkTimes[network]) }),
     ...(drifts && { faults: driftFaults(drawExtremeDrifts(driftPpm, nodes, random)) }),
   }
 }

@@ -75,8 +75,7 @@ export interface SimulationResult {
 /** Setting a run up, and this many bytes of messages, each cost as much as so many events. */
 const setupWork = 500
 const bytesPerWork = 150
-/** The aimed runs come after the others, and get this share of the work in addition. They are cheaper to set up. */
-const aimedShare = 0.4
+/** The aimed runs come after the others, and are cheaper to set up. */
 const aimedSetupWork = 150
 /** A run that needs more is cut short. */
 const maxRunWork = 150_000
@@ -175,7 +174,7 @@ export class SimulationBatch {
   /** Returns false if the aimed runs are over. */
   #beginAimed(): boolean {
     this.#workBeforeAimed ??= this.#totalWork
-    if (this.#totalWork - this.#workBeforeAimed >= aimedShare * this.#task.work) return false
+    if (this.#totalWork - this.#workBeforeAimed >= this.#aimed.share * this.#task.work) return false
     const { value: scenario } = this.#aimedScenarios.next()
     if (scenario) this.#begin(() => scenario, aimedSetupWork)
     return scenario !== undefined
