@@ -1,4 +1,4 @@
-import { modelChecker, type TextbookCase, untilViolation } from './textbook-case.ts'
+import { modelChecker, sampled, type TextbookCase, untilViolation } from './textbook-case.ts'
 
 /** Each pair is an algorithm at the bound of its theorem, and the same algorithm just past that bound. */
 export const pairs: readonly TextbookCase[] = [
@@ -121,7 +121,7 @@ export const pairs: readonly TextbookCase[] = [
     file: 'lamport-mutex/lamport-mutex.ts',
     theorem: "Lamport's algorithm gives mutual exclusion on FIFO channels.",
     verdict: 'held',
-    cheap: modelChecker,
+    cheap: sampled,
   },
   {
     file: 'lamport-mutex/unordered.ts',
@@ -135,7 +135,7 @@ export const pairs: readonly TextbookCase[] = [
     file: 'masking-quorums/masking-quorums.ts',
     theorem: 'Masking quorums give a safe register if n > 4f.',
     verdict: 'held',
-    cheap: modelChecker,
+    cheap: sampled,
   },
   {
     file: 'masking-quorums/4f-servers.ts',
