@@ -6,12 +6,22 @@ import { labelled } from '@quorate/engines/output/text-layout'
 /** What a check's simulations have done, if none failed. */
 export function simulationLines({ simulations }: CheckReport, columns: number): string[] {
   if (!simulations) return []
-  const { runs, cutShort, undecided, events, neededNodes } = simulations
+  const { runs, cutShort, undecided, events, neededNodes, refused } = simulations
   const exempt = `no progress was demanded while node ${neededNodes.join(', or ')} was down or Byzantine, since the others do not try to take over`
   const unfinished = `${pluralize(cutShort, 'run')} took too much work, so ${cutShort === 1 ? 'it was' : 'they were'} cut short and checked only for safety`
   return [
     `${styleText('bold', 'Simulations')} (they find bugs, but prove nothing)`,
     labelled('', 2, `${pluralize(runs, 'run')}, ${pluralize(events, 'event')}`, columns),
+    ...(refused
+      ? [
+          labelled(
+            '',
+            2,
+            `${pluralize(refused.runs, 'more run')} could not start. The first: ${refused.because}`,
+            columns,
+          ),
+        ]
+      : []),
     ...(cutShort === 0 ? [] : [labelled('', 2, unfinished, columns)]),
     ...(undecided === 0
       ? []

@@ -1,4 +1,4 @@
-import { didYouMean } from '../base/nearest-name.ts'
+import { didYouMean, nearestName } from '../base/nearest-name.ts'
 import { prototypeThatRefuses } from '../base/unknown-names.ts'
 
 /** One tunable number of a protocol, declared once for the constructor, the command line and the lab. */
@@ -63,6 +63,12 @@ export function parameterValues<P extends ParameterDeclarations>(
 export function checkValuesToTry(declarations: ParameterDeclarations): void {
   for (const [name, declaration] of Object.entries(declarations)) {
     const { valuesToTry = [] } = declaration
+    // Other keys are the author's own business, but this one would silently leave the parameter unvaried.
+    const misspelt = Object.keys(declaration).find(
+      (key) => key !== 'valuesToTry' && nearestName(key, ['valuesToTry']),
+    )
+    if (misspelt)
+      throw new RangeError(`parameter ${name} has the key ${misspelt}: write valuesToTry`)
     if (!Array.isArray(valuesToTry) || valuesToTry.some((value) => typeof value !== 'number'))
       throw new RangeError(`parameter ${name}: valuesToTry must be a list of numbers`)
     for (const value of valuesToTry) {

@@ -58,3 +58,8 @@ test.each([
 ])('the schema refuses %j as the values to try', (values, message) => {
   expect(() => nodeWith({ size: count(values as number[]) })).toThrow(message)
 })
+
+test('the schema refuses a misspelt valuesToTry', () => {
+  const size = { ...count([]), valueToTry: [1] }
+  expect(() => nodeWith({ size })).toThrow('has the key valueToTry: write valuesToTry')
+})

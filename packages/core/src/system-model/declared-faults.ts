@@ -29,11 +29,8 @@ export function declaredFaultsOf(protocol: Protocol, onlyNodes?: number): Declar
   const { family, clocks, node, messagesSurviveSender } = protocol
   const { lose, duplicate, reorder } = channelFaultsOf(protocol)
   const sizes = new ClusterSizes(protocol, onlyNodes)
-  const crash = sizes.simulated.some((nodes) => {
-    const { restarts, stops } = worldFaultsOf(protocol, nodes)
-    return restarts || stops > 0
-  })
-  const restart = crash && hasNodesThat('recover', protocol)
+  const restart = hasNodesThat('recover', protocol)
+  const crash = restart || sizes.simulated.some((nodes) => worldFaultsOf(protocol, nodes).stops > 0)
   const sends = node.schema.message.kinds.length > 0
   const declared: { readonly [Fault in DeclaredFault]: boolean } = {
     crash,

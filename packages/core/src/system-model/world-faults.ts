@@ -25,15 +25,15 @@ export function worldFaultsOf(
   nodes: number,
   byzantine: readonly NodeId[] = [],
 ): WorldFaults {
-  // In lockstep, a node that restarts has missed rounds, so it stays faulty.
-  const isLockstep = hasDelayBound(protocol)
+  // In lockstep, a node that restarts has missed rounds. So it stays faulty, unless its role says that it recovers.
+  const staysFaulty = hasDelayBound(protocol) && !protocol.nodeRoles
   const { lose, duplicate } = channelFaultsOf(protocol)
-  const crashModels = isLockstep ? (['stop', 'recover'] as const) : (['stop'] as const)
+  const crashModels = staysFaulty ? (['stop', 'recover'] as const) : (['stop'] as const)
   const candidates = crashModels
     .flatMap((crashes) => nodesThat(crashes, protocol, nodes))
     .filter((node) => !byzantine.includes(node))
   return {
-    restarts: !isLockstep && hasNodesThat('recover', protocol),
+    restarts: !staysFaulty && hasNodesThat('recover', protocol),
     stops: toleratedAmong(protocol, nodes, candidates, byzantine).length,
     losses: lose,
     duplications: duplicate,

@@ -86,7 +86,7 @@ export const checkOptions = {
   steps: {
     type: wholeNumber(),
     flag: '--steps <n>',
-    help: 'number of steps of the deep search. 0 skips both the deep search and the simulations (default: about a minute of work for one core)',
+    help: 'number of steps of the deep search. The number of simulations grows with it, and 0 skips both (default: about a minute of work for one core)',
   },
   budget: {
     type: timeBudget,

@@ -147,7 +147,7 @@ export function checkReport(
   const verdict = verdictOf(
     subject,
     { worlds, deciding, properties, evidence, idle, openGoal: undecidedGoal(subject, outcome) },
-    [{ violation: simulated?.failure?.because, examined: { count: 0 } }, doubt(storm)],
+    findingsOfSimulations(simulated, storm),
     interrupted ? `interrupted${phase}; no violation so far` : undefined,
   )
   const isExplored = worlds.every(
@@ -185,6 +185,17 @@ export function checkReport(
         leftOut: notCoveredBy(subject, exploredWorlds(searched)),
       }),
   }
+}
+
+function findingsOfSimulations(
+  report: SimulationsReport | undefined,
+  storm: string | undefined,
+): Finding[] {
+  const refusal = report?.runs === 0 ? report.refused?.because : undefined
+  return [
+    { violation: report?.failure?.because, examined: { count: 0 } },
+    doubt(storm ?? (refusal && `no simulation could start: ${refusal}`)),
+  ]
 }
 
 function faultsNeverTried(

@@ -61,3 +61,27 @@ test('a counterexample does not blame a lost message that it can do without', as
   const { verdict, explanation } = await check(protocol, modelChecker)
   expect([verdict, explanation?.remarks]).toEqual(['violated', []])
 })
+
+test('a synchronous role that recovers gets a world with a crash, even if none of its nodes may stay down', async () => {
+  const roles = { process: { count: 2, crashes: 'recover' } } as const
+  const alwaysUp = {
+    property: 'all are up',
+    broken: (nodes: ReadonlyMap<number, unknown>) =>
+      nodes.size < 2 ? { nodes: [], message: 'a node is down' } : undefined,
+  }
+  const protocol = floodSet('recovering-role', {}, { roles, invariants: [alwaysUp] })
+  expect((await check(protocol, modelChecker)).verdict).toBe('violated')
+})
+
+test('simulations that cannot start are counted, and the check is inconclusive if none can', async () => {
+  const options = { steps: 2_000, threads: 1 }
+  const misspelt = floodSet('misspelt-default', {}, { defaultParameters: () => ({ round: 2 }) })
+  expect(await check(misspelt, options)).toMatchObject({
+    verdict: 'inconclusive',
+    because: expect.stringMatching(/^no simulation could start: .*unknown parameter 'round'/),
+  })
+  const defaultParameters = (_: number, boundMicros: number) => ({ roundMicros: 1e4 * boundMicros })
+  const { simulations } = await check(floodSet('tight-range', {}, { defaultParameters }), options)
+  expect(simulations?.runs).toBeGreaterThan(0)
+  expect(simulations?.refused?.because).toContain('parameter roundMicros is')
+})

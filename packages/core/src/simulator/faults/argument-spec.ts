@@ -62,7 +62,10 @@ export const sentSpec: ArgumentSpec<{
   parse(text, names) {
     const [, from, to, positions] =
       /^([^>]+)>([\d,]+)(?:#([1-9]\d*(?:,[1-9]\d*)*))?$/.exec(text) ?? []
-    if (!from || !to) throw new RangeError(`expected a value like ${names.form}`)
+    if (!from || !to)
+      throw new RangeError(
+        `expected a value like ${names.form}${text.includes('#') ? ', or like 0>1#2,3 with positions from 1' : ''}`,
+      )
     return {
       target: parseTarget(from, names),
       receivers: parseNodes(to, names.nodes),

@@ -14,7 +14,7 @@ export interface FaultKind {
 /** These are not in `faultTable`, so that the lab does not have to download them to run a scenario. */
 const descriptions: { readonly [kind in FaultAction['kind']]: Omit<FaultKind, 'form'> } = {
   crash: {
-    what: 'Nodes crash and lose their unsynced writes. They restart after the duration, if one is given. In a simulation, kill and power-loss are other names for crash.',
+    what: 'Nodes crash, and may lose their unsynced writes. They restart after the duration, if one is given. In a simulation, kill and power-loss are other names for crash.',
     example: 'crash:leader@5s+3s',
   },
   restart: {

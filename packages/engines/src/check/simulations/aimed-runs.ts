@@ -53,8 +53,11 @@ export class AimedRuns {
   readonly pilots = { runs: 0, events: 0 }
   readonly #subject: SimulationSubject
   readonly #protocol: Protocol
+  readonly #onRefused: ((error: ScenarioError) => void) | undefined
 
-  constructor(subject: SimulationSubject) {
+  /** @param onRefused is called for each pilot run that cannot start */
+  constructor(subject: SimulationSubject, onRefused?: (error: ScenarioError) => void) {
+    this.#onRefused = onRefused
     this.#subject = subject
     this.#protocol = variantNamed(subject.protocol).protocol
   }
@@ -80,6 +83,7 @@ export class AimedRuns {
       } catch (error) {
         // The protocol need not accept every size and network.
         if (!(error instanceof ScenarioError)) throw error
+        this.#onRefused?.(error)
       }
     }
   }

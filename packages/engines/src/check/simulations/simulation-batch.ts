@@ -48,6 +48,13 @@ export interface MessageStorm {
   readonly backlog?: BacklogSummary
 }
 
+/** The runs that could not start, for example because a parameter was out of range on their network. */
+export interface RefusedRuns {
+  readonly runs: number
+  /** Why the first of them could not. */
+  readonly because: string
+}
+
 export interface SimulationResult {
   readonly runs: number
   /** The runs that were stopped before their end. Only their safety was judged. */
@@ -70,6 +77,7 @@ export interface SimulationResult {
   readonly behaviours: readonly PropertyBehaviour[]
   readonly failure?: FailedRun
   readonly storm?: MessageStorm
+  readonly refused?: RefusedRuns
 }
 
 /** Setting a run up, and this many bytes of messages, each cost as much as so many events. */
@@ -120,10 +128,11 @@ export class SimulationBatch {
   #paceRun: Experiment | undefined
   #failure: FailedRun | undefined
   #storm: MessageStorm | undefined
+  #refused: RefusedRuns | undefined
 
   constructor(task: SimulationTask) {
     this.#task = task
-    this.#aimed = new AimedRuns(task)
+    this.#aimed = new AimedRuns(task, (error) => this.#noteRefusal(error))
     this.#aimedScenarios = this.#aimed.scenarios(task.first)
   }
 
@@ -162,6 +171,7 @@ export class SimulationBatch {
       neededNodes: [...this.#promised.neededNodes],
       behaviours: this.#probe.behaviours(),
       ...(this.#failure && { failure: this.#failure }),
+      ...(this.#refused && { refused: this.#refused }),
       ...(this.#storm && { storm: this.#storm }),
     }
   }
@@ -191,7 +201,13 @@ export class SimulationBatch {
     } catch (error) {
       // The protocol need not accept every size and network.
       if (!(error instanceof ScenarioError)) throw error
+      this.#noteRefusal(error)
     }
+  }
+
+  #noteRefusal({ message }: ScenarioError): void {
+    const { runs = 0, because = message } = this.#refused ?? {}
+    this.#refused = { runs: runs + 1, because }
   }
 
   #advanceRun(experiment: Experiment): void {
